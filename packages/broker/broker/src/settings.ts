@@ -74,11 +74,19 @@ const journalBytes: NumberSetting = {
   kind: 'size',
   name: 'log.journal.bytes',
   documentation:
-    'The size of the journal, in which small appends of all partitions share one sync. They are then written twice. Below 1 MiB it hardly helps. 0: each partition syncs its own appends.',
+    'The size to which the journal may grow. Small appends of all partitions share one sync there, and are then written twice. They wait while it is full. Below 1 MiB it hardly helps. 0: each partition syncs its own appends.',
   default: 67_108_864,
   min: 0,
   max: 268_435_456,
   boundReason: 'a start after a crash reads half of it into memory',
+  applies: 'restart',
+};
+const journalDirectory: StringSetting = {
+  kind: 'string',
+  name: 'log.journal.dir',
+  documentation:
+    'A directory for the journal of this node alone, best on another durable volume. After a crash, the node does not start without the files there. Empty: the journal is in the data directory.',
+  default: '',
   applies: 'restart',
 };
 const readTrustMs: NumberSetting = {
@@ -266,6 +274,7 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   memoryBytesMax,
   minFreeBytes,
   journalBytes,
+  journalDirectory,
   readTrustMs,
   ...scrubSettingDeclarations,
   queuedBytesMax,
@@ -301,6 +310,8 @@ export interface BrokerSettings {
   readonly requestBytesMax: number;
   readonly minFreeBytes: number;
   readonly journalBytes: number;
+  /** Empty if the journal is beside the logs. */
+  readonly journalDirectory: string;
   readonly readTrustMs: number;
   /** The memory of each part of the node. `queued.max.request.bytes` overrides the share for requests. */
   readonly memory: MemoryShares;
@@ -336,6 +347,7 @@ export function brokerSettings(resolved: ResolvedSettings): BrokerSettings {
     requestBytesMax: settingValue(resolved, requestBytesMax),
     minFreeBytes: settingValue(resolved, minFreeBytes),
     journalBytes: settingValue(resolved, journalBytes),
+    journalDirectory: settingValue(resolved, journalDirectory),
     readTrustMs: settingValue(resolved, readTrustMs),
     memory: queued > 0 ? { ...shares, requestBytes: Math.max(queued, queuedBytesMin) } : shares,
     connectionsMax: settingValue(resolved, connectionsMax),

@@ -264,8 +264,10 @@ class Dispatched implements KafkaCall {
     else this.#answer.onEnded = answerNow;
   }
 
-  get frameRef(): BufferRef | undefined {
-    return this.#answer.frameRef;
+  takeFrame(): BufferRef | undefined {
+    const { frameRef } = this.#answer;
+    this.#answer.frameRef = undefined;
+    return frameRef;
   }
 
   get recordsRefused(): string | undefined {

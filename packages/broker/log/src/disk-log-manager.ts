@@ -18,6 +18,7 @@ import { ReadAheadBudget } from './caches/read-ahead.ts';
 import { ReadBuffers } from './caches/read-buffers.ts';
 import { TailBudget } from './caches/tail-cache.ts';
 import { TrustedBytes } from './caches/trusted-bytes.ts';
+import { CommitLoop } from './commit/commit-loop.ts';
 import { fileNameOf } from './damage/damage-file.ts';
 import { lastReadableBatch } from './damage/last-committed.ts';
 import { Scrubber } from './damage/scrubber.ts';
@@ -59,7 +60,6 @@ import type { PartitionLog } from './partition-log.ts';
 import { takeCleanStop, writeCleanStop } from './recovery/clean-stop.ts';
 import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
 import { isDamageError } from './recovery/recovery-damage.ts';
-import { TurnEnd } from './scheduling/turn-end.ts';
 import { Turns } from './scheduling/turns.ts';
 import type { LogSettings } from './settings.ts';
 import { PendingTotal, type PendingWrites } from './state/pending-total.ts';
@@ -99,8 +99,7 @@ class DiskLogManager implements LogManager {
     const { trustMs = 0, rangeBytesMin } = options;
     const trusted = trustMs > 0 ? new TrustedBytes(clock, trustMs) : undefined;
     const disk = withDirectorySyncs(trusted?.watching(options.ports.files) ?? options.ports.files);
-    this.#journal =
-      journal && new Journal({ ...journal, files: disk, directory, clock, timers, crc32c, logger, metrics });
+    this.#journal = journal && new Journal({ ...journal, files: disk, directory, clock, crc32c, logger, metrics });
     const files = this.#journal === undefined ? disk : withJournal(disk, this.#journal, directory);
     const ports = { files, buffers, clock, timers, crc32c, compression, workerPool, logger };
     this.#options = { ...options, ports };
@@ -109,7 +108,7 @@ class DiskLogManager implements LogManager {
     this.#shared = {
       ports,
       writeFiles: new WriteFiles(ports, options.writeFilesMax ?? shareOf(files, WRITE_FILES_SHARE, WRITE_FILES_MAX)),
-      turnEnd: new TurnEnd(timers),
+      commitLoop: new CommitLoop(ports, this.#journal),
       filePool: new FilePool(files, options.openFilesMax ?? shareOf(files, OPEN_FILES_SHARE, OPEN_FILES_MAX)),
       indexCache: new IndexCache(options.indexCacheBytesMax ?? INDEX_CACHE_BYTES_MAX),
       tailBudget: new TailBudget(tailBytesMax),
@@ -171,6 +170,7 @@ class DiskLogManager implements LogManager {
     const shortSegments = new Set<string>();
     await this.#waitingForFiles(() => replayJournal(ports, directory, (name) => shortSegments.add(name)));
     await this.#waitingForFiles(() => files.syncDirectory(directory));
+    await this.#journal?.open();
     const turns = this.#turns();
     const topicSyncs = new Map<TopicId, Promise<void>>();
     await forEachParallel(found, OPEN_PARALLEL_MAX, async (one) => {

@@ -117,7 +117,7 @@ export class DiskPartitionLog implements PartitionLog {
     return this.#core.marks.removedTombstonesEnd as Offset;
   }
   get pendingBytes(): number {
-    return this.#core.pendingBytes;
+    return this.#core.commit.pendingBytes;
   }
   get sizeBytes(): number {
     return this.#core.segments.sizeBytes;
@@ -153,17 +153,20 @@ export class DiskPartitionLog implements PartitionLog {
   configure(settings: LogSettings): void {
     const core = this.#core;
     core.configure(settings);
-    if (settings.flushPolicy === core.flushPolicy) return;
+    if (settings.flushPolicy === core.commit.policy) return;
     if (settings.flushPolicy === 'os') void this.#allowOs();
     else {
-      core.useFlushPolicy('group');
+      core.commit.usePolicy('group', core.offsets.end);
       void this.#writer.syncWritten();
       this.#upkeep.wantCheckpoint();
     }
   }
 
   noteHighWatermark(offset: Offset): void {
-    this.#core.noteHighWatermark(offset);
+    const { producers, offsets } = this.#core;
+    offsets.raiseHighWatermark(offset);
+    // This also forgets the transactions that have ended, even if nobody reads the log.
+    producers.firstUnstableOffset(offsets.highWatermark);
   }
 
   noteRemovedTombstones(endOffset: Offset): void {
@@ -281,7 +284,7 @@ export class DiskPartitionLog implements PartitionLog {
       recoveryOffset: core.checkpoint.offset as Offset,
       sizeBytes: core.segments.sizeBytes,
       segmentCount: core.segments.all.length,
-      pendingBytes: core.pendingBytes,
+      pendingBytes: core.commit.pendingBytes,
       tailCacheBytes: core.tail.bytes,
       producerCount: core.producers.count,
     };
@@ -353,8 +356,10 @@ export class DiskPartitionLog implements PartitionLog {
       core.tasks.run(async () => {
         if (core.settings.flushPolicy !== 'os') return;
         await writePartitionFile(core, core.checkpoint, core.offsets.start);
-        while (this.#writer.journaling !== undefined) await this.#writer.flush();
-        core.useFlushPolicy('os');
+        await this.#writer.leaveRecord();
+        // The policy may have been changed back meanwhile.
+        if (this.settings.flushPolicy !== 'os') return;
+        core.commit.usePolicy('os', core.offsets.end);
         core.advanceDurable();
       }),
     );

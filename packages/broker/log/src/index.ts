@@ -3,7 +3,7 @@ export * from './deletion/decide-starts.ts';
 export type * from './deletion/facts.ts';
 export * from './disk-log-manager.ts';
 export { replaceFile } from './files/side-file.ts';
-export { JournalError } from './journal/replay.ts';
+export { JournalError } from './journal/journal-link.ts';
 export * from './limits.ts';
 export * from './log-manager.ts';
 export * from './outcomes/append-outcome.ts';

@@ -24,11 +24,29 @@ export const TURN_BYTES_MAX: number = 1024 * 1024;
 /** The same for each log that has appends in this turn. The lower limit applies. */
 export const TURN_LOG_BYTES_MAX: number = 192 * 1024;
 
+/**
+ * Writes to segments in flight from which a pass of the commit loop begins no more. They would only wait for a thread. In their logs
+ * the groups grow meanwhile, so fewer writes are needed.
+ */
+export const WRITES_IN_FLIGHT_HIGH = 8;
+
 /** Chunks of one write, so that one `writev` call can take them. A group ends there. */
 export const GROUP_CHUNKS_MAX = 1000;
 
 /** Bytes of a group that goes through the journal. A larger one is written once, and has a sync of its own. */
 export const JOURNAL_GROUP_BYTES_MAX: number = 128 * 1024;
+
+/** The size with which a file of the journal is created, so that the first appends do not wait for a large one. */
+export const JOURNAL_FIRST_FILE_BYTES: number = 1024 * 1024;
+
+/** A file of the journal that was full grows by this factor, up to half of `log.journal.bytes`. */
+export const JOURNAL_GROWTH = 8;
+
+/** Milliseconds after which the old records in a file of the journal are overwritten with zeros. */
+export const JOURNAL_ERASE_MS = 600_000;
+
+/** A larger file is not read to find out whether it is a link to a journal in another directory. */
+export const JOURNAL_LINK_BYTES_MAX: number = 32 * 1024;
 
 /** The files of the journal are created when there has been one small group for this many of their bytes. */
 export const JOURNAL_BYTES_PER_GROUP: number = 64 * 1024;
@@ -39,11 +57,20 @@ export const JOURNAL_FREE_SIZES_MIN = 8;
 /** Milliseconds after which the segments of a journal file are synced, even if it is not full. */
 export const JOURNAL_AGE_MS = 10_000;
 
-/** Segments that are written or synced for the journal at the same time. So its own writes find a free thread. */
+/** Segments that are synced for the journal at the same time. So its own writes find a free thread. */
 export const JOURNAL_PARALLEL_MAX = 2;
 
 /** Bytes of one segment that wait in memory after the journal has them. Then they are written. */
 export const HELD_WRITE_BYTES: number = 1024 * 1024;
+
+/** Memory of such bytes, over several segments, that is written at a time. A record may wait for a thread until that has ended. */
+export const HELD_WAVE_BYTES: number = 2 * 1024 * 1024;
+
+/** The same in segments. */
+export const HELD_WAVE_SEGMENTS_MAX = 32;
+
+/** The share of the memory for such bytes from which all segments are written. The rest takes the appends meanwhile. */
+export const HELD_WRITE_SHARE = 0.75;
 
 /** What the objects of one waiting append count, in addition to its buffer. */
 export const HELD_CHUNK_OVERHEAD_BYTES = 512;

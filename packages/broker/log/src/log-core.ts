@@ -2,29 +2,29 @@
  * The state of one log, which its parts share. Appends, reads, writes, checkpoints and retention each have a file of their
  * own and work on this state. The classes in `state/` own most of it; this class has the changes that span several of them.
  */
-import { ErrorCode, type PartitionIndex, SerialQueue, type TopicId } from '@ottla/base';
+import { type PartitionIndex, SerialQueue, type TopicId } from '@ottla/base';
 import type { IndexCache } from './caches/index-cache.ts';
 import { ReadAhead, type ReadAheadBudget } from './caches/read-ahead.ts';
 import type { ReadBuffers } from './caches/read-buffers.ts';
 import type { TailBudget } from './caches/tail-cache.ts';
 import { TailCache } from './caches/tail-cache.ts';
 import type { TrustedBytes } from './caches/trusted-bytes.ts';
+import type { CommitLoop } from './commit/commit-loop.ts';
 import type { DeletionRule } from './deletion/decide-starts.ts';
 import type { LogOwner } from './deletion/facts.ts';
 import type { FilePool } from './files/file-pool.ts';
 import { type SegmentName, SegmentSuffix, segmentFile } from './files/paths.ts';
 import type { WriteFiles } from './files/write-files.ts';
-import { PENDING_BYTES_MAX } from './limits.ts';
 import type { LogMetrics } from './log-metrics.ts';
-import type { RefusedAppend } from './outcomes/append-outcome.ts';
 import type { ReadOutcome, ReadRequest } from './outcomes/read-outcome.ts';
 import type { LogListener, LogState } from './partition-log.ts';
 import { ProducerStates } from './producers/producer-states.ts';
-import type { TurnEnd } from './scheduling/turn-end.ts';
 import { EpochCache } from './segments/epoch-cache.ts';
 import type { Segment } from './segments/segment.ts';
-import type { FlushPolicy, LogPorts, LogSettings } from './settings.ts';
+import type { LogPorts, LogSettings } from './settings.ts';
+import { CommitState } from './state/commit-state.ts';
 import { DamageRecord } from './state/damage-record.ts';
+import { DeletedFiles } from './state/deleted-files.ts';
 import { LogMarks } from './state/log-marks.ts';
 import { LogOffsets } from './state/log-offsets.ts';
 import { LogStatus } from './state/log-status.ts';
@@ -36,7 +36,7 @@ export interface LogShared {
   readonly ports: LogPorts;
   readonly filePool: FilePool;
   readonly writeFiles: WriteFiles;
-  readonly turnEnd: TurnEnd;
+  readonly commitLoop: CommitLoop;
   readonly indexCache: IndexCache;
   readonly tailBudget: TailBudget;
   readonly readAheadBudget: ReadAheadBudget;
@@ -60,12 +60,6 @@ export interface LogPlace {
   readonly topicId: TopicId;
   readonly partition: PartitionIndex;
   readonly directory: string;
-}
-
-/** A renamed file that waits for its removal. */
-export interface Deletion {
-  readonly path: string;
-  readonly dueMs: number;
 }
 
 /** The last checkpoint on the disk. */
@@ -95,29 +89,25 @@ export class LogCore {
   readonly segments: SegmentList = new SegmentList();
   readonly marks: LogMarks = new LogMarks();
   readonly damage: DamageRecord = new DamageRecord();
+  readonly deletedFiles: DeletedFiles = new DeletedFiles();
+  readonly commit: CommitState;
   readonly tail: TailCache;
   /** Runs one after another: everything that writes side files, or removes or truncates files. */
   readonly tasks: SerialQueue = new SerialQueue();
   #settings: LogSettings;
-  #flushPolicy: FlushPolicy;
-  /** The end of what was appended under policy `os`. */
-  #osEndOffset = 0;
   #listener = noListener;
-  #gapsAreNoted = false;
-  #pendingBytes = 0;
   #epochs = new EpochCache();
   /** The epoch in which this log leads its partition; -1 if it has received records of a leader since. */
   #leadingEpoch = -1;
   #producers = new ProducerStates();
   #ahead: ReadAhead | undefined;
   #checkpoint = firstCheckpoint;
-  #deletions: Deletion[] = [];
 
   constructor(shared: LogShared, place: LogPlace, settings: LogSettings) {
     this.shared = shared;
     this.place = place;
     this.#settings = settings;
-    this.#flushPolicy = settings.flushPolicy;
+    this.commit = new CommitState(settings.flushPolicy, shared.totals.pending);
     this.tail = new TailCache(shared.tailBudget);
   }
 
@@ -125,26 +115,8 @@ export class LogCore {
     return this.#settings;
   }
 
-  /** The policy that decides when an append is acknowledged. It becomes `os` only after the partition file says so. */
-  get flushPolicy(): FlushPolicy {
-    return this.#flushPolicy;
-  }
-
   get listener(): LogListener {
     return this.#listener;
-  }
-
-  /**
-   * Whether a durable file says that offsets may be missing between batches. Otherwise recovery would take a batch after
-   * a gap for a torn one.
-   */
-  get gapsAreNoted(): boolean {
-    return this.#gapsAreNoted;
-  }
-
-  /** Appended bytes that are not durable. */
-  get pendingBytes(): number {
-    return this.#pendingBytes;
   }
 
   get epochs(): EpochCache {
@@ -162,10 +134,6 @@ export class LogCore {
 
   get checkpoint(): Checkpoint {
     return this.#checkpoint;
-  }
-
-  get hasDeletions(): boolean {
-    return this.#deletions.length > 0;
   }
 
   get state(): LogState {
@@ -202,49 +170,13 @@ export class LogCore {
     return segmentFile(this.place.directory, segment, SegmentSuffix.log);
   }
 
-  /** Why an append of this size is refused; undefined if it is accepted. */
-  refusal(bytes: number): RefusedAppend | undefined {
-    if (this.state === 'open' && !this.rewinding) {
-      if (this.pendingBytes === 0 || this.pendingBytes + bytes <= PENDING_BYTES_MAX) return undefined;
-      return refused('busy', ErrorCode.KAFKA_STORAGE_ERROR, `${this.pendingBytes} bytes wait for the disk, try again`);
-    }
-    const where = `the log of ${this.place.topicId}-${this.place.partition}`;
-    const why = this.status.fault === undefined ? '' : `: ${this.status.fault.message}`;
-    if (this.state === 'noSpace')
-      return refused('noSpace', ErrorCode.KAFKA_STORAGE_ERROR, `${where} has no space on its volume${why}`);
-    if (this.state === 'failed') return refused('failed', ErrorCode.KAFKA_STORAGE_ERROR, `${where} has failed${why}`);
-    if (this.state === 'closed') return refused('closed', ErrorCode.NOT_LEADER_OR_FOLLOWER, `${where} is closed`);
-    return refused('busy', ErrorCode.KAFKA_STORAGE_ERROR, `${where} is being cut, try again`);
-  }
-
   listen(listener: LogListener): void {
     this.#listener = listener;
   }
 
-  /** A new flush policy applies only after `useFlushPolicy`. */
+  /** A new flush policy applies only after `commit.usePolicy`. */
   configure(settings: LogSettings): void {
     this.#settings = settings;
-  }
-
-  useFlushPolicy(policy: FlushPolicy): void {
-    if (policy === 'group') this.#osEndOffset = this.offsets.end;
-    this.#flushPolicy = policy;
-  }
-
-  /** The flush policy under which the bytes from an offset on may have been written. */
-  flushPolicyFrom(offset: number): FlushPolicy {
-    const isOs = this.#settings.flushPolicy === 'os' || this.#flushPolicy === 'os';
-    return isOs || offset < this.#osEndOffset ? 'os' : 'group';
-  }
-
-  noteGapsFile(): void {
-    this.#gapsAreNoted = true;
-  }
-
-  /** `bytes` is negative for bytes that became durable or were dropped. */
-  addPendingBytes(bytes: number): void {
-    this.#pendingBytes += bytes;
-    this.shared.totals.pending.add(bytes);
   }
 
   replaceEpochs(epochs: EpochCache): void {
@@ -265,27 +197,11 @@ export class LogCore {
     return this.#ahead;
   }
 
-  deleteLater(deletion: Deletion): void {
-    this.#deletions.push(deletion);
-  }
-
-  takeDueDeletions(nowMs: number): Deletion[] {
-    const due = this.#deletions.filter(({ dueMs }) => dueMs <= nowMs);
-    this.#deletions = this.#deletions.filter(({ dueMs }) => dueMs > nowMs);
-    return due;
-  }
-
   /** In memory, the log ends at `end`. The files are truncated afterwards. */
   moveEnd(end: number): void {
     this.tail.truncateAt(end);
     this.#ahead?.clear();
     this.offsets.truncateAt(end);
-  }
-
-  /** All records are about to be removed, so the next partition file says nothing about them. */
-  forgetMarks(): void {
-    this.marks.clear();
-    this.#osEndOffset = 0;
   }
 
   /** In memory, the log is empty and continues at `offset`. The files are removed afterwards. */
@@ -298,7 +214,7 @@ export class LogCore {
     this.#epochs = new EpochCache();
     this.#producers = new ProducerStates();
     if (offset > 0) this.#producers.noteMissingBatches();
-    this.#gapsAreNoted = false;
+    this.marks.forgetGapsFile();
   }
 
   /** This log leads its partition from now on. */
@@ -320,29 +236,12 @@ export class LogCore {
     if (this.#leadingEpoch >= 0) this.epochs.note(this.#leadingEpoch, this.offsets.end);
   }
 
-  noteHighWatermark(offset: number): void {
-    this.offsets.raiseHighWatermark(offset);
-    // This also forgets the transactions that have ended, even if nobody reads the log.
-    this.producers.firstUnstableOffset(this.offsets.highWatermark);
-  }
-
-  /** Advances the written end offset and informs the listener. */
-  advanceWritten(end: number): void {
-    this.offsets.noteWritten(end);
-    if (end <= this.status.reportedEndMax) this.#listener.onWritten?.(end as never);
-  }
-
   /** Advances the durable end offset, according to the flush policy, and informs the listener. */
   advanceDurable(): void {
     const { offsets } = this;
-    const end = this.#flushPolicy === 'group' ? offsets.syncedEnd : offsets.writtenEnd;
+    const end = this.commit.policy === 'group' ? offsets.syncedEnd : offsets.writtenEnd;
     if (end <= offsets.durableEnd || end > this.status.reportedEndMax) return;
     offsets.noteDurable(end);
     this.#listener.onDurable(end as never);
   }
-}
-
-/** The outcome of a refused append. */
-export function refused(reason: RefusedAppend['reason'], errorCode: ErrorCode, message: string): RefusedAppend {
-  return { kind: 'refused', reason, errorCode, message };
 }

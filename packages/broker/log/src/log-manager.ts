@@ -56,13 +56,15 @@ export interface LogManagerOptions {
 
 /** The journal, in which small groups of all logs share one sync. */
 export interface JournalOptions {
-  /** The size of both files together. */
+  /** The size to which both files together may grow. */
   readonly bytes: number;
-  /** The memory for bytes that are in the journal, but not yet in their segments. At the limit, logs sync their own groups. */
+  /** The memory for bytes that are in the journal, but not yet in their segments. At the limit, appends wait. */
   readonly heldBytesMax: number;
   readonly randomness: Randomness;
   /** Whether the files may be created, because every version that can open the directory knows them. */
   readonly isAllowed: () => boolean;
+  /** Another directory for the files, as an absolute path. Files that are created before it is allowed lie beside the logs. */
+  readonly ownDirectory?: { readonly path: string; readonly isAllowed: () => boolean } | undefined;
 }
 
 /** All partition logs of one data directory. Paths contain only ids, never names. */

@@ -17,6 +17,7 @@ export interface LogMetrics {
   readonly deletedOffsets: Counter;
   readonly compaction: CompactionMetrics;
   readonly journalWriteBytes: Distribution;
+  readonly journalFullSeconds: Count;
 }
 
 /** The metrics of compaction. */
@@ -32,7 +33,7 @@ export interface CompactionMetrics {
 /** Declares the metrics of the logs. */
 export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
   const histogram = (name: string, help: string, buckets: readonly number[]): Distribution =>
-    metrics.histogram({ name, help, buckets });
+    metrics.histogram({ name, help, buckets }).with({});
   const reads = metrics.counter({
     name: 'ottla_log_reads_total',
     help: 'Reads of logs, by the source of the bytes: the tail cache or files.',
@@ -72,6 +73,10 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
       'Bytes of one synced write to the journal, which has small groups of all logs.',
       groupBytes,
     ),
+    journalFullSeconds: metrics.counter({
+      name: 'ottla_log_journal_full_seconds_total',
+      help: 'Time in which appends waited because the journal was full. It grows when the segments are written more slowly than the journal.',
+    }),
   };
 }
 

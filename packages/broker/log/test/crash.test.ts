@@ -278,7 +278,8 @@ describe('power loss', () => {
   it('with a checkpoint: recovery reads only the data after it (FAULT-84)', async () => {
     const story = new Story({ segmentBytes: 2000 });
     await story.open();
-    for (let at = 0; at < 60; at += 1) await story.append(1, 50);
+    // The last of these begins a segment, which causes a checkpoint.
+    for (let at = 0; at < 49; at += 1) await story.append(1, 50);
     await story.rig.time.advance(10);
     await story.append(1);
     const disk = story.disk.killProcess();
@@ -298,7 +299,7 @@ describe('power loss', () => {
     const manager = await rig.open();
 
     const log = manager.get(topicId, partition);
-    expect(log?.endOffset).toBe(61);
+    expect(log?.endOffset).toBe(50);
     expect(log?.describe().segmentCount).toBeGreaterThan(3);
     // The last batch, once for the data and once for the producer states, each time with at most an index interval
     // before it.

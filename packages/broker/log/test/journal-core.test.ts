@@ -3,7 +3,8 @@ import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
 import { headerBytes } from '../src/journal/format.ts';
 import { JournalCore } from '../src/journal/journal-core.ts';
-import type { JournalEffect, JournalInput, JournalTask } from '../src/journal/journal-steps.ts';
+import type { Admission, JournalEffect, JournalInput, JournalTask } from '../src/journal/journal-steps.ts';
+import { JOURNAL_ERASE_MS } from '../src/limits.ts';
 
 interface Segment {
   readonly path: string;
@@ -40,14 +41,16 @@ class Model {
     end: 0,
     syncedEnd: 0,
   }));
-  readonly #records: Entry[][] = [];
+  /** The entries of this pass. */
+  readonly #taken: Entry[] = [];
+  readonly #generations = [0, 1];
+  #storedGeneration = 0;
   readonly #fileEnds = [headerBytes, headerBytes];
   #acknowledged: Entry[] = [];
-  #offered: Entry | undefined;
   #count = 0;
   #nowMs = 0;
   #hasTask = false;
-  #store: 'none' | 'running' | 'durable' | 'failed' = 'none';
+  #store: 'none' | 'running' | 'failed' = 'none';
 
   constructor(seed: number) {
     this.#chance = createSeededRandomness(seed);
@@ -63,19 +66,29 @@ class Model {
     else this.endOne();
   }
 
-  /** Whether the journal has taken the group. */
+  /** One pass of the commit loop. Returns whether the journal has taken a group. */
   offer(): boolean {
-    const segment = this.#chance.pick(this.#segments);
+    const admissions = this.#segments.slice(this.#chance.below(3)).map((segment) => this.#offerOf(segment));
+    this.step({ kind: 'passEnded', nowMs: this.#nowMs });
+    check(this.#taken.length === 0, 'the groups of a pass are stored at its end');
+    check(!admissions.includes('wait') || this.running.length > 0, 'a group waits only for running work');
+    if (admissions.includes('wait') && this.#store === 'none') this.seen.add('full');
+    return admissions.includes('taken');
+  }
+
+  #offerOf(segment: Segment): Admission {
     // A log takes no appends while it is being truncated.
-    if ([...this.releases.values()].some((release) => release.segment === segment)) return false;
+    if ([...this.releases.values()].some((release) => release.segment === segment)) return 'refused';
     const bytes = this.#chance.between(60, 400);
-    this.#offered = { segment, end: segment.end + bytes, number: this.#count++ };
-    this.step({ kind: 'group', segment, position: segment.end, bytes, heldBytes: 0, nowMs: this.#nowMs });
-    return segment.end === this.#offered.end;
+    const admission = this.core.offer(segment, segment.end, bytes, 0);
+    if (admission !== 'taken') return admission;
+    segment.end += bytes;
+    this.#taken.push({ segment, end: segment.end, number: this.#count++ });
+    return admission;
   }
 
   tick(): void {
-    this.#nowMs += 3000;
+    this.#nowMs += this.#chance.chance(0.1) ? JOURNAL_ERASE_MS : 3000;
     this.step({ kind: 'tick', nowMs: this.#nowMs, mayCreate: true });
   }
 
@@ -90,7 +103,7 @@ class Model {
     }
   }
 
-  step(input: JournalInput<Segment>): void {
+  step(input: JournalInput): void {
     for (const effect of this.core.step(input)) this.#perform(effect);
     this.#acknowledged = this.#acknowledged.filter(({ segment, end }) => end > segment.syncedEnd);
     const onDisk = this.#onDisk;
@@ -117,18 +130,8 @@ class Model {
 
   #perform(effect: JournalEffect<Segment>): void {
     this.seen.add(effect.kind === 'report' ? effect.event : effect.kind);
-    if (effect.kind === 'beginRecord') this.#records.push([]);
-    else if (effect.kind === 'addEntry') {
-      this.#records.at(-1)!.push(this.#offered!);
-      this.#offered!.segment.end = this.#offered!.end;
-    } else if (effect.kind === 'awaitTurn') this.running.push(() => this.step({ kind: 'turn' }));
-    else if (effect.kind === 'storeRecord') this.#storeRecord(effect);
-    else if (effect.kind === 'endRecord') {
-      check(effect.isDurable === (this.#store === 'durable'), 'a record is acknowledged if it was stored');
-      const entries = this.#records.shift()!;
-      if (effect.isDurable) this.#acknowledged.push(...entries);
-      if (effect.isDurable) this.#store = 'none';
-    } else if (effect.kind === 'released') this.#released(effect.id, effect.failure === undefined);
+    if (effect.kind === 'storeRecord') this.#storeRecord(effect);
+    else if (effect.kind === 'released') this.#released(effect.id, effect.failure === undefined);
     else if (effect.kind === 'closed') this.isClosed = true;
     else if (effect.kind !== 'wantTick' && effect.kind !== 'report' && effect.kind !== 'resumed') this.#start(effect);
   }
@@ -136,12 +139,16 @@ class Model {
   #storeRecord({ file, position, bytes }: Extract<JournalEffect<Segment>, { kind: 'storeRecord' }>): void {
     check(this.#store === 'none', 'a record is stored after the one before it is durable');
     check(position === this.#fileEnds[file] && position + bytes <= fileBytes, 'a record continues its file');
+    check(this.#generations[file]! >= this.#storedGeneration, 'a replay finds the records in their order');
+    this.#storedGeneration = this.#generations[file]!;
+    const entries = this.#taken.splice(0);
     this.#store = 'running';
     this.#fileEnds[file] = position + bytes;
     // Also a write that fails may reach the disk.
-    this.files[file]!.push(...this.#records[0]!);
+    this.files[file]!.push(...entries);
     this.running.push(() => {
-      this.#store = this.#fails() && this.#fails() ? 'failed' : 'durable';
+      this.#store = this.#fails() && this.#fails() ? 'failed' : 'none';
+      if (this.#store === 'none') this.#acknowledged.push(...entries);
       this.step({ kind: 'stored', failure: this.#store === 'failed' ? failure : undefined });
     });
   }
@@ -149,7 +156,7 @@ class Model {
   #released(id: number, isReleased: boolean): void {
     const { segment, position } = this.releases.get(id)!;
     this.releases.delete(id);
-    const left = [...this.#onDisk, ...this.#records.flat()].filter((entry) => entry.segment === segment);
+    const left = this.#onDisk.filter((entry) => entry.segment === segment);
     check(!isReleased || left.every(({ end }) => end <= position), 'no replay restores released bytes');
   }
 
@@ -170,6 +177,7 @@ class Model {
         return;
       }
       for (const { segment, end } of ends) segment.syncedEnd = end;
+      if (task.kind === 'clearFile') this.#generations[task.file] = task.clearing.generation;
       if (task.kind === 'clearFile' || task.kind === 'removeFile') {
         this.files[task.file] = task.kind === 'clearFile' ? [] : undefined;
         this.#fileEnds[task.file] = headerBytes;
@@ -219,7 +227,9 @@ describe('in any order of groups, ticks, releases and failures', () => {
       });
       for (const kind of model.seen) seen.add(kind);
     }
-    expect([...seen]).toEqual(expect.arrayContaining(['clearFile', 'not_created', 'failed', 'stuck', 'resumed']));
+    expect([...seen]).toEqual(
+      expect.arrayContaining(['clearFile', 'full', 'not_created', 'failed', 'stuck', 'resumed']),
+    );
   });
 
   it('an idle journal is emptied, and takes groups again unless its own files have failed', () => {

@@ -1,10 +1,11 @@
 /**
  * A power loss or a kill at every disk operation of logs with a journal. Acknowledged records exist afterwards, removed
- * ones do not return, and a further power loss removes nothing. INV-JOURNAL-1, INV-JOURNAL-2, INV-JOURNAL-3.
+ * ones do not return, and a further power loss removes nothing. INV-JOURNAL-1, INV-JOURNAL-2, INV-JOURNAL-3, INV-JOURNAL-4.
  */
 import type { Offset } from '@ottla/base';
 import { allLost, createSeededRandomness, enumerateCrashes, VirtualDisk } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
+import { JOURNAL_ERASE_MS } from '../src/index.ts';
 import { isJournal, isSegment, Story } from './journaled.ts';
 
 /** A record with this padding does not fit into a file of the small journal. */
@@ -50,6 +51,29 @@ describe('a crash at any step', () => {
 
     expect(story.clears).toBeGreaterThanOrEqual(3);
     await checkCrashes(story, 2);
+  });
+
+  it('of the same in a directory of its own', async () => {
+    const story = await Story.begin({ journal: { ownDirectory: { path: '/fast/journal', isAllowed: () => true } } });
+
+    for (let round = 0; round < 5; round += 1) await story.store([0], 300);
+    await story.rig.run(story.manager.close());
+
+    await checkCrashes(story, 2);
+  });
+
+  it('while the files are erased, and used again', async () => {
+    const story = await Story.begin();
+    for (let round = 0; round < 3; round += 1) await story.store([0], 300);
+    await story.rig.time.advance(JOURNAL_ERASE_MS - 3000);
+    const since = story.disk.boundary;
+
+    for (let round = 0; round < 2; round += 1) await story.store([0], 300);
+    await story.rig.time.advance(20_000);
+    for (let round = 0; round < 3; round += 1) await story.store([0], 300);
+
+    expect(story.records(since).filter(({ bytes }) => bytes.every((byte) => byte === 0))).toHaveLength(2);
+    await checkCrashes(story, since);
   });
 
   it('while segments are rolled, and large groups alternate with small ones', async () => {

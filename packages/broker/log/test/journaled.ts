@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 import type { JournalOptions, LogManager, LogManagerOptions, LogSettings, PartitionLog } from '../src/index.ts';
 import { batch, logsDirectory, Rig, readAll, smallJournal, topicId } from './rig.ts';
 
-export const isJournal = (path: string): boolean => /\/journal-[01]$/.test(path);
+export const isJournal = (path: string): boolean => /\/journal-[0-9a-f]+$/.test(path);
 export const isSegment = (path: string): boolean => path.endsWith('.log');
 
 /** The records of each partition, as `offset=value`. */

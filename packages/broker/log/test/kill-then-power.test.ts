@@ -107,6 +107,10 @@ describe('a kill at any step, then reads, then a power loss', () => {
 it('segments that recovery deleted remain deleted after another power loss (FAULT-67, FAULT-77)', async () => {
   const rig = await recorded({ segmentBytes: 220, flushPolicy: 'os' });
   const { log } = await rig.withManager();
+  // The checkpoint of the new segment syncs nothing before the crash.
+  const open = rig.disk.open.bind(rig.disk);
+  rig.disk.open = async (path, mode) =>
+    Object.assign(await open(path, mode), { sync: () => new Promise<void>(() => undefined) });
   for (const value of ['a', 'b', 'c', 'd']) rig.append(log, batch({ values: [value] }));
   await rig.time.runUntil(() => log.durableEndOffset === 4);
   // The first segment never reached the medium, but the second one did.

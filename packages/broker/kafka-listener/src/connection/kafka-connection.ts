@@ -300,11 +300,11 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
     else if (answer.chunks !== undefined) this.#releaseFrame(answer);
     if (answer.exclusive && answer.chunks === undefined) this.#hold(Hold.exclusive);
     if (answer.waits && this.#answers.waiting >= fetchesWaitingPerConnectionMax) this.#hold(Hold.waits);
-    if (!this.#mayBeginNext) this.#hold(Hold.inFlight);
+    if (!this.#mayBeginNext()) this.#hold(Hold.inFlight);
   }
 
   /** After the client has closed its write side, one is in flight at a time: a failed write then shows early that it has disconnected. */
-  get #mayBeginNext(): boolean {
+  #mayBeginNext(): boolean {
     const inFlightMax = this.inputEnded ? 1 : requestsInFlightPerConnectionMax;
     return this.#answers.length < inFlightMax && this.#heldRequestBytes < requestBytesInFlightPerConnectionMax;
   }
@@ -353,7 +353,7 @@ export class KafkaConnection implements ConnectionHandler, AnswerOwner {
   #flush(): void {
     if (this.#closed || (this.#holds & Hold.output) !== 0) return;
     if (!this.#answers.write()) this.#hold(Hold.output);
-    if (this.#mayBeginNext) this.#release(Hold.inFlight);
+    if (this.#mayBeginNext()) this.#release(Hold.inFlight);
     if (!this.#answers.lastIsExclusive) this.#release(Hold.exclusive);
     if ((this.#holds & Hold.waits) !== 0 && this.#answers.waiting < fetchesWaitingPerConnectionMax)
       this.#release(Hold.waits);

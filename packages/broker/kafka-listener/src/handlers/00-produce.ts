@@ -65,11 +65,13 @@ const handler: ApiHandler<ProduceRequest, ProduceResponseInput> = {
       transactionalId,
       addsPartitions,
       partitions: readable,
-      bufferRef: call.frameRef,
+      bufferRef: call.takeFrame(),
     };
     const cancel = call.listener.services.produce.produce(call.caller, requested, (results) =>
       call.resume(() => produced(results)),
     );
+    // Each batch is copied or retained now. The next request gets this memory while the processor's caches still have it.
+    requested.bufferRef?.release();
     call.whenGone(cancel);
   },
 };

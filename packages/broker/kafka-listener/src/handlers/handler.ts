@@ -58,10 +58,10 @@ export interface KafkaCall {
   /** Registers what to call when the client closes its write side. It is called immediately if that has happened. */
   whenEnded(answerNow: () => void): void;
   /**
-   * The pooled memory of the request's frame, if it has any. A handler that keeps views of it after the response must
-   * retain it.
+   * The pooled memory of the request's frame, if it has any. The caller takes over the connection's reference, which
+   * would otherwise be released with the response.
    */
-  readonly frameRef: BufferRef | undefined;
+  takeFrame(): BufferRef | undefined;
   /** Why the records of a produce request were skipped while it arrived; undefined if they are there. */
   readonly recordsRefused: string | undefined;
   /** The response uses this much response memory, and these buffers, until it is sent. */
@@ -106,7 +106,7 @@ export interface ApiHandler<Request, Response> {
   readonly exclusive?: boolean;
   /**
    * Parts of the request are used after `handle` has returned: by the handler until the response, and later by the
-   * holders of `frameRef`.
+   * holders of the result of `takeFrame`.
    */
   readonly keepsFrame?: boolean;
   /** The request may wait for an event. A connection may have only a few of these in flight. */

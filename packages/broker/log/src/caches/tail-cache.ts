@@ -144,8 +144,8 @@ export class TailCache {
    */
   add(appended: AppendedBytes, committedEnd: number): void {
     const { bytes, bufferRef, startOffset, endOffset } = appended;
-    if (this.#isUnread) {
-      this.clear();
+    if (this.#isUnread()) {
+      if (this.#bytes > 0) this.clear();
       bufferRef?.release();
       return;
     }
@@ -155,7 +155,7 @@ export class TailCache {
     this.#bytes += chunk.bytes.length;
     if (this.#bytes > TAIL_CACHE_LOG_BYTES_MAX) this.#budget.oversized.add(this);
     this.#budget.add(chunk);
-    while (this.#bytes > TAIL_CACHE_LOG_BYTES_MAX && this.#firstEnd <= committedEnd) this.dropFirst();
+    while (this.#bytes > TAIL_CACHE_LOG_BYTES_MAX && this.#firstEnd() <= committedEnd) this.dropFirst();
   }
 
   /** Drops the oldest chunk. */
@@ -187,7 +187,7 @@ export class TailCache {
 
   /** Drops the chunks that end at or before an offset. */
   dropBefore(offset: number): void {
-    while (this.#firstEnd <= offset) this.dropFirst();
+    while (this.#firstEnd() <= offset) this.dropFirst();
   }
 
   clear(): void {
@@ -208,14 +208,14 @@ export class TailCache {
     return taken;
   }
 
-  get #isUnread(): boolean {
+  #isUnread(): boolean {
     return (
       this.#bytesSinceRead >= TAIL_UNREAD_BYTES && this.#budget.upkeeps - this.#readAtUpkeep >= TAIL_UNREAD_UPKEEPS
     );
   }
 
   /** The end offset of the first chunk; infinite without chunks. */
-  get #firstEnd(): number {
+  #firstEnd(): number {
     return this.#chunks[this.#first]?.endOffset ?? Number.POSITIVE_INFINITY;
   }
 
@@ -232,8 +232,9 @@ export class TailCache {
   }
 
   #forget(chunk: TailChunk): void {
+    const wasOversized = this.#bytes > TAIL_CACHE_LOG_BYTES_MAX;
     this.#bytes -= chunk.bytes.length;
-    if (this.#bytes <= TAIL_CACHE_LOG_BYTES_MAX) this.#budget.oversized.delete(this);
+    if (wasOversized && this.#bytes <= TAIL_CACHE_LOG_BYTES_MAX) this.#budget.oversized.delete(this);
     this.#budget.dropped(chunk);
     chunk.bytes = noBytes;
     chunk.bufferRef?.release();

@@ -133,8 +133,7 @@ export class TrustedFile {
   }
 
   /** These bytes were appended a moment ago. The journal may still have them. */
-  add(from: number, to: number): void {
-    const nowMs = this.#clock.monotonicMs();
+  add(from: number, to: number, nowMs: number = this.#clock.monotonicMs()): void {
     const youngMs = nowMs - this.#trustMs * TRUSTED_SPAN_SHARE;
     this.#usedMs = nowMs;
     for (const span of this.#spans) {

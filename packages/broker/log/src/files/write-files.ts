@@ -62,6 +62,8 @@ export class WriteFiles {
 
   /** The writer is using its file. */
   used(writer: FileUser): void {
+    // The order matters only near the limit, and keeping it would cost each write.
+    if (2 * this.#writers.size < this.#filesMax && this.#writers.has(writer)) return;
     this.#closing.delete(writer);
     this.#writers.delete(writer);
     this.#writers.add(writer);

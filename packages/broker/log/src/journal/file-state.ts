@@ -1,21 +1,33 @@
 /** What `JournalCore` knows about one file: its records, and the segments that depend on them. */
 import { assert } from '@ottla/base';
+import { JOURNAL_ERASE_MS, JOURNAL_FIRST_FILE_BYTES, JOURNAL_GROWTH } from '../limits.ts';
 import { entryHeadBytes, headerBytes, recordHeadBytes } from './format.ts';
-import type { FileIndex, JournalSegment } from './journal-steps.ts';
+import type { Clearing, FileIndex, JournalSegment } from './journal-steps.ts';
 
 export class FileState<Segment extends JournalSegment> {
   readonly index: FileIndex;
-  readonly #sizeBytes: number;
+  readonly #sizeBytesMax: number;
+  /** usedBytes <= sizeBytes <= sizeBytesMax. */
+  #sizeBytes: number;
   /** By path, with the end of the last entry. */
   readonly #segments = new Map<string, { readonly segment: Segment; end: number }>();
   #usedBytes = headerBytes;
-  #openRecords = 0;
+  /** The end of all records since the file last consisted of zeros, and the time of the first one. */
+  #dirtyEnd = 0;
+  #dirtySinceMs = Number.POSITIVE_INFINITY;
+  #isErasureDue = false;
+  #wasFull = false;
   #mayExist = false;
   #isSettled = false;
 
-  constructor(index: FileIndex, sizeBytes: number) {
+  constructor(index: FileIndex, sizeBytesMax: number) {
     this.index = index;
-    this.#sizeBytes = sizeBytes;
+    this.#sizeBytesMax = sizeBytesMax;
+    this.#sizeBytes = Math.min(sizeBytesMax, JOURNAL_FIRST_FILE_BYTES);
+  }
+
+  get sizeBytes(): number {
+    return this.#sizeBytes;
   }
 
   /** The end of its records, written or not. */
@@ -27,9 +39,9 @@ export class FileState<Segment extends JournalSegment> {
     return this.#segments.size === 0;
   }
 
-  /** Whether a record is neither durable nor given up. */
-  get hasOpenRecords(): boolean {
-    return this.#openRecords > 0;
+  /** Whether it has records, or old ones that must be erased. */
+  get needsClearing(): boolean {
+    return !this.isEmpty || this.#isErasureDue;
   }
 
   /** True from the first attempt to create the file until its removal is durable. */
@@ -55,14 +67,13 @@ export class FileState<Segment extends JournalSegment> {
     return (this.#segments.get(path)?.end ?? 0) > position;
   }
 
-  /** Whether a group fits, also if it begins a record. */
-  hasRoom(segment: Segment, bytes: number): boolean {
-    return this.#usedBytes + recordHeadBytes + entryHeadBytes + segment.name.length + bytes <= this.#sizeBytes;
+  /** Whether a group fits behind a position, also if it begins a record. */
+  hasRoom(segment: Segment, bytes: number, position: number): boolean {
+    return position + recordHeadBytes + entryHeadBytes + segment.name.length + bytes <= this.#sizeBytes;
   }
 
   beginRecord(): void {
     this.#usedBytes += recordHeadBytes;
-    this.#openRecords += 1;
   }
 
   addEntry(segment: Segment, position: number, bytes: number): void {
@@ -74,8 +85,17 @@ export class FileState<Segment extends JournalSegment> {
     else this.#segments.set(segment.path, { segment, end: position + bytes });
   }
 
-  endRecord(): void {
-    this.#openRecords -= 1;
+  endRecord(nowMs: number): void {
+    this.#dirtyEnd = Math.max(this.#dirtyEnd, this.#usedBytes);
+    this.#dirtySinceMs = Math.min(this.#dirtySinceMs, nowMs);
+  }
+
+  noteTime(nowMs: number): void {
+    this.#isErasureDue ||= nowMs - this.#dirtySinceMs >= JOURNAL_ERASE_MS;
+  }
+
+  noteFull(): void {
+    this.#wasFull = true;
   }
 
   noteCreating(): void {
@@ -86,15 +106,28 @@ export class FileState<Segment extends JournalSegment> {
     this.#isSettled = true;
   }
 
-  noteCleared(): void {
-    assert(!this.isNeeded && !this.hasOpenRecords, 'a file loses its records only after their segments are synced');
+  planClearing(generation: number, mayGrow: boolean): Clearing {
+    const sizeBytes = Math.min(this.#sizeBytesMax, this.#sizeBytes * (this.#wasFull && mayGrow ? JOURNAL_GROWTH : 1));
+    return { generation, sizeBytes, erasedEnd: this.#isErasureDue ? this.#dirtyEnd : 0 };
+  }
+
+  noteCleared({ sizeBytes, erasedEnd }: Omit<Clearing, 'generation'>): void {
+    assert(!this.isNeeded, 'a file loses its records only after their segments are synced');
+    assert(sizeBytes >= this.#sizeBytes, 'a file of the journal does not shrink');
+    this.#sizeBytes = sizeBytes;
     this.#usedBytes = headerBytes;
     this.#segments.clear();
     this.#isSettled = false;
+    this.#wasFull = false;
+    if (erasedEnd === 0) return;
+    assert(erasedEnd === this.#dirtyEnd, 'a file takes no record while it is erased');
+    this.#dirtyEnd = 0;
+    this.#dirtySinceMs = Number.POSITIVE_INFINITY;
+    this.#isErasureDue = false;
   }
 
   noteRemoved(): void {
-    this.noteCleared();
+    this.noteCleared({ sizeBytes: this.#sizeBytes, erasedEnd: this.#dirtyEnd });
     this.#mayExist = false;
   }
 }

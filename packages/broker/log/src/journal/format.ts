@@ -9,6 +9,7 @@
  * data is taken for a record.
  */
 import type { Crc32c } from '@ottla/base';
+import { crcOfBatches } from './record-crc.ts';
 
 /** One sector, so that a crash leaves the old header or the new one. */
 export const headerBytes = 512;
@@ -67,7 +68,7 @@ export class RecordEncoder {
     this.#crc32c = crc32c;
   }
 
-  /** The chunks of the record. They are valid until the next call. */
+  /** The chunks of the record. They are valid until the next call. The entries consist of verified batches. */
   encode(marker: Uint8Array, entries: readonly JournalEntry[]): Uint8Array[] {
     let at = recordHeadBytes;
     let dataBytes = 0;
@@ -87,7 +88,7 @@ export class RecordEncoder {
     let crc = this.#crc32c(this.#head.subarray(12, at));
     for (const { chunks } of entries)
       for (const chunk of chunks) {
-        crc = this.#crc32c(chunk, crc);
+        crc = crcOfBatches(chunk, crc);
         record.push(chunk);
       }
     this.#view.setUint32(markerBytes, crc);

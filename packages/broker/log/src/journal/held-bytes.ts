@@ -1,5 +1,5 @@
 /** The end of a segment that is in the journal and in memory, but not yet in the segment's file. */
-import { type BufferRef, type FileHandle, releaseAll } from '@ottla/base';
+import { assert, type BufferRef, type FileHandle, releaseAll } from '@ottla/base';
 import { HELD_CHUNK_OVERHEAD_BYTES } from '../limits.ts';
 
 /** Appended bytes, with the references that keep their memory valid. */
@@ -12,7 +12,9 @@ export interface Group {
 export class HeldBytes {
   /** The sum of `memoryBytes` over all segments. */
   readonly #total: { memoryBytes: number };
-  #groups: Group[] = [];
+  /** One reference for each chunk. */
+  readonly #chunks: Uint8Array[] = [];
+  readonly #bufferRefs: BufferRef[] = [];
   #start = 0;
   /** The position after the last byte. */
   end = 0;
@@ -23,34 +25,31 @@ export class HeldBytes {
   }
 
   get isEmpty(): boolean {
-    return this.#groups.length === 0;
+    return this.#chunks.length === 0;
   }
 
   /** Takes over the references of the group, which continues the held bytes. */
   add(group: Group, position: number): void {
     if (this.isEmpty) this.#start = position;
-    this.#groups.push(group);
+    else assert(position === this.end, 'held bytes have no gap');
+    for (const chunk of group.chunks) this.#chunks.push(chunk);
+    for (const bufferRef of group.bufferRefs) this.#bufferRefs.push(bufferRef);
+    assert(this.#chunks.length === this.#bufferRefs.length, 'each held chunk has a reference');
     this.end = position + group.bytes;
-    this.#charge(memoryOf(group));
+    this.#charge(memoryOf(group.bufferRefs));
   }
 
   /** Writes what is held now, and releases it. One call at a time. After an error everything is still held. */
   async writeTo(file: FileHandle): Promise<void> {
-    const count = this.#groups.length;
-    if (count === 0) return;
-    const chunks: Uint8Array[] = [];
-    for (const group of this.#groups) chunks.push(...group.chunks);
+    if (this.isEmpty) return;
+    const { end } = this;
+    const chunks = this.#chunks.slice();
     await file.write(chunks, this.#start);
-    this.drop(count);
+    this.#release(chunks.length, end);
   }
 
-  /** Releases the first groups. */
-  drop(count: number = this.#groups.length): void {
-    for (const group of this.#groups.splice(0, count)) {
-      this.#start += group.bytes;
-      this.#charge(-memoryOf(group));
-      releaseAll(group.bufferRefs);
-    }
+  drop(): void {
+    this.#release(this.#chunks.length, this.end);
   }
 
   /** Reads like `file.read`, as if the held bytes were in the file. */
@@ -66,12 +65,20 @@ export class HeldBytes {
 
   #copy(target: Uint8Array, position: number): void {
     let at = this.#start - position;
-    for (const { chunks } of this.#groups)
-      for (const chunk of chunks) {
-        if (at >= target.length) return;
-        if (at + chunk.length > 0) target.set(chunk.subarray(Math.max(0, -at), target.length - at), Math.max(0, at));
-        at += chunk.length;
-      }
+    for (const chunk of this.#chunks) {
+      if (at >= target.length) return;
+      if (at + chunk.length > 0) target.set(chunk.subarray(Math.max(0, -at), target.length - at), Math.max(0, at));
+      at += chunk.length;
+    }
+  }
+
+  /** Releases the first chunks, which end at this position. */
+  #release(count: number, end: number): void {
+    const bufferRefs = this.#bufferRefs.splice(0, count);
+    this.#chunks.splice(0, count);
+    this.#start = end;
+    this.#charge(-memoryOf(bufferRefs));
+    releaseAll(bufferRefs);
   }
 
   #charge(bytes: number): void {
@@ -80,7 +87,7 @@ export class HeldBytes {
   }
 }
 
-function memoryOf({ bufferRefs }: Group): number {
+function memoryOf(bufferRefs: readonly BufferRef[]): number {
   let bytes = 0;
   for (const { memoryBytes } of bufferRefs) bytes += memoryBytes + HELD_CHUNK_OVERHEAD_BYTES;
   return bytes;

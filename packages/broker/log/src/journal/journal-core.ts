@@ -3,7 +3,8 @@
  * records. `journal.ts` performs the effects.
  *
  * The active file takes entries. When it is full or old, the files change places. Then the segments of the older file are
- * synced, and it is cleared. If a segment fails, the journal is stuck: it takes no groups, and tries again with each tick.
+ * synced, and it is cleared. Groups wait if the active file is full before that has ended. If a segment fails, the journal is
+ * stuck: it takes no groups, and tries again with each tick.
  *
  * ```
  *           enough small groups          failure of its own files, or close
@@ -16,15 +17,15 @@
 import { assert, unreachable } from '@ottla/base';
 import { JOURNAL_AGE_MS, JOURNAL_BYTES_PER_GROUP, JOURNAL_FREE_SIZES_MIN, JOURNAL_GROUP_BYTES_MAX } from '../limits.ts';
 import { FileState } from './file-state.ts';
-import type { Failure, JournalEffect, JournalInput, JournalSegment, JournalTask } from './journal-steps.ts';
-import { RecordQueue } from './record-queue.ts';
+import { headerBytes } from './format.ts';
+import type { Admission, Failure, JournalEffect, JournalInput, JournalSegment, JournalTask } from './journal-steps.ts';
 
-type Input<Segment, Kind> = Extract<JournalInput<Segment>, { readonly kind: Kind }>;
-type Release = Input<never, 'release'>;
+type Input<Kind> = Extract<JournalInput, { readonly kind: Kind }>;
+type Release = Input<'release'>;
 
 /** The task that runs, and who waits for it. */
 interface Running {
-  readonly kind: JournalTask<never>['kind'];
+  readonly task: JournalTask<unknown>;
   /** Whether the journal itself wants it. Only then does its failure make the journal stuck. */
   readonly isOwn: boolean;
   /** These fail with it. A release that arrives later gets an attempt of its own. */
@@ -34,7 +35,12 @@ interface Running {
 export class JournalCore<Segment extends JournalSegment> {
   readonly #bytes: number;
   readonly #heldBytesMax: number;
-  readonly #records = new RecordQueue<Segment>();
+  /** The position of the record that takes the groups of this pass, in the active file. */
+  #collectingAt: number | undefined;
+  /** The file whose last record is in flight. No record collects meanwhile, so only the last one can be torn. */
+  #storing: FileState<Segment> | undefined;
+  /** That of the file which was cleared last. The files are created with their indexes as generations. */
+  #generation = 1;
   #active: FileState<Segment>;
   #older: FileState<Segment>;
   #phase: 'absent' | 'open' | 'ended' = 'absent';
@@ -46,6 +52,9 @@ export class JournalCore<Segment extends JournalSegment> {
   #releases: Release[] = [];
   /** Small groups that the logs have synced themselves while there were no files. */
   #smallGroups = 0;
+  #hasWantedTick = false;
+  /** A tick came during a task. Under full load all of them do, and the free space must still be checked. */
+  #hasMissedTick = false;
   #activeSinceMs = 0;
   #hasSpace = true;
   #isStuck = false;
@@ -65,6 +74,11 @@ export class JournalCore<Segment extends JournalSegment> {
     return this.#active.isEmpty && this.#older.isEmpty;
   }
 
+  /** Whether a record or a task is in flight. */
+  get isWorking(): boolean {
+    return this.#storing !== undefined || this.#running !== undefined;
+  }
+
   /** The segments with entries. One that has entries in both files is listed twice. */
   get segments(): Segment[] {
     return [...this.#older.segments, ...this.#active.segments];
@@ -75,24 +89,45 @@ export class JournalCore<Segment extends JournalSegment> {
     return this.#active.segmentOf(path) ?? this.#older.segmentOf(path);
   }
 
-  step(input: JournalInput<Segment>): readonly JournalEffect<Segment>[] {
+  /** `heldBytes` is the memory of all bytes that are in the journal, but not in their segments. The effects follow with `passEnded`. */
+  offer(segment: Segment, position: number, bytes: number, heldBytes: number): Admission {
+    if (bytes > JOURNAL_GROUP_BYTES_MAX) return 'refused';
+    if (this.#phase === 'absent') this.#smallGroups += 1;
+    if (this.#phase !== 'open' || this.#isStuck || !this.#hasSpace) return 'refused';
+    if (!this.#active.hasRoom(segment, bytes, headerBytes)) return 'refused';
+    if (this.#storing !== undefined || heldBytes >= this.#heldBytesMax) return 'wait';
+    if (!this.#active.hasRoom(segment, bytes, this.#active.usedBytes)) {
+      this.#active.noteFull();
+      if (this.#collectingAt !== undefined) return 'wait';
+      this.#wantsEmptying = true;
+      if (!this.#maySwitch) return 'wait';
+      this.#switch();
+    }
+    if (this.#collectingAt === undefined) {
+      this.#collectingAt = this.#active.usedBytes;
+      this.#active.beginRecord();
+    }
+    this.#active.addEntry(segment, position, bytes);
+    return 'taken';
+  }
+
+  step(input: JournalInput): readonly JournalEffect<Segment>[] {
+    assert(this.#collectingAt === undefined || input.kind === 'passEnded', 'nothing interrupts a pass');
     this.#effects = [];
     this.#take(input);
     if (this.#running === undefined) this.#plan();
     return this.#effects;
   }
 
-  #take(input: JournalInput<Segment>): void {
+  #take(input: JournalInput): void {
     switch (input.kind) {
-      case 'group':
-        this.#offer(input);
-        break;
-      case 'turn':
-        this.#records.storeNext(this.#effects);
+      case 'passEnded':
+        this.#passEnded(input.nowMs);
         break;
       case 'stored':
+        assert(this.#storing !== undefined, 'a record ends after it has begun');
+        this.#storing = undefined;
         if (input.failure !== undefined) this.#fail(input.failure);
-        this.#records.end(input.failure === undefined, this.#effects);
         break;
       case 'tick':
         this.#tick(input);
@@ -119,31 +154,32 @@ export class JournalCore<Segment extends JournalSegment> {
     }
   }
 
-  #offer({ segment, position, bytes, heldBytes, nowMs }: Input<Segment, 'group'>): void {
-    if (bytes > JOURNAL_GROUP_BYTES_MAX) return;
-    if (this.#phase === 'absent') {
-      this.#smallGroups += 1;
-      if (this.#smallGroups === this.#groupsMin) this.#effects.push({ kind: 'wantTick' });
+  #passEnded(nowMs: number): void {
+    if (!this.#hasWantedTick && this.#smallGroups >= this.#groupsMin) {
+      this.#hasWantedTick = true;
+      this.#effects.push({ kind: 'wantTick' });
     }
-    if (this.#phase !== 'open' || this.#isStuck || !this.#hasSpace || heldBytes >= this.#heldBytesMax) return;
-    if (!this.#active.hasRoom(segment, bytes) && this.#maySwitch) {
-      this.#switch();
-      this.#wantsEmptying = true;
-    }
-    if (!this.#active.hasRoom(segment, bytes)) return;
-    if (this.#active.isEmpty) this.#activeSinceMs = nowMs;
-    this.#records.prepare(this.#active, this.#effects);
-    this.#active.addEntry(segment, position, bytes);
-    this.#effects.push({ kind: 'addEntry' });
+    const position = this.#collectingAt;
+    if (position === undefined) return;
+    assert(this.#storing === undefined, 'one record is stored at a time');
+    const file = this.#active;
+    if (position === headerBytes) this.#activeSinceMs = nowMs;
+    file.endRecord(nowMs);
+    this.#collectingAt = undefined;
+    this.#storing = file;
+    this.#effects.push({ kind: 'storeRecord', file: file.index, position, bytes: file.usedBytes - position });
   }
 
   /** A node that hardly writes does not pay for the files. */
   get #groupsMin(): number {
-    return Math.ceil(this.#bytes / JOURNAL_BYTES_PER_GROUP);
+    return Math.ceil((2 * this.#active.sizeBytes) / JOURNAL_BYTES_PER_GROUP);
   }
 
-  #tick({ nowMs, mayCreate }: Input<Segment, 'tick'>): void {
-    if (this.#running !== undefined || this.#wantsEmptying || this.#releases.length > 0) return;
+  #tick({ nowMs, mayCreate }: Input<'tick'>): void {
+    this.#active.noteTime(nowMs);
+    this.#older.noteTime(nowMs);
+    this.#hasMissedTick = this.#running !== undefined || this.#wantsEmptying || this.#releases.length > 0;
+    if (this.#hasMissedTick) return;
     if (this.#phase === 'ended') this.#wantsEmptying = this.#isStuck;
     else if (this.#phase === 'open') {
       this.#round = { nowMs, hasSwitched: false };
@@ -154,13 +190,16 @@ export class JournalCore<Segment extends JournalSegment> {
 
   /** Acknowledged bytes must find room in their segments, so the journal pauses long before the volume is full. */
   #spaceChecked(freeBytes: number): void {
-    assert(this.#running?.kind === 'checkSpace', 'the free space is reported after it was asked for');
+    assert(this.#running?.task.kind === 'checkSpace', 'the free space is reported after it was asked for');
+    this.#hasMissedTick = false;
     this.#hasSpace = freeBytes >= JOURNAL_FREE_SIZES_MIN * this.#bytes;
     this.#taskEnded(undefined);
     if (this.#phase !== 'absent' || !this.#hasSpace) return;
+    // The removal after a failed attempt has switched the files. A replay would take the first records for the later ones.
+    if (this.#active.index !== 0) this.#switch();
     this.#active.noteCreating();
     this.#older.noteCreating();
-    this.#start({ kind: 'createFiles' });
+    this.#start({ kind: 'createFiles', sizeBytes: this.#active.sizeBytes });
   }
 
   #taskEnded(failure: Failure | undefined): void {
@@ -172,14 +211,16 @@ export class JournalCore<Segment extends JournalSegment> {
       return;
     }
     this.#wantsEmptying ||= running.isOwn;
-    if (running.kind === 'createFiles' && this.#phase === 'absent') this.#phase = 'open';
-    else if (running.kind === 'settle') this.#older.noteSettled();
-    else if (running.kind === 'clearFile') this.#older.noteCleared();
-    else if (running.kind === 'removeFile') this.#older.noteRemoved();
+    const { task } = running;
+    if (task.kind === 'createFiles' && this.#phase === 'absent') this.#phase = 'open';
+    else if (task.kind === 'settle') this.#older.noteSettled();
+    else if (task.kind === 'clearFile') this.#older.noteCleared(task.clearing);
+    else if (task.kind === 'removeFile') this.#older.noteRemoved();
     this.#answerReleases();
   }
 
-  #taskFailed({ kind, isOwn, releases }: Running, failure: Failure): void {
+  #taskFailed({ task: { kind }, isOwn, releases }: Running, failure: Failure): void {
+    this.#hasMissedTick = false;
     this.#round = undefined;
     if (kind === 'createFiles' || (kind === 'checkSpace' && this.#phase === 'absent')) {
       this.#smallGroups = 0;
@@ -217,8 +258,9 @@ export class JournalCore<Segment extends JournalSegment> {
       if (this.#round !== undefined) this.#round.hasSwitched = true;
       this.#switch();
     }
-    if (!this.#older.isEmpty) {
-      this.#empty('clearFile');
+    if (this.#older.needsClearing) {
+      if (this.#hasMissedTick && this.#wantsEmptying) this.#start({ kind: 'checkSpace' });
+      else this.#empty('clearFile');
       return;
     }
     if (this.#round !== undefined && this.#isStuck) {
@@ -237,12 +279,18 @@ export class JournalCore<Segment extends JournalSegment> {
 
   #empty(kind: 'clearFile' | 'removeFile'): void {
     const file = this.#older;
-    if (file.hasOpenRecords) return;
-    this.#start(file.isNeeded ? { kind: 'settle', segments: file.segments } : { kind, file: file.index });
+    if (file === this.#storing) return;
+    if (file.isNeeded) this.#start({ kind: 'settle', segments: file.segments });
+    else if (kind === 'removeFile') this.#start({ kind, file: file.index });
+    else {
+      this.#generation += 1;
+      this.#start({ kind, file: file.index, clearing: file.planClearing(this.#generation, this.#hasSpace) });
+    }
   }
 
   #start(task: JournalTask<Segment>): void {
-    this.#running = { kind: task.kind, isOwn: this.#wantsEmptying, releases: this.#releases.slice() };
+    assert(this.#running === undefined, 'one task runs at a time');
+    this.#running = { task, isOwn: this.#wantsEmptying, releases: this.#releases.slice() };
     this.#wantsEmptying = false;
     this.#effects.push(task);
   }
@@ -253,7 +301,7 @@ export class JournalCore<Segment extends JournalSegment> {
   }
 
   get #maySwitch(): boolean {
-    return this.#older.isEmpty && !this.#active.isEmpty;
+    return !this.#older.needsClearing && this.#active.needsClearing;
   }
 
   #switch(): void {

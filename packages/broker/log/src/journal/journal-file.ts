@@ -1,17 +1,16 @@
 /**
- * One of the two files of the journal. It is filled with zeros when it is created, so a record changes neither its size
+ * One of the two files of the journal. It is filled with zeros when it is created or grows, so a record changes neither its size
  * nor its blocks. The file system then has nothing to sync but the record, which takes half as long as after an append.
  */
-import type { Crc32c, FileHandle, FileSystem, Randomness } from '@ottla/base';
+import type { FileHandle, Randomness } from '@ottla/base';
 import { temporarySuffix } from '../files/paths.ts';
-import { removeIfPresent } from '../files/side-file.ts';
 import { SCAN_CHUNK_BYTES } from '../limits.ts';
 import { encodeHeader, headerBytes, markerBytes } from './format.ts';
+import { directoryOf, type LinkPorts, removeJournalFile, writeLink } from './journal-link.ts';
+import type { Clearing } from './journal-steps.ts';
 
 /** The ports and the directory of a journal. */
-export interface JournalPlace {
-  readonly files: FileSystem;
-  readonly crc32c: Crc32c;
+export interface JournalPlace extends LinkPorts {
   readonly randomness: Randomness;
   readonly directory: string;
 }
@@ -24,33 +23,35 @@ export function journalPaths(directory: string): readonly [string, string] {
 export class JournalFile {
   readonly #place: JournalPlace;
   readonly #path: string;
-  readonly #sizeBytes: number;
-  #generation: number;
+  #sizeBytes = 0;
+  #isLink = false;
   #file: FileHandle | undefined;
   readonly marker: Uint8Array = new Uint8Array(markerBytes);
 
-  constructor(place: JournalPlace, index: 0 | 1, sizeBytes: number) {
+  constructor(place: JournalPlace, index: 0 | 1) {
     this.#place = place;
     this.#path = journalPaths(place.directory)[index];
-    this.#sizeBytes = sizeBytes;
-    this.#generation = index;
   }
 
-  async create(): Promise<void> {
+  async create(generation: number, sizeBytes: number, ownDirectory: string | undefined): Promise<void> {
     const { files, directory } = this.#place;
-    const zeros = new Uint8Array(Math.min(SCAN_CHUNK_BYTES, this.#sizeBytes));
-    const file = await files.open(this.#path + temporarySuffix, 'write');
+    const temporary = this.#path + temporarySuffix;
+    const target = ownDirectory === undefined ? undefined : `${ownDirectory}/journal-${this.#randomName()}`;
+    this.#sizeBytes = sizeBytes;
+    this.#isLink = target !== undefined;
+    if (target !== undefined) await writeLink(this.#place, temporary, target);
+    const file = await files.open(target ?? temporary, 'write');
     try {
-      await file.write([this.#newHeader()], 0);
-      for (let at = headerBytes; at < this.#sizeBytes; at += zeros.length)
-        await file.write([zeros.subarray(0, this.#sizeBytes - at)], at);
+      await file.write([this.#newHeader(generation)], 0);
+      await writeZeros(headerBytes, sizeBytes, (chunks, at) => file.write(chunks, at));
       await file.sync();
     } finally {
       await file.close();
     }
-    await files.rename(this.#path + temporarySuffix, this.#path);
+    if (target !== undefined) await files.syncDirectory(directoryOf(target));
+    await files.rename(temporary, this.#path);
     await files.syncDirectory(directory);
-    this.#file = await files.open(this.#path, 'synced');
+    this.#file = await files.open(target ?? this.#path, 'synced');
   }
 
   /** Resolves when the chunks are durable. */
@@ -60,18 +61,21 @@ export class JournalFile {
     await this.#file.sync();
   }
 
-  /** Makes all records invalid, durably. The file is then the later one of the two. */
-  async clear(): Promise<void> {
-    this.#generation += 2;
-    await this.store([this.#newHeader()], 0);
+  /**
+   * Makes all records invalid, durably. The order keeps a crash from looking like damage: the file grows before its header states
+   * the new size, and records are erased after the header has made them invalid.
+   */
+  async clear({ generation, sizeBytes, erasedEnd }: Clearing): Promise<void> {
+    await writeZeros(this.#sizeBytes, sizeBytes, (chunks, at) => this.store(chunks, at));
+    this.#sizeBytes = sizeBytes;
+    await this.store([this.#newHeader(generation)], 0);
+    await writeZeros(headerBytes, erasedEnd, (chunks, at) => this.store(chunks, at));
   }
 
   /** Removes the file durably, also if it is incomplete or has failed. */
   async remove(): Promise<void> {
-    const { files, directory } = this.#place;
     await this.close();
-    for (const suffix of ['', temporarySuffix]) await removeIfPresent(files, this.#path + suffix);
-    await files.syncDirectory(directory);
+    await removeJournalFile(this.#place, this.#path, this.#isLink);
   }
 
   async close(): Promise<void> {
@@ -80,13 +84,22 @@ export class JournalFile {
     this.#file = undefined;
   }
 
-  #newHeader(): Uint8Array {
+  #randomName(): string {
+    const bytes = new Uint8Array(8);
+    this.#place.randomness.fill(bytes);
+    return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  }
+
+  #newHeader(generation: number): Uint8Array {
     this.#place.randomness.fill(this.marker);
     // The search for damage looks for the first byte, and a new file consists of zeros.
     this.marker[0] = (this.marker[0] ?? 0) | 0x80;
-    return encodeHeader(
-      { generation: this.#generation, sizeBytes: this.#sizeBytes, marker: this.marker },
-      this.#place.crc32c,
-    );
+    return encodeHeader({ generation, sizeBytes: this.#sizeBytes, marker: this.marker }, this.#place.crc32c);
   }
+}
+
+async function writeZeros(from: number, to: number, write: FileHandle['write']): Promise<void> {
+  if (to <= from) return;
+  const zeros = new Uint8Array(Math.min(SCAN_CHUNK_BYTES, to - from));
+  for (let at = from; at < to; at += zeros.length) await write([zeros.subarray(0, to - at)], at);
 }

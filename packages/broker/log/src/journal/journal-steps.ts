@@ -15,20 +15,22 @@ export interface Failure {
   readonly error: unknown;
 }
 
-/** Everything that can happen to a journal. */
-export type JournalInput<Segment> =
-  /** A log offers a group. It is taken if the effects contain `addEntry`. */
-  | {
-      readonly kind: 'group';
-      readonly segment: Segment;
-      readonly position: number;
-      readonly bytes: number;
-      /** The memory of all bytes that are in the journal, but not in their segments. */
-      readonly heldBytes: number;
-      readonly nowMs: number;
-    }
-  /** The answer to `awaitTurn`. */
-  | { readonly kind: 'turn' }
+/** The journal's response to a group. `wait`: offer it again after the next progress. `refused`: its log must write and sync it. */
+export type Admission = 'taken' | 'wait' | 'refused';
+
+/** The state of a file after it was cleared. */
+export interface Clearing {
+  /** Higher than that of the other file, whose records are replayed first. */
+  readonly generation: number;
+  readonly sizeBytes: number;
+  /** Old records below this position are overwritten with zeros; 0 if they stay. */
+  readonly erasedEnd: number;
+}
+
+/** Everything else that can happen to a journal. */
+export type JournalInput =
+  /** The commit loop has offered the groups of a pass. No other input comes between the first offer and this one. */
+  | { readonly kind: 'passEnded'; readonly nowMs: number }
   /** The end of `storeRecord`. */
   | { readonly kind: 'stored'; readonly failure: Failure | undefined }
   /** Every second. `mayCreate`: every version that can open the directory knows the files. */
@@ -46,26 +48,18 @@ export type JournalInput<Segment> =
 /** Work on the disk. One task runs at a time. */
 export type JournalTask<Segment> =
   | { readonly kind: 'checkSpace' }
-  | { readonly kind: 'createFiles' }
+  | { readonly kind: 'createFiles'; readonly sizeBytes: number }
   /** Writes and syncs everything that these segments have got through the journal. */
   | { readonly kind: 'settle'; readonly segments: readonly Segment[] }
   /** Makes all records of the file invalid, durably. */
-  | { readonly kind: 'clearFile'; readonly file: FileIndex }
+  | { readonly kind: 'clearFile'; readonly file: FileIndex; readonly clearing: Clearing }
   | { readonly kind: 'removeFile'; readonly file: FileIndex };
 
 /** Everything the shell must then do, in this order. */
 export type JournalEffect<Segment> =
   | JournalTask<Segment>
-  /** Later entries belong to a new record. Records are stored and ended in the order in which they began. */
-  | { readonly kind: 'beginRecord' }
-  /** The offered group belongs to the newest record. */
-  | { readonly kind: 'addEntry' }
-  /** Sends `turn` when the other logs have had the chance to offer their groups. */
-  | { readonly kind: 'awaitTurn' }
-  /** Writes and syncs the oldest record. */
+  /** Writes and syncs the groups that were taken in this pass. */
   | { readonly kind: 'storeRecord'; readonly file: FileIndex; readonly position: number; readonly bytes: number }
-  /** The groups of the oldest record may be acknowledged if it is durable. Otherwise their logs must sync them. */
-  | { readonly kind: 'endRecord'; readonly isDurable: boolean }
   /** Enough small groups have arrived to create the files, so the next `tick` should come at once. */
   | { readonly kind: 'wantTick' }
   | { readonly kind: 'released'; readonly id: number; readonly failure: Failure | undefined }

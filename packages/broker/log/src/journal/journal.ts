@@ -1,34 +1,38 @@
 /**
  * The journal of a data directory. Small groups of all logs become durable together, with one write to the journal.
- * Their segments are written and synced later, in large pieces. After a crash, `replay.ts` completes them. Whenever the
- * journal does not take a group, the log writes and syncs the group itself.
+ * Their segments are written and synced later, in large pieces. After a crash, `replay.ts` completes them. The commit loop
+ * calls `offer` for each group of a pass, then `endPass`, and `endRecord` when the write has ended.
  *
  * `journal-core.ts` decides. This class performs its effects, and moves waiting bytes from memory to their segments.
  */
 import {
   assert,
   type Clock,
+  type DirectoryLock,
   forEachParallel,
-  type Logger,
   messageOf,
   releaseAll,
-  type Timers,
   unreachable,
 } from '@ottla/base';
-import { HELD_WRITE_BYTES, JOURNAL_PARALLEL_MAX } from '../limits.ts';
+import {
+  HELD_WAVE_BYTES,
+  HELD_WAVE_SEGMENTS_MAX,
+  HELD_WRITE_BYTES,
+  HELD_WRITE_SHARE,
+  JOURNAL_PARALLEL_MAX,
+} from '../limits.ts';
 import type { JournalOptions } from '../log-manager.ts';
 import type { LogMetrics } from '../log-metrics.ts';
 import { type JournalEntry, RecordEncoder } from './format.ts';
 import type { Group } from './held-bytes.ts';
 import { JournalCore } from './journal-core.ts';
 import { JournalFile, type JournalPlace } from './journal-file.ts';
-import type { Failure, JournalEffect, JournalInput, JournalTask } from './journal-steps.ts';
+import { lockJournalDirectory } from './journal-link.ts';
+import type { Admission, Failure, JournalEffect, JournalInput, JournalTask } from './journal-steps.ts';
 import type { SegmentHandle, SegmentJournal } from './segment-handle.ts';
 
 export interface JournalParts extends JournalPlace, JournalOptions {
   readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
   readonly metrics: LogMetrics;
 }
 
@@ -37,6 +41,8 @@ type Effect = JournalEffect<SegmentHandle>;
 /** A record that has begun and not ended. */
 class OpenRecord {
   readonly entries: (JournalEntry & Group)[] = [];
+  isInFlight = false;
+  failure: Failure | undefined;
   end: (isDurable: boolean) => void = () => undefined;
   readonly ended: Promise<boolean> = new Promise((resolve) => {
     this.end = resolve;
@@ -49,37 +55,78 @@ export class Journal implements SegmentJournal {
   readonly #core: JournalCore<SegmentHandle>;
   readonly #files: readonly [JournalFile, JournalFile];
   readonly #encoder: RecordEncoder;
-  /** The oldest first. */
-  readonly #records: OpenRecord[] = [];
+  #record: OpenRecord | undefined;
   readonly #releases = new Map<number, (failure: Failure | undefined) => void>();
   #releaseId = 0;
   #closed: (() => void) | undefined;
   #isWritingHeld = false;
+  /** The segments of this pass that hold enough for a write of their own. */
+  #large: SegmentHandle[] = [];
+  /** Since when groups wait although no record is in flight. */
+  #fullSinceMs: number | undefined;
+  #lock: DirectoryLock | undefined;
+  #notifyProgress: () => void = () => undefined;
 
   constructor(parts: JournalParts) {
-    const sizeBytes = Math.floor(parts.bytes / 2);
     this.#parts = parts;
     this.#core = new JournalCore(parts);
-    this.#files = [new JournalFile(parts, 0, sizeBytes), new JournalFile(parts, 1, sizeBytes)];
+    this.#files = [new JournalFile(parts, 0), new JournalFile(parts, 1)];
     this.#encoder = new RecordEncoder(parts.crc32c);
   }
 
-  add(segment: SegmentHandle, { chunks, bufferRefs, bytes }: Group, position: number): Promise<boolean> | undefined {
-    const heldBytes = this.held.memoryBytes;
-    const nowMs = this.#parts.clock.monotonicMs();
-    let record: OpenRecord | undefined;
-    for (const effect of this.#core.step({ kind: 'group', segment, position, bytes, heldBytes, nowMs })) {
-      if (effect.kind === 'addEntry') record = this.#records.at(-1);
-      else this.#perform(effect);
-    }
-    if (record === undefined) return undefined;
-    record.entries.push({ name: segment.name, position, chunks, bufferRefs, bytes });
+  /** Throws a `JournalError` if the journal has a directory of its own, and cannot use it. */
+  async open(): Promise<void> {
+    const { files, ownDirectory } = this.#parts;
+    if (ownDirectory !== undefined) this.#lock = await lockJournalDirectory(files, ownDirectory.path);
+  }
+
+  /** `notify` is called whenever a group that had to wait may get another response. */
+  onProgress(notify: () => void): void {
+    this.#notifyProgress = notify;
+  }
+
+  /** Whether such a call will come. */
+  get isWorking(): boolean {
+    return this.#core.isWorking || this.#isWritingHeld;
+  }
+
+  /** If the group is taken, the segment takes over its references. */
+  offer(segment: SegmentHandle, group: Group, position: number): Admission {
+    if (!segment.mayHold) return 'refused';
+    const { chunks, bufferRefs, bytes } = group;
+    const admission = this.#core.offer(segment, position, bytes, this.held.memoryBytes);
+    if (admission === 'wait' && this.#record === undefined) this.#fullSinceMs ??= this.#parts.clock.monotonicMs();
+    if (admission !== 'taken') return admission;
+    this.#record ??= new OpenRecord();
+    assert(!this.#record.isInFlight, 'a record in flight takes no group');
+    this.#record.entries.push({ name: segment.name, position, chunks, bufferRefs, bytes });
+    // The segment may write and release the group before the record has ended.
     for (const bufferRef of bufferRefs) bufferRef.retain();
-    if (!this.#isWritingHeld) {
-      if (2 * heldBytes > this.#parts.heldBytesMax) void this.#writeHeld(this.#core.segments);
-      else if (segment.held.memoryBytes >= HELD_WRITE_BYTES) void this.#writeHeld([segment]);
+    segment.hold(group, position, this.#record.ended);
+    if (segment.held.memoryBytes >= HELD_WRITE_BYTES) this.#large.push(segment);
+    return admission;
+  }
+
+  /** Stores the groups that this pass has taken, if any. Resolves with false if their logs must sync them after all. */
+  endPass(nowMs: number): Promise<boolean> | undefined {
+    const stored = this.#record?.isInFlight === false ? this.#record.ended : undefined;
+    for (const effect of this.#core.step({ kind: 'passEnded', nowMs })) this.#perform(effect);
+    // A stuck journal repeats its writes with each tick, not with each pass.
+    if (!this.#isWritingHeld && (stored !== undefined || this.#fullSinceMs !== undefined)) {
+      if (this.held.memoryBytes >= HELD_WRITE_SHARE * this.#parts.heldBytesMax)
+        void this.#writeHeld(this.#core.segments);
+      else if (this.#large.length > 0) void this.#writeHeld(this.#large);
     }
-    return record.ended;
+    this.#large = [];
+    return stored;
+  }
+
+  endRecord(): void {
+    const record = this.#record;
+    assert(record?.isInFlight === true, 'a record ends after its write');
+    this.#record = undefined;
+    for (const { bufferRefs } of record.entries) releaseAll(bufferRefs);
+    this.#step({ kind: 'stored', failure: record.failure });
   }
 
   /** The handle that last wrote this segment through the journal. */
@@ -128,29 +175,27 @@ export class Journal implements SegmentJournal {
   async abandon(): Promise<void> {
     for (const handle of this.#core.segments) await handle.discard();
     for (const file of this.#files) await file.close();
+    await this.#lock?.release();
   }
 
-  #step(input: JournalInput<SegmentHandle>): void {
-    for (const effect of this.#core.step(input)) {
-      assert(effect.kind !== 'addEntry', 'only a group becomes an entry');
-      this.#perform(effect);
-    }
+  #step(input: JournalInput): void {
+    for (const effect of this.#core.step(input)) this.#perform(effect);
+    this.#progressed();
   }
 
-  #perform(effect: Exclude<Effect, { kind: 'addEntry' }>): void {
-    const { timers, logger } = this.#parts;
+  #progressed(): void {
+    const { clock, metrics } = this.#parts;
+    if (this.#fullSinceMs !== undefined)
+      metrics.journalFullSeconds.add((clock.monotonicMs() - this.#fullSinceMs) / 1000);
+    this.#fullSinceMs = undefined;
+    this.#notifyProgress();
+  }
+
+  #perform(effect: Effect): void {
+    const { logger } = this.#parts;
     switch (effect.kind) {
-      case 'beginRecord':
-        this.#records.push(new OpenRecord());
-        break;
-      case 'awaitTurn':
-        timers.next(() => this.#step({ kind: 'turn' }));
-        break;
       case 'storeRecord':
         void this.#store(effect);
-        break;
-      case 'endRecord':
-        this.#endRecord(effect.isDurable);
         break;
       case 'wantTick':
         this.upkeep();
@@ -186,38 +231,40 @@ export class Journal implements SegmentJournal {
 
   async #store({ file: index, position, bytes }: Extract<Effect, { kind: 'storeRecord' }>): Promise<void> {
     const file = this.#files[index];
-    let failure: Failure | undefined;
+    const record = this.#record;
+    assert(record?.isInFlight === false, 'a record is stored once');
+    record.isInFlight = true;
+    const chunks = this.#encoder.encode(file.marker, record.entries);
     try {
-      await file.store(this.#encoder.encode(file.marker, this.#oldestRecord.entries), position);
+      await file.store(chunks, position);
       this.#parts.metrics.journalWriteBytes.observe(bytes);
     } catch (error) {
-      failure = { error };
+      record.failure = { error };
     }
-    this.#step({ kind: 'stored', failure });
-  }
-
-  #endRecord(isDurable: boolean): void {
-    const record = this.#oldestRecord;
-    this.#records.shift();
-    for (const { bufferRefs } of record.entries) releaseAll(bufferRefs);
-    record.end(isDurable);
-  }
-
-  get #oldestRecord(): OpenRecord {
-    const [record] = this.#records;
-    assert(record !== undefined, 'a record is stored and ended after it has begun');
-    return record;
+    record.end(record.failure === undefined);
   }
 
   /** Resolves with the input that reports the end of the task. */
-  async #run(task: JournalTask<SegmentHandle>): Promise<JournalInput<SegmentHandle>> {
+  async #run(task: JournalTask<SegmentHandle>): Promise<JournalInput> {
     const { files, directory } = this.#parts;
     if (task.kind === 'checkSpace') return { kind: 'spaceChecked', freeBytes: await files.freeBytes(directory) };
-    if (task.kind === 'createFiles') for (const file of this.#files) await file.create();
+    if (task.kind === 'createFiles') await this.#createFiles(task.sizeBytes);
     else if (task.kind === 'settle') await this.#settleAll(task.segments);
-    else if (task.kind === 'clearFile') await this.#files[task.file].clear();
+    else if (task.kind === 'clearFile') await this.#files[task.file].clear(task.clearing);
     else await this.#files[task.file].remove();
     return { kind: 'taskEnded', failure: undefined };
+  }
+
+  async #createFiles(sizeBytes: number): Promise<void> {
+    const { ownDirectory, logger } = this.#parts;
+    const path = ownDirectory?.isAllowed() === true ? ownDirectory.path : undefined;
+    if (ownDirectory !== undefined && path === undefined)
+      logger.warn('journal.directory_unused', {
+        directory: ownDirectory.path,
+        reason:
+          'an earlier version would not find the journal there; run "ottla cluster upgrade --execute", and restart this node',
+      });
+    for (const [index, file] of this.#files.entries()) await file.create(index, sizeBytes, path);
   }
 
   /** Tries all segments, and throws the first error. */
@@ -242,15 +289,31 @@ export class Journal implements SegmentJournal {
     const { clock, metrics } = this.#parts;
     this.#isWritingHeld = true;
     try {
-      await forEachParallel(handles, JOURNAL_PARALLEL_MAX, async (handle) => {
-        if (handle.held.isEmpty) return;
+      for (const wave of wavesOf(handles)) {
         const startMs = clock.monotonicMs();
-        await handle.writeHeld();
+        await Promise.all(wave.map((handle) => handle.writeHeld()));
         metrics.write.observe((clock.monotonicMs() - startMs) / 1000);
-      });
+        this.#progressed();
+      }
     } catch (error) {
       this.#step({ kind: 'segmentFailed', failure: { error } });
     }
     this.#isWritingHeld = false;
   }
+}
+
+/** The segments that are written together. The platform hands the writes of one turn to one thread. */
+function* wavesOf(handles: readonly SegmentHandle[]): Generator<SegmentHandle[]> {
+  let wave: SegmentHandle[] = [];
+  let bytes = 0;
+  for (const handle of new Set(handles)) {
+    if (handle.held.isEmpty) continue;
+    wave.push(handle);
+    bytes += handle.held.memoryBytes;
+    if (bytes < HELD_WAVE_BYTES && wave.length < HELD_WAVE_SEGMENTS_MAX) continue;
+    yield wave;
+    wave = [];
+    bytes = 0;
+  }
+  if (wave.length > 0) yield wave;
 }

@@ -2,59 +2,83 @@
  * After a crash: writes the entries of the journal to their segments, syncs these, and removes the journal. This comes
  * before the recovery of the logs, which finds their files as if each group had been synced there. It may be repeated.
  */
-import { type Crc32c, type FileHandle, type FileSystem, forEachParallel, type Logger, messageOf } from '@ottla/base';
+import { type FileHandle, forEachParallel, messageOf } from '@ottla/base';
 import { isOutOfFiles } from '../files/file-shortage.ts';
-import { isSegmentPath, temporarySuffix } from '../files/paths.ts';
-import { removeIfPresent } from '../files/side-file.ts';
+import { isSegmentPath } from '../files/paths.ts';
 import { OPEN_PARALLEL_MAX } from '../limits.ts';
 import { decodeHeader, decodeRecords, headerBytes, type JournalEntry, type JournalHeader } from './format.ts';
 import { journalPaths } from './journal-file.ts';
+import {
+  directoryOf,
+  JournalError,
+  type LinkPorts,
+  lockJournalDirectory,
+  readLink,
+  removeJournalFile,
+  removeUnfinished,
+} from './journal-link.ts';
 
-export interface ReplayPorts {
-  readonly files: FileSystem;
-  readonly crc32c: Crc32c;
-  readonly logger: Logger;
-}
-
+/** `path` has the records. It differs from `pathInLogs` if that is a link. */
 interface FoundFile extends JournalHeader {
+  readonly pathInLogs: string;
   readonly path: string;
 }
 
-/** The journal may have acknowledged records that cannot be restored, so no log is opened. */
-export class JournalError extends Error {
-  override readonly name = 'JournalError';
-}
+const withoutRecords =
+  'or start without these records: move journal-0 and journal-1 away and never put them back; partitions with other replicas then copy the records again, all others lose them and use their offsets again';
+const onlyCopy =
+  'may have the only copy on this node of records that were acknowledged in the last seconds before a crash';
 
 /** `onShort` gets the path, below `directory`, of each segment that has lost bytes which the journal does not have. */
 export async function replayJournal(
-  ports: ReplayPorts,
+  ports: LinkPorts,
   directory: string,
   onShort: (name: string) => void,
 ): Promise<void> {
   const { files } = ports;
   const found: FoundFile[] = [];
-  for (const path of journalPaths(directory)) {
-    await removeIfPresent(files, path + temporarySuffix);
-    if ((await files.stat(path)) !== undefined) found.push({ ...(await readHeader(ports, path)), path });
+  for (const pathInLogs of journalPaths(directory)) {
+    if ((await files.stat(pathInLogs)) === undefined) continue;
+    const path = (await readLink(ports, pathInLogs)) ?? pathInLogs;
+    if ((await files.stat(path)) === undefined)
+      throw new JournalError(
+        `${pathInLogs} says that the journal is in ${path}, which is missing and ${onlyCopy}; mount its volume there, ${withoutRecords}`,
+      );
+    found.push({ ...(await readHeader(ports, path)), path, pathInLogs });
   }
+  const linked = found.find(({ path, pathInLogs }) => path !== pathInLogs);
+  const lock = linked && (await lockJournalDirectory(files, directoryOf(linked.path)));
+  try {
+    for (const path of journalPaths(directory)) await removeUnfinished(ports, path);
+    await replayFiles(ports, directory, found, onShort);
+  } finally {
+    await lock?.release();
+  }
+}
+
+async function replayFiles(
+  ports: LinkPorts,
+  directory: string,
+  found: FoundFile[],
+  onShort: (name: string) => void,
+): Promise<void> {
   found.sort((left, right) => left.generation - right.generation);
   // An unused file is removed first, so that the segments get its space on a full volume.
   const [, later] = found;
   if (later !== undefined && (await readEntries(ports, later)).length === 0) found.reverse();
   for (const file of found) {
-    const { path } = file;
+    const { path, pathInLogs } = file;
     const segments = bySegment(await readEntries(ports, file));
     if (![...segments.keys()].every(isSegmentPath)) throw damaged(path);
     await forEachParallel(segments, OPEN_PARALLEL_MAX, ([name, own]) =>
       restore(ports, `${directory}/${name}`, own, () => onShort(name)),
     );
-    await files.remove(path);
-    await files.syncDirectory(directory);
+    await removeJournalFile(ports, pathInLogs, path !== pathInLogs);
     if (segments.size > 0) ports.logger.info('journal.replayed', { path, segments: segments.size });
   }
 }
 
-async function readHeader({ files, crc32c }: ReplayPorts, path: string): Promise<JournalHeader> {
+async function readHeader({ files, crc32c }: LinkPorts, path: string): Promise<JournalHeader> {
   const bytes = new Uint8Array(headerBytes);
   await using(files.open(path, 'read'), (file) => file.read(bytes, 0));
   const header = decodeHeader(bytes, crc32c);
@@ -62,16 +86,14 @@ async function readHeader({ files, crc32c }: ReplayPorts, path: string): Promise
   return header;
 }
 
-async function readEntries({ files, crc32c }: ReplayPorts, file: FoundFile): Promise<JournalEntry[]> {
+async function readEntries({ files, crc32c }: LinkPorts, file: FoundFile): Promise<JournalEntry[]> {
   const entries = decodeRecords(await files.readFile(file.path), file, crc32c);
   if (entries === undefined) throw damaged(file.path);
   return entries;
 }
 
 function damaged(path: string): JournalError {
-  return new JournalError(
-    `${path} is damaged, and may have the only copy on this node of records that were acknowledged in the last seconds before a crash; restore the file, or start without these records: move journal-0 and journal-1 away and never put them back; partitions with other replicas then copy the records again, all others lose them and use their offsets again`,
-  );
+  return new JournalError(`${path} is damaged, and ${onlyCopy}; restore the file, ${withoutRecords}`);
 }
 
 function bySegment(entries: readonly JournalEntry[]): Map<string, JournalEntry[]> {
@@ -88,7 +110,7 @@ function bySegment(entries: readonly JournalEntry[]): Map<string, JournalEntry[]
 
 /** A missing segment was deleted after its entries. */
 async function restore(
-  { files, logger }: ReplayPorts,
+  { files, logger }: LinkPorts,
   path: string,
   entries: readonly JournalEntry[],
   onShort: () => void,

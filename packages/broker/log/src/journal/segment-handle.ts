@@ -2,15 +2,13 @@
  * A segment file that is open for writing. It keeps the promises of a `FileHandle`, and also has `hold`: a write whose
  * sync is that of the journal. The bytes reach the file later, many groups at a time.
  */
-import { type FileHandle, FileSystemError, messageOf, SerialQueue } from '@ottla/base';
+import { assert, type FileHandle, FileSystemError, messageOf, SerialQueue } from '@ottla/base';
 import { type Group, HeldBytes } from './held-bytes.ts';
 import { SegmentDurability } from './segment-durability.ts';
 
 /** The journal, as a segment uses it. */
 export interface SegmentJournal {
   readonly held: { memoryBytes: number };
-  /** Undefined if the group is not taken. Otherwise resolves with true when it is durable, with false after a failure. */
-  add(handle: SegmentHandle, group: Group, position: number): Promise<boolean> | undefined;
   /** Resolves when the journal has no bytes of this file from this position on. */
   release(path: string, position: number): Promise<void>;
 }
@@ -42,18 +40,20 @@ export class SegmentHandle implements FileHandle {
     this.#journal = journal;
   }
 
+  /** Whether the journal may take the next group (INV-JOURNAL-1). */
+  get mayHold(): boolean {
+    return !this.#durability.hasUnsyncedChanges && this.#failure === undefined && !this.isClosed;
+  }
+
   /**
-   * Appends the group through the journal, and takes over its references. Undefined if the caller has to `write` it.
-   * Otherwise resolves with true when it is durable, and with false if it still needs a `sync`.
+   * The journal has taken the group, whose references this handle takes over. `journaled` resolves with true when the group is
+   * durable, and with false if it still needs a `sync`.
    */
-  hold(group: Group, position: number): Promise<boolean> | undefined {
-    if (this.#durability.hasUnsyncedChanges || this.#failure !== undefined || this.isClosed) return undefined;
-    const journaled = this.#journal.add(this, group, position);
-    if (journaled === undefined) return undefined;
+  hold(group: Group, position: number, journaled: Promise<boolean>): void {
+    assert(this.mayHold, 'only an open file without unsynced writes gets an entry');
     this.held.add(group, position);
     this.#journaled = journaled;
     this.#durability.noteEntry();
-    return journaled;
   }
 
   read(target: Uint8Array, position: number): Promise<number> {
@@ -101,7 +101,7 @@ export class SegmentHandle implements FileHandle {
   /** Resolves when everything that was held before the call is synced in the file. */
   async settle(): Promise<void> {
     if (!this.needsJournal) return;
-    await this.writeHeld();
+    if (!this.held.isEmpty) await this.writeHeld();
     await this.#syncs.run(async () => {
       if (this.needsJournal) await this.#syncFile();
     });

@@ -72,8 +72,7 @@ export class ProducerStates {
 
   /** The first offset of the oldest open transaction; undefined if there is none. */
   get firstOpenTransaction(): number | undefined {
-    for (const start of this.#open.values()) return start;
-    return undefined;
+    return this.#open.size === 0 ? undefined : this.#open.values().next().value;
   }
 
   /** Wall time of the first append of the oldest open transaction; undefined if there is none. */

@@ -22,11 +22,12 @@ export async function removeLeftovers(
   if (replaced.length > 0) await files.syncDirectory(directory);
   for (const name of replaced) {
     await files.rename(`${directory}/${name}`, `${directory}/${name}${deletedSuffix}`);
-    core.deleteLater({ path: `${directory}/${name}${deletedSuffix}`, dueMs: clock.monotonicMs() });
+    core.deletedFiles.add({ path: `${directory}/${name}${deletedSuffix}`, dueMs: clock.monotonicMs() });
   }
   for (const name of names) {
     if (name.endsWith(temporarySuffix)) await files.remove(`${directory}/${name}`);
-    if (name.endsWith(deletedSuffix)) core.deleteLater({ path: `${directory}/${name}`, dueMs: clock.monotonicMs() });
+    if (name.endsWith(deletedSuffix))
+      core.deletedFiles.add({ path: `${directory}/${name}`, dueMs: clock.monotonicMs() });
   }
   return names.filter((name) => !name.endsWith(temporarySuffix) && !name.endsWith(deletedSuffix) && !isReplaced(name));
 }

@@ -120,7 +120,7 @@ function checkAndNote(core: LogCore, segment: Segment): (batch: ScannedBatch) =>
   const nowMs = core.shared.ports.clock.wallMs();
   return ({ bytes, at, position, sizeBytes }) => {
     const baseOffset = batchBaseOffset(bytes, at);
-    const mayHaveGaps = segment.hasGaps || core.settings.compacted || core.gapsAreNoted;
+    const mayHaveGaps = segment.hasGaps || core.settings.compacted || core.marks.gapsAreNoted;
     const isNext = baseOffset === segment.endOffset || (mayHaveGaps && baseOffset > segment.endOffset);
     if (!isNext || validateBatch(bytes, at, at + sizeBytes, rules) !== undefined) return false;
     segment.hasGaps ||= baseOffset > segment.endOffset;

@@ -72,7 +72,7 @@ export async function recoverLog(core: LogCore, entry?: CleanStopEntry): Promise
   // them.
   if (!isUnchanged || (tail === undefined && entry.tail !== null))
     await core.shared.ports.files.syncDirectory(core.place.directory);
-  if (names.includes(gapsFileName)) core.noteGapsFile();
+  if (names.includes(gapsFileName)) core.marks.noteGapsFile();
   restoreCheckpoint(core, file);
   if (names.includes(damageFileName)) await loadDamage(core);
   restoreClosedSegments(core, file, found);
@@ -90,7 +90,7 @@ export async function recoverLog(core: LogCore, entry?: CleanStopEntry): Promise
   await saveDamage(core);
   // The partition file must contain the identity and the flush policy before the first append, because with policy `os`
   // appends are acknowledged before their sync.
-  if (file?.flushPolicy !== core.flushPolicy) await writePartitionFile(core, core.checkpoint, core.offsets.start);
+  if (file?.flushPolicy !== core.commit.policy) await writePartitionFile(core, core.checkpoint, core.offsets.start);
   return true;
 }
 

@@ -61,7 +61,8 @@ async function abortedCollector(core: LogCore): Promise<(aborted: AbortedTransac
   for (const segment of core.segments.all) {
     if (segment.baseOffset < core.checkpoint.segment || segment.aborted !== undefined) continue;
     try {
-      const listed = await abortedOf(core, segment);
+      // After the loss of the partition file, the checkpoint is at 0, and its rows count entries that no list has yet.
+      const listed = segment.baseOffset >= core.checkpoint.offset ? [] : await abortedOf(core, segment);
       segment.aborted = listed.filter(({ markerOffset }) => markerOffset < core.checkpoint.offset);
       segment.abortedCount = segment.aborted.length;
     } catch (error) {

@@ -13,10 +13,12 @@ interface EpochStart {
 
 export class EpochCache {
   #starts: EpochStart[] = [];
+  /** The epoch of the last start. Each append reads it. */
+  #last = -1;
 
   /** The latest epoch; -1 if there is none. */
   get last(): number {
-    return this.#starts.at(-1)?.epoch ?? -1;
+    return this.#last;
   }
 
   /**
@@ -31,6 +33,7 @@ export class EpochCache {
     if (this.#starts.length === 0) this.#starts = [{ epoch, startOffset }];
     else this.#starts.push({ epoch, startOffset });
     if (this.#starts.length > EPOCHS_MAX) this.#starts.shift();
+    this.#last = epoch;
   }
 
   /** The epoch of the record at `offset`; -1 if unknown. */
@@ -56,6 +59,7 @@ export class EpochCache {
   /** Removes the epochs that start at or above an offset. */
   truncateAt(offset: number): void {
     while (this.#starts.length > 0 && (this.#starts.at(-1)?.startOffset ?? 0) >= offset) this.#starts.pop();
+    this.#last = this.#starts.at(-1)?.epoch ?? -1;
   }
 
   /** Everything below `offset` was deleted. The epoch that contains `offset` starts there. */
@@ -78,6 +82,7 @@ export class EpochCache {
       if (epoch < 0 || startOffset < 0) return undefined;
       if (last !== undefined && (epoch <= last.epoch || startOffset <= last.startOffset)) return undefined;
       cache.#starts.push({ epoch, startOffset });
+      cache.#last = epoch;
     }
     return cache;
   }

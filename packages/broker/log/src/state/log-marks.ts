@@ -16,6 +16,7 @@ export class LogMarks implements StoredMarks {
   #removedTombstonesEnd = 0;
   #appendedEmptyEnd = 0;
   #possiblyCommittedEnd = 0;
+  #gapsAreNoted = false;
   /** See `PartitionLog.noteFinished`. */
   finishedEnd = 0;
   /** See `PartitionLog.belongTo`. */
@@ -55,6 +56,22 @@ export class LogMarks implements StoredMarks {
   /** Records below this offset may have been committed before the log was opened, although the saved high watermark is lower. */
   get possiblyCommittedEnd(): number {
     return this.#possiblyCommittedEnd;
+  }
+
+  /**
+   * Whether a durable file says that offsets may be missing between batches. Otherwise recovery would take a batch after
+   * a gap for a torn one.
+   */
+  get gapsAreNoted(): boolean {
+    return this.#gapsAreNoted;
+  }
+
+  noteGapsFile(): void {
+    this.#gapsAreNoted = true;
+  }
+
+  forgetGapsFile(): void {
+    this.#gapsAreNoted = false;
   }
 
   notePossiblyCommitted(endOffset: number): void {

@@ -9,6 +9,8 @@ import { newSegment, type Segment } from '../segments/segment.ts';
 
 export class SegmentList {
   #segments: Segment[] = [];
+  /** The last of them. Each append reads it several times. */
+  #active: Segment | undefined;
   #abortRemovals = 0;
 
   /** A caller that waits while it iterates may meet segments that were removed meanwhile. */
@@ -17,7 +19,7 @@ export class SegmentList {
   }
 
   get active(): Segment {
-    const active = this.#segments[this.#segments.length - 1];
+    const active = this.#active;
     assert(active !== undefined, 'a recovered log has a segment');
     return active;
   }
@@ -60,6 +62,7 @@ export class SegmentList {
   /** Adds a segment that recovery has found. Its offsets come from the disk, so recovery checks them. */
   restore(segment: Segment): void {
     this.#segments.push(segment);
+    this.#active = this.#segments.at(-1);
   }
 
   /** Recovery has added all segments. */
@@ -72,18 +75,21 @@ export class SegmentList {
   /** Replaces all segments by an empty one. */
   beginAt(baseOffset: number): void {
     this.#segments = [newSegment(baseOffset)];
+    this.#active = this.#segments.at(-1);
   }
 
   /** Adds an empty segment, which is then the active one. */
   roll(baseOffset: number): void {
     assert(baseOffset >= this.active.endOffset, 'a new segment begins at or after the end of the active one');
     this.#segments.push(newSegment(baseOffset));
+    this.#active = this.#segments.at(-1);
   }
 
   /** The segment before the active one becomes active. */
   removeActive(): void {
     assert(this.#segments.length > 1, 'the only segment of a log is not removed');
     this.#segments.pop();
+    this.#active = this.#segments.at(-1);
   }
 
   /** The closed segments without a record at or above an offset. */
@@ -112,6 +118,7 @@ export class SegmentList {
     assert(cleaned.baseOffset === replaced[0]?.baseOffset, 'a compacted segment begins where its first source began');
     assert(cleaned.endOffset === replaced.at(-1)?.endOffset, 'a compacted segment ends where its last source ended');
     this.#segments = this.#segments.toSpliced(first, replaced.length, cleaned);
+    this.#active = this.#segments.at(-1);
     if (replaced.reduce((sum, { abortedCount }) => sum + abortedCount, 0) > cleaned.abortedCount)
       this.#abortRemovals += 1;
   }

@@ -64,14 +64,14 @@ export class LogUpkeep {
 
   #syncIfDue(nowMs: number): void {
     const core = this.#core;
-    if (core.flushPolicy !== 'os' || core.offsets.syncedEnd >= core.offsets.writtenEnd) this.#syncedAtMs = nowMs;
+    if (core.commit.policy !== 'os' || core.offsets.syncedEnd >= core.offsets.writtenEnd) this.#syncedAtMs = nowMs;
     else if (nowMs - this.#syncedAtMs >= core.settings.flushMs) void this.#writer.syncWritten();
   }
 
   /** A sync is much cheaper than a checkpoint. Maintenance waits for it, so that only a few logs sync at a time. */
   async #boundLoss(): Promise<void> {
     const core = this.#core;
-    if (core.flushPolicy !== 'os' || core.state !== 'open' || core.rewinding) return;
+    if (core.commit.policy !== 'os' || core.state !== 'open' || core.rewinding) return;
     const nowMs = core.shared.ports.clock.monotonicMs();
     const isOld = nowMs - Math.max(this.#checkpointedAtMs, this.#boundedAtMs) >= SYNC_INTERVAL_OS_MS;
     if (!isOld || this.#bytesBehindCheckpoint < CHECKPOINT_BYTES_MIN) return;
@@ -82,9 +82,9 @@ export class LogUpkeep {
   /** Whether maintenance has nothing to do. This is the case for most logs, so the check must be cheap. */
   #isQuiet(): boolean {
     const core = this.#core;
-    if (core.state !== 'open' || core.rewinding || core.hasDeletions) return false;
+    if (core.state !== 'open' || core.rewinding || !core.deletedFiles.isEmpty) return false;
     if (this.#checkpointWanted || this.#isCheckpointDue() || core.damage.isUnsaved) return false;
-    if (core.flushPolicy === 'os' && core.offsets.syncedEnd < core.offsets.writtenEnd) return false;
+    if (core.commit.policy === 'os' && core.offsets.syncedEnd < core.offsets.writtenEnd) return false;
     return core.producers.count === 0 && !isRetentionDue(core);
   }
 
@@ -95,7 +95,7 @@ export class LogUpkeep {
     const ageMs = now - this.#checkpointedAtMs;
     if (
       ageMs >= SYNC_INTERVAL_OS_MS &&
-      this.#core.flushPolicy === 'os' &&
+      this.#core.commit.policy === 'os' &&
       this.#bytesBehindCheckpoint >= CHECKPOINT_BYTES
     )
       return true;

@@ -29,11 +29,12 @@ import {
   validateBatch,
 } from '@ottla/record-batch';
 import { RELATIVE_OFFSET_MAX, STORED_BATCH_BYTES_MAX } from '../limits.ts';
-import { type LogCore, refused } from '../log-core.ts';
+import type { LogCore } from '../log-core.ts';
 import type { AppendOptions, AppendOutcome, DuplicateBatch, RefusedAppend } from '../outcomes/append-outcome.ts';
 import { readTransactionMarker } from '../producers/transaction-marker.ts';
 import { largestTimestamp, noteBatch, producerFields } from '../segments/batch-facts.ts';
 import type { GroupWriter } from './group-writer.ts';
+import { refusal, refused } from './refusal.ts';
 import { mustRoll, rollSegment } from './roll.ts';
 
 const noTime = -1;
@@ -47,7 +48,7 @@ export function appendBatches(
 ): AppendOutcome {
   if (options.origin === 'replica') core.follow();
   const latest: number[] = [];
-  const verdict = core.refusal(batches.length) ?? refuseEpoch(core, options) ?? check(core, batches, options, latest);
+  const verdict = refusal(core, batches.length) ?? refuseEpoch(core, options) ?? check(core, batches, options, latest);
   if (verdict !== undefined) {
     if (verdict.kind === 'refused' && options.origin === 'client') noteRefused(core, batches);
     return verdict;
@@ -271,8 +272,9 @@ function take(core: LogCore, writer: GroupWriter, kept: NewBytes, options: Appen
   active.noteAppended(active.sizeBytes + bytes.length, endOffset, options.nowMs);
   core.offsets.noteAppended(endOffset);
   if (isReplica) core.marks.noteReplicated(endOffset);
-  core.tail.add({ bytes, bufferRef, startOffset, endOffset }, core.offsets.highWatermark);
-  writer.enqueue({ bytes, bufferRef, segment: active, endOffset, records: endOffset - startOffset });
+  const appended = { bytes, bufferRef, startOffset, endOffset };
+  core.tail.add(appended, core.offsets.highWatermark);
+  writer.enqueue(active, appended);
   return {
     kind: 'appended',
     startOffset: startOffset as Offset,

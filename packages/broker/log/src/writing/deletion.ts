@@ -18,7 +18,7 @@ export async function renameSegment(core: LogCore, segment: Segment): Promise<vo
   for (const suffix of Object.values(SegmentSuffix)) {
     const path = segmentFile(core.place.directory, segment, suffix);
     if (await quietly(core, () => files.rename(path, path + deletedSuffix)))
-      core.deleteLater({ path: path + deletedSuffix, dueMs });
+      core.deletedFiles.add({ path: path + deletedSuffix, dueMs });
   }
   // Only now can no read open the file again. An open file would keep its space on the volume.
   await core.shared.filePool.forget(core.pathOf(segment));
@@ -43,7 +43,7 @@ export async function makingRoom(core: LogCore, gone: readonly Segment[], work: 
 /** Removes files whose delay is over. */
 export async function removeDue(core: LogCore): Promise<void> {
   const { files, clock } = core.shared.ports;
-  for (const { path } of core.takeDueDeletions(clock.monotonicMs())) await quietly(core, () => files.remove(path));
+  for (const { path } of core.deletedFiles.takeDue(clock.monotonicMs())) await quietly(core, () => files.remove(path));
 }
 
 /**

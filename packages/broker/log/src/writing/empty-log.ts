@@ -23,7 +23,8 @@ import { makingRoom } from './deletion.ts';
 export async function emptyLog(core: LogCore, offset: number): Promise<void> {
   const old = core.segments.all;
   const recoverySegment = Math.max(core.active.baseOffset, offset) + 1;
-  core.forgetMarks();
+  core.marks.clear();
+  core.commit.forgetRecords();
   const nothing = { ...firstCheckpoint, offset, segment: recoverySegment };
   await waitingForFilesAndSpace(core, () => makingRoom(core, old, () => writePartitionFile(core, nothing, offset)));
   core.beginAt(offset);
@@ -68,7 +69,7 @@ async function removeFiles(core: LogCore): Promise<void> {
     if (name === partitionFileName || name.endsWith(deletedSuffix) || name.endsWith(temporarySuffix)) continue;
     const path = `${directory}/${name}${deletedSuffix}`;
     await files.rename(`${directory}/${name}`, path);
-    core.deleteLater({ path, dueMs });
+    core.deletedFiles.add({ path, dueMs });
   }
   await files.syncDirectory(directory);
 }

@@ -1,13 +1,21 @@
 /**
- * Writes appended bytes to the disk in groups (group commit). While one group is written and synced, the next one
- * collects. If that one is large, it is written during the sync, so that the disk is not idle. A small group goes to
- * the journal instead, which syncs the groups of all logs together. Reactions to failures are in `failure.ts`.
+ * The groups of one log on their way to the disk. The commit loop begins each write; this class knows which group may be next,
+ * and moves the log's offsets when a write or sync has ended. A large group is written during the sync of the one before, so that
+ * the disk is not idle. Reactions to failures are in `failure.ts`.
+ *
+ * ```
+ *   idle --> listed --+--> inRecord --+--> idle, or listed with the next group
+ *                     +--> writing ---+
+ * ```
  *
  * INV-PLOG-2: with policy `group`, the written but unsynced bytes are in one segment, and are at most two groups: the
  * one that is being synced and the next one. So a crash leaves no more than that.
  */
-import { releaseAll, SerialQueue } from '@ottla/base';
+import { assert, type Offset, releaseAll, SerialQueue } from '@ottla/base';
+import type { Committer, Pass } from '../commit/commit-loop.ts';
 import type { FileUser } from '../files/write-files.ts';
+import type { Journal } from '../journal/journal.ts';
+import type { Admission } from '../journal/journal-steps.ts';
 import { SegmentHandle } from '../journal/segment-handle.ts';
 import { CHECKPOINT_BYTES, CHECKPOINT_OS_BYTES, GROUP_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
@@ -28,24 +36,22 @@ export interface WriterHooks {
 /** Shared by all logs without written segments. This set always stays empty. */
 const noSegments = new Set<Segment>();
 
-export class GroupWriter implements FileUser {
+export class GroupWriter implements Committer, FileUser {
   readonly #core: LogCore;
   readonly #hooks: WriterHooks;
   readonly #syncs = new SerialQueue();
   #unsynced = noSegments;
   readonly #queue = new WriteQueue();
-  /** The journal's write of the last group, while it runs. Until then, the operating system does not have the group. */
-  journaling: Promise<boolean> | undefined;
-  #running: Promise<void> | undefined;
+  #phase: 'idle' | 'listed' | 'inRecord' | 'writing' = 'idle';
+  /** The group of the phases `inRecord` and `writing`. Undefined after a `drop`, because its result no longer matters. */
+  #inFlight: Group | undefined;
   /** With policy `group`: the current sync. */
   #syncing: Promise<void> | undefined;
   /** Bytes that were written since that sync began. */
   #bytesAhead = 0;
   #writtenTo: Segment | undefined;
-  #notifyChange: (() => void) | undefined;
-  /** Callbacks for the next step. */
-  readonly #waiting: (() => void)[] = [];
-  #isScheduled = false;
+  /** Callbacks for the end of the next write or sync. */
+  #waiting: (() => void)[] | undefined;
   #recordsSinceSync = 0;
   #bytesSinceCheckpoint = 0;
   /** How often the queue was dropped. From this a waiting `flush` learns that its bytes were lost. */
@@ -56,21 +62,50 @@ export class GroupWriter implements FileUser {
     this.#hooks = hooks;
   }
 
-  /** Queues bytes. They are written after this turn of the event loop, together with the other bytes of the turn. */
-  enqueue(pending: PendingBytes): void {
-    this.#queue.push(pending);
-    this.#core.addPendingBytes(pending.bytes.length);
-    if (this.#notifyChange !== undefined && this.#mayWriteNext) this.#changed();
-    if (this.#running !== undefined) return;
-    const { turnEnd } = this.#core.shared;
-    if (!this.#isScheduled) turnEnd.add(this);
-    this.#isScheduled = true;
-    turnEnd.noteBytes(pending.bytes.length);
+  /** Queues bytes for the next pass of the commit loop. */
+  enqueue(segment: Segment, pending: PendingBytes): void {
+    this.#queue.push(segment, pending);
+    this.#core.commit.addPendingBytes(pending.bytes.length);
+    this.#list();
+    if (this.#phase === 'listed') this.#core.shared.commitLoop.noteBytes(pending.bytes.length);
   }
 
-  turnEnded(): void {
-    this.#isScheduled = false;
-    this.#start();
+  beginGroup({ journal, nowMs, mayWrite }: Pass): Admission {
+    assert(this.#phase === 'listed', 'a log has one group in flight at a time');
+    const group = this.#nextGroup();
+    if (group === undefined) {
+      this.#groupEnded();
+      return 'refused';
+    }
+    const admission = journal === undefined ? 'refused' : this.#offer(journal, group);
+    if (admission === 'wait' || (admission === 'refused' && !mayWrite)) return 'wait';
+    this.#queue.take(group);
+    this.#inFlight = group;
+    this.#phase = admission === 'taken' ? 'inRecord' : 'writing';
+    if (admission === 'refused') void this.#write(group, nowMs);
+    return admission;
+  }
+
+  recordBegan(nowMs: number): void {
+    assert(this.#phase === 'inRecord', 'a record begins with the groups that the journal took');
+    this.#core.shared.writeFiles.used(this);
+    if (this.#inFlight !== undefined) this.#noteWritten(this.#inFlight, nowMs);
+  }
+
+  recordEnded(isDurable: boolean, seconds: number): void {
+    assert(this.#phase === 'inRecord', 'a record ends once for each of its groups');
+    const group = this.#inFlight;
+    if (group !== undefined && !isDurable) {
+      void this.#syncAlone(group);
+      return;
+    }
+    if (group !== undefined) {
+      assert(group.endOffset === this.#core.offsets.writtenEnd, 'nothing is written behind a group in a record');
+      this.#core.shared.metrics.sync.observe(seconds);
+      this.#noteSynced(group.segment, group.segment.writtenBytes, group.endOffset);
+      this.#settled(group.bytes);
+    }
+    this.#groupEnded();
   }
 
   wantCheckpoint(): void {
@@ -84,16 +119,17 @@ export class GroupWriter implements FileUser {
 
   /** Closes the file of the active segment when all of it is synced. The next write reopens it. */
   closeFile(): Promise<void> | undefined {
-    return this.#isIdle ? this.#giveBack() : undefined;
+    return this.#mayCloseFile() ? this.#giveBack() : undefined;
   }
 
   /** Resolves when nothing is queued or being written. With policy `group`, everything must also be synced. */
   async idle(): Promise<void> {
-    for (;;) {
-      this.#start();
-      if (this.#running === undefined) return;
-      await this.#running;
-    }
+    while (this.#isBusy()) await this.#afterStep();
+  }
+
+  /** Resolves when no group is in a record. Such a group counts as written, but the operating system may not have it. */
+  async leaveRecord(): Promise<void> {
+    while (this.#phase === 'inRecord') await this.#afterStep();
   }
 
   /** Resolves when everything that was appended before the call is synced. Rejects if that fails. */
@@ -103,9 +139,9 @@ export class GroupWriter implements FileUser {
     while (this.#core.offsets.syncedEnd < endOffset) {
       if (this.#drops !== drops) throw this.#core.status.fault ?? new Error('the bytes to flush were dropped');
       const before = this.#core.offsets.syncedEnd;
-      if (this.#core.offsets.writtenEnd < endOffset || this.journaling !== undefined) await this.#afterStep();
+      if (this.#core.offsets.writtenEnd < endOffset || this.#phase === 'inRecord') await this.#afterStep();
       else await this.syncWritten();
-      const isStuck = this.#core.offsets.syncedEnd === before && this.#running === undefined;
+      const isStuck = this.#core.offsets.syncedEnd === before && !this.#isBusy();
       if (isStuck && this.#core.offsets.writtenEnd < endOffset && this.#drops === drops)
         throw new Error('the log is being truncated; flush it again afterwards');
     }
@@ -116,15 +152,18 @@ export class GroupWriter implements FileUser {
    * arrive without end.
    */
   async #afterStep(): Promise<void> {
-    this.#start();
-    if (this.#running === undefined) return;
+    if (!this.#isBusy()) return;
+    if (this.#phase === 'listed') this.#core.shared.commitLoop.hurry();
     await new Promise<void>((resolve) => {
+      this.#waiting ??= [];
       this.#waiting.push(resolve);
     });
   }
 
   #stepped(): void {
-    for (const resolve of this.#waiting.splice(0)) resolve();
+    if (this.#waiting === undefined) return;
+    for (const resolve of this.#waiting) resolve();
+    this.#waiting = undefined;
   }
 
   /** Syncs everything that was written before the call. Never rejects; failures are reported to the hooks. */
@@ -135,15 +174,22 @@ export class GroupWriter implements FileUser {
   /** Drops the queued bytes. */
   drop(): void {
     this.#queue.clear();
+    this.#inFlight = undefined;
     this.#bytesAhead = 0;
     this.#drops += 1;
     this.#unsynced.clear();
-    this.#core.addPendingBytes(-this.#core.pendingBytes);
+    this.#core.commit.addPendingBytes(-this.#core.commit.pendingBytes);
     this.#stepped();
   }
 
-  get #isIdle(): boolean {
-    return this.#running === undefined && this.#queue.isEmpty && !this.#core.rewinding;
+  #isBusy(): boolean {
+    const isBusy = this.#phase !== 'idle' || this.#syncing !== undefined;
+    assert(isBusy || this.#queue.first === undefined, 'queued bytes wait for the commit loop, a write or a sync');
+    return isBusy;
+  }
+
+  #mayCloseFile(): boolean {
+    return !this.#isBusy() && !this.#core.rewinding;
   }
 
   get #isSynced(): boolean {
@@ -156,7 +202,7 @@ export class GroupWriter implements FileUser {
     const { active } = this.#core;
     const { file } = active;
     // New bytes arrived during the sync.
-    if (!this.#isIdle || !this.#isSynced) return;
+    if (!this.#mayCloseFile() || !this.#isSynced) return;
     active.file = undefined;
     // No unsynced bytes were written through this file, so an error of `close` loses nothing.
     await file?.close().catch(() => undefined);
@@ -166,107 +212,96 @@ export class GroupWriter implements FileUser {
     return this.#core.shared.ports.clock.monotonicMs();
   }
 
-  #start(): void {
-    if (this.#running !== undefined || this.#queue.isEmpty) return;
-    this.#running = this.#run();
+  #list(): void {
+    if (this.#phase !== 'idle' || this.#nextGroup() === undefined) return;
+    this.#phase = 'listed';
+    this.#core.shared.commitLoop.add(this);
   }
 
-  async #run(): Promise<void> {
-    while (!this.#queue.isEmpty || this.#syncing !== undefined) {
-      if (!this.#mayWriteNext) await this.#change();
-      else {
-        const group = this.#queue.take();
-        const journaled = this.#hold(group);
-        await (journaled === undefined ? this.#writeGroup(group) : this.#awaitJournal(group, journaled));
-      }
-    }
-    this.#running = undefined;
-    this.#stepped();
-    this.#core.shared.writeFiles.idle(this);
-  }
-
-  /** Whether the queue contains bytes that can be written during the current sync. */
-  get #mayWriteNext(): boolean {
-    const { head, bytes } = this.#queue;
-    if (head === undefined) return false;
-    if (this.#syncing === undefined) return true;
+  /** The first queued group, unless it must wait for the end of the current sync. */
+  #nextGroup(): Group | undefined {
+    const { first, bytes } = this.#queue;
+    if (first === undefined || this.#syncing === undefined) return first;
     const isEnough = bytes >= this.#core.shared.writeAheadBytes;
     const hasRoom = this.#bytesAhead === 0 || this.#bytesAhead + bytes <= GROUP_BYTES_MAX;
-    return isEnough && hasRoom && head.segment === this.#writtenTo;
+    return isEnough && hasRoom && first.segment === this.#writtenTo ? first : undefined;
   }
 
-  /** Resolves when the current sync has ended, or when enough bytes have arrived to write them during it. */
-  #change(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#notifyChange = resolve;
-    });
+  #groupEnded(): void {
+    this.#phase = 'idle';
+    this.#inFlight = undefined;
+    this.#continue();
   }
 
-  #changed(): void {
-    this.#notifyChange?.();
-    this.#notifyChange = undefined;
-  }
-
-  /** Gives a group to the journal, if everything before it is synced and its file is ready. See `SegmentHandle.hold`. */
-  #hold(group: Group): Promise<boolean> | undefined {
-    const core = this.#core;
-    if (core.flushPolicy !== 'group' || core.settings.flushPolicy !== 'group') return undefined;
-    if (this.#syncing !== undefined || core.offsets.syncedEnd < core.offsets.writtenEnd) return undefined;
-    const file = readyFile(core, group.segment);
-    if (!(file instanceof SegmentHandle)) return undefined;
-    file.onLost ??= (error) => {
-      // A truncation meets the error itself.
-      if (core.state !== 'closed' && !core.rewinding) this.#hooks.syncFailed(error);
-    };
-    this.journaling = file.hold(group, group.segment.writtenBytes);
-    return this.journaling;
-  }
-
-  async #awaitJournal(group: Group, journaled: Promise<boolean>): Promise<void> {
-    const { segment, endOffset } = group;
-    const { metrics, writeFiles } = this.#core.shared;
-    const drops = this.#drops;
-    const startMs = this.#nowMs();
-    writeFiles.used(this);
-    // The listener must not be called before `#start` has returned.
-    await Promise.resolve();
-    if (this.#drops === drops) this.#noteWritten(group);
-    const isStored = await journaled;
-    this.journaling = undefined;
-    if (this.#drops !== drops) return;
-    if (isStored) {
-      metrics.sync.observe((this.#nowMs() - startMs) / 1000);
-      this.#noteSynced({ segment, bytes: segment.writtenBytes, endOffset });
-    } else {
-      this.#noteUnsynced(segment);
-      await this.syncWritten();
-    }
-    if (this.#drops === drops) this.#settled(group.bytes);
+  /** A group that has collected during a write or sync does not also wait for the end of the turn. */
+  #continue(): void {
+    const { commitLoop, writeFiles } = this.#core.shared;
+    this.#list();
     this.#stepped();
+    if (this.#phase === 'listed') commitLoop.hurry();
+    else if (!this.#isBusy()) writeFiles.idle(this);
   }
 
-  async #writeGroup(group: Group): Promise<void> {
+  /** The journal may take a group if everything before it is synced and its file is ready. */
+  #offer(journal: Journal, group: Group): Admission {
+    const core = this.#core;
+    if (core.commit.policy !== 'group' || core.settings.flushPolicy !== 'group') return 'refused';
+    if (this.#syncing !== undefined || core.offsets.syncedEnd < core.offsets.writtenEnd) return 'refused';
+    const file = readyFile(core, group.segment);
+    if (!(file instanceof SegmentHandle)) return 'refused';
+    file.onLost ??= this.#heldBytesLost.bind(this);
+    return journal.offer(file, group, group.segment.writtenBytes);
+  }
+
+  #heldBytesLost(error: Error): void {
+    // A truncation meets the error itself.
+    if (this.#core.state !== 'closed' && !this.#core.rewinding) this.#hooks.syncFailed(error);
+  }
+
+  /** The journal has failed with this group in its record. */
+  async #syncAlone(group: Group): Promise<void> {
+    this.#noteUnsynced(group.segment);
+    await this.syncWritten();
+    if (this.#inFlight === group) this.#settled(group.bytes);
+    this.#groupEnded();
+  }
+
+  async #write(group: Group, passMs: number): Promise<void> {
     const { segment } = group;
-    const drops = this.#drops;
+    const { commitLoop, writeFiles } = this.#core.shared;
+    let startMs = passMs;
     try {
       let file = readyFile(this.#core, segment);
-      if (file === undefined) file = await openForWriting(this.#core, segment, this);
-      else this.#core.shared.writeFiles.used(this);
-      const startMs = this.#nowMs();
-      await file.write(group.chunks, segment.writtenBytes);
-      releaseAll(group.bufferRefs);
-      this.#core.shared.metrics.write.observe((this.#nowMs() - startMs) / 1000);
+      if (file === undefined) {
+        // Opening a file may call the journal, which must not happen during a pass.
+        await Promise.resolve();
+        file = await openForWriting(this.#core, segment, this);
+        startMs = this.#nowMs();
+      } else writeFiles.used(this);
+      commitLoop.writeBegan();
+      try {
+        await file.write(group.chunks, segment.writtenBytes);
+      } finally {
+        commitLoop.writeEnded();
+      }
     } catch (error) {
       // The failed write does not affect earlier writes.
       await this.#syncing;
-      if (this.#drops === drops) this.#hooks.writeFailed(error);
+      if (this.#inFlight === group) this.#hooks.writeFailed(error);
+      this.#groupEnded();
       return;
     }
-    // The log stopped meanwhile, so the result of this write does not matter.
-    if (this.#drops !== drops) return;
-    this.#noteUnsynced(segment);
-    this.#noteWritten(group);
-    if (this.#core.flushPolicy === 'group') {
+    releaseAll(group.bufferRefs);
+    if (this.#inFlight === group) this.#written(group, startMs);
+    this.#groupEnded();
+  }
+
+  #written(group: Group, startMs: number): void {
+    const nowMs = this.#nowMs();
+    this.#core.shared.metrics.write.observe((nowMs - startMs) / 1000);
+    this.#noteUnsynced(group.segment);
+    this.#noteWritten(group, nowMs);
+    if (this.#core.commit.policy === 'group') {
       this.#bytesAhead += group.bytes;
       this.#syncing ??= this.#syncAll();
       return;
@@ -282,20 +317,20 @@ export class GroupWriter implements FileUser {
       const drops = this.#drops;
       this.#bytesAhead = 0;
       const synced = this.syncWritten();
-      if (this.#mayWriteNext) this.#changed();
+      this.#continue();
       await synced;
       if (this.#drops === drops) this.#settled(bytes);
     }
     this.#syncing = undefined;
-    this.#changed();
+    this.#continue();
   }
 
   /** These bytes are synced, or only written if the flush policy requires no sync. */
   #settled(bytes: number): void {
-    this.#core.addPendingBytes(-bytes);
+    this.#core.commit.addPendingBytes(-bytes);
     this.#core.advanceDurable();
     this.#bytesSinceCheckpoint += bytes;
-    const bytesMax = this.#core.flushPolicy === 'os' ? CHECKPOINT_OS_BYTES : CHECKPOINT_BYTES;
+    const bytesMax = this.#core.commit.policy === 'os' ? CHECKPOINT_OS_BYTES : CHECKPOINT_BYTES;
     if (this.#bytesSinceCheckpoint >= bytesMax) this.wantCheckpoint();
   }
 
@@ -304,19 +339,19 @@ export class GroupWriter implements FileUser {
     this.#unsynced.add(segment);
   }
 
-  #noteWritten(group: Group): void {
+  #noteWritten(group: Group, nowMs: number): void {
     const { segment } = group;
     const { file, writtenBytes } = segment;
     // A leader may send batches without records, which consumers must not get.
     if (file !== undefined && segment.writtenEndOffset >= this.#core.marks.appendedEmptyEnd)
-      this.#core.shared.trusted?.at(file.path)?.add(writtenBytes, writtenBytes + group.bytes);
+      this.#core.shared.trusted?.at(file.path)?.add(writtenBytes, writtenBytes + group.bytes, nowMs);
     segment.noteWritten(group.bytes, group.endOffset);
     this.#writtenTo = segment;
     this.#core.shared.metrics.groupBytes.observe(group.bytes);
     this.#core.shared.metrics.groupRecords.observe(group.records);
     this.#recordsSinceSync += group.records;
-    this.#core.advanceWritten(group.endOffset);
-    this.#stepped();
+    this.#core.offsets.noteWritten(group.endOffset);
+    if (group.endOffset <= this.#core.status.reportedEndMax) this.#core.listener.onWritten?.(group.endOffset as Offset);
   }
 
   async #syncNow(): Promise<void> {
@@ -338,11 +373,11 @@ export class GroupWriter implements FileUser {
       return;
     }
     if (this.#drops !== drops) return;
-    for (const mark of marks) this.#noteSynced(mark);
+    for (const { segment, bytes, endOffset } of marks) this.#noteSynced(segment, bytes, endOffset);
     core.advanceDurable();
   }
 
-  #noteSynced({ segment, bytes, endOffset }: { segment: Segment; bytes: number; endOffset: number }): void {
+  #noteSynced(segment: Segment, bytes: number, endOffset: number): void {
     segment.noteSynced(bytes, endOffset);
     this.#core.offsets.noteSynced(endOffset);
   }

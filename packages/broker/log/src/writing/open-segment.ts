@@ -8,7 +8,7 @@ import type { Segment } from '../segments/segment.ts';
 
 /** The file of the segment if it can be written without any preparation. */
 export function readyFile(core: LogCore, segment: Segment): FileHandle | undefined {
-  return segment.nameIsDurable && (!segment.hasGaps || core.gapsAreNoted) ? segment.file : undefined;
+  return segment.nameIsDurable && (!segment.hasGaps || core.marks.gapsAreNoted) ? segment.file : undefined;
 }
 
 /** The file of the segment. If no file descriptor is free, the queued bytes wait; nothing is lost. */
@@ -38,7 +38,7 @@ async function fileOf(core: LogCore, segment: Segment, user: FileUser): Promise<
     await shared.ports.files.syncDirectory(place.directory);
     segment.nameIsDurable = true;
   }
-  if (segment.hasGaps && !core.gapsAreNoted) await noteGaps(core);
+  if (segment.hasGaps && !core.marks.gapsAreNoted) await noteGaps(core);
   shared.writeFiles.used(user);
   return segment.file;
 }
@@ -49,5 +49,5 @@ async function noteGaps(core: LogCore): Promise<void> {
   const file = await shared.ports.files.open(`${place.directory}/${gapsFileName}`, 'write');
   await file.close();
   await shared.ports.files.syncDirectory(place.directory);
-  core.noteGapsFile();
+  core.marks.noteGapsFile();
 }

@@ -1,18 +1,15 @@
-/** The appends of one log that wait for the disk, and their division into groups. */
-import type { BufferRef } from '@ottla/base';
+/** The appends of one log that wait for the disk, divided into groups. */
+import { assert, type BufferRef } from '@ottla/base';
+import type { AppendedBytes } from '../caches/tail-cache.ts';
 import { GROUP_BYTES_MAX, GROUP_CHUNKS_MAX } from '../limits.ts';
 import type { Segment } from '../segments/segment.ts';
 
-/** Appended bytes that are not written yet. */
-export interface PendingBytes {
-  readonly bytes: Uint8Array;
-  /** Retained until the bytes are written. */
-  readonly bufferRef: BufferRef | undefined;
-  readonly segment: Segment;
-  readonly endOffset: number;
-  readonly records: number;
+/** Appended batches, with a reference that is released when they are in their segment. */
+export interface PendingBytes extends AppendedBytes {
+  readonly bufferRef: BufferRef;
 }
 
+/** Successive appends to one segment, which are written together. A group grows until it is taken. */
 export interface Group {
   readonly segment: Segment;
   readonly chunks: Uint8Array[];
@@ -20,50 +17,52 @@ export interface Group {
   bytes: number;
   endOffset: number;
   records: number;
+  next: Group | undefined;
 }
 
 export class WriteQueue {
-  #pending: PendingBytes[] = [];
-  bytes = 0;
+  /** Both are undefined, or `next` leads from the first to the last. */
+  #first: Group | undefined;
+  #last: Group | undefined;
+  #bytes = 0;
 
-  get head(): PendingBytes | undefined {
-    return this.#pending[0];
+  get first(): Group | undefined {
+    return this.#first;
   }
 
-  get isEmpty(): boolean {
-    return this.#pending.length === 0;
+  get bytes(): number {
+    return this.#bytes;
   }
 
-  push(pending: PendingBytes): void {
-    if (this.isEmpty) this.#pending = [pending];
-    else this.#pending.push(pending);
-    this.bytes += pending.bytes.length;
+  push(segment: Segment, { bytes: chunk, bufferRef, startOffset, endOffset }: PendingBytes): void {
+    const last = this.#last;
+    const bytes = chunk.length;
+    const records = endOffset - startOffset;
+    this.#bytes += bytes;
+    if (last?.segment === segment && last.chunks.length < GROUP_CHUNKS_MAX && last.bytes + bytes <= GROUP_BYTES_MAX) {
+      last.chunks.push(chunk);
+      last.bufferRefs.push(bufferRef);
+      last.bytes += bytes;
+      last.records += records;
+      last.endOffset = endOffset;
+      return;
+    }
+    this.#last = { segment, chunks: [chunk], bufferRefs: [bufferRef], bytes, endOffset, records, next: undefined };
+    if (last === undefined) this.#first = this.#last;
+    else last.next = this.#last;
+  }
+
+  take(group: Group): void {
+    assert(group === this.#first, 'groups are written in the order of their appends');
+    this.#first = group.next;
+    if (group.next === undefined) this.#last = undefined;
+    group.next = undefined;
+    this.#bytes -= group.bytes;
   }
 
   clear(): void {
-    this.#pending = [];
-    this.bytes = 0;
-  }
-
-  /** Takes the next bytes for the same segment, up to the maximum size of a group. */
-  take(): Group {
-    const { head } = this;
-    if (head === undefined) throw new RangeError('the queue is empty, so there is no group to write');
-    const { segment, bufferRef, endOffset, records } = head;
-    // Most groups have one append. An array that grows from empty reserves 17 places.
-    const bufferRefs = bufferRef === undefined ? [] : [bufferRef];
-    const group: Group = { segment, chunks: [head.bytes], bufferRefs, bytes: head.bytes.length, endOffset, records };
-    for (let next = this.#pending[1]; next !== undefined; next = this.#pending[group.chunks.length]) {
-      if (next.segment !== segment || group.chunks.length === GROUP_CHUNKS_MAX) break;
-      if (group.bytes + next.bytes.length > GROUP_BYTES_MAX) break;
-      group.chunks.push(next.bytes);
-      if (next.bufferRef !== undefined) group.bufferRefs.push(next.bufferRef);
-      group.bytes += next.bytes.length;
-      group.records += next.records;
-      group.endOffset = next.endOffset;
-    }
-    this.#pending = this.#pending.slice(group.chunks.length);
-    this.bytes -= group.bytes;
-    return group;
+    this.#first = undefined;
+    this.#last = undefined;
+    this.#bytes = 0;
   }
 }

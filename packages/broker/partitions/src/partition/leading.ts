@@ -3,15 +3,13 @@ import type { AppendOutcome, PartitionLog } from '@ottla/log';
 import { type PartitionState, replicaCountOf } from '@ottla/metadata-core';
 import type { LeaderEffect, LeaderInput, LeaderState, ReplicationRules, WaitId } from '@ottla/replication';
 import type { Acks } from '../request-types.ts';
+import { AppendWaiters } from './append-waiters.ts';
 import type { Following } from './following.ts';
 import type { AppendWaiter, PartitionContext } from './partition-types.ts';
 import type { ReadWaiters } from './read-waiters.ts';
 import { isrOf, ReplicaTracker } from './replica-tracker.ts';
 
 type LeadingContext = Pick<PartitionContext<unknown>, 'nodeId' | 'nowMs'>;
-
-/** Shared by all partitions without waiting appends. It always stays empty. */
-const noAppendWaiters = new Map<WaitId, { readonly waiter: AppendWaiter; readonly slot: number }>();
 
 /** The leader's side of a partition: it runs the replication rules and applies their effects to the waiting requests. */
 export class Leading {
@@ -21,8 +19,7 @@ export class Leading {
   readonly #rules: ReplicationRules;
   #leader: LeaderState | undefined;
   #replicas: ReplicaTracker | undefined;
-  #appendWaiters = noAppendWaiters;
-  #nextWait = 0;
+  readonly #appendWaiters = new AppendWaiters();
 
   constructor(log: PartitionLog, readers: ReadWaiters, context: LeadingContext, rules: ReplicationRules) {
     this.#log = log;
@@ -42,7 +39,7 @@ export class Leading {
 
   /** The number of waiting appends. */
   get waiting(): number {
-    return this.#appendWaiters.size;
+    return this.#appendWaiters.count;
   }
 
   /** Begins or continues to lead. `isNew`: the partition epoch has changed. */
@@ -98,7 +95,7 @@ export class Leading {
   ): WaitId | undefined {
     const leader = this.#leader;
     if (leader === undefined) return undefined;
-    const wait = acks === 'none' ? undefined : this.#park(waiter, slot);
+    const wait = acks === 'none' ? undefined : this.#appendWaiters.add(waiter, slot);
     const { endOffset } = outcome;
     const wanted = acks === 'none' ? undefined : acks;
     const awaited = wanted === 'leader' && this.#replicas?.isHandingOver === true ? 'all' : wanted;
@@ -111,11 +108,11 @@ export class Leading {
 
   whenCommitted(endOffset: Offset, waiter: AppendWaiter, slot: number): void {
     if (this.#leader !== undefined)
-      this.step({ kind: 'awaited', endOffset, wait: this.#park(waiter, slot), acks: 'all' });
+      this.step({ kind: 'awaited', endOffset, wait: this.#appendWaiters.add(waiter, slot), acks: 'all' });
   }
 
   forget(wait: WaitId): void {
-    if (this.#appendWaiters.delete(wait)) this.step({ kind: 'waitCancelled', wait });
+    if (this.#appendWaiters.take(wait) !== undefined) this.step({ kind: 'waitCancelled', wait });
   }
 
   /** Followers subscribe again in each leader epoch. */
@@ -125,14 +122,6 @@ export class Leading {
     if (state.replicas.length === 1) return;
     const step = (input: LeaderInput): void => this.#run(this.#rules.stepLeader(leader, input));
     this.#replicas = new ReplicaTracker(leader, step, this.#context.nowMs(), this.#rules);
-  }
-
-  #park(waiter: AppendWaiter, slot: number): WaitId {
-    this.#nextWait += 1;
-    const wait = this.#nextWait as WaitId;
-    if (this.#appendWaiters === noAppendWaiters) this.#appendWaiters = new Map();
-    this.#appendWaiters.set(wait, { waiter, slot });
-    return wait;
   }
 
   #advance(to: Offset): void {
@@ -151,8 +140,7 @@ export class Leading {
         this.#advance(effect.to);
         continue;
       }
-      const found = this.#appendWaiters.get(effect.wait);
-      this.#appendWaiters.delete(effect.wait);
+      const found = this.#appendWaiters.take(effect.wait);
       if (effect.kind === 'acknowledge') found?.waiter.acknowledged(found.slot);
       else found?.waiter.rejected(found.slot, effect.code);
     }

@@ -13,8 +13,11 @@ interface Entry {
   readonly endOffset: Offset;
 }
 
+/** Shared by all empty queues, so that a look at one does not miss the processor's cache. It always stays empty. */
+const none: Entry[] = [];
+
 export class WaitQueue {
-  #entries: Entry[] = [];
+  #entries = none;
   #head = 0;
 
   /** The number of waiting requests. */
@@ -29,6 +32,11 @@ export class WaitQueue {
 
   /** Adds a request behind all that wait for the same or a lower offset. New appends go directly to the end. */
   push(wait: WaitId, endOffset: Offset): void {
+    if (this.#entries.length === 0) {
+      // An array that grows from empty reserves 17 places, and most queues never have that many.
+      this.#entries = [{ wait, endOffset }];
+      return;
+    }
     let at = this.#entries.length;
     while (at > this.#head && (this.#entries[at - 1]?.endOffset ?? 0) > endOffset) at -= 1;
     if (at === this.#entries.length) this.#entries.push({ wait, endOffset });
@@ -53,7 +61,7 @@ export class WaitQueue {
   /** Removes and returns all requests. */
   takeAll(): WaitId[] {
     const waits = this.#entries.slice(this.#head).map((entry) => entry.wait);
-    this.#entries = [];
+    this.#entries = none;
     this.#head = 0;
     return waits;
   }
@@ -78,7 +86,7 @@ export class WaitQueue {
   }
 
   #compact(): void {
-    this.#entries = this.#head === this.#entries.length ? [] : this.#entries.slice(this.#head);
+    this.#entries = this.#head === this.#entries.length ? none : this.#entries.slice(this.#head);
     this.#head = 0;
   }
 }

@@ -12,7 +12,7 @@ export class DelayedProduce implements AppendWaiter, Deadline {
   #awaitsFollowers = false;
   place = -1;
   readonly results: ProduceResult[];
-  readonly #open: ({ readonly partition: Partition; readonly wait: WaitId | undefined } | undefined)[] = [];
+  readonly #open: ({ readonly partition: Partition; wait: WaitId | undefined } | undefined)[] = [];
   #openCount = 0;
   #sealed = false;
   readonly #answer: (delayed: DelayedProduce) => void;
@@ -57,7 +57,7 @@ export class DelayedProduce implements AppendWaiter, Deadline {
   /** Stores the partition's id of the wait, if the slot is still waiting. */
   setWait(slot: number, wait: WaitId | undefined): void {
     const open = this.#open[slot];
-    if (open !== undefined) this.#open[slot] = { partition: open.partition, wait };
+    if (open !== undefined) open.wait = wait;
   }
 
   /** All slots have begun. From this moment on, the last result or the deadline triggers the answer. */

@@ -68,9 +68,10 @@ export class ProduceService {
       this.#measure(done.results);
       answer(done.results);
     });
+    const nowMs = this.#context.clock.wallMs();
     for (let slot = 0; slot < request.partitions.length; slot += 1) {
       const item = request.partitions[slot];
-      if (item !== undefined) this.#produceOne({ caller, request, delayed, slot }, item);
+      if (item !== undefined) this.#produceOne({ caller, request, delayed, slot, nowMs }, item);
     }
     if (!delayed.isOpen) {
       this.#measure(delayed.results);
@@ -143,7 +144,7 @@ export class ProduceService {
     if (isTransactional(batches)) return this.#appendInTransaction(call, partition, batches);
     const checked = checkBatch(this.#context, partition, batches);
     if (!(checked instanceof Promise) && partition.appendQueue.isFree) {
-      const stored = this.#store(request, partition, { batches, checked });
+      const stored = this.#store(request, partition, { batches, checked }, call.nowMs);
       if (stored.outcome === undefined) return stored.result;
       delayed.results[slot] = stored.result;
       if (request.acks !== 'none') delayed.beginWait(slot, partition, request.acks);
@@ -201,14 +202,15 @@ export class ProduceService {
     }
     const { refusal = ErrorCode.NONE } = batch;
     const lacksReplicas = request.acks === 'all' && !partition.hasEnoughReplicas;
-    if (refusal === ErrorCode.NONE && !lacksReplicas) return this.#store(request, partition, batch);
+    if (refusal === ErrorCode.NONE && !lacksReplicas)
+      return this.#store(request, partition, batch, this.#context.clock.wallMs());
     partition.log.noteRefused(batch.batches);
     const result =
       refusal === ErrorCode.NONE ? failure(ErrorCode.NOT_ENOUGH_REPLICAS) : failure(refusal, gateMessages.get(refusal));
     return { result, outcome: undefined };
   }
 
-  #store(request: ProduceRequest, partition: Partition, { batches, checked }: ReadyBatch): StoredBatch {
+  #store(request: ProduceRequest, partition: Partition, { batches, checked }: ReadyBatch, nowMs: number): StoredBatch {
     const { prepared, schemaFault } = checked;
     let refused = prepared === undefined ? undefined : faultOf(prepared);
     // A repeated batch is in the log already, even if its schema was deleted or the validation was turned on since then.
@@ -221,7 +223,7 @@ export class ProduceService {
     const recompressed = prepared?.recompressed;
     const bufferRef = recompressed === undefined ? request.bufferRef : undefined;
     const known = { recordTimes: prepared, bufferRef, keepsSequence: request.addsPartitions };
-    const outcome = partition.append(recompressed ?? batches, this.#context.clock.wallMs(), known);
+    const outcome = partition.append(recompressed ?? batches, nowMs, known);
     if (outcome.kind === 'refused')
       return { result: failure(safeCode(outcome.errorCode), outcome.message), outcome: undefined };
     const result: ProduceResult = {
@@ -282,6 +284,8 @@ interface ProduceCall {
   readonly request: ProduceRequest;
   readonly delayed: DelayedProduce;
   readonly slot: number;
+  /** The wall time of the batches that are appended during the call. */
+  readonly nowMs: number;
 }
 
 /**

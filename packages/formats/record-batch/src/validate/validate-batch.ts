@@ -10,10 +10,6 @@ import * as view from '../view/batch-view.ts';
 import { type BatchFault, batchFaults } from './batch-fault.ts';
 import { type BatchRules, reservedAttributes } from './batch-rules.ts';
 
-type Check = (bytes: Uint8Array, at: number, rules: BatchRules) => BatchFault | undefined;
-
-const contentChecks: readonly Check[] = [checkAttributes, checkOffsets, checkCount, checkTimestamps, checkProducer];
-
 /** The error of the batch at `at`, whose bytes end at `endsAt` (exclusive); undefined if there is none. */
 export function validateBatch(
   bytes: Uint8Array,
@@ -24,11 +20,13 @@ export function validateBatch(
   const framing = checkFraming(bytes, at, endsAt, rules);
   if (framing !== undefined) return framing;
   if (computeBatchCrc(bytes, at, rules.crc32c) !== view.batchCrc(bytes, at)) return batchFaults.crcMismatch;
-  for (const check of contentChecks) {
-    const fault = check(bytes, at, rules);
-    if (fault !== undefined) return fault;
-  }
-  return undefined;
+  return (
+    checkAttributes(bytes, at, rules) ??
+    checkOffsets(bytes, at, rules) ??
+    checkCount(bytes, at, rules) ??
+    checkTimestamps(bytes, at, rules) ??
+    checkProducer(bytes, at)
+  );
 }
 
 /**

@@ -48,19 +48,19 @@ export class GatheredWrites {
 
   readonly #start = (): void => {
     this.#isScheduled = false;
-    while (this.#isWorthList && this.#writesUntilLists <= 0) {
+    while (this.#isWorthList() && this.#writesUntilLists <= 0) {
       const list = this.#idle.pop() ?? this.#newList();
       if (list !== undefined) this.#run(list, this.#takeWaiting());
       else if (this.#lists > 0) return;
       else break;
     }
     const left = this.#waiting;
-    if (this.#isWorthList) this.#writesUntilLists -= left.length;
+    if (this.#isWorthList()) this.#writesUntilLists -= left.length;
     this.#waiting = [];
     for (const write of left) write.ended(0);
   };
 
-  get #isWorthList(): boolean {
+  #isWorthList(): boolean {
     return this.#waiting.length >= gatheredWritesMin;
   }
 

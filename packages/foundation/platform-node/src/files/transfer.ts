@@ -57,7 +57,8 @@ function firstBatch(chunks: readonly Uint8Array[]): readonly Uint8Array[] {
 /** The rest of the chunks after the first `count` bytes. */
 export function without(chunks: readonly Uint8Array[], count: number): readonly Uint8Array[] {
   let left = count;
-  for (const [index, chunk] of chunks.entries()) {
+  for (let index = 0; index < chunks.length; index += 1) {
+    const chunk = chunks[index] as Uint8Array;
     if (left < chunk.length) return [chunk.subarray(left), ...chunks.slice(index + 1)];
     left -= chunk.length;
   }

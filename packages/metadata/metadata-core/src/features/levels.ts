@@ -40,6 +40,7 @@ const capabilities = {
   clockChecks: { level: 10, words: 'Comparisons of clocks' },
   backupProofs: { level: 10, words: 'Names and proofs of backup points' },
   peerChecks: { level: 10, words: 'Checks of the peer port for readiness' },
+  journalDirectory: { level: 10, words: 'Journals in a directory of their own' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

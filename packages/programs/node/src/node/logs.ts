@@ -1,4 +1,5 @@
 /** Opens the partition logs of a node. */
+import { resolve } from 'node:path';
 import type { BrokerId, Platform, ResolvedSettings } from '@ottla/base';
 import { brokerSettings, logSettingsOf, scrubSettings } from '@ottla/broker';
 import { type DeletionRule, JournalError, type LogManager, openLogManager } from '@ottla/log';
@@ -29,12 +30,14 @@ export function openLogs(
   platform: Platform,
   { directory, metadata, resolved, nodeId, rangeBytesMin, usesSendfile, deletionRule }: LogsOptions,
 ): Promise<LogManager> {
-  const { memory: shares, journalBytes, readTrustMs } = brokerSettings(resolved);
+  const { memory: shares, journalBytes, journalDirectory, readTrustMs } = brokerSettings(resolved);
+  const mayUseDirectory = (): boolean => hasCapability(metadata.image(), 'journalDirectory');
   const journal = {
     bytes: journalBytes,
-    heldBytesMax: shares.writeQueueBytes,
+    heldBytesMax: shares.journalHeldBytes,
     randomness: platform.randomness.stream('journal'),
     isAllowed: () => hasCapability(metadata.image(), 'journal'),
+    ownDirectory: journalDirectory === '' ? undefined : { path: resolve(journalDirectory), isAllowed: mayUseDirectory },
   };
   platform.metrics.reading(
     {

@@ -1,0 +1,23 @@
+/** The renamed files of one log that wait for their removal, because reads may still use them. */
+interface DeletedFile {
+  readonly path: string;
+  readonly dueMs: number;
+}
+
+export class DeletedFiles {
+  #files: DeletedFile[] = [];
+
+  get isEmpty(): boolean {
+    return this.#files.length === 0;
+  }
+
+  add(file: DeletedFile): void {
+    this.#files.push(file);
+  }
+
+  takeDue(nowMs: number): DeletedFile[] {
+    const due = this.#files.filter(({ dueMs }) => dueMs <= nowMs);
+    this.#files = this.#files.filter(({ dueMs }) => dueMs > nowMs);
+    return due;
+  }
+}
