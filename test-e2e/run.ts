@@ -33,6 +33,7 @@ import { runForeignPages } from './suites/foreign-pages.ts';
 import { runFrozen } from './suites/frozen.ts';
 import { runGroupTool } from './suites/group-tool.ts';
 import { groupFlags, runGroups } from './suites/groups.ts';
+import { runHandOver } from './suites/hand-over.ts';
 import { runHistories } from './suites/histories.ts';
 import { runHostile } from './suites/hostile.ts';
 import { runHostileBytes } from './suites/hostile-bytes.ts';
@@ -135,6 +136,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   runbook: runRunbook,
   roles: runRoles,
   moves: runMoves,
+  'hand-over': runHandOver,
   stops: runStops,
   stalls: runStalls,
   upgrade: runUpgrade,

@@ -215,6 +215,7 @@ class AssembledBroker implements Broker {
   async prepareStop(): Promise<void> {
     this.#clockChecks?.close();
     this.services.history.close();
+    await this.#replication?.prepareStop();
     this.#waiting.endReads();
     for (const coordinator of this.#coordinators) coordinator.endWaits();
     await this.#registration.shutDown(shutDownMsMax);

@@ -124,7 +124,7 @@ export function servicesOf(
     fetch: new FetchService(context),
     offsets: new OffsetsService(context),
     topics: new TopicsService(context),
-    replicas: new ReplicasService(context),
+    replicas: new ReplicasService({ ...context, timers: platform.timers }),
     balancer: new BalancerService(context),
     configs: new ConfigsService(context),
     quotas: new QuotasService(context),

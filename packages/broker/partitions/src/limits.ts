@@ -68,6 +68,14 @@ export const moveReadsPerSecondMin = 10;
 export const moveThrottleSlackMs = 50;
 /** Milliseconds between two checks of the in-sync replicas. */
 export const isrCheckMs = 500;
+/** Milliseconds between two checks of whether the followers have the records of a leader that hands over. */
+export const handOverCheckMs = 20;
+/** Milliseconds that a stopping leader waits for all in-sync replicas. Then those that lack acknowledged records leave the ISR, if another has them. */
+export const stopAwaitsAllMsMax = 4_000;
+/** Milliseconds that a stopping leader waits for any follower. Then it logs the partitions whose records with acks=1 may be lost, and stops. */
+export const stopAwaitsAnyMsMax = 8_000;
+/** Partitions that this warning names. The others are only counted. */
+export const unreplicatedShownMax = 20;
 /** Milliseconds without a connection after which a follower leaves the in-sync replicas. */
 export const replicaAbsenceMsMax = 5_000;
 /** Damaged replicas that a broker withdraws at the same time. The others wait. */

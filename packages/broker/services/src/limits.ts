@@ -183,3 +183,8 @@ export const cronSearchYearsMax = 41;
 export const missedRunsCountedMax = 100;
 /** Moves of one proposal that a node recognises when a client of version 0.3.0 submits them. Further ones count as placed by hand. */
 export const rememberedProposalsMax = 30_000;
+
+/** Milliseconds that a request for preferred elections waits for the leaders to hand over. Then it reports a timeout, and the elections continue. */
+export const electionWaitMsMax = 10_000;
+/** Milliseconds between two checks of whether these elections have ended. */
+export const electionCheckMs = 20;

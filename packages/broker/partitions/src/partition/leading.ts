@@ -97,8 +97,7 @@ export class Leading {
     if (leader === undefined) return undefined;
     const wait = acks === 'none' ? undefined : this.#appendWaiters.add(waiter, slot);
     const { endOffset } = outcome;
-    const wanted = acks === 'none' ? undefined : acks;
-    const awaited = wanted === 'leader' && this.#replicas?.isHandingOver === true ? 'all' : wanted;
+    const awaited = acks === 'none' ? undefined : acks;
     if (outcome.kind === 'appended')
       this.#run(this.#rules.stepLeader(leader, { kind: 'appended', endOffset, wait, acks: awaited }));
     else if (wait !== undefined && awaited !== undefined)

@@ -1,6 +1,7 @@
 import { type BrokerEpoch, type BrokerId, ErrorCode, type LeaderEpoch, type Offset } from '@ottla/base';
 import {
   canCommit,
+  hasAcknowledged,
   type IsrCheck,
   type IsrState,
   type LeaderInput,
@@ -46,8 +47,6 @@ export class ReplicaTracker {
   readonly #rules: ReplicationRules;
   readonly #isr: IsrState;
   readonly #readers = new Map<BrokerId, ReplicaReader>();
-  /** The end of the log when the hand-over began. */
-  #handOverEnd: number | undefined;
   /** A client could not write because the volume of this leader has too little free space. */
   hasRefusedWrites = false;
   /** Followers that need a batch which this leader cannot read. They can catch up only with another leader. */
@@ -91,21 +90,26 @@ export class ReplicaTracker {
     return this.#readers.has(follower) && (followerDurable.get(follower) ?? -1) >= highWatermark;
   }
 
-  /** Whether this leader is about to lose its replica. Requests with acks=1 then wait like those with acks=all. */
+  /** Whether requests with acks=1 wait for the followers, because one of them is about to lead. */
   get isHandingOver(): boolean {
-    return this.#handOverEnd !== undefined;
+    return this.#leader.isHandingOver;
   }
 
-  /**
-   * Called before each proposal. `last` is the ISR if it would remove this replica by ending a move, and undefined for any other
-   * proposal. Records that only this replica has acknowledged would be deleted with it. So no further ones are acknowledged in that
-   * way, and the proposal waits until all members have the earlier ones.
-   */
-  mayPropose(last: readonly BrokerId[] | undefined): boolean {
-    const { self, logEnd, followerDurable } = this.#leader;
-    const endOffset = Math.min(this.#handOverEnd ?? logEnd, logEnd);
-    this.#handOverEnd = last === undefined ? undefined : endOffset;
-    return (last ?? []).every((id) => id === self || (followerDurable.get(id) ?? -1) >= endOffset);
+  setHandingOver(isHandingOver: boolean): void {
+    if (isHandingOver !== this.#leader.isHandingOver) this.#step({ kind: 'handOverChanged', isHandingOver });
+  }
+
+  /** Whether this member of the ISR, or of the next one, has every acknowledged record. */
+  hasAcknowledged(replica: BrokerId): boolean {
+    return hasAcknowledged(this.#leader, replica);
+  }
+
+  /** Whether no election among the members of the ISR, or else among these eligible leaders, would lose an acknowledged record. */
+  mayBeReplaced(eligibleLeaders: readonly BrokerId[]): boolean {
+    const { isr, maximalFollowers, acknowledgedEnd, highWatermark } = this.#leader;
+    // Acknowledgements do not wait for an eligible leader, so it must join the ISR first.
+    if (isr.size === 1 && eligibleLeaders.length > 0) return acknowledgedEnd <= highWatermark;
+    return maximalFollowers.every((id) => this.hasAcknowledged(id));
   }
 
   /** The members of an ISR that have space for records. Undefined if they are too few to commit any. */

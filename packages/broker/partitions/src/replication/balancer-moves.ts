@@ -7,12 +7,6 @@ export function isMovedTo({ reassignment, isr }: PartitionState, follower: Broke
   return isOfBalancer(reassignment) && reassignment.adding.includes(follower) && !isr.includes(follower);
 }
 
-/** Whether this ISR would end a move that removes the replica of the leader. */
-export function endsMoveFrom(leader: BrokerId, { reassignment }: PartitionState, isr: readonly BrokerId[]): boolean {
-  if (!isOfBalancer(reassignment)) return false;
-  return reassignment.removing.includes(leader) && reassignment.adding.every((id) => isr.includes(id));
-}
-
 function isOfBalancer(reassignment: Reassignment | undefined): reassignment is Reassignment {
   return reassignment?.origin !== undefined && reassignment.origin !== 'hand';
 }

@@ -11,7 +11,7 @@ import { type ChangePartition, hasCapability, isActive, type MetadataAccess } fr
 import { isrCheckMs, replicaAbsenceMsMax } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
-import { endsMoveFrom } from './balancer-moves.ts';
+import { HandOvers, type IsrProposal } from './hand-overs.ts';
 import { OfflineLeaders } from './offline-leaders.ts';
 import type { ReplicationTimers } from './replication-types.ts';
 
@@ -36,6 +36,7 @@ export interface IsrKeeperOptions {
  * reserve of free space is left, it does so when a client wants to write and enough members have space.
  */
 export class IsrKeeper {
+  readonly handOvers: HandOvers;
   readonly #options: IsrKeeperOptions;
   /** Partitions with an open proposal. */
   readonly #open = new Set<Partition>();
@@ -48,6 +49,7 @@ export class IsrKeeper {
 
   constructor(options: IsrKeeperOptions) {
     this.#options = options;
+    this.handOvers = new HandOvers({ ...options, check: (partition) => this.check(partition) });
     this.#offline = new OfflineLeaders(options);
     this.#changes = options.metrics.counter({
       name: 'ottla_isr_changes_total',
@@ -66,6 +68,7 @@ export class IsrKeeper {
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
+    this.handOvers.close();
   }
 
   /** Proposes another ISR for this partition if it is necessary. */
@@ -81,12 +84,8 @@ export class IsrKeeper {
       isActive: (broker) => isActive(brokers.get(broker)),
     });
     const successors = this.#successors(partition, next);
-    const isMovedAway =
-      successors === undefined && next !== undefined && endsMoveFrom(this.#options.nodeId, state, next);
-    if (!replicas.mayPropose(isMovedAway ? next : undefined)) return;
-    const isr = successors ?? next;
-    if (isr !== undefined) void this.#propose(partition, isr);
-    else if (state.recovering) void this.#propose(partition, state.isr);
+    const proposal = successors === undefined ? this.handOvers.proposalFor(partition, next) : { isr: successors };
+    if (proposal !== undefined) void this.#propose(partition, proposal);
   }
 
   /** The members that can take over because this leader accepts no records. Undefined if there is no reason, or none. */
@@ -106,7 +105,11 @@ export class IsrKeeper {
       const joining = replicas?.blocked.filter((id) => state.replicas.includes(id) && isActive(brokers.get(id))) ?? [];
       return replicas?.areEnough([...complete, ...joining]) === true ? complete : undefined;
     }
-    return lacksSpace() && replicas?.hasRefusedWrites === true ? replicas.membersWithSpace(active) : undefined;
+    if (!lacksSpace() || replicas?.hasRefusedWrites !== true) return undefined;
+    const members = replicas.membersWithSpace(active);
+    if (members?.every((id) => replicas.hasAcknowledged(id)) !== true) return undefined;
+    replicas.setHandingOver(true);
+    return members;
   }
 
   #checkAll(): void {
@@ -124,9 +127,10 @@ export class IsrKeeper {
     this.#offline.handOver();
   }
 
-  async #propose(partition: Partition, isr: readonly BrokerId[]): Promise<void> {
+  async #propose(partition: Partition, proposal: IsrProposal): Promise<void> {
     const { metadata, nodeId } = this.#options;
-    const command = this.#commandOf(partition, isr);
+    const { isr } = proposal;
+    const command = this.#commandOf(partition, proposal);
     if (command === undefined) return;
     const { isr: before, partitionEpoch } = partition.state;
     this.#open.add(partition);
@@ -151,6 +155,7 @@ export class IsrKeeper {
   #noteChange(partition: Partition, before: readonly BrokerId[], isr: readonly BrokerId[]): void {
     const { logger, nodeId } = this.#options;
     const { topicName: topic, index, state } = partition;
+    if (isr.length === before.length && isr.every((id) => before.includes(id))) return;
     const change = isr.length < before.length ? 'shrink' : 'expand';
     this.#changes.add(1, { change });
     logger.info('isr.changed', { topic, partition: index, before, isr, change });
@@ -169,7 +174,7 @@ export class IsrKeeper {
     this.#options.logger.debug('isr.change_refused', { topic, partition: index, isr, reason });
   }
 
-  #commandOf(partition: Partition, isr: readonly BrokerId[]): ChangePartition | undefined {
+  #commandOf(partition: Partition, { isr, isHandedOver }: IsrProposal): ChangePartition | undefined {
     const { nodeId, metadata } = this.#options;
     const brokerEpoch = metadata.image().brokers.get(nodeId)?.epoch;
     const { replicas, topicId, index, state } = partition;
@@ -184,6 +189,7 @@ export class IsrKeeper {
       partitionEpoch: state.partitionEpoch,
       isr: isr.map((id) => ({ brokerId: id, brokerEpoch: id === nodeId ? brokerEpoch : replicas.brokerEpochOf(id) })),
       recovering: false,
+      ...(isHandedOver && { isHandedOver }),
     };
   }
 

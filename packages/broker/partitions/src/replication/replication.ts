@@ -62,6 +62,12 @@ export class Replication {
 
   roleChanged(partition: Partition): void {
     this.#manager.update(partition);
+    this.#isr.handOvers.follow(partition);
+  }
+
+  /** Waits for a bounded time until the followers have all records that this broker has acknowledged. */
+  prepareStop(): Promise<void> {
+    return this.#isr.handOvers.prepareStop();
   }
 
   follow(delta: MetadataDelta): void {

@@ -41,6 +41,10 @@ export interface LeaderState {
   readonly waitsForAll: WaitQueue;
   /** Requests with acks=1, in the order of their end offsets. */
   readonly waitsForLeader: WaitQueue;
+  /** No record from here on was acknowledged with acks=1, by this leader or an earlier one. acknowledgedEnd <= ownDurable. */
+  acknowledgedEnd: Offset;
+  /** While it is true, `acknowledgedEnd` advances only to offsets that every member of the maximal ISR has. */
+  isHandingOver: boolean;
   /**
    * Set between `held` and `released`. `ownDurable` stands still then, and `durableEnd` follows the disk in its place:
    * ownDurable <= durableEnd <= logEnd.
@@ -102,6 +106,8 @@ export function openLeader(options: LeaderOptions): LeaderState {
     replicaCount,
     waitsForAll: new WaitQueue(),
     waitsForLeader: new WaitQueue(),
+    acknowledgedEnd: ownDurable,
+    isHandingOver: false,
     hold: undefined,
     resigned: false,
   };
@@ -134,4 +140,13 @@ export function canCommit({ isr, minInsyncReplicas, replicaCount }: CommittedIsr
  */
 export function isHeldAtCut({ hold, highWatermark, resigned }: LeaderState): boolean {
   return hold !== undefined && !resigned && highWatermark <= hold.cutEnd;
+}
+
+/**
+ * Whether a replica has every acknowledged record, also those with acks=1. It must be in the ISR or fit to join it, so that it has the
+ * committed records even if it has not reported in this epoch.
+ */
+export function hasAcknowledged(state: LeaderState, replica: BrokerId): boolean {
+  const { self, acknowledgedEnd, highWatermark, followerDurable } = state;
+  return replica === self || Math.max(highWatermark, followerDurable.get(replica) ?? 0) >= acknowledgedEnd;
 }

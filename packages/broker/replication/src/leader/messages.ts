@@ -14,6 +14,7 @@ export type LeaderInput =
   | { readonly kind: 'minInsyncReplicasChanged'; readonly minInsyncReplicas: number }
   | { readonly kind: 'logStartMoved'; readonly to: Offset }
   | EpochChanged
+  | HandOverChanged
   | Held
   | { readonly kind: 'released' }
   | { readonly kind: 'resigned' }
@@ -96,6 +97,15 @@ export interface IsrCommitted extends CommittedIsr {
 export interface EpochChanged extends CommittedIsr {
   readonly kind: 'epochChanged';
   readonly leaderEpoch: LeaderEpoch;
+}
+
+/**
+ * A planned change of the leader begins, or is cancelled. The next leader may be any member of the ISR, and records that it lacks are lost. So
+ * during a hand-over, a request with acks=1 is acknowledged only when all members have its records.
+ */
+export interface HandOverChanged {
+  readonly kind: 'handOverChanged';
+  readonly isHandingOver: boolean;
 }
 
 /**

@@ -7,7 +7,8 @@
  * together. So a proposed removal changes nothing until it is committed, and a proposed member counts immediately
  * (KIP-497). While the committed ISR is smaller than `min.insync.replicas`, the high watermark does not advance (KIP-966).
  * A request with acks=all is acknowledged when the high watermark has passed its records, and gets an error when the ISR
- * becomes too small before that. A request with acks=1 is acknowledged when the leader's own disk has confirmed its records.
+ * becomes too small before that. A request with acks=1 is acknowledged when the leader's own disk has confirmed its records;
+ * during a hand-over, when the disks of the maximal ISR have.
  * `flush.policy` decides when a disk counts as having confirmed records, for acks=1 and for the high watermark.
  */
 import { assert, type BrokerId, ErrorCode, type LeaderEpoch, type Offset, unreachable } from '@ottla/base';
@@ -53,6 +54,9 @@ export function stepLeader(state: LeaderState, input: LeaderInput): readonly Lea
       return logStartMoved(state, input.to);
     case 'epochChanged':
       return epochChanged(state, input);
+    case 'handOverChanged':
+      state.isHandingOver = input.isHandingOver;
+      return completed(state, nothing);
     case 'held':
       return held(state, input.cutEnd);
     case 'released':
@@ -197,24 +201,31 @@ function followersOf(self: BrokerId, isr: ReadonlySet<BrokerId>): readonly Broke
  */
 function advanced(state: LeaderState): readonly LeaderEffect[] {
   if (!canCommit(state)) return completed(state, nothing);
-  let end = state.ownDurable;
-  for (const follower of state.maximalFollowers) {
-    const durable = state.followerDurable.get(follower);
-    if (durable === undefined) return completed(state, nothing);
-    if (durable < end) end = durable;
-  }
+  const end = replicatedEnd(state);
   if (end <= state.highWatermark) return completed(state, nothing);
   state.highWatermark = end;
   return completed(state, [{ kind: 'advanceHighWatermark', to: end }]);
 }
 
+/** The end of the records that all members of the maximal ISR have on their disks. */
+function replicatedEnd(state: LeaderState): Offset {
+  let end = state.ownDurable;
+  for (const follower of state.maximalFollowers) {
+    const durable = state.followerDurable.get(follower) ?? state.highWatermark;
+    if (durable < end) end = durable;
+  }
+  return end;
+}
+
 /** Adds an effect for each completed request. Copies the effects only if there is one. */
 function completed(state: LeaderState, first: readonly LeaderEffect[]): readonly LeaderEffect[] {
   let effects: LeaderEffect[] | undefined;
-  let wait = state.waitsForLeader.takeReached(state.ownDurable);
+  const end = state.isHandingOver ? replicatedEnd(state) : state.ownDurable;
+  let wait = state.waitsForLeader.takeReached(end);
+  if (wait !== undefined && end > state.acknowledgedEnd) state.acknowledgedEnd = end;
   while (wait !== undefined) {
     (effects ??= [...first]).push({ kind: 'acknowledge', wait });
-    wait = state.waitsForLeader.takeReached(state.ownDurable);
+    wait = state.waitsForLeader.takeReached(end);
   }
   wait = state.waitsForAll.takeReached(state.highWatermark);
   while (wait !== undefined) {

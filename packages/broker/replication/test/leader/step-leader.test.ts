@@ -8,6 +8,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   canCommit,
+  hasAcknowledged,
   isHeldAtCut,
   knowsCommitted,
   type LeaderEffect,
@@ -374,4 +375,41 @@ test('a hold ends with the leadership', () => {
   stepLeader(state, { kind: 'resigned' });
 
   expect(isHeldAtCut(state)).toBe(false);
+});
+
+test('during a hand-over, acks=1 waits for all members of the ISR, also if they are too few to commit', () => {
+  const state = leader([1, 2], { minInsyncReplicas: 3 });
+  append(state, 3, 1, 'leader');
+  own(state, 3);
+  append(state, 5, 2, 'leader');
+  stepLeader(state, { kind: 'handOverChanged', isHandingOver: true });
+
+  expect(own(state, 5)).toEqual([]);
+  expect(hasAcknowledged(state, 2 as BrokerId)).toBe(false);
+  expect(from(state, 2, 3)).toEqual([]);
+  expect(hasAcknowledged(state, 2 as BrokerId)).toBe(true);
+  expect(from(state, 2, 5)).toEqual([{ kind: 'acknowledge', wait: 2 }]);
+  expect(hasAcknowledged(state, 2 as BrokerId)).toBe(true);
+});
+
+test('a cancelled hand-over acknowledges the requests that it has delayed', () => {
+  const state = leader([1, 2]);
+  stepLeader(state, { kind: 'handOverChanged', isHandingOver: true });
+  append(state, 3, 1, 'leader');
+  own(state, 3);
+
+  expect(stepLeader(state, { kind: 'handOverChanged', isHandingOver: false })).toEqual([
+    { kind: 'acknowledge', wait: 1 },
+  ]);
+});
+
+test('a hand-over waits for the records of an earlier leadership, but not for unacknowledged ones', () => {
+  const state = leader([1, 2], { logEnd: 4 });
+  append(state, 9, 1);
+  own(state, 9);
+  expect(hasAcknowledged(state, 2 as BrokerId)).toBe(false);
+
+  from(state, 2, 4);
+
+  expect(hasAcknowledged(state, 2 as BrokerId)).toBe(true);
 });

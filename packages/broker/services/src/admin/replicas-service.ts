@@ -1,5 +1,5 @@
 import type { Admission } from '@ottla/admission';
-import type { ProtocolOutcome } from '@ottla/base';
+import type { ProtocolOutcome, Timers } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
 import {
   type ElectLeaders,
@@ -13,12 +13,14 @@ import {
 } from '@ottla/metadata-core';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
+import { completedElections } from './preferred-elections.ts';
 import { RecentProposals } from './recent-proposals.ts';
 
 /** The collaborators of the service. */
 export interface ReplicasContext {
   readonly metadata: MetadataAccess;
   readonly admission: Admission;
+  readonly timers: Pick<Timers, 'after'>;
 }
 
 /** The results of a request about partitions, in its order. */
@@ -41,9 +43,9 @@ export class ReplicasService {
     const refusal = this.#refusal(caller, 'alter');
     if (refusal !== undefined) return refusal;
     const result = await submit(this.#context.metadata, { kind: 'electLeaders', ...request });
-    return result.ok
-      ? this.#audited(caller, `leader.elect.${request.election}`, result.reply.partitions)
-      : result.outcome;
+    if (!result.ok) return result.outcome;
+    const accepted = this.#audited(caller, `leader.elect.${request.election}`, result.reply.partitions);
+    return request.election === 'preferred' ? completedElections(this.#context, accepted) : accepted;
   }
 
   async reassign(

@@ -221,7 +221,7 @@ function readFeature(fields: FieldReader): FeatureRange {
 function writePartition(fields: FieldWriter, state: PartitionState): void {
   fields.numbers(3, state.replicas).numbers(4, state.isr).numbers(5, state.eligibleLeaders).orNone(6, state.leader);
   fields.number(7, state.leaderEpoch).number(8, state.partitionEpoch).flag(9, state.recovering);
-  fields.flag(12, state.placedByHand === true);
+  fields.flag(12, state.placedByHand === true).flag(14, state.electsPreferred === true);
 }
 
 function readPartition(fields: FieldReader): PartitionState {
@@ -239,6 +239,7 @@ function readPartition(fields: FieldReader): PartitionState {
     partitionEpoch: fields.number(8),
     recovering: fields.flag(9),
     ...(fields.flag(12) ? { placedByHand: true } : {}),
+    ...(fields.flag(14) ? { electsPreferred: true } : {}),
   };
 }
 

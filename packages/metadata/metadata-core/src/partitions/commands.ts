@@ -37,6 +37,11 @@ export interface ChangePartition {
   readonly isr: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: BrokerEpoch }[];
   /** False when the leader has completed the recovery after an unclean election. */
   readonly recovering: boolean;
+  /**
+   * Each member of `isr` has all acknowledged records, also those with acks=1, and the leader keeps it so until it knows the result. A
+   * waiting election or the end of a move may now replace the leader.
+   */
+  readonly isHandedOver?: boolean;
 }
 
 export interface ChangePartitionReply {

@@ -10,6 +10,7 @@ export interface PartitionName {
 /**
  * Elects leaders (KIP-460). `preferred`: the first replica, if it is in the ISR. `unclean`: any active replica of a
  * partition without a leader. Records that only other replicas have are lost then, and the partition is `recovering`.
+ * A successful preferred election may still wait for the current leader (`PartitionState.electsPreferred`).
  */
 export interface ElectLeaders {
   readonly kind: 'electLeaders';
@@ -31,7 +32,7 @@ export interface BalanceLeaders {
 }
 
 export interface BalanceLeadersReply {
-  /** The number of partitions with a new leader. */
+  /** The number of partitions that get a new leader. */
   readonly elected: number;
 }
 

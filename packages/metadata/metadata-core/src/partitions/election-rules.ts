@@ -42,7 +42,11 @@ export class ElectionRules {
   of(topic: string): PartitionRules {
     if (this.#last?.topic !== topic) {
       const { isActive: active, isSilent } = this;
-      this.#last = { topic, rules: { isActive: active, isSilent, minInsyncReplicas: this.#minOf(topic) } };
+      const awaitsHandOvers = hasCapability(this.#image, 'handOvers');
+      this.#last = {
+        topic,
+        rules: { isActive: active, isSilent, minInsyncReplicas: this.#minOf(topic), awaitsHandOvers },
+      };
     }
     return this.#last.rules;
   }

@@ -4,7 +4,7 @@
  */
 import type { BrokerId, LeaderEpoch } from '@ottla/base';
 import { noBroker } from '../state/broker.ts';
-import { type PartitionState, type Reassignment, replicaCountOf } from '../state/partition.ts';
+import { isMoveComplete, type PartitionState, type Reassignment, replicaCountOf } from '../state/partition.ts';
 
 /**
  * The leader that is elected if several can lead. `online`: the current one. `preferred`: the first replica. `unclean`:
@@ -22,6 +22,8 @@ export interface PartitionChangeWanted {
   readonly recovering?: boolean;
   readonly placedByHand?: boolean;
   readonly election?: Election;
+  /** See `ChangePartition.isHandedOver`. */
+  readonly isHandedOver?: boolean | undefined;
   /** A replica that may have lost acknowledged records. It does not become or remain an eligible leader. */
   readonly lost?: BrokerId | undefined;
 }
@@ -33,22 +35,31 @@ export interface PartitionRules {
   /** Whether its node does not answer the metadata leader. Such a broker leads only if no other replica can. */
   readonly isSilent: (id: BrokerId) => boolean;
   readonly minInsyncReplicas: number;
+  /** Whether all brokers are of a version that hands a partition over on request. */
+  readonly awaitsHandOvers: boolean;
 }
 
-/** Returns the same object if nothing changes. */
+/**
+ * Returns the same object if nothing changes. A leader that could continue is replaced only with `isHandedOver`, because it may have
+ * acknowledged records with acks=1 that its successor lacks. Until then a complete move stays open, and an election is only noted.
+ */
 export function nextState(state: PartitionState, wanted: PartitionChangeWanted, rules: PartitionRules): PartitionState {
   const reassignment = wanted.reassignment === undefined ? state.reassignment : (wanted.reassignment ?? undefined);
-  const placed = withoutFinishedReassignment({
-    replicas: wanted.replicas ?? state.replicas,
-    isr: wanted.isr ?? state.isr,
-    reassignment,
-  });
+  const requested = { replicas: wanted.replicas ?? state.replicas, isr: wanted.isr ?? state.isr, reassignment };
+  const canLead = (id: BrokerId): boolean => requested.isr.includes(id) && rules.isActive(id) && !rules.isSilent(id);
+  const keepsLeader = rules.awaitsHandOvers && wanted.isHandedOver !== true && canLead(state.leader);
+  const isRemoved = reassignment?.removing.includes(state.leader) === true;
+  const placed = keepsLeader && isRemoved ? requested : withoutFinishedReassignment(requested);
   const hasMovedByHand = reassignment?.origin === 'hand' && placed.reassignment === undefined;
   const placedByHand = hasMovedByHand || (wanted.placedByHand ?? state.placedByHand === true);
   const eligibleLeaders = eligibleAfter(state, placed, { ...rules, lost: wanted.lost });
-  const elected = elect({ ...placed, eligibleLeaders, leader: state.leader }, wanted.election ?? 'online', rules);
+  const wantsPreferred = wanted.election === 'preferred' || state.electsPreferred === true;
+  const election = wanted.election ?? (wantsPreferred ? 'preferred' : 'online');
+  const elected = elect({ ...placed, eligibleLeaders, leader: state.leader }, keepsLeader ? 'online' : election, rules);
+  const [preferred = noBroker] = placed.replicas;
+  const electsPreferred = keepsLeader && wantsPreferred && preferred !== state.leader && canLead(preferred);
   const recovering = elected.isUnclean || (wanted.recovering ?? state.recovering);
-  return numbered(state, { ...placed, ...elected, recovering, placedByHand });
+  return numbered(state, { ...placed, ...elected, recovering, placedByHand, electsPreferred });
 }
 
 interface Placement {
@@ -57,16 +68,10 @@ interface Placement {
   readonly reassignment: Reassignment | undefined;
 }
 
-/**
- * A reassignment is complete when the new replicas are in the ISR. A replica that stays may be down, because the ISR gains at
- * least as many members as it loses. If the number of replicas falls, that is not so, and all that remain must be in the ISR.
- */
 function withoutFinishedReassignment(placed: Placement): Placement {
   const { replicas, isr, reassignment } = placed;
-  if (reassignment === undefined) return placed;
+  if (reassignment === undefined || !isMoveComplete(replicas, reassignment, isr)) return placed;
   const target = replicas.filter((id) => !reassignment.removing.includes(id));
-  const awaited = reassignment.adding.length < reassignment.removing.length ? target : reassignment.adding;
-  if (!awaited.every((id) => isr.includes(id))) return placed;
   return { replicas: target, isr: isr.filter((id) => target.includes(id)), reassignment: undefined };
 }
 
@@ -132,13 +137,16 @@ function electComplete(
  */
 function numbered(
   state: PartitionState,
-  next: Placement & Omit<Elected, 'isUnclean'> & { readonly recovering: boolean; readonly placedByHand: boolean },
+  next: Placement &
+    Omit<Elected, 'isUnclean'> &
+    Readonly<Record<'recovering' | 'placedByHand' | 'electsPreferred', boolean>>,
 ): PartitionState {
-  const { replicas, isr, eligibleLeaders, leader, recovering, reassignment, placedByHand } = next;
+  const { replicas, isr, eligibleLeaders, leader, recovering, reassignment, placedByHand, electsPreferred } = next;
   const isSame =
     leader === state.leader &&
     recovering === state.recovering &&
     placedByHand === (state.placedByHand === true) &&
+    electsPreferred === (state.electsPreferred === true) &&
     reassignment?.origin === state.reassignment?.origin &&
     isSameList(replicas, state.replicas) &&
     isSameList(isr, state.isr) &&
@@ -157,6 +165,7 @@ function numbered(
     recovering,
     ...(reassignment === undefined ? {} : { reassignment }),
     ...(placedByHand ? { placedByHand } : {}),
+    ...(electsPreferred ? { electsPreferred } : {}),
   };
 }
 

@@ -26,10 +26,10 @@ export function planChangePartition(
   if (problem !== undefined) return refuse(problem, state);
   const ids = command.isr.map((member) => member.brokerId);
   const isr = sameMembers(ids, state.isr) ? state.isr : ids;
-  const { recovering, brokerId } = command;
+  const { recovering, brokerId, isHandedOver } = command;
   const rules = new ElectionRules(image, context);
   const lost = !ids.includes(brokerId) && rules.losesRecords(topic.name, brokerId) ? brokerId : undefined;
-  const next = nextState(state, { isr, recovering, lost }, rules.of(topic.name));
+  const next = nextState(state, { isr, recovering, lost, isHandedOver }, rules.of(topic.name));
   // The end of a reassignment can remove the replica of the leader. The leader learns that as an error, as in Kafka.
   const isDeposed = next.leader !== brokerId;
   return {

@@ -52,7 +52,7 @@ function hasWantedLeader({ leader, replicas }: PartitionState, election: ElectLe
 }
 
 function resultOf(state: PartitionState, next: PartitionState, election: ElectLeaders['election']): ProtocolOutcome {
-  if (next !== state) return success;
+  if (next.leader !== state.leader || (election === 'preferred' && next.electsPreferred === true)) return success;
   if (hasWantedLeader(state, election)) return outcome(ErrorCode.ELECTION_NOT_NEEDED);
   return outcome(
     election === 'preferred' ? ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE : ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,

@@ -9,7 +9,7 @@ import { type MetadataImage, topicByName } from '../image.ts';
 import { itemsPerCommandMax, replicasPerPartitionMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
-import { isActive } from '../state/broker.ts';
+import { isActive, noBroker } from '../state/broker.ts';
 import type { PartitionState, Reassignment } from '../state/partition.ts';
 import type { TopicState } from '../state/topic.ts';
 import { ElectionRules } from './election-rules.ts';
@@ -42,7 +42,11 @@ export function planReassignPartitions(
       balancerProblem(image, context, item, state) ??
       wantedChange(image, state, { item, mayResize: command.allowReplicationFactorChange, placement });
     if ('code' in wanted) return { topic, partition, outcome: wanted };
-    const next = nextState(state, wanted, rules.of(topic));
+    const next = nextState(
+      state,
+      hasCapability(image, 'handOvers') ? withLeader(state, wanted) : wanted,
+      rules.of(topic),
+    );
     if (next !== state) records.push(partitionRecord(found.id, partition, next));
     return { topic, partition, outcome: success };
   });
@@ -140,6 +144,15 @@ function reduced(
     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
     `Only the replicas on ${state.isr.join(', ')} have all records, and the change would remove them. Wait until another replica is in sync.`,
   );
+}
+
+/** A new replica may lead before its move is cancelled or changed. It then stays until it has handed over, like any leader that is removed. */
+function withLeader({ leader, isr }: PartitionState, wanted: PartitionChangeWanted): PartitionChangeWanted {
+  if (leader === noBroker || wanted.replicas === undefined || wanted.replicas.includes(leader)) return wanted;
+  const replicas = [...wanted.replicas, leader];
+  const { adding = [], removing = [] } = wanted.reassignment ?? {};
+  const reassignment = { ...wanted.reassignment, adding: [...adding, leader], removing: [...removing, leader] };
+  return { ...wanted, replicas, isr: isr.filter((id) => replicas.includes(id)), reassignment };
 }
 
 /** Replicas of an unregistered broker may stay. Otherwise those of several lost brokers could not be replaced one after another. */

@@ -27,6 +27,8 @@ export interface PartitionState {
   readonly reassignment?: Reassignment;
   /** An operator has chosen the replicas. The balancer then only replaces those of lost brokers. */
   readonly placedByHand?: true;
+  /** The preferred leader is elected when the current one has handed over. Set only while it is another, active member of the ISR. */
+  readonly electsPreferred?: true;
 }
 
 /** Why the balancer moves a replica, the most urgent first. The position of a reason is stored in records. */
@@ -37,7 +39,7 @@ export type MoveReason = (typeof moveReasons)[number];
 export interface Reassignment {
   /** The new replicas. */
   readonly adding: readonly BrokerId[];
-  /** The replicas that are removed at the end. */
+  /** The replicas that are removed at the end. A new replica that leads when its move is cancelled is in both lists. */
   readonly removing: readonly BrokerId[];
   /** `hand`: the partition is `placedByHand` at the end. A reason: the balancer has begun it. Missing: another command. */
   readonly origin?: 'hand' | MoveReason;
@@ -55,6 +57,29 @@ export function replicaCountOf({
   readonly reassignment?: Reassignment | undefined;
 }): number {
   return replicas.length - (reassignment?.adding.length ?? 0);
+}
+
+/**
+ * A reassignment is complete when the new replicas are in the ISR. A replica that stays may be down, because the ISR gains at
+ * least as many members as it loses. If the number of replicas falls, that is not so, and all that remain must be in the ISR.
+ */
+export function isMoveComplete(
+  replicas: readonly BrokerId[],
+  { adding, removing }: Reassignment,
+  isr: readonly BrokerId[],
+): boolean {
+  const target = replicas.filter((id) => !removing.includes(id));
+  const awaited = adding.length < removing.length ? target : target.filter((id) => adding.includes(id));
+  return awaited.every((id) => isr.includes(id)) && target.some((id) => isr.includes(id));
+}
+
+/** Whether, with this ISR, an election or the end of a move waits only for the hand-over of the leader. */
+export function awaitsHandOver(
+  { replicas, leader, reassignment, electsPreferred }: PartitionState,
+  isr: readonly BrokerId[],
+): boolean {
+  if (electsPreferred === true) return true;
+  return reassignment?.removing.includes(leader) === true && isMoveComplete(replicas, reassignment, isr);
 }
 
 /** Whether the ISR has one member. */

@@ -8,6 +8,7 @@ import {
   type ReassignedPartition,
 } from '@ottla/metadata-core';
 import type { ClusterPlant } from '../cluster/plants/cluster-plant.ts';
+import { noHandOver } from '../cluster/plants/hand-over-plants.ts';
 import { undisturbed } from './workload.ts';
 
 function seeing(change: (input: BalancerInput) => Partial<BalancerInput>): BalancerPlanner {
@@ -65,14 +66,10 @@ export const balancerPlants: readonly ClusterPlant[] = [
     },
   },
   {
+    ...noHandOver,
     name: 'careless-hand-over',
     mistake: 'A leader gives up its replica while it alone has records that it has acknowledged with acks=1.',
     swarm: undisturbed,
-    // A leader waits for its followers only in the moves that have a reason.
-    *planner(input) {
-      const round = yield* planRound(input);
-      return { ...round, changes: round.changes.map(({ reason: _, ...change }) => change) };
-    },
   },
 ];
 

@@ -61,7 +61,6 @@ async function removeNode(options: MembershipOptions, leaver: Member): Promise<v
   note(`removes ${host}`);
   cluster.leaving = id;
   // Other brokers become leaders.
-  history.disturbed = true;
   history.leadersChange = true;
   await moveReplicas(options, id);
   cluster.retire(leaver);

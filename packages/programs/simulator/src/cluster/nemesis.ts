@@ -108,7 +108,7 @@ export class ClusterNemesis {
 
   #strike(fault: ClusterFault): void {
     const { cluster, chance, note, history, clients, killClient, time, swarm } = this.#options;
-    history.disturbed = true;
+    if (fault !== 'short-pause' && fault !== 'planned-restart') history.disturbed = true;
     history.leadersChange = true;
     const victim = this.#victim();
     const { machine, host } = victim;
@@ -136,6 +136,10 @@ export class ClusterNemesis {
           victim: chance.pick(['here', 'joining', 'other', 'all'] as const),
           stalls: chance.chance(0.5),
         };
+        return;
+      case 'short-pause':
+      case 'planned-restart':
+        this.#strikeHarmlessly(fault, victim);
         return;
       case 'pause':
         machine.pause();
@@ -165,6 +169,18 @@ export class ClusterNemesis {
       default:
         this.#cut(fault, host);
     }
+  }
+
+  /** An operator restarts a node only while all others run and all replicas are in sync. */
+  #strikeHarmlessly(fault: 'short-pause' | 'planned-restart', victim: Member): void {
+    const { cluster, states, keys, pause } = this.#options;
+    if (fault === 'short-pause') {
+      victim.machine.pause();
+      void pause(400).then(() => victim.machine.resume());
+      return;
+    }
+    const isInSync = keys().every((key) => states.of(key)?.isr.length === states.of(key)?.replicas.length);
+    if (isInSync && !cluster.members.some((member) => this.#crashes.isDown(member))) void this.#crashes.stop(victim);
   }
 
   #changeToLateSuccessor(): void {

@@ -45,6 +45,8 @@ const logStartEverySamples = 8;
 export interface ClusterSimulationOptions extends RunOptions {
   readonly plant?: ClusterPlant | undefined;
   readonly extension?: ClusterExtension;
+  /** Replaces parameters that the seed has selected. */
+  readonly swarm?: Partial<ClusterSwarm>;
 }
 
 export interface ClusterSimulationResult {
@@ -90,7 +92,7 @@ class ClusterSimulation {
     const { extension } = options;
     const drawn = drawClusterSwarm(chance.stream('swarm'));
     this.#extension = extension;
-    this.#swarm = { ...drawn, ...extension?.swarm(drawn), ...options.plant?.swarm };
+    this.#swarm = { ...drawn, ...options.swarm, ...extension?.swarm(drawn), ...options.plant?.swarm };
     timeline.note('world', `seed ${options.seed}: ${JSON.stringify(this.#swarm)}`);
     this.#cluster = new Cluster({
       time,

@@ -25,7 +25,21 @@ export const clusterFaults = [
   'late-successor',
   'client-kill',
 ] as const;
-export type ClusterFault = (typeof clusterFaults)[number] | 'hung-disk';
+export type ClusterFault = (typeof clusterFaults)[number] | 'hung-disk' | 'short-pause' | 'planned-restart';
+
+/** A run in which nothing fails, and operators move, elect and restart while followers lag. Records with acks=1 must survive it. */
+export const plannedChanges: Partial<ClusterSwarm> = {
+  faults: ['short-pause', 'short-pause', 'short-pause', 'planned-restart'],
+  faultEveryMs: 500,
+  safetyMs: 10_000,
+  sessionTimeoutMs: 9000,
+  replicaLagMs: 30_000,
+  replicaAdministrators: 1,
+  plainProducers: 2,
+  plainAcks: ['leader', 'leader', 'leader', 'leader', 'leader', 'all'],
+  thinkMs: 60,
+  compacts: false,
+};
 
 export interface ClusterSwarm extends WorkloadSwarm {
   readonly faults: readonly ClusterFault[];

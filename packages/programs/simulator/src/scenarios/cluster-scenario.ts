@@ -1,7 +1,11 @@
 import { clusterPlants, findClusterPlant, findingSeeds } from '../cluster/plants/plants.ts';
 import { type ClusterSimulationResult, simulateCluster } from '../cluster/simulate-cluster.ts';
+import { plannedChanges } from '../cluster/swarm.ts';
 import { clusterSeedsToFindPlant } from '../limits.ts';
 import type { Scenario, ScenarioRun } from './scenario.ts';
+
+/** One of so many seeds has only planned changes of leaders. */
+const plannedEvery = 5;
 
 /** Three whole nodes that replicate partitions. */
 export const clusterScenario: Scenario = {
@@ -11,7 +15,8 @@ export const clusterScenario: Scenario = {
   findingSeeds,
   run: async (seed, { plant: name, stopAtFirst = false, keepAll = false }) => {
     const plant = name === undefined ? undefined : findClusterPlant(name);
-    return clusterRun(seed, await simulateCluster({ seed, plant, stopAtFirst, keepAll }));
+    const swarm = plant === undefined && seed % plannedEvery === 0 ? plannedChanges : {};
+    return clusterRun(seed, await simulateCluster({ seed, plant, swarm, stopAtFirst, keepAll }));
   },
 };
 

@@ -25,7 +25,7 @@ export class PlainProducer extends BaseActor {
     const { catalog, history, swarm } = this.context;
     if (!this.isWorking() || catalog.keys.length === 0) return;
     const key = this.random.pick(catalog.keys);
-    const acks = this.random.pick(['all', 'all', 'leader', 'none'] as const);
+    const acks = this.random.pick(swarm.plainAcks ?? (['all', 'all', 'leader', 'none'] as const));
     const count = this.random.between(1, swarm.batchRecordsMax);
     const values = Array.from({ length: count }, () => `${this.name}:${this.#serial++}`);
     const operation = history.send({ producer: this.name, key, acks, idempotent: false, values });

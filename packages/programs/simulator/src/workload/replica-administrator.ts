@@ -38,8 +38,7 @@ export class ReplicaAdministrator extends BaseActor {
   }
 
   async #reassign(key: PartitionKey, replicas: readonly number[] | null): Promise<void> {
-    // A new leader can lack records that only the earlier one has acknowledged, and know an older high watermark.
-    this.context.history.disturbed = true;
+    // A new leader can know an older high watermark.
     this.context.history.leadersChange = true;
     const { responses } = await this.client.call(reassignCall(topicOf(key), indexOf(key), replicas));
     const code = responses[0]?.partitions[0]?.errorCode;

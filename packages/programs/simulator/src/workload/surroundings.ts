@@ -29,6 +29,7 @@ type BasicSwarm = Pick<
   | 'topics'
   | 'idempotentProducers'
   | 'plainProducers'
+  | 'plainAcks'
   | 'consumers'
   | 'sdkProducers'
   | 'sdkConsumers'

@@ -45,6 +45,8 @@ export interface Swarm {
   readonly journalBytes: number;
   readonly idempotentProducers: number;
   readonly plainProducers: number;
+  /** The choices from which they draw the acks of each batch. Default: all kinds. */
+  readonly plainAcks?: readonly ('all' | 'leader' | 'none')[];
   readonly consumers: number;
   readonly sdkProducers: number;
   readonly sdkConsumers: number;

@@ -203,6 +203,7 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     partitionEpoch: integer,
     isr: list(fields<ChangePartition['isr'][number]>({ brokerId: integer, brokerEpoch: integer })),
     recovering: flag,
+    isHandedOver: maybe(flag),
   }),
   withdrawReplica: fields<WithdrawReplica>({
     kind: one('withdrawReplica'),

@@ -2,6 +2,7 @@
 import { unsyncedOffsets } from '../../plants/file-plants.ts';
 import { noDuplicateSuppression, noMemberCheck } from '../../plants/listener-plants.ts';
 import { type ClusterPlant, quickChanges } from './cluster-plant.ts';
+import { acknowledgementInHandOver, noHandOver, noHandOverAtStop } from './hand-over-plants.ts';
 import {
   committedIsrOnly,
   earlyExpansion,
@@ -44,6 +45,9 @@ export const clusterPlants: readonly ClusterPlant[] = [
   minIsrIgnored,
   deposedLeaderAcknowledges,
   newLeaderCommitsEverything,
+  noHandOver,
+  noHandOverAtStop,
+  acknowledgementInHandOver,
   // Producers repeat their batches after each change of the leader.
   {
     ...noDuplicateSuppression,
@@ -77,6 +81,9 @@ export const findingSeeds: ReadonlyMap<string, number> = new Map([
   ['min-isr-ignored', 2],
   ['deposed-leader-acknowledges', 1],
   ['new-leader-commits-everything', 1],
+  ['no-hand-over', 1],
+  ['no-hand-over-at-stop', 1],
+  ['acknowledgement-in-hand-over', 1],
   ['no-duplicate-suppression', 1],
   ['unsynced-offsets', 4],
   ['no-member-check', 3],

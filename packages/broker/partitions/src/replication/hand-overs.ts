@@ -1,0 +1,119 @@
+/**
+ * The planned changes of the leaders on this broker: the end of a move, a preferred election, and a clean stop. All take the same steps, so
+ * that records with acks=1 survive them:
+ *
+ * 1. The leader stops acknowledging records that only it has (`HandOverChanged`).
+ * 2. It waits until each member of the ISR has the earlier ones.
+ * 3. It lets the metadata elect: by a proposal with `isHandedOver`, or by the announcement of its shutdown.
+ */
+import type { BrokerId, Logger, Timer } from '@ottla/base';
+import { awaitsHandOver, hasCapability, isActive, type MetadataAccess } from '@ottla/metadata-core';
+import { handOverCheckMs, stopAwaitsAllMsMax, stopAwaitsAnyMsMax, unreplicatedShownMax } from '../limits.ts';
+import type { Partition } from '../partition/partition.ts';
+import type { PartitionTable } from '../partition/partition-table.ts';
+import type { ReplicationTimers } from './replication-types.ts';
+
+interface HandOversOptions {
+  readonly metadata: Pick<MetadataAccess, 'image'>;
+  readonly partitions: PartitionTable;
+  readonly timers: ReplicationTimers;
+  readonly nowMs: () => number;
+  readonly logger: Logger;
+  /** Calls `proposalFor` and submits its result, unless a proposal of the partition is open. */
+  readonly check: (partition: Partition) => void;
+}
+
+export interface IsrProposal {
+  readonly isr: readonly BrokerId[];
+  /** See `ChangePartition.isHandedOver`. */
+  readonly isHandedOver?: true;
+}
+
+export class HandOvers {
+  readonly #options: HandOversOptions;
+  /** The partitions whose hand-over the metadata has requested. `#timer` is set while there are any. */
+  readonly #requested = new Set<Partition>();
+  #timer: Timer | undefined;
+  /** The followers for which a stopping broker waits; undefined if it does not stop. */
+  #stopAwaits: 'all' | 'any' | undefined;
+
+  constructor(options: HandOversOptions) {
+    this.#options = options;
+  }
+
+  /** The state of the partition in the metadata has changed. */
+  follow(partition: Partition): void {
+    const { replicas, state } = partition;
+    if (replicas === undefined) return;
+    if (this.#stopAwaits !== undefined) replicas.setHandingOver(true);
+    const mayBeCancelled = replicas.isHandingOver && this.#stopAwaits === undefined;
+    if (!awaitsHandOver(state, state.isr) && !mayBeCancelled) return;
+    this.#requested.add(partition);
+    this.#timer ??= this.#options.timers.after(handOverCheckMs, () => this.#checkRequested());
+  }
+
+  /**
+   * Begins or cancels the hand-over of a partition without an open proposal, and returns what to propose now. `next` is the ISR that follows
+   * from the lags, if it differs from the current one.
+   */
+  proposalFor({ replicas, state }: Partition, next: readonly BrokerId[] | undefined): IsrProposal | undefined {
+    if (replicas === undefined) return undefined;
+    const isr = next ?? state.isr;
+    const isRequested = awaitsHandOver(state, isr);
+    replicas.setHandingOver(isRequested || this.#stopAwaits !== undefined);
+    const complete = isr.filter((id) => replicas.hasAcknowledged(id));
+    const isComplete = complete.length === isr.length;
+    if (this.#stopAwaits === 'any' && !isComplete && complete.length > 1) return { isr: complete };
+    // Below that level the metadata does not wait for the leader, so the proposal that ends a move must wait.
+    if (isRequested && !hasCapability(this.#options.metadata.image(), 'handOvers'))
+      return isComplete ? { isr } : undefined;
+    if (isRequested && isComplete) return { isr, isHandedOver: true };
+    return next !== undefined || state.recovering ? { isr } : undefined;
+  }
+
+  /** Resolves when other replicas can take over all partitions without a loss, or after `stopAwaitsAnyMsMax`. A second call does not wait. */
+  async prepareStop(): Promise<void> {
+    if (this.#stopAwaits !== undefined) return;
+    const { partitions, timers, nowMs, logger, check } = this.#options;
+    const beganMs = nowMs();
+    this.#stopAwaits = 'all';
+    for (const partition of partitions) this.follow(partition);
+    let waiting = this.#irreplaceable();
+    while (waiting.length > 0 && nowMs() - beganMs < stopAwaitsAnyMsMax) {
+      if (nowMs() - beganMs >= stopAwaitsAllMsMax) this.#stopAwaits = 'any';
+      for (const partition of waiting) check(partition);
+      await new Promise<void>((resolve) => void timers.after(handOverCheckMs, resolve));
+      waiting = this.#irreplaceable();
+    }
+    // A replica that joins the ISR from now on must have the records too.
+    this.#stopAwaits = 'any';
+    if (waiting.length === 0) return;
+    logger.warn('broker.stop.unreplicated', {
+      count: waiting.length,
+      partitions: waiting.slice(0, unreplicatedShownMax).map(({ topicName, index }) => `${topicName}-${index}`),
+      hint: 'followers did not catch up in time; if one of them becomes the leader, the last records with acks=1 are lost',
+    });
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+  }
+
+  #checkRequested(): void {
+    const requested = [...this.#requested];
+    this.#requested.clear();
+    this.#timer = undefined;
+    for (const partition of requested) {
+      this.#options.check(partition);
+      this.follow(partition);
+    }
+  }
+
+  #irreplaceable(): readonly Partition[] {
+    const { brokers } = this.#options.metadata.image();
+    return [...this.#options.partitions].filter(
+      ({ replicas, state }) =>
+        replicas?.mayBeReplaced(state.eligibleLeaders.filter((id) => isActive(brokers.get(id)))) === false,
+    );
+  }
+}

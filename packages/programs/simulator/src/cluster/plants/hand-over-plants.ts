@@ -1,0 +1,32 @@
+/** Planted bugs in planned changes of the leader. Each loses records that were acknowledged with acks=1. */
+import type { Offset } from '@ottla/base';
+import { plannedChanges } from '../swarm.ts';
+import { type ClusterPlant, quickChanges, steps } from './cluster-plant.ts';
+
+const swarm = { ...quickChanges, ...plannedChanges };
+
+export const noHandOver: ClusterPlant = {
+  name: 'no-hand-over',
+  mistake: 'a move or an election replaces a leader that alone has acknowledged records',
+  rules: steps((state, input, step) => {
+    const effects = input.kind === 'handOverChanged' ? [] : step(input);
+    state.acknowledgedEnd = 0 as Offset;
+    return effects;
+  }),
+  swarm: { ...swarm, faults: ['short-pause'] },
+};
+
+export const noHandOverAtStop: ClusterPlant = {
+  ...noHandOver,
+  name: 'no-hand-over-at-stop',
+  mistake: 'a leader stops while it alone has acknowledged records',
+  swarm: { ...swarm, replicaAdministrators: 0 },
+};
+
+export const acknowledgementInHandOver: ClusterPlant = {
+  name: 'acknowledgement-in-hand-over',
+  mistake:
+    'a leader waits for its followers, and then acknowledges further records alone until it learns of its successor',
+  rules: steps((_state, input, step) => (input.kind === 'handOverChanged' ? [] : step(input))),
+  swarm,
+};
