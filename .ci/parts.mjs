@@ -115,6 +115,7 @@ export const furtherParts = [
   suites('roles', 'roles moves', { needs: 'faults python' }),
   suites('kubernetes', 'kubernetes', { needs: 'kubectl image minio' }),
   suites('stops', 'stops'),
+  suites('hand-over', 'hand-over hung-disk'),
   suites('secure', 'secure secure-compose tls-scan', { needs: 'testssl' }),
   suites('transactions', 'transactions', { needs: 'kcat python kafka' }),
   suites('shares', 'share-java share-failover share-go', { needs: 'kafka go' }),

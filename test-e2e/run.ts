@@ -37,6 +37,7 @@ import { runHandOver } from './suites/hand-over.ts';
 import { runHistories } from './suites/histories.ts';
 import { runHostile } from './suites/hostile.ts';
 import { runHostileBytes } from './suites/hostile-bytes.ts';
+import { runHungDisk } from './suites/hung-disk.ts';
 import { runInstall } from './suites/install.ts';
 import { runKafkaConnect } from './suites/kafka-connect.ts';
 import { runKafkaDefinitions } from './suites/kafka-definitions.ts';
@@ -137,6 +138,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   roles: runRoles,
   moves: runMoves,
   'hand-over': runHandOver,
+  'hung-disk': runHungDisk,
   stops: runStops,
   stalls: runStalls,
   upgrade: runUpgrade,

@@ -160,6 +160,12 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is full.
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaDiskHung
+        expr: ottla_disk_hung > 0
+        labels: { severity: critical }
+        annotations:
+          summary: The disk of {{ $labels.instance }} does not answer.
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaCertificateExpires
         expr: ottla_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }

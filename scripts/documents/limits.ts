@@ -14,6 +14,10 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   Balancer: {
     'metadata/metadata-core': 'plannedMovesMax reportedLogsMax stuckIntervals diskMarginPercent repairDiskPercent',
   },
+  'Changes of leaders': {
+    'broker/partitions': 'stopAwaitsAllMsMax stopAwaitsAnyMsMax',
+    'broker/services': 'electionWaitMsMax diskCalmTimeoutsMax',
+  },
   Schemas: {
     'formats/schema-formats':
       'schemaLengthMax referencedLengthMax referencesMax nestingDepthMax protobufDepthMax walkDepthMax walkStepsMax nameLengthMax',

@@ -8,7 +8,7 @@ import type { RealCluster } from './real-cluster.ts';
 const partitions = [0, 1, 2, 3];
 const withinMs = 120_000;
 /** So the records soon fill the socket of a paused follower. */
-const padding = ' '.repeat(4000);
+const padding = ' '.repeat(20_000);
 
 export class LeaderAckLoad {
   readonly #admin: Admin;

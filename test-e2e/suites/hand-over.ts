@@ -4,7 +4,9 @@ import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { sleep } from '../lib/processes.ts';
 
 const pausedMs = 400;
-const runningMs = 150;
+const runningMs = 100;
+/** The change begins in the fourth pause. */
+const lagBuildsMs = 3.5 * (pausedMs + runningMs);
 
 /** The problems that were found. */
 export async function runHandOver(): Promise<string[]> {
@@ -62,7 +64,7 @@ async function whilePausing({ id, node }: Member, work: () => Promise<void>): Pr
   };
   await Promise.all([
     pause(),
-    sleep(pausedMs / 2)
+    sleep(lagBuildsMs)
       .then(work)
       .finally(() => ended.abort()),
   ]);

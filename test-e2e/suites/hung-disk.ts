@@ -31,6 +31,8 @@ export async function runHungDisk(): Promise<string[]> {
     cluster = await RealCluster.started(undefined, undefined, {
       dataOf: (id) => join(volumeOf(id).path, 'data'),
       withoutProxies: true,
+      // So the frozen volume certainly blocks all threads, as it does on a busier node.
+      envOf: () => ({ UV_THREADPOOL_SIZE: '2' }),
     });
     const load = await ReplicatedLoad.started('written', cluster.members, { rate: 1000, hasGroup: true });
     const setup = { cluster, load, volumeOf };
@@ -64,9 +66,8 @@ async function freezeOne({ cluster, load, volumeOf }: Setup, member: Member, rol
   load.takeSlowestBatches();
   volumeOf(member.id).freeze();
   await untilReady([member], false);
-  await load.served();
-  const problems = await unnamed(cluster, member);
   const gapMs = await load.served();
+  const problems = await unnamed(cluster, member);
   volumeOf(member.id).thaw();
   await untilReady([member], true);
   await load.untilInSync();
@@ -93,7 +94,6 @@ async function unnamed(cluster: RealCluster, member: Member): Promise<string[]> 
     ['/metrics', await get('/metrics'), 'ottla_disk_hung 1'],
     ['doctor', doctor.stdout + doctor.stderr, `the disk of ${directory}`],
   ] as const;
-  if (process.env['SHOW']) console.log(doctor.stdout, doctor.stderr, member.node?.output());
   return places.flatMap(([place, text, wanted]) =>
     text.includes(wanted) ? [] : [`${place} lacks "${wanted}": ${text}`],
   );

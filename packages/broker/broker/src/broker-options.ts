@@ -7,7 +7,14 @@ import type { BrokerEndpoint, MetadataAccess } from '@ottla/metadata-core';
 import type { ReplicationServer } from '@ottla/partitions';
 import type { SchemaWorkers } from '@ottla/registry';
 import type { ReplicationRules } from '@ottla/replication';
-import type { BrokerMetrics, BrokerServices, PeerCallServer, RemoteStorage, RemoteStorageParts } from '@ottla/services';
+import type {
+  BrokerMetrics,
+  BrokerServices,
+  DiskWatchOptions,
+  PeerCallServer,
+  RemoteStorage,
+  RemoteStorageParts,
+} from '@ottla/services';
 
 /** The parts that a broker needs. The caller opens them, and closes them after `stop`. */
 export interface BrokerOptions {
@@ -63,6 +70,7 @@ export interface BrokerOptions {
   readonly usedBytes?: (() => Promise<number>) | undefined;
   /** Measures some syncs in the log directory, in milliseconds. Undefined if the logs are in memory. */
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
+  readonly probeDisk?: DiskWatchOptions['probeDisk'];
   /** The ports that other machines can use without a login, for `ottla doctor`. */
   readonly openPorts?: readonly string[];
   /** Whether batches are sent by `sendfile`, or else why not, for `ottla doctor`. */
@@ -113,6 +121,8 @@ export interface Broker {
   readonly ready: boolean;
   /** Why it is not ready; undefined if it is. */
   readonly notReadyBecause: string | undefined;
+  /** Names the disk while it hangs, also on a node that is no broker. */
+  readonly diskProblem: string | undefined;
   /**
    * The first step of a shutdown, while the listeners are still open. Waiting fetches are answered with the available
    * records, and no further fetch waits. Leaderships are transferred to other brokers if possible. This takes a bounded

@@ -19,11 +19,18 @@ import {
   Registration,
   Replication,
 } from '@ottla/partitions';
-import { BrokerMetrics, type BrokerServices, type HostedCoordinator, type RemoteStorage } from '@ottla/services';
+import {
+  BrokerMetrics,
+  type BrokerServices,
+  type DiskWatch,
+  type HostedCoordinator,
+  type RemoteStorage,
+} from '@ottla/services';
 import { admissionOf } from './admission-of.ts';
 import type { Broker, BrokerOptions } from './broker-options.ts';
 import { ClockChecks } from './clock/clock-checks.ts';
 import { NodeClock } from './clock/node-clock.ts';
+import { diskWatchOf } from './disk-watch-of.ts';
 import { leaveMsMax, partitionsClosedPerTurnMax, shutDownMsMax, stopGraceMsDefault } from './limits.ts';
 import { GroupLagMetrics } from './measuring/group-lag.ts';
 import { declareReadings } from './measuring/readings.ts';
@@ -46,6 +53,7 @@ class AssembledBroker implements Broker {
   readonly #partitions = new PartitionTable();
   readonly #diskSpace: DiskSpace;
   readonly #diskReporter: DiskReporter;
+  readonly #diskWatch: DiskWatch;
   readonly #waiting: Purgatory;
   readonly #publisher: MetadataPublisher;
   readonly #readiness: Readiness;
@@ -97,6 +105,7 @@ class AssembledBroker implements Broker {
       repairs: this.#replication?.repairs,
       isSilent: () => this.#registration.isSilent,
       clockProblem: () => this.#clockChecks?.problem,
+      hungDisks: () => this.#diskWatch.hungDisks,
       storage: () => this.#storage,
     });
     this.services = services;
@@ -117,6 +126,8 @@ class AssembledBroker implements Broker {
       });
     this.#storage = options.remoteStorage?.({ clock, nodeId, metadata, defaults, peers, server });
     this.#listener = this.#makeListener(settings);
+    const withdrawn = { admission: this.admission, registration: this.#registration, listener: this.#listener };
+    this.#diskWatch = diskWatchOf(options, { ...withdrawn, peers, server, timeoutMs: settings.diskHangTimeoutMs });
     this.#groupLag = new GroupLagMetrics(options.platform.metrics, {
       ...options.platform,
       nodeId: options.nodeId,
@@ -147,7 +158,12 @@ class AssembledBroker implements Broker {
     return this.notReadyBecause === undefined;
   }
 
+  get diskProblem(): string | undefined {
+    return this.#diskWatch.problem;
+  }
+
   get notReadyBecause(): string | undefined {
+    if (this.diskProblem !== undefined) return this.diskProblem;
     return this.#isSettled ? this.#registration.problem : 'the broker opens its logs';
   }
 
@@ -184,6 +200,7 @@ class AssembledBroker implements Broker {
     this.#publisher.removeFormerReplicas();
     this.#reportOrphans();
     this.#isSettled = true;
+    this.#diskWatch.start();
   }
 
   /**
@@ -229,6 +246,7 @@ class AssembledBroker implements Broker {
     this.#diskReporter.close();
     this.#waiting.close();
     await this.#registration.leave(leaveMsMax);
+    await this.#diskWatch.close();
     this.#unsubscribe?.();
     this.#unsubscribe = undefined;
     await this.#publisher.settled();

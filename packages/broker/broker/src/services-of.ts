@@ -16,6 +16,7 @@ import {
   groupSettings,
   HistoryService,
   type HostedCoordinator,
+  type HungDisk,
   OffsetsService,
   offsetsTopicSettings,
   type PeerCallServer,
@@ -51,6 +52,7 @@ interface ServiceParts {
   readonly repairs: ReplicaRepairs | undefined;
   readonly clockProblem: () => string | undefined;
   readonly isSilent: () => boolean;
+  readonly hungDisks: () => readonly HungDisk[];
   readonly storage: () => StorageAdministration | undefined;
 }
 
@@ -139,7 +141,7 @@ export function servicesOf(
     schemas: new SchemasService(context),
     storage: new StorageService(context),
     quorum: new QuorumService(context),
-    diagnosis: new DiagnosisService({ ...context, clock: machineClock, cluster, repairs }),
+    diagnosis: new DiagnosisService({ ...context, clock: machineClock, timers: platform.timers, cluster, repairs }),
   });
   return { services, coordinators: [groups, transactions, queues, new Scheduler(queueOptions)], peers, server };
 }

@@ -256,6 +256,16 @@ const heartbeatIntervalMs: NumberSetting = {
   applies: 'restart',
 };
 
+const diskHangTimeoutMs: NumberSetting = {
+  kind: 'duration',
+  name: 'disk.hang.timeout.ms',
+  documentation:
+    'A node whose disk does not answer a small write or sync for this time is not ready, and gives its partitions to brokers with better disks. 0 turns the probes off, and other values below a second count as one.',
+  default: 10_000,
+  min: 0,
+  applies: 'restart',
+};
+
 const replicaLagMsMax: NumberSetting = {
   kind: 'duration',
   name: 'replica.lag.time.max.ms',
@@ -295,6 +305,7 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   sessionTimeoutMs,
   heartbeatIntervalMs,
   replicaLagMsMax,
+  diskHangTimeoutMs,
   ...authorizerSettingDeclarations,
   ...loginSettingDeclarations,
   ...groupSettingDeclarations,
@@ -332,6 +343,7 @@ export interface BrokerSettings {
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
   readonly replicaLagMsMax: number;
+  readonly diskHangTimeoutMs: number;
 }
 
 /** Selects the broker's settings from all resolved ones. */
@@ -366,5 +378,6 @@ export function brokerSettings(resolved: ResolvedSettings): BrokerSettings {
     sessionTimeoutMs: settingValue(resolved, sessionTimeoutMs),
     heartbeatIntervalMs: settingValue(resolved, heartbeatIntervalMs),
     replicaLagMsMax: settingValue(resolved, replicaLagMsMax),
+    diskHangTimeoutMs: settingValue(resolved, diskHangTimeoutMs),
   });
 }

@@ -90,6 +90,10 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
     this.#timers = timers;
     this.#stream = stream;
     this.#call = call;
+    if (admission.openCalls.refusal !== undefined) {
+      this.#abort(admission.openCalls.refusal);
+      return;
+    }
     const result = authenticate(admission, call);
     if (!('then' in result)) {
       this.#begin(result);

@@ -126,6 +126,11 @@ export class KafkaListener {
   #accept(bytes: ByteConnection, parts: ConnectionParts<KafkaConnection>): KafkaConnection | RefusedConnection {
     const { admission, platform } = this.#options;
     const { host } = bytes.remote;
+    if (admission.openCalls.refusal !== undefined) {
+      this.#options.metrics.refusals.connectionRefused('kafka', 'diskHung');
+      bytes.destroy();
+      return refusedConnection;
+    }
     const verdict = admission.connections.enter(host);
     if (verdict !== 'admitted') {
       this.#options.metrics.refusals.connectionRefused('kafka', verdict);
@@ -145,7 +150,7 @@ export class KafkaListener {
     admission.connections.leave(host);
     if (reason !== undefined) this.#options.metrics.refusals.connectionClosed('kafka', reason);
     if (reason === 'requestFailed') platform.logger.error('kafka.connection.failed', { remote: host, port, detail });
-    else if (reason === 'idle' || reason === 'stopping')
+    else if (reason === 'idle' || reason === 'stopping' || reason === 'diskHung')
       platform.logger.debug('kafka.connection.closed', { remote: host, port, reason });
     else if (reason !== undefined)
       platform.logger.warn('kafka.connection.closed', { remote: host, port, reason, detail });

@@ -17,9 +17,21 @@ export class OpenCalls {
   readonly #parts: OpenCallsParts;
   readonly #calls = new Set<Tracked>();
   #isScheduled = false;
+  #refusal: RpcError | undefined;
 
   constructor(parts: OpenCallsParts) {
-    this.#parts = parts;
+    this.#parts = { ...parts, endOf: (principal) => this.#refusal ?? parts.endOf(principal) };
+  }
+
+  /** Why the listeners must accept no client; undefined if they may. */
+  get refusal(): RpcError | undefined {
+    return this.#refusal;
+  }
+
+  /** Ends all open calls with this error, and sets `refusal`. Undefined admits clients again. */
+  refuseAll(error: RpcError | undefined): void {
+    this.#refusal = error;
+    this.recheck();
   }
 
   /** `end` is called at most once, and never during this call or after `close`. */

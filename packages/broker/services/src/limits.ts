@@ -188,3 +188,20 @@ export const rememberedProposalsMax = 30_000;
 export const electionWaitMsMax = 10_000;
 /** Milliseconds between two checks of whether these elections have ended. */
 export const electionCheckMs = 20;
+
+/** Milliseconds between two probes of the disk. They are more frequent if `disk.hang.timeout.ms` is short. */
+export const diskProbeMsMax = 2_000;
+/** The minimum number of probes in `disk.hang.timeout.ms`. */
+export const diskProbesPerTimeoutMin = 5;
+/** Another disk is better than a hung one if its waits are this many times shorter. */
+export const betterDiskFactor = 4;
+/** The longest time for which a disk that has hung repeatedly must work before its broker returns, in multiples of `disk.hang.timeout.ms`. */
+export const diskCalmTimeoutsMax = 16;
+/** Milliseconds of work after which the earlier hangs of a disk no longer delay the next return. */
+export const diskHangsForgottenMs = 600_000;
+/** Milliseconds for which `ottla doctor` shows the last report of another broker about its hung disk. */
+export const hungDiskShownMs = 15_000;
+/** Milliseconds that the examination of a node waits for its disk. Then it has no figures of the disk, and says why. */
+export const diskExaminationMsMax = 3_000;
+/** The shortest `disk.hang.timeout.ms`. A lower value counts as this one, because healthy disks have such waits. */
+export const diskHangTimeoutMsMin = 1_000;

@@ -114,3 +114,6 @@ export const pemFileBytesMax: number = 1024 * 1024;
 
 /** Milliseconds before the end of its certificate from which a node warns. */
 export const certificateWarningMs: number = 14 * 86_400_000;
+
+/** Milliseconds that a write of log lines may take before the thread pool is tested, and that this test may take. Then another thread writes. */
+export const logPoolWaitMsMax = 1500;

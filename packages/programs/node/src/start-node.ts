@@ -254,7 +254,7 @@ async function openHttp(
 function apiOf(state: NodeState, settings: NodeSettings): ReturnType<HttpListenerSource['api']> {
   const off = httpApiOffBecause(settings);
   if (off !== undefined) return { status: 404, reason: off };
-  if (state.api !== undefined && !state.isStopping) return state.api;
+  if (state.api !== undefined && !state.isStopping && !isWithdrawn(state.node)) return state.api;
   return { status: 503, reason: notReadyBecause(state, settings) ?? 'the node is starting' };
 }
 
@@ -265,14 +265,20 @@ function notReadyBecause({ watch, node, isStopping }: NodeState, { roles }: Node
   if (removed !== undefined) return removed;
   if (node.peerChecks.unreachableBecause !== undefined) return node.peerChecks.unreachableBecause;
   if (roles.includes('broker')) return node.broker.notReadyBecause;
-  return node.metadata.quorum.local().leaderId >= 0 ? undefined : 'no leader of the metadata is known';
+  const hasLeader = node.metadata.quorum.local().leaderId >= 0;
+  return node.broker.diskProblem ?? (hasLeader ? undefined : 'no leader of the metadata is known');
 }
 
 /** A broker that is not fenced leads its partitions, also while the metadata has no leader. */
 function isServing({ node, isStopping }: NodeState): boolean {
   if (isStopping || node === undefined || node.removedBecause() !== undefined) return false;
-  if (node.peerChecks.unreachableBecause !== undefined) return false;
+  if (node.peerChecks.unreachableBecause !== undefined || isWithdrawn(node)) return false;
   return node.metadata.image().brokers.get(node.identity.nodeId as BrokerId)?.fenced === false;
+}
+
+/** A broker that has withdrawn because of its disk cannot see in its own metadata that it is fenced. */
+function isWithdrawn(node: AssembledNode | undefined): boolean {
+  return node?.broker.admission.openCalls.refusal !== undefined;
 }
 
 function outOfSyncBecause(node: AssembledNode | undefined): string | undefined {

@@ -108,3 +108,8 @@ export const transactionAttemptsMax = 12;
 export const schemaCheckMs = 5;
 /** Virtual milliseconds after which a client of the schema registry gives up a request. */
 export const schemaRequestMsMax = 2_000;
+
+/** `disk.hang.timeout.ms` in runs with hung disks. It is shorter than many of their hangs. */
+export const diskHangTimeoutMs = 2000;
+/** Milliseconds in which a healthy cluster must replace a broker whose disk hangs. */
+export const hungDiskReplacedWithinMs = 20_000;

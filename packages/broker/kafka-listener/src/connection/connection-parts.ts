@@ -13,6 +13,7 @@ export type CloseReason =
   | 'requestRefused'
   | 'requestFailed'
   | 'produceFailed'
+  | 'diskHung'
   | 'stopping';
 
 /** The collaborators and settings of a connection. `Connection` is its class. */

@@ -1,5 +1,5 @@
 import type { Admission, DiskSpace } from '@ottla/admission';
-import { type Clock, type NetworkAddress, type ProtocolOutcome } from '@ottla/base';
+import { type Clock, type NetworkAddress, type ProtocolOutcome, type Timers } from '@ottla/base';
 import type { LogManager } from '@ottla/log';
 import { type Caller, clusterResource } from '@ottla/login';
 import type { MetadataAccess } from '@ottla/metadata-core';
@@ -12,7 +12,8 @@ import {
   type PartitionTable,
   type ReplicaRepairs,
 } from '@ottla/partitions';
-import { damagedReplicasShownMax } from '../limits.ts';
+import type { HungDisk } from '../disk/disk-watch.ts';
+import { damagedReplicasShownMax, diskExaminationMsMax } from '../limits.ts';
 import type { ClusterService } from './cluster-service.ts';
 
 /** The collaborators of the service. */
@@ -23,6 +24,8 @@ export interface DiagnosisContext {
   readonly diskSpace: Pick<DiskSpace, 'minBytes'>;
   readonly clock: Clock;
   readonly clockProblem: () => string | undefined;
+  readonly timers: Pick<Timers, 'after'>;
+  readonly hungDisks: () => readonly HungDisk[];
   readonly logDirectory: string;
   readonly freeBytes: () => Promise<number>;
   readonly volumeBytes: () => Promise<number>;
@@ -59,6 +62,7 @@ export interface NodeExamination {
     readonly minFreeBytes: number;
     readonly syncMs: readonly number[];
   };
+  readonly hungDisks: readonly HungDisk[];
   readonly partitions: PartitionHealth;
   readonly kafka: Partial<NetworkAddress> | undefined;
   readonly openPorts: readonly string[];
@@ -84,7 +88,7 @@ export class DiagnosisService {
     const { admission, metadata, version, clock, handlesMax, cluster, openPorts = [] } = this.#context;
     const refusal = admission.refusal(caller, 'describe', clusterResource);
     if (refusal !== undefined) return refusal;
-    const [disk, peers = []] = await Promise.all([this.#disk(), this.#context.probePeers?.()]);
+    const [disk, peers = []] = await Promise.all([this.#diskInTime(), this.#context.probePeers?.()]);
     const { nodeId } = metadata.quorum.local();
     const options = { includeFenced: true, through: caller.through };
     const self = cluster.describe('kafka', options).nodes.find(({ id }) => id === nodeId);
@@ -97,7 +101,7 @@ export class DiagnosisService {
       timeMs: clock.wallMs(),
       expiryPausedBecause: this.#context.clockProblem() ?? '',
       openFilesMax: handlesMax,
-      disk,
+      ...this.#withHungDisks(nodeId, disk),
       partitions,
       kafka,
       openPorts,
@@ -117,6 +121,31 @@ export class DiagnosisService {
       return { ...replica, topic: isVisible ? name : topicId };
     });
     return { damagedReplicas: shown, damagedReplicasOmitted: all.length - shown.length };
+  }
+
+  /** Undefined if the disk takes too long. Without a response, the client would blame the address of this node. */
+  #diskInTime(): Promise<NodeExamination['disk'] | undefined> {
+    return new Promise((resolve) => {
+      const timer = this.#context.timers.after(diskExaminationMsMax, () => resolve(undefined));
+      void this.#disk().then((disk) => {
+        timer.cancel();
+        resolve(disk);
+      });
+    });
+  }
+
+  #withHungDisks(
+    nodeId: number,
+    disk: NodeExamination['disk'] | undefined,
+  ): Pick<NodeExamination, 'disk' | 'hungDisks'> {
+    const { logDirectory: directory, diskSpace } = this.#context;
+    const hungDisks = this.#context.hungDisks();
+    if (disk !== undefined) return { disk, hungDisks };
+    const problem = `the disk of ${directory} has not completed a few syncs in ${diskExaminationMsMax / 1000} s`;
+    return {
+      disk: { directory, freeBytes: -1, volumeBytes: -1, minFreeBytes: diskSpace.minBytes, syncMs: [] },
+      hungDisks: hungDisks.some((hung) => hung.nodeId === nodeId) ? hungDisks : [{ nodeId, problem }, ...hungDisks],
+    };
   }
 
   async #disk(): Promise<NodeExamination['disk']> {

@@ -142,6 +142,83 @@ export function readCarryRequest(reader: ProtoReader): CarryRequest {
   return { hello, streamNumber, calls };
 }
 
+/** The message CompareDisksRequest. */
+export interface CompareDisksRequest {
+  readonly nodeId: number;
+  /** For `ottla doctor`. Empty if the disk works again. */
+  readonly problem: string;
+}
+
+/** Encodes and decodes {@link CompareDisksRequest}. */
+export const CompareDisksRequest: MessageCodec<CompareDisksRequest> = {
+  encode: (message) => encodeWith(message, writeCompareDisksRequest, 0),
+  decode: (bytes) => readCompareDisksRequest(new ProtoReader(bytes)),
+};
+
+export function writeCompareDisksRequest(writer: ProtoWriter, message: CompareDisksRequest): void {
+  if (message.problem !== '') {
+    writer.string(message.problem);
+    writer.tag(18);
+  }
+  if (message.nodeId !== 0) {
+    writer.int32(message.nodeId);
+    writer.tag(8);
+  }
+}
+
+export function readCompareDisksRequest(reader: ProtoReader): CompareDisksRequest {
+  let nodeId: number = 0;
+  let problem: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        nodeId = reader.int32();
+        break;
+      case 18:
+        problem = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { nodeId, problem };
+}
+
+/** The message CompareDisksResponse. */
+export interface CompareDisksResponse {
+  /** The longest recent wait of the called broker for its own disk. */
+  readonly waitMs: number;
+}
+
+/** Encodes and decodes {@link CompareDisksResponse}. */
+export const CompareDisksResponse: MessageCodec<CompareDisksResponse> = {
+  encode: (message) => encodeWith(message, writeCompareDisksResponse, 0),
+  decode: (bytes) => readCompareDisksResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeCompareDisksResponse(writer: ProtoWriter, message: CompareDisksResponse): void {
+  if (message.waitMs !== 0) {
+    writer.int64(message.waitMs);
+    writer.tag(8);
+  }
+}
+
+export function readCompareDisksResponse(reader: ProtoReader): CompareDisksResponse {
+  let waitMs: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        waitMs = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { waitMs };
+}
+
 /** The message PeerCall. */
 export interface PeerCall {
   readonly id: number;
@@ -900,5 +977,18 @@ export const peerClocksService: {
     kind: 'unary',
     request: ReadClockRequest,
     response: ReadClockResponse,
+  },
+};
+
+/** Carried by `PeerCalls.Carry` too. */
+export const peerDisksService: {
+  /** From a broker whose disk hangs to all other active brokers, periodically, and once more when the disk works again. */
+  readonly compareDisks: RpcMethod<CompareDisksRequest, CompareDisksResponse>;
+} = {
+  compareDisks: {
+    path: '/ottla.peer.v1.PeerDisks/CompareDisks',
+    kind: 'unary',
+    request: CompareDisksRequest,
+    response: CompareDisksResponse,
   },
 };

@@ -274,6 +274,8 @@ export interface ExamineNodeResponse {
   readonly readPath?: ReadPath | undefined;
   /** Why nothing expires by time on this node; empty if its clock counts as right. */
   readonly expiryPausedBecause: string;
+  /** The disk of this node if it does not answer, and those that other brokers have reported to it. */
+  readonly hungDisks: readonly HungDisk[];
   /** The result of a new connection to the peer port of each other member. Empty if the node is of version 0.4.0 or earlier. */
   readonly peers: readonly PeerProbe[];
 }
@@ -290,6 +292,12 @@ export function writeExamineNodeResponse(writer: ProtoWriter, message: ExamineNo
     writePeerProbe(writer, message.peers[index] as PeerProbe);
     writer.lengthSince(mark31);
     writer.tag(250);
+  }
+  for (let index = message.hungDisks.length - 1; index >= 0; index -= 1) {
+    const mark28 = writer.written;
+    writeHungDisk(writer, message.hungDisks[index] as HungDisk);
+    writer.lengthSince(mark28);
+    writer.tag(226);
   }
   if (message.expiryPausedBecause !== '') {
     writer.string(message.expiryPausedBecause);
@@ -364,6 +372,7 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
   let damagedReplicasOmitted: number = 0;
   let readPath: ReadPath | undefined;
   let expiryPausedBecause: string = '';
+  const hungDisks: HungDisk[] = [];
   const peers: PeerProbe[] = [];
   while (reader.more()) {
     const tag = reader.tag();
@@ -421,6 +430,13 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
       case 202:
         expiryPausedBecause = reader.string();
         break;
+      case 226: {
+        const outer = reader.enter();
+        reader.element();
+        hungDisks.push(readHungDisk(reader));
+        reader.leave(outer);
+        break;
+      }
       case 250: {
         const outer = reader.enter();
         reader.element();
@@ -432,7 +448,7 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
         reader.skip(tag);
     }
   }
-  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, damagedReplicas, damagedReplicasOmitted, readPath, expiryPausedBecause, peers };
+  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, damagedReplicas, damagedReplicasOmitted, readPath, expiryPausedBecause, hungDisks, peers };
 }
 
 /** The message PeerProbe. */
@@ -519,6 +535,49 @@ export function readReadPath(reader: ProtoReader): ReadPath {
     }
   }
   return { usesSendfile, reason };
+}
+
+/** The message HungDisk. */
+export interface HungDisk {
+  readonly nodeId: number;
+  /** Part of a sentence that names the directory. */
+  readonly problem: string;
+}
+
+/** Encodes and decodes {@link HungDisk}. */
+export const HungDisk: MessageCodec<HungDisk> = {
+  encode: (message) => encodeWith(message, writeHungDisk, 0),
+  decode: (bytes) => readHungDisk(new ProtoReader(bytes)),
+};
+
+export function writeHungDisk(writer: ProtoWriter, message: HungDisk): void {
+  if (message.problem !== '') {
+    writer.string(message.problem);
+    writer.tag(18);
+  }
+  if (message.nodeId !== 0) {
+    writer.int32(message.nodeId);
+    writer.tag(8);
+  }
+}
+
+export function readHungDisk(reader: ProtoReader): HungDisk {
+  let nodeId: number = 0;
+  let problem: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        nodeId = reader.int32();
+        break;
+      case 18:
+        problem = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { nodeId, problem };
 }
 
 /** The message DamagedReplica. */

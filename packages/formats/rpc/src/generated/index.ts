@@ -17,6 +17,8 @@ export {
 export {
   CarryRequest,
   CarryResponse,
+  CompareDisksRequest,
+  CompareDisksResponse,
   EnlistPartitionsRequest,
   EnlistPartitionsResponse,
   EnlistedPartition,
@@ -33,6 +35,7 @@ export {
   WriteMarkersResponse,
   peerCallsService,
   peerClocksService,
+  peerDisksService,
   peerGroupsService,
   peerTransactionsService,
 } from './calls.ts';
@@ -274,6 +277,7 @@ export {
   DescribeHistoryResponse,
   ExamineNodeRequest,
   ExamineNodeResponse,
+  HungDisk,
   KafkaAddress,
   LogDisk,
   PartitionHealth,

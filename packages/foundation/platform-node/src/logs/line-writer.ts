@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { isError } from '@ottla/base';
 import { logFlushMsMax, logRetryMs, logWaitingBytesMax, logWriteBytes } from '../limits.ts';
+import { PoolBypass } from './pool-bypass.ts';
 
 /** The system calls of a writer, so that a test can simulate failures. */
 export interface LineCalls {
@@ -29,12 +30,13 @@ interface Piece {
   written: number;
 }
 
-const nodeCalls: LineCalls = {
-  write: (descriptor, bytes, done) => {
-    fs.write(descriptor, bytes, done);
-  },
-  writeSync: (descriptor, bytes) => fs.writeSync(descriptor, bytes),
-};
+function nodeCalls(): LineCalls {
+  const bypass = new PoolBypass();
+  return {
+    write: (descriptor, bytes, done) => bypass.write(descriptor, bytes, done),
+    writeSync: (descriptor, bytes) => fs.writeSync(descriptor, bytes),
+  };
+}
 
 const newline = 0x0a;
 
@@ -64,7 +66,7 @@ export class LineWriter {
 
   constructor(options: LineWriterOptions) {
     this.#options = options;
-    this.#calls = options.calls ?? nodeCalls;
+    this.#calls = options.calls ?? nodeCalls();
     if (!watchesExit) process.on('exit', flushAll);
     watchesExit = true;
   }

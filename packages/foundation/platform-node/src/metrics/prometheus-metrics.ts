@@ -3,6 +3,7 @@
  * and memory, so it is loaded at the first scrape, and never if nobody scrapes. A scrape is divided into turns of the
  * event loop, so that requests are served meanwhile, however many series there are.
  */
+import { createRequire } from 'node:module';
 import { assert, type Metrics } from '@ottla/base';
 import type { Registry } from 'prom-client';
 import { linesPerTurnMax, scrapeTurnMsMax } from '../limits.ts';
@@ -49,7 +50,8 @@ export function createPrometheusMetrics(options: PrometheusMetricsOptions = {}):
 const registryModule = 'prom-client/lib/registry.js';
 
 async function print(metrics: readonly Metric[]): Promise<string> {
-  const { default: Printer } = (await import(registryModule)) as { readonly default: typeof Registry };
+  // `import()` reads in the thread pool, where a hung disk may block all threads.
+  const Printer = createRequire(import.meta.url)(registryModule) as typeof Registry;
   const printer = new Printer();
   const texts: string[] = [];
   let lines = 0;

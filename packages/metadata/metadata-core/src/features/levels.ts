@@ -36,6 +36,7 @@ const capabilities = {
   shareGroups: { level: 8, words: 'Share groups, queues and schedules' },
   balancer: { level: 9, words: 'Automatic moves of replicas' },
   remoteStorage: { level: 9, words: 'Tiered storage and backups to a bucket' },
+  diskComparisons: { level: 10, words: 'Withdrawals of brokers with a hung disk' },
   handOvers: { level: 10, words: 'Elections that wait for records with acks=1' },
   voterReplacement: { level: 10, words: 'Automatic replacements of dead voters' },
   clockChecks: { level: 10, words: 'Comparisons of clocks' },

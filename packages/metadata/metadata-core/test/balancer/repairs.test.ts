@@ -11,6 +11,7 @@ import {
   snapshotRecords,
 } from '../../src/index.ts';
 import { incarnation, node } from '../cluster-of-tests.ts';
+import { handedOver } from '../partitions/handed-over.ts';
 import { gigabyte, minute, World } from './world.ts';
 
 function fourBrokers(): World {
@@ -205,6 +206,7 @@ test('preferred leaders are elected during moves, and never a replica that is be
   world.round();
 
   world.run({ kind: 'balanceLeaders' });
+  world.image = handedOver(world.image);
 
   expect(world.statesOf('moved')).toMatchObject([{ replicas: [4, 1, 2, 3], leader: 1 }]);
   expect(world.statesOf('other')).toMatchObject([{ leader: 2 }]);

@@ -176,6 +176,7 @@ export class World {
           },
           isr: members.map(({ id, epoch }) => ({ brokerId: id, brokerEpoch: epoch })),
           recovering: false,
+          isHandedOver: true,
         });
       }
     }

@@ -15,6 +15,7 @@ import {
   topicByName,
 } from '../../src/index.ts';
 import { clusterOf, context, createTopics, incarnation, newTopic, run } from '../cluster-of-tests.ts';
+import { handedOver } from './handed-over.ts';
 
 const three = clusterOf([undefined, undefined, undefined]);
 const id = (number: number): BrokerId => number as BrokerId;
@@ -228,7 +229,7 @@ test('the preferred leader is elected on request if it is in the ISR', () => {
 
   const early = run(before, elect('preferred', 't'));
   const late = run(joined, elect('preferred', 't', 'none'));
-  const again = run(late.image, elect('preferred', 't'));
+  const again = run(handedOver(late.image), elect('preferred', 't'));
 
   const codes = [early, late, again].map(({ reply }) => reply.partitions.map(({ outcome }) => outcome.code));
   expect(codes).toEqual([
@@ -236,8 +237,12 @@ test('the preferred leader is elected on request if it is in the ISR', () => {
     [ErrorCode.NONE, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     [ErrorCode.ELECTION_NOT_NEEDED],
   ]);
-  expect(partition(late.image)).toMatchObject({ leader: 1, leaderEpoch: state.leaderEpoch + 1, isr: [1, 2, 3] });
-  expect(run(late.image, elect('preferred')).reply.partitions).toEqual([]);
+  expect(partition(handedOver(late.image))).toMatchObject({
+    leader: 1,
+    leaderEpoch: state.leaderEpoch + 1,
+    isr: [1, 2, 3],
+  });
+  expect(run(handedOver(late.image), elect('preferred')).reply.partitions).toEqual([]);
 });
 
 test('FAULT-47: an unclean election needs a request, and the partition is recovering after it', () => {
@@ -297,7 +302,7 @@ test('the balance elects preferred leaders of brokers that lead too few of their
 
   expect(tolerant.reply.elected).toBe(0);
   expect(balanced.reply.elected).toBe(10);
-  for (const { partitions } of balanced.image.topics.values())
+  for (const { partitions } of handedOver(balanced.image).topics.values())
     for (const { leader, replicas } of partitions) expect(leader).toBe(replicas[0]);
   expect(run(balanced.image, balance).records).toEqual([]);
 });

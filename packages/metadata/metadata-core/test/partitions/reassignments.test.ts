@@ -5,6 +5,7 @@ import {
   decodeRecords,
   emptyImage,
   encodeRecords,
+  levelOf,
   type MetadataImage,
   type PartitionState,
   reassignmentsIn,
@@ -13,6 +14,7 @@ import {
   topicByName,
 } from '../../src/index.ts';
 import { clusterOf, createTopics, newTopic, run } from '../cluster-of-tests.ts';
+import { handedOver } from './handed-over.ts';
 
 const ids = (...all: number[]): BrokerId[] => all as BrokerId[];
 
@@ -92,8 +94,12 @@ test('the replicas of two unregistered brokers are replaced one after the other'
   expect(partition(changeIsr(second.image, 1, 4).image).replicas).toEqual([1, 4]);
 });
 
-test('a replica moves from the leader, which learns that another one leads', () => {
-  const begun = reassign(topicOn(1, 2), [3, 2]).image;
+test('below the level of hand-overs, the ISR that ends a move replaces the leader at once', () => {
+  const topic = topicOn(1, 2);
+  const begun = reassign(
+    { ...topic, cluster: { ...topic.cluster, metadataLevel: levelOf('handOvers') - 1 } },
+    [3, 2],
+  ).image;
 
   const { image, reply } = changeIsr(begun, 1, 2, 3);
 
@@ -106,8 +112,8 @@ test('a replica moves from the leader, which learns that another one leads', () 
   expect(partition(image)).toMatchObject({ replicas: [3, 2], isr: [2, 3], leader: 3, leaderEpoch: 1 });
 });
 
-test('fewer replicas, or another order, need no copy and take effect at once', () => {
-  const fewer = reassign(topicOn(1, 2, 3), [2, 3]).image;
+test('fewer replicas, or another order, need no copy', () => {
+  const fewer = handedOver(reassign(topicOn(1, 2, 3), [2, 3]).image);
   const reordered = reassign(topicOn(1, 2, 3), [3, 1, 2]).image;
 
   expect(partition(fewer)).toMatchObject({ replicas: [2, 3], isr: [2, 3], leader: 2 });
@@ -190,5 +196,45 @@ test('a move to fewer replicas waits for all that stay, so that it leaves no par
   const copied = changeIsr(begun, 1, 2, 4).image;
 
   expect(partition(copied).isr).toEqual([1, 2, 4]);
-  expect(partition(changeIsr(copied, 1, 2, 4, 3).image).replicas).toEqual([4, 3]);
+  expect(partition(handedOver(changeIsr(copied, 1, 2, 4, 3).image)).replicas).toEqual([4, 3]);
+});
+
+function fence(image: MetadataImage, id: number): MetadataImage {
+  const { id: brokerId, epoch: brokerEpoch } = image.brokers.get(id as BrokerId)!;
+  return run(image, { kind: 'setBrokerState', brokerId, brokerEpoch, fenced: true, shuttingDown: false }).image;
+}
+
+function electPreferred(image: MetadataImage): MetadataImage {
+  return run(image, { kind: 'electLeaders', election: 'preferred', partitions: undefined }).image;
+}
+
+test('a move away from the leader ends when the leader has handed over or is fenced', () => {
+  const copied = changeIsr(reassign(topicOn(1, 2), [3, 2]).image, 1, 2, 3).image;
+
+  expect(partition(copied)).toMatchObject({ leader: 1, isr: [1, 2, 3], reassignment: { removing: [1] } });
+  for (const ended of [handedOver(copied), fence(copied, 1)])
+    expect(partition(ended)).toMatchObject({ replicas: [3, 2], isr: [2, 3], leader: 3, leaderEpoch: 1 });
+});
+
+test('a new replica that leads hands over before a cancellation removes it', () => {
+  const halfDone = changeIsr(reassign(topicOn(1, 2), [3, 4]).image, 1, 2, 3).image;
+
+  const cancelled = reassign(handedOver(electPreferred(halfDone)), undefined).image;
+
+  expect(partition(cancelled).leader).toBe(3);
+  expect(reassign(cancelled, undefined).records).toEqual([]);
+  for (const ended of [handedOver(cancelled), fence(cancelled, 3)]) {
+    expect(partition(ended)).toMatchObject({ replicas: [1, 2], isr: [1, 2], leader: 1 });
+    expect(reassignmentsIn(ended)).toEqual([]);
+  }
+});
+
+test('a waiting election survives a snapshot and changes of the ISR, unless the preferred leader leaves it', () => {
+  const waiting = electPreferred(reassign(topicOn(1, 2, 3), [2, 1, 3]).image);
+
+  const restored = replayAll(emptyImage, decodeRecords(encodeRecords([...snapshotRecords(waiting)])));
+
+  expect(partition(changeIsr(restored, 1, 2).image)).toMatchObject({ leader: 1, electsPreferred: true });
+  for (const ended of [changeIsr(waiting, 1, 3).image, fence(waiting, 2), fence(waiting, 1), handedOver(waiting)])
+    expect(partition(ended).electsPreferred).toBeUndefined();
 });

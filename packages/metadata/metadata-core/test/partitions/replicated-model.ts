@@ -183,6 +183,7 @@ export class ReplicatedModel {
         brokerEpoch: this.image.brokers.get(brokerId)?.epoch ?? (-1 as BrokerEpoch),
       })),
       recovering: false,
+      isHandedOver: true,
     };
     this.do(command);
     this.#commit();

@@ -3,6 +3,7 @@ import type { BrokerEpoch, BrokerId, PartitionIndex } from '@ottla/base';
 import { expect, test } from 'vitest';
 import { type MetadataCommand, type MetadataImage, type PartitionState, topicByName } from '../../src/index.ts';
 import { clusterOf, context, createTopics, newTopic, run } from '../cluster-of-tests.ts';
+import { handedOver } from './handed-over.ts';
 
 const ids = (...numbers: number[]): BrokerId[] => numbers as BrokerId[];
 
@@ -96,7 +97,7 @@ test('a silent follower that acknowledges records returns to the ISR, and leads 
   expect(later.records).toEqual([]);
   expect(partition(whileSilent(joined, ids(1), preferred).image).leader).toBe(2);
   expect(whileSilent(joined, ids(1), { kind: 'balanceLeaders' }).reply.elected).toBe(0);
-  expect(partition(run(joined, { kind: 'balanceLeaders' }).image).leader).toBe(1);
+  expect(partition(handedOver(run(joined, { kind: 'balanceLeaders' }).image)).leader).toBe(1);
 });
 
 test('a new partition of a silent leader gets another one with the next elections', () => {

@@ -3,7 +3,7 @@ import { replicationRules } from '@ottla/replication';
 import { createMemoryRpc, unaryCall } from '@ottla/rpc';
 import type { SeededRandomness } from '@ottla/testing';
 import { Life, RpcLinks, VirtualNetwork, type VirtualTime } from '@ottla/testing';
-import { groupSessionMs } from '../limits.ts';
+import { diskHangTimeoutMs, groupSessionMs } from '../limits.ts';
 import type { Timeline } from '../trace/timeline.ts';
 import { type BucketOfProcess, grpcPort, kafkaPort, Machine } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
@@ -221,6 +221,7 @@ function settingsOf(id: number, swarm: ClusterSwarm): ReadonlyMap<string, string
     ['replica.lag.time.max.ms', String(swarm.replicaLagMs)],
     // The fault `wall-jump` moves the true time, also for the clients.
     ['clock.jump.wait.ms', '0'],
+    ['disk.hang.timeout.ms', String(swarm.faults.includes('hung-disk') ? diskHangTimeoutMs : 0)],
     ['offsets.topic.num.partitions', '1'],
     ['group.min.session.timeout.ms', String(groupSessionMs)],
     ['group.consumer.session.timeout.ms', String(groupSessionMs)],

@@ -11,6 +11,9 @@ import type { NewestStates } from './replicas.ts';
 import { type Step, stepKinds, type Trap } from './steps.ts';
 import type { ClusterFault, ClusterSwarm } from './swarm.ts';
 
+/** Too short for any timeout of a node. */
+const shortLagMs = 400;
+
 export interface ClusterNemesisOptions {
   readonly cluster: Cluster;
   readonly time: VirtualTime;
@@ -108,7 +111,7 @@ export class ClusterNemesis {
 
   #strike(fault: ClusterFault): void {
     const { cluster, chance, note, history, clients, killClient, time, swarm } = this.#options;
-    if (fault !== 'short-pause' && fault !== 'planned-restart') history.disturbed = true;
+    if (fault !== 'short-lag' && fault !== 'planned-restart') history.disturbed = true;
     history.leadersChange = true;
     const victim = this.#victim();
     const { machine, host } = victim;
@@ -137,7 +140,7 @@ export class ClusterNemesis {
           stalls: chance.chance(0.5),
         };
         return;
-      case 'short-pause':
+      case 'short-lag':
       case 'planned-restart':
         this.#strikeHarmlessly(fault, victim);
         return;
@@ -171,14 +174,20 @@ export class ClusterNemesis {
     }
   }
 
-  /** An operator restarts a node only while all others run and all replicas are in sync. */
-  #strikeHarmlessly(fault: 'short-pause' | 'planned-restart', victim: Member): void {
-    const { cluster, states, keys, pause } = this.#options;
-    if (fault === 'short-pause') {
-      victim.machine.pause();
-      void pause(400).then(() => victim.machine.resume());
-      return;
-    }
+  /** A follower lags for a moment. An operator restarts a node only while all others run and all replicas are in sync. */
+  #strikeHarmlessly(fault: 'short-lag' | 'planned-restart', victim: Member): void {
+    const { cluster, chance, pause } = this.#options;
+    const follower = chance.pick(cluster.members.filter((member) => member !== victim));
+    if (chance.chance(0.25)) {
+      follower.machine.pause();
+      void pause(shortLagMs).then(() => follower.machine.resume());
+    } else void pause(shortLagMs).then(cluster.stall([[victim.host, follower.host]]));
+    if (fault === 'planned-restart') void pause(chance.below(shortLagMs / 2)).then(() => this.#restartIfInSync(victim));
+  }
+
+  #restartIfInSync(victim: Member): void {
+    const { cluster, states, keys } = this.#options;
+    if (this.#isOver) return;
     const isInSync = keys().every((key) => states.of(key)?.isr.length === states.of(key)?.replicas.length);
     if (isInSync && !cluster.members.some((member) => this.#crashes.isDown(member))) void this.#crashes.stop(victim);
   }

@@ -28,6 +28,7 @@ import { readEverything } from '../workload/final-reader.ts';
 import type { Context, Phase } from '../workload/surroundings.ts';
 import { Cluster, clientLife, foundersCount } from './cluster.ts';
 import type { ClusterExtension } from './extension.ts';
+import { checkHungDisk } from './hung-disk.ts';
 import { AcknowledgedOnDisks } from './invariants/acknowledged-on-disks.ts';
 import type { ClusterInvariant, ClusterView } from './invariants/cluster-invariant.ts';
 import { CommittedOnIsr } from './invariants/committed-on-isr.ts';
@@ -171,6 +172,9 @@ class ClusterSimulation {
     const fault = this.#nemesis.run();
     await control.pass(this.#swarm.safetyMs);
     await control.within(clusterRecoverWithinMs, 'recovery', Promise.all([this.#nemesis.heal(), fault]));
+    // An extension may have lost machines for good.
+    if (this.#extension === undefined && this.#swarm.faults.includes('hung-disk'))
+      await checkHungDisk(control, this.#view, this.#cluster.members);
     this.#extension?.healed(this.#context);
     const before = this.#clients.acknowledged();
     if (!(await control.until(clusterRecoverWithinMs, recoveryLookMs, () => this.#isServed(before))))

@@ -25,15 +25,17 @@ export const clusterFaults = [
   'late-successor',
   'client-kill',
 ] as const;
-export type ClusterFault = (typeof clusterFaults)[number] | 'hung-disk' | 'short-pause' | 'planned-restart';
+export type ClusterFault = (typeof clusterFaults)[number] | 'hung-disk' | 'short-lag' | 'planned-restart';
 
 /** A run in which nothing fails, and operators move, elect and restart while followers lag. Records with acks=1 must survive it. */
 export const plannedChanges: Partial<ClusterSwarm> = {
-  faults: ['short-pause', 'short-pause', 'short-pause', 'planned-restart'],
-  faultEveryMs: 500,
-  safetyMs: 10_000,
+  faults: ['short-lag', 'short-lag', 'short-lag', 'planned-restart'],
+  faultEveryMs: 300,
+  safetyMs: 8000,
   sessionTimeoutMs: 9000,
   replicaLagMs: 30_000,
+  administrators: 0,
+  topicRecreators: 0,
   replicaAdministrators: 1,
   plainProducers: 2,
   plainAcks: ['leader', 'leader', 'leader', 'leader', 'leader', 'all'],

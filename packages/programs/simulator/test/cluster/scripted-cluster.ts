@@ -14,6 +14,7 @@ import type { Machine } from '../../src/world/machine.ts';
 const stepMsMax = 60_000;
 
 const calm: Partial<ClusterSwarm> = {
+  faults: [],
   syncMs: [0.5, 2],
   wireMs: [0.05, 0.5],
   segmentBytes: 16_384,

@@ -7,6 +7,7 @@ import type { ClusterHealth, ConfigDescription, ConfigResource, ExaminedNode, To
 import type { UserAdmin } from '../user-admin.ts';
 import { checkBalancer, replacedBrokers, withRepairs } from './check-balancer.ts';
 import { checkCluster } from './check-cluster.ts';
+import { checkDisks } from './check-disks.ts';
 import { checkLeaders } from './check-leaders.ts';
 import { checkNode, type TryAddress } from './check-node.ts';
 import { checkPeers } from './check-peers.ts';
@@ -40,7 +41,12 @@ export async function diagnose(
     admin.examineNodes(servers),
     admin.describeTopics([], { sizes: false }),
   ]);
-  const perNode = await Promise.all(nodes.map((node) => checkNode(node, tryAddress)));
+  const disks = checkDisks(nodes);
+  // The address of a node with a hung disk is not the reason for its silence.
+  const checked = nodes.filter(
+    ({ id, examination }) => examination !== undefined || !disks.some(({ node }) => node === id),
+  );
+  const perNode = await Promise.all(checked.map((node) => checkNode(node, tryAddress)));
   const replication = checkReplication(health.brokers.length, topics, await configsOf(admin, health, nodes));
   const users = await admin.users.listUnpaired().then(checkUsers, () => []);
   const queues = await admin.queues.list().then(checkQueues, () => []);
@@ -52,6 +58,7 @@ export async function diagnose(
   // The other checks report a cluster that does not answer.
   const transactions = await admin.transactions.listBlocking().then(checkTransactions, () => []);
   const findings = [
+    ...disks,
     ...checkCluster(health, nodes, replacedBrokers(balancer)),
     ...checkPeers(health, nodes),
     ...checkLeaders(health, topics),

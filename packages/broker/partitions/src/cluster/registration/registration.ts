@@ -60,6 +60,7 @@ export class Registration {
   #endpoints: readonly BrokerEndpoint[] = [];
   #state: RegistrationState = { aim: 'active', session: undefined, wasRegistered: false };
   #hasBegun = false;
+  #isSuspended = false;
   #isWorking = false;
   #isAwake = false;
   #pause: Timer | undefined;
@@ -127,6 +128,24 @@ export class Registration {
     if (concernsUs || (coordination !== undefined && isGone)) this.#wake();
   }
 
+  /**
+   * Ends the session, so that the broker is fenced until `resume`. This needs no disk and no current image. If the command is lost, the
+   * session expires.
+   */
+  suspend(): void {
+    const { session } = this.#state;
+    this.#isSuspended = true;
+    this.#heartbeat.end();
+    this.#state = { ...this.#state, session: undefined };
+    if (session !== undefined) void this.#do({ kind: 'endSessions', sessionIds: [session] });
+  }
+
+  /** Registers again, as after a lost session. */
+  resume(): void {
+    this.#isSuspended = false;
+    this.#wake();
+  }
+
   /** Transfers leaderships to other brokers. Resolves when that is done or the time is over. */
   shutDown(withinMs: number): Promise<void> {
     return this.#aimFor('shuttingDown', withinMs);
@@ -147,6 +166,7 @@ export class Registration {
   async #aimFor(aim: 'shuttingDown' | 'gone', withinMs: number): Promise<void> {
     if (!this.#hasBegun) return;
     this.#state = { ...this.#state, aim };
+    if (this.#isSuspended) return;
     this.#settle(outcome(ErrorCode.BROKER_NOT_AVAILABLE, 'The broker is being stopped.'));
     let limit: Timer | undefined;
     const over = new Promise<void>((resolve) => {
@@ -185,7 +205,7 @@ export class Registration {
   async #work(): Promise<void> {
     if (this.#isWorking) return;
     this.#isWorking = true;
-    while (this.#isAwake && this.#hasBegun) {
+    while (this.#isAwake && this.#hasBegun && !this.#isSuspended) {
       this.#isAwake = false;
       const step = nextStep(this.#options.self, this.#state, this.#options.metadata.image());
       if (step.kind === 'idle') this.#arrived();

@@ -3,7 +3,8 @@ import type { Offset } from '@ottla/base';
 import { plannedChanges } from '../swarm.ts';
 import { type ClusterPlant, quickChanges, steps } from './cluster-plant.ts';
 
-const swarm = { ...quickChanges, ...plannedChanges };
+/** With fast disks and links, a leader changes within the lag of a follower. */
+const swarm = { ...quickChanges, ...plannedChanges, syncMs: [0.2, 2], wireMs: [1, 10] } as const;
 
 export const noHandOver: ClusterPlant = {
   name: 'no-hand-over',
@@ -13,14 +14,14 @@ export const noHandOver: ClusterPlant = {
     state.acknowledgedEnd = 0 as Offset;
     return effects;
   }),
-  swarm: { ...swarm, faults: ['short-pause'] },
+  swarm: { ...swarm, faults: ['short-lag'] },
 };
 
 export const noHandOverAtStop: ClusterPlant = {
   ...noHandOver,
   name: 'no-hand-over-at-stop',
   mistake: 'a leader stops while it alone has acknowledged records',
-  swarm: { ...swarm, replicaAdministrators: 0 },
+  swarm: { ...swarm, faults: ['planned-restart'], replicaAdministrators: 0 },
 };
 
 export const acknowledgementInHandOver: ClusterPlant = {

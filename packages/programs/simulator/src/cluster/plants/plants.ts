@@ -48,6 +48,11 @@ export const clusterPlants: readonly ClusterPlant[] = [
   noHandOver,
   noHandOverAtStop,
   acknowledgementInHandOver,
+  {
+    name: 'hung-disk-ignored',
+    mistake: 'a leader keeps its partitions while its disk hangs',
+    swarm: { ...quickChanges, faults: ['hung-disk'], safetyMs: 1000, settings: { 'disk.hang.timeout.ms': '0' } },
+  },
   // Producers repeat their batches after each change of the leader.
   {
     ...noDuplicateSuppression,
@@ -81,9 +86,10 @@ export const findingSeeds: ReadonlyMap<string, number> = new Map([
   ['min-isr-ignored', 2],
   ['deposed-leader-acknowledges', 1],
   ['new-leader-commits-everything', 1],
-  ['no-hand-over', 1],
+  ['no-hand-over', 2],
   ['no-hand-over-at-stop', 1],
   ['acknowledgement-in-hand-over', 1],
+  ['hung-disk-ignored', 1],
   ['no-duplicate-suppression', 1],
   ['unsynced-offsets', 4],
   ['no-member-check', 3],
