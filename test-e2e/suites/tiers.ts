@@ -3,6 +3,7 @@
 import { findSeaweedFs, SeaweedFs } from '../lib/seaweedfs.ts';
 import { isChosen } from '../lib/settings.ts';
 import { checkStoreContract } from '../lib/store-contract.ts';
+import { checkDeletedTopic } from '../tiers/deleted-topic.ts';
 import { checkDisaster } from '../tiers/disaster.ts';
 import { DistantBucket } from '../tiers/distant-bucket.ts';
 import { checkVolume } from '../tiers/volume.ts';
@@ -20,6 +21,7 @@ export async function runTiers(mebibytes: number): Promise<string[]> {
     contract: () => checkStoreContract((prefix) => bucket.open(prefix)),
     volume: () => checkVolume(bucket, mebibytes),
     disaster: () => checkDisaster(bucket),
+    'deleted-topic': () => checkDeletedTopic(bucket),
   };
   const problems: string[] = [];
   try {

@@ -124,7 +124,16 @@ class AssembledBroker implements Broker {
         server,
         isRegistered,
       });
-    this.#storage = options.remoteStorage?.({ clock, nodeId, metadata, defaults, peers, server });
+    this.#storage = options.remoteStorage?.({
+      clock,
+      nodeId,
+      metadata,
+      defaults,
+      peers,
+      server,
+      diskSpace: this.#diskSpace,
+      restorePositions: (request) => services.groups.restorePositions(request),
+    });
     this.#listener = this.#makeListener(settings);
     const withdrawn = { admission: this.admission, registration: this.#registration, listener: this.#listener };
     this.#diskWatch = diskWatchOf(options, { ...withdrawn, peers, server, timeoutMs: settings.diskHangTimeoutMs });

@@ -4,6 +4,7 @@ export * from './groups/group-coordinator.ts';
 export * from './groups/group-partition.ts';
 export type { GroupMemory } from './groups/group-table.ts';
 export * from './groups/messages.ts';
+export { PositionsScan } from './groups/restore-positions.ts';
 export {
   type ConsumerTimes,
   type GroupSettings,

@@ -21,5 +21,8 @@ export function storageRegistrations(parts: GrpcListenerParts): RpcRegistration[
     unary(parts, storageService.takeOverBucket, async ({ services }, caller) => ({
       changed: await replyOf(services.storage.takeOver(caller)),
     })),
+    unary(parts, storageService.restoreTopic, ({ services }, caller, request) =>
+      replyOf(services.storage.restoreTopic(caller, request)),
+    ),
   ];
 }

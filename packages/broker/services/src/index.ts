@@ -20,6 +20,7 @@ export type { BrokerServices } from './broker-services.ts';
 export type { CoordinationCommand } from './coordination/coordination-rights.ts';
 export { CoordinationService, type Found } from './coordination/coordination-service.ts';
 export type { HostedCoordinator } from './coordinators/hosted-coordinator.ts';
+export { replayBatches } from './coordinators/replay-log.ts';
 export { DiskWatch, type DiskWatchOptions, type HungDisk } from './disk/disk-watch.ts';
 export { FetchService } from './fetch/fetch.ts';
 export {

@@ -1,8 +1,12 @@
 /** How a broker and its bucket meet. The package `tiers` implements it, and is loaded only by a node with a bucket. */
+
+import type { DiskSpace } from '@ottla/admission';
 import type { BrokerId, Clock } from '@ottla/base';
+import type { GroupReplies } from '@ottla/coordinators';
 import type { MetadataAccess, NodeDefaults } from '@ottla/metadata-core';
 import type { Partition, PartitionTiers } from '@ottla/partitions';
 import type { StorageAdministration } from './admin/storage-service.ts';
+import type { GroupRequest, GroupResult } from './groups/groups-types.ts';
 import type { PeerCallServer } from './peers/peer-call-server.ts';
 import type { PeerCalls } from './peers/peer-calls.ts';
 
@@ -14,6 +18,11 @@ export interface RemoteStorageParts {
   readonly defaults: NodeDefaults;
   readonly peers: Pick<PeerCalls, 'call'>;
   readonly server: Pick<PeerCallServer, 'handle'>;
+  readonly diskSpace: Pick<DiskSpace, 'refusal'>;
+  /** To the coordinator of the group, which must be on this node. */
+  readonly restorePositions: (
+    request: GroupRequest<'restorePositions'>,
+  ) => Promise<GroupResult<GroupReplies['restorePositions']>>;
 }
 
 export interface RemoteStorage extends StorageAdministration {

@@ -122,3 +122,18 @@ export const namedLossesMax = 10;
 
 /** The chunks of one partition that are downloaded at a time when a log is filled from the bucket. */
 export const copiedChunksMax = 8;
+
+/** Partitions that one node fills at a time for restores of topics. Further ones wait. */
+export const filledPartitionsMax = 4;
+
+/** Chunks of one partition that a restore of a topic downloads ahead. As many may wait for their replication; then it pauses. */
+export const filledChunksMax = 3;
+
+/** How often a restore of a topic checks whether the replicas or the uploads have caught up. */
+export const fillPollMs = 10;
+
+/** How long a restore of a topic waits for replicas or uploads. Then it reports that, and another partition gets its turn. */
+export const fillWaitMsMax = 20_000;
+
+/** How long a restored topic stays closed after members were removed from a group. With default heartbeats, they have noticed by then. */
+export const removedMembersWaitMs = 6000;

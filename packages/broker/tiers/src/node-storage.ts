@@ -12,6 +12,7 @@ import {
 } from '@ottla/base';
 import { archiveKey, brokerConfigValue, isActive, type MetadataImage, storageConfigs } from '@ottla/metadata-core';
 import type { Partition, PartitionTiers, Submitted } from '@ottla/partitions';
+import type { RestoreTopicRequest, RestoreTopicResponse } from '@ottla/rpc';
 import { type DescribeStorageResponse, type PartitionCut, peerBackupService, type StoredPartition } from '@ottla/rpc';
 import type { RemoteStorage, RemoteStorageParts } from '@ottla/services';
 import { segmentShares } from './archive/upload.ts';
@@ -25,6 +26,8 @@ import { declareReadings } from './metrics.ts';
 import { TieredPartition } from './partition/tiered-partition.ts';
 import { ChunkCache } from './reading/chunk-cache.ts';
 import { type TierRules, tierRules } from './rules.ts';
+import { beginRestore } from './topic-restore/begin-restore.ts';
+import { TopicRestores } from './topic-restore/topic-restores.ts';
 
 export interface NodeStorageOptions {
   readonly store: ObjectStore;
@@ -42,6 +45,7 @@ export class NodeStorage implements RemoteStorage {
   readonly #context: StorageContext;
   readonly #ownership: Ownership;
   readonly #coordinator: Coordinator;
+  readonly #restores: TopicRestores;
   /** By `archiveKey`. */
   readonly #partitions = new Map<string, TieredPartition>();
   #config: { readonly of: MetadataImage['configs']; readonly values: StorageConfig } | undefined;
@@ -73,6 +77,10 @@ export class NodeStorage implements RemoteStorage {
     };
     this.#ownership = new Ownership(this.#context);
     this.#coordinator = new Coordinator(this.#context, this.#ownership);
+    this.#restores = new TopicRestores(
+      this.#context,
+      (id, index) => this.#partitions.get(archiveKey(id, index))?.partition,
+    );
     declareReadings(
       this.#context,
       () => this.#described(),
@@ -109,6 +117,7 @@ export class NodeStorage implements RemoteStorage {
   async describe(): Promise<DescribeStorageResponse> {
     const { metadata, peers, bucket, clock } = this.#context;
     const { brokers } = metadata.image();
+    const restoredTopics = this.#restores.describe();
     const reports = await Promise.all(
       [...brokers.keys()]
         .sort((left, right) => left - right)
@@ -144,6 +153,7 @@ export class NodeStorage implements RemoteStorage {
         problem: own === undefined ? silent : own.problem || own.sweepProblem,
       })),
       partitions: reports.flatMap(({ own }) => own?.partitions ?? []),
+      restoredTopics: await restoredTopics,
     };
   }
 
@@ -172,6 +182,10 @@ export class NodeStorage implements RemoteStorage {
     return submitted(releasePoint(this.#context, this.#ownership, name));
   }
 
+  restoreTopic(request: RestoreTopicRequest): Promise<Submitted<RestoreTopicResponse>> {
+    return beginRestore(this.#context, request);
+  }
+
   #tick(): void {
     const { clock, timers, bucket } = this.#context;
     if (bucket.isClosed) return;
@@ -189,6 +203,7 @@ export class NodeStorage implements RemoteStorage {
       tiers.look();
       if (tiers.partition.isClosed) this.#partitions.delete(key);
     }
+    this.#restores.runDueWork();
     this.#timer = timers.after(tickMs, () => this.#tick());
   }
 

@@ -1,6 +1,13 @@
 /** All metadata commands, and the type of the reply to each. */
 import type { CreateAcls, CreateAclsReply, DeleteAcls, DeleteAclsReply } from './acls/commands.ts';
-import type { ArchiveReply, ChangeArchive, ChangeBucket, RaiseArchiveStart } from './archives/commands.ts';
+import type {
+  AdvanceTopicRestore,
+  ArchiveReply,
+  BeginTopicRestore,
+  ChangeArchive,
+  ChangeBucket,
+  RaiseArchiveStart,
+} from './archives/commands.ts';
 import type {
   RegisterBroker,
   RegisterBrokerReply,
@@ -69,6 +76,8 @@ export type MetadataCommand =
   | ChangeArchive
   | RaiseArchiveStart
   | ChangeBucket
+  | BeginTopicRestore
+  | AdvanceTopicRestore
   | ChangeRegistry
   | BeginGeneration;
 
@@ -103,6 +112,8 @@ export interface RepliesByKind {
   readonly changeArchive: ArchiveReply;
   readonly raiseArchiveStart: ArchiveReply;
   readonly changeBucket: ArchiveReply;
+  readonly beginTopicRestore: ArchiveReply;
+  readonly advanceTopicRestore: ArchiveReply;
   readonly changeRegistry: ChangeRegistryReply;
   readonly beginGeneration: BeginGenerationReply;
 }

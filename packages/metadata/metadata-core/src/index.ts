@@ -26,6 +26,7 @@ export * from './configs/replication-throttle.ts';
 export { shareConfigs, shareNodeConfigs, shareStartOf } from './configs/share-configs.ts';
 export { storageConfigs } from './configs/storage-configs.ts';
 export type { ReplicationSide } from './configs/throttle-configs.ts';
+export { throttledReplicas } from './configs/throttle-configs.ts';
 export * from './configs/topic-config.ts';
 export * from './configs/topic-configs.ts';
 export * from './coordination/delta.ts';

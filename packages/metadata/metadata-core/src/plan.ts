@@ -2,8 +2,10 @@
  * Plans a command against an image. The plan has the records to commit, and the reply to send after that. Planning
  * changes nothing, and the same command, image and context always give the same plan.
  */
+
 import { planCreateAcls, planDeleteAcls } from './acls/plan.ts';
 import { planChangeArchive, planChangeBucket, planRaiseArchiveStart } from './archives/plan.ts';
+import { planAdvanceTopicRestore, planBeginTopicRestore } from './archives/plan-restore.ts';
 import { planRegisterBroker, planSetBrokerState, planUnregisterBroker } from './brokers/plan.ts';
 import { planInitialiseCluster } from './cluster/plan.ts';
 import { planUpdateFeatures } from './cluster/plan-features.ts';
@@ -80,6 +82,8 @@ const planners: Planners = {
   changeArchive: planChangeArchive,
   raiseArchiveStart: planRaiseArchiveStart,
   changeBucket: planChangeBucket,
+  beginTopicRestore: planBeginTopicRestore,
+  advanceTopicRestore: planAdvanceTopicRestore,
   changeRegistry: planChangeRegistry,
   beginGeneration: planBeginGeneration,
 };

@@ -22,7 +22,7 @@ import { replayGenerationBegun, replayGenerationReached } from './replay/generat
 import { replayPartitionsSet } from './replay/partitions.ts';
 import { replayQuotaSet } from './replay/quotas.ts';
 import { replayRegistry } from './replay/schemas.ts';
-import { replayTopicCreated, replayTopicDeleted } from './replay/topics.ts';
+import { replayTopicCreated, replayTopicDeleted, replayTopicRestore } from './replay/topics.ts';
 import { archiveKey } from './state/archive.ts';
 import { replayRequestDone } from './state/request-names.ts';
 
@@ -47,6 +47,9 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
       return replayTopicCreated(image, record);
     case 'topicDeleted':
       return replayTopicDeleted(image, record);
+    case 'topicRestoreSet':
+    case 'topicRestoreAdvanced':
+      return replayTopicRestore(image, record);
     case 'partitionSet':
     case 'partitionReassigning':
       return replayPartitionsSet(image, [record]);

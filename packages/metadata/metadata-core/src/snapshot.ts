@@ -79,6 +79,7 @@ function* topicRecords(image: MetadataImage, topicId: TopicId): IterableIterator
   const topic = image.topics.get(topicId);
   if (topic === undefined) return;
   yield { kind: 'topicCreated', topicId, name: topic.name };
+  if (topic.restore !== undefined) yield { kind: 'topicRestoreSet', topicId, restore: topic.restore };
   for (const [index, state] of topic.partitions.entries()) yield partitionRecord(topicId, index, state);
   for (const partition of image.archives.size === 0 ? [] : topic.partitions.keys()) {
     const pointer = image.archives.get(archiveKey(topicId, partition));

@@ -28,6 +28,7 @@ export type {
   StorageAdmin,
   StorageDescription,
 } from './storage-admin.ts';
+export type { RestoreTopicOptions, RestoreTopicResult, TopicRestore } from './topic-restore.ts';
 export type { TransactionAdmin } from './transaction-admin.ts';
 export * from './transaction-types.ts';
 export * from './types.ts';

@@ -57,3 +57,12 @@ export const backupPollMs = 250;
 
 /** How long `storage.backUp` waits while the attempts at a point fail. Then it throws with their reason. */
 export const backupProblemMsMax = 60_000;
+
+/** How often `storage.restoreTopic` asks for the progress. */
+export const restorePollMs = 500;
+
+/** How long `storage.restoreTopic` waits while a step fails and nothing is copied. Then it throws with the reason. */
+export const restoreProblemMsMax = 60_000;
+
+/** How long `storage.restoreTopic` waits for a node to learn of the new topic. Then the topic counts as deleted. */
+export const restoreUnseenMsMax = 10_000;

@@ -1,9 +1,17 @@
 /** The part of the admin client about tiered storage and the backup. */
+
 import type { Timers } from '@ottla/base';
 import { TimedOutError, wait } from '@ottla/client-core';
 import { type StoredBackupPoint, storageService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import { backupPollMs, backupProblemMsMax } from './limits.ts';
+import {
+  type RestoreTopicOptions,
+  type RestoreTopicResult,
+  restoreTopic,
+  type TopicRestore,
+  topicRestoreOf,
+} from './topic-restore.ts';
 
 /** A state of the whole cluster that `ottla restore` can bring back. */
 export interface BackupPoint {
@@ -58,6 +66,8 @@ export interface StorageDescription {
   readonly nodes: readonly { readonly id: number; readonly problem: string | undefined }[];
   /** The tiered partitions, and with a backup all others. Those whose leader does not answer are missing. */
   readonly partitions: readonly PartitionStorage[];
+  /** The topics that are being restored. */
+  readonly restores: readonly TopicRestore[];
 }
 
 export interface BackUpOptions {
@@ -90,6 +100,7 @@ export class StorageAdmin {
         points: found.points.map(pointOf),
       },
       nodes: found.nodes.map(({ id, problem }) => ({ id, problem: problem || undefined })),
+      restores: found.restoredTopics.filter(({ finished }) => !finished).map(topicRestoreOf),
       partitions: found.partitions
         .map((one) => ({ ...one, problem: one.problem || undefined }))
         .sort((left, right) => left.topic.localeCompare(right.topic) || left.partition - right.partition),
@@ -127,6 +138,15 @@ export class StorageAdmin {
   /** Lets a kept point expire like any other. Resolves with its id, or with undefined if no point has this name. */
   async releasePoint(name: string): Promise<number | undefined> {
     return (await this.#call(storageService.releaseBackupPoint, { name }, `release the point ${name}`)).id || undefined;
+  }
+
+  /**
+   * Brings one topic back from a backup point, with its offsets and configs, and resolves when clients can use it. The cluster continues if
+   * this client ends, and the same call then waits again. Deleting the new topic cancels the restore. Throws a `TimedOutError` with the
+   * reason if it makes no progress for a minute.
+   */
+  restoreTopic(topic: string, options: RestoreTopicOptions = {}): Promise<RestoreTopicResult> {
+    return restoreTopic(this.#call, this.#timers, topic, options);
   }
 
   /**

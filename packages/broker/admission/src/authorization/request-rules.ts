@@ -230,4 +230,9 @@ export const grpcRules: RequestRules = {
   'Storage/KeepBackupPoint': needs('alter cluster'),
   'Storage/ReleaseBackupPoint': needs('alter cluster'),
   'Storage/TakeOverBucket': needs('alter cluster'),
+  'Storage/RestoreTopic': {
+    ...needs('alter cluster', 'read topic', 'create topic'),
+    note: 'Read on the old name, and create on the new one or on the cluster.',
+  },
+  'Storage/RestoreTopic: with replace': needs('alter cluster', 'read topic', 'create topic', 'delete topic'),
 };

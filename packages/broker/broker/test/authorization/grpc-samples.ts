@@ -194,6 +194,8 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(rpc.storageService.keepBackupPoint),
     sample(rpc.storageService.releaseBackupPoint),
     sample(rpc.storageService.takeOverBucket),
+    sample(rpc.storageService.restoreTopic, { topic: 't' }),
+    sample(rpc.storageService.restoreTopic, { topic: 't', replace: true }, 'with replace'),
     sample(admin.deleteTopics, { topics }),
   ];
 }

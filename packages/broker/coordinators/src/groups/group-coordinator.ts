@@ -2,6 +2,7 @@
  * The coordinator of the groups in one partition of `__consumer_offsets`. It finds the group of a request, calls the rule
  * for it, and sets the timers.
  */
+
 import { ErrorCode } from '@ottla/base';
 import { groupIdCharsMax, lateTimerMsMin, offsetsExaminedPerStepMax, unstoredGroupsMax } from '../limits.ts';
 import type { CoordinatorEffect, CoordinatorMachine, CoordinatorRecord, Moment, TransactionEnd } from '../machine.ts';
@@ -23,6 +24,7 @@ import { OpenTransactions } from './open-transactions.ts';
 import { downgradeIfPossible, reasonAgainstProtocol, upgrade, useClassicProtocol } from './protocols.ts';
 import { readGroupRecord } from './records.ts';
 import { replayRecord, resumeGroup } from './replay.ts';
+import { restorePositions } from './restore-positions.ts';
 import type { GroupSettings } from './settings.ts';
 import { describeShare, handleShare } from './share/share-kind.ts';
 import type { ShareInput } from './share-messages.ts';
@@ -281,6 +283,9 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
         return;
       case 'deleteOffsets':
         deleteOffsets(turn, group, input);
+        break;
+      case 'restorePositions':
+        restorePositions(turn, this.#groups, input);
         break;
       case 'describe':
         turn.reply('describe', input.to, group && kind.describe?.(membership));

@@ -2,6 +2,7 @@
  * The requests of a group coordinator and their replies. Requests of the classic protocol have Kafka's own form, because
  * no other listener uses them. The bytes of a request are copied if they are kept.
  */
+
 import type { ErrorCode, TopicId } from '@ottla/base';
 import type {
   ConsumerGroupDescribeResponseDescribedGroupInput,
@@ -17,7 +18,7 @@ import type {
   SyncGroupResponseInput,
 } from '@ottla/kafka-protocol';
 import type { CoordinatorRecord, RequestId } from '../machine.ts';
-import type { ShareGroupDescription, ShareInput, ShareReplies } from './share-messages.ts';
+import type { ShareGroupDescription, ShareHead, ShareInput, SharePage, ShareReplies } from './share-messages.ts';
 
 /** JoinGroup. */
 export interface JoinInput {
@@ -117,6 +118,29 @@ export interface DeleteOffsetsInput {
   readonly partitions: readonly OffsetPartition[];
 }
 
+/** The positions of one group in one topic. */
+export type GroupPositions =
+  | { readonly kind: 'offsets'; readonly offsets: readonly Pick<OffsetToCommit, 'partition' | 'offset' | 'metadata'>[] }
+  | {
+      readonly kind: 'share';
+      readonly addedFrom: number;
+      readonly partitions: readonly {
+        readonly partition: number;
+        readonly head: ShareHead;
+        readonly pages: readonly SharePage[];
+      }[];
+    };
+
+/** Gives a group its positions from a backup point, in a topic that clients cannot read yet. Only the broker sends it. */
+export interface RestorePositionsInput {
+  readonly kind: 'restorePositions';
+  readonly to: RequestId;
+  readonly groupId: string;
+  readonly topic: string;
+  readonly topicId: TopicId;
+  readonly positions: GroupPositions;
+}
+
 /** A request, or an event of the cluster. */
 export type GroupInput =
   | JoinInput
@@ -127,6 +151,7 @@ export type GroupInput =
   | CommitOffsetsInput
   | FetchOffsetsInput
   | DeleteOffsetsInput
+  | RestorePositionsInput
   | ShareInput
   | { readonly kind: 'listShares'; readonly to: RequestId }
   | { readonly kind: 'describe'; readonly to: RequestId; readonly groupId: string }
@@ -192,6 +217,8 @@ export interface GroupReplies extends ShareReplies {
   readonly list: readonly ListedGroup[];
   readonly listShares: readonly ShareGroupDescription[];
   readonly delete: ErrorCode;
+  /** `membersRemoved` is a success too. `otherKind`: a consumer group and a share group have had the same id. */
+  readonly restorePositions: 'restored' | 'membersRemoved' | 'otherKind' | 'noMemory';
 }
 
 /** Any reply. */

@@ -2,6 +2,7 @@ import { type BrokerId, type Logger, messageOf, type PartitionIndex, type TopicI
 import type { LogManager, PartitionLog } from '@ottla/log';
 import {
   ConfigResourceType,
+  isRestoring,
   type MetadataAccess,
   type MetadataDelta,
   type MetadataImage,
@@ -71,6 +72,7 @@ export class MetadataPublisher {
     this.#removeTopics(delta.topicsDeleted.map(({ id }) => id));
     for (const change of delta.partitions) this.#takeUp(change, image);
     this.#configure(delta, image);
+    this.#openRestored(delta);
     for (const { id } of delta.topicsDeleted) this.#context.topicChanged(id);
     if (delta.quotas.length > 0) this.#context.quotasChanged(image.quotas);
   }
@@ -274,6 +276,7 @@ export class MetadataPublisher {
     const traffic = this.#context.traffic.of(topicName);
     const identity = { topicId: log.topicId, topicName, index: log.partition, log, traffic };
     const partition = new Partition(identity, state, this.#context);
+    partition.isRestoring = isRestoring(image.topics.get(log.topicId));
     partition.schemaRule = settings.schemaRule;
     partition.takeRole(state, settings.minInsyncReplicas);
     for (const header of partitions.earlyWrites.take(log.topicId, log.partition)) log.noteRefused(header);
@@ -297,6 +300,14 @@ export class MetadataPublisher {
     this.#jobs.add(() =>
       this.#guarded('partition.removal.failed', topicId, () => this.#context.logManager.delete(topicId, index)),
     );
+  }
+
+  #openRestored({ topicsChanged }: MetadataDelta): void {
+    for (const topic of topicsChanged) {
+      if (topic.restore === undefined || isRestoring(topic)) continue;
+      for (const partition of this.#context.partitions.topicWithId(topic.id)?.partitions ?? [])
+        if (partition !== undefined) partition.isRestoring = false;
+    }
   }
 
   #configure(delta: MetadataDelta, image: MetadataImage): void {

@@ -29,6 +29,14 @@ export function findPartition(
       : where.partitions.topicWithId(topic.topicId);
   if (local !== undefined && (topic.name === undefined || topic.name === local.name)) {
     const partition = local.partitions[index];
+    // All clients repeat their request after this error. With a current leader, some would do so without a pause.
+    if (partition?.isRestoring === true)
+      return {
+        topicName: local.name,
+        partition: undefined,
+        error: ErrorCode.NOT_LEADER_OR_FOLLOWER,
+        currentLeader: undefined,
+      };
     if (partition !== undefined)
       return { topicName: local.name, partition, error: ErrorCode.NONE, currentLeader: undefined };
   }

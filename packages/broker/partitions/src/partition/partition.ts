@@ -55,6 +55,8 @@ export class Partition implements LogListener, LogOwner {
   readonly tiers: PartitionTiers | undefined;
   /** The validation that the topic demands of produced records; undefined if it demands none. */
   schemaRule: SchemaRule | undefined;
+  /** While the topic is filled from a backup point, `findPartition` hides this partition from clients. Replication goes on. */
+  isRestoring = false;
   readonly #context: PartitionContext<Partition>;
   readonly #readers = new ReadWaiters();
   readonly #leading: Leading;

@@ -1,8 +1,8 @@
 import type { Admission } from '@ottla/admission';
-import { ErrorCode, outcome, success } from '@ottla/base';
+import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { type AuditFields, type Caller, clusterResource } from '@ottla/login';
 import type { Submitted } from '@ottla/partitions';
-import type { DescribeStorageResponse } from '@ottla/rpc';
+import type { DescribeStorageResponse, RestoreTopicRequest, RestoreTopicResponse } from '@ottla/rpc';
 import { audited } from './audited.ts';
 
 /** What a node with a bucket does for administrators. The functions never reject. */
@@ -15,6 +15,8 @@ export interface StorageAdministration {
   releasePoint(name: string): Promise<Submitted<number>>;
   /** The reply is false if the cluster owns the bucket already. */
   takeOver(): Promise<Submitted<boolean>>;
+  /** Begins the restore of one topic. The request has a `name`. */
+  restoreTopic(request: RestoreTopicRequest): Promise<Submitted<RestoreTopicResponse>>;
 }
 
 interface StorageContext {
@@ -33,6 +35,7 @@ const withoutBucket: DescribeStorageResponse = {
   points: [],
   nodes: [],
   partitions: [],
+  restoredTopics: [],
 };
 
 /** Authorizes the requests about tiered storage and the backup. */
@@ -62,6 +65,24 @@ export class StorageService {
 
   takeOver(caller: Caller): Promise<Submitted<boolean>> {
     return this.#change(caller, 'bucket.take_over', (storage) => storage.takeOver());
+  }
+
+  /** Without the right to read the old topic, a caller could read it under a new name. */
+  async restoreTopic(caller: Caller, request: RestoreTopicRequest): Promise<Submitted<RestoreTopicResponse>> {
+    const { admission } = this.#context;
+    const { topic, point, replace, groups } = request;
+    const name = request.name || topic;
+    const ofNewTopic = (operation: 'create' | 'delete'): ProtocolOutcome | undefined =>
+      admission.permits(caller, operation, clusterResource)
+        ? undefined
+        : admission.refusal(caller, operation, { kind: 'topic', name });
+    const refusal =
+      admission.refusal(caller, 'read', { kind: 'topic', name: topic }) ??
+      ofNewTopic('create') ??
+      (replace ? ofNewTopic('delete') : undefined);
+    if (refusal !== undefined) return { ok: false, outcome: refusal };
+    const fields = { topic: name, source: topic, point, replace, groups };
+    return this.#change(caller, 'topic.restore', (storage) => storage.restoreTopic({ ...request, name }), fields);
   }
 
   async #change<Reply>(

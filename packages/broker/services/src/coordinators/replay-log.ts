@@ -64,9 +64,10 @@ export async function replayLog(
   return { ...count, problem: undefined };
 }
 
-function replayBatches(
+/** Applies the records and markers of whole batches, and adds to `count`. */
+export function replayBatches(
   chunk: Uint8Array,
-  machine: CoordinatorMachine<never, unknown, unknown>,
+  machine: Pick<CoordinatorMachine<never, unknown, unknown>, 'replay' | 'transactionEnded'>,
   compression: Compression,
   count: { records: number; skipped: number },
 ): void {

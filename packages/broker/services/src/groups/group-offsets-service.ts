@@ -1,6 +1,7 @@
 import type { Admission } from '@ottla/admission';
 import { ErrorCode, noTopicId, type TopicId } from '@ottla/base';
 import type { CommitOffsetsInput, FetchedOffset, OffsetToCommit, RequestId } from '@ottla/coordinators';
+import { partitionOfGroup } from '@ottla/coordinators';
 import type { Caller, Operation } from '@ottla/login';
 import type { MetadataAccess, TopicReference } from '@ottla/metadata-core';
 import { type Cancel, nothingToCancel, topicOf, unknownTopic } from '@ottla/partitions';
@@ -91,6 +92,10 @@ export class GroupOffsetsService {
       );
     }
     const found = this.#findAll(caller, 'describe', partitions, 'may be missing');
+    if (this.#awaitsRestore(groupId, found)) {
+      answer({ ok: false, error: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS });
+      return nothingToCancel;
+    }
     const wanted = partitions.map(({ partition }, index) => {
       const { topic, topicId } = found[index] ?? nowhere;
       return { topic, topicId, partition };
@@ -121,6 +126,15 @@ export class GroupOffsetsService {
           this.#context.admission.audit.changed(caller, 'group.offsets.delete', { group: groupId });
         answer({ ok: true, reply: merged(found, result.reply.partitions) });
       }
+    });
+  }
+
+  /** A consumer that asks before a restore has stored its position would begin by `auto.offset.reset`. */
+  #awaitsRestore(groupId: string, found: readonly FoundTopic[]): boolean {
+    const { metadata, groups } = this.#context;
+    return found.some(({ topicId }) => {
+      const open = metadata.image().topics.get(topicId)?.restore?.coordinators ?? [];
+      return open.length > 0 && open.includes(partitionOfGroup(groupId, groups.coordinators.length));
     });
   }
 

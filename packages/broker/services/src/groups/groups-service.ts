@@ -1,4 +1,4 @@
-import { type Admission, authorizedOperations } from '@ottla/admission';
+import { type Admission, authorizedOperations, nodeCaller } from '@ottla/admission';
 import {
   type BrokerId,
   describeError,
@@ -92,10 +92,17 @@ const operations: Readonly<Record<GroupRequestKind, Operation>> = {
   writeShare: 'read',
   setShareOffsets: 'read',
   deleteShareOffsets: 'delete',
+  restorePositions: 'read',
 };
 
 /** Old clients commit offsets without a group id, so the group with an empty id can be read and deleted. */
-const withoutId: ReadonlySet<GroupRequestKind> = new Set(['commitOffsets', 'fetchOffsets', 'describe', 'delete']);
+const withoutId: ReadonlySet<GroupRequestKind> = new Set([
+  'commitOffsets',
+  'fetchOffsets',
+  'describe',
+  'delete',
+  'restorePositions',
+]);
 
 /** Finds the coordinators of consumer groups, and passes requests to those of this node. */
 export class GroupsService implements HostedCoordinator {
@@ -279,6 +286,11 @@ export class GroupsService implements HostedCoordinator {
         failed: (error) => resolve({ ok: false, error }),
       });
     });
+  }
+
+  /** For the restore of a topic by this broker. */
+  restorePositions(request: GroupRequest<'restorePositions'>): Promise<GroupResult<GroupReplies['restorePositions']>> {
+    return new Promise((resolve) => void this.ask(nodeCaller, 'restorePositions', request, resolve));
   }
 
   /** The times of a group's members with server-side assignment: from its configs, or from the settings of this node. */

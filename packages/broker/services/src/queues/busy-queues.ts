@@ -53,7 +53,7 @@ export class BusyQueues {
     for (const { groupId, topicId, busyPartitions } of shares)
       for (const index of busyPartitions) {
         const partition = host.partitions.get(topicId as TopicId, index);
-        if (partition?.isLeader === true && shareRulesOf(host, groupId).hasDeadLetters)
+        if (partition?.isLeader === true && !partition.isRestoring && shareRulesOf(host, groupId).hasDeadLetters)
           host.queueOf(groupId, partition);
       }
   }

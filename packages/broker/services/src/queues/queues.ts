@@ -74,9 +74,9 @@ export class Queues implements HostedCoordinator {
     return () => void this.#followers.delete(follower);
   }
 
-  follow({ configs, partitions, topicsDeleted }: MetadataDelta): void {
+  follow({ configs, partitions, topicsChanged, topicsDeleted }: MetadataDelta): void {
     if (partitions.length > 0 || topicsDeleted.length > 0) this.#tellFollowers();
-    if (partitions.length > 0 || configs.length > 0) this.#busy.watch();
+    if (partitions.length > 0 || configs.length > 0 || topicsChanged.length > 0) this.#busy.watch();
     if (configs.length === 0) return;
     for (const queue of this.#all()) queue.configure();
     this.#retention.watch();

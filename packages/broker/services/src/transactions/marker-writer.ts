@@ -43,6 +43,9 @@ function writeMarker(
   marked: MarkedPartition,
   waiter: AppendWaiter,
 ): ErrorCode {
+  // The transaction has written to the deleted topic of this name, and must not wait for the end of the restore.
+  const local = context.partitions.topicNamed(marked.topic)?.partitions[marked.partition];
+  if (local?.isRestoring === true && local.checkEpoch(marked.leaderEpoch) === ErrorCode.NONE) return ErrorCode.NONE;
   const { partition, error } = findPartition(context, topicNamed(marked.topic), marked.partition);
   if (partition === undefined) return error;
   const reason = reasonAgainst(partition, marker, marked);

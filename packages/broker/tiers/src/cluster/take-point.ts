@@ -15,9 +15,11 @@ import {
   effectiveConfigOf,
   encodeRecords,
   isActive,
+  isRestoring,
   joinEncodedRecords,
   type MetadataImage,
   type MetadataRecord,
+  replayAll,
   snapshotRecords,
   storageConfigs,
   topicConfigSynonyms,
@@ -120,7 +122,7 @@ async function chooseMoment(context: StorageContext, attempt: string): Promise<M
     const reports = await ask((id) => peers.call(id, peerBackupService.holdPartitions, { attempt }));
     if (!(await metadata.caughtUp())) throw new Error('the metadata has no leader');
     return {
-      image: metadata.image(),
+      image: withoutUnfinishedRestores(metadata.image()),
       position: metadata.position(),
       takenAtMs,
       cuts: reports.flatMap(({ cuts }) => cuts),
@@ -132,6 +134,15 @@ async function chooseMoment(context: StorageContext, attempt: string): Promise<M
   });
   if (!(await release()).every(({ wasHeld }) => wasHeld)) throw new Error('the nodes have answered too slowly');
   return { ...moment, cuts: currentCuts(moment) };
+}
+
+/** The metadata for a new point. A half-filled topic is left out, because a cluster from that point could not finish it. */
+function withoutUnfinishedRestores(image: MetadataImage): MetadataImage {
+  const unfinished = [...image.topics.values()].filter(isRestoring);
+  return replayAll(
+    image,
+    unfinished.map(({ id }) => ({ kind: 'topicDeleted', topicId: id })),
+  );
 }
 
 function leadersOf(image: MetadataImage): BrokerId[] {

@@ -36,7 +36,7 @@ export class TransactionOutcomes {
       const read = await log.read({ startOffset, endOffsetMax: log.endOffset, bytesMax: 2 ** 20, minOneBatch: true });
       if (read.kind !== 'batches' || read.bytes === 0)
         throw new Error(`offset ${startOffset} of ${topic} cannot be read`);
-      for (const chunk of read.chunks) forEachBatch(chunk, (at) => this.#replay(chunk, at));
+      for (const chunk of read.chunks) forEachBatch(chunk, (at) => this.replay(chunk, at));
       releaseAll(read.bufferRefs);
       startOffset = read.nextOffset;
     }
@@ -47,9 +47,6 @@ export class TransactionOutcomes {
   /** Appends the markers, in the leader epoch with which the restored cluster begins. */
   async end(image: MetadataImage, logs: LogManager): Promise<EndedTransactions> {
     const { clock, crc32c } = this.#ports;
-    const decided = new Map(
-      [...this.#committing.values()].map(({ producerId, partitions }) => [producerId, partitions]),
-    );
     const [committed, aborted] = [new Set<number>(), new Set<number>()];
     for (const log of logs.logs.values()) {
       const topic = image.topics.get(log.topicId);
@@ -57,11 +54,7 @@ export class TransactionOutcomes {
         leaderEpochsPerGeneration) as LeaderEpoch;
       for (const { producerId, producerEpoch, coordinatorEpoch, transactionStartOffset } of log.producers()) {
         if (transactionStartOffset < 0) continue;
-        const commits =
-          decided
-            .get(producerId)
-            ?.get(topic?.name ?? '')
-            ?.has(log.partition) === true;
+        const commits = this.committingIn(topic?.name ?? '', log.partition).includes(producerId);
         const nowMs = clock.wallMs();
         const marker = buildEndTransactionBatch(
           { kind: commits ? 'commit' : 'abort', coordinatorEpoch: Math.max(0, coordinatorEpoch) },
@@ -78,7 +71,14 @@ export class TransactionOutcomes {
     return { committed: committed.size, aborted: aborted.size };
   }
 
-  #replay(bytes: Uint8Array, at: number): void {
+  /** The producers whose open transactions in this partition are committed. */
+  committingIn(topic: string, partition: number): number[] {
+    const decided = [...this.#committing.values()].filter(({ partitions }) => partitions.get(topic)?.has(partition));
+    return decided.map(({ producerId }) => producerId);
+  }
+
+  /** Applies one batch of `__transaction_state`. */
+  replay(bytes: Uint8Array, at: number): void {
     for (const { key, value } of readRecords(bytes, at, this.#ports)) {
       const record = key === null ? undefined : readTransactionRecord({ key, value: value ?? undefined });
       if (record?.transaction?.state === 'PrepareCommit')

@@ -484,6 +484,82 @@ export function readDescribeOwnStorageResponse(reader: ProtoReader): DescribeOwn
   return { problem, sweepProblem, backupProblem, partitions, damage };
 }
 
+/** The message DescribeOwnRestoreRequest. */
+export interface DescribeOwnRestoreRequest {
+  readonly topicId: string;
+}
+
+/** Encodes and decodes {@link DescribeOwnRestoreRequest}. */
+export const DescribeOwnRestoreRequest: MessageCodec<DescribeOwnRestoreRequest> = {
+  encode: (message) => encodeWith(message, writeDescribeOwnRestoreRequest, 0),
+  decode: (bytes) => readDescribeOwnRestoreRequest(new ProtoReader(bytes)),
+};
+
+export function writeDescribeOwnRestoreRequest(writer: ProtoWriter, message: DescribeOwnRestoreRequest): void {
+  if (message.topicId !== '') {
+    writer.string(message.topicId);
+    writer.tag(10);
+  }
+}
+
+export function readDescribeOwnRestoreRequest(reader: ProtoReader): DescribeOwnRestoreRequest {
+  let topicId: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topicId = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topicId };
+}
+
+/** The message DescribeOwnRestoreResponse. */
+export interface DescribeOwnRestoreResponse {
+  readonly copiedOffsets: number;
+  /** Why a step fails. Empty if none does. */
+  readonly problem: string;
+}
+
+/** Encodes and decodes {@link DescribeOwnRestoreResponse}. */
+export const DescribeOwnRestoreResponse: MessageCodec<DescribeOwnRestoreResponse> = {
+  encode: (message) => encodeWith(message, writeDescribeOwnRestoreResponse, 0),
+  decode: (bytes) => readDescribeOwnRestoreResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeDescribeOwnRestoreResponse(writer: ProtoWriter, message: DescribeOwnRestoreResponse): void {
+  if (message.problem !== '') {
+    writer.string(message.problem);
+    writer.tag(18);
+  }
+  if (message.copiedOffsets !== 0) {
+    writer.int64(message.copiedOffsets);
+    writer.tag(8);
+  }
+}
+
+export function readDescribeOwnRestoreResponse(reader: ProtoReader): DescribeOwnRestoreResponse {
+  let copiedOffsets: number = 0;
+  let problem: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        copiedOffsets = reader.int64();
+        break;
+      case 18:
+        problem = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { copiedOffsets, problem };
+}
+
 /** The message ScheduleBackupPointRequest. */
 export interface ScheduleBackupPointRequest {
 }
@@ -547,6 +623,8 @@ export const peerBackupService: {
   readonly collectPartitions: RpcMethod<CollectPartitionsRequest, CollectPartitionsResponse>;
   /** The part of the description that only this broker knows. */
   readonly describeOwnStorage: RpcMethod<DescribeOwnStorageRequest, DescribeOwnStorageResponse>;
+  /** The progress of the open steps of a topic's restore that this broker leads. */
+  readonly describeOwnRestore: RpcMethod<DescribeOwnRestoreRequest, DescribeOwnRestoreResponse>;
   /** To the broker that takes the points. */
   readonly scheduleBackupPoint: RpcMethod<ScheduleBackupPointRequest, ScheduleBackupPointResponse>;
 } = {
@@ -573,6 +651,12 @@ export const peerBackupService: {
     kind: 'unary',
     request: DescribeOwnStorageRequest,
     response: DescribeOwnStorageResponse,
+  },
+  describeOwnRestore: {
+    path: '/ottla.peer.v1.PeerBackup/DescribeOwnRestore',
+    kind: 'unary',
+    request: DescribeOwnRestoreRequest,
+    response: DescribeOwnRestoreResponse,
   },
   scheduleBackupPoint: {
     path: '/ottla.peer.v1.PeerBackup/ScheduleBackupPoint',

@@ -41,6 +41,8 @@ export interface DescribeStorageResponse {
   readonly partitions: readonly StoredPartition[];
   /** The records that new points lack too, because their objects are lost. Empty if the last sweep has found none. */
   readonly backupDamage: string;
+  /** The topics that come from a point, finished or not. */
+  readonly restoredTopics: readonly RestoredTopic[];
 }
 
 /** Encodes and decodes {@link DescribeStorageResponse}. */
@@ -50,6 +52,12 @@ export const DescribeStorageResponse: MessageCodec<DescribeStorageResponse> = {
 };
 
 export function writeDescribeStorageResponse(writer: ProtoWriter, message: DescribeStorageResponse): void {
+  for (let index = message.restoredTopics.length - 1; index >= 0; index -= 1) {
+    const mark20 = writer.written;
+    writeRestoredTopic(writer, message.restoredTopics[index] as RestoredTopic);
+    writer.lengthSince(mark20);
+    writer.tag(162);
+  }
   if (message.backupDamage !== '') {
     writer.string(message.backupDamage);
     writer.tag(74);
@@ -104,6 +112,7 @@ export function readDescribeStorageResponse(reader: ProtoReader): DescribeStorag
   const nodes: BucketUser[] = [];
   const partitions: StoredPartition[] = [];
   let backupDamage: string = '';
+  const restoredTopics: RestoredTopic[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -146,11 +155,18 @@ export function readDescribeStorageResponse(reader: ProtoReader): DescribeStorag
       case 74:
         backupDamage = reader.string();
         break;
+      case 162: {
+        const outer = reader.enter();
+        reader.element();
+        restoredTopics.push(readRestoredTopic(reader));
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { url, backupEnabled, backupIntervalMs, backupProblem, timeMs, points, nodes, partitions, backupDamage };
+  return { url, backupEnabled, backupIntervalMs, backupProblem, timeMs, points, nodes, partitions, backupDamage, restoredTopics };
 }
 
 /** The message StoredBackupPoint. */
@@ -653,6 +669,328 @@ export function readTakeOverBucketResponse(reader: ProtoReader): TakeOverBucketR
   return { changed };
 }
 
+/** The message RestoreTopicRequest. */
+export interface RestoreTopicRequest {
+  /** The name in the point. */
+  readonly topic: string;
+  /** The name of the new topic. Empty: the same. */
+  readonly name: string;
+  /** The id or the name of a point. Empty: the newest one that has the topic. */
+  readonly point: string;
+  /** Whether consumer groups and queues get their positions from the point. */
+  readonly groups: boolean;
+  /** Whether an existing topic of the new name is deleted. */
+  readonly replace: boolean;
+  /** 0: as in the point. */
+  readonly replicationFactor: number;
+  /** They replace those in the point. */
+  readonly configs: readonly RestoredConfig[];
+}
+
+/** Encodes and decodes {@link RestoreTopicRequest}. */
+export const RestoreTopicRequest: MessageCodec<RestoreTopicRequest> = {
+  encode: (message) => encodeWith(message, writeRestoreTopicRequest, 0),
+  decode: (bytes) => readRestoreTopicRequest(new ProtoReader(bytes)),
+};
+
+export function writeRestoreTopicRequest(writer: ProtoWriter, message: RestoreTopicRequest): void {
+  for (let index = message.configs.length - 1; index >= 0; index -= 1) {
+    const mark7 = writer.written;
+    writeRestoredConfig(writer, message.configs[index] as RestoredConfig);
+    writer.lengthSince(mark7);
+    writer.tag(58);
+  }
+  if (message.replicationFactor !== 0) {
+    writer.int32(message.replicationFactor);
+    writer.tag(48);
+  }
+  if (message.replace) {
+    writer.bool(message.replace);
+    writer.tag(40);
+  }
+  if (message.groups) {
+    writer.bool(message.groups);
+    writer.tag(32);
+  }
+  if (message.point !== '') {
+    writer.string(message.point);
+    writer.tag(26);
+  }
+  if (message.name !== '') {
+    writer.string(message.name);
+    writer.tag(18);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
+}
+
+export function readRestoreTopicRequest(reader: ProtoReader): RestoreTopicRequest {
+  let topic: string = '';
+  let name: string = '';
+  let point: string = '';
+  let groups: boolean = false;
+  let replace: boolean = false;
+  let replicationFactor: number = 0;
+  const configs: RestoredConfig[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      case 18:
+        name = reader.string();
+        break;
+      case 26:
+        point = reader.string();
+        break;
+      case 32:
+        groups = reader.bool();
+        break;
+      case 40:
+        replace = reader.bool();
+        break;
+      case 48:
+        replicationFactor = reader.int32();
+        break;
+      case 58: {
+        const outer = reader.enter();
+        reader.element();
+        configs.push(readRestoredConfig(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topic, name, point, groups, replace, replicationFactor, configs };
+}
+
+/** The message RestoredConfig. */
+export interface RestoredConfig {
+  readonly name: string;
+  readonly value: string;
+}
+
+/** Encodes and decodes {@link RestoredConfig}. */
+export const RestoredConfig: MessageCodec<RestoredConfig> = {
+  encode: (message) => encodeWith(message, writeRestoredConfig, 0),
+  decode: (bytes) => readRestoredConfig(new ProtoReader(bytes)),
+};
+
+export function writeRestoredConfig(writer: ProtoWriter, message: RestoredConfig): void {
+  if (message.value !== '') {
+    writer.string(message.value);
+    writer.tag(18);
+  }
+  if (message.name !== '') {
+    writer.string(message.name);
+    writer.tag(10);
+  }
+}
+
+export function readRestoredConfig(reader: ProtoReader): RestoredConfig {
+  let name: string = '';
+  let value: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        name = reader.string();
+        break;
+      case 18:
+        value = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { name, value };
+}
+
+/** The message RestoreTopicResponse. */
+export interface RestoreTopicResponse {
+  readonly topicId: string;
+  /** False: an earlier request has begun this restore. */
+  readonly begun: boolean;
+}
+
+/** Encodes and decodes {@link RestoreTopicResponse}. */
+export const RestoreTopicResponse: MessageCodec<RestoreTopicResponse> = {
+  encode: (message) => encodeWith(message, writeRestoreTopicResponse, 0),
+  decode: (bytes) => readRestoreTopicResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeRestoreTopicResponse(writer: ProtoWriter, message: RestoreTopicResponse): void {
+  if (message.begun) {
+    writer.bool(message.begun);
+    writer.tag(16);
+  }
+  if (message.topicId !== '') {
+    writer.string(message.topicId);
+    writer.tag(10);
+  }
+}
+
+export function readRestoreTopicResponse(reader: ProtoReader): RestoreTopicResponse {
+  let topicId: string = '';
+  let begun: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topicId = reader.string();
+        break;
+      case 16:
+        begun = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topicId, begun };
+}
+
+/** The message RestoredTopic. */
+export interface RestoredTopic {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly sourceTopic: string;
+  readonly pointId: number;
+  readonly takenAtMs: number;
+  /** Whether clients can use the topic. */
+  readonly finished: boolean;
+  /** The sum of the offset ranges of the partitions in the point. */
+  readonly offsets: number;
+  readonly copiedOffsets: number;
+  /** The markers that were added for transactions which were open at the point. */
+  readonly markers: number;
+  readonly groups: number;
+  /** Groups whose id belongs to another kind of group by now. */
+  readonly skippedGroups: number;
+  /** Why a step fails. Empty if none does. */
+  readonly problem: string;
+}
+
+/** Encodes and decodes {@link RestoredTopic}. */
+export const RestoredTopic: MessageCodec<RestoredTopic> = {
+  encode: (message) => encodeWith(message, writeRestoredTopic, 0),
+  decode: (bytes) => readRestoredTopic(new ProtoReader(bytes)),
+};
+
+export function writeRestoredTopic(writer: ProtoWriter, message: RestoredTopic): void {
+  if (message.problem !== '') {
+    writer.string(message.problem);
+    writer.tag(98);
+  }
+  if (message.skippedGroups !== 0) {
+    writer.int64(message.skippedGroups);
+    writer.tag(88);
+  }
+  if (message.groups !== 0) {
+    writer.int64(message.groups);
+    writer.tag(80);
+  }
+  if (message.markers !== 0) {
+    writer.int64(message.markers);
+    writer.tag(72);
+  }
+  if (message.copiedOffsets !== 0) {
+    writer.int64(message.copiedOffsets);
+    writer.tag(64);
+  }
+  if (message.offsets !== 0) {
+    writer.int64(message.offsets);
+    writer.tag(56);
+  }
+  if (message.finished) {
+    writer.bool(message.finished);
+    writer.tag(48);
+  }
+  if (message.takenAtMs !== 0) {
+    writer.int64(message.takenAtMs);
+    writer.tag(40);
+  }
+  if (message.pointId !== 0) {
+    writer.int64(message.pointId);
+    writer.tag(32);
+  }
+  if (message.sourceTopic !== '') {
+    writer.string(message.sourceTopic);
+    writer.tag(26);
+  }
+  if (message.topicId !== '') {
+    writer.string(message.topicId);
+    writer.tag(18);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
+}
+
+export function readRestoredTopic(reader: ProtoReader): RestoredTopic {
+  let topic: string = '';
+  let topicId: string = '';
+  let sourceTopic: string = '';
+  let pointId: number = 0;
+  let takenAtMs: number = 0;
+  let finished: boolean = false;
+  let offsets: number = 0;
+  let copiedOffsets: number = 0;
+  let markers: number = 0;
+  let groups: number = 0;
+  let skippedGroups: number = 0;
+  let problem: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      case 18:
+        topicId = reader.string();
+        break;
+      case 26:
+        sourceTopic = reader.string();
+        break;
+      case 32:
+        pointId = reader.int64();
+        break;
+      case 40:
+        takenAtMs = reader.int64();
+        break;
+      case 48:
+        finished = reader.bool();
+        break;
+      case 56:
+        offsets = reader.int64();
+        break;
+      case 64:
+        copiedOffsets = reader.int64();
+        break;
+      case 72:
+        markers = reader.int64();
+        break;
+      case 80:
+        groups = reader.int64();
+        break;
+      case 88:
+        skippedGroups = reader.int64();
+        break;
+      case 98:
+        problem = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topic, topicId, sourceTopic, pointId, takenAtMs, finished, offsets, copiedOffsets, markers, groups, skippedGroups, problem };
+}
+
 /** Any node answers. */
 export const storageService: {
   readonly describeStorage: RpcMethod<DescribeStorageRequest, DescribeStorageResponse>;
@@ -667,6 +1005,11 @@ export const storageService: {
    * cluster that uses the bucket stops its uploads, and loses objects.
    */
   readonly takeOverBucket: RpcMethod<TakeOverBucketRequest, TakeOverBucketResponse>;
+  /**
+   * Creates a topic from a backup point, and does not wait for its records; `DescribeStorage` has the progress. A repeated request
+   * changes nothing. Deleting the topic cancels the restore.
+   */
+  readonly restoreTopic: RpcMethod<RestoreTopicRequest, RestoreTopicResponse>;
 } = {
   describeStorage: {
     path: '/ottla.v1.Storage/DescribeStorage',
@@ -697,5 +1040,11 @@ export const storageService: {
     kind: 'unary',
     request: TakeOverBucketRequest,
     response: TakeOverBucketResponse,
+  },
+  restoreTopic: {
+    path: '/ottla.v1.Storage/RestoreTopic',
+    kind: 'unary',
+    request: RestoreTopicRequest,
+    response: RestoreTopicResponse,
   },
 };

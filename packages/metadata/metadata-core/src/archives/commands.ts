@@ -1,5 +1,8 @@
 import type { BrokerId, ProtocolOutcome, TopicId } from '@ottla/base';
+import type { TopicRestoreAdvanced } from '../records/archives.ts';
 import type { ArchivePointer, BucketState } from '../state/archive.ts';
+import type { RestoreSource } from '../state/topic.ts';
+import type { NewTopic } from '../topics/commands.ts';
 
 /** A command that only the current leader of a partition may give. */
 export interface OfArchiveLeader {
@@ -26,6 +29,22 @@ export interface ChangeBucket {
   readonly kind: 'changeBucket';
   readonly expectedVersion: number;
   readonly bucket: BucketState;
+}
+
+/** Creates a topic that is closed to clients until its leaders have filled it from a backup point. */
+export interface BeginTopicRestore {
+  readonly kind: 'beginTopicRestore';
+  readonly topic: NewTopic;
+  /** A topic that is deleted in the same step, so that no client can create the name in between. */
+  readonly replacedId: TopicId | undefined;
+  readonly source: RestoreSource;
+  /** See `TopicRestore`. */
+  readonly coordinators: readonly number[];
+}
+
+/** Reports a step whose records are committed. So it also counts if it comes from a deposed leader. */
+export interface AdvanceTopicRestore extends Omit<TopicRestoreAdvanced, 'kind'> {
+  readonly kind: 'advanceTopicRestore';
 }
 
 export interface ArchiveReply {

@@ -2,12 +2,14 @@
  * Plans the changes of archives. A sweep relies on these refusals: an upload for a version, a leader epoch or an era that has
  * passed can never be committed, so its objects may be deleted.
  */
+
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
 import { archiveOf, type MetadataImage } from '../image.ts';
 import type { Plan } from '../plan-context.ts';
 import type { ArchivePointer } from '../state/archive.ts';
 import type { ArchiveReply, ChangeArchive, ChangeBucket, OfArchiveLeader, RaiseArchiveStart } from './commands.ts';
+import { withPointsInUse } from './plan-restore.ts';
 
 const outdated = outcome(ErrorCode.INVALID_UPDATE_VERSION, 'Another change was committed meanwhile.');
 
@@ -28,7 +30,7 @@ export function planChangeBucket(image: MetadataImage, { expectedVersion, bucket
   const isNext = expectedVersion === image.bucket.version && bucket.version > expectedVersion;
   const problem = levelProblem(image, 'remoteStorage') ?? (isNext ? undefined : outdated);
   return problem === undefined
-    ? { records: [{ kind: 'bucketSet', bucket }], reply: { outcome: success } }
+    ? { records: [{ kind: 'bucketSet', bucket: withPointsInUse(image, bucket) }], reply: { outcome: success } }
     : refuse(problem);
 }
 

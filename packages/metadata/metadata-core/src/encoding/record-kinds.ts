@@ -1,4 +1,5 @@
 /** The format of each record kind: its number and its fields. Numbers and tags are never reused. */
+
 import type { BrokerEpoch, BrokerId, LeaderEpoch, PartitionIndex, ProducerId, TopicId } from '@ottla/base';
 import type { FeatureRange } from '../features/feature.ts';
 import type { BrokerEndpoint } from '../state/broker.ts';
@@ -13,6 +14,7 @@ import { RecordFormatError } from './record-format-error.ts';
 import { registryFormats } from './registry-kinds.ts';
 import { restorationFormats } from './restoration-kinds.ts';
 import { securityFormats } from './security-kinds.ts';
+import { topicRestoreFormats } from './topic-restore-kinds.ts';
 
 const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 
@@ -24,6 +26,7 @@ export const recordFormats: RecordFormats<RecordKind> = {
   ...restorationFormats,
   ...registryFormats,
   ...archiveFormats,
+  ...topicRestoreFormats,
   clusterInitialised: {
     number: 1,
     write({ clusterId, metadataLevel, balancesByDefault = false, replacesVotersByDefault }, fields) {

@@ -1,5 +1,6 @@
 import type { TopicId } from '@ottla/base';
 import type { ArchivePointer, BucketState } from '../state/archive.ts';
+import type { RestoreCounts, TopicRestore } from '../state/topic.ts';
 
 export interface ArchiveSet {
   readonly kind: 'archiveSet';
@@ -11,4 +12,20 @@ export interface ArchiveSet {
 export interface BucketSet {
   readonly kind: 'bucketSet';
   readonly bucket: BucketState;
+}
+
+export interface TopicRestoreSet {
+  readonly kind: 'topicRestoreSet';
+  readonly topicId: TopicId;
+  readonly restore: TopicRestore;
+}
+
+/** One step of a restore is finished. */
+export interface TopicRestoreAdvanced {
+  readonly kind: 'topicRestoreAdvanced';
+  readonly topicId: TopicId;
+  /** The list of `TopicRestore` that has the step. */
+  readonly list: 'coordinators' | 'partitions';
+  readonly partition: number;
+  readonly counts: RestoreCounts;
 }

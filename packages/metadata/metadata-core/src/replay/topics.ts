@@ -1,8 +1,10 @@
 import type { MetadataImage } from '../image.ts';
 import type { TopicCreated, TopicDeleted } from '../record.ts';
+import type { TopicRestoreAdvanced, TopicRestoreSet } from '../records/archives.ts';
 import { archiveKey } from '../state/archive.ts';
 import { ConfigResourceType, configKey } from '../state/config-resource.ts';
 import { withDeleted } from '../state/deleted-topics.ts';
+import type { TopicRestore } from '../state/topic.ts';
 import { foldTopicName } from '../state/topic-name.ts';
 
 /** Adds a topic. Ignored if its id or name exists. Plans never create such a record. */
@@ -32,5 +34,29 @@ export function replayTopicDeleted(image: MetadataImage, record: TopicDeleted): 
     partitionCount: image.partitionCount - topic.partitions.length,
     replicaCount: topic.partitions.reduce((count, { replicas }) => count - replicas.length, image.replicaCount),
     configs: image.configs.delete(configKey({ type: ConfigResourceType.topic, name: topic.name })),
+  };
+}
+
+export function replayTopicRestore(
+  image: MetadataImage,
+  record: TopicRestoreSet | TopicRestoreAdvanced,
+): MetadataImage {
+  const topic = image.topics.get(record.topicId);
+  const restore =
+    record.kind === 'topicRestoreSet' ? record.restore : topic?.restore && advanced(topic.restore, record);
+  if (topic === undefined || restore === undefined) return image;
+  return { ...image, topics: image.topics.set(topic.id, { ...topic, restore }) };
+}
+
+function advanced(before: TopicRestore, { list, partition, counts }: TopicRestoreAdvanced): TopicRestore {
+  return {
+    ...before,
+    [list]: before[list].filter((open) => open !== partition),
+    counts: {
+      offsets: before.counts.offsets + counts.offsets,
+      markers: before.counts.markers + counts.markers,
+      groups: before.counts.groups + counts.groups,
+      skippedGroups: before.counts.skippedGroups + counts.skippedGroups,
+    },
   };
 }

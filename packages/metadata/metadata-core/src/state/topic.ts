@@ -6,4 +6,44 @@ export interface TopicState {
   readonly id: TopicId;
   readonly name: string;
   readonly partitions: readonly PartitionState[];
+  /** Missing unless the topic was made from a backup point. It stays after the end, so that a repeated request finds the result. */
+  readonly restore?: TopicRestore;
+}
+
+/** The topic in a backup point from which another one is filled. */
+export interface RestoreSource {
+  readonly pointId: number;
+  readonly takenAtMs: number;
+  readonly topicId: TopicId;
+  readonly name: string;
+  /** The sum of the offset ranges of its partitions. */
+  readonly offsets: number;
+  readonly withGroups: boolean;
+}
+
+/** The results of finished steps of a restore. */
+export interface RestoreCounts {
+  readonly offsets: number;
+  /** The markers that were added for transactions which were open at the point. */
+  readonly markers: number;
+  readonly groups: number;
+  /** Groups whose id belongs to another kind of group by now. */
+  readonly skippedGroups: number;
+}
+
+export const noRestoreCounts: RestoreCounts = Object.freeze({ offsets: 0, markers: 0, groups: 0, skippedGroups: 0 });
+
+/** The open steps of a restore. The leader of the partition does each one. Both lists only shrink. */
+export interface TopicRestore {
+  readonly source: RestoreSource;
+  /** The partitions of `__consumer_offsets` whose groups lack their positions. */
+  readonly coordinators: readonly number[];
+  /** The partitions of the topic that lack records. */
+  readonly partitions: readonly number[];
+  readonly counts: RestoreCounts;
+}
+
+/** Whether the topic is still being filled. Clients can neither read nor write it then. */
+export function isRestoring(topic: TopicState | undefined): boolean {
+  return topic?.restore !== undefined && topic.restore.coordinators.length + topic.restore.partitions.length > 0;
 }

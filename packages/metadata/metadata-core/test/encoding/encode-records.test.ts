@@ -295,6 +295,25 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
       },
     },
   ],
+  topicRestoreSet: [
+    {
+      kind: 'topicRestoreSet',
+      topicId,
+      restore: {
+        source: { pointId: 8, takenAtMs: 1.8e12, topicId, name: 'orders', offsets: 2 ** 40, withGroups: true },
+        coordinators: [0, 7],
+        partitions: [],
+        counts: { offsets: 1, markers: 2, groups: 3, skippedGroups: 4 },
+      },
+    },
+  ],
+  topicRestoreAdvanced: (['coordinators', 'partitions'] as const).map((list) => ({
+    kind: 'topicRestoreAdvanced',
+    topicId,
+    list,
+    partition: 5,
+    counts: { offsets: 1, markers: 2, groups: 3, skippedGroups: 4 },
+  })),
   registryReached: [{ kind: 'registryReached', nextId: 8, revision: 6 }],
   generationBegun: [{ kind: 'generationBegun', generation: 2, revision: (2 ** 51) as Revision }],
   generationReached: [{ kind: 'generationReached', generation: 1, due: 2 }],

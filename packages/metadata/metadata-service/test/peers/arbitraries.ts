@@ -224,6 +224,25 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
     }),
   }),
   raiseArchiveStart: fc.record({ topicId: text, partition: int, brokerId: int, leaderEpoch: int, startOffset: int }),
+  beginTopicRestore: fc.record({
+    topic: fc.record({ name: text, partitions: int, replicationFactor: int, assignments: fc.constant([]), configs }),
+    replacedId: maybe(text),
+    source: fc.record({
+      pointId: int,
+      takenAtMs: int,
+      topicId: text,
+      name: text,
+      offsets: int,
+      withGroups: fc.boolean(),
+    }),
+    coordinators: list(int),
+  }),
+  advanceTopicRestore: fc.record({
+    topicId: text,
+    list: fc.constantFrom('coordinators', 'partitions'),
+    partition: int,
+    counts: fc.record({ offsets: int, markers: int, groups: int, skippedGroups: int }),
+  }),
   changeBucket: fc.record({
     expectedVersion: int,
     bucket: fc.record({
@@ -295,6 +314,8 @@ const replies: { readonly [Of in Kind]: Arbitrary<FieldsOf<RepliesByKind[Of]>> }
   changeArchive: fc.record({ outcome }),
   raiseArchiveStart: fc.record({ outcome }),
   changeBucket: fc.record({ outcome }),
+  beginTopicRestore: fc.record({ outcome }),
+  advanceTopicRestore: fc.record({ outcome }),
 };
 
 export const kindsOfCommands: readonly Kind[] = Object.keys(commands) as Kind[];

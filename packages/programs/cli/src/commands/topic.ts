@@ -11,6 +11,7 @@ import { type ClientFlags, clientCommand, counted, print, repeated, say, withAdm
 import { forEachName, reportFailure } from './each-name.ts';
 import { addElectLeaders } from './elect-leaders.ts';
 import { addThrottle, type MoveFlags, withProgress } from './moves.ts';
+import { addTopicRestore } from './topic-restore.ts';
 
 interface CreateFlags extends ClientFlags {
   readonly partitions?: number;
@@ -52,6 +53,7 @@ export function addTopicCommands(program: Command): void {
     .option('--config <name=value>', 'set a setting; may be repeated', repeated, [])
     .option('--delete-config <name>', 'reset a setting to its default; may be repeated', repeated, [])
     .action(alter);
+  addTopicRestore(topic);
   addElectLeaders(topic);
   clientCommand(topic.command('delete <name...>').description('delete topics with all their records')).action(remove);
 }

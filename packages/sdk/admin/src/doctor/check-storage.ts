@@ -7,7 +7,7 @@ import { type Finding, fine } from './finding.ts';
 export function checkStorage(storage: StorageDescription): readonly Finding[] {
   return storage.url === ''
     ? []
-    : [...checkBucket(storage), ...checkUploads(storage), ...checkBackup(storage), ...checkPoints(storage)];
+    : [checkBucket, checkUploads, checkBackup, checkPoints, checkRestores].flatMap((check) => check(storage));
 }
 
 function checkBucket({ url, nodes }: StorageDescription): Finding[] {
@@ -17,6 +17,16 @@ function checkBucket({ url, nodes }: StorageDescription): Finding[] {
     problem === undefined ? [] : [{ level: 'problem', check: 'bucket', node: id, found: problem, remedy }],
   );
   return findings.length > 0 ? findings : [fine('bucket', undefined, `${url} is usable`)];
+}
+
+function checkRestores({ restores }: StorageDescription): Finding[] {
+  return restores.map(({ topic, point, copiedOffsets, offsets, problem }) => ({
+    level: problem === undefined ? 'warning' : 'problem',
+    check: 'restore',
+    node: undefined,
+    found: `clients cannot use ${topic} until it is restored from point ${point.id}: ${problem ?? `${copiedOffsets} of ${offsets} offsets are copied`}`,
+    remedy: `the nodes continue by themselves; to cancel, run "ottla topic delete ${topic}"`,
+  }));
 }
 
 function checkUploads({ partitions }: StorageDescription): Finding[] {

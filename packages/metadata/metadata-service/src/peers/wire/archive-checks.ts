@@ -1,11 +1,14 @@
 /** The checks of the commands about the bucket. */
 import type {
+  AdvanceTopicRestore,
   ArchivePointer,
   BucketState,
   ChangeArchive,
   ChangeBucket,
   KeptPoint,
   RaiseArchiveStart,
+  RestoreCounts,
+  RestoreSource,
 } from '@ottla/metadata-core';
 import { type Check, fields, flag, integer, list, maybe, named, one, text } from './check.ts';
 
@@ -60,4 +63,21 @@ export const changeBucket: Check<ChangeBucket> = fields<ChangeBucket>({
       }),
     ),
   }),
+});
+
+export const restoreSource: Check<RestoreSource> = fields<RestoreSource>({
+  pointId: integer,
+  takenAtMs: integer,
+  topicId: named,
+  name: text,
+  offsets: integer,
+  withGroups: flag,
+});
+
+export const advanceTopicRestore: Check<AdvanceTopicRestore> = fields<AdvanceTopicRestore>({
+  kind: one('advanceTopicRestore'),
+  topicId: named,
+  list: one('coordinators', 'partitions'),
+  partition: integer,
+  counts: fields<RestoreCounts>({ offsets: integer, markers: integer, groups: integer, skippedGroups: integer }),
 });

@@ -1,4 +1,5 @@
 /** The checks for each kind of command from another node. Only valid commands are planned. */
+
 import type { BrokerId, PartitionIndex, TopicId } from '@ottla/base';
 import type {
   AclFilter,
@@ -8,6 +9,7 @@ import type {
   AlterQuotas,
   BalanceLeaders,
   BeginGeneration,
+  BeginTopicRestore,
   BrokerEndpoint,
   Campaign,
   ChangePartition,
@@ -50,7 +52,13 @@ import type {
   WithdrawReplica,
 } from '@ottla/metadata-core';
 import { moveReasons } from '@ottla/metadata-core';
-import { changeArchive, changeBucket, raiseArchiveStart } from './archive-checks.ts';
+import {
+  advanceTopicRestore,
+  changeArchive,
+  changeBucket,
+  raiseArchiveStart,
+  restoreSource,
+} from './archive-checks.ts';
 import {
   bytes,
   type Check,
@@ -292,6 +300,14 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
   changeArchive,
   raiseArchiveStart,
   changeBucket,
+  beginTopicRestore: fields<BeginTopicRestore>({
+    kind: one('beginTopicRestore'),
+    topic: newTopic,
+    replacedId: maybe(named<TopicId>),
+    source: restoreSource,
+    coordinators: list(integer),
+  }),
+  advanceTopicRestore,
   changeRegistry,
   beginGeneration: fields<BeginGeneration>({ kind: one('beginGeneration'), generation: integer, nowMs: integer }),
 };

@@ -1,0 +1,117 @@
+import type { LeaderEpoch, Offset } from '@ottla/base';
+import { archiveOf, noRestoreCounts, type RestoreCounts } from '@ottla/metadata-core';
+import type { Partition } from '@ottla/partitions';
+import type { StorageContext } from '../context.ts';
+import { markerAt, restoredBatches, retiredId } from '../core/restored-batches.ts';
+import { filledChunksMax, fillPollMs, fillWaitMsMax, segmentsPerCommitMax } from '../limits.ts';
+import type { Part } from '../restore/open-point.ts';
+import type { PointReader } from './point-reader.ts';
+
+const noWaiter = { acknowledged: (): void => undefined, rejected: (): void => undefined };
+
+/**
+ * One attempt of a leader to fill its partition from a point. Nothing else writes there, so each replica has a prefix of the same batches,
+ * and the next attempt or the next leader continues at the end of its log. Followers and uploads treat the batches like any others.
+ */
+export class PartitionFiller {
+  readonly #context: StorageContext;
+  readonly #partition: Partition;
+  readonly #leaderEpoch: LeaderEpoch;
+  /** Equals the end of the log, unless a full disk has rolled appends back. An append would leave a gap then. */
+  #endOffset: number;
+
+  constructor(context: StorageContext, partition: Partition) {
+    this.#context = context;
+    this.#partition = partition;
+    this.#leaderEpoch = partition.leaderEpoch;
+    this.#endOffset = partition.log.endOffset;
+  }
+
+  /** Resolves when all records are committed. `progressed` gets the number of offsets that the log has. */
+  async fill(reader: PointReader, progressed: (offsets: number) => void): Promise<RestoreCounts> {
+    const part = await reader.part(reader.source.name, this.#partition.index);
+    const { startOffset, endOffset } = part;
+    const uncommitted: number[] = [];
+    for await (const batches of reader.batches(part, this.#endOffset)) {
+      await this.#waitFor('the uploads of the new topic', () => !this.#isAheadOfUploads);
+      this.#append(batches);
+      progressed(this.#endOffset - startOffset);
+      if (uncommitted.push(this.#endOffset) === filledChunksMax) await this.#committed(uncommitted.shift() ?? 0);
+    }
+    // A partition without records gets its offsets from a marker, which is deleted below.
+    if (this.#endOffset < endOffset) this.#appendMarker(endOffset - 1, 'abort', { producerId: 0, producerEpoch: 0 });
+    await this.#endTransactions(reader, part);
+    await this.#committed(this.#endOffset);
+    await this.#deleteBefore(startOffset as Offset);
+    return { ...noRestoreCounts, offsets: endOffset - startOffset, markers: this.#endOffset - endOffset };
+  }
+
+  /** A tiered topic may be larger than the disk, and its files can go only after their upload. */
+  get #isAheadOfUploads(): boolean {
+    const { log, topicId, index } = this.#partition;
+    if (log.settings.tiers?.uploads !== true) return false;
+    const { endOffset } = archiveOf(this.#context.metadata.image(), topicId, index);
+    return log.sizeFrom(endOffset) > segmentsPerCommitMax * this.#context.config().segmentBytes;
+  }
+
+  async #endTransactions(reader: PointReader, part: Part): Promise<void> {
+    const open = this.#partition.log.producers().filter(({ transactionStartOffset }) => transactionStartOffset >= 0);
+    if (open.length === 0) return;
+    const committing = new Set<number>((await reader.committing(part)).map(retiredId));
+    for (const producer of open)
+      this.#appendMarker(this.#endOffset, committing.has(producer.producerId) ? 'commit' : 'abort', producer);
+  }
+
+  /** The first batch may have records that were deleted before the point. */
+  async #deleteBefore(startOffset: Offset): Promise<void> {
+    const partition = this.#partition;
+    if (startOffset === 0) return;
+    await partition.tiers?.prepareDeletion(startOffset);
+    await partition.deleteRecordsBefore(startOffset);
+    await this.#waitFor('its replicas', () => partition.lowWatermark >= startOffset);
+  }
+
+  #appendMarker(
+    offset: number,
+    kind: 'commit' | 'abort',
+    producer: { readonly producerId: number; readonly producerEpoch: number },
+  ): void {
+    const { clock, crc32c } = this.#context;
+    this.#append(markerAt(offset, { ...producer, kind, timestampMs: clock.wallMs() }, crc32c));
+  }
+
+  #append(batches: Uint8Array): void {
+    const { clock, crc32c, diskSpace } = this.#context;
+    const partition = this.#partition;
+    this.#mustBeCurrent();
+    if (diskSpace.refusal !== undefined) throw new Error(diskSpace.refusal);
+    if (!partition.hasEnoughReplicas) throw new Error('it has fewer in-sync replicas than min.insync.replicas');
+    // Only this origin keeps the offsets and the gaps of compaction. It makes the log forget that it leads.
+    const outcome = partition.append(restoredBatches(batches, this.#leaderEpoch, crc32c), clock.wallMs(), {
+      origin: 'replica',
+    });
+    partition.log.startEpoch(this.#leaderEpoch);
+    if (outcome.kind === 'refused') throw new Error(outcome.message);
+    partition.noteAppended(outcome, 'none', noWaiter, 0);
+    this.#endOffset = outcome.endOffset;
+  }
+
+  #committed(endOffset: number): Promise<void> {
+    return this.#waitFor('its replicas', () => this.#partition.highWatermark >= endOffset);
+  }
+
+  async #waitFor(what: string, isReached: () => boolean): Promise<void> {
+    for (let waitedMs = 0; waitedMs < fillWaitMsMax; waitedMs += fillPollMs) {
+      this.#mustBeCurrent();
+      if (isReached()) return;
+      await this.#context.bucket.pause(fillPollMs);
+    }
+    throw new Error(`it waits for ${what}; see "ottla doctor"`);
+  }
+
+  #mustBeCurrent(): void {
+    const { isLeader, isRestoring, leaderEpoch, log } = this.#partition;
+    if (!isLeader || !isRestoring || leaderEpoch !== this.#leaderEpoch) throw new Error('its leader has changed');
+    if (log.endOffset !== this.#endOffset) throw new Error('the disk has not taken its last records');
+  }
+}

@@ -1,0 +1,86 @@
+import { assert } from '@ottla/base';
+import type { RestoreSource } from '@ottla/metadata-core';
+import { batchEndOffset, forEachBatch } from '@ottla/record-batch';
+import { offsetsTopicName, transactionTopicName } from '@ottla/services';
+import { Archive } from '../archive/archive.ts';
+import { partitionFolder } from '../bucket/layout.ts';
+import type { StorageContext } from '../context.ts';
+import { batchesWithin } from '../core/restored-batches.ts';
+import { filledChunksMax } from '../limits.ts';
+import { openPoint, type Part, partsOf } from '../restore/open-point.ts';
+import { TransactionOutcomes } from '../restore/transaction-outcomes.ts';
+
+/** Reads one topic of a backup point, with its groups and transactions. The steps of a restore on one node share it. */
+export class PointReader {
+  readonly source: RestoreSource;
+  readonly #context: StorageContext;
+  readonly #parts = untilFailure(() => this.#readParts());
+  readonly #outcomes = untilFailure(() => this.#readOutcomes());
+
+  constructor(context: StorageContext, source: RestoreSource) {
+    this.#context = context;
+    this.source = source;
+  }
+
+  async part(topic: string, partition: number): Promise<Part> {
+    const part = (await this.#parts()).find((one) => one.topic === topic && one.partition === partition);
+    assert(part !== undefined, 'each step of a restore has its partition in the point');
+    return part;
+  }
+
+  /** The producers whose transactions are open at the end of the part, but were decided to commit. */
+  async committing({ topic, partition }: Part): Promise<number[]> {
+    return (await this.#outcomes()).committingIn(topic, partition);
+  }
+
+  /** The batches of the part that end above an offset, in chunks. Throws unless they reach its end. */
+  async *batches(part: Part, offset = 0): AsyncGenerator<Uint8Array> {
+    let reached = Math.max(offset, part.startOffset);
+    if (reached >= part.endOffset) return;
+    for await (const chunk of this.#chunks(part, reached)) {
+      const batches = batchesWithin(chunk, reached, part.endOffset);
+      forEachBatch(batches, (at) => void (reached = batchEndOffset(batches, at)));
+      if (batches.length > 0) yield batches;
+    }
+    if (reached < part.endOffset)
+      throw new Error(`its records in the bucket end at offset ${reached} instead of ${part.endOffset}`);
+  }
+
+  async *#chunks(part: Part, offset: number): AsyncGenerator<Uint8Array> {
+    const folder = partitionFolder(part.topicId, part.partition);
+    const archive = await Archive.open({ bucket: this.#context.bucket, folder }, part);
+    const ahead: Promise<Uint8Array>[] = [];
+    for await (const [segment, chunk] of archive.chunks(offset)) {
+      const download = archive.batches(segment, chunk);
+      // Its error is thrown when its turn comes.
+      download.catch(() => undefined);
+      if (ahead.push(download) === filledChunksMax) yield* ahead.splice(0, 1);
+      if (chunk.endOffset >= part.endOffset) break;
+    }
+    yield* ahead;
+  }
+
+  async #readParts(): Promise<Part[]> {
+    const needed = [this.source.name, offsetsTopicName, transactionTopicName];
+    return partsOf(await openPoint(this.#context.bucket, this.source.pointId)).filter(({ topic }) =>
+      needed.includes(topic),
+    );
+  }
+
+  async #readOutcomes(): Promise<TransactionOutcomes> {
+    const outcomes = new TransactionOutcomes(this.#context);
+    for (const part of (await this.#parts()).filter(({ topic }) => topic === transactionTopicName))
+      for await (const batches of this.batches(part)) forEachBatch(batches, (at) => outcomes.replay(batches, at));
+    return outcomes;
+  }
+}
+
+/** All callers share one result. After a failure, the next call loads again. */
+function untilFailure<Result>(load: () => Promise<Result>): () => Promise<Result> {
+  let result: Promise<Result> | undefined;
+  return () =>
+    (result ??= load().catch((error: unknown) => {
+      result = undefined;
+      throw error;
+    }));
+}

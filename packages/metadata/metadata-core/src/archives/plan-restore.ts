@@ -1,0 +1,72 @@
+/** Plans the restore of one topic from a backup point. */
+import { assert, ErrorCode, outcome, type ProtocolOutcome, succeeded, success } from '@ottla/base';
+import { levelProblem } from '../features/levels.ts';
+import type { MetadataImage } from '../image.ts';
+import type { Plan, PlanContext } from '../plan-context.ts';
+import { replayAll } from '../replay.ts';
+import { type BucketState, bucketFeature } from '../state/archive.ts';
+import { isRestoring, noRestoreCounts } from '../state/topic.ts';
+import { planCreateTopics } from '../topics/plan-create.ts';
+import { planDeleteTopics } from '../topics/plan-delete.ts';
+import type { AdvanceTopicRestore, ArchiveReply, BeginTopicRestore } from './commands.ts';
+
+/** The replaced topic stays if the new one cannot be created. */
+export function planBeginTopicRestore(
+  image: MetadataImage,
+  command: BeginTopicRestore,
+  context: PlanContext,
+): Plan<ArchiveReply> {
+  const { topic, replacedId, source, coordinators } = command;
+  const replaced = replacedId === undefined ? [] : [{ name: undefined, topicId: replacedId }];
+  const deletion = planDeleteTopics(image, { kind: 'deleteTopics', topics: replaced }, context);
+  const without = replayAll(image, deletion.records);
+  const creation = planCreateTopics(without, { kind: 'createTopics', topics: [topic], validateOnly: false }, context);
+  const [created] = creation.reply.topics;
+  assert(created !== undefined, 'each new topic has a reply');
+  const problem =
+    levelProblem(image, 'topicRestores') ??
+    sourceProblem(image, source.pointId) ??
+    [...deletion.reply.topics, created].find((one) => !succeeded(one.outcome))?.outcome;
+  if (problem !== undefined) return { records: [], reply: { outcome: problem } };
+  const partitions = Array.from({ length: created.partitions }, (_, index) => index);
+  const restore = { source, coordinators, partitions, counts: noRestoreCounts };
+  return {
+    records: [...deletion.records, ...creation.records, { kind: 'topicRestoreSet', topicId: created.topicId, restore }],
+    reply: { outcome: success },
+  };
+}
+
+/** Two leaders may report the same step. It is counted once. */
+export function planAdvanceTopicRestore(image: MetadataImage, command: AdvanceTopicRestore): Plan<ArchiveReply> {
+  const { topicId, list, partition, counts } = command;
+  const isOpen = image.topics.get(topicId)?.restore?.[list].includes(partition) === true;
+  return {
+    records: isOpen ? [{ kind: 'topicRestoreAdvanced', topicId, list, partition, counts }] : [],
+    reply: { outcome: success },
+  };
+}
+
+/**
+ * The next state of the bucket, with the points that restores still read. The broker that drops a point may not know of a restore yet, so
+ * the plan decides this.
+ */
+export function withPointsInUse(image: MetadataImage, next: BucketState): BucketState {
+  const dropped = image.bucket.points.filter(({ id }) => !next.points.some((point) => point.id === id));
+  if (dropped.length === 0) return next;
+  const used = new Set([...image.topics.values()].filter(isRestoring).map(({ restore }) => restore?.source.pointId));
+  const points = [...dropped.filter(({ id }) => used.has(id)), ...next.points];
+  return { ...next, points: points.sort((left, right) => left.id - right.id) };
+}
+
+function sourceProblem({ bucket, brokers }: MetadataImage, pointId: number): ProtocolOutcome | undefined {
+  if (!bucket.points.some(({ id }) => id === pointId))
+    return outcome(
+      ErrorCode.INVALID_REQUEST,
+      `Point ${pointId} has expired; choose one that "ottla backup status" shows.`,
+    );
+  const lacking = [...brokers.values()].find(({ features }) => !features.some(({ name }) => name === bucketFeature));
+  return (
+    lacking &&
+    outcome(ErrorCode.INVALID_REQUEST, `Node ${lacking.id} has no bucket; start every broker with remote.storage.url.`)
+  );
+}

@@ -1,0 +1,60 @@
+/** The formats of the records about the restore of a topic. The rules are in record-kinds.ts. */
+import type { TopicId } from '@ottla/base';
+import type { RestoreCounts } from '../state/topic.ts';
+import type { FieldReader, FieldWriter } from './fields.ts';
+import type { RecordFormats } from './record-format.ts';
+
+export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestoreAdvanced'> = {
+  topicRestoreSet: {
+    number: 55,
+    write({ topicId, restore: { source, coordinators, partitions, counts } }, fields) {
+      writeCounts(counts, fields).text(5, topicId).numbers(6, coordinators).numbers(7, partitions);
+      fields.number(8, source.pointId).number(9, source.takenAtMs).text(10, source.topicId).text(11, source.name);
+      fields.number(12, source.offsets).flag(13, source.withGroups);
+    },
+    read: (fields) => ({
+      kind: 'topicRestoreSet',
+      topicId: fields.text(5) as TopicId,
+      restore: {
+        counts: readCounts(fields),
+        coordinators: fields.numbers(6),
+        partitions: fields.numbers(7),
+        source: {
+          pointId: fields.number(8),
+          takenAtMs: fields.number(9),
+          topicId: fields.text(10) as TopicId,
+          name: fields.text(11),
+          offsets: fields.number(12),
+          withGroups: fields.flag(13),
+        },
+      },
+    }),
+  },
+  topicRestoreAdvanced: {
+    number: 56,
+    write({ topicId, list, partition, counts }, fields) {
+      writeCounts(counts, fields).text(5, topicId).number(6, partition);
+      fields.flag(7, list === 'coordinators');
+    },
+    read: (fields) => ({
+      kind: 'topicRestoreAdvanced',
+      counts: readCounts(fields),
+      topicId: fields.text(5) as TopicId,
+      partition: fields.number(6),
+      list: fields.flag(7) ? 'coordinators' : 'partitions',
+    }),
+  },
+};
+
+function writeCounts({ offsets, markers, groups, skippedGroups }: RestoreCounts, fields: FieldWriter): FieldWriter {
+  return fields.number(1, offsets).number(2, markers).number(3, groups).number(4, skippedGroups);
+}
+
+function readCounts(fields: FieldReader): RestoreCounts {
+  return {
+    offsets: fields.number(1),
+    markers: fields.number(2),
+    groups: fields.number(3),
+    skippedGroups: fields.number(4),
+  };
+}

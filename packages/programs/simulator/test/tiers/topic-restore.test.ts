@@ -1,0 +1,249 @@
+import { Admin, type RestoreTopicOptions, type RestoreTopicResult } from '@ottla/admin';
+import { type Offset, type ProducerId, silentLogger } from '@ottla/base';
+import { Consumer, serdes } from '@ottla/consumer';
+import { isRestoring, topicByName } from '@ottla/metadata-core';
+import { Producer } from '@ottla/producer';
+import { Queue } from '@ottla/queue';
+import { buildEndTransactionBatch, setBatchBaseOffset, setBatchLeaderEpoch } from '@ottla/record-batch';
+import { createSeededRandomness } from '@ottla/testing';
+import { expect, test } from 'vitest';
+import { clientLife } from '../../src/cluster/cluster.ts';
+import { range, TieredCluster, tiered, tools } from './tiered-cluster.ts';
+
+const texts = { keyDeserializer: serdes.string, valueDeserializer: serdes.string };
+
+/** A cluster with a backup, and clients of the SDKs. */
+class World extends TieredCluster {
+  #clients = 0;
+  readonly admin = new Admin(this.client());
+
+  static override async started(settings: Record<string, string> = {}): Promise<World> {
+    const made = new World({ 'backup.enable': 'true', 'transaction.state.log.num.partitions': '1', ...settings });
+    await made.settle(made.cluster.up());
+    return made;
+  }
+
+  client() {
+    this.#clients += 1;
+    const { clock, timers } = this.control.time;
+    const rpc = this.cluster.links.of(`client-${this.#clients}`, clientLife);
+    const platform = {
+      clock,
+      timers,
+      rpc,
+      randomness: createSeededRandomness(this.#clients),
+      ...tools,
+      logger: silentLogger,
+    };
+    return { bootstrapServers: this.cluster.bootstrapServers, platform };
+  }
+
+  async point(): Promise<number> {
+    return (await this.settle(this.admin.storage.backUp())).id;
+  }
+
+  async restore(topic: string, options: RestoreTopicOptions = {}): Promise<RestoreTopicResult> {
+    const result = this.admin.storage.restoreTopic(topic, options);
+    await this.settle(Promise.allSettled([result]));
+    return result;
+  }
+
+  /** The start of the first partition, and its committed records. */
+  async content(topic: string): Promise<string[]> {
+    const consumer = new Consumer({
+      ...this.client(),
+      ...texts,
+      isolationLevel: 'read_committed',
+      autoOffsetReset: 'earliest',
+    });
+    const partition = { topic, partition: 0 };
+    consumer.assign([partition]);
+    const lines = [`from ${await this.settle(consumer.position(partition))}`];
+    const read = async (): Promise<void> => {
+      while ((await consumer.position(partition)) < this.leader(topic).highWatermark)
+        for (const { offset, key, value, timestamp } of await consumer.poll(100))
+          lines.push(`${offset} ${timestamp} ${key} ${value}`);
+      await consumer.close();
+    };
+    await this.settle(read());
+    return lines;
+  }
+}
+
+test('a deleted topic comes back under load, through a killed command, a killed leader and sweeps, and its group continues', async () => {
+  const world = await World.started({ 'backup.retention.ms': '0', 'auto.create.topics.enable': 'true' });
+  await world.create('t', { 'max.message.bytes': '5000' });
+  await world.write('t', 200);
+  await world.settle(world.admin.setGroupOffsets('readers', [{ topic: 't', partition: 0, offset: 120 }]));
+  const before = await world.content('t');
+  const point = await world.point();
+  await world.settle(world.admin.deleteTopics(['t']));
+  // The applications go on: the producer creates the name again, and the group reads that topic.
+  const producer = new Producer(world.client());
+  const consumer = new Consumer({ ...world.client(), ...texts, groupId: 'readers', autoOffsetReset: 'earliest' });
+  const acknowledged: number[] = [];
+  const read: number[] = [];
+  const produce = async (): Promise<void> => {
+    while (acknowledged.filter((offset) => offset >= 200).length < 10) {
+      await producer.send({ topic: 't', partition: 0, value: 'new' }).then(
+        ({ offset }) => acknowledged.push(offset),
+        () => undefined,
+      );
+      await world.control.pause(200);
+    }
+  };
+  const consume = async (): Promise<void> => {
+    while (read.at(-1) !== 209) read.push(...(await consumer.poll(500)).map(({ offset }) => offset));
+  };
+  consumer.subscribe(['t']);
+  const load = Promise.all([produce(), consume()]);
+  await world.until(() => read.length > 3);
+  await expect(world.restore('t')).rejects.toThrow(/perhaps by a client.*--replace/);
+  await world.point();
+  await expect(world.restore('t', { replace: true })).rejects.toThrow(new RegExp(`--point ${point} .*200 offsets`));
+
+  world.store.fate = ({ kind, key }) => ({ delayMs: kind === 'get' && key.includes('/segments/') ? 300 : 0 });
+  const options = { point, groups: true, replace: true };
+  const command = new AbortController();
+  await expect(
+    world.restore('t', { ...options, signal: command.signal, onProgress: () => command.abort() }),
+  ).rejects.toThrow('abort');
+  read.length = 0;
+  await world.point();
+  await world.point();
+  await world.until(() => world.leader('t').log.endOffset > 50);
+  await world.killLeader('t');
+  expect((await world.settle(world.admin.storage.describe())).restores).toMatchObject([{ topic: 't', offsets: 200 }]);
+  expect(await world.restore('t', options)).toMatchObject({ begun: false, copiedOffsets: 200, groups: 1 });
+  await world.settle(load);
+
+  expect(read).toEqual(range(120, 210));
+  expect(await world.restore('t', options)).toMatchObject({ begun: false });
+  const after = await world.content('t');
+  expect([after.slice(0, 201), after.length]).toEqual([before, 211]);
+  expect(world.leader('t').log.settings.maxMessageBytes).toBe(5000);
+  await world.until(() => !world.image.bucket.points.some(({ id }) => id === point));
+});
+
+test('compacted, tiered, shortened and emptied topics get equal offsets, which outlast a restart', async () => {
+  const world = await World.started({ 'backup.enable': 'false' });
+  const compacted = { 'cleanup.policy': 'compact', 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0' };
+  const topics = { compacted, tiered, shortened: {}, emptied: {}, far: {} };
+  const names = Object.keys(topics);
+  for (const [name, configs] of Object.entries(topics)) await world.create(name, configs, 2);
+  // This offset is too far from 0 for one segment. The restart also shows that a half-filled log with such a gap opens.
+  const marker = buildEndTransactionBatch(
+    { kind: 'abort', coordinatorEpoch: 0 },
+    { producerId: 999 as ProducerId, producerEpoch: 0 },
+    { ...tools, timestampMs: world.control.time.clock.wallMs() },
+  );
+  setBatchBaseOffset(marker, 0, (2 ** 33) as Offset);
+  setBatchLeaderEpoch(marker, 0, world.leader('far').leaderEpoch);
+  world.append(world.leader('far'), marker, 'replica');
+  await world.until(() => world.leader('far').highWatermark > 0);
+  await world.restart(() => undefined);
+  const producer = new Producer(world.client());
+  const send = (topic: string): Promise<unknown> =>
+    producer.sendMany(
+      range(0, 10).map((key) => ({ topic, partition: 0, key: String(key % 3), value: 'v'.repeat(100) })),
+    );
+  for (let round = 0; round < 4; round += 1)
+    await world.settle(Promise.all([...names.map(send), world.control.pause(200)]));
+  for (const [name, offset] of Object.entries({ tiered: 15, shortened: 15, emptied: 40, far: 2 ** 33 + 1 }))
+    await world.deleteBefore(name, offset);
+  await world.untilRemote('tiered');
+  await world.until(() => world.leader('compacted').log.sizeBytes < 2000);
+  // Only a backup that begins after the compaction has its gaps.
+  await world.settle(
+    world.admin.alterConfigs({ type: 'broker', name: '' }, [
+      { name: 'backup.enable', operation: 'set', value: 'true' },
+    ]),
+  );
+  await world.point();
+  await world.settle(send('shortened'));
+
+  for (const name of names) await world.restore(name, { as: `${name}-2`, configs: { 'min.compaction.lag.ms': 1e9 } });
+  // This producer begins with sequence 0 there, like its first restored batch.
+  await world.settle(Promise.all(['far', 'far-2'].map(send)));
+  await world.untilRemote('tiered-2');
+  await world.restart(() => undefined);
+
+  for (const name of names) {
+    const original = await world.content(name);
+    const copy = await world.content(`${name}-2`);
+    if (name === 'compacted') expect([copy.length < 41, copy.slice(-3)]).toEqual([true, original.slice(-3)]);
+    else expect(copy).toEqual(name === 'shortened' ? original.slice(0, -10) : original);
+    expect(world.replicas(`${name}-2`).map(({ log }) => log.damage)).toEqual([undefined, undefined, undefined]);
+  }
+});
+
+test('a transaction that is open at the point is aborted, unless its commit was decided', async () => {
+  const world = await World.started();
+  await world.create('t', { 'min.insync.replicas': '3' });
+  const begin = async (value: string) => {
+    const transaction = await new Producer({ ...world.client(), transactionalId: value }).beginTransaction();
+    await transaction.send({ topic: 't', value });
+    return transaction;
+  };
+  await world.settle(begin('committed').then((one) => one.commit()));
+  await world.settle(begin('aborted').then((one) => one.abort()));
+  await world.settle(begin('open'));
+  const decided = await world.settle(begin('decided'));
+  // With two replicas, the partition takes no marker.
+  world.machine(world.leader('t').state.replicas.at(-1) ?? 0).kill();
+  await world.until(() => [...world.image.brokers.values()].some(({ fenced }) => fenced));
+  decided.commit().catch(() => undefined);
+  await world.pass(3000);
+  await world.point();
+
+  const result = await world.restore('t', { as: 'u', replicationFactor: 2, configs: { 'min.insync.replicas': 2 } });
+
+  expect(result).toMatchObject({ offsets: 6, markers: 2 });
+  expect((await world.content('u')).slice(1).map((line) => line.split(' ').at(-1))).toEqual(['committed', 'decided']);
+});
+
+test('a queue runs only the jobs that were unfinished at the point', async () => {
+  const world = await World.started({ 'auto.create.topics.enable': 'false' });
+  await world.create('jobs', {});
+  const queue = new Queue<number>('jobs', world.client());
+  for (const job of range(0, 6)) await world.settle(queue.add(job, job % 2 === 0 ? { delay: 10_000 } : {}));
+  const done: number[] = [];
+  queue.work(({ data }) => void done.push(data));
+  await world.until(() => done.length === 3);
+  await world.settle(queue.close());
+  await world.point();
+  await world.settle(world.admin.deleteTopics(['jobs']));
+
+  expect(await world.restore('jobs', { groups: true })).toMatchObject({ groups: 1 });
+  new Queue<number>('jobs', world.client()).work(({ data }) => void done.push(data));
+
+  await world.until(() => done.length >= 6);
+  expect(done).toEqual([1, 3, 5, 0, 2, 4]);
+});
+
+test('a refused restore deletes nothing, and one with a lost object stays closed and out of new points until the object is back', async () => {
+  const world = await World.started({ 'remote.sweep.interval.ms': '3600000' });
+  await world.create('t', {});
+  await world.write('t', 60);
+  const point = await world.point();
+  const before = await world.content('t');
+  await expect(world.restore('other')).rejects.toThrow('No backup point has a topic other');
+  await expect(world.restore('__consumer_offsets')).rejects.toThrow('--groups');
+  await expect(world.restore('t', { point: 999 })).rejects.toThrow('has no backup point 999');
+  await expect(world.restore('t', { replace: true, replicationFactor: 4 })).rejects.toThrow(/replica/i);
+  expect(await world.content('t')).toEqual(before);
+  const key = world.keys('/segments/')[2] ?? '';
+  const bytes = world.store.objects.get(key) ?? new Uint8Array();
+  world.store.objects.delete(key);
+
+  const command = new AbortController();
+  const onProgress: RestoreTopicOptions['onProgress'] = ({ problem }) =>
+    void (problem && command.abort(new Error(problem)));
+  await expect(world.restore('t', { as: 'u', point, signal: command.signal, onProgress })).rejects.toThrow(key);
+  await expect(world.restore('u', { as: 'v', point: await world.point() })).rejects.toThrow('has no topic u');
+  expect([isRestoring(topicByName(world.image, 'u')), await world.offset('u', 'latest')]).toEqual([true, -1]);
+  world.store.objects.set(key, bytes);
+
+  await world.restore('t', { as: 'u' });
+  expect(await world.content('u')).toEqual(before);
+});
