@@ -59,6 +59,8 @@ export interface Manifest {
   readonly compactedOffset?: number | undefined;
   readonly bytes: number;
   readonly segmentCount: number;
+  /** `BucketState.restored.era` of the cluster that has committed it. */
+  readonly restoredEra?: number | undefined;
   readonly epochs: LogHistory['epochs'];
   readonly pages: readonly PageEntry[];
   readonly segments: readonly SegmentEntry[];

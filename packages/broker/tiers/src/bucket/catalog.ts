@@ -20,6 +20,8 @@ export interface Claim {
   readonly names?: readonly { readonly id: number; readonly name: string }[] | undefined;
   /** Without it, a restore would silently take an earlier point if the newest one is missing. */
   readonly newestPointId?: number | undefined;
+  /** A further restore must not take a point for the newest one that this restore has given up. */
+  readonly restored?: BucketState['restored'];
 }
 
 /** What a bucket says about its owner. */
@@ -136,9 +138,13 @@ export function claimLoss(
 }
 
 /** Names are written at any feature level: a cluster that was restored from before its upgrade has inherited them. */
-export function pointsInClaim({ points }: BucketState, image: MetadataImage): Pick<Claim, 'names' | 'newestPointId'> {
+export function pointsInClaim(
+  { points, restored }: BucketState,
+  image: MetadataImage,
+): Pick<Claim, 'names' | 'newestPointId' | 'restored'> {
   const names = points.flatMap(({ id, name }) => (name === undefined ? [] : { id, name }));
   return {
+    restored,
     names: names.length === 0 ? undefined : names,
     newestPointId: hasCapability(image, 'backupProofs')
       ? points.findLast(({ isComplete }) => isComplete)?.id
@@ -195,7 +201,7 @@ export function readPointContent(bucket: Bucket, snapshot: string): Promise<Poin
   return bucket.read(`snapshots/${snapshot}.partitions`);
 }
 
-/** The state of a cluster that takes the bucket over. It keeps all points that are there. */
+/** The state of a cluster that takes the bucket over. It has all points that are there; see `inheritedPoints`. */
 export async function stateAfterTakeOver(bucket: Bucket, owner: string, versionBefore: number): Promise<BucketState> {
   const found = await listPoints(bucket, () => undefined);
   const { newestNumber, readable } = await readClaims(bucket);

@@ -12,6 +12,7 @@ import {
 } from '../bucket/catalog.ts';
 import { probeBucket } from '../bucket/probe.ts';
 import type { StorageContext } from '../context.ts';
+import { inheritedPoints } from '../core/given-up.ts';
 import { judgeOwner } from '../core/owner.ts';
 
 /**
@@ -117,7 +118,9 @@ export class Ownership {
       throw new Error(
         `${bucket.url} is empty, but tiered topics have records in a bucket; copy the objects there, or switch tiering off for these topics`,
       );
-    await this.#write(image.bucket, await stateAfterTakeOver(bucket, randomHex(randomness), image.bucket.version));
+    const before = image.bucket;
+    const after = await stateAfterTakeOver(bucket, randomHex(randomness), before.version);
+    await this.#write(before, { ...after, points: inheritedPoints(after.points, before), restored: before.restored });
     return true;
   }
 

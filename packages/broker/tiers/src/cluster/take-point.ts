@@ -139,10 +139,9 @@ async function chooseMoment(context: StorageContext, attempt: string): Promise<M
 /** The metadata for a new point. A half-filled topic is left out, because a cluster from that point could not finish it. */
 function withoutUnfinishedRestores(image: MetadataImage): MetadataImage {
   const unfinished = [...image.topics.values()].filter(isRestoring);
-  return replayAll(
-    image,
-    unfinished.map(({ id }) => ({ kind: 'topicDeleted', topicId: id })),
-  );
+  const deletions = unfinished.map(({ id }): MetadataRecord => ({ kind: 'topicDeleted', topicId: id }));
+  // For a take-over, it counts as created after the point.
+  return { ...replayAll(image, deletions), deletedTopics: image.deletedTopics };
 }
 
 function leadersOf(image: MetadataImage): BrokerId[] {

@@ -40,9 +40,12 @@ export function fateOf(
   const { topicId, partition } = object;
   if (isListed || !areListsWhole) return 'stays';
   if (isDeletedTopic(image, topicId)) return 'goes';
-  const { era } = image.bucket;
+  const { era, restored } = image.bucket;
   const state = image.topics.get(topicId)?.partitions[partition];
   const pointer = image.archives.get(archiveKey(topicId, partition));
+  // The topic or the partition was created after the point from which this cluster was restored.
+  const isGivenUp = restored !== undefined && restored.firstEra <= object.era && object.era < restored.era;
+  if (isGivenUp && pointer === undefined && object.era >= keptEra) return 'goes';
   if (object.era < keptEra || state === undefined || pointer?.era !== era) return 'unknown';
   return rules.isAbandoned(object, { era, leaderEpoch: state.leaderEpoch, version: pointer.version })
     ? 'goes'

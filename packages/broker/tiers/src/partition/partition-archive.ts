@@ -72,7 +72,8 @@ export class PartitionArchive {
     const [era, version] = [metadata.image().bucket.era, before.version + 1];
     const newName = (): string => objectName({ era, leaderEpoch, version }, randomHex(randomness));
     const commit: Change['commit'] = async (archive, state) => {
-      const pointer = await archive.save({ ...state, era, version, topic, newName });
+      const restoredEra = metadata.image().bucket.restored?.era;
+      const pointer = await archive.with({ restoredEra }).save({ ...state, era, version, topic, newName });
       const result = await metadata.submit({
         kind: 'changeArchive',
         topicId,

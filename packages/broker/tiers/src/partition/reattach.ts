@@ -1,8 +1,11 @@
 /** The first work of a leader in a new era: it reads what the bucket has, lets `chooseArchive` decide, and commits the result. */
+
 import type { ArchivePointer } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
+import { readPointContent, unlessLost } from '../bucket/catalog.ts';
 import { keptMarkKey, type PartitionObject, parsePartitionKey } from '../bucket/layout.ts';
-import { type ChosenArchive, chooseArchive, type FoundArchives } from '../core/archive-choice.ts';
+import { type Candidate, type ChosenArchive, chooseArchive, type FoundArchives } from '../core/archive-choice.ts';
+import { isGivenUpArchive } from '../core/given-up.ts';
 import type { PartitionArchive } from './partition-archive.ts';
 
 /** The commit is refused if the pointer, the era or the leader has changed since the call. */
@@ -47,20 +50,40 @@ async function findArchives(of: PartitionArchive, pointer: ArchivePointer): Prom
   const objects: PartitionObject[] = [];
   for await (const key of place.bucket.keys(`${place.folder}manifests/`)) {
     const object = parsePartitionKey(key);
-    // Those of the new era are from earlier attempts at this choice.
-    if (object === undefined || object.era >= bucket.era) continue;
+    // Those of the new era are from earlier attempts at this choice. Those from before a restore may have records after its point.
+    if (object === undefined || object.era >= bucket.era || object.era < (bucket.restored?.era ?? 0)) continue;
     if (isOwnLost || isLater(object)) objects.unshift(object);
   }
-  const hasBranches = new Set(objects.filter(isLater).map(({ era }) => era)).size > 1;
+  let hasBranches = new Set(objects.filter(isLater).map(({ era }) => era)).size > 1;
+  let givenUpEra: number | undefined;
   for (const { name, era } of objects) {
-    const archive = await Archive.salvage(place, name);
-    if (archive !== undefined)
-      return { own, other: { manifest: archive.manifest, era }, hasBranches, pages: new Map() };
+    const manifest = era === givenUpEra ? undefined : (await Archive.salvage(place, name))?.manifest;
+    if (manifest === undefined) continue;
+    if (!isGivenUpArchive(manifest, era, bucket.restored))
+      return { own, other: { manifest, era }, hasBranches, pages: new Map() };
+    // The old cluster has run again, so it may have records that the restore has not counted.
+    hasBranches ||= manifest.isTiered;
+    givenUpEra = era;
   }
-  if (isOwnLost && of.isTiered)
+  const needsArchive = isOwnLost && of.isTiered;
+  const other = needsArchive ? await unlessLost(archiveAtRestore(of)) : undefined;
+  if (needsArchive && other === undefined)
     for await (const key of place.bucket.keys(`${place.folder}segments/`))
       throw new Error(
         `no manifest that lists objects such as ${key} can be read; put ${place.folder}manifests/${pointer.manifest} back, or switch tiering off to delete them`,
       );
-  return { own, other: undefined, hasBranches, pages: new Map() };
+  return { own, other, hasBranches, pages: new Map() };
+}
+
+/** The partition as it was in the point from which the cluster was restored, while that point is kept. */
+async function archiveAtRestore({ place, partition, context }: PartitionArchive): Promise<Candidate | undefined> {
+  const { restored, points } = context.metadata.image().bucket;
+  const point = points.find(({ id }) => id === restored?.pointId);
+  if (restored === undefined || point === undefined) return undefined;
+  const { partitions } = await readPointContent(place.bucket, point.snapshot);
+  const part = partitions.find((one) => one.topicId === partition.topicId && one.partition === partition.index);
+  if (part === undefined) return undefined;
+  const archive = await (await Archive.salvage(place, part.manifest))?.upTo(part.endOffset);
+  if (archive === undefined || archive.isEmpty) return undefined;
+  return { manifest: { ...archive.manifest, isTiered: true, startOffset: part.startOffset }, era: restored.era };
 }

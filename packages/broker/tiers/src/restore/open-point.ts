@@ -18,6 +18,7 @@ import {
   readPointContent,
   readPointRecords,
 } from '../bucket/catalog.ts';
+import { isGivenUpPoint } from '../core/given-up.ts';
 
 /** A point with its metadata. */
 export interface OpenPoint extends PointContent {
@@ -41,13 +42,18 @@ export interface OffsetRange {
 /** The point with this id or name, or the newest one. If that is lost, no other is taken in its place: the error names one. */
 export async function openPoint(bucket: Bucket, wanted?: number | string): Promise<OpenPoint> {
   // The claim is read first, because a sweep may delete its newest point only after later ones are listed.
-  const { names = [], newestPointId = 0 } =
-    (typeof wanted === 'number' ? undefined : (await readClaims(bucket)).readable) ?? {};
+  const {
+    names = [],
+    newestPointId = 0,
+    restored,
+  } = (typeof wanted === 'number' ? undefined : (await readClaims(bucket)).readable) ?? {};
   const damaged: number[] = [];
   const ids = (await listPoints(bucket, (id) => damaged.push(id))).map(({ id }) => id);
   const known = [...ids, ...damaged, ...names.map(({ id }) => id), newestPointId].filter((id) => id > 0);
   const id =
-    typeof wanted === 'string' ? names.find(({ name }) => name === wanted)?.id : (wanted ?? Math.max(...known));
+    typeof wanted === 'string'
+      ? names.find(({ name }) => name === wanted)?.id
+      : (wanted ?? Math.max(...known.filter((one) => !isGivenUpPoint(one, restored))));
   if (id === undefined || !known.includes(id)) {
     const choices = [...ids, ...names.map(({ name }) => name)].join(', ');
     const advice =

@@ -16,7 +16,7 @@ import { type EndedTransactions, TransactionOutcomes } from './transaction-outco
 import { type Verification, verifyPoint } from './verify.ts';
 
 export interface RestoreOptions extends CopyChoices {
-  /** Whether to take over although the old cluster may run, or has uploaded tiered records long after the point. */
+  /** Whether to take over although the old cluster may run, or has written later points, or records long after this one. */
   readonly isForced?: boolean | undefined;
 }
 
@@ -24,8 +24,10 @@ export interface RestoredRecords extends EndedTransactions {
   readonly bytes: number;
   /** The offsets that were given up because of lost objects. */
   readonly skipped: readonly OffsetRange[];
-  /** The tiered offsets after the point, which a take-over deletes from the bucket. */
+  /** The offsets after the point, which a take-over deletes from the bucket. */
   readonly discarded: readonly OffsetRange[];
+  /** The ids of the later points, which a take-over gives up. */
+  readonly discardedPoints: readonly number[];
   /** Undefined unless the bucket was taken over. */
   readonly bucket: BucketState | undefined;
   /** By `archiveKey`. */
@@ -66,8 +68,8 @@ export class Backup {
   async restore(open: OpenPoint, logs: LogManager, options: RestoreOptions): Promise<RestoredRecords> {
     const { takesOver, isForced = false } = options;
     const parts = partsOf(open);
-    const taking = { bucket: this.#bucket, ports: this.#ports, open, parts, isForced };
-    if (takesOver) await mustBeSafeToTakeOver(taking);
+    const taking = { bucket: this.#bucket, ports: this.#ports, open, isForced };
+    if (takesOver && !isForced) await mustBeSafeToTakeOver(taking);
     const source = { bucket: this.#bucket, clock: this.#ports.clock, pointId: open.point.id, parts };
     const { logs: copies, bytes } = await copyPartitions(source, logs, options);
     const outcomes = new TransactionOutcomes(this.#ports);
@@ -81,13 +83,15 @@ export class Backup {
       keptOffsets.set(copy, (await outcomes.take(topic, log)) ? endOffset : copy.startOffset);
     });
     const ended = await outcomes.end(open.image, logs);
-    if (!takesOver) return { ...ended, bytes, skipped, discarded: [], bucket: undefined, pointers: new Map() };
-    const { state, discarded } = await takeOver(taking);
+    if (!takesOver)
+      return { ...ended, bytes, skipped, discarded: [], discardedPoints: [], bucket: undefined, pointers: new Map() };
+    const { state, discarded, discardedPoints } = await takeOver(taking);
     return {
       ...ended,
       bytes,
       skipped,
       discarded,
+      discardedPoints,
       bucket: state,
       pointers: await this.#saveArchives(keptOffsets, state),
     };

@@ -1,106 +1,90 @@
 /** Makes a restored cluster the owner of the bucket. That locks the old cluster out, and gives up what it has uploaded after the point. */
-import { counted, forEachParallel, ObjectStoreError, randomHex } from '@ottla/base';
-import type { BucketState } from '@ottla/metadata-core';
-import { Archive, type ArchivePlace } from '../archive/archive.ts';
-import { type Bucket, isLost } from '../bucket/bucket.ts';
-import { listPoints, newestClaim, pointsInClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
-import { type PartitionObject, parsePartitionKey, partitionFolder } from '../bucket/layout.ts';
+import { counted, ObjectStoreError, randomHex } from '@ottla/base';
+import { type BucketState, hasCapability } from '@ottla/metadata-core';
+import type { Bucket } from '../bucket/bucket.ts';
+import { newestClaim, type Point, pointsInClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
 import type { StoragePorts } from '../context.ts';
-import { restoredPartitionsMax, signOfLifeMs } from '../limits.ts';
-import type { OffsetRange, OpenPoint, Part } from './open-point.ts';
+import { inheritedPoints, restoreAt } from '../core/given-up.ts';
+import { signOfLifeMs } from '../limits.ts';
+import { findLaterWrites, type LaterWrites } from './later-writes.ts';
+import type { OffsetRange, OpenPoint } from './open-point.ts';
 
 interface Taking {
   readonly bucket: Bucket;
   readonly ports: StoragePorts;
   readonly open: OpenPoint;
-  readonly parts: readonly Part[];
   readonly isForced: boolean;
 }
 
-/** Resolves with the tiered offsets after the point. Throws with all reasons against the take-over, unless it is forced. */
-export async function mustBeSafeToTakeOver(taking: Taking): Promise<OffsetRange[]> {
-  const { bucket, ports, open, isForced } = taking;
-  const { id, takenAtMs, intervalMs } = open.point;
-  const { ranges, uploadedAtMs } = await laterRecords(taking);
-  if (isForced) return ranges;
-  const reasons: string[] = [];
-  const [claim, points] = await Promise.all([newestClaim(bucket), listPoints(bucket, () => undefined)]);
-  const silentMs = ports.clock.wallMs() - Math.max(claim?.writtenAtMs ?? 0, points.at(-1)?.takenAtMs ?? 0);
+interface TakenOver {
+  readonly state: BucketState;
+  readonly discarded: readonly OffsetRange[];
+  readonly discardedPoints: readonly number[];
+}
+
+/** Resolves with what the take-over gives up. Throws with all reasons against it, unless it is forced. */
+export async function mustBeSafeToTakeOver({ bucket, ports, open, isForced }: Taking): Promise<LaterWrites> {
+  const later = await findLaterWrites(bucket, open);
+  if (isForced) return later;
+  const reasons = lossesOf(open.point, later);
+  const claim = await newestClaim(bucket);
+  const silentMs =
+    ports.clock.wallMs() - Math.max(claim?.writtenAtMs ?? 0, (later.points.at(-1) ?? open.point).takenAtMs);
   if (silentMs < signOfLifeMs)
-    reasons.push(
+    reasons.unshift(
       `the old cluster has written to the bucket ${Math.max(0, Math.round(silentMs / 1000))} s ago, so it may still run; stop all of its nodes`,
     );
-  if (uploadedAtMs - takenAtMs > 2 * intervalMs) {
-    const records = counted(
-      ranges.reduce((sum, one) => sum + one.endOffset - one.startOffset, 0),
-      'record',
-    );
-    const [from, to] = [takenAtMs, uploadedAtMs].map((ms) => new Date(ms).toISOString());
-    reasons.push(
-      `point ${id} is from ${from}, and tiered topics such as ${ranges[0]?.topic} have ${records} up to ${to} in the bucket, which would be deleted`,
-    );
-  }
-  if (reasons.length === 0) return ranges;
+  if (reasons.length === 0) return later;
   throw new ObjectStoreError(
     'refused',
     `${reasons.join('. Also, ')}. Nothing was changed. Add --force to take the bucket over all the same, or leave --take-over out to get a copy`,
   );
 }
 
-export async function takeOver(taking: Taking): Promise<{ state: BucketState; discarded: OffsetRange[] }> {
-  const { bucket, open } = taking;
+export async function takeOver(taking: Taking): Promise<TakenOver> {
+  const {
+    bucket,
+    open: { point, image },
+  } = taking;
   const { randomness } = taking.ports;
-  const { id, clusterId } = open.point;
   // The downloads may have taken hours.
-  const discarded = await mustBeSafeToTakeOver(taking);
-  const state = await stateAfterTakeOver(bucket, randomHex(randomness), open.image.bucket.version);
-  if (!state.points.some((point) => point.id === id))
-    throw new ObjectStoreError('refused', `the old cluster has deleted point ${id} meanwhile; stop all of its nodes`);
-  const { claim: number, owner } = state;
+  const later = await mustBeSafeToTakeOver(taking);
+  const found = await stateAfterTakeOver(bucket, randomHex(randomness), image.bucket.version);
+  if (!found.points.some(({ id }) => id === point.id))
+    throw new ObjectStoreError(
+      'refused',
+      `the old cluster has deleted point ${point.id} meanwhile; stop all of its nodes`,
+    );
+  const state = {
+    ...found,
+    points: inheritedPoints(found.points, image.bucket).filter(({ id, name }) => id <= point.id || name !== undefined),
+    restored: hasCapability(image, 'finalTakeOvers') ? restoreAt(point.id, image.bucket, found.era) : undefined,
+  };
   await writeClaim(bucket, {
-    number,
-    clusterId,
-    owner,
+    number: state.claim,
+    clusterId: point.clusterId,
+    owner: state.owner,
     nonce: randomHex(randomness),
     writtenAtMs: 0,
-    ...pointsInClaim(state, open.image),
+    ...pointsInClaim(state, image),
   });
-  return { state, discarded };
+  return { state, discarded: later.ranges, discardedPoints: later.points.map(({ id }) => id) };
 }
 
-/** A topic may have become tiered after the point. */
-async function laterRecords({ bucket, parts, open }: Taking): Promise<{ ranges: OffsetRange[]; uploadedAtMs: number }> {
-  const found = { ranges: [] as OffsetRange[], uploadedAtMs: 0 };
-  await forEachParallel(parts, restoredPartitionsMax, async ({ topic, topicId, partition, endOffset: startOffset }) => {
-    let endOffset = startOffset;
-    for await (const { manifest } of newestArchives(
-      { bucket, folder: partitionFolder(topicId, partition) },
-      open.image.bucket.era,
-    )) {
-      if (!manifest.isTiered || manifest.endOffset <= startOffset) continue;
-      endOffset = Math.max(endOffset, manifest.endOffset);
-      found.uploadedAtMs = Math.max(found.uploadedAtMs, manifest.segments.at(-1)?.uploadedAtMs ?? 0);
-    }
-    if (endOffset > startOffset) found.ranges.push({ topic, partition, startOffset, endOffset });
-  });
-  return found;
-}
-
-/** The newest readable one of each era from this one on. An earlier restore has left an era that ends at its point. */
-async function* newestArchives(place: ArchivePlace, firstEra: number): AsyncGenerator<Archive> {
-  const objects: PartitionObject[] = [];
-  for await (const key of place.bucket.keys(`${place.folder}manifests/`)) {
-    const object = parsePartitionKey(key);
-    if (object !== undefined && object.era >= firstEra) objects.push(object);
-  }
-  let doneEra: number | undefined;
-  for (const { era, name } of objects.reverse()) {
-    if (era === doneEra) continue;
-    try {
-      yield await Archive.open(place, { manifest: name, endOffset: 0 });
-      doneEra = era;
-    } catch (error) {
-      if (!isLost(error)) throw error;
-    }
-  }
+/** Some uploads follow every point, also the newest one of a cluster that was lost. They alone need no decision. */
+function lossesOf({ id, takenAtMs, intervalMs }: Point, { ranges, uploadedAtMs, points }: LaterWrites): string[] {
+  const newest = points.at(-1);
+  if (newest === undefined && uploadedAtMs - takenAtMs <= 2 * intervalMs) return [];
+  const time = (ms: number): string => new Date(ms).toISOString();
+  const losses: string[] = [];
+  const records = ranges.reduce((sum, one) => sum + one.endOffset - one.startOffset, 0);
+  if (records > 0)
+    losses.push(
+      `point ${id} is from ${time(takenAtMs)}, and topics such as ${ranges.at(-1)?.topic} have ${counted(records, 'record')} up to ${time(Math.max(uploadedAtMs, newest?.takenAtMs ?? 0))} in the bucket, which would be deleted`,
+    );
+  if (newest !== undefined)
+    losses.push(
+      `${counted(points.length, 'later point')} would be given up, with all changes of topics, users, ACLs, schemas and keys up to point ${newest.id} of ${time(newest.takenAtMs)}`,
+    );
+  return losses;
 }

@@ -1,4 +1,5 @@
 /** Chooses the point from which a topic is restored, checks the request, and creates the new topic. */
+
 import { counted, ErrorCode, forEachParallel, messageOf, outcome, succeeded } from '@ottla/base';
 import {
   type BeginTopicRestore,
@@ -19,6 +20,7 @@ import { offsetsTopicName } from '@ottla/services';
 import { Archive } from '../archive/archive.ts';
 import { partitionFolder } from '../bucket/layout.ts';
 import type { StorageContext } from '../context.ts';
+import { isGivenUpPoint } from '../core/given-up.ts';
 import { restoredPartitionsMax } from '../limits.ts';
 import { type OpenPoint, openPoint } from '../restore/open-point.ts';
 
@@ -120,7 +122,8 @@ async function sourceAt({ bucket }: StorageContext, { topic: name, point }: Rest
 
 /** If a client has created the name again, the newest point has that nearly empty topic. Only the operator knows which one is meant. */
 async function newestSource({ bucket, metadata }: StorageContext, name: string): Promise<Source> {
-  const points = metadata.image().bucket.points.filter(({ isComplete }) => isComplete);
+  const { points: kept, restored } = metadata.image().bucket;
+  const points = kept.filter(({ id, isComplete }) => isComplete && !isGivenUpPoint(id, restored));
   const choices = new Map<string, string>();
   let newest: Source | undefined;
   for (const { id, takenAtMs } of points.toReversed()) {

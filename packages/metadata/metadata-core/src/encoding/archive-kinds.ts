@@ -50,6 +50,12 @@ export const archiveFormats: RecordFormats<'archiveSet' | 'bucketSet'> = {
           .optionalText(8, damage);
         fields.nested(5, point);
       }
+      const { restored } = bucket;
+      if (restored !== undefined)
+        fields.nested(
+          20,
+          new FieldWriter().number(1, restored.era).number(2, restored.pointId).number(3, restored.firstEra),
+        );
     },
     read: (fields) => ({
       kind: 'bucketSet',
@@ -58,6 +64,9 @@ export const archiveFormats: RecordFormats<'archiveSet' | 'bucketSet'> = {
         owner: fields.text(2),
         claim: fields.number(3),
         era: fields.number(4),
+        restored: fields
+          .nested(20)
+          .map((one) => ({ era: one.number(1), pointId: one.number(2), firstEra: one.number(3) }))[0],
         points: fields.nested(5).map((point) => ({
           id: point.number(1),
           takenAtMs: point.number(2),

@@ -71,6 +71,14 @@ export interface KeptPoint {
   readonly damage?: string | undefined;
 }
 
+/** A restore with a take-over. It has given up everything that was written between its point and its era. */
+export interface BucketRestore {
+  readonly era: number;
+  readonly pointId: number;
+  /** The first era that has such objects. */
+  readonly firstEra: number;
+}
+
 /** The cluster's hold on its bucket. */
 export interface BucketState {
   /** Increases with each change. Claims and points take their numbers from it. */
@@ -83,6 +91,8 @@ export interface BucketState {
   readonly era: number;
   /** The oldest first. */
   readonly points: readonly KeptPoint[];
+  /** The last restore from which this cluster descends. */
+  readonly restored?: BucketRestore | undefined;
 }
 
 export const noBucket: BucketState = Object.freeze({ version: 0, owner: '', claim: 0, era: 0, points: [] });

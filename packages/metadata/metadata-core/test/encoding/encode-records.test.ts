@@ -278,6 +278,7 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
         version: 9,
         owner: 'o',
         claim: 7,
+        restored: { era: 3, pointId: 2, firstEra: 1 },
         era: 2,
         points: [
           { id: 8, takenAtMs: 1.8e12, snapshot: 's', isComplete: true },

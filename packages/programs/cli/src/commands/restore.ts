@@ -51,7 +51,7 @@ export function addRestoreCommand(program: Command): void {
     )
     .option(
       '--force',
-      'take over although the old cluster has just used the bucket, or has uploaded tiered records long after the point',
+      'take over although the old cluster has just used the bucket, or has written later points, or records long after this one',
     )
     .option('--skip-lost', 'if objects of a partition are lost, give up its records up to the last of them')
     .option('--point <id>', 'the id or the name of the backup point; default: the newest', pointIdOrName)
@@ -140,7 +140,10 @@ function report(
     ...restored.skipped.map(
       (one) => `LOST: offsets ${one.startOffset} to ${one.endOffset - 1} of partition ${one.partition} of ${one.topic}`,
     ),
-    ...(discarded === 0 ? [] : [`tiered records after the point, which the bucket had and will lose: ${discarded}`]),
+    ...(discarded === 0 ? [] : [`records after the point, which the bucket had and will lose: ${discarded}`]),
+    ...(restored.discardedPoints.length === 0
+      ? []
+      : [`later points that are given up: ${restored.discardedPoints.join(', ')}`]),
     ...(defaults.length === 0
       ? []
       : [`settings of the old nodes that are now configs of all brokers: ${defaults.join(', ')}`]),

@@ -24,7 +24,7 @@ export interface RestoreBackupOptions extends BackupLocation {
    * false, so the bucket is only read, and all records are copied.
    */
   readonly takeOver?: boolean | undefined;
-  /** Takes over although the old cluster has used the bucket in the last minutes, or has uploaded tiered records long after the point. */
+  /** Takes over although the old cluster has used the bucket in the last minutes, or has written later points, or records long after this one. */
   readonly force?: boolean | undefined;
   /** Lets a partition with lost objects begin after the last of them. Default: false, so the restore fails. */
   readonly skipLost?: boolean | undefined;
@@ -62,8 +62,10 @@ export interface RestoredBackup extends ListedBackupPoint {
   readonly partitions: readonly RestoredOffsets[];
   /** The offsets that `skipLost` has given up. */
   readonly skipped: readonly RestoredOffsets[];
-  /** The tiered offsets after the point, which the new owner deletes from the bucket. */
+  /** The offsets after the point that a take-over has given up, also of later topics. Ranges overlap if two clusters have written them. */
   readonly discarded: readonly RestoredOffsets[];
+  /** The later points that a take-over has given up. The first sweep deletes those without a name. */
+  readonly discardedPoints: readonly number[];
 }
 
 /** How the old nodes protected their records. */
@@ -185,7 +187,9 @@ async function restoreInto(
   return {
     ...{ id, takenAtMs, clusterId, keptUntilMs, nodeId, tookOver: takesOver, copiedBytes: restored.bytes },
     ...{ committedTransactions: restored.committed, abortedTransactions: restored.aborted },
-    ...{ skipped: restored.skipped, discarded: restored.discarded },
+    skipped: restored.skipped,
+    discarded: restored.discarded,
+    discardedPoints: restored.discardedPoints,
     resumedBytes,
     security: securityReport(open),
     tieredTopics: [...names.values()].filter(isTiered).sort(),

@@ -2,6 +2,7 @@
 import type {
   AdvanceTopicRestore,
   ArchivePointer,
+  BucketRestore,
   BucketState,
   ChangeArchive,
   ChangeBucket,
@@ -49,6 +50,7 @@ export const changeBucket: Check<ChangeBucket> = fields<ChangeBucket>({
     version: integer,
     owner: text,
     claim: integer,
+    restored: maybe(fields<BucketRestore>({ era: integer, pointId: integer, firstEra: integer })),
     era: integer,
     points: list(
       fields<KeptPoint>({

@@ -1,0 +1,135 @@
+/** A take-over at an earlier point gives up what was written after it. Each test gets a copy of the old cluster and its bucket. */
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { Admin } from '@ottla/admin';
+import { Producer } from '@ottla/producer';
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { listBackupPoints, type RestoredBackup, restoreBackup, startNode } from '../src/index.ts';
+
+vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
+const root = mkdtempSync(join(tmpdir(), 'ottla-earlier-'));
+const stage = join(root, 'stage');
+const bucket = join(stage, 'bucket');
+const url = pathToFileURL(bucket).href;
+const points = { earlier: 0, later: 0 };
+let laterTopicId = '';
+afterAll(() => rmSync(root, { recursive: true }));
+
+type Write = (topic: string, count: number, partition?: number) => Promise<unknown>;
+
+async function using(name: string, work: (admin: Admin, write: Write) => Promise<unknown>, own = {}): Promise<void> {
+  const settings = { 'remote.storage.url': url, 'remote.upload.interval.ms': 100, ...own };
+  const node = await startNode({ dataDir: join(stage, name), settings });
+  const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  const write: Write = async (topic, count, partition = 0) => {
+    const producer = new Producer({ bootstrapServers: node.grpcBootstrap });
+    await Promise.all(Array.from({ length: count }, () => producer.send({ topic, partition, value: 'v' })));
+    await producer.close();
+  };
+  await work(admin, write).finally(() => admin.close().then(() => node.stop()));
+}
+
+function takeOver(name: string, point?: number, force = true): Promise<RestoredBackup> {
+  return restoreBackup({ url, dataDir: join(stage, name), takeOver: true, point, force });
+}
+
+function lossOf({ discarded }: RestoredBackup): string[] {
+  return discarded.map((one) => `${one.topic}/${one.partition} ${one.startOffset}-${one.endOffset}`).sort();
+}
+
+/** The ends of the tiered partitions, when all their records are uploaded. */
+function uploadedEnds(admin: Admin): Promise<number[]> {
+  return vi.waitFor(async () => {
+    const tiered = (await admin.storage.describe()).partitions.filter((one) => one.tiered);
+    expect(tiered.filter((one) => one.problem !== undefined || one.uploadedEndOffset !== one.endOffset)).toEqual([]);
+    return tiered.map(({ endOffset }) => endOffset);
+  }, 20_000);
+}
+
+function objects(part: string): string[] {
+  const paths = readdirSync(bucket, { recursive: true, encoding: 'utf8' });
+  return paths.filter((path) => path.includes(part) && /-[0-9a-f]{13}$/.test(path));
+}
+
+beforeAll(async () => {
+  mkdirSync(bucket, { recursive: true });
+  const history = async (admin: Admin, write: Write): Promise<void> => {
+    await admin.createTopics([{ name: 'tiered', configs: { 'remote.storage.enable': 'true' } }, { name: 'plain' }]);
+    await Promise.all([write('tiered', 10), write('plain', 10)]);
+    points.earlier = (await admin.storage.backUp()).id;
+    await admin.createTopics([{ name: 'later' }]);
+    await admin.createPartitions('tiered', 2);
+    await Promise.all([write('tiered', 5), write('tiered', 6, 1), write('plain', 7), write('later', 8)]);
+    points.later = (await admin.storage.backUp()).id;
+    laterTopicId = (await admin.describeTopics(['later']))[0]!.topicId;
+  };
+  await using('old', history, { 'backup.enable': true });
+  cpSync(stage, join(root, 'saved'), { recursive: true });
+});
+
+beforeEach(() => {
+  rmSync(stage, { recursive: true });
+  cpSync(join(root, 'saved'), stage, { recursive: true });
+});
+
+test('later topics, partitions, points and eras are counted, tiered or not', async () => {
+  const loss = ['later/0 0-8', 'plain/0 10-17', 'tiered/0 10-15', 'tiered/1 0-6'];
+  expect(lossOf(await takeOver('new', points.earlier))).toEqual(loss);
+  await using('new', (admin, write) => write('tiered', 3).then(() => uploadedEnds(admin)));
+
+  await expect(takeOver('newer', points.earlier, false)).rejects.toThrow(
+    new RegExp(`29 records.*point ${points.later}`),
+  );
+  expect(lossOf(await takeOver('newer', points.earlier))).toEqual([...loss, 'tiered/0 10-13'].sort());
+});
+
+test('a later point is not the newest one any more, but can still be chosen before the first sweep', async () => {
+  await takeOver('new', points.earlier);
+
+  expect((await takeOver('newer')).id).toBe(points.earlier);
+  expect((await takeOver('corrected', points.later)).id).toBe(points.later);
+  expect((await takeOver('newest')).id).toBe(points.later);
+});
+
+test('a partition that is added again is empty, and a sweep deletes later points and topics', async () => {
+  await takeOver('new', points.earlier);
+
+  await using('new', async (admin, write) => {
+    await admin.createPartitions('tiered', 2);
+    await write('tiered', 1, 1);
+    expect(await uploadedEnds(admin)).toEqual([10, 1]);
+  });
+  const swept = (): Promise<void> => vi.waitFor(() => expect(objects(laterTopicId)).toEqual([]), 20_000);
+  await using('new', swept, { 'remote.sweep.interval.ms': 100 });
+
+  expect((await listBackupPoints({ url })).map(({ id }) => id)).not.toContain(points.later);
+});
+
+test('later records do not come back when both clusters take the bucket over in turn', async () => {
+  await takeOver('new', points.earlier);
+
+  for (const [name, ends] of [
+    ['old', [15, 6]],
+    ['new', [10]],
+  ] as const)
+    await using(name, async (admin) => {
+      expect(await admin.storage.takeOver()).toBe(true);
+      expect(await uploadedEnds(admin)).toEqual(ends);
+      expect((await admin.storage.describe()).backup.points[0]?.id).toBe(
+        name === 'old' ? points.later : points.earlier,
+      );
+    });
+});
+
+test('a lost manifest of the new cluster is not replaced by one with later records', async () => {
+  const before = objects('manifests');
+  await takeOver('new', points.earlier);
+  for (const path of objects('manifests')) if (!before.includes(path)) rmSync(join(bucket, path));
+
+  await using('new', async (admin) => {
+    expect(await admin.storage.takeOver()).toBe(true);
+    expect(await uploadedEnds(admin)).toEqual([10]);
+  });
+});
