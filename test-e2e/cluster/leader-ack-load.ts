@@ -92,7 +92,7 @@ export class LeaderAckLoad {
     let count = 0;
     const send = async (partition: number): Promise<void> => {
       const number = count++;
-      await producer.send({ topic: this.#topic, partition, value: number + padding });
+      await producer.send({ topic: this.#topic, partition, value: `${number}${padding}` });
       this.#acknowledged.add(number);
     };
     const writeTo = async (partition: number): Promise<void> => {

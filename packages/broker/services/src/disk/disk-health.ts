@@ -7,7 +7,7 @@
  * Three rules prevent flapping. A disk that answers each call in time is working, however slow it is. A broker stays if the others wait about
  * as long, because no other leader would be faster. The calm time begins at the timeout, and doubles with each withdrawal.
  */
-import { assert, unreachable } from '@ottla/base';
+import { assert } from '@ottla/base';
 import { betterDiskFactor, diskCalmTimeoutsMax, diskHangsForgottenMs } from '../limits.ts';
 
 export interface DiskHealth {
@@ -42,8 +42,7 @@ export function openDiskHealth(timeoutMs: number): DiskHealth {
 export function stepDiskHealth(state: DiskHealth, input: DiskInput): void {
   if (input.kind === 'ticked') ticked(state, input.elapsedMs, input.waitedMs);
   else if (input.kind === 'answered') answered(state);
-  else if (input.kind === 'compared') compared(state, input.waitsMs);
-  else unreachable(input);
+  else compared(state, input.waitsMs);
   assert(state.peak.waitMs >= state.waitMs, 'the peak includes the open wait');
   assert(state.phase !== 'working' || state.waitMs < state.timeoutMs, 'a working disk answers within the timeout');
 }

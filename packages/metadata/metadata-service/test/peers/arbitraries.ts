@@ -125,6 +125,7 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
     partitionEpoch: int,
     isr: list(fc.record({ brokerId: int, brokerEpoch: int })),
     recovering: fc.boolean(),
+    isHandedOver: maybe(fc.boolean()),
   }),
   withdrawReplica: fc.record({ topicId: text, partition: int, brokerId: int, partitionEpoch: int }),
   electLeaders: fc.record({
