@@ -80,7 +80,7 @@ export const findingSeeds: ReadonlyMap<string, number> = new Map([
   ['committed-isr-only', 8],
   ['proposed-isr-only', 2],
   ['early-expansion', 1],
-  ['stale-high-watermark-joins', 1],
+  ['stale-high-watermark-joins', 4],
   ['stale-broker-epoch', 3],
   ['leader-alone-acknowledges', 1],
   ['min-isr-ignored', 2],
