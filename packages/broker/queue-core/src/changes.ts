@@ -2,10 +2,11 @@
 import type { Intake } from './intake.ts';
 import { pageOffsets } from './limits.ts';
 import { type Lock, type Locks, newLock } from './locks.ts';
-import { decodePage, isKeyless } from './page-codec.ts';
-import { Flag, Phase, phaseMask } from './record-table.ts';
+import { decodePage, needsKeys } from './page-codec.ts';
+import { Flag, Phase, phaseMask, Trait } from './record-table.ts';
 import { causeOf, type Records } from './records.ts';
-import type { Acknowledgement, Holder, Moment, StoredPage } from './types.ts';
+import type { Acknowledgement, Holder, JobEvent, Moment, StoredPage } from './types.ts';
+import { decoder } from './utf8.ts';
 
 export interface QueueParts {
   readonly records: Records;
@@ -18,15 +19,16 @@ export function restorePage({ records, intake, locks }: QueueParts, page: Stored
   const { table, rules } = records;
   const runs = decodePage(page);
   if (runs === undefined) return false;
-  const needsKeys = rules.ordersByKey && !isKeyless(page);
-  for (const { startOffset, length, state, deliveries, wallMs, cause } of runs) {
+  const mayHaveKeys = needsKeys(page, rules);
+  for (const { startOffset, length, state, deliveries, traits, wallMs, cause } of runs) {
     const phase = state & phaseMask;
-    const isUnread = phase !== Phase.dead && (needsKeys || (rules.readsDelays && deliveries === 0));
+    const isUnread = phase !== Phase.dead && (mayHaveKeys || (rules.readsDelays && deliveries === 0));
     const endOffset = Math.min(startOffset + length, intake.nextOffset);
     for (let offset = startOffset; offset < endOffset; offset += 1) {
       table.setState(offset, state);
       table.setDeliveries(offset, deliveries);
-      if (isUnread) intake.markUnread(offset, !needsKeys);
+      table.setTraits(offset, traits);
+      if (isUnread) intake.markUnread(offset, !mayHaveKeys);
       if (phase === Phase.dead) records.bury(offset, wallMs);
       else if (cause !== undefined) records.die(offset, cause);
       else if (phase === Phase.waiting) records.wait(offset, wallMs);
@@ -53,25 +55,50 @@ export function holds({ records, locks }: QueueParts, holder: Holder, one: Ackno
 }
 
 /** The holder must hold the records. */
-export function apply({ records, intake, locks }: QueueParts, holder: Holder, one: Acknowledgement, now: Moment): void {
-  const { startOffset, endOffset, verdict, reason } = one;
-  const { table, rules } = records;
+export function apply(parts: QueueParts, holder: Holder, one: Acknowledgement, now: Moment): void {
+  const { startOffset, endOffset, verdict, reason, delayMs, value } = one;
+  const { records, locks } = parts;
+  const { rules } = records;
   const cause = causeOf(verdict === 'reject' ? 'rejected' : 'failed', reason);
   const hasSuspects = locks.of(startOffset)?.hasSuspects;
   const renewed = verdict === 'renew' ? newLock(holder, now.monotonicMs + rules.lockMs, hasSuspects) : undefined;
+  const event = eventOf(one, cause.reason);
   if (verdict === 'accept') records.totals.accepted += endOffset - startOffset;
   for (let offset = startOffset; offset < endOffset; offset += 1) {
     locks.remove(offset);
+    if (event !== undefined) records.addEvent(offset, event);
+    if (verdict === 'renew' && value !== undefined) records.history.note(offset, { progress: value });
     if (verdict === 'accept') records.finish(offset);
     else if (verdict === 'gap') records.lose(offset);
     else if (renewed !== undefined) locks.add(offset, renewed);
     else if (verdict === 'reject') records.fail(offset, cause);
-    else if (verdict === 'putBack') {
-      table.setPhase(offset, Phase.available);
-      table.setDeliveries(offset, table.deliveries(offset) - 1);
-      // Without a delivery, the record belongs to another pass of reads.
-      if ((table.state(offset) & Flag.unread) !== 0) intake.markUnread(offset);
-      records.offer(offset);
-    } else records.retry(offset, { cause, isSuspect: verdict === 'release', backsOff: true }, now.wallMs);
+    else if (verdict === 'putBack' || verdict === 'postpone') undoDelivery(parts, offset, one);
+    else records.retry(offset, { cause, isSuspect: verdict === 'release', delayMs });
   }
+}
+
+function eventOf(
+  { verdict, value }: Acknowledgement,
+  reason: Uint8Array,
+): Pick<JobEvent, 'kind' | 'value' | 'error'> | undefined {
+  if (verdict === 'accept')
+    return { kind: 'completed', value: value ?? '', error: reason.length === 0 ? '' : decoder.decode(reason) };
+  return verdict === 'renew' && value !== undefined ? { kind: 'progress', value, error: '' } : undefined;
+}
+
+/** A postponed delivery has begun, so it still counts for the rate limits. */
+function undoDelivery(
+  { records, intake }: QueueParts,
+  offset: number,
+  { verdict, delayMs = 0 }: Acknowledgement,
+): void {
+  const { table } = records;
+  const isPostponed = verdict === 'postpone';
+  records.limiter.release(offset, isPostponed);
+  table.setPhase(offset, Phase.available);
+  table.setDeliveries(offset, table.deliveries(offset) - 1);
+  if (isPostponed) table.setTrait(offset, Trait.ownTime, true);
+  // Without a delivery, the record belongs to another pass of reads.
+  if ((table.state(offset) & Flag.unread) !== 0) intake.markUnread(offset);
+  records.offerAfter(offset, isPostponed ? delayMs : 0);
 }

@@ -1,7 +1,9 @@
+import { dropIfDuplicate } from './duplicates.ts';
 import { rereadOffsets } from './limits.ts';
-import { Flag, hasUnknownKey, Phase } from './record-table.ts';
+import { Flag, hasUnknownKey, Phase, Trait } from './record-table.ts';
 import type { Records } from './records.ts';
-import type { FinishedRead, RecordRun, WantedRead } from './types.ts';
+import { limitsKeys } from './rules.ts';
+import type { FinishedRead, RecordOptions, RecordRun, WantedRead } from './types.ts';
 
 type Pass = Exclude<WantedRead['pass'], 'new'>;
 
@@ -22,8 +24,8 @@ const passes: readonly Pass[] = ['begun', 'again', 'recent', 'keyless'];
  * Decides which part of the log is read next, and adds its records to the queue.
  *
  * After a load, keys and delays of the unfinished records are read again. Those reads alternate with reads of new
- * records, so millions of delayed records do not hold back a new one. Only a new record with a key waits for them,
- * because an earlier record may have that key. It does not wait for pages that are stored as having no keys.
+ * records, so millions of delayed records do not hold back a new one. Only a new record with a key or id waits for them,
+ * because an earlier record may have the same. It does not wait for pages that are stored as having no keys.
  */
 export class Intake {
   /** The offset behind the last known record. */
@@ -36,6 +38,16 @@ export class Intake {
   constructor(records: Records, nextOffset: number) {
     this.#records = records;
     this.nextOffset = nextOffset;
+  }
+
+  /** Whether the keys and ids of all records below `nextOffset` are read. */
+  get knowsKeys(): boolean {
+    return tests[this.#pass() ?? 'keyless'] === isKeyless;
+  }
+
+  /** Whether the keys of all held records are read. */
+  get knowsHeldKeys(): boolean {
+    return this.#pass() !== 'begun';
   }
 
   /** The record is not delivered before its key and delay are read. */
@@ -69,6 +81,7 @@ export class Intake {
   /** The first pass that has records. */
   #pass(): Pass | undefined {
     return passes.find((pass) => {
+      if (this.#from[pass] === Infinity) return false;
       this.#from[pass] = this.#records.table.first(this.#from[pass], tests[pass]);
       return this.#from[pass] < Infinity;
     });
@@ -88,13 +101,15 @@ export class Intake {
 
   #admitNew({ startOffset, endOffset, runs, removed = 0 }: FinishedRead, wallMs: number): void {
     if (startOffset > this.nextOffset) return;
-    const { table, rules, totals } = this.#records;
-    const defersKeys = rules.ordersByKey && tests[this.#pass() ?? 'keyless'] !== isKeyless;
+    const { table, totals } = this.#records;
+    const defersKeys = !this.knowsKeys;
     if (startOffset === this.nextOffset) totals.lost += removed;
     for (const run of runs) {
       for (let offset = Math.max(run.startOffset, this.nextOffset); offset < run.endOffset; offset += 1) {
         table.setState(offset, Phase.available);
-        if (defersKeys && run.key !== undefined) this.markUnread(offset);
+        const hasId = run.options?.customId !== undefined;
+        if (hasId) table.setTraits(offset, Trait.undecided);
+        if (defersKeys && (run.key !== undefined || hasId)) this.markUnread(offset);
         else this.#place(offset, run, wallMs);
       }
     }
@@ -119,12 +134,33 @@ export class Intake {
     this.#from[pass] = offset;
   }
 
-  #place(offset: number, { key, dueMs }: RecordRun, wallMs: number): void {
+  #place(offset: number, { key, dueMs, options }: RecordRun, wallMs: number): void {
     const records = this.#records;
     const { table, rules } = records;
+    if (options !== undefined && !this.#applyOptions(offset, options)) return;
+    if (key !== undefined && limitsKeys(rules)) {
+      table.setKey(offset, key);
+      if (table.phase(offset) === Phase.held) records.limiter.hold(offset, { key });
+    }
     if (rules.ordersByKey && key !== undefined) records.chains.append(offset, key);
-    const isEarly = rules.readsDelays && dueMs !== undefined && dueMs > wallMs && table.deliveries(offset) === 0;
+    const isEarly = rules.readsDelays && dueMs !== undefined && dueMs > wallMs && !table.hasOwnTime(offset);
     if (isEarly) records.wait(offset, dueMs);
     else records.offer(offset);
+  }
+
+  /** False if the record has ended as a duplicate. */
+  #applyOptions(offset: number, { priority = 0, deliveriesMax = 0, customId, keepsOneMore }: RecordOptions): boolean {
+    const records = this.#records;
+    const { table } = records;
+    const before = table.traits(offset);
+    const idTraits = customId === undefined ? 0 : Trait.hasId | (keepsOneMore === true ? Trait.keepsOneMore : 0);
+    table.setTraits(
+      offset,
+      (before & Trait.ownTime) | deliveriesMax | ((priority << 8) & Trait.priorityMask) | idTraits,
+    );
+    if (customId === undefined || table.phase(offset) === Phase.dying) return true;
+    if ((before & Trait.undecided) !== 0 && dropIfDuplicate(records, offset, customId)) return false;
+    records.ids.add(offset, customId);
+    return true;
   }
 }

@@ -36,8 +36,43 @@ export const rereadOffsets = { gap: 64, length: 16_384 } as const;
 /** The length of the reason that a worker gives for a failure. A longer one is cut. */
 export const reasonBytesMax = 1_000;
 
-/** The estimated memory of a page, of a column of numbers in a page, of a key, and of a dead letter's cause. */
-export const estimatedBytes = { page: 800, column: 2_250, key: 72, cause: 150 } as const;
+/** The estimated memory of a page, of a column of numbers in a page, of a key, and of the other entries without their texts. */
+export const estimatedBytes = {
+  page: 800,
+  column: 2_250,
+  key: 72,
+  cause: 150,
+  customId: 200,
+  entry: 250,
+  parkedKey: 500,
+} as const;
 
 /** Milliseconds in which workers can renew or finish the records of the last leader. Then these are delivered again. */
 export const reclaimMs = 5_000;
+
+/** The share of the memory for queues up to which a backlog is read to its end. Above it, priorities and ids of newer jobs apply when their turn is near. */
+export const readAheadMemoryShare = 0.5;
+
+/** Ids of finished jobs that are kept for duplicates which are not read yet. Above it, such a duplicate runs. */
+export const endedIdsMax = 100_000;
+
+/** The estimated memory of the events and results of a partition, and again of its last errors. Above it, the oldest ones are dropped early. */
+export const historyBytesMax: number = 16 * 1024 * 1024;
+
+/** The share of the memory for queues that events, results and last errors may use. Above it, the oldest ones are dropped early. */
+export const historyMemoryShare = 0.125;
+
+/** The estimated memory that the events of a partition, and again its last errors, keep while memory is short. */
+export const historyBytesMin: number = 256 * 1024;
+
+/** Keys of a partition that have had a job within the window of their rate limit. At this number, deliveries wait until a window ends. */
+export const keyWindowsMax = 200_000;
+
+/** The number of entries in a stored page of a list. It is part of the stored format, and never changes. */
+export const listPageEntries = 32;
+
+/** The estimated memory at which such a page takes no further entry, because each change writes the whole page. */
+export const listPageBytesMax = 16_384;
+
+/** Offsets that one step of a listing or a drain searches. The next step continues behind them. */
+export const searchedOffsetsMax = 500_000;

@@ -2,34 +2,39 @@
  * The stored form of a page: a byte with its kind, then runs of equal records. All numbers are unsigned varints.
  *
  *   run: offsets skipped since the last run, length, phase | suspect, deliveries,
+ *        if the kind has `traits`: the traits
  *        waiting and dead: the wall time
  *        dying: the kind of the cause, the length of the reason, its bytes
  *
- * Kind 1 says that no unfinished record of the page has a key, and kind 0 says nothing.
+ * The kind is a set of bits. `keyless` says that no unfinished record of the page has a key, and `ids` that one may have an id.
+ * `traits` and `ids` occur from feature level 10 on.
  *
  * A record that waits for its first delivery is stored as available, because its time is in the log. So a page of
  * delayed records has 6 bytes.
  */
 import { pageOffsets } from './limits.ts';
-import { Flag, hasUnknownKey, Phase, phaseMask, type RecordTable } from './record-table.ts';
+import { Flag, hasUnknownKey, Phase, phaseMask, type RecordTable, Trait } from './record-table.ts';
 import type { Records } from './records.ts';
-import { type Cause, causeKinds, type StoredPage } from './types.ts';
+import { readsKeys } from './rules.ts';
+import { type Cause, causeKinds, type QueueRules, type StoredPage } from './types.ts';
 
 export interface StoredRun {
   readonly startOffset: number;
   length: number;
   readonly state: number;
   readonly deliveries: number;
+  readonly traits: number;
   readonly wallMs: number;
   readonly cause: Cause | undefined;
 }
 
-const Kind = { any: 0, keyless: 1 } as const;
+const Kind = { keyless: 1, traits: 2, ids: 4, all: 7 } as const;
 
 const mayHaveKey = (state: number): boolean => (state & Flag.linked) !== 0 || hasUnknownKey(state);
 
-export function isKeyless({ bytes }: StoredPage): boolean {
-  return bytes[0] === Kind.keyless;
+/** Whether the records of the page must be read before a newer one with a key or id can be delivered. */
+export function needsKeys({ bytes: [kind = 0] }: StoredPage, rules: QueueRules): boolean {
+  return (kind & Kind.ids) !== 0 || (readsKeys(rules) && (kind & Kind.keyless) === 0);
 }
 
 /** Without `hasRoom`, the reasons of dying records are left out. The next leader then writes a general one. */
@@ -37,12 +42,12 @@ export function encodePage({ table, causes, rules }: Records, index: number, has
   const [pageStart, pageEnd] = [index * pageOffsets, (index + 1) * pageOffsets];
   if (table.first(pageStart, () => true, pageEnd) >= pageEnd) return new Uint8Array(0);
   const runs = runsOf(table, causes, pageStart);
-  // Without order, keys are not read.
-  const kind = rules.ordersByKey && table.first(pageStart, mayHaveKey, pageEnd) >= pageEnd ? Kind.keyless : Kind.any;
+  const kind = kindOf(table, rules, pageStart, runs);
   const bytes: number[] = runs.length === 0 ? [] : [kind];
   let endOffset = index * pageOffsets;
-  for (const { startOffset, length, state, deliveries, wallMs, cause } of runs) {
+  for (const { startOffset, length, state, deliveries, traits, wallMs, cause } of runs) {
     for (const value of [startOffset - endOffset, length, state, deliveries]) writeNumber(bytes, value);
+    if ((kind & Kind.traits) !== 0) writeNumber(bytes, traits);
     if (hasTime(state)) writeNumber(bytes, wallMs);
     if (cause !== undefined) {
       writeNumber(bytes, causeKinds.indexOf(cause.kind));
@@ -54,9 +59,25 @@ export function encodePage({ table, causes, rules }: Records, index: number, has
   return Uint8Array.from(bytes);
 }
 
+function kindOf(table: RecordTable, rules: QueueRules, pageStart: number, runs: readonly StoredRun[]): number {
+  const pageEnd = pageStart + pageOffsets;
+  const has = (test: (state: number) => boolean): boolean => table.first(pageStart, test, pageEnd) < pageEnd;
+  // Only order by key notes which records have a key.
+  const isKeyless = rules.ordersByKey && !has(mayHaveKey);
+  const mayHaveIds = table.pageHas(pageStart, Trait.hasId) || (rules.readsOptions && has(hasUnknownKey));
+  const hasTraits = runs.some(({ traits }) => traits !== 0);
+  return (isKeyless ? Kind.keyless : 0) | (mayHaveIds ? Kind.ids : 0) | (hasTraits ? Kind.traits : 0);
+}
+
+/** The options of a record without a delivery are read from the log again, so a backlog of mixed priorities stays one run. */
+function storedTraits(traits: number, deliveries: number): number {
+  return traits & (deliveries > 0 ? ~Trait.parked : Trait.undecided | Trait.ownTime);
+}
+
 /** Undefined if the bytes are not a page of a known kind. */
 export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefined {
-  if ((bytes[0] ?? Kind.any) > Kind.keyless) return undefined;
+  const [pageKind = 0] = bytes;
+  if (pageKind > Kind.all) return undefined;
   let at = 1;
   const read = (): number => {
     let value = 0;
@@ -70,6 +91,7 @@ export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefine
   const runs: StoredRun[] = [];
   for (let endOffset = index * pageOffsets; at < bytes.length; ) {
     const [startOffset, length, state, deliveries] = [endOffset + read(), read(), read(), read()];
+    const traits = (pageKind & Kind.traits) === 0 ? 0 : read();
     const phase = state & ~Flag.suspect;
     const wallMs = hasTime(state) ? read() : 0;
     let cause: Cause | undefined;
@@ -80,9 +102,9 @@ export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefine
       at += reasonBytes;
     }
     endOffset = startOffset + length;
-    const fits = endOffset <= (index + 1) * pageOffsets && deliveries <= 255 && wallMs >= 0;
+    const fits = endOffset <= (index + 1) * pageOffsets && deliveries <= 255 && wallMs >= 0 && traits < Trait.parked;
     if (!fits || phase < Phase.available || phase > Phase.dead) return undefined;
-    runs.push({ startOffset, length, state, deliveries, wallMs, cause });
+    runs.push({ startOffset, length, state, deliveries, traits, wallMs, cause });
   }
   return runs;
 }
@@ -101,13 +123,20 @@ function runsOf(table: RecordTable, causes: ReadonlyMap<number, Cause>, pageStar
       continue;
     }
     const deliveries = table.deliveries(offset);
-    if (state === Phase.waiting && deliveries === 0) state = Phase.available;
+    const traits = storedTraits(table.traits(offset), deliveries);
+    if ((state & phaseMask) === Phase.waiting && !table.hasOwnTime(offset)) state = Phase.available;
     const wallMs = hasTime(state) ? table.time(offset) : 0;
     const cause = (state & phaseMask) === Phase.dying ? causes.get(offset) : undefined;
-    if (last?.state === state && last.deliveries === deliveries && last.wallMs === wallMs && last.cause === cause) {
+    if (
+      last?.state === state &&
+      last.deliveries === deliveries &&
+      last.traits === traits &&
+      last.wallMs === wallMs &&
+      last.cause === cause
+    ) {
       last.length += 1;
     } else {
-      last = { startOffset: offset, length: 1, state, deliveries, wallMs, cause };
+      last = { startOffset: offset, length: 1, state, deliveries, traits, wallMs, cause };
       runs.push(last);
     }
   }

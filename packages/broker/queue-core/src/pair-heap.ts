@@ -54,6 +54,16 @@ export class PairHeap {
     return first;
   }
 
+  /** Removes the pairs whose offset fails the test. */
+  retain(test: (offset: number) => boolean): void {
+    const size = this.#size;
+    this.#size = 0;
+    // A push writes only to places up to the one that was just read.
+    for (let place = 0; place < size; place += 1)
+      if (test(this.#offset(place))) this.push(this.#rank(place), this.#offset(place));
+    this.#chunks.splice((this.#size >> chunkBits) + 2);
+  }
+
   #grow(): void {
     const first = this.#chunk(0);
     if (this.#size < chunkPairs && 2 * this.#size === first.length) {

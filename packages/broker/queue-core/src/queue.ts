@@ -7,26 +7,30 @@
  * 4. Let no result out before a complete write that was taken after it is stored: no acquired record, no confirmation
  *    and no dead letter (INV-QUEUE-1). So a deposed leader delivers nothing, and no delivery has the number of an earlier one.
  */
-import { apply, holds, type QueueParts, restorePage } from './changes.ts';
+
+import { acquire, levelFor, obstacleOf, parkLimited } from './acquire.ts';
+import { apply, holds, type QueueParts } from './changes.ts';
 import { Intake } from './intake.ts';
+import { Jobs } from './jobs.ts';
+import type { PartitionOf } from './limiter.ts';
 import {
   deadMemoryShare,
   deadRecordsMin,
-  dyingRecordsMax,
   forgottenPerWriteMax,
+  historyBytesMax,
+  historyBytesMin,
+  historyMemoryShare,
   keysMax,
-  pageOffsets,
-  pagesPerWriteMax,
+  readAheadMemoryShare,
   reclaimMs,
   recordsPerStepMax,
   unfinishedRecordsMin,
-  writeBytesMax,
 } from './limits.ts';
 import { Locks, newLock, nobody } from './locks.ts';
-import { encodePage } from './page-codec.ts';
-import type { PairHeap } from './pair-heap.ts';
-import { Flag, Phase, phaseMask } from './record-table.ts';
+import { Flag, Phase, phaseMask, Trait } from './record-table.ts';
 import { causeOf, Records } from './records.ts';
+import { keepsLocks, readsKeys } from './rules.ts';
+import { StoredPages } from './stored-pages.ts';
 import type {
   Acknowledgement,
   AcquiredRange,
@@ -39,7 +43,6 @@ import type {
   QueueRules,
   QueueTotals,
   QueueWrite,
-  StoredPage,
   StoredQueue,
   WantedRead,
 } from './types.ts';
@@ -49,48 +52,54 @@ export interface QueueOptions {
   readonly memory: QueueMemory;
   /** From 0 to below 1, for the jitter. */
   readonly random: () => number;
+  /** Default: the only one. */
+  readonly partition?: PartitionOf;
 }
 
 const unanswered = causeOf('unanswered');
-const lost = { cause: unanswered, isSuspect: true, backsOff: true };
+const lost = { cause: unanswered, isSuspect: true };
 const isUnfinished = (state: number): boolean => (state & phaseMask) > 0 && (state & phaseMask) < Phase.dead;
 const isDead = (state: number): boolean => (state & phaseMask) === Phase.dead;
 const isKept = (state: number): boolean => (state & phaseMask) > 0;
 const isDroppable = (state: number): boolean => isKept(state) && ((state & phaseMask) < Phase.held || isDead(state));
 
-const keepsLocks = (rules: QueueRules): boolean => rules.keepsLocks || rules.ordersByKey;
+const onlyPartition: PartitionOf = () => ({ index: 0, count: 1 });
 
 export class Queue {
   /** Set by the shell while the store has no memory for more pages. */
   isStoreFull = false;
+  readonly jobs: Jobs;
   readonly #records: Records;
+  readonly #pages: StoredPages;
   readonly #intake: Intake;
   readonly #locks = new Locks();
   readonly #parts: QueueParts;
   readonly #memory: QueueMemory;
-  #counted = { bytes: 0, deadBytes: 0 };
+  #counted = { bytes: 0, deadBytes: 0, historyBytes: 0 };
   /** Only a write shows whether the store has gained enough memory from forgotten records. */
   #mayForget = true;
   /** No unfinished record is below this offset. */
   #startOffset = 0;
-  /** The pages below this offset are stored, though maybe in an earlier form. */
-  #storedOffset: number;
+  /** The last step has left records to park. */
+  #mustPark = false;
 
   /** A queue without unfinished records. `restore` adds the stored ones. */
-  constructor(nextOffset: number, { rules, memory, random }: QueueOptions) {
-    this.#records = new Records(rules, random);
+  constructor(nextOffset: number, { rules, memory, random, partition = onlyPartition }: QueueOptions) {
+    this.#records = new Records(rules, random, partition);
     this.#intake = new Intake(this.#records, nextOffset);
     this.#parts = { records: this.#records, intake: this.#intake, locks: this.#locks };
     this.#memory = memory;
-    this.#storedOffset = nextOffset;
+    this.#pages = new StoredPages(this.#parts);
+    this.jobs = new Jobs(this.#parts, () => this.mayBegin);
   }
 
-  /** Adds stored pages, before any other input. False if one of them cannot be read. */
+  /** Adds stored pages in the order of their indexes, before any other input. False if one of them cannot be read. */
   restore(pages: StoredQueue['pages'], now: Moment): boolean {
     const { rules } = this;
+    this.#records.now = now;
     // Workers of the last leader may still work on their records.
     const lock = newLock(nobody, now.monotonicMs + Math.min(rules.lockMs, keepsLocks(rules) ? Infinity : reclaimMs));
-    const isRead = pages.every((page) => restorePage(this.#parts, page, lock));
+    const isRead = pages.every((page) => this.#pages.restore(page, lock));
     this.#measure();
     return isRead;
   }
@@ -99,9 +108,9 @@ export class Queue {
     return this.#records.rules;
   }
 
+  /** Only for a change that does not need a load; see `needsLoad`. */
   configure(rules: QueueRules): void {
-    const { ordersByKey, readsDelays } = this.rules;
-    this.#records.rules = { ...rules, ordersByKey, readsDelays };
+    this.#records.rules = rules;
   }
 
   get totals(): Readonly<QueueTotals> {
@@ -132,15 +141,22 @@ export class Queue {
   get counts(): QueueCounts {
     const { table } = this.#records;
     const inPhase = (phase: number): number => table.count((state) => (state & phaseMask) === phase);
-    const blocked = table.count((state) => (state & (phaseMask | Flag.blocked)) === (Phase.available | Flag.blocked));
+    const blocked =
+      table.parked + table.count((state) => (state & (phaseMask | Flag.blocked)) === (Phase.available | Flag.blocked));
     const [held, delayed, dying, dead] = [Phase.held, Phase.waiting, Phase.dying, Phase.dead].map(inPhase);
     return { ready: inPhase(Phase.available) - blocked, blocked, held, delayed, dying, dead } as QueueCounts;
   }
 
   /** Whether new records are not read, because this node or the store has no memory for more unfinished ones. */
   get isFull(): boolean {
-    const isShort = this.#isShort || this.#records.chains.size >= keysMax;
+    const isShort = this.#isShort || Math.max(this.#records.chains.size, this.#records.ids.size) >= keysMax;
     return isShort && this.#records.table.count(isUnfinished) >= unfinishedRecordsMin;
+  }
+
+  /** Whether the log is read to its end, to find urgent records and duplicates behind a backlog. */
+  get readsAhead(): boolean {
+    const hasMemory = this.#memory.usedBytes < readAheadMemoryShare * this.#memory.bytesMax && !this.isStoreFull;
+    return this.rules.readsOptions && hasMemory;
   }
 
   /** Whether first deliveries are allowed. Each may end in a back-off, whose time needs memory in the store. */
@@ -156,13 +172,12 @@ export class Queue {
 
   /** Whether `acquire` may return records. */
   get mayDeliver(): boolean {
-    if (this.rules.isPaused || this.#records.causes.size >= dyingRecordsMax) return false;
-    return this.#locks.size < this.rules.locksMax && this.#firstOffset(this.mayBegin) < Infinity;
+    return obstacleOf(this.#parts) === undefined && this.#firstOffset(this.mayBegin) < Infinity;
   }
 
   /** About the number of known records that could be delivered now. */
   get readyCount(): number {
-    return this.#records.ready.size + this.#records.retries.size;
+    return this.#records.ready.size;
   }
 
   heldCount(holder: Holder): number {
@@ -171,11 +186,13 @@ export class Queue {
 
   /** The next read below `endOffset`, which is the end of what the group may see. */
   nextRead(endOffset: number): WantedRead | undefined {
-    const wantsNew = this.nextOffset < endOffset && this.readyCount < this.rules.locksMax && !this.isFull;
-    return this.#intake.nextRead(wantsNew);
+    this.#records.ids.setUnreadBelow(this.jobs.knowsIds(endOffset) ? 0 : endOffset);
+    const hasNew = this.nextOffset < endOffset;
+    return this.#intake.nextRead(hasNew && (this.readsAhead || this.readyCount < this.rules.locksMax) && !this.isFull);
   }
 
   admit(read: FinishedRead, now: Moment): void {
+    this.#records.now = now;
     this.#intake.admit(read, now.wallMs);
     this.#measure();
   }
@@ -184,39 +201,23 @@ export class Queue {
     this.#intake.failed(read);
   }
 
-  /** Locks up to `recordsMax` records for the holder, the lowest offsets first. */
+  /** The priority of the records that the holder would get; -Infinity if there are none. */
+  nextPriority(holder: Holder): number {
+    return levelFor(this.#parts, holder, this.mayBegin)?.priority ?? -Infinity;
+  }
+
+  /** Locks up to `recordsMax` records of the highest priority for the holder, the lowest offsets first. */
   acquire(holder: Holder, recordsMax: number, now: Moment): AcquiredRange[] {
     this.advance(now);
-    if (!this.mayDeliver) return [];
-    const records = this.#records;
-    const { table, rules, suspects } = records;
-    const takesSuspects =
-      records.first(suspects) < Infinity && !this.#locks.heldBy(holder).some(({ hasSuspects }) => hasSuspects);
-    const { mayBegin } = this;
-    const lock = newLock(holder, now.monotonicMs + rules.lockMs, takesSuspects);
-    const room = Math.min(recordsMax, rules.locksMax - this.#locks.size);
-    const ranges: { startOffset: number; endOffset: number; deliveries: number }[] = [];
-    for (let sizeMax = room, failed = 0; lock.size < sizeMax && failed < dyingRecordsMax; ) {
-      const heap = takesSuspects ? suspects : this.#lowest(mayBegin);
-      if (records.first(heap) === Infinity) break;
-      const deliveries = table.deliveries(heap.firstRank) + 1;
-      if (takesSuspects) sizeMax = Math.min(sizeMax, suspectsMax(room, deliveries, rules.deliveriesMax));
-      if (lock.size >= sizeMax) break;
-      const offset = heap.pop();
-      // The limit was lowered after the last delivery.
-      if (deliveries > rules.deliveriesMax) {
-        records.fail(offset, causeOf('failed'));
-        failed += 1;
-        continue;
-      }
-      table.setPhase(offset, Phase.held);
-      table.setDeliveries(offset, deliveries);
-      this.#locks.add(offset, lock);
-      const last = ranges[ranges.length - 1];
-      if (last?.endOffset === offset && last.deliveries === deliveries) last.endOffset += 1;
-      else ranges.push({ startOffset: offset, endOffset: offset + 1, deliveries });
-    }
-    return ranges;
+    return acquire(this.#parts, holder, recordsMax, this.mayBegin);
+  }
+
+  /** Whether the acknowledgement must wait for a read after a load. The result of a record could not be found by its id otherwise. */
+  needsRead({ startOffset, endOffset, verdict }: Acknowledgement): boolean {
+    if (verdict === 'renew' || verdict === 'putBack' || this.#intake.knowsHeldKeys) return false;
+    for (let offset = startOffset; offset < endOffset && this.#locks.of(offset) !== undefined; offset += 1)
+      if (this.#records.table.has(offset, Trait.hasId) && !this.jobs.isRead(offset)) return true;
+    return false;
   }
 
   /** Applies all acknowledgements, or none if the holder does not hold one of the records. They must not overlap. */
@@ -232,6 +233,7 @@ export class Queue {
    * rules can keep them locked until their time.
    */
   abandon(holder: Holder, how: 'closed' | 'lost', now: Moment): void {
+    this.#records.now = now;
     const locks = this.#locks.heldBy(holder);
     if (how === 'lost' && keepsLocks(this.rules)) {
       for (const lock of locks) this.#locks.orphan(lock);
@@ -239,19 +241,28 @@ export class Queue {
     }
     for (const offset of this.#locks.offsetsOf(locks)) {
       this.#locks.remove(offset);
-      this.#records.retry(offset, { ...lost, backsOff: how === 'lost' }, now.wallMs);
+      this.#records.retry(offset, { ...lost, delayMs: how === 'lost' ? undefined : 0 });
     }
   }
 
   /** Ends the locks and waits whose time is over. */
   advance(now: Moment): void {
+    this.#records.now = now;
     for (const offset of this.#locks.expired(now.monotonicMs)) {
       this.#locks.remove(offset);
       this.#records.totals.expired += 1;
-      this.#records.retry(offset, lost, now.wallMs);
+      this.#records.retry(offset, lost);
     }
-    this.#records.advance(now.wallMs);
-    const { bytesMax, deadBytes } = this.#memory;
+    this.#records.advance();
+    this.#mustPark = !parkLimited(this.#records);
+    const { bytesMax, deadBytes, historyBytes } = this.#memory;
+    const { history } = this.#records;
+    const spareBytes = this.isStoreFull ? -Infinity : historyMemoryShare * bytesMax - historyBytes;
+    const listBytesMax = Math.max(history.events.bytes, history.notes.bytes) + spareBytes;
+    history.trim(
+      (now.expiryMs ?? now.wallMs) - this.rules.resultsMs,
+      Math.max(historyBytesMin, Math.min(historyBytesMax, listBytesMax)),
+    );
     const mustForget = this.isStoreFull || (this.#isShort && deadBytes > deadMemoryShare * bytesMax);
     const excess = this.#mayForget && mustForget ? this.#records.table.count(isDead) - deadRecordsMin : 0;
     if (excess > 0) {
@@ -263,7 +274,8 @@ export class Queue {
 
   /** The time until `advance` has something to do; Infinity if it has nothing. */
   wakeInMs(now: Moment): number {
-    return Math.max(0, Math.min(this.#locks.firstEndMs - now.monotonicMs, this.#records.nextDueMs - now.wallMs));
+    if (this.#mustPark) return 0;
+    return Math.max(0, Math.min(this.#locks.firstEndMs - now.monotonicMs, this.#records.wakeInMs(now)));
   }
 
   /**
@@ -308,7 +320,8 @@ export class Queue {
     for (; offset < endOffset && count < recordsPerStepMax; offset = table.first(offset, isDead)) {
       table.setPhase(offset, Phase.available);
       table.setDeliveries(offset, 0);
-      if (this.rules.ordersByKey) this.#intake.markUnread(offset);
+      records.history.reopen(offset);
+      if (readsKeys(this.rules) || table.has(offset, Trait.hasId)) this.#intake.markUnread(offset);
       else records.offer(offset);
       this.#startOffset = Math.min(this.#startOffset, offset);
       count += 1;
@@ -318,68 +331,45 @@ export class Queue {
 
   /** Whether the stored state differs. */
   get isDirty(): boolean {
-    return this.#records.table.isDirty || this.#storedOffset < this.nextOffset;
+    return this.#pages.isDirty;
   }
 
   /** The changed pages, or the first ones of many. */
   takeWrite(): QueueWrite {
-    const { table } = this.#records;
-    const pages: StoredPage[] = [];
-    let size = 0;
-    for (const index of table.dirtyPages()) {
-      if (pages.length === pagesPerWriteMax || size >= writeBytesMax)
-        return { pages, nextOffset: this.#storedBelow(index * pageOffsets), isComplete: false };
-      const bytes = encodePage(this.#records, index, !this.isStoreFull);
-      pages.push({ index, bytes });
-      size += bytes.length;
-      table.markClean(index);
-    }
-    return { pages, nextOffset: this.nextOffset, isComplete: true };
+    return this.#pages.take(!this.isStoreFull);
   }
 
-  written({ nextOffset }: QueueWrite): void {
-    this.#storedOffset = nextOffset;
+  written(write: QueueWrite): void {
+    this.#pages.written(write);
     this.#mayForget = true;
   }
 
   /** The write may be stored or not. Its pages are part of the next one. */
-  writeFailed({ pages }: QueueWrite): void {
-    for (const { index } of pages) this.#records.table.markDirty(index);
+  writeFailed(write: QueueWrite): void {
+    this.#pages.failed(write);
   }
 
   /** Returns the queue's share of the memory. No input may follow. */
   close(): void {
-    this.#measure({ bytes: 0, deadBytes: 0 });
-  }
-
-  #storedBelow(offset: number): number {
-    return Math.max(this.#storedOffset, Math.min(offset, this.nextOffset));
+    this.#measure({ bytes: 0, deadBytes: 0 }, 0);
   }
 
   get #isShort(): boolean {
     return this.#memory.usedBytes >= this.#memory.bytesMax || this.isStoreFull;
   }
 
-  /** The heap with the lowest record that is no suspect. */
-  #lowest(mayBegin: boolean): PairHeap {
-    const records = this.#records;
-    return mayBegin && records.first(records.ready) < records.first(records.retries) ? records.ready : records.retries;
-  }
-
   #firstOffset(mayBegin: boolean): number {
-    const records = this.#records;
-    return Math.min(records.first(this.#lowest(mayBegin)), records.first(records.suspects));
+    const { ready } = this.#records;
+    return ready.levels.reduce((first, level) => Math.min(first, ready.firstOffset(level, mayBegin)), Infinity);
   }
 
-  #measure({ bytes, deadBytes }: Pick<Records, 'bytes' | 'deadBytes'> = this.#records): void {
+  #measure(
+    { bytes, deadBytes }: Pick<Records, 'bytes' | 'deadBytes'> = this.#records,
+    historyBytes = this.#records.history.bytes,
+  ): void {
     this.#memory.usedBytes += bytes - this.#counted.bytes;
     this.#memory.deadBytes += deadBytes - this.#counted.deadBytes;
-    this.#counted = { bytes, deadBytes };
+    this.#memory.historyBytes += historyBytes - this.#counted.historyBytes;
+    this.#counted = { bytes, deadBytes, historyBytes };
   }
-}
-
-/** One record can crash a worker. So late deliveries get smaller, and the last one has a single record. */
-function suspectsMax(room: number, deliveries: number, deliveriesMax: number): number {
-  if (deliveries >= deliveriesMax) return 1;
-  return Math.max(1, Math.floor(room / 2 ** Math.max(1, deliveries - Math.ceil(deliveriesMax / 2))));
 }

@@ -22,11 +22,28 @@ export const Flag = {
   linked: 32,
   /** The record is not the first in that chain. */
   blocked: 64,
-  /** The record is unread, but known to have no key. */
+  /** The record is unread, but known to have neither a key nor an id. */
   keyless: 128,
 } as const;
 
 export const phaseMask = 7;
+
+/** Further bits of a record, in a column that a page has only if it needs it. The numbers are stored; see `storedTraits`. */
+export const Trait = {
+  /** The record's own limit of deliveries; 0 if it has none. */
+  deliveriesMask: 0xff,
+  /** A signed number of three bits. */
+  priorityMask: 0x700,
+  hasId: 0x800,
+  /** It was added to run after the held record with its id. */
+  keepsOneMore: 0x1000,
+  /** It is not decided yet whether the record is a duplicate. */
+  undecided: 0x2000,
+  /** The time in the table replaces the delay in the log, because the record was postponed or promoted. */
+  ownTime: 0x4000,
+  /** The record is available, and waits for its id or for a limit of its key. */
+  parked: 0x8000,
+} as const;
 
 /** Whether the record is unread, and may have a key. */
 export const hasUnknownKey = (state: number): boolean => (state & (Flag.unread | Flag.keyless)) === Flag.unread;
@@ -43,6 +60,8 @@ interface Page {
   isDirty: boolean;
   times: Float64Array | undefined;
   links: Float64Array | undefined;
+  keys: Float64Array | undefined;
+  traits: Uint16Array | undefined;
 }
 
 /** The stored part of a state. A first wait follows from the log, and a back-off begins with another change. */
@@ -59,7 +78,11 @@ export class RecordTable {
   readonly #sorted: Page[] = [];
   /** The number of offsets with each state. */
   readonly #counts = new Int32Array(2 * Flag.keyless);
+  /** The states that have occurred, which are few of the possible ones. */
+  readonly #states = new Set<number>();
+  /** A column of traits counts as half. */
   #columns = 0;
+  #parked = 0;
   #timedPages = 0;
   #begun = 0;
   #last: Page | undefined;
@@ -82,10 +105,14 @@ export class RecordTable {
     return this.#begun;
   }
 
+  get parked(): number {
+    return this.#parked;
+  }
+
   /** The number of offsets whose state passes the test. State 0 is not counted. */
   count(test: (state: number) => boolean): number {
     let sum = 0;
-    for (let state = 1; state < this.#counts.length; state += 1) {
+    for (const state of this.#states) {
       const count = this.#counts[state] as number;
       if (count > 0 && test(state)) sum += count;
     }
@@ -109,7 +136,9 @@ export class RecordTable {
     const before = page.bytes[at] as number;
     page.bytes[at] = state;
     if (state === 0) this.setDeliveries(offset, 0);
+    if (state === 0 && page.traits !== undefined) this.setTraits(offset, 0);
     if (before !== 0) (this.#counts[before] as number) -= 1;
+    if (state !== 0 && this.#counts[state] === 0) this.#states.add(state);
     if (state !== 0) (this.#counts[state] as number) += 1;
     page.used += Number(state !== 0) - Number(before !== 0);
     if (!page.isDirty && storedPart(before) !== storedPart(state)) this.markDirty(pageOf(offset));
@@ -144,6 +173,54 @@ export class RecordTable {
     this.#timedPages += Number(page.times === undefined);
     page.times ??= this.#column();
     page.times[offset - page.startOffset] = wallMs;
+  }
+
+  traits(offset: number): number {
+    return this.#find(offset)?.traits?.[offset % pageOffsets] ?? 0;
+  }
+
+  setTraits(offset: number, traits: number): void {
+    const changed = this.traits(offset) ^ traits;
+    if (changed === 0) return;
+    const page = this.#find(offset) as Page;
+    if (page.traits === undefined) this.#columns += 0.5;
+    page.traits ??= new Uint16Array(pageOffsets);
+    page.traits[offset - page.startOffset] = traits;
+    if ((changed & Trait.parked) !== 0) this.#parked += (traits & Trait.parked) === 0 ? -1 : 1;
+    if ((changed & (Trait.undecided | Trait.ownTime)) !== 0) this.markDirty(pageOf(offset));
+  }
+
+  has(offset: number, trait: number): boolean {
+    return (this.traits(offset) & trait) !== 0;
+  }
+
+  setTrait(offset: number, trait: number, isSet: boolean): void {
+    this.setTraits(offset, isSet ? this.traits(offset) | trait : this.traits(offset) & ~trait);
+  }
+
+  /** Whether a record in the page of this offset has the trait. */
+  pageHas(offset: number, trait: number): boolean {
+    return this.#find(offset)?.traits?.some((traits) => (traits & trait) !== 0) === true;
+  }
+
+  priority(offset: number): number {
+    return (this.traits(offset) << 21) >> 29;
+  }
+
+  /** Whether a wait of the record ends at `time`. Otherwise its end is in the log. */
+  hasOwnTime(offset: number): boolean {
+    return this.deliveries(offset) > 0 || this.has(offset, Trait.ownTime);
+  }
+
+  /** The hash of the key; -1 if there is none. Only a group that limits keys has it. */
+  key(offset: number): number {
+    return (this.#find(offset)?.keys?.[offset % pageOffsets] ?? 0) - 1;
+  }
+
+  setKey(offset: number, key: number): void {
+    const page = this.#find(offset) as Page;
+    page.keys ??= this.#column();
+    page.keys[offset - page.startOffset] = key + 1;
   }
 
   /** See `KeyChains`. */
@@ -212,7 +289,16 @@ export class RecordTable {
   #create(index: number): Page {
     const startOffset = index * pageOffsets;
     const bytes = new Uint8Array(2 * pageOffsets);
-    const page: Page = { startOffset, bytes, used: 0, isDirty: false, times: undefined, links: undefined };
+    const page: Page = {
+      startOffset,
+      bytes,
+      used: 0,
+      isDirty: false,
+      times: undefined,
+      links: undefined,
+      keys: undefined,
+      traits: undefined,
+    };
     this.#pages.set(index, page);
     this.#sorted.splice(this.#placeOf(startOffset), 0, page);
     return page;
@@ -222,6 +308,7 @@ export class RecordTable {
     this.#pages.delete(pageOf(page.startOffset));
     this.#sorted.splice(this.#placeOf(page.startOffset), 1);
     this.#columns -= Number(page.times !== undefined) + Number(page.links !== undefined);
+    this.#columns -= Number(page.keys !== undefined) + 0.5 * Number(page.traits !== undefined);
     this.#timedPages -= Number(page.times !== undefined);
     this.#last = undefined;
   }

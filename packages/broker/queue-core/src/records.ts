@@ -1,10 +1,33 @@
+import { CustomIds } from './custom-ids.ts';
+import { History } from './history.ts';
 import { KeyChains } from './key-chains.ts';
+import { Limiter, type PartitionOf } from './limiter.ts';
 import { estimatedBytes, reasonBytesMax, recordsPerStepMax } from './limits.ts';
 import { PairHeap } from './pair-heap.ts';
-import { Flag, Phase, phaseMask, RecordTable } from './record-table.ts';
-import type { Backoff, Cause, QueueRules, QueueTotals } from './types.ts';
+import { ReadyRecords } from './ready-records.ts';
+import { Flag, Phase, phaseMask, RecordTable, Trait } from './record-table.ts';
+import type { Backoff, Cause, JobEvent, Moment, QueueRules, QueueTotals } from './types.ts';
+import { decoder } from './utf8.ts';
 
 const chainFlags = Flag.linked | Flag.blocked;
+const isWaiting = (state: number): boolean => (state & phaseMask) === Phase.waiting;
+
+/** For a failure without a reason of its worker. */
+const generalErrors: Readonly<Record<Cause['kind'], string>> = {
+  rejected: 'a worker has rejected the job',
+  failed: 'the attempt has failed',
+  unanswered: 'the worker did not answer: its lock expired, or its connection ended',
+};
+
+type EventDetails = Pick<JobEvent, 'kind'> & Partial<Pick<JobEvent, 'customId' | 'value' | 'error' | 'duplicateOf'>>;
+
+/** How a delivery has failed. */
+export interface Failure {
+  readonly cause: Cause;
+  readonly isSuspect: boolean;
+  /** Default: the back-off of the group. */
+  readonly delayMs?: number | undefined;
+}
 
 /**
  * The records of a queue and the changes of their phase. It keeps the table, the chains of the keys and the heaps in
@@ -13,30 +36,50 @@ const chainFlags = Flag.linked | Flag.blocked;
 export class Records {
   readonly table: RecordTable = new RecordTable();
   readonly chains: KeyChains = new KeyChains(this.table);
-  /** Records that may have their first delivery, by offset. */
-  readonly ready: PairHeap = new PairHeap();
-  /** The same for further deliveries. */
-  readonly retries: PairHeap = new PairHeap();
-  /** The same for suspects that have used half of their deliveries. They are delivered apart from the others. */
-  readonly suspects: PairHeap = new PairHeap();
+  readonly ready: ReadyRecords = new ReadyRecords(this.table);
+  readonly ids: CustomIds = new CustomIds();
+  readonly history: History = new History();
+  readonly limiter: Limiter;
   /** The causes of the dying records. */
   readonly causes: Map<number, Cause> = new Map();
-  readonly totals: QueueTotals = { accepted: 0, retried: 0, expired: 0, failed: 0, lost: 0, forgotten: 0 };
+  readonly totals: QueueTotals = {
+    accepted: 0,
+    retried: 0,
+    expired: 0,
+    failed: 0,
+    lost: 0,
+    forgotten: 0,
+    cancelled: 0,
+    duplicate: 0,
+  };
   rules: QueueRules;
+  /** The moment of the last input. */
+  now: Moment = { monotonicMs: 0, wallMs: 0 };
   readonly #waiting = new PairHeap();
   readonly #dead = new PairHeap();
   /** From 0 to below 1. */
   readonly #random: () => number;
   #causeBytes = 0;
+  /** Up to this size, `#waiting` keeps its outdated entries. */
+  #waitingSizeMin = recordsPerStepMax;
 
-  constructor(rules: QueueRules, random: () => number) {
+  constructor(rules: QueueRules, random: () => number, partition: PartitionOf) {
     this.rules = rules;
     this.#random = random;
+    this.limiter = new Limiter(this, partition);
   }
 
   get bytes(): number {
-    const heaps = this.ready.bytes + this.retries.bytes + this.suspects.bytes + this.#waiting.bytes + this.#dead.bytes;
-    return this.table.bytes + this.chains.bytes + heaps + this.#causeBytes;
+    const heaps = this.ready.bytes + this.#waiting.bytes + this.#dead.bytes;
+    return (
+      this.table.bytes +
+      this.chains.bytes +
+      heaps +
+      this.#causeBytes +
+      this.ids.bytes +
+      this.history.bytes +
+      this.limiter.bytes
+    );
   }
 
   /** The most that the dead records can need: each may have a page of its own. */
@@ -47,50 +90,70 @@ export class Records {
     );
   }
 
-  /** The wall time of the next change that needs no input. */
-  get nextDueMs(): number {
-    return Math.min(this.#waiting.firstRank, this.#dead.firstRank);
+  /** The time until the next change that needs no input. */
+  wakeInMs(now: Moment): number {
+    const { wallMs, expiryMs = wallMs } = now;
+    return Math.min(this.#waiting.firstRank - wallMs, this.#dead.firstRank - expiryMs, this.limiter.wakeInMs(now));
   }
 
-  isReady(offset: number): boolean {
-    return (this.table.state(offset) & (phaseMask | Flag.unread | Flag.blocked)) === Phase.available;
+  deliveriesMax(offset: number): number {
+    return this.table.traits(offset) & Trait.deliveriesMask || this.rules.deliveriesMax;
   }
 
   /** One obstacle of the record is gone. It gets ready if it has no other one. */
   offer(offset: number): void {
-    if (!this.isReady(offset)) return;
-    const isSuspect = (this.table.state(offset) & Flag.suspect) !== 0;
-    const deliveries = this.table.deliveries(offset);
-    const isApart = isSuspect && 2 * deliveries >= this.rules.deliveriesMax;
-    (isApart ? this.suspects : deliveries > 0 ? this.retries : this.ready).push(offset, offset);
+    if (!this.ready.isReady(offset)) return;
+    if (this.ids.mustWait(offset)) this.table.setTrait(offset, Trait.parked, true);
+    else this.ready.add(offset, this.deliveriesMax(offset));
   }
 
-  /** Drops the outdated entries at the top of a heap, and returns its first offset. */
-  first(heap: PairHeap): number {
-    while (heap.size > 0 && !this.isReady(heap.firstRank)) heap.pop();
-    return heap.firstRank;
+  unpark(offset: number): void {
+    if (!this.table.has(offset, Trait.parked)) return;
+    this.table.setTrait(offset, Trait.parked, false);
+    this.offer(offset);
   }
 
   wait(offset: number, untilMs: number): void {
     this.table.setPhase(offset, Phase.waiting);
-    if (this.table.deliveries(offset) > 0) this.table.setTime(offset, untilMs);
+    if (this.table.hasOwnTime(offset)) this.table.setTime(offset, untilMs);
     this.#waiting.push(untilMs, offset);
   }
 
-  /** Ends the waits that are over, and forgets dead records that are too old. */
-  advance(wallMs: number): void {
+  /** The record must be available. */
+  offerAfter(offset: number, waitMs: number): void {
+    if (waitMs > 0) this.wait(offset, Math.ceil(this.now.wallMs + waitMs));
+    else this.offer(offset);
+  }
+
+  /** Ends the waits and windows that are over, and forgets dead records that are too old. */
+  advance(): void {
     const { table } = this;
+    const { monotonicMs, wallMs, expiryMs = wallMs } = this.now;
     let left = recordsPerStepMax;
     for (; left > 0 && this.#waiting.firstRank <= wallMs; left -= 1) {
       const offset = this.#waiting.pop();
-      if (table.phase(offset) !== Phase.waiting) continue;
+      // A promoted record may be in a later back-off when its first time comes.
+      if (table.phase(offset) !== Phase.waiting || (table.hasOwnTime(offset) && table.time(offset) > wallMs)) continue;
       table.setPhase(offset, Phase.available);
       this.offer(offset);
     }
-    for (; left > 0 && this.#dead.firstRank <= wallMs; left -= 1) {
+    for (; left > 0 && this.#dead.firstRank <= expiryMs; left -= 1) {
       const offset = this.#dead.pop();
-      if (table.phase(offset) === Phase.dead && table.time(offset) <= wallMs) this.finish(offset);
+      if (table.phase(offset) === Phase.dead && table.time(offset) <= expiryMs) this.finish(offset);
     }
+    this.limiter.advance(monotonicMs);
+    // A cancelled record would keep its entry until its time, which may be a year ahead.
+    if (this.#waiting.size > this.#waitingSizeMin && this.#waiting.size > 4 * table.count(isWaiting)) {
+      this.#waiting.retain((offset) => table.phase(offset) === Phase.waiting);
+      this.#waitingSizeMin = this.#waiting.size + recordsPerStepMax;
+    }
+  }
+
+  /** Adds an event, if the group keeps them. The record must not have ended yet. */
+  addEvent(offset: number, details: EventDetails): void {
+    if (this.rules.resultsMs === 0) return;
+    const attempts = this.table.deliveries(offset);
+    this.history.add({ offset, attempts, customId: this.#idOf(offset), atMs: Math.floor(this.now.wallMs), ...details });
   }
 
   /** Forgets the oldest dead records before their time. */
@@ -106,34 +169,41 @@ export class Records {
   }
 
   finish(offset: number): void {
+    this.history.dropNote(offset);
     this.#end(offset, Phase.finished);
   }
 
   /** The log does not have the record any more. */
   lose(offset: number): void {
     this.totals.lost += 1;
+    this.#releaseId(offset, true);
     this.finish(offset);
   }
 
   /** A delivery has failed. The record comes again, unless that was its last delivery. */
-  retry(offset: number, how: { cause: Cause; isSuspect: boolean; backsOff: boolean }, wallMs: number): void {
+  retry(offset: number, how: Failure): void {
     const { table, rules } = this;
     const deliveries = table.deliveries(offset);
-    if (deliveries >= rules.deliveriesMax) {
+    if (deliveries >= this.deliveriesMax(offset)) {
       this.fail(offset, how.cause);
       return;
     }
     this.totals.retried += 1;
+    this.limiter.release(offset);
+    if (rules.readsOptions) this.history.note(offset, { error: errorOf(how.cause) });
     const flags = (table.state(offset) & (chainFlags | Flag.unread)) | (how.isSuspect ? Flag.suspect : 0);
     table.setState(offset, Phase.available | flags);
-    const waitMs = how.backsOff ? backoffMs(rules.backoff, deliveries, this.#random) : 0;
-    if (waitMs > 0) this.wait(offset, Math.ceil(wallMs + waitMs));
-    else this.offer(offset);
+    this.offerAfter(offset, how.delayMs ?? backoffMs(rules.backoff, deliveries, this.#random));
   }
 
   /** The record has failed for good. Its key stays blocked until the dead letter is written. */
   fail(offset: number, cause: Cause): void {
     this.totals.failed += 1;
+    const error = errorOf(cause);
+    this.addEvent(offset, { kind: 'failed', error });
+    if (this.rules.readsOptions) this.history.note(offset, { error, customId: this.#idOf(offset) });
+    this.limiter.release(offset);
+    this.#releaseId(offset, false);
     if (this.rules.hasDeadLetters) this.die(offset, cause);
     else this.finish(offset);
   }
@@ -151,7 +221,20 @@ export class Records {
     this.#dead.push(untilMs, offset);
   }
 
+  /** A dead record has its id only in its note. */
+  #idOf(offset: number): string {
+    return this.ids.idOf(offset) ?? this.history.noteOf(offset)?.customId ?? '';
+  }
+
+  #releaseId(offset: number, isLost: boolean): void {
+    const next = this.ids.remove(offset, isLost);
+    if (next !== undefined) this.unpark(next);
+  }
+
   #end(offset: number, phase: number): void {
+    this.table.setTrait(offset, Trait.parked, false);
+    this.limiter.release(offset);
+    this.#releaseId(offset, false);
     const state = this.table.state(offset);
     if ((state & phaseMask) === Phase.dying) {
       this.#causeBytes -= estimatedBytes.cause + (this.causes.get(offset)?.reason.length ?? 0);
@@ -172,6 +255,10 @@ export function causeOf(kind: Cause['kind'], reason?: Uint8Array): Cause {
   // The cut must not divide a character.
   while (length > 0 && ((reason[length] ?? 0) & 0xc0) === 0x80) length -= 1;
   return { kind, reason: Uint8Array.from(reason.subarray(0, length)) };
+}
+
+function errorOf({ kind, reason }: Cause): string {
+  return reason.length === 0 ? generalErrors[kind] : decoder.decode(reason);
 }
 
 function backoffMs({ type, firstMs, maxMs, jitter }: Backoff, deliveries: number, random: () => number): number {

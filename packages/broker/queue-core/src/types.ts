@@ -4,6 +4,8 @@
 export interface Moment {
   readonly monotonicMs: number;
   readonly wallMs: number;
+  /** The wall time by which dead records and results expire; -Infinity while the clock is in doubt. Default: `wallMs`. */
+  readonly expiryMs?: number;
 }
 
 /** The wait between two deliveries of a record. */
@@ -16,7 +18,13 @@ export interface Backoff {
   readonly jitter: number;
 }
 
-/** The configs of a group. `ordersByKey` and `readsDelays` are fixed for the life of a `Queue`. */
+/** At most `max` deliveries begin in a window. A `max` of 0 means no limit. */
+export interface Rate {
+  readonly max: number;
+  readonly windowMs: number;
+}
+
+/** The configs of a group. Some are fixed for the life of a `Queue`; see `needsLoad`. */
 export interface QueueRules {
   readonly lockMs: number;
   /** From 1 to 255. */
@@ -33,6 +41,15 @@ export interface QueueRules {
   readonly hasDeadLetters: boolean;
   /** How long a dead record can be redriven. */
   readonly deadMs: number;
+  /** Whether records may have `RecordOptions`. The log is then read to its end, and last errors are kept. */
+  readonly readsOptions: boolean;
+  /** For all partitions of the topic together. */
+  readonly rate: Rate;
+  readonly keyRate: Rate;
+  /** The number of records of one key that are held at once; 0 means no limit. */
+  readonly keyConcurrency: number;
+  /** How long events and results are kept; with 0 there are none. */
+  readonly resultsMs: number;
 }
 
 /** The memory of all queues of a node. They change the numbers. */
@@ -41,6 +58,8 @@ export interface QueueMemory {
   usedBytes: number;
   /** The part of it that dead records may need. */
   deadBytes: number;
+  /** The part of it for last errors, events and results. */
+  historyBytes: number;
 }
 
 /** A connection or stream that holds records. The shell assigns the number. */
@@ -60,9 +79,10 @@ export interface AcquiredRange {
  * - `release`: the delivery failed, maybe because of another record that came with this one
  * - `retry`: the delivery failed because of this record
  * - `putBack`: the holder has not begun, so the delivery does not count
+ * - `postpone`: the holder has begun and asks for a later delivery; this one does not count
  * - `gap`: the offset has no record
  */
-export type Verdict = 'accept' | 'release' | 'retry' | 'reject' | 'renew' | 'putBack' | 'gap';
+export type Verdict = 'accept' | 'release' | 'retry' | 'reject' | 'renew' | 'putBack' | 'postpone' | 'gap';
 
 export interface Acknowledgement {
   readonly startOffset: number;
@@ -72,6 +92,10 @@ export interface Acknowledgement {
   readonly deliveries?: number | undefined;
   /** For the dead letter, in UTF-8. */
   readonly reason?: Uint8Array | undefined;
+  /** With `retry` and `postpone`: the wait until the next delivery, in place of the group's back-off. */
+  readonly delayMs?: number | undefined;
+  /** With `accept` the result, and with `renew` the progress. An acceptance with a `reason` says why it has no result. */
+  readonly value?: string | undefined;
 }
 
 /** Why a record has failed for good. The index is stored. */
@@ -101,7 +125,19 @@ export interface WantedRead {
   readonly length: number;
 }
 
-/** Successive records of the log. A record with a key is a run of its own. */
+/** The options in the headers of one record. */
+export interface RecordOptions {
+  /** From -2 to 2. Higher ones are delivered first. */
+  readonly priority?: number | undefined;
+  /** From 1 to 255, in place of the group's. */
+  readonly deliveriesMax?: number | undefined;
+  /** The record is a duplicate if an unfinished one has this id. */
+  readonly customId?: string | undefined;
+  /** If the record with that id is held, this one is kept, and replaces an earlier one that was kept so. */
+  readonly keepsOneMore?: boolean | undefined;
+}
+
+/** Successive records of the log. A record with a key or options is a run of its own. */
 export interface RecordRun {
   readonly startOffset: number;
   readonly endOffset: number;
@@ -109,6 +145,7 @@ export interface RecordRun {
   readonly key?: number | undefined;
   /** No delivery before this wall time. */
   readonly dueMs?: number | undefined;
+  readonly options?: RecordOptions | undefined;
 }
 
 /** The result of a read. Offsets below `endOffset` that are in no run have no record for this group. */
@@ -145,7 +182,7 @@ export interface QueueCounts {
   readonly held: number;
   /** Waiting for their time, or for the end of a back-off. */
   readonly delayed: number;
-  /** Waiting for an earlier record of their key. */
+  /** Waiting for an earlier record with their key or id, or for a limit of their key. */
   readonly blocked: number;
   /** Waiting for their dead letter. */
   readonly dying: number;
@@ -162,4 +199,62 @@ export interface QueueTotals {
   lost: number;
   /** Dead records that cannot be redriven for their whole time, because the memory was used up. */
   forgotten: number;
+  cancelled: number;
+  duplicate: number;
+}
+
+/** The states of the records that a queue still has. */
+export const listedStates = ['ready', 'active', 'delayed', 'blocked', 'dying', 'dead'] as const;
+export type ListedState = (typeof listedStates)[number];
+
+/** How a record has ended. */
+export type JobOutcome = 'completed' | 'failed' | 'cancelled' | 'duplicate';
+
+/** The end or the progress of a record. Absent texts are empty. */
+export interface JobEvent {
+  /** Ascending, with gaps. */
+  readonly sequence: number;
+  /** An `expired` one only keeps its sequence from being used again. */
+  readonly kind: JobOutcome | 'progress' | 'expired';
+  readonly offset: number;
+  readonly customId: string;
+  readonly attempts: number;
+  readonly atMs: number;
+  /** The result or the progress. */
+  readonly value: string;
+  readonly error: string;
+  /** The record that runs in place of a duplicate; otherwise -1. */
+  readonly duplicateOf: number;
+}
+
+/** Why a record is not delivered now. `proto/ottla/v1/jobs.proto` explains each. */
+export type WaitReason =
+  | 'worker'
+  | 'time'
+  | 'backoff'
+  | 'key'
+  | 'customId'
+  | 'keyConcurrency'
+  | 'keyRate'
+  | 'rate'
+  | 'resume'
+  | 'locks'
+  | 'deadLetters'
+  | 'memory'
+  | 'read'
+  | 'transaction';
+
+export interface JobStatus {
+  readonly offset: number;
+  /** `finished`: it is not known how. */
+  readonly state: ListedState | JobOutcome | 'finished';
+  readonly waitsFor?: WaitReason | undefined;
+  /** The wall time at which the wait, the lock or the time for a redrive ends. A first delay has none, because it is in the log. */
+  readonly untilMs?: number | undefined;
+  readonly attempts: number;
+  readonly error?: string | undefined;
+  readonly progress?: string | undefined;
+  readonly result?: string | undefined;
+  readonly finishedMs?: number | undefined;
+  readonly duplicateOf?: number | undefined;
 }

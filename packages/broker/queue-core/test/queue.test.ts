@@ -166,13 +166,17 @@ describe('stored state', () => {
     expect(rig.queue.deadLetterIntents(10)).toEqual([{ offset: 0, deliveries: 1, cause }]);
   });
 
-  it.each([[[2, 0, 1, 1, 0]], [[0, 0, 1]], [[0, 255, 1, 2, 1, 0]], [[0, 0, 1, 7, 0]], [[0, 0, 1, 4, 1, 0, 9]]])(
-    'the page %j is refused',
-    (bytes) => {
-      const rig = new Rig();
-      expect(rig.queue.restore([{ index: 0, bytes: Uint8Array.from(bytes) }], rig.now)).toBe(false);
-    },
-  );
+  it.each([
+    [[8, 0, 1, 1, 0]],
+    [[2, 0, 1, 1, 0]],
+    [[0, 0, 1]],
+    [[0, 255, 1, 2, 1, 0]],
+    [[0, 0, 1, 7, 0]],
+    [[0, 0, 1, 4, 1, 0, 9]],
+  ])('the page %j is refused', (bytes) => {
+    const rig = new Rig();
+    expect(rig.queue.restore([{ index: 0, bytes: Uint8Array.from(bytes) }], rig.now)).toBe(false);
+  });
 });
 
 describe('order by key', () => {

@@ -5,6 +5,7 @@ import {
   Queue,
   type QueueRules,
   type QueueWrite,
+  type RecordOptions,
   type Verdict,
 } from '../src/index.ts';
 
@@ -19,11 +20,17 @@ export const plainRules: QueueRules = {
   isPaused: false,
   hasDeadLetters: false,
   deadMs: 1_000_000,
+  readsOptions: false,
+  rate: { max: 0, windowMs: 1_000 },
+  keyRate: { max: 0, windowMs: 1_000 },
+  keyConcurrency: 0,
+  resultsMs: 0,
 };
 
 export interface LoggedRecord {
   readonly key?: number | undefined;
   readonly dueMs?: number | undefined;
+  readonly options?: RecordOptions | undefined;
 }
 
 export const offsetsOf = (ranges: readonly AcquiredRange[]): number[] =>
@@ -35,9 +42,13 @@ export class Rig {
   /** By offset; undefined where the log has no record. */
   readonly log: (LoggedRecord | undefined)[] = [];
   readonly pages = new Map<number, Uint8Array>();
-  readonly memory = { bytesMax: Infinity, usedBytes: 0, deadBytes: 0 };
+  readonly memory = { bytesMax: Infinity, usedBytes: 0, deadBytes: 0, historyBytes: 0 };
   storedOffset = 0;
   nowMs = 0;
+  /** The wall clock minus the monotonic one. */
+  skewMs = 0;
+  isClockInDoubt = false;
+  partition = { index: 0, count: 1 };
   readOffsets = 100;
   offsetsRead = 0;
   random = (): number => 0.5;
@@ -48,7 +59,8 @@ export class Rig {
   }
 
   get now(): Moment {
-    return { monotonicMs: this.nowMs, wallMs: this.nowMs };
+    const wallMs = this.nowMs + this.skewMs;
+    return { monotonicMs: this.nowMs, wallMs, expiryMs: this.isClockInDoubt ? -Infinity : wallMs };
   }
 
   append(count: number, record: LoggedRecord = {}): void {
@@ -101,11 +113,16 @@ export class Rig {
   failOver(): void {
     this.queue.close();
     this.queue = this.#create(this.queue.rules);
-    const pages = [...this.pages].map(([index, bytes]) => ({ index, bytes }));
+    const pages = [...this.pages].sort(([one], [other]) => one - other).map(([index, bytes]) => ({ index, bytes }));
     if (!this.queue.restore(pages, this.now)) throw new Error('a stored page cannot be read');
   }
 
   #create(rules: QueueRules): Queue {
-    return new Queue(this.storedOffset, { rules, memory: this.memory, random: () => this.random() });
+    return new Queue(this.storedOffset, {
+      rules,
+      memory: this.memory,
+      random: () => this.random(),
+      partition: () => this.partition,
+    });
   }
 }

@@ -160,6 +160,14 @@ export const queuesMeasuredMax = 5_000;
 export const queuesMeasuredPerTurnMax = 32;
 /** Milliseconds by which a record can be delayed. A later time in its header is lowered, and logged. */
 export const delayMsMax: number = 366 * 86_400_000;
+/** Bytes of a job's own id. A longer one is ignored, with a warning in the log; `ottla/queue` refuses it. */
+export const customIdBytesMax = 256;
+/** Characters of the JSON of a job's result or progress. Above: the job completes without its result, and `progress` throws. */
+export const jobValueCharsMax = 65_536;
+/** Jobs in one response of a listing, and the bytes of each one's value in it. The next call continues. */
+export const listedJobs = { countMax: 200, valueBytesMax: 1_024 } as const;
+/** The estimated size at which a response takes no further job or event. The next call continues. */
+export const jobResponseBytesMax: number = 1024 * 1024;
 /** Dead letters that a queue writes at once. */
 export const deadLettersAtOnceMax = 500;
 /** Bytes of a batch of dead letters, if the topic allows as many. A letter that is larger alone gets only the cause. */
@@ -179,6 +187,8 @@ export const scheduleIntervalMsMin = 1_000;
 export const scheduleRetryMs = 500;
 /** Years in which a cron expression must have a run. A fifth Monday in February can take 40. Above: INVALID_REQUEST. */
 export const cronSearchYearsMax = 41;
+/** Milliseconds that the clock may go back without a repeated run. After a larger step, a schedule continues from the new time. */
+export const scheduleClockStepMsMax: number = 3 * 3_600_000;
 /** Missed runs of a cron expression that are counted. The record of the next run states at most this number. */
 export const missedRunsCountedMax = 100;
 /** Moves of one proposal that a node recognises when a client of version 0.3.0 submits them. Further ones count as placed by hand. */

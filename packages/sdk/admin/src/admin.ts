@@ -130,7 +130,7 @@ export class Admin {
     this.balancer = new BalancerAdmin(call, this.#configs);
     this.acls = new AclAdmin(call);
     this.nodes = new NodeAdmin(this.#connection);
-    this.queues = new QueueAdmin(call, this.#configs);
+    this.queues = new QueueAdmin(call, this.#configs, { connection: this.#connection, metadata, leaders });
     this.schedules = new ScheduleAdmin(call);
     this.storage = new StorageAdmin(call, this.#connection.platform.timers);
     this.#quotas = new QuotaAdmin(call, adminService);

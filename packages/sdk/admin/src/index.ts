@@ -8,6 +8,19 @@ export type { Finding } from './doctor/finding.ts';
 export { isTransient } from './error-kinds.ts';
 export * from './group-types.ts';
 export type { History } from './history.ts';
+export type { JobAdmin } from './job-admin.ts';
+export {
+  type JobDescription,
+  type JobEvent,
+  type JobEventPage,
+  type JobPage,
+  type JobState,
+  type JobStatus,
+  jobWaitReasons,
+  type ListedJobState,
+  type ListJobsOptions,
+  listedJobStates,
+} from './job-types.ts';
 export * from './moves/move-types.ts';
 export type { ReplicaMoves } from './moves/replica-moves.ts';
 export { MovesStalledError, type StalledMoves } from './moves/stalled-moves.ts';

@@ -66,3 +66,7 @@ export const restoreProblemMsMax = 60_000;
 
 /** How long `storage.restoreTopic` waits for a node to learn of the new topic. Then the topic counts as deleted. */
 export const restoreUnseenMsMax = 10_000;
+/** Jobs in one page of a listing. Above: `InvalidOptionError`. */
+export const listedJobsMax = 1_000;
+/** Milliseconds that a node may wait in a call about jobs. They are added to the timeout of the request. */
+export const jobCallWaitMs = 2_000;

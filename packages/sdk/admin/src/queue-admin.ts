@@ -3,16 +3,17 @@ import { InvalidOptionError, RequestFailedError, shown, textArgument } from '@ot
 import { queuesService, type QueueDescription as WireQueue } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import type { ConfigAdmin } from './config-admin.ts';
+import { JobAdmin, type LeaderAccess, positionOf } from './job-admin.ts';
 
 /** The unfinished and dead records of a queue, or of one partition. */
 export interface QueueCounts {
-  /** Waiting for a worker. A long backlog counts as ready, because its keys and delays are not read yet. */
+  /** Waiting for a worker. Records that the leader has not read yet count as ready. */
   readonly ready: number;
   /** Held by workers. */
   readonly active: number;
   /** Waiting for their time, or for the end of a back-off. */
   readonly delayed: number;
-  /** Waiting for an earlier record with their key. */
+  /** Waiting for an earlier record with their key or id, or for a limit of their key. */
   readonly blocked: number;
   /** Offsets from the first record of an open transaction on. They wait for its end, and are in no other count. */
   readonly uncommitted: number;
@@ -53,10 +54,17 @@ export interface QueueDescription extends QueueCounts {
 export class QueueAdmin {
   readonly #call: Call;
   readonly #configs: ConfigAdmin;
+  readonly #leaders: LeaderAccess;
 
-  constructor(call: Call, configs: ConfigAdmin) {
+  constructor(call: Call, configs: ConfigAdmin, leaders: LeaderAccess) {
+    this.#leaders = leaders;
     this.#call = call;
     this.#configs = configs;
+  }
+
+  /** The single jobs of a queue: look them up, list, cancel and promote them. */
+  jobs(group: string, topic: string): JobAdmin {
+    return new JobAdmin(this.#leaders, group, topic);
   }
 
   /** All queues that the user may see, by group and topic. */
@@ -98,12 +106,11 @@ export class QueueAdmin {
 
   /** Gives the dead records to this group again, or only the one with an id such as "0-42". Resolves with their number. */
   async redrive(group: string, topic: string, jobId?: string): Promise<number> {
-    const [, partition, offset] = /^(\d{1,9})-(\d{1,15})$/.exec(jobId ?? '') ?? [];
-    if (jobId !== undefined && offset === undefined)
+    const one = jobId === undefined ? {} : positionOf(jobId);
+    if (one === undefined)
       throw new InvalidOptionError(
         `the id of the job is ${shown(jobId)}; it must be partition and offset, such as 0-42`,
       );
-    const one = offset === undefined ? {} : { partition: Number(partition), offset: Number(offset) };
     const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic), ...one };
     return (await this.#call(queuesService.redrive, request, `redrive queue ${group}`)).records;
   }

@@ -1,6 +1,14 @@
 /** The schedules part of the admin client. */
-import { InvalidOptionError, integerOption, isBytes, objectArgument, shown, textArgument } from '@ottla/client-core';
-import { schedulesService } from '@ottla/rpc';
+import {
+  flagOption,
+  InvalidOptionError,
+  integerOption,
+  isBytes,
+  objectArgument,
+  shown,
+  textArgument,
+} from '@ottla/client-core';
+import { jobsService, type ScheduleOptions, schedulesService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 
 /** A record that the cluster writes at planned times. It needs either `cron` or `everyMs`. */
@@ -19,6 +27,10 @@ export interface NewSchedule {
   readonly key?: string | Uint8Array | undefined;
   /** The value of each record; JSON for workers of `ottla/queue`. */
   readonly value?: string | Uint8Array | undefined;
+  /** Further headers of each record, as text. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** Whether a queue drops a run as a duplicate while an earlier one is unfinished. Default: false. */
+  readonly skipIfUnfinished?: boolean | undefined;
 }
 
 export interface ScheduleDescription extends NewSchedule {
@@ -58,7 +70,10 @@ export class ScheduleAdmin {
       everyMs: everyMs === undefined ? 0 : integerOption('everyMs', everyMs, 1_000, 2 ** 40),
       key: bytesOf('key', key),
       value: bytesOf('value', value),
+      options: optionsOf(given),
     };
+    // A node of an earlier version would ignore the options.
+    if (schedule.options !== undefined) await this.#call(jobsService.checkJobOptions, {}, `set schedule ${name}`);
     return new Date((await this.#call(schedulesService.putSchedule, { schedule }, `set schedule ${name}`)).nextRunMs);
   }
 
@@ -76,9 +91,32 @@ export class ScheduleAdmin {
       const { cron, timeZone, everyMs, key, value } = schedule;
       const times = cron === '' ? { everyMs } : { cron, timeZone: timeZone || 'UTC' };
       const runs = { nextRun: new Date(nextRunMs), lastRun: lastRunMs < 0 ? undefined : new Date(lastRunMs) };
-      return [{ topic: schedule.topic, name: schedule.name, ...times, key, value, ...runs }];
+      return [
+        {
+          topic: schedule.topic,
+          name: schedule.name,
+          ...times,
+          key,
+          value,
+          ...describedOptions(schedule.options),
+          ...runs,
+        },
+      ];
     });
   }
+}
+
+function optionsOf({ headers: texts = {}, skipIfUnfinished = false }: NewSchedule): ScheduleOptions | undefined {
+  const headers = Object.entries(texts).map(([key, text]) => ({ key, value: bytesOf(`header ${key}`, text) }));
+  return flagOption('skipIfUnfinished', skipIfUnfinished) || headers.length > 0
+    ? { headers, skipIfUnfinished }
+    : undefined;
+}
+
+function describedOptions(options: ScheduleOptions | undefined): Pick<NewSchedule, 'headers' | 'skipIfUnfinished'> {
+  if (options === undefined) return {};
+  const headers = Object.fromEntries(options.headers.map(({ key, value }) => [key, new TextDecoder().decode(value)]));
+  return { headers, skipIfUnfinished: options.skipIfUnfinished };
 }
 
 function bytesOf(name: string, value: unknown): Uint8Array | undefined {

@@ -11,7 +11,9 @@ import {
 } from '@ottla/record-batch';
 import type { WorkDelivery, WorkResponse } from '@ottla/rpc';
 import type { Job } from './job.ts';
+import { jobHeaders, numberIn, priorityRankOf } from './job-headers.ts';
 
+const ignore = (): void => undefined;
 const decoder = new TextDecoder();
 
 /** An attempt that this worker holds. Its handler gets it as the `Job`. */
@@ -26,6 +28,10 @@ export class HeldJob implements Job<unknown, unknown> {
   };
 
   readonly id: string;
+  readonly customId: string | undefined;
+  readonly name: string | undefined;
+  /** Set by the worker when the handler begins. */
+  progress: Job['progress'] = ignore;
   data: unknown;
   key: unknown;
   readonly partition: number;
@@ -38,14 +44,18 @@ export class HeldJob implements Job<unknown, unknown> {
   #controller: AbortController | undefined;
   readonly #lock: JobLock;
 
-  constructor(place: { partition: number; offset: number; attempt: number; attemptsMax: number }, lock: JobLock) {
+  constructor(place: { partition: number; offset: number; attempt: number }, lock: JobLock) {
     this.partition = place.partition;
     this.offset = place.offset;
     this.attempt = place.attempt;
-    this.isLastAttempt = place.attempt >= place.attemptsMax;
     this.id = `${place.partition}-${place.offset}`;
     this.timestamp = lock.record?.timestampMs ?? -1;
     this.headers = textsOf(lock.record?.headers ?? []);
+    this.customId = this.headers[jobHeaders.customId];
+    this.name = this.headers[jobHeaders.name] ?? this.headers['ottla-schedule'];
+    this.isLastAttempt =
+      place.attempt >=
+      (numberIn(lock.group.readsOptions ? this.options : {}, jobHeaders.attempts, 255) ?? lock.group.attemptsMax);
     this.#lock = lock;
     Object.defineProperty(this, 'signal', HeldJob.#signalProperty);
   }
@@ -53,6 +63,16 @@ export class HeldJob implements Job<unknown, unknown> {
   /** For the worker. It is no own property, so that a job can be logged and compared. */
   get lock(): JobLock {
     return this.#lock;
+  }
+
+  /** The headers whose options apply. Those of a dead letter are the options of its job. */
+  get options(): Readonly<Record<string, string>> {
+    return '__dlq.errors.topic' in this.headers ? {} : this.headers;
+  }
+
+  /** Jobs with a lower one begin first. */
+  get rank(): number {
+    return priorityRankOf(this.options);
   }
 
   abort(reason: Error): void {
@@ -73,6 +93,10 @@ export interface JobLock {
   /** Why its batch is unreadable. */
   readonly fault: string | undefined;
   readonly receivedMs: number;
+  /** The rules at the time of the delivery. */
+  readonly group: Pick<WorkResponse, 'attemptsMax' | 'readsOptions' | 'keepsResults'>;
+  /** The JSON of the last progress. Earlier ones are not sent any more. */
+  progress?: string;
   lockMs: number;
   /** On the monotonic clock, and a little before the end of the lock on the node. */
   untilMs: number;
@@ -89,7 +113,7 @@ export function lockEndMs(fromMs: number, lockMs: number): number {
 
 /** One job for each acquired offset. */
 export function jobsOf(
-  { lockMs, attemptsMax }: WorkResponse,
+  { lockMs, attemptsMax, readsOptions, keepsResults }: WorkResponse,
   delivery: WorkDelivery,
   lockedAtMs: number,
   platform: ClientPlatform,
@@ -97,13 +121,14 @@ export function jobsOf(
   const { partition, batches, ranges } = delivery;
   const receivedMs = platform.clock.monotonicMs();
   const untilMs = lockEndMs(lockedAtMs, lockMs);
+  const group = { attemptsMax, readsOptions, keepsResults };
   const jobs: HeldJob[] = [];
   let place = 0;
   let next = ranges[0]?.startOffset ?? Infinity;
   const add = (record: BatchRecord | undefined, fault?: string): void => {
     const { attempt = 0, endOffset = 0 } = ranges[place] ?? {};
-    const lock: JobLock = { record, fault, receivedMs, lockMs, untilMs, renewal: 'none', isOver: false };
-    jobs.push(new HeldJob({ partition, offset: next, attempt, attemptsMax }, lock));
+    const lock: JobLock = { record, fault, receivedMs, group, lockMs, untilMs, renewal: 'none', isOver: false };
+    jobs.push(new HeldJob({ partition, offset: next, attempt }, lock));
     next = next + 1 < endOffset ? next + 1 : (ranges[++place]?.startOffset ?? Infinity);
   };
   forEachBatch(batches, (at) => {

@@ -1,4 +1,5 @@
 /** The key and the data of a job as the bytes of a record, and back. */
+import type { JobDescription, JobStatus } from '@ottla/admin';
 import { type Deserializer, InvalidOptionError, SerializationError, type Serializer } from '@ottla/client-core';
 import type { ProducerRecord } from '@ottla/producer';
 import type { BatchRecord } from '@ottla/record-batch';
@@ -10,6 +11,14 @@ export interface QueueTopic<Data, Key, Received, ReceivedKey> {
   readonly name: string;
   readonly key: Serializer<Key> & Deserializer<ReceivedKey>;
   readonly value: Serializer<Data> & Deserializer<Received>;
+}
+
+/** A job with its state. */
+export interface JobInfo<Data = unknown, Key = string | null> extends JobStatus {
+  /** Undefined if the topic does not have the record any more, or if it cannot be deserialized. */
+  readonly data: Data | undefined;
+  /** Undefined in the same cases. */
+  readonly key: Key | undefined;
 }
 
 export type AnyTopic = QueueTopic<unknown, unknown, unknown, unknown>;
@@ -70,5 +79,19 @@ export function deserialize(topic: AnyTopic, part: 'key' | 'value', record: Cont
       : reader.deserializeWith(record[part], topic.name, { part, headers: record.headers });
   } catch (cause) {
     throw new RejectJobError(`the job cannot be deserialized: ${reasonOf(cause)}`, { cause });
+  }
+}
+
+export async function decodeJob(
+  topic: AnyTopic,
+  { record, ...status }: JobDescription,
+): Promise<JobInfo<unknown, unknown>> {
+  if (record === undefined) return { ...status, key: undefined, data: undefined };
+  await loadSchemas(topic, record);
+  try {
+    return { ...status, key: deserialize(topic, 'key', record), data: deserialize(topic, 'value', record) };
+  } catch (error) {
+    // Such a job is dead for that reason, and must not keep the dead ones from being listed.
+    return { ...status, error: status.error ?? reasonOf(error), key: undefined, data: undefined };
   }
 }

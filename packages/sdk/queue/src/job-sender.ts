@@ -1,4 +1,4 @@
-import type { Timer } from '@ottla/base';
+import { partitionOfKey, type Timer } from '@ottla/base';
 import {
   type ClientOptions,
   type ClientPlatform,
@@ -9,8 +9,9 @@ import {
 } from '@ottla/client-core';
 import { Producer } from '@ottla/producer';
 import { type AnyTopic, encodeJob, type JobRecord } from './job-codec.ts';
-import { stalledAddMs } from './limits.ts';
-import { dueMsOf, headersOf, type NewJob } from './options.ts';
+import { headersOf, needsJobOptions } from './job-headers.ts';
+import { partitionCountAgeMsMax, stalledAddMs } from './limits.ts';
+import { dueMsOf, type NewJob } from './options.ts';
 import type { SetUp } from './set-up.ts';
 import { within } from './within.ts';
 
@@ -22,12 +23,21 @@ interface SenderParts {
   readonly timeoutMs: number;
 }
 
+interface Prepared {
+  /** The time for which the topic keeps a job. */
+  readonly retentionMs: number;
+  /** The number of partitions, once a job has had options. A failure concerns only such jobs. */
+  readonly partitions?: PromiseSettledResult<number>;
+}
+
 /** Turns jobs into records, and sends them once their topic exists. */
 export class JobSender {
   readonly #parts: SenderParts;
   #producer: Producer | undefined;
-  /** Resolves with the time for which the topic keeps a job. */
-  #prepared: Promise<number> | undefined;
+  /** Each call waits for this promise, and a later one follows the earlier one. That keeps the order of the calls. */
+  #prepared: Promise<Prepared> | undefined;
+  /** When `partitions` of `#prepared` was requested; Infinity until it has its result. */
+  #partitionsAskedMs = -Infinity;
   /** False until serializers have loaded their schemas. */
   #canSerialize: boolean;
   /** The number of calls without a result. `#stallTimer` runs while it is above 0. */
@@ -66,20 +76,27 @@ export class JobSender {
     const checked = jobs.map((job) => {
       const dueMs = dueMsOf(job, nowMs);
       delayMs = Math.max(delayMs, (dueMs ?? nowMs) - nowMs);
-      return { job, headers: headersOf(job, dueMs) };
+      return { job, customId: job.customId, headers: headersOf(job, dueMs) };
     });
     const encode = (): JobRecord[] => checked.map(({ job, headers }) => encodeJob(topic, job, headers, nowMs));
     // The caller may change its objects as soon as this call returns.
     const records = this.#canSerialize ? encode() : undefined;
     this.#prepared ??= this.#prepare();
+    const hasOptions = jobs.some(needsJobOptions);
+    if (hasOptions) this.#prepared = this.#withPartitions(this.#prepared);
     const prepared = this.#prepared;
     this.#pending += 1;
     if (this.#pending === 1) this.#watchForStall();
     let producer: Producer | undefined;
     try {
-      const retentionMs = await prepared;
+      const { retentionMs, partitions } = await prepared;
       if (delayMs > 0) checkDelay(topic.name, delayMs, retentionMs);
-      const writing = write(records ?? encode());
+      let placed = records ?? encode();
+      if (hasOptions && partitions !== undefined) {
+        if (partitions.status === 'rejected') throw partitions.reason;
+        placed = placed.map((record, index) => placeById(record, checked[index]?.customId, partitions.value));
+      }
+      const writing = write(placed);
       producer = this.#producer;
       return await writing;
     } catch (error) {
@@ -106,12 +123,25 @@ export class JobSender {
     await (this.#pending > 0 ? this.producer : this.#producer)?.close(0);
   }
 
-  async #prepare(): Promise<number> {
+  async #prepare(): Promise<Prepared> {
+    this.#partitionsAskedMs = -Infinity;
     const { name, key, value } = this.#parts.topic;
     const retentionMs = await this.#parts.setUp.forAdding();
     await Promise.all([key.loadToSerialize?.(name, 'key'), value.loadToSerialize?.(name, 'value')]);
     this.#canSerialize = true;
-    return retentionMs;
+    return { retentionMs };
+  }
+
+  #withPartitions(prepared: Promise<Prepared>): Promise<Prepared> {
+    const nowMs = this.#parts.platform.clock.monotonicMs();
+    // During an outage, one request must not queue behind another one, each with the whole timeout.
+    if (nowMs - this.#partitionsAskedMs < partitionCountAgeMsMax) return prepared;
+    this.#partitionsAskedMs = Infinity;
+    return prepared.then(async ({ retentionMs }) => {
+      const [partitions] = await Promise.allSettled([this.#parts.setUp.forOptions()]);
+      if (this.#partitionsAskedMs === Infinity) this.#partitionsAskedMs = nowMs;
+      return { retentionMs, partitions };
+    });
   }
 
   #watchForStall(): void {
@@ -135,6 +165,12 @@ export class JobSender {
     }
     if (this.#pending > 0) this.#watchForStall();
   }
+}
+
+/** Each partition finds its own duplicates, so jobs with one id must meet there. */
+function placeById(record: JobRecord, customId: string | undefined, partitions: number): JobRecord {
+  if (customId === undefined || record.key !== null) return record;
+  return { ...record, partition: partitionOfKey(Buffer.from(customId), partitions) };
 }
 
 function topicDeleted(topic: string): Error {

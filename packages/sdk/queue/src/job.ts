@@ -1,7 +1,14 @@
+import { type Duration, msOf } from './duration.ts';
+import { delayMsMax } from './limits.ts';
+
 /** One attempt at a job, as its handler sees it. */
 export interface Job<Data = unknown, Key = string | null> {
   /** Partition and offset, such as "0-42". It is the same in all attempts, and unique only within this topic. */
   readonly id: string;
+  /** The option of `add`. */
+  readonly customId?: string | undefined;
+  /** The option of `add`, or the name of the job's schedule. */
+  readonly name?: string | undefined;
   /** What was added. */
   readonly data: Data;
   /** Null for a job without a key. */
@@ -10,7 +17,7 @@ export interface Job<Data = unknown, Key = string | null> {
   readonly attempt: number;
   /** If this attempt fails, the job fails for good. */
   readonly isLastAttempt: boolean;
-  /** Aborted when the job may be given to another worker: its lock is lost, or `close` has stopped waiting. */
+  /** Aborted when the job may be given to another worker: its lock is lost, its time limit is over, or `close` has stopped waiting. */
   readonly signal: AbortSignal;
   /** The last value of each header, as text. */
   readonly headers: Readonly<Record<string, string>>;
@@ -20,12 +27,37 @@ export interface Job<Data = unknown, Key = string | null> {
   readonly partition: number;
   /** The offset of the job's record. */
   readonly offset: number;
+  /** Reports any JSON value to `getJob` and `listen`. Of several calls in one turn of the event loop, the last one counts. */
+  readonly progress: (value: unknown) => void;
 }
 
-/** Returning accepts the job. Throwing fails the attempt; a `RejectJobError` fails the job for good. */
+/** Returning completes the job, with the value as its result. Throwing fails the attempt; a `RejectJobError` fails the job for good. */
 export type JobHandler<Data = unknown, Key = string | null> = (job: Job<Data, Key>) => unknown;
 
 /** Thrown by a handler if another attempt would not help. The message goes into the dead letter. */
 export class RejectJobError extends Error {
   override readonly name: string = 'RejectJobError';
+}
+
+/** Thrown by a handler to get the job again after a delay. That uses no attempt, and is no error for `onError`. */
+export class RetryLaterError extends Error {
+  override readonly name: string = 'RetryLaterError';
+  readonly delayMs: number;
+
+  constructor(delay: Duration) {
+    super('the handler asks to get the job again later');
+    this.delayMs = msOf('the delay of a RetryLaterError', delay, 0, delayMsMax);
+  }
+}
+
+/** `result` has no value for the job. */
+export class JobFailedError extends Error {
+  override readonly name: string = 'JobFailedError';
+  /** `completed`: the result was too large, or no JSON. `finished`: the queue does not know the outcome. `missing`: there is no such job. */
+  readonly state: 'failed' | 'cancelled' | 'completed' | 'finished' | 'missing';
+
+  constructor(state: JobFailedError['state'], message: string) {
+    super(message);
+    this.state = state;
+  }
 }

@@ -9,8 +9,8 @@ import {
 } from '@ottla/client-core';
 import { type WorkResponse, type WorkStart, WorkVerdict } from '@ottla/rpc';
 import { type HeldJob, jobsOf, lockEndMs } from './held-job.ts';
-import { confirmationMsMax, leaderCheckMs, lockCheckMs, outcomesPerMessageMax } from './limits.ts';
-import { type Outcome, WorkStream, type WorkStreamEvents } from './work-stream.ts';
+import { confirmationMsMax, leaderCheckMs, lockCheckMs, messageCharsMax, outcomesPerMessageMax } from './limits.ts';
+import { type Outcome, type OutcomeDetails, WorkStream, type WorkStreamEvents } from './work-stream.ts';
 
 /** The calls from the streams to their worker. */
 export interface WorkerEvents {
@@ -72,13 +72,15 @@ export class LeaderStreams implements WorkStreamEvents {
   }
 
   /** Equal outcomes of successive jobs are sent as one range. */
-  send(job: HeldJob, verdict: WorkVerdict, reason = ''): void {
+  send(job: HeldJob, verdict: WorkVerdict, details?: OutcomeDetails): void {
     const last = this.#unsent[this.#unsent.length - 1];
     const previous = last?.jobs[last.jobs.length - 1];
     const follows =
       previous?.offset === job.offset - 1 && previous.partition === job.partition && previous.attempt === job.attempt;
-    if (follows && last?.verdict === verdict && last.reason === reason && last.isAlone !== true) last.jobs.push(job);
-    else this.#unsent.push({ jobs: [job], verdict, reason });
+    const isEqual = last?.verdict === verdict && last.reason === details?.reason && last.delayMs === details?.delayMs;
+    if (follows && isEqual && (last.value ?? details?.value) === undefined && last.isAlone !== true)
+      last.jobs.push(job);
+    else this.#unsent.push({ ...details, jobs: [job], verdict });
     this.flushSoon();
   }
 
@@ -134,11 +136,21 @@ export class LeaderStreams implements WorkStreamEvents {
       // The node refuses a whole range if one of its locks has expired, so each job is sent again alone.
       if (jobs.length === 1) this.#reportLost(outcome);
       else for (const job of jobs) this.#unsent.push({ ...outcome, jobs: [job], isAlone: true });
-    } else if (verdict !== WorkVerdict.putBack) {
-      // If a job was put back, another worker may hold it with the same attempt. So that is never repeated.
-      this.#toRetry.push(outcome);
-      this.#refreshSoon();
-    }
+    } else if (code === ErrorCode.INVALID_REQUEST) {
+      if (verdict !== WorkVerdict.renew) this.#reportLost(outcome);
+    } else if (verdict === WorkVerdict.postpone && code !== ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
+      // It may be stored, and then a repetition would take the job from its next worker, which has the same attempt.
+      this.#reportLost(outcome);
+    } else this.#retryLater(outcome);
+  }
+
+  /** `putBack` is valid only on the stream of the delivery, and a job with an outcome needs no renewal. */
+  #retryLater(outcome: Outcome): void {
+    const { verdict, jobs } = outcome;
+    if (verdict === WorkVerdict.putBack || (verdict === WorkVerdict.renew && jobs.every(({ lock }) => lock.isOver)))
+      return;
+    this.#toRetry.push(outcome);
+    this.#refreshSoon();
   }
 
   ended(stream: WorkStream, error: RpcError | undefined): void {
@@ -236,18 +248,16 @@ export class LeaderStreams implements WorkStreamEvents {
     if (this.#state === 'closed') return;
     const byStream = new Map<WorkStream | undefined, Outcome[]>();
     const nowMs = this.#nowMs;
-    for (const outcome of this.#unsent.splice(0, outcomesPerMessageMax)) {
+    for (const outcome of this.#unsent.splice(0, countInMessage(this.#unsent))) {
       const { partition, lock } = outcome.jobs[0] as HeldJob;
       const stream = this.#streams.get(this.#leaders[partition] ?? -1);
       const ofStream = byStream.get(stream) ?? [];
       // A new leader keeps the lock for its whole time.
       if (nowMs > lock.untilMs + lock.lockMs || lock.receivedMs < this.#topicReplacedMs) this.#reportLost(outcome);
-      else if (outcome.verdict !== WorkVerdict.renew || outcome.jobs.some((job) => !job.lock.isOver))
-        ofStream.push(outcome);
+      else if (isNeeded(outcome)) ofStream.push(outcome);
       byStream.set(stream, ofStream);
     }
-    for (const outcome of byStream.get(undefined) ?? [])
-      this.outcomeSettled(outcome, undefined, { sentMs: nowMs, lockMs: 0 });
+    for (const outcome of byStream.get(undefined) ?? []) this.#retryLater(outcome);
     const credit = this.#events.credit();
     for (const stream of [...this.#streams.values()])
       stream.send(byStream.get(stream) ?? [], credit, this.#state !== 'open');
@@ -258,4 +268,19 @@ export class LeaderStreams implements WorkStreamEvents {
   #reportLost({ jobs, verdict }: Outcome): void {
     for (const job of jobs) this.#events.lost(job, verdict);
   }
+}
+
+function countInMessage(outcomes: readonly Outcome[]): number {
+  let count = 0;
+  for (let chars = 0; count < Math.min(outcomes.length, outcomesPerMessageMax) && chars < messageCharsMax; count += 1)
+    chars += (outcomes[count]?.value?.length ?? 0) + (outcomes[count]?.reason?.length ?? 0);
+  return count;
+}
+
+/** The last progress of a job is also sent if its handler has returned in the same turn. */
+function isNeeded({ verdict, jobs, value }: Outcome): boolean {
+  return (
+    verdict !== WorkVerdict.renew ||
+    jobs.some(({ lock }) => (value === undefined ? !lock.isOver : value === lock.progress))
+  );
 }

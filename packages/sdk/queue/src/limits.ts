@@ -30,3 +30,15 @@ export const reasonCharsMax = 1_000;
 export const closeMs = { handlers: 30_000, confirmations: 10_000, grace: 500 } as const;
 /** A lock is renewed when less than this share of it is left. */
 export const renewalShare = 0.6;
+/** Bytes of a job's `customId`. Above: `InvalidOptionError`. */
+export const customIdBytesMax = 256;
+/** Characters of the JSON of a result or progress. Above: the job completes without its result, and `progress` throws. */
+export const jobValueCharsMax = 65_536;
+/** Characters of results and errors at which a message takes no further outcome. */
+export const messageCharsMax = 200_000;
+/** Milliseconds of the time limit of an attempt, or of a wait for a result. Above: `InvalidOptionError`. */
+export const timeoutMsMax: number = 24 * 86_400_000;
+/** Milliseconds for which a queue relies on the number of its partitions, to place jobs by their id and to read events. */
+export const partitionCountAgeMsMax = 10_000;
+/** Milliseconds after which `result` looks its job up again. A drain, a reset and retention end jobs without an event. */
+export const resultCheckMs = 10_000;

@@ -1,5 +1,5 @@
 /** The options of queues, jobs and workers, and the configs of the group that follow from them. */
-import { parseTypedSetting } from '@ottla/base';
+
 import {
   type ClientOptions,
   clientOptionNames,
@@ -13,11 +13,21 @@ import {
   wordArgument,
 } from '@ottla/client-core';
 import type { Transaction } from '@ottla/producer';
+import { type Duration, msOf } from './duration.ts';
 import type { Job } from './job.ts';
-import { delayMsMax } from './limits.ts';
+import { activeJobsMax, delayMsMax } from './limits.ts';
 
-/** Milliseconds, or text with a unit such as '30s', '15m' or '7d'. */
-export type Duration = number | string;
+/** From the highest to the lowest. */
+export const priorities = ['urgent', 'high', 'normal', 'low', 'background'] as const;
+export type Priority = (typeof priorities)[number];
+
+/** At most `max` attempts begin in a window, on all workers together. */
+export interface RateLimit {
+  /** From 1. */
+  readonly max: number;
+  /** The length of a window, from 10 ms. */
+  readonly per: Duration;
+}
 
 /** The wait between the attempts of a job. */
 export interface Backoff {
@@ -49,9 +59,35 @@ export interface QueueOptions extends ClientOptions {
   readonly orderByKey?: boolean;
   /** The topic for jobs that have failed for good; false drops and counts them. Default: "dlq." and the group. */
   readonly deadLetterTopic?: string | false;
+  /** For the whole queue. Each partition gets an equal part. `false` removes it. Default: none. */
+  readonly rateLimit?: RateLimit | false;
+  /** The same for each key. Jobs with other keys pass those that wait. */
+  readonly keyRateLimit?: RateLimit | false;
+  /** How many jobs with one key run at once. Above 1, it turns `orderByKey` off. `false` removes it. */
+  readonly keyConcurrency?: number | false;
+  /** How long outcomes and results are kept, which `result` and `listen` need. Default: false. */
+  readonly keepResults?: Duration | false;
 }
 
-export interface AddOptions<Key = string> {
+/** The options of a job that a schedule can have too. */
+export interface JobOptions {
+  /** Tells a handler the kind of the job. */
+  readonly name?: string | undefined;
+  /** A job passes all ready ones of a lower priority, but never an earlier one with its key. Default: 'normal'. */
+  readonly priority?: Priority | undefined;
+  /** In place of the queue's. */
+  readonly attempts?: number | undefined;
+  /** In place of the queue's, as a whole. */
+  readonly backoff?: Backoff | undefined;
+  /** In place of the worker's. */
+  readonly timeout?: Duration | undefined;
+}
+
+export interface AddOptions<Key = string> extends JobOptions {
+  /** An id of your own. The job is dropped as a duplicate while another one with this id is unfinished. Give both the same key, or none. */
+  readonly customId?: string | undefined;
+  /** If the job with this `customId` is active, this one runs after it. Of several such jobs, the last one is kept. */
+  readonly keepOneMore?: boolean | undefined;
   /** Jobs with the same key run one at a time, in the order in which they were added. */
   readonly key?: Key | undefined;
   /** No attempt begins before this time has passed; up to a year. Later jobs with the same key wait too. */
@@ -72,12 +108,14 @@ export interface NewJob<Data = unknown, Key = string> extends Omit<AddOptions<Ke
 export interface WorkOptions<Data = unknown, Key = string | null> {
   /** How many handlers run at once. Default: 1. */
   readonly concurrency?: number;
+  /** After this time an attempt fails, and its signal is aborted. Default: no limit. */
+  readonly timeout?: Duration;
   /** Receives the error of each failed attempt with its job, and problems of the worker without one. Default: a warning in the log. */
   readonly onError?: (error: unknown, job: Job<Data, Key> | undefined) => unknown;
 }
 
 /** Either `cron` or `every`. */
-export interface ScheduleTimes<Key = string> {
+export interface ScheduleTimes<Key = string> extends JobOptions {
   /** Five fields, or six that begin with the seconds. */
   readonly cron?: string;
   /** For `cron`, such as 'Europe/Berlin'. Default: UTC. */
@@ -86,6 +124,8 @@ export interface ScheduleTimes<Key = string> {
   readonly every?: Duration;
   /** With a key, a run waits for the previous one. */
   readonly key?: Key;
+  /** Whether a run is dropped while an earlier one is unfinished. Default: false. */
+  readonly skipIfUnfinished?: boolean;
 }
 
 const event = 'queue.option.unknown';
@@ -104,21 +144,38 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
     lockDuration: true,
     orderByKey: true,
     deadLetterTopic: true,
+    rateLimit: true,
+    keyRateLimit: true,
+    keyConcurrency: true,
+    keepResults: true,
   },
-  renamed: { ...clientOptionNames.renamed, connection: 'bootstrapServers', groupId: 'group' },
+  renamed: { ...clientOptionNames.renamed, connection: 'bootstrapServers', groupId: 'group', limiter: 'rateLimit' },
 };
 
 export const workOptionNames: KnownOptions<WorkOptions> = {
   event,
   of: 'work',
-  names: { concurrency: true, onError: true },
+  names: { concurrency: true, timeout: true, onError: true },
 };
 
-const jobOptionNames = ['data', 'key', 'delay', 'at', 'headers', 'transaction'];
+export const jobOptionNames: readonly string[] = ['name', 'priority', 'attempts', 'backoff', 'timeout'];
+const addOptionNames = [
+  'data',
+  'key',
+  'delay',
+  'at',
+  'headers',
+  'transaction',
+  'customId',
+  'keepOneMore',
+  ...jobOptionNames,
+];
 
 const jobAdvice: Readonly<Record<string, string>> = {
-  attempts: 'set it in new Queue, for all jobs',
-  backoff: 'set it in new Queue, for all jobs',
+  id: 'use customId',
+  jobId: 'use customId',
+  deduplication: 'use customId and keepOneMore',
+  removeOnComplete: 'see keepResults of new Queue',
   repeat: 'use the method schedule',
 };
 
@@ -136,14 +193,14 @@ export function checkNames(
 }
 
 const adviceForJob = (name: string): string =>
-  jobAdvice[name] ?? 'the call is add(data, { key, delay, at, headers, transaction }), and jobs have no name';
+  jobAdvice[name] ?? `the call is add(data, { ${addOptionNames.slice(1).join(', ')} })`;
 
 /** Below it, a time in milliseconds is in early 1970, and most likely one in seconds. */
 const atMsMin = 1e11;
 
 /** The time of the job's first attempt; undefined if it need not wait. */
 export function dueMsOf(options: AddOptions<unknown>, nowMs: number): number | undefined {
-  checkNames(options, jobOptionNames, 'a job', adviceForJob);
+  checkNames(options, addOptionNames, 'a job', adviceForJob);
   const { delay, at } = options;
   if (at === undefined) return delay === undefined ? undefined : nowMs + msOf('delay', delay, 0, delayMsMax);
   if (delay !== undefined) throw new InvalidOptionError('a job has either delay or at');
@@ -154,25 +211,6 @@ export function dueMsOf(options: AddOptions<unknown>, nowMs: number): number | u
     throw new InvalidOptionError(`at is ${atMs} ms after 1970, which looks like seconds; multiply it by 1000`);
   if (atMs > nowMs + delayMsMax) throw new InvalidOptionError('at is more than 366 days ahead');
   return Math.max(0, atMs);
-}
-
-/** The headers of a job's record. */
-export function headersOf({ headers }: AddOptions<unknown>, dueMs: number | undefined): [string, string][] {
-  const texts = headers === undefined ? [] : Object.entries(headers);
-  for (const [name, text] of texts)
-    if (typeof text !== 'string') throw new InvalidOptionError(`the header ${name} must be text`);
-  if (dueMs !== undefined) texts.push(['ottla-deliver-at', String(Math.ceil(dueMs))]);
-  return texts;
-}
-
-export function msOf(name: string, duration: Duration, least: number, most: number): number {
-  const declaration = { kind: 'duration', name, documentation: '', default: 0, applies: 'dynamic' } as const;
-  const parsed = typeof duration === 'string' ? parseTypedSetting(declaration, duration) : undefined;
-  const ms = parsed?.ok === true ? parsed.value : duration;
-  if (typeof ms === 'number' && ms >= least && ms <= most) return Math.ceil(ms);
-  throw new InvalidOptionError(
-    `${name} is ${shown(duration)}; it must be from ${least} to ${most} milliseconds${most === delayMsMax ? ' (366 days)' : ''}, as a number or as text such as '15m'`,
-  );
 }
 
 export const orderConfig = 'share.key.order.enable';
@@ -199,36 +237,74 @@ export function defaultConfigs(group: string): Record<string, string> {
 }
 
 /** The configs that the options name. */
-export function chosenConfigs({
-  attempts,
-  backoff = {},
-  lockDuration,
-  orderByKey,
-  deadLetterTopic,
-}: QueueOptions): Record<string, string> {
-  const { type, delay, maxDelay, jitter } = objectArgument(
-    'backoff',
-    backoff,
-    "an object, for example { type: 'fixed', delay: '5s' }",
-  );
-  checkNames(backoff, ['type', 'delay', 'maxDelay', 'jitter'], 'backoff');
-  const given = <Value>(
-    name: string,
-    value: Value | undefined,
-    check: (value: Value) => string | number | boolean,
-  ): [string, string][] => (value === undefined ? [] : [[name, String(check(value))]]);
+export function chosenConfigs(options: QueueOptions): Record<string, string> {
+  const { attempts, backoff = {}, lockDuration, deadLetterTopic, keyConcurrency, keepResults } = options;
+  const { type, delayMs, maxDelayMs, jitterPercent } = checkBackoff(backoff);
+  const runsKeysTogether = Number(keyConcurrency) > 1;
+  const { orderByKey = runsKeysTogether ? false : undefined } = options;
+  if (runsKeysTogether && orderByKey === true)
+    throw new InvalidOptionError('orderByKey runs one job of a key at a time; leave it out to use keyConcurrency');
   return Object.fromEntries([
-    ...given('share.delivery.count.limit', attempts, (count) => integerOption('attempts', count, 1, 255)),
-    ...given('share.retry.backoff.type', type, (word) => wordArgument('backoff.type', word, ['fixed', 'exponential'])),
-    ...given('share.retry.backoff.ms', delay, (ms) => msOf('backoff.delay', ms, 0, delayMsMax)),
-    ...given('share.retry.backoff.max.ms', maxDelay, (ms) => msOf('backoff.maxDelay', ms, 0, delayMsMax)),
-    ...given('share.retry.jitter.percent', jitter, percentOf),
+    ...given('share.delivery.count.limit', attempts, checkAttempts),
+    ...given('share.retry.backoff.type', type, String),
+    ...given('share.retry.backoff.ms', delayMs, String),
+    ...given('share.retry.backoff.max.ms', maxDelayMs, String),
+    ...given('share.retry.jitter.percent', jitterPercent, String),
+    ...rateConfigs('share.rate', 'rateLimit', options.rateLimit),
+    ...rateConfigs('share.key.rate', 'keyRateLimit', options.keyRateLimit),
+    ...given('share.key.max.record.locks', keyConcurrency, (count) =>
+      count === false ? 0 : integerOption('keyConcurrency', count, 1, activeJobsMax),
+    ),
+    ...given('share.results.window.ms', keepResults, (ms) =>
+      ms === false ? 0 : msOf('keepResults', ms, 1_000, delayMsMax),
+    ),
     ...given('share.record.lock.duration.ms', lockDuration, (ms) => msOf('lockDuration', ms, 1_000, 3_600_000)),
     ...given(orderConfig, orderByKey, (flag) => flagOption('orderByKey', flag)),
     ...given(deadLetterConfig, deadLetterTopic, (topic) =>
       topic === false ? '' : textArgument('deadLetterTopic', topic),
     ),
   ]);
+}
+
+/** The config or header for an option, if that has a value. */
+export function given<Value>(
+  name: string,
+  value: Value | undefined,
+  check: (value: Value) => string | number | boolean,
+): [string, string][] {
+  return value === undefined ? [] : [[name, String(check(value))]];
+}
+
+export function checkAttempts(count: number): number {
+  return integerOption('attempts', count, 1, 255);
+}
+
+export function checkBackoff(
+  backoff: Backoff,
+): Record<'delayMs' | 'maxDelayMs' | 'jitterPercent', number | undefined> & { type: Backoff['type'] } {
+  const { type, delay, maxDelay, jitter } = objectArgument(
+    'backoff',
+    backoff,
+    "an object, for example { type: 'fixed', delay: '5s' }",
+  );
+  checkNames(backoff, ['type', 'delay', 'maxDelay', 'jitter'], 'backoff');
+  if (type !== undefined) wordArgument('backoff.type', type, ['fixed', 'exponential']);
+  return {
+    type,
+    delayMs: delay === undefined ? undefined : msOf('backoff.delay', delay, 0, delayMsMax),
+    maxDelayMs: maxDelay === undefined ? undefined : msOf('backoff.maxDelay', maxDelay, 0, delayMsMax),
+    jitterPercent: jitter === undefined ? undefined : percentOf(jitter),
+  };
+}
+
+function rateConfigs(prefix: string, name: string, limit: RateLimit | false | undefined): [string, string][] {
+  if (limit === undefined || limit === false) return given(`${prefix}.limit`, limit, () => 0);
+  const { max, per } = objectArgument(name, limit, "an object, for example { max: 10, per: '1s' }");
+  checkNames(limit, ['max', 'per'], name);
+  return [
+    [`${prefix}.limit`, String(integerOption(`${name}.max`, max, 1, 1_000_000_000))],
+    [`${prefix}.window.ms`, String(msOf(`${name}.per`, per, 10, delayMsMax))],
+  ];
 }
 
 function percentOf(jitter: number): number {

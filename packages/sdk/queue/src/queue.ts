@@ -1,4 +1,12 @@
-import { Admin, type QueueDescription, type ScheduleDescription } from '@ottla/admin';
+import {
+  Admin,
+  type JobAdmin,
+  type JobPage,
+  type ListedJobState,
+  type ListJobsOptions,
+  type QueueDescription,
+  type ScheduleDescription,
+} from '@ottla/admin';
 import {
   type ClientOptions,
   type ClientPlatform,
@@ -13,15 +21,19 @@ import {
   timeoutArgument,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
+import { type Duration, msOf } from './duration.ts';
+import { EventFeed, type QueueListener } from './event-feed.ts';
 import type { JobHandler } from './job.ts';
-import type { AnyTopic, JobRecord, QueueTopic } from './job-codec.ts';
+import { type AnyTopic, decodeJob, type JobInfo, type JobRecord, type QueueTopic } from './job-codec.ts';
+import { headersOf } from './job-headers.ts';
+import { JobResults } from './job-results.ts';
 import { JobSender } from './job-sender.ts';
-import { addMsDefault, closeMs } from './limits.ts';
+import { addMsDefault, closeMs, timeoutMsMax } from './limits.ts';
 import {
   type AddOptions,
   checkNames,
   chosenConfigs,
-  msOf,
+  jobOptionNames,
   type NewJob,
   type QueueOptions,
   queueOptionNames,
@@ -53,6 +65,11 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   readonly #setUp: SetUp;
   readonly #workers = new Set<Worker>();
   readonly #sender: JobSender;
+  readonly #jobs: JobAdmin;
+  readonly #feed: EventFeed;
+  readonly #results: JobResults;
+  /** Resolves when topic and group exist. */
+  #jobsPrepared: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
   #isClosed = false;
 
@@ -94,6 +111,10 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       setUp: this.#setUp,
       timeoutMs,
     });
+    this.#jobs = this.#admin.queues.jobs(this.group, this.name);
+    this.#feed = new EventFeed(this.#jobs, this.#platform, this.name);
+    const setUp = (): Promise<void> => this.#withJobs(() => Promise.resolve());
+    this.#results = new JobResults({ jobs: this.#jobs, feed: this.#feed, timers: this.#platform.timers, setUp });
   }
 
   /** Adds a job. Resolves with its id when it is replicated and on disk. */
@@ -119,17 +140,19 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   work(handler: JobHandler<Received, ReceivedKey>, options: WorkOptions<Received, ReceivedKey> = {}): Worker {
     this.#setUp.checkOpen();
     if (typeof handler !== 'function') throw new InvalidOptionError('work needs a function that takes a job');
-    const { concurrency = 1, onError } = objectArgument(
-      'options',
-      options,
-      'an object, for example { concurrency: 10 }',
-    );
+    const {
+      concurrency = 1,
+      timeout,
+      onError,
+    } = objectArgument('options', options, 'an object, for example { concurrency: 10 }');
     warnOfUnknownOptions(this.#platform.logger, options, workOptionNames);
     const worker: Worker = new Worker({
       client: this.#client,
       topic: this.#topic,
       group: this.group,
       concurrency: integerOption('concurrency', concurrency, 1),
+      timeoutMs: timeout === undefined ? Infinity : msOf('timeout', timeout, 1, timeoutMsMax),
+      checkConcurrency: (count) => this.#setUp.checkConcurrency(count),
       handler: handler as JobHandler<unknown, unknown>,
       onError: onError as WorkOptions<unknown, unknown>['onError'],
       setUp: () => this.#setUp.forWorking(concurrency),
@@ -139,22 +162,78 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return worker;
   }
 
+  /** The job with this id or `customId`: its state, attempts and last error, and why it waits. Undefined if there is none. */
+  async getJob(id: string): Promise<JobInfo<Received, ReceivedKey> | undefined> {
+    const job = await this.#withJobs((jobs) => jobs.get(id));
+    return job && ((await decodeJob(this.#topic, job)) as JobInfo<Received, ReceivedKey>);
+  }
+
+  /** A page of the jobs in one state. */
+  async listJobs(
+    state: ListedJobState,
+    options: ListJobsOptions = {},
+  ): Promise<JobPage<JobInfo<Received, ReceivedKey>>> {
+    const page = await this.#withJobs((admin) => admin.list(state, options));
+    const jobs: JobInfo<unknown, unknown>[] = [];
+    for (const job of page.jobs) {
+      const isCut = (job.record?.value?.length ?? 0) < (job.record?.valueBytes ?? 0);
+      jobs.push(await decodeJob(this.#topic, isCut ? { ...job, record: (await this.#jobs.get(job.id))?.record } : job));
+    }
+    return { jobs: jobs as JobInfo<Received, ReceivedKey>[], cursor: page.cursor };
+  }
+
+  /** Ends a ready, delayed, blocked or dead job. Resolves with false if it is active or has ended, or if there is none. */
+  cancel(id: string): Promise<boolean> {
+    return this.#withJobs((jobs) => jobs.cancel(id));
+  }
+
+  /** Ends the delay or back-off of a job. It still waits for its key. Resolves with false if it is not delayed. */
+  promote(id: string): Promise<boolean> {
+    return this.#withJobs((jobs) => jobs.promote(id));
+  }
+
+  /** Cancels all ready and blocked jobs, and with `delayed` those too. Resolves with their number. */
+  drain(options: { readonly delayed?: boolean } = {}): Promise<number> {
+    return this.#withJobs((jobs) => jobs.drain(options));
+  }
+
+  /**
+   * Waits for the end of a job, in any process, and resolves with what its handler has returned. For a duplicate it waits for
+   * the job that runs in its place. Rejects with a `JobFailedError`, or after `timeout`. Needs `keepResults`.
+   */
+  async result(
+    id: string,
+    options: { readonly timeout?: Duration; readonly signal?: AbortSignal } = {},
+  ): Promise<unknown> {
+    const { timeout, signal } = objectArgument('options', options, "an object, for example { timeout: '30s' }");
+    checkNames(options, ['timeout', 'signal'], 'result');
+    return this.#results.wait(id, timeout === undefined ? Infinity : msOf('timeout', timeout, 1, timeoutMsMax), signal);
+  }
+
+  /** Calls the listener for the ends and the progress of jobs on all workers. Resolves, once it listens, with the function that ends that. Needs `keepResults`. */
+  async listen(listener: QueueListener): Promise<() => void> {
+    if (typeof listener !== 'function') throw new InvalidOptionError('listen needs a function that takes an event');
+    await this.#withJobs(() => this.#feed.add(listener));
+    return () => this.#feed.delete(listener);
+  }
+
   /**
    * Makes the cluster add this job at the planned times, also while no program runs. It replaces the schedule with this
    * name, so a program can call it at each start. Resolves with the time of the next run.
    */
   async schedule(name: string, times: ScheduleTimes<Key>, data: Data): Promise<Date> {
-    const { cron, timeZone, every, key } = objectArgument(
+    const { cron, timeZone, every, key, skipIfUnfinished } = objectArgument(
       'times',
       times,
       "an object, for example { cron: '0 3 * * *' }",
     );
-    checkNames(times, ['cron', 'timeZone', 'every', 'key'], 'a schedule');
+    checkNames(times, ['cron', 'timeZone', 'every', 'key', 'skipIfUnfinished', ...jobOptionNames], 'a schedule');
+    const headers = Object.fromEntries(headersOf(times, undefined));
     const everyMs = every === undefined ? undefined : msOf('every', every, 1_000, 2 ** 40);
     return this.#sender.send([{ data, key }], ([record]) => {
       if ((record as JobRecord).headers.length > 0)
         throw new InvalidOptionError('a schedule cannot store the headers that the serializer adds');
-      const content = { key: record?.key ?? undefined, value: record?.value ?? undefined };
+      const content = { key: record?.key ?? undefined, value: record?.value ?? undefined, headers, skipIfUnfinished };
       return this.#setUp.retry(() =>
         this.#admin.schedules.put({ topic: this.name, name, cron, timeZone, everyMs, ...content }),
       );
@@ -210,7 +289,22 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     const deadlineMs = clock.monotonicMs() + Math.max(timeoutMs, closeMs.grace);
     await Promise.all([...this.#workers].map((worker) => worker.close(timeoutMs)));
     this.#isClosed = true;
+    this.#results.close();
+    this.#feed.stop();
     await this.#sender.close(deadlineMs - clock.monotonicMs());
     await this.#admin.close();
+  }
+
+  async #withJobs<Result>(use: (jobs: JobAdmin) => Promise<Result>): Promise<Result> {
+    this.#setUp.checkOpen();
+    this.#jobsPrepared ??= this.#setUp.forJobs();
+    try {
+      await this.#jobsPrepared;
+      return await use(this.#jobs);
+    } catch (error) {
+      // The topic or the group may be deleted, so the next call reads them again.
+      this.#jobsPrepared = undefined;
+      throw error;
+    }
   }
 }

@@ -41,6 +41,8 @@ const isDenied = (error: unknown): boolean =>
 export class SetUp {
   readonly #parts: SetUpParts;
   #hasWorker = false;
+  /** The limit of active jobs in a partition, once a worker has read it. */
+  #activeJobsMax = Infinity;
 
   constructor(parts: SetUpParts) {
     this.#parts = parts;
@@ -81,6 +83,35 @@ export class SetUp {
     });
   }
 
+  /** Jobs can be looked up and awaited before the first one is added, and before the first worker runs. */
+  forJobs(): Promise<void> {
+    const { admin, topic, group, chosen } = this.#parts;
+    return this.retry(async () => {
+      try {
+        await admin.queues.describeTopic(group, topic);
+      } catch (error) {
+        if (!hasError(error, 'GROUP_ID_NOT_FOUND')) throw error;
+        await this.#ensureTopic();
+        await this.#configure({ ...baseConfigs, ...chosen }, {});
+        await admin.queues.create(group, topic);
+      }
+      if (Object.keys(chosen).length > 0) await (this.#hasWorker ? this.#configure({}, chosen) : this.#offerChosen());
+    });
+  }
+
+  /** Resolves with the number of partitions. Rejects if the cluster would ignore the options of jobs. */
+  forOptions(): Promise<number> {
+    const jobs = this.#parts.admin.queues.jobs(this.#parts.group, this.#parts.topic);
+    return this.retry(async () => {
+      await jobs.checkOptions();
+      return jobs.partitionCount().catch(async (error: unknown) => {
+        // The topic may have been deleted since the first job.
+        await this.#ensureTopic();
+        throw error;
+      });
+    });
+  }
+
   /** Resolves with the configs that a node must know before it delivers jobs. */
   forWorking(concurrency: number): Promise<string[]> {
     const { group, chosen } = this.#parts;
@@ -115,7 +146,7 @@ export class SetUp {
 
   /** Kafka's default of 2,000 locks would limit the concurrency of all workers together. */
   async #allowConcurrency(concurrency: number, configs: readonly ConfigDescription[]): Promise<void> {
-    const { admin, group, platform } = this.#parts;
+    const { admin, group } = this.#parts;
     const config = configs.find(({ name }) => name === locksConfig);
     let jobsMax = Number(config?.value);
     if (config?.source === 'default') {
@@ -128,6 +159,13 @@ export class SetUp {
         if (!isDenied(error)) throw error;
       }
     }
+    this.#activeJobsMax = jobsMax;
+    this.checkConcurrency(concurrency);
+  }
+
+  checkConcurrency(concurrency: number): void {
+    const { group, platform } = this.#parts;
+    const jobsMax = this.#activeJobsMax;
     const hint = `a partition has at most ${jobsMax} active jobs; raise ${locksConfig} of the group, or add partitions`;
     if (concurrency > jobsMax) platform.logger.warn('queue.concurrency.limited', { group, concurrency, hint });
   }

@@ -1,6 +1,6 @@
 /** Reads what a handler has thrown. That can be any value, also one whose getters or `toString` throw. */
 import { isError } from '@ottla/base';
-import { RejectJobError } from './job.ts';
+import { RejectJobError, RetryLaterError } from './job.ts';
 import { reasonCharsMax } from './limits.ts';
 
 /** The name also finds an error of another copy of this package. */
@@ -8,6 +8,11 @@ export function isRejection(thrown: unknown): boolean {
   return (
     tryTo(() => thrown instanceof RejectJobError || (isError(thrown) && thrown.name === 'RejectJobError')) === true
   );
+}
+
+/** Undefined unless the handler asks to get the job again later. */
+export function postponementMsOf(thrown: unknown): number | undefined {
+  return tryTo(() => (thrown instanceof RetryLaterError ? thrown.delayMs : undefined));
 }
 
 /** A text for the log and the dead letter, with the causes of an error. It is never empty. */

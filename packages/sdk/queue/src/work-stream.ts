@@ -1,13 +1,22 @@
 import { RpcError, type RpcStream } from '@ottla/base';
 import type { Connection, ServerAddress } from '@ottla/client-core';
-import { queuesService, type WorkRequest, type WorkResponse, type WorkStart, type WorkVerdict } from '@ottla/rpc';
+import {
+  queuesService,
+  type WorkOutcome,
+  type WorkRequest,
+  type WorkResponse,
+  type WorkStart,
+  type WorkVerdict,
+} from '@ottla/rpc';
 import type { HeldJob } from './held-job.ts';
 
+/** What accompanies a verdict; see `WorkOutcome`. */
+export type OutcomeDetails = Partial<Pick<WorkOutcome, 'reason' | 'delayMs' | 'value'>>;
+
 /** The verdict of the worker on successive jobs. */
-export interface Outcome {
+export interface Outcome extends OutcomeDetails {
   readonly jobs: HeldJob[];
   readonly verdict: WorkVerdict;
-  readonly reason: string;
   /** It is sent apart from the outcomes of other jobs. */
   readonly isAlone?: boolean;
 }
@@ -73,9 +82,18 @@ export class WorkStream {
     if (stops) this.#state = 'stopped';
     this.#recordsMax = recordsMax;
     if (needsConfirmation) this.#unconfirmed.push({ outcomes, sentMs: this.#nowMs() });
-    const wire = outcomes.map(({ jobs, verdict, reason }) => {
+    const wire = outcomes.map(({ jobs, verdict, reason = '', delayMs, value }) => {
       const { partition, offset, attempt } = jobs[0] as HeldJob;
-      return { partition, startOffset: offset, endOffset: offset + jobs.length, attempt, verdict, reason };
+      return {
+        partition,
+        startOffset: offset,
+        endOffset: offset + jobs.length,
+        attempt,
+        verdict,
+        reason,
+        delayMs,
+        value,
+      };
     });
     this.#stream.write({ recordsMax, outcomes: wire, stops: stops && needsConfirmation });
   }

@@ -5,15 +5,16 @@ import {
   ClosedError,
   Connection,
   InvalidStateError,
+  integerOption,
   platformOf,
   resolveClientOptions,
   timeoutArgument,
 } from '@ottla/client-core';
-import type { BatchRecord } from '@ottla/record-batch';
 import { WorkVerdict } from '@ottla/rpc';
+import { type AttemptHost, runAttempt } from './attempt.ts';
 import type { HeldJob } from './held-job.ts';
 import type { JobHandler } from './job.ts';
-import { type AnyTopic, deserialize, loadSchemas } from './job-codec.ts';
+import type { AnyTopic } from './job-codec.ts';
 import { LeaderStreams } from './leader-streams.ts';
 import {
   closeMs,
@@ -26,18 +27,23 @@ import {
 } from './limits.ts';
 import type { WorkOptions } from './options.ts';
 import { StartPacer } from './start-pacer.ts';
-import { isRejection, reasonOf } from './thrown.ts';
+import { reasonOf } from './thrown.ts';
 import { tracedHandler } from './traced-handler.ts';
+import type { OutcomeDetails } from './work-stream.ts';
 
 interface WorkerParts {
   readonly client: ClientOptions;
   readonly topic: AnyTopic;
   readonly group: string;
   readonly concurrency: number;
+  /** Of an attempt. Infinity: none. */
+  readonly timeoutMs: number;
   readonly handler: JobHandler<unknown, unknown>;
   readonly onError: WorkOptions<unknown, unknown>['onError'];
   /** Resolves with the configs that a node must know. */
   readonly setUp: () => Promise<string[]>;
+  /** Warns if the group cannot have so many active jobs. */
+  readonly checkConcurrency: (concurrency: number) => void;
   readonly closed: () => void;
 }
 
@@ -47,34 +53,76 @@ interface WorkerParts {
  */
 export class Worker {
   readonly #parts: WorkerParts;
-  readonly #handler: (job: HeldJob) => unknown;
+  readonly #attempts: AttemptHost;
   readonly #platform: ClientPlatform;
   readonly #connection: Connection;
   readonly #pacer: StartPacer;
   readonly #running = new Set<HeldJob>();
-  /** Jobs that no handler has begun; those from `#next` on. */
+  /** Jobs that no handler has begun; those from `#next` on, by priority. */
   #waiting: HeldJob[] = [];
   #next = 0;
-  /** Such jobs whose lock must be renewed first. */
+  /** Jobs that no handler may begin until their lock is renewed. */
   #awaitingRenewal: HeldJob[] = [];
   #streams: LeaderStreams | undefined;
   /** The average time of a handler, and the number of jobs that may be held in advance. */
   #handlerMs = 0;
   #prefetch = 0;
   #timer: Timer | undefined;
-  #progressed: (() => void) | undefined;
+  /** The checks of `pause` and `close`, which run after each change. */
+  readonly #checks = new Set<() => void>();
+  #concurrency: number;
+  #isPaused = false;
   #closing: Promise<void> | undefined;
 
   /** Use `work` of a queue. */
   constructor(parts: WorkerParts) {
     this.#parts = parts;
-    this.#handler = tracedHandler(parts);
+    this.#concurrency = parts.concurrency;
     this.#platform = platformOf(parts.client);
     this.#connection = new Connection(resolveClientOptions(parts.client), this.#platform);
     this.#pacer = new StartPacer(this.#platform, (hasBlocked) =>
       hasBlocked ? this.#checkLocks() : this.#startHandlers(),
     );
+    this.#attempts = {
+      platform: this.#platform,
+      topic: parts.topic,
+      timeoutMs: parts.timeoutMs,
+      handler: tracedHandler(parts),
+      finish: (job, verdict, details) => this.#finish(job, verdict, details),
+      sendProgress: (job, value) => this.#streams?.send(job, WorkVerdict.renew, { value }),
+      report: (error, job) => this.#report(error, job),
+    };
     this.#start();
+  }
+
+  /** How many handlers run at once. It can be set; running handlers finish after a decrease. */
+  get concurrency(): number {
+    return this.#concurrency;
+  }
+
+  set concurrency(concurrency: number) {
+    this.#concurrency = integerOption('concurrency', concurrency, 1);
+    this.#parts.checkConcurrency(concurrency);
+    this.#streams?.flushSoon();
+  }
+
+  /** True from `pause` until `resume`. */
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
+  /** This worker begins no further job until `resume`; others continue. Resolves when its running handlers have ended. */
+  pause(): Promise<void> {
+    this.#isPaused = true;
+    this.#putBack(Infinity);
+    this.#streams?.flushSoon();
+    return this.#until(() => this.#running.size === 0 || !this.#isPaused || this.#connection.isClosed, Infinity);
+  }
+
+  /** Ends a pause of this worker. */
+  resume(): void {
+    this.#isPaused = false;
+    this.#streams?.flushSoon();
   }
 
   /**
@@ -100,7 +148,7 @@ export class Worker {
     this.#putBack(Infinity);
     await this.#until(() => this.#running.size === 0, timeoutMs);
     for (const job of this.#running) {
-      this.#finish(job, WorkVerdict.putBack);
+      this.#finish(job, job.lock.group.readsOptions ? WorkVerdict.postpone : WorkVerdict.putBack);
       job.abort(new ClosedError('the worker was closed, and the job goes to another one'));
     }
     const nowMs = clock.monotonicMs();
@@ -111,18 +159,21 @@ export class Worker {
     this.#timer?.cancel();
     streams?.close();
     this.#connection.close();
+    for (const check of this.#checks) check();
     this.#parts.closed();
   }
 
   #until(isDone: () => boolean, timeoutMs: number): Promise<void> {
     return new Promise((resolve) => {
-      const timer = Number.isFinite(timeoutMs) ? this.#platform.timers.after(timeoutMs, resolve) : undefined;
-      this.#progressed = () => {
-        if (!isDone()) return;
+      const end = (): void => {
         timer?.cancel();
+        this.#checks.delete(check);
         resolve();
       };
-      this.#progressed();
+      const check = (): void => (isDone() ? end() : undefined);
+      const timer = Number.isFinite(timeoutMs) ? this.#platform.timers.after(timeoutMs, end) : undefined;
+      this.#checks.add(check);
+      check();
     });
   }
 
@@ -139,7 +190,7 @@ export class Worker {
       };
       this.#timer = undefined;
       this.#streams = new LeaderStreams(this.#connection, start, {
-        credit: () => Math.max(0, this.#parts.concurrency + this.#prefetch - this.#heldCount),
+        credit: () => (this.#isPaused ? 0 : Math.max(0, this.#concurrency + this.#prefetch - this.#heldCount)),
         delivered: (jobs) => this.#take(jobs),
         locksMayBeLost: (isAffected) => this.#renewLocksOf(isAffected),
         lost: (job, verdict) => this.#reportLost(job, verdict),
@@ -163,7 +214,8 @@ export class Worker {
     this.#next = 0;
     for (const job of jobs) {
       const { record, fault, untilMs, receivedMs, lockMs } = job.lock;
-      if (record === undefined) this.#finish(job, fault === undefined ? WorkVerdict.gap : WorkVerdict.retry, fault);
+      if (record === undefined)
+        this.#finish(job, fault === undefined ? WorkVerdict.gap : WorkVerdict.retry, { reason: fault ?? '' });
       else if (untilMs - receivedMs >= renewalShare * lockMs) this.#waiting.push(job);
       else {
         // The delivery was long on its way, so another worker may have the job by now.
@@ -172,6 +224,7 @@ export class Worker {
       }
       if (fault !== undefined) this.#report(new InvalidStateError(fault), job);
     }
+    this.#waiting.sort((one, other) => one.rank - other.rank);
     this.#timer ??= this.#platform.timers.after(lockCheckMs, () => this.#checkLocks());
     this.#startHandlers();
   }
@@ -181,8 +234,8 @@ export class Worker {
       this.#waiting.push(...this.#awaitingRenewal.filter(({ lock }) => lock.renewal === 'none'));
       this.#awaitingRenewal = this.#awaitingRenewal.filter(({ lock }) => lock.renewal !== 'none' && !lock.isOver);
     }
-    if (this.#closing !== undefined) this.#putBack(Infinity);
-    while (this.#running.size < this.#parts.concurrency && this.#next < this.#waiting.length) {
+    if (this.#closing !== undefined || this.#isPaused) this.#putBack(Infinity);
+    while (this.#running.size < this.#concurrency && this.#next < this.#waiting.length) {
       const nowMs = this.#platform.clock.monotonicMs();
       if (!this.#pacer.tryStart(nowMs)) break;
       const job = this.#waiting[this.#next++] as HeldJob;
@@ -190,21 +243,15 @@ export class Worker {
       if (nowMs - job.lock.receivedMs > unbegunMsMax + 2 * lockCheckMs) this.#finish(job, WorkVerdict.putBack);
       else if (!job.lock.isOver) void this.#run(job, nowMs);
     }
-    this.#progressed?.();
+    for (const check of this.#checks) check();
   }
 
   async #run(job: HeldJob, beganMs: number): Promise<void> {
     this.#running.add(job);
-    try {
-      await this.#callHandler(job);
-      this.#finish(job, WorkVerdict.accept);
-    } catch (error) {
-      if (!job.lock.isOver) this.#report(error, job);
-      this.#finish(job, isRejection(error) ? WorkVerdict.reject : WorkVerdict.retry, reasonOf(error));
-    }
+    await runAttempt(this.#attempts, job);
     this.#running.delete(job);
     this.#handlerMs += (this.#platform.clock.monotonicMs() - beganMs - this.#handlerMs) / 4;
-    const soonBegun = (this.#parts.concurrency * prefetchMs) / this.#handlerMs;
+    const soonBegun = (this.#concurrency * prefetchMs) / this.#handlerMs;
     // A crash uses an attempt of each held job, also of those that have not begun.
     const jobsMax = job.attempt === 1 && job.isLastAttempt ? 0 : prefetchedJobsMax;
     this.#prefetch = Math.floor(Math.min(this.#prefetch + 2, jobsMax, soonBegun));
@@ -212,29 +259,19 @@ export class Worker {
     this.#startHandlers();
   }
 
-  /** Without schemas the handler begins during this call, so the pacer sees how long it blocks. */
-  async #callHandler(job: HeldJob): Promise<unknown> {
-    const { topic } = this.#parts;
-    const record = job.lock.record as BatchRecord;
-    const loading = loadSchemas(topic, record);
-    if (loading !== undefined) await loading;
-    job.key = deserialize(topic, 'key', record);
-    job.data = deserialize(topic, 'value', record);
-    return job.lock.isOver ? undefined : this.#handler(job);
-  }
-
-  #finish(job: HeldJob, verdict: WorkVerdict, reason?: string): void {
+  #finish(job: HeldJob, verdict: WorkVerdict, details?: OutcomeDetails): void {
     if (job.lock.isOver) return;
     job.lock.isOver = true;
-    this.#streams?.send(job, verdict, reason);
+    this.#streams?.send(job, verdict, details);
   }
 
   /** Returns the jobs that no handler has begun, and that were received before this time. */
   #putBack(beforeMs: number): void {
-    while ((this.#waiting[this.#next]?.lock.receivedMs ?? Infinity) < beforeMs) {
-      this.#finish(this.#waiting[this.#next++] as HeldJob, WorkVerdict.putBack);
-      this.#prefetch = 0;
-    }
+    const waiting = this.#waiting.slice(this.#next);
+    this.#waiting = waiting.filter(({ lock }) => lock.receivedMs >= beforeMs);
+    this.#next = 0;
+    for (const job of waiting) if (job.lock.receivedMs < beforeMs) this.#finish(job, WorkVerdict.putBack);
+    if (this.#waiting.length < waiting.length) this.#prefetch = 0;
   }
 
   #checkLocks(): void {

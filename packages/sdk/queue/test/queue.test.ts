@@ -271,7 +271,7 @@ test('a delay beyond the retention of another topic is refused, until the topic 
 
   await expect(settle(queue.add('x', { delay: '8d' }))).rejects.toThrow('set retention.keep.unfinished=true');
   await expect(queue.add('x', { delay: '400d' })).rejects.toThrow('delay is');
-  await expect(queue.add('x', { priority: 1 } as never)).rejects.toThrow('no option "priority"');
+  await expect(queue.add('x', { lifo: true } as never)).rejects.toThrow('no option "lifo"');
   await expect(queue.add('x', { at: Math.floor(nowMs() / 1_000) + 60 })).rejects.toThrow('looks like seconds');
   await expect(queue.add(Promise.resolve('x') as never)).rejects.toThrow('await it first');
   await expect(queue.schedule('a', { cron: '@daily', tz: 'UTC' } as never, '')).rejects.toThrow('timeZone');

@@ -149,3 +149,25 @@ test('a process that only adds stores its attempts, or warns if the group has ot
   await advance(10_000);
   expect([events, seen]).toEqual([['queue.option.ignored'], ['first#1', 'first#2']]);
 });
+
+test('one worker is paused and gets another concurrency, while a time limit ends its hung attempts', async () => {
+  await start();
+  const queue = queueOf({ attempts: 1 });
+  await settle(queue.addMany(jobsOf(10)));
+  const signals: AbortSignal[] = [];
+  const worker = queue.work(({ signal }) => sleep(3_600_000 + signals.push(signal)), { timeout: '2s' });
+  await advance(500);
+
+  await settle(worker.pause());
+  worker.concurrency = 3;
+  await advance(1_000);
+  expect(signals.map(({ aborted }) => aborted)).toEqual([true]);
+  worker.resume();
+  await advance(500);
+
+  expect(signals).toHaveLength(4);
+  expect(await settle(queue.getJob('0-0'))).toMatchObject({
+    state: 'dead',
+    error: expect.stringContaining('timeout of 2000 ms'),
+  });
+});

@@ -110,6 +110,12 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(rpc.queuesService.work, { start: { ...queue, memberId: 'm', requiredConfigs: [] }, recordsMax: 1 }),
     sample(rpc.queuesService.describeQueues, { groupId: 's' }),
     sample(rpc.queuesService.redrive, queue),
+    sample(rpc.jobsService.checkJobOptions),
+    sample(rpc.jobsService.getJob, { queue: { ...queue, partition: 0 } }),
+    sample(rpc.jobsService.listJobs, { queue: { ...queue, partition: 0 }, state: 'ready', jobsMax: 1 }),
+    sample(rpc.jobsService.changeJob, { queue: { ...queue, partition: 0 }, change: rpc.JobChange.cancel }),
+    sample(rpc.jobsService.drainJobs, { queue: { ...queue, partition: 0 } }),
+    sample(rpc.jobsService.readJobEvents, { queue: { ...queue, partition: 0 } }),
     sample(rpc.schedulesService.putSchedule, {
       schedule: { topic: 't', name: 'n', cron: '', timeZone: '', everyMs: 3_600_000 },
     }),

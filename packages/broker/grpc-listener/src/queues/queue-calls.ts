@@ -1,6 +1,6 @@
-/** The services `Queues` and `Schedules`. */
+/** The services `Queues`, `Jobs` and `Schedules`. */
 import { ErrorCode, type RpcRegistration, randomUuid, serve } from '@ottla/base';
-import { queuesService, schedulesService } from '@ottla/rpc';
+import { jobsService, queuesService, schedulesService } from '@ottla/rpc';
 import type { GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf, replyOf } from '../proto-values.ts';
 import { unary } from '../unary-call.ts';
@@ -23,6 +23,22 @@ export function queueRegistrations(parts: GrpcListenerParts): RpcRegistration[] 
     unary(parts, queuesService.redrive, async ({ services }, caller, request) => ({
       records: await replyOf(services.queues.groups.redrive(caller, request)),
     })),
+    unary(parts, jobsService.checkJobOptions, ({ services }) => replyOf(services.queues.jobs.checkOptions())),
+    unary(parts, jobsService.getJob, ({ services }, caller, request) =>
+      replyOf(services.queues.jobs.get(caller, request)),
+    ),
+    unary(parts, jobsService.listJobs, ({ services }, caller, request) =>
+      replyOf(services.queues.jobs.list(caller, request)),
+    ),
+    unary(parts, jobsService.changeJob, ({ services }, caller, request) =>
+      replyOf(services.queues.jobs.change(caller, request)),
+    ),
+    unary(parts, jobsService.drainJobs, ({ services }, caller, request) =>
+      replyOf(services.queues.jobs.drain(caller, request)),
+    ),
+    unary(parts, jobsService.readJobEvents, ({ services }, caller, request) =>
+      replyOf(services.queues.jobs.events(caller, request)),
+    ),
     unary(parts, schedulesService.putSchedule, async ({ services }, caller, { schedule }) => {
       if (schedule === undefined) throw failureOf(ErrorCode.INVALID_REQUEST, 'The request has no schedule.');
       return { nextRunMs: await replyOf(services.schedules.put(caller, schedule)) };

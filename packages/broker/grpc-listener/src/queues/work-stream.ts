@@ -36,6 +36,7 @@ const verdicts: readonly (Verdict | undefined)[] = [
   'putBack',
   'gap',
   'release',
+  'postpone',
 ];
 const encoder = new TextEncoder();
 
@@ -183,18 +184,22 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
 
   #confirm(outcomes: readonly WorkOutcome[]): void {
     const { session, topicId } = this.#started as Started;
-    const codes = outcomes.map(async ({ partition, startOffset, endOffset, attempt, verdict: number, reason }) => {
-      const verdict = verdicts[number];
-      if (verdict === undefined || startOffset >= endOffset) return ErrorCode.INVALID_REQUEST;
-      const one = {
-        startOffset,
-        endOffset,
-        verdict,
-        deliveries: attempt,
-        reason: reason === '' ? undefined : encoder.encode(reason),
-      };
-      return (await session.acknowledge(this.#caller, { topicId, partition }, [one])).error;
-    });
+    const codes = outcomes.map(
+      async ({ partition, startOffset, endOffset, attempt, verdict: number, reason, delayMs, value }) => {
+        const verdict = verdicts[number];
+        if (verdict === undefined || startOffset >= endOffset) return ErrorCode.INVALID_REQUEST;
+        const one = {
+          startOffset,
+          endOffset,
+          verdict,
+          deliveries: attempt,
+          delayMs,
+          value,
+          reason: reason === '' ? undefined : encoder.encode(reason),
+        };
+        return (await session.acknowledge(this.#caller, { topicId, partition }, [one])).error;
+      },
+    );
     const nodeMs = this.#arrivedMs;
     this.#gate.entered(0);
     this.#confirmed = Promise.all([Promise.all(codes), this.#confirmed]).then(([all]) => {
@@ -278,11 +283,15 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   }
 
   #write(response: Partial<WorkResponse>, released?: () => void): boolean {
-    const { lockMs, deliveriesMax } = this.#parts.services.queues.rulesOf(this.#started?.groupId ?? '');
+    const { lockMs, deliveriesMax, readsOptions, resultsMs } = this.#parts.services.queues.rulesOf(
+      this.#started?.groupId ?? '',
+    );
     const isWritable = this.#stream.write(
       {
         lockMs,
         attemptsMax: deliveriesMax,
+        readsOptions,
+        keepsResults: resultsMs > 0,
         deliveries: [],
         problems: [],
         leadersChanged: false,

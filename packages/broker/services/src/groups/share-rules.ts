@@ -5,6 +5,7 @@ import {
   configOf,
   shareConfigs as configs,
   effectiveGroupConfig,
+  hasCapability,
   type MetadataAccess,
   type NodeDefaults,
   shareStartOf,
@@ -32,7 +33,10 @@ export function shareRulesOf(
 ): ShareRules {
   const own = configOf(metadata.image(), { type: ConfigResourceType.group, name: groupId });
   const known = resolved.get(defaults) ?? new WeakMap<object, ShareRules>();
-  const rules = known.get(own) ?? resolve((declaration) => effectiveGroupConfig(own, defaults, declaration).value);
+  let rules = known.get(own) ?? resolve((declaration) => effectiveGroupConfig(own, defaults, declaration).value);
+  // Options of jobs change the stored pages, which a node of an earlier version could not read.
+  const readsOptions = rules.readsDelays && hasCapability(metadata.image(), 'jobOptions');
+  if (readsOptions !== rules.readsOptions) rules = { ...rules, readsOptions };
   resolved.set(defaults, known.set(own, rules));
   return rules;
 }
@@ -54,6 +58,11 @@ function resolve(
     },
     ordersByKey: value(configs.ordersByKey),
     readsDelays: value(configs.readsDelays),
+    readsOptions: false,
+    rate: { max: value(configs.rateMax), windowMs: value(configs.rateWindowMs) },
+    keyRate: { max: value(configs.keyRateMax), windowMs: value(configs.keyRateWindowMs) },
+    keyConcurrency: value(configs.keyConcurrency),
+    resultsMs: value(configs.resultsMs),
     keepsLocks: value(configs.keepsLocks),
     isPaused: value(configs.isPaused),
     hasDeadLetters: value(configs.deadLetterTopic) !== '',

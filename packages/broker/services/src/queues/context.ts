@@ -1,5 +1,5 @@
 import type { Admission } from '@ottla/admission';
-import type { BrokerId, Platform, ThrottledLog, Timers } from '@ottla/base';
+import { type BrokerId, expiryMs, type Platform, type ThrottledLog, type Timers } from '@ottla/base';
 import type { MetadataAccess, NodeDefaults } from '@ottla/metadata-core';
 import type { PartitionTable } from '@ottla/partitions';
 import type { Moment } from '@ottla/queue-core';
@@ -33,7 +33,7 @@ export interface QueuesContext extends QueuesOptions {
 }
 
 export function momentOf({ clock }: Pick<QueuesOptions, 'clock'>): Moment {
-  return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
+  return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs(), expiryMs: expiryMs(clock) };
 }
 
 /** With 0, it resolves after other work had its turn. */

@@ -4,13 +4,13 @@ import { describeError, ErrorCode, releaseAll } from '@ottla/base';
 import { topicByName, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
 import { type Partition, topicNamed } from '@ottla/partitions';
 import type { DeadLetterIntent } from '@ottla/queue-core';
-import { type BatchRecord, type NewRecord, RecordBatchBuilder, RecordBatchError, recordAt } from '@ottla/record-batch';
+import { type BatchRecord, type NewRecord, RecordBatchBuilder } from '@ottla/record-batch';
 import { peerSharesService } from '@ottla/rpc';
 import type { ShareRules } from '../groups/share-rules.ts';
 import { deadLetterBytesMax, deliveryBytesMax, peerCallMsMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
 import { readRanges } from './read-ranges.ts';
-import { openBatch } from './scan-log.ts';
+import { recordsIn } from './scan-log.ts';
 
 interface LetterSource {
   readonly groupId: string;
@@ -81,7 +81,7 @@ async function lettersOf(
     bytesPerOffset: source.bytesPerOffset,
   });
   try {
-    const originals = await originalsOf(context, read.batches, new Set(copied.map(({ offset }) => offset)));
+    const originals = await recordsIn(context, read.batches, new Set(copied.map(({ offset }) => offset)));
     const timestampMs = context.clock.wallMs();
     let builder = new RecordBatchBuilder({ batchBytesMax });
     const offsets: number[] = [];
@@ -103,24 +103,6 @@ async function lettersOf(
   } finally {
     releaseAll(read.bufferRefs);
   }
-}
-
-async function originalsOf(
-  context: QueuesContext,
-  batches: readonly Uint8Array[],
-  offsets: ReadonlySet<number>,
-): Promise<Map<number, BatchRecord>> {
-  const originals = new Map<number, BatchRecord>();
-  for (const batch of batches) {
-    try {
-      for (const cursor = await openBatch(context, batch); cursor.next(); )
-        if (offsets.has(cursor.offset)) originals.set(cursor.offset, recordAt(cursor));
-    } catch (error) {
-      // The letters of these records say that they are unreadable.
-      if (!(error instanceof RecordBatchError)) throw error;
-    }
-  }
-  return originals;
 }
 
 function letterOf(

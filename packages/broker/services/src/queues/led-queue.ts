@@ -1,6 +1,6 @@
 import { ErrorCode, type LeaderEpoch, messageOf, type Offset, randomHex, type Timer } from '@ottla/base';
 import type { Partition, ReadWaiter } from '@ottla/partitions';
-import { Queue } from '@ottla/queue-core';
+import { needsLoad, Queue } from '@ottla/queue-core';
 import type { ShareAddress } from '@ottla/rpc';
 import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
 import {
@@ -43,7 +43,7 @@ export class LedQueue implements ReadWaiter {
   readonly address: ShareAddress;
   readonly partition: Partition;
   readonly scanned: ScannedBatches;
-  /** Woken when records can be acquired, when the log is read or cannot be read, and when the queue closes. */
+  /** Woken after each step, and when the queue closes. */
   readonly waiters: QueueWaiters;
   rules: ShareRules;
   /** Defined exactly while the queue is open. */
@@ -95,7 +95,7 @@ export class LedQueue implements ReadWaiter {
 
   /** Whether the queue has loaded its state, and has read what it needs of the log. */
   get isCaughtUp(): boolean {
-    return this.core !== undefined && this.core.nextRead(this.#readEnd) === undefined;
+    return this.core !== undefined && this.core.nextRead(this.readEnd) === undefined;
   }
 
   /** The lost records so far, with those of earlier loads. */
@@ -104,6 +104,24 @@ export class LedQueue implements ReadWaiter {
     if (lostRecords > this.#loss.lostRecords)
       this.#loss = { lostRecords, lostAtMs: Math.floor(this.#host.clock.wallMs()) };
     return this.#loss;
+  }
+
+  /** Resolves when the test passes, when the queue closes, or at this time of the monotonic clock. */
+  waitUntil(test: (core: Queue) => boolean, untilMs: number): Promise<void> {
+    const { timers, clock } = this.#host;
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        this.waiters.delete(check);
+        resolve();
+      };
+      const check = (): void => {
+        if (this.core === undefined ? this.closedWith !== undefined : test(this.core)) end();
+      };
+      const timer = timers.after(untilMs - clock.monotonicMs(), end);
+      this.waiters.add(check);
+      check();
+    });
   }
 
   /** The core has changed. Resolves with NONE when that is replicated (INV-QUEUE-1). */
@@ -139,8 +157,7 @@ export class LedQueue implements ReadWaiter {
   configure(): void {
     const rules = shareRulesOf(this.#host, this.address.groupId);
     if (rules === this.rules) return;
-    const needsLoad = rules.ordersByKey !== this.rules.ordersByKey || rules.readsDelays !== this.rules.readsDelays;
-    if (needsLoad && this.core !== undefined) {
+    if (needsLoad(this.rules, rules) && this.core !== undefined) {
       this.close(ErrorCode.NONE);
       return;
     }
@@ -174,7 +191,8 @@ export class LedQueue implements ReadWaiter {
     this.#host.timers.soon(() => this.#wake());
   }
 
-  get #readEnd(): Offset {
+  /** The end of what the group may see. */
+  get readEnd(): Offset {
     return this.partition.readEnd(this.rules.isolation);
   }
 
@@ -202,7 +220,7 @@ export class LedQueue implements ReadWaiter {
     if (nextOffset < 0) {
       const { start } = this.rules;
       if (beginsAtStart || start === 'earliest') return records.startOffset;
-      const end = this.#readEnd;
+      const end = this.readEnd;
       if (start === 'latest') return end;
       return (await records.offsetForTime(Math.max(0, this.#host.clock.wallMs() - start), end))?.offset ?? end;
     }
@@ -222,6 +240,10 @@ export class LedQueue implements ReadWaiter {
       rules,
       memory: host.memory,
       random: () => host.randomness.uint32() / 2 ** 32,
+      partition: () => ({
+        index: this.partition.index,
+        count: host.metadata.image().topics.get(this.partition.topicId)?.partitions.length ?? 1,
+      }),
     });
     for (let from = 0; from < pages.length && this.closedWith === undefined; from += queuePagesPerTurnMax) {
       if (from > 0) await pause(host.timers, 0);
@@ -266,9 +288,9 @@ export class LedQueue implements ReadWaiter {
     if (needsDeadLetters)
       this.#runExclusive('deadLetters', 'queue.dead_letters.failed', () => this.#writeDeadLetters(core));
     this.#writer?.storeSoon();
-    this.#report.update(core);
+    this.#report.update(core, this.readEnd - core.nextOffset);
     this.#setTimer(now.monotonicMs, Math.min(core.wakeInMs(now), wallClockCheckMs));
-    if (isCaughtUp || core.mayDeliver || this.readError !== ErrorCode.NONE) this.#wake();
+    this.#wake();
   }
 
   #wake(): void {
@@ -286,7 +308,7 @@ export class LedQueue implements ReadWaiter {
   }
 
   async #read(core: Queue): Promise<void> {
-    const wanted = core.nextRead(this.#readEnd);
+    const wanted = core.nextRead(this.readEnd);
     const scan =
       wanted &&
       (await scanLog(this.#host, this.partition, this.rules, {
@@ -303,6 +325,8 @@ export class LedQueue implements ReadWaiter {
     }
     this.bytesPerOffset = scan.bytesPerOffset;
     if (this.dropDeletedRecords()) core.admit(scan, momentOf(this.#host));
+    // An idle worker gets a new record in this turn of the event loop, and not with the next step.
+    if (core.mayDeliver) this.#wake();
   }
 
   /** The intent is stored first, so a record with a dead letter is never delivered again by itself. */

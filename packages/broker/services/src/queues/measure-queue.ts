@@ -5,10 +5,11 @@ import { RecordBatchError } from '@ottla/record-batch';
 import { peerSharesService, type QueuePartition, type ShareAddress } from '@ottla/rpc';
 import { queueMeasureMsMax, queuesMeasuredPerTurnMax } from '../limits.ts';
 import { pause } from './context.ts';
+import { dueMsOf } from './job-headers.ts';
 import type { LedQueue } from './led-queue.ts';
 import type { SessionHost } from './queue-session.ts';
 import { addressOf } from './queue-store.ts';
-import { dueMsOf, openBatch } from './scan-log.ts';
+import { openBatch } from './scan-log.ts';
 
 export function serveMeasures(host: SessionHost): void {
   host.server.handle(peerSharesService.measureShares, async ({ addresses }) => {
@@ -87,25 +88,11 @@ async function currentQueue(host: SessionHost, address: ShareAddress): Promise<L
     const queue = host.queueOf(groupId, partition);
     // A write shows whether a reset has ended the ownership.
     if (queue.core !== undefined && queue.address.owner !== owner) await queue.stored();
-    await settled(host, queue, untilMs);
+    await queue.waitUntil(() => queue.isCaughtUp, untilMs);
     if (queue.core !== undefined) return queue;
     if (queue.closedWith !== ErrorCode.NONE || host.clock.monotonicMs() >= untilMs)
       return queue.closedWith || ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
   }
-}
-
-function settled({ timers, clock }: SessionHost, queue: LedQueue, untilMs: number): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      timer.cancel();
-      queue.waiters.delete(check);
-      resolve();
-    };
-    const check = (): void => (queue.isCaughtUp || queue.closedWith !== undefined ? end() : undefined);
-    const timer = timers.after(untilMs - clock.monotonicMs(), end);
-    queue.waiters.add(check);
-    check();
-  });
 }
 
 /** The time since the record was added or due. */
@@ -121,7 +108,7 @@ async function ageOf(host: SessionHost, { partition, rules }: LedQueue, offset: 
   try {
     for (const cursor = await openBatch(host, read.chunks[0]); cursor.next(); ) {
       if (cursor.offset < offset) continue;
-      const sinceMs = Math.max(cursor.timestampMs, (rules.readsDelays && dueMsOf(cursor)) || 0);
+      const sinceMs = Math.max(cursor.timestampMs, (rules.readsDelays && dueMsOf(cursor.headers())) || 0);
       return sinceMs <= 0 ? 0 : Math.max(0, Math.round(host.clock.wallMs() - sinceMs));
     }
     return 0;

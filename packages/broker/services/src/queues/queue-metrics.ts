@@ -26,7 +26,7 @@ export class QueueMetrics {
     const of = 'of a share group that this node coordinates';
     this.#events = metrics.counter({
       name: 'ottla_queue_events_total',
-      help: 'Records of share groups on partitions that this node leads, by event: accepted, retried, expired (the lock), failed (for good), lost (deleted unfinished), forgotten (dead, and without memory for a redrive).',
+      help: 'Records of share groups on partitions that this node leads, by event: accepted, retried, expired (the lock), failed (for good), lost (deleted unfinished), forgotten (dead, and without memory for a redrive), cancelled, duplicate.',
       labels: ['group', 'topic', 'event'],
     });
     const stateHelp = `Records ${of}, by state: ${states.join(', ')}.`;

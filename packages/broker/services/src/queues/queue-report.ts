@@ -19,14 +19,24 @@ export interface ReportHost extends QueuesContext {
 export class QueueReport {
   readonly names: QueueNames;
   readonly #host: ReportHost;
-  readonly #counted: QueueTotals = { accepted: 0, retried: 0, expired: 0, failed: 0, lost: 0, forgotten: 0 };
+  readonly #counted: QueueTotals = {
+    accepted: 0,
+    retried: 0,
+    expired: 0,
+    failed: 0,
+    lost: 0,
+    forgotten: 0,
+    cancelled: 0,
+    duplicate: 0,
+  };
 
   constructor(host: ReportHost, names: QueueNames) {
     this.#host = host;
     this.names = names;
   }
 
-  update(core: Queue): void {
+  /** `unread` is the number of offsets behind the known records. */
+  update(core: Queue, unread = 0): void {
     for (const event of Object.keys(this.#counted) as QueueEvent[]) {
       const records = core.totals[event] - this.#counted[event];
       if (records === 0) continue;
@@ -37,6 +47,8 @@ export class QueueReport {
       if (event === 'failed' && !core.rules.hasDeadLetters)
         this.warn('queue.records.dropped', { records, hint: droppedHint });
     }
+    if (unread > 0 && core.rules.readsOptions && !core.readsAhead && core.readyCount >= core.rules.locksMax)
+      this.warn('queue.backlog.unread', { unread, hint: unreadHint });
     if (core.isFull) this.warn('queue.memory.full', { usedBytes: this.#host.memory.usedBytes, hint: fullHint });
   }
 
@@ -52,4 +64,5 @@ const lostHint =
 const forgottenHint = `the oldest dead records cannot be redriven any more, but their letters stay; lower share.redrive.window.ms, or ${largerHeap}`;
 const droppedHint =
   'records have failed for good; to keep such records, set errors.deadletterqueue.topic.name on the group';
+const unreadHint = `the priorities and ids of the newest records apply only when the backlog is shorter; ${largerHeap}`;
 const fullHint = `newer records wait until delayed or blocked ones are finished; ${largerHeap}`;

@@ -2,7 +2,7 @@ import { type BufferRef, ErrorCode, releaseAll, type TopicId } from '@ottla/base
 import type { Caller } from '@ottla/login';
 import { type CurrentLeader, findPermitted, type Partition, topicWithId } from '@ottla/partitions';
 import type { Acknowledgement, AcquiredRange, Holder, Verdict } from '@ottla/queue-core';
-import { deliveryBytesMax, queueRetryMs } from '../limits.ts';
+import { delayMsMax, deliveryBytesMax, jobValueCharsMax, queueRetryMs } from '../limits.ts';
 import { momentOf, pause, type QueuesContext } from './context.ts';
 import type { LedQueue } from './led-queue.ts';
 import { countOf, type RangeBatches, readRanges } from './read-ranges.ts';
@@ -81,8 +81,10 @@ export class QueueSession {
   async acknowledge(caller: Caller, at: SessionPartition, all: readonly Acknowledgement[]): Promise<PartitionFailure> {
     const queue = this.#find(caller, at);
     if ('error' in queue) return queue;
+    if (!all.every((one) => isValid(one, queue))) return { error: ErrorCode.INVALID_REQUEST };
     // A worker of the last leader tries again.
-    if (queue.core === undefined && all.every(({ deliveries }) => deliveries !== undefined))
+    const isLoading = all.some((one) => queue.core?.needsRead(one) !== false);
+    if (isLoading && all.every(({ deliveries }) => deliveries !== undefined))
       return { error: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS };
     const isAllowed = queue.rules.allowsRenewal || all.every(({ verdict }) => verdict !== 'renew');
     if (!isAllowed || queue.core?.acknowledge(this.#holder, all, momentOf(this.#host)) !== true)
@@ -103,11 +105,18 @@ export class QueueSession {
     // Without memory for responses, the timers of the queues call `changed` again.
     let left = this.#host.admission.responseMemory.freeBytes > 0 ? request.recordsMax : 0;
     this.#turn += 1;
+    const queues: LedQueue[] = [];
     for (let index = 0; index < partitions.length; index += 1) {
       const at = partitions[(index + this.#turn) % partitions.length] as SessionPartition;
       const queue = this.#find(caller, at);
       if ('error' in queue) failures.push({ ...at, ...queue, batches: [], ranges: [] });
-      if ('error' in queue || left === 0) continue;
+      else queues.push(queue);
+    }
+    // An urgent record also passes the backlog of other partitions. The sort keeps the order among equals.
+    const ranked = queues.map((queue) => ({ queue, priority: queue.core?.nextPriority(this.#holder) ?? -Infinity }));
+    for (const { queue } of ranked.sort((one, other) => other.priority - one.priority || 0)) {
+      if (left === 0) break;
+      const at = { topicId: queue.partition.topicId, partition: queue.partition.index };
       queue.dropDeletedRecords();
       const { core, waiters } = queue;
       const share = request.sharesWithIdle === true ? waiters.shareOf(this.#waiter, core?.readyCount ?? 0) : left;
@@ -230,6 +239,16 @@ export class QueueSession {
     const all = ranges.map((range) => ({ ...range, verdict }));
     queue.core?.acknowledge(this.#holder, all, momentOf(this.#host));
   }
+}
+
+/** Without `readsOptions`, nothing may be stored that a node of an earlier version cannot read. */
+function isValid(
+  { verdict, startOffset, endOffset, delayMs = 0, value }: Acknowledgement,
+  { rules }: LedQueue,
+): boolean {
+  if (delayMs < 0 || delayMs > delayMsMax) return false;
+  if (value !== undefined && (value.length > jobValueCharsMax || endOffset - startOffset > 1)) return false;
+  return rules.readsOptions || !(verdict === 'postpone' || (verdict === 'renew' && value !== undefined));
 }
 
 /** Whether the log or the stored state cannot be read. Clients cannot mend that by asking another node. */

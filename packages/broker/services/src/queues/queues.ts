@@ -7,6 +7,7 @@ import { queueHeapShare } from '../limits.ts';
 import { BusyQueues } from './busy-queues.ts';
 import type { QueuesOptions } from './context.ts';
 import { serveDeadLetters } from './dead-letters.ts';
+import { JobsService } from './jobs-service.ts';
 import { LedQueue, type QueueHost } from './led-queue.ts';
 import { serveMeasures } from './measure-queue.ts';
 import { QueueMetrics } from './queue-metrics.ts';
@@ -21,6 +22,7 @@ import { ShareGroupsService } from './share-groups-service.ts';
  */
 export class Queues implements HostedCoordinator {
   readonly groups: ShareGroupsService;
+  readonly jobs: JobsService;
   readonly metrics: QueueMetrics;
   readonly #host: QueueHost & SessionHost;
   readonly #queues = new Map<Partition, Map<string, LedQueue>>();
@@ -28,13 +30,20 @@ export class Queues implements HostedCoordinator {
   readonly #busy: BusyQueues;
   readonly #followers = new Set<() => void>();
   #holders = 0;
+  /** The feature level at the last change of the metadata. The rules of groups depend on it. */
+  #level = 0;
   #isStopping = false;
 
   constructor(options: QueuesOptions) {
     this.#host = {
       ...options,
       problems: new ThrottledLog(options.logger, options.clock),
-      memory: { bytesMax: (options.heapBytesMax ?? Infinity) * queueHeapShare, usedBytes: 0, deadBytes: 0 },
+      memory: {
+        bytesMax: (options.heapBytesMax ?? Infinity) * queueHeapShare,
+        usedBytes: 0,
+        deadBytes: 0,
+        historyBytes: 0,
+      },
       scannedMemory: { bytes: 0 },
       count: (names, event, records) => this.metrics.count(names, event, records),
       queueOf: (groupId, partition) => this.#queueOf(groupId, partition),
@@ -45,6 +54,7 @@ export class Queues implements HostedCoordinator {
       },
     };
     this.groups = new ShareGroupsService(this.#host);
+    this.jobs = new JobsService(this.#host, this.groups);
     this.metrics = new QueueMetrics(this.#host);
     this.#retention = new QueueRetention(this.#host);
     this.#busy = new BusyQueues(this.#host);
@@ -77,9 +87,10 @@ export class Queues implements HostedCoordinator {
   follow({ configs, partitions, topicsChanged, topicsDeleted }: MetadataDelta): void {
     if (partitions.length > 0 || topicsDeleted.length > 0) this.#tellFollowers();
     if (partitions.length > 0 || configs.length > 0 || topicsChanged.length > 0) this.#busy.watch();
-    if (configs.length === 0) return;
-    for (const queue of this.#all()) queue.configure();
-    this.#retention.watch();
+    const { metadataLevel } = this.#host.metadata.image().cluster;
+    if (configs.length > 0 || metadataLevel !== this.#level) for (const queue of this.#all()) queue.configure();
+    this.#level = metadataLevel;
+    if (configs.length > 0) this.#retention.watch();
   }
 
   topicChanged(topicId: TopicId): void {

@@ -2,8 +2,9 @@
 import { CodecId, type Offset, releaseAll } from '@ottla/base';
 import type { ReadDamaged } from '@ottla/log';
 import type { Partition } from '@ottla/partitions';
-import type { FinishedRead, RecordRun, WantedRead } from '@ottla/queue-core';
+import { type FinishedRead, type RecordRun, readsKeys, type WantedRead } from '@ottla/queue-core';
 import {
+  type BatchRecord,
   batchBaseOffset,
   batchCodec,
   batchEndOffset,
@@ -20,14 +21,13 @@ import {
   openRecordsTask,
   RecordBatchError,
   RecordCursor,
+  recordAt,
 } from '@ottla/record-batch';
 import type { ShareRules } from '../groups/share-rules.ts';
 import { delayMsMax, queueScanBytesMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
+import { delayHeader, dueMsOf, optionsOf } from './job-headers.ts';
 import type { ScannedBatches } from './scanned-batches.ts';
-
-/** The header with the time of a record's first delivery: milliseconds since the epoch, in decimal digits. */
-const delayHeader = 'ottla-deliver-at';
 
 /** The result of a scan, and the average size of its records. */
 export interface Scan extends FinishedRead {
@@ -65,7 +65,7 @@ export async function scanLog(
       );
       const isHidden = isAborted || batchIsControl(batch, 0);
       const isDense = batchRecordCount(batch, 0) === endOffset - baseOffset;
-      const isWhole = isHidden || (isDense && !rules.ordersByKey && !rules.readsDelays);
+      const isWhole = isHidden || (isDense && !readsKeys(rules) && !rules.readsDelays);
       const found = isWhole ? [{ startOffset: baseOffset, endOffset }] : await runsOf(context, partition, rules, batch);
       for (const run of found) {
         removed -= Math.max(0, run.endOffset - Math.max(run.startOffset, startOffset));
@@ -106,12 +106,23 @@ export async function openBatch(context: QueuesContext, batch: Uint8Array): Prom
   throw new RecordBatchError(output.faultCode ?? 'tooLarge', output.faultMessage ?? '');
 }
 
-/** The time in the record's header; NaN if that is no number, and undefined without one. */
-export function dueMsOf(cursor: RecordCursor): number | undefined {
-  const digits = cursor.headers().findLast(({ key }) => key === delayHeader)?.value;
-  if (digits === undefined) return undefined;
-  if (digits === null || digits.length === 0) return Number.NaN;
-  return digits.reduce((sum, digit) => (digit >= 48 && digit <= 57 ? sum * 10 + digit - 48 : Number.NaN), 0);
+/** The records at these offsets, as views of the batches. */
+export async function recordsIn(
+  context: QueuesContext,
+  batches: readonly Uint8Array[],
+  offsets: ReadonlySet<number>,
+): Promise<Map<number, BatchRecord>> {
+  const records = new Map<number, BatchRecord>();
+  for (const batch of batches) {
+    try {
+      for (const cursor = await openBatch(context, batch); cursor.next(); )
+        if (offsets.has(cursor.offset)) records.set(cursor.offset, recordAt(cursor));
+    } catch (error) {
+      // The caller reports the missing records as unreadable.
+      if (!(error instanceof RecordBatchError)) throw error;
+    }
+  }
+  return records;
 }
 
 const hash = new Uint32Array(keyHashWords);
@@ -132,22 +143,31 @@ async function runsOf(
   const { topicName: topic, index } = partition;
   const warn = (event: string, offset: number, reason: string): void =>
     context.problems.warn(`${event}:${topic}`, event, { topic, partition: index, offset, reason });
-  const runs: { startOffset: number; endOffset: number; key: number | undefined; dueMs: number | undefined }[] = [];
+  const runs: (Omit<RecordRun, 'endOffset'> & { endOffset: number })[] = [];
   if (batchRecordCount(batch, 0) === 0) return runs;
   try {
     for (const cursor = await openBatch(context, batch); cursor.next(); ) {
       const { offset, timestampMs } = cursor;
-      const key = rules.ordersByKey && cursor.hasKey ? hashOf(cursor.key() as Uint8Array) : undefined;
-      let dueMs = rules.readsDelays ? dueMsOf(cursor) : undefined;
+      const key = readsKeys(rules) && cursor.hasKey ? hashOf(cursor.key() as Uint8Array) : undefined;
+      const headers = rules.readsDelays ? cursor.headers() : [];
+      const hasOptions = rules.readsOptions && headers.length > 0;
+      const options = hasOptions
+        ? optionsOf(headers, (reason) => warn('queue.option.invalid', offset, reason))
+        : undefined;
+      let dueMs = dueMsOf(headers);
       if (dueMs !== undefined && !(dueMs <= timestampMs + delayMsMax)) {
         const latestMs = Math.max(timestampMs, context.clock.wallMs()) + delayMsMax;
         if (!(dueMs <= latestMs)) warn('queue.delay.invalid', offset, Number.isNaN(dueMs) ? noNumber : tooLate);
         dueMs = Number.isNaN(dueMs) ? undefined : Math.min(dueMs, latestMs);
       }
       const last = runs[runs.length - 1];
-      if (key === undefined && last?.endOffset === offset && last.key === undefined && last.dueMs === dueMs)
+      if (
+        last?.endOffset === offset &&
+        (key ?? options ?? last.key ?? last.options) === undefined &&
+        last.dueMs === dueMs
+      )
         last.endOffset += 1;
-      else runs.push({ startOffset: offset, endOffset: offset + 1, key, dueMs });
+      else runs.push({ startOffset: offset, endOffset: offset + 1, key, dueMs, options });
     }
     return runs;
   } catch (error) {

@@ -1,10 +1,17 @@
 import { messageOf, ThrottledLog, type Timer } from '@ottla/base';
 import { hasCapability, keyAt, type MetadataDelta } from '@ottla/metadata-core';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
-import { scheduleRetryMs, wallClockCheckMs } from '../limits.ts';
+import { scheduleClockStepMsMax, scheduleRetryMs, wallClockCheckMs } from '../limits.ts';
 import type { QueuesContext, QueuesOptions } from '../queues/context.ts';
-import { dueRun } from './planned-times.ts';
-import { placeOf, readSchedule, scheduleKeys, schedulesPrefix, storeSchedule } from './stored-schedule.ts';
+import { dueRun, nextRunMs } from './planned-times.ts';
+import {
+  placeOf,
+  readSchedule,
+  type StoredSchedule,
+  scheduleKeys,
+  schedulesPrefix,
+  storeSchedule,
+} from './stored-schedule.ts';
 import { type RunSearch, writeRun } from './write-run.ts';
 
 interface Entry {
@@ -16,6 +23,8 @@ interface Entry {
   /** The planned time of the last run that this node knows to be committed. */
   writtenMs: number | undefined;
   search?: RunSearch;
+  /** The stored next run, and the wall time at which it was last found to be the right one. */
+  checked?: { readonly nextMs: number; readonly atMs: number };
 }
 
 /**
@@ -129,6 +138,20 @@ export class Scheduler implements HostedCoordinator {
       }
     }
     const nowMs = clock.wallMs();
+    if (nowMs + scheduleClockStepMsMax < schedule.nextMs && (await isPlannedTooLate(entry, schedule, nowMs))) {
+      const nextMs = await nextRunMs(schedule, nowMs);
+      if ((await storeSchedule(metadata, entry.path, key, { ...schedule, nextMs, last: null })) !== true)
+        return scheduleRetryMs;
+      entry.writtenMs = undefined;
+      delete entry.search;
+      context.logger.warn('schedule.replanned', {
+        topic: topic.name,
+        schedule: schedule.name,
+        fromMs: schedule.nextMs,
+        nextMs,
+      });
+      return 0;
+    }
     if (nowMs < schedule.nextMs) return Math.min(schedule.nextMs - nowMs, wallClockCheckMs);
     const offset = partition.highWatermark;
     const { nextMs, plannedMs, missed } = await dueRun(schedule, schedule.nextMs, nowMs);
@@ -142,4 +165,13 @@ export class Scheduler implements HostedCoordinator {
       context.logger.warn('schedule.runs.missed', { topic: topic.name, schedule: schedule.name, missed, plannedMs });
     return stored ? 0 : scheduleRetryMs;
   }
+}
+
+/** A clock that was 30 days ahead for a moment has planned the next run of an hourly schedule in 30 days. */
+async function isPlannedTooLate(entry: Entry, schedule: StoredSchedule, nowMs: number): Promise<boolean> {
+  const { nextMs } = schedule;
+  if (entry.checked?.nextMs === nextMs && entry.checked.atMs <= nowMs) return false;
+  if (nextMs > (await nextRunMs(schedule, nowMs + scheduleClockStepMsMax))) return true;
+  entry.checked = { nextMs, atMs: nowMs };
+  return false;
 }

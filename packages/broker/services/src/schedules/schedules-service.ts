@@ -55,6 +55,8 @@ export class SchedulesService {
     if ('code' in topic) return refused(topic);
     const problem = problemOf(schedule);
     if (problem !== undefined) return refused(invalid(problem));
+    const tooNew = schedule.options && levelProblem(metadata.image(), 'jobOptions');
+    if (tooNew !== undefined) return refused(tooNew);
     const { name, cron, timeZone, everyMs } = schedule;
     const plan = await planOf(schedule, clock.wallMs()).catch(messageOf);
     if (typeof plan === 'string') return refused(invalid(`The cron expression "${cron}" is invalid: ${plan}`));
@@ -64,14 +66,16 @@ export class SchedulesService {
     const before = readSchedule(key);
     const hasSameTimes = before?.cron === cron && before.timeZone === timeZone && before.everyMs === everyMs;
     const { nextMs, runsPerSecond } = hasSameTimes ? before : plan;
-    const record = { key: toBase64(schedule.key), value: toBase64(schedule.value) };
+    const record = { key: toBase64(schedule.key), value: toBase64(schedule.value), options: storedOptions(schedule) };
     const times = { name, cron, timeZone, everyMs, nextMs, runsPerSecond };
     const after = { ...times, topicId: topic.id, ...record, ...placeAfter(before, schedule, topic) };
     const refusal =
       recordProblem(image, defaults, topic.name, after) ?? (hasSameTimes ? undefined : limitProblem(image, after));
     if (refusal !== undefined) return refused(refusal);
     // All processes of a program may set it at their start.
-    if (hasSameTimes && before.key === record.key && before.value === record.value) return { ok: true, reply: nextMs };
+    const hasSameOptions = JSON.stringify(before?.options) === JSON.stringify(record.options);
+    if (hasSameTimes && hasSameOptions && before.key === record.key && before.value === record.value)
+      return { ok: true, reply: nextMs };
     const stored = await storeSchedule(metadata, path, key, after);
     if (stored !== true) return refused(stored === false ? changedMeanwhile : stored);
     admission.audit.changed(caller, 'schedule.put', { topic: topic.name, schedule: name });
@@ -111,6 +115,7 @@ export class SchedulesService {
         everyMs,
         key: fromBase64(stored.key),
         value: fromBase64(stored.value),
+        options: listedOptions(stored),
       };
       return [{ schedule, nextRunMs: stored.nextMs, lastRunMs: stored.last?.plannedMs ?? -1 }];
     });
@@ -129,6 +134,21 @@ export class SchedulesService {
       outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}; create it first.`)
     );
   }
+}
+
+function storedOptions({ options }: Schedule): StoredSchedule['options'] {
+  if (options === undefined) return undefined;
+  const headers = Object.fromEntries(options.headers.map(({ key, value }) => [key, new TextDecoder().decode(value)]));
+  return { headers, skipIfUnfinished: options.skipIfUnfinished };
+}
+
+function listedOptions({ options }: StoredSchedule): Schedule['options'] {
+  if (options === undefined) return undefined;
+  const headers = Object.entries(options.headers).map(([key, text]) => ({
+    key,
+    value: new TextEncoder().encode(text),
+  }));
+  return { headers, skipIfUnfinished: options.skipIfUnfinished };
 }
 
 async function planOf(schedule: Schedule, nowMs: number): Promise<Pick<StoredSchedule, 'nextMs' | 'runsPerSecond'>> {
@@ -150,7 +170,7 @@ function placeAfter(
   };
 }
 
-function problemOf({ name, cron, timeZone, everyMs, key, value }: Schedule): string | undefined {
+function problemOf({ name, cron, timeZone, everyMs, key, value, options }: Schedule): string | undefined {
   if (!/^\w[\w.-]{0,199}$/.test(name))
     return 'The name of a schedule has 1 to 200 letters, digits, dots, hyphens and underscores.';
   if ((cron === '') === (everyMs === 0)) return 'A schedule needs either a cron expression or an interval.';
@@ -165,8 +185,9 @@ function problemOf({ name, cron, timeZone, everyMs, key, value }: Schedule): str
     return `"${cron}" ends with a year as in EventBridge, but six fields begin with the seconds here. Write "${fields.slice(0, 5).join(' ')}", and give weekdays by name, because 1 is Monday here.`;
   if (timeZone !== '' && !isTimeZone(timeZone))
     return `There is no time zone "${timeZone.slice(0, 100)}"; use a name such as Europe/Berlin.`;
-  if ((key?.length ?? 0) + (value?.length ?? 0) > scheduleRecordBytesMax)
-    return `Key and value of a schedule have at most ${scheduleRecordBytesMax} bytes.`;
+  const parts = [{ key, value }, ...(options?.headers ?? [])];
+  if (parts.reduce((sum, one) => sum + (one.key?.length ?? 0) + (one.value?.length ?? 0), 0) > scheduleRecordBytesMax)
+    return `Key, value and headers of a schedule have at most ${scheduleRecordBytesMax} bytes.`;
   return undefined;
 }
 

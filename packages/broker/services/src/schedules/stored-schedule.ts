@@ -28,6 +28,10 @@ export interface StoredSchedule extends Times {
   /** In base64. */
   readonly key: string | null;
   readonly value: string | null;
+  /** From feature level 10 on. */
+  readonly options?:
+    | { readonly headers: Readonly<Record<string, string>>; readonly skipIfUnfinished: boolean }
+    | undefined;
   readonly nextMs: number;
   readonly runsPerSecond: number;
   readonly last: ClaimedRun | null;

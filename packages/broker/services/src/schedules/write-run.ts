@@ -5,6 +5,7 @@ import { type Partition, topicWithId } from '@ottla/partitions';
 import { batchProducerId, batchRecordCount, RecordBatchBuilder, RecordBatchError } from '@ottla/record-batch';
 import { coordinatorCommitMsMax, queueScanBytesMax } from '../limits.ts';
 import { pause, type QueuesContext } from '../queues/context.ts';
+import { customIdHeader } from '../queues/job-headers.ts';
 import { batchesIn, openBatch } from '../queues/scan-log.ts';
 import { type ClaimedRun, fromBase64, placeOf, type StoredSchedule } from './stored-schedule.ts';
 
@@ -35,11 +36,12 @@ export async function writeRun(
 
 /** The batch with the record of a run. */
 export function batchOfRun(
-  { name, key, value }: Pick<StoredSchedule, 'name' | 'key' | 'value'>,
+  { name, key, value, options }: Pick<StoredSchedule, 'name' | 'key' | 'value' | 'options'>,
   run: Pick<ClaimedRun, 'plannedMs' | 'missed'>,
   timestampMs: number,
 ): RecordBatchBuilder {
-  const texts = { ...identityOf(name, run), 'ottla-missed-runs': String(run.missed) };
+  const sameId = options?.skipIfUnfinished === true ? { [customIdHeader]: `schedule:${name}` } : {};
+  const texts = { ...options?.headers, ...sameId, ...identityOf(name, run), 'ottla-missed-runs': String(run.missed) };
   const builder = new RecordBatchBuilder();
   builder.tryAppend({
     key: fromBase64(key) ?? null,

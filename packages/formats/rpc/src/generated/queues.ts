@@ -2,7 +2,7 @@
 import type { MessageCodec, RpcMethod } from '@ottla/base';
 import { ProtoReader } from '../codec/proto-reader.ts';
 import { encodeWith, partsWith, type ProtoWriter } from '../codec/proto-writer.ts';
-import { readItemError, writeItemError, type ItemError } from './common.ts';
+import { readItemError, writeItemError, hintHeader, readHeader, writeHeader, type ItemError, type Header } from './common.ts';
 
 const noBytes = new Uint8Array(0);
 
@@ -23,13 +23,18 @@ export const WorkVerdict = {
   gap: 6,
   /** The worker has interrupted the attempt, which counts. */
   release: 7,
+  /**
+   * The records come again after `delay_ms`, and the attempt does not count. It needs `reads_options`. Do not repeat it
+   * if it may have arrived, because the next attempt has the same number.
+   */
+  postpone: 8,
   /** A value that this version does not know. */
   unrecognized: -1,
 } as const;
 export type WorkVerdict = (typeof WorkVerdict)[keyof typeof WorkVerdict];
 
 function knownWorkVerdict(value: number): WorkVerdict {
-  return value >= 0 && value <= 7 ? (value as WorkVerdict) : WorkVerdict.unrecognized;
+  return value >= 0 && value <= 8 ? (value as WorkVerdict) : WorkVerdict.unrecognized;
 }
 
 /** The message WorkRequest. */
@@ -197,6 +202,13 @@ export interface WorkOutcome {
   readonly verdict: WorkVerdict;
   /** Why the attempt has failed, for the dead letter. */
   readonly reason: string;
+  /** With RETRY and POSTPONE: the wait until the next attempt, in place of the group's back-off. At most 366 days. */
+  readonly delayMs?: number | undefined;
+  /**
+   * JSON of at most 65,536 characters, for a single record. With ACCEPT its result, and with RENEW its progress, which
+   * needs `reads_options`. An acceptance with a `reason` says why its result is missing.
+   */
+  readonly value?: string | undefined;
 }
 
 /** Encodes and decodes {@link WorkOutcome}. */
@@ -206,6 +218,14 @@ export const WorkOutcome: MessageCodec<WorkOutcome> = {
 };
 
 export function writeWorkOutcome(writer: ProtoWriter, message: WorkOutcome): void {
+  if (message.value !== undefined) {
+    writer.string(message.value);
+    writer.tag(66);
+  }
+  if (message.delayMs !== undefined) {
+    writer.int64(message.delayMs);
+    writer.tag(56);
+  }
   if (message.reason !== '') {
     writer.string(message.reason);
     writer.tag(50);
@@ -239,6 +259,8 @@ export function readWorkOutcome(reader: ProtoReader): WorkOutcome {
   let attempt: number = 0;
   let verdict: WorkVerdict = 0;
   let reason: string = '';
+  let delayMs: number | undefined;
+  let value: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -260,11 +282,17 @@ export function readWorkOutcome(reader: ProtoReader): WorkOutcome {
       case 50:
         reason = reader.string();
         break;
+      case 56:
+        delayMs = reader.int64();
+        break;
+      case 66:
+        value = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { partition, startOffset, endOffset, attempt, verdict, reason };
+  return { partition, startOffset, endOffset, attempt, verdict, reason, delayMs, value };
 }
 
 /** The message WorkResponse. */
@@ -287,6 +315,10 @@ export interface WorkResponse {
    * repeats this every few seconds.
    */
   readonly problems: readonly ItemError[];
+  /** The group follows the options in the headers of records. That needs `share.delay.enable` and feature level 10. */
+  readonly readsOptions: boolean;
+  /** The group keeps results. */
+  readonly keepsResults: boolean;
 }
 
 /** Encodes and decodes {@link WorkResponse}. */
@@ -297,6 +329,14 @@ export const WorkResponse: MessageCodec<WorkResponse> = {
 };
 
 export function writeWorkResponse(writer: ProtoWriter, message: WorkResponse): void {
+  if (message.keepsResults) {
+    writer.bool(message.keepsResults);
+    writer.tag(72);
+  }
+  if (message.readsOptions) {
+    writer.bool(message.readsOptions);
+    writer.tag(64);
+  }
   for (let index = message.problems.length - 1; index >= 0; index -= 1) {
     const mark7 = writer.written;
     writeItemError(writer, message.problems[index] as ItemError);
@@ -347,6 +387,8 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
   let leadersChanged: boolean = false;
   let nodeMs: number = 0;
   const problems: ItemError[] = [];
+  let readsOptions: boolean = false;
+  let keepsResults: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -382,11 +424,17 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
         reader.leave(outer);
         break;
       }
+      case 64:
+        readsOptions = reader.bool();
+        break;
+      case 72:
+        keepsResults = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems };
+  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults };
 }
 
 /** The message WorkDelivery. */
@@ -793,7 +841,7 @@ export interface QueuePartition {
   readonly active: number;
   /** Records that wait for their time, or for the end of a back-off. */
   readonly delayed: number;
-  /** Records that wait for an earlier record with their key. */
+  /** Records that wait for an earlier record with their key or id, or for a limit of their key. */
   readonly blocked: number;
   /** Records that have failed for good, and whose dead letter is not written yet. */
   readonly dying: number;
@@ -1056,6 +1104,8 @@ export interface Schedule {
   /** The record of each run. */
   readonly key?: Uint8Array | undefined;
   readonly value?: Uint8Array | undefined;
+  /** Needs feature level 10. */
+  readonly options?: ScheduleOptions | undefined;
 }
 
 /** Encodes and decodes {@link Schedule}. */
@@ -1066,6 +1116,12 @@ export const Schedule: MessageCodec<Schedule> = {
 };
 
 export function writeSchedule(writer: ProtoWriter, message: Schedule): void {
+  if (message.options !== undefined) {
+    const mark8 = writer.written;
+    writeScheduleOptions(writer, message.options);
+    writer.lengthSince(mark8);
+    writer.tag(66);
+  }
   if (message.value !== undefined) {
     writer.bytes(message.value);
     writer.tag(58);
@@ -1100,6 +1156,7 @@ export function hintSchedule(message: Schedule): number {
   let bytes = 64;
   if (message.key !== undefined) bytes += message.key.length + 8;
   if (message.value !== undefined) bytes += message.value.length + 8;
+  if (message.options !== undefined) bytes += hintScheduleOptions(message.options);
   return bytes;
 }
 
@@ -1111,6 +1168,7 @@ export function readSchedule(reader: ProtoReader): Schedule {
   let everyMs: number = 0;
   let key: Uint8Array | undefined;
   let value: Uint8Array | undefined;
+  let options: ScheduleOptions | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1135,11 +1193,74 @@ export function readSchedule(reader: ProtoReader): Schedule {
       case 58:
         value = reader.bytes();
         break;
+      case 66: {
+        const outer = reader.enter();
+        options = readScheduleOptions(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { topic, name, cron, timeZone, everyMs, key, value };
+  return { topic, name, cron, timeZone, everyMs, key, value, options };
+}
+
+/** The message ScheduleOptions. */
+export interface ScheduleOptions {
+  /** Further headers of each run, with text as their values. */
+  readonly headers: readonly Header[];
+  /** A share group drops a run as a duplicate while it has not finished an earlier one. */
+  readonly skipIfUnfinished: boolean;
+}
+
+/** Encodes and decodes {@link ScheduleOptions}. */
+export const ScheduleOptions: MessageCodec<ScheduleOptions> = {
+  encode: (message) => encodeWith(message, writeScheduleOptions, hintScheduleOptions(message)),
+  encodeInParts: (message) => partsWith(message, writeScheduleOptions),
+  decode: (bytes) => readScheduleOptions(new ProtoReader(bytes)),
+};
+
+export function writeScheduleOptions(writer: ProtoWriter, message: ScheduleOptions): void {
+  if (message.skipIfUnfinished) {
+    writer.bool(message.skipIfUnfinished);
+    writer.tag(16);
+  }
+  for (let index = message.headers.length - 1; index >= 0; index -= 1) {
+    const mark1 = writer.written;
+    writeHeader(writer, message.headers[index] as Header);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function hintScheduleOptions(message: ScheduleOptions): number {
+  let bytes = 64;
+  for (const element of message.headers) bytes += hintHeader(element);
+  return bytes;
+}
+
+export function readScheduleOptions(reader: ProtoReader): ScheduleOptions {
+  const headers: Header[] = [];
+  let skipIfUnfinished: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        reader.element();
+        headers.push(readHeader(reader));
+        reader.leave(outer);
+        break;
+      }
+      case 16:
+        skipIfUnfinished = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { headers, skipIfUnfinished };
 }
 
 /** The message ScheduleState. */

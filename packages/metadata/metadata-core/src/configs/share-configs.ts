@@ -36,6 +36,7 @@ function text(name: string, value: string, documentation: string): StringSetting
 
 type NodeNumbers = 'sessionTimeoutMs' | 'heartbeatMs' | 'lockMs' | 'deliveriesMax' | 'locksMax';
 type Numbers = 'backoffMs' | 'backoffMsMax' | 'jitterPercent' | 'redriveMs';
+type JobNumbers = 'rateMax' | 'rateWindowMs' | 'keyRateMax' | 'keyRateWindowMs' | 'keyConcurrency' | 'resultsMs';
 type Flags = 'allowsRenewal' | 'ordersByKey' | 'readsDelays' | 'keepsLocks' | 'isPaused' | 'copiesDeadRecords';
 
 /** The configs whose default is the node's setting with `group.` before the name. */
@@ -72,7 +73,43 @@ export const shareNodeConfigs: Readonly<Record<NodeNumbers, NumberSetting>> = {
   ),
 };
 
+/** The configs that need the capability `jobOptions`. */
+const jobConfigs: Readonly<Record<JobNumbers, NumberSetting>> = {
+  rateMax: number(
+    'int',
+    'share.rate.limit',
+    [0, 0, 1_000_000_000],
+    'How many deliveries of a topic begin in one window, for all members of a share group together. Each partition gets an equal part. 0: no limit.',
+  ),
+  rateWindowMs: number('duration', 'share.rate.window.ms', [10, 1_000, 366 * dayMs], 'The window of share.rate.limit.'),
+  keyRateMax: number(
+    'int',
+    'share.key.rate.limit',
+    [0, 0, 1_000_000_000],
+    'How many deliveries of records with the same key begin in one window. 0: no limit.',
+  ),
+  keyRateWindowMs: number(
+    'duration',
+    'share.key.rate.window.ms',
+    [10, 1_000, 366 * dayMs],
+    'The window of share.key.rate.limit.',
+  ),
+  keyConcurrency: number(
+    'int',
+    'share.key.max.record.locks',
+    [0, 0, 100_000],
+    'How many records with the same key the members of a share group hold at once. With order by key it is always one. 0: no limit.',
+  ),
+  resultsMs: number(
+    'duration',
+    'share.results.window.ms',
+    [0, 0, 366 * dayMs],
+    'How long a share group keeps the outcomes, results and events of its records. 0: it has none.',
+  ),
+};
+
 export const shareConfigs: typeof shareNodeConfigs &
+  typeof jobConfigs &
   Readonly<Record<Numbers, NumberSetting> & Record<Flags, BooleanSetting>> & {
     readonly start: StringSetting;
     readonly deadLetterTopic: StringSetting;
@@ -80,6 +117,7 @@ export const shareConfigs: typeof shareNodeConfigs &
     readonly backoffType: EnumSetting<'fixed' | 'exponential'>;
   } = {
   ...shareNodeConfigs,
+  ...jobConfigs,
   start: text(
     'share.auto.offset.reset',
     'latest',
@@ -121,7 +159,7 @@ export const shareConfigs: typeof shareNodeConfigs &
   readsDelays: flag(
     'share.delay.enable',
     false,
-    'Whether a share group gets a record only at the time in its header "ottla-deliver-at".',
+    'Whether a share group gets a record only at the time in its header "ottla-deliver-at", and follows its headers for priority, id and attempts.',
   ),
   ordersByKey: flag(
     'share.key.order.enable',
@@ -189,7 +227,8 @@ export function shareConfigProblem(
     );
   if (!/^[\w.-]*$/.test(topic) || topic.startsWith('__'))
     return invalid(`${deadLetterTopic.name} is "${topic}"; it must be the name of a topic, and not begin with "__".`);
-  return levelProblem(image, 'shareGroups');
+  const hasJobConfig = Object.values(jobConfigs).some(({ name }) => values.has(name));
+  return levelProblem(image, hasJobConfig ? 'jobOptions' : 'shareGroups');
 }
 
 /** The value of `share.auto.offset.reset`; a duration of ISO 8601 as milliseconds. Undefined if it is invalid. */

@@ -45,6 +45,7 @@ const capabilities = {
   journalDirectory: { level: 10, words: 'Journals in a directory of their own' },
   finalTakeOvers: { level: 10, words: 'Take-overs that remember their point' },
   topicRestores: { level: 10, words: 'Restores of single topics' },
+  jobOptions: { level: 10, words: 'Priorities, ids, results and limits of jobs' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -6,6 +6,7 @@ import { notice, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
 import { reportFailure } from './each-name.ts';
+import { addJobCommands } from './queue-jobs.ts';
 
 type Columns<Item> = Readonly<Record<string, (item: Item) => string | number>>;
 
@@ -36,6 +37,7 @@ export function addQueueCommands(program: Command): void {
     .option('--topic <name>', 'only those of this topic')
     .option('--job <partition-offset>', 'only this record, such as 0-42')
     .action(redrive);
+  addJobCommands(queue);
 }
 
 const stateOf = ({ paused, full }: QueueDescription): string => (paused ? 'paused' : full ? 'full' : 'running');

@@ -13,6 +13,7 @@ interface SetFlags extends ClientFlags {
   readonly every?: number;
   readonly key?: string;
   readonly value?: string;
+  readonly skipIfUnfinished?: boolean;
 }
 
 /** Adds the commands. */
@@ -24,16 +25,17 @@ export function addScheduleCommands(program: Command): void {
     .option('--every <duration>', 'instead of --cron, an interval such as 15m', duration(1_000, 1))
     .option('--key <text>', 'the key of each record')
     .option('--value <text>', 'the value of each record; JSON for workers of ottla/queue')
+    .option('--skip-if-unfinished', 'a queue drops a run while an earlier one is unfinished')
     .action(set);
   clientCommand(schedule.command('list [topic]').description('list the schedules with their next runs')).action(list);
   clientCommand(schedule.command('delete <topic> <name>').description('delete a schedule')).action(remove);
 }
 
 async function set(topic: string, name: string, flags: SetFlags): Promise<void> {
-  const { cron, timeZone, every: everyMs, key, value } = flags;
+  const { cron, timeZone, every: everyMs, key, value, skipIfUnfinished } = flags;
   if ((cron === undefined) === (everyMs === undefined)) throw new UsageError('give either --cron or --every');
   const nextRun = await withAdmin(flags, (admin) =>
-    admin.schedules.put({ topic, name, cron, timeZone, everyMs, key, value }),
+    admin.schedules.put({ topic, name, cron, timeZone, everyMs, key, value, skipIfUnfinished }),
   );
   say(flags, `schedule ${name} of ${topic} runs next at ${nextRun.toISOString()}`, { topic, name, nextRun });
 }

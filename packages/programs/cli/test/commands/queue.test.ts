@@ -71,3 +71,24 @@ test('a schedule is set, listed and deleted, and is no key that clients can writ
   expect((await run('schedule', 'delete', 'reports', 'nightly')).code).toBe(0);
   expect((await run('schedule', 'delete', 'reports', 'nightly')).err).toContain('has no schedule nightly');
 });
+
+test('jobs are listed in pages, shown, promoted, cancelled and drained', async () => {
+  await using queue = new Queue<string>('letters', { bootstrapServers: node.grpcBootstrap });
+  await queue.addMany(['a', 'b', 'c'].map((data) => ({ data, name: 'send', customId: data, delay: '1h' })));
+  const jobs = (command: string, ...args: string[]): Promise<Ended> => run('queue', command, 'letters', ...args);
+
+  const page = await jobs('jobs', '--state', 'delayed', '--limit', '2');
+  expect(page.out).toMatch(/^0-1 +send +- +0\/5 +its time +\d{4}-\S+Z +-$/m);
+  expect(page.err).toContain('--cursor 0-2');
+  expect(JSON.parse((await jobs('jobs', '--state', 'delayed', '--cursor', '0-2', '--json')).out)).toMatchObject({
+    jobs: [{ id: '0-2', customId: 'c', value: '"c"' }],
+    cursor: null,
+  });
+  expect((await jobs('promote', 'a')).out).toBe('promoted job a of letters\n');
+  expect((await jobs('promote', 'a')).err).toContain('job a is ready; only a delayed job can be promoted');
+  expect((await jobs('job', '0-0')).out).toMatch(/^waitsFor +a free worker$/m);
+  expect((await jobs('cancel', '0-1')).code).toBe(0);
+  expect((await jobs('cancel', '7-1')).err).toContain('has no job 7-1');
+  expect((await jobs('drain')).out).toContain('add --execute to cancel 1 job');
+  expect((await jobs('drain', '--delayed', '--execute')).out).toBe('cancelled 2 jobs of letters\n');
+});

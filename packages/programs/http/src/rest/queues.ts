@@ -78,6 +78,8 @@ const timesAndRecord = {
   'keyEncoding?': encoding,
   'value?': textOrNull,
   'valueEncoding?': encoding,
+  'headers?': { type: 'object', additionalProperties: text(), description: 'Further headers of each record.' } as const,
+  'skipIfUnfinished?': flag('A queue drops a run while an earlier one is unfinished.'),
 };
 const nextRunMs = integer('Milliseconds since 1970.');
 
@@ -110,6 +112,8 @@ interface GivenSchedule {
   readonly keyEncoding?: Encoding;
   readonly value?: string | null;
   readonly valueEncoding?: Encoding;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly skipIfUnfinished?: boolean;
 }
 
 const putSchedule: Operation<GivenSchedule> = {

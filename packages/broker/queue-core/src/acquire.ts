@@ -1,0 +1,97 @@
+/** Selects the records of a delivery. */
+import type { QueueParts } from './changes.ts';
+import { dyingRecordsMax, recordsPerStepMax } from './limits.ts';
+import { newLock } from './locks.ts';
+import type { Level } from './ready-records.ts';
+import { Phase } from './record-table.ts';
+import { causeOf, type Records } from './records.ts';
+import type { AcquiredRange, Holder, WaitReason } from './types.ts';
+
+/** The reason why no record at all is delivered now. */
+export function obstacleOf({ records, locks, intake }: QueueParts): WaitReason | undefined {
+  const { rules } = records;
+  if (rules.isPaused) return 'resume';
+  if (records.causes.size >= dyingRecordsMax) return 'deadLetters';
+  if (locks.size >= rules.locksMax) return 'locks';
+  // The records that workers hold from the last leader count for their keys.
+  if (rules.keyConcurrency > 0 && !intake.knowsHeldKeys) return 'read';
+  return records.limiter.room > 0 ? undefined : 'rate';
+}
+
+/** The highest priority with a record for this holder. */
+export function levelFor(parts: QueueParts, holder: Holder, mayBegin: boolean): Level | undefined {
+  const { ready } = parts.records;
+  if (obstacleOf(parts) !== undefined) return undefined;
+  return ready.levels.find(
+    (level) => ready.firstOffset(level, mayBegin, false) < Infinity || takesSuspects(parts, level, holder),
+  );
+}
+
+/**
+ * All records have the same priority. A delivery is read in the order of the offsets and cut at a size, so older records
+ * could otherwise push an urgent one out of it again and again.
+ */
+export function acquire(parts: QueueParts, holder: Holder, recordsMax: number, mayBegin: boolean): AcquiredRange[] {
+  const level = levelFor(parts, holder, mayBegin);
+  if (level === undefined) return [];
+  const { records, locks } = parts;
+  const { table, rules, ready, limiter } = records;
+  const lock = newLock(holder, records.now.monotonicMs + rules.lockMs, takesSuspects(parts, level, holder));
+  const room = Math.min(recordsMax, rules.locksMax - locks.size, limiter.room);
+  for (let sizeMax = room, skipped = 0; lock.size < sizeMax && skipped < dyingRecordsMax; ) {
+    const heap = lock.hasSuspects ? level.suspects : ready.lowest(level, mayBegin);
+    const offset = ready.first(heap);
+    if (offset === Infinity) break;
+    const deliveries = table.deliveries(offset) + 1;
+    const deliveriesMax = records.deliveriesMax(offset);
+    if (lock.hasSuspects) sizeMax = Math.min(sizeMax, suspectsMax(room, deliveries, deliveriesMax));
+    if (lock.size >= sizeMax) break;
+    heap.pop();
+    // The limit was lowered after the last delivery.
+    if (deliveries > deliveriesMax) records.fail(offset, causeOf('failed'));
+    if (deliveries > deliveriesMax || limiter.tryPark(offset)) {
+      skipped += 1;
+      continue;
+    }
+    table.setPhase(offset, Phase.held);
+    table.setDeliveries(offset, deliveries);
+    locks.add(offset, lock);
+    limiter.acquired(offset);
+  }
+  return rangesOf(records, lock.offsets);
+}
+
+/**
+ * Drops outdated entries, and parks the next records while their keys are at a limit, so the first ready one can be delivered.
+ * False if a further step must continue.
+ */
+export function parkLimited({ ready, limiter }: Records): boolean {
+  let left = recordsPerStepMax;
+  for (const { fresh, retries, suspects } of ready.levels)
+    for (const heap of [fresh, retries, suspects])
+      for (; left > 0 && ready.first(heap) < Infinity && limiter.tryPark(heap.firstRank); left -= 1) heap.pop();
+  return left > 0;
+}
+
+/** A holder has one group of suspects at a time. */
+function takesSuspects({ records, locks }: QueueParts, level: Level, holder: Holder): boolean {
+  return records.ready.first(level.suspects) < Infinity && !locks.heldBy(holder).some(({ hasSuspects }) => hasSuspects);
+}
+
+/** One record can crash a worker. So late deliveries get smaller, and the last one has a single record. */
+function suspectsMax(room: number, deliveries: number, deliveriesMax: number): number {
+  if (deliveries >= deliveriesMax) return 1;
+  return Math.max(1, Math.floor(room / 2 ** Math.max(1, deliveries - Math.ceil(deliveriesMax / 2))));
+}
+
+/** Ascending, although an unparked record may have been taken after a later one. */
+function rangesOf({ table }: Records, offsets: number[]): AcquiredRange[] {
+  const ranges: { startOffset: number; endOffset: number; deliveries: number }[] = [];
+  for (const offset of offsets.sort((one, other) => one - other)) {
+    const deliveries = table.deliveries(offset);
+    const last = ranges[ranges.length - 1];
+    if (last?.endOffset === offset && last.deliveries === deliveries) last.endOffset += 1;
+    else ranges.push({ startOffset: offset, endOffset: offset + 1, deliveries });
+  }
+  return ranges;
+}

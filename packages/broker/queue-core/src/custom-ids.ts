@@ -1,0 +1,86 @@
+import { endedIdsMax, estimatedBytes } from './limits.ts';
+
+/**
+ * The unfinished records with an id of the user's. It keeps the ids themselves, because two with the same hash would cost
+ * a job. An id has several records only if one was kept behind a held one, or was redriven. Only the first may be delivered.
+ */
+export class CustomIds {
+  /** In the order in which the records were read, like the chains of keys, so the two cannot wait for each other. No list is empty. */
+  readonly #offsets = new Map<string, readonly number[]>();
+  /** The inverse of `#offsets`. */
+  readonly #ids = new Map<number, string>();
+  /**
+   * Records that have ended while the log had unread records below `logEnd`. If record 5 ends while the read is at 1,000 and
+   * the log ends at 9,000, then record 8,000 was added while 5 was unfinished.
+   */
+  readonly #ended = new Map<string, { readonly offset: number; readonly logEnd: number }>();
+  /** The end of the log while ids below it are unread; otherwise 0. */
+  #unreadBelow = 0;
+  #bytes = 0;
+  #endedBytes = 0;
+
+  get size(): number {
+    return this.#ids.size;
+  }
+
+  get bytes(): number {
+    return this.#bytes + this.#endedBytes;
+  }
+
+  idOf(offset: number): string | undefined {
+    return this.#ids.size === 0 ? undefined : this.#ids.get(offset);
+  }
+
+  offsetsOf(id: string): readonly number[] {
+    return this.#offsets.get(id) ?? [];
+  }
+
+  /** Whether another record with its id comes first. */
+  mustWait(offset: number): boolean {
+    const id = this.idOf(offset);
+    return id !== undefined && this.offsetsOf(id)[0] !== offset;
+  }
+
+  /** The finished record with this id that was unfinished when the record at `offset` was added. */
+  endedAfter(id: string, offset: number): number | undefined {
+    const ended = this.#ended.get(id);
+    return ended !== undefined && offset < ended.logEnd ? ended.offset : undefined;
+  }
+
+  setUnreadBelow(offset: number): void {
+    this.#unreadBelow = offset;
+    if (this.#ended.size === 0 || (offset > 0 && this.#ended.size < endedIdsMax)) return;
+    this.#ended.clear();
+    this.#endedBytes = 0;
+  }
+
+  add(offset: number, id: string): void {
+    this.#ids.set(offset, id);
+    this.#offsets.set(id, this.offsetsOf(id).concat(offset));
+    this.#bytes += bytesOf(id);
+  }
+
+  /** Returns the record that has become the first with the id. A record that the log has lost stands for no duplicate. */
+  remove(offset: number, isLost: boolean): number | undefined {
+    const id = this.idOf(offset);
+    if (id === undefined) return undefined;
+    const before = this.offsetsOf(id);
+    this.#ids.delete(offset);
+    this.#bytes -= bytesOf(id);
+    if (before.length > 1)
+      this.#offsets.set(
+        id,
+        before.filter((other) => other !== offset),
+      );
+    else this.#offsets.delete(id);
+    if (this.#unreadBelow > 0 && !isLost) {
+      if (!this.#ended.has(id)) this.#endedBytes += bytesOf(id);
+      this.#ended.set(id, { offset, logEnd: this.#unreadBelow });
+    }
+    return before[0] === offset ? before[1] : undefined;
+  }
+}
+
+function bytesOf(id: string): number {
+  return estimatedBytes.customId + 2 * id.length;
+}

@@ -1,0 +1,142 @@
+import { recordsPerStepMax } from './limits.ts';
+import { bytesOf, ListKind, StoredList } from './stored-list.ts';
+import type { JobEvent, StoredPage } from './types.ts';
+
+/** The last error and the progress of an unfinished or dead record. Absent texts are empty. */
+export interface Note {
+  readonly sequence: number;
+  readonly offset: number;
+  readonly customId: string;
+  readonly error: string;
+  readonly progress: string;
+}
+
+export interface EventPage {
+  readonly events: readonly JobEvent[];
+  readonly nextSequence: number;
+  /** Events from the requested sequence on were dropped before this call. */
+  readonly hasMissed: boolean;
+}
+
+/** The order of the fields is stored. */
+const noNote: Note = { sequence: 0, offset: -1, customId: '', error: '', progress: '' };
+const expiredEvent = {
+  kind: 'expired',
+  offset: -1,
+  customId: '',
+  attempts: 0,
+  atMs: 0,
+  value: '',
+  error: '',
+  duplicateOf: -1,
+} as const;
+
+/** What has happened to records, beyond their phase. It decides no delivery, so its oldest entries go when memory is short. */
+export class History {
+  /** The newest event is never deleted, so the sequence of a reader stays valid at the next leader. */
+  readonly events: StoredList<JobEvent> = new StoredList<JobEvent>(ListKind.events, { sequence: 0, ...expiredEvent });
+  readonly notes: StoredList<Note> = new StoredList(ListKind.notes, noNote);
+  /** Has exactly the entries of `notes`. */
+  readonly #noteOf = new Map<number, Note>();
+  /** The last end in `events` for each offset, and for each id without the duplicates. */
+  readonly #endOf = new Map<number | string, JobEvent>();
+
+  get bytes(): number {
+    return this.events.bytes + this.notes.bytes;
+  }
+
+  noteOf(offset: number): Note | undefined {
+    return this.#noteOf.get(offset);
+  }
+
+  endOf(offset: number): JobEvent | undefined {
+    return this.#endOf.get(offset);
+  }
+
+  /** The last finished or dead record with this id. */
+  offsetOf(customId: string): number | undefined {
+    let offset = this.#endOf.get(customId)?.offset;
+    if (offset !== undefined) return offset;
+    for (const note of this.#noteOf.values()) if (note.customId === customId) ({ offset } = note);
+    return offset;
+  }
+
+  note(offset: number, values: Partial<Pick<Note, 'customId' | 'error' | 'progress'>>): void {
+    const before = this.#noteOf.get(offset);
+    this.dropNote(offset);
+    this.#noteOf.set(offset, this.notes.append({ ...(before ?? noNote), ...values, offset }));
+  }
+
+  dropNote(offset: number): void {
+    const note = this.#noteOf.size === 0 ? undefined : this.#noteOf.get(offset);
+    if (note === undefined) return;
+    this.#noteOf.delete(offset);
+    this.notes.delete(note);
+  }
+
+  /** The record was redriven, so its failure is not its end any more. */
+  reopen(offset: number): void {
+    this.#endOf.delete(offset);
+  }
+
+  add(event: Partial<Omit<JobEvent, 'sequence'>>): void {
+    this.#index(this.events.append({ ...expiredEvent, ...event }));
+  }
+
+  /** A sequence above the next one is from before a reset of the group. */
+  read(fromSequence: number, bytesMax: number): EventPage {
+    const { first, nextSequence } = this.events;
+    const isOutdated = fromSequence > nextSequence;
+    const hasMissed = isOutdated || fromSequence < (first?.sequence ?? 0) + Number(first?.kind === 'expired');
+    const events: JobEvent[] = [];
+    let bytes = 0;
+    for (const event of this.events.from(isOutdated ? 0 : fromSequence)) {
+      if (bytes >= bytesMax) return { events, nextSequence: event.sequence, hasMissed };
+      if (event.kind !== 'expired') events.push({ ...event });
+      bytes += bytesOf(event);
+    }
+    return { events, nextSequence, hasMissed };
+  }
+
+  /** Drops the events up to this wall time, and the oldest entries of a list above this size. */
+  trim(expiredMs: number, bytesMax: number): void {
+    const { events, notes } = this;
+    for (let left = recordsPerStepMax; left > 0 && notes.bytes > bytesMax; left -= 1)
+      this.dropNote((notes.first as Note).offset);
+    for (let left = recordsPerStepMax; left > 0; left -= 1) {
+      const { first } = events;
+      if (first === undefined || (first.atMs > expiredMs && events.bytes <= bytesMax)) return;
+      if (events.size === 1 && first.kind === 'expired') return;
+      for (const name of [first.offset, first.customId]) if (this.#endOf.get(name) === first) this.#endOf.delete(name);
+      if (events.size > 1) events.delete(first);
+      else events.update(first, expiredEvent);
+    }
+  }
+
+  /** After an unclean election, other records have the offsets from `nextOffset` on. */
+  restoreEvents(page: StoredPage, nextOffset: number): boolean {
+    const events = this.events.restore(page);
+    for (const event of events ?? []) {
+      if (event.offset < nextOffset) this.#index(event);
+      else this.events.update(event, expiredEvent);
+    }
+    return events !== undefined;
+  }
+
+  /** An interrupted write can leave two notes of one record, or the note of a finished one. */
+  restoreNotes(page: StoredPage, isKept: (offset: number) => boolean): boolean {
+    const notes = this.notes.restore(page);
+    for (const note of notes ?? []) {
+      this.dropNote(note.offset);
+      if (isKept(note.offset)) this.#noteOf.set(note.offset, note);
+      else this.notes.delete(note);
+    }
+    return notes !== undefined;
+  }
+
+  #index(event: JobEvent): void {
+    if (event.kind === 'progress' || event.kind === 'expired') return;
+    this.#endOf.set(event.offset, event);
+    if (event.customId !== '' && event.kind !== 'duplicate') this.#endOf.set(event.customId, event);
+  }
+}

@@ -1,0 +1,185 @@
+import { obstacleOf } from './acquire.ts';
+import type { QueueParts } from './changes.ts';
+import type { EventPage } from './history.ts';
+import { recordsPerStepMax, searchedOffsetsMax } from './limits.ts';
+import { Flag, Phase, pageOf, phaseMask, Trait } from './record-table.ts';
+import type { JobOutcome, JobStatus, ListedState } from './types.ts';
+
+const phaseOf: Readonly<Record<ListedState, number>> = {
+  ready: Phase.available,
+  blocked: Phase.available,
+  delayed: Phase.waiting,
+  active: Phase.held,
+  dying: Phase.dying,
+  dead: Phase.dead,
+};
+
+/** Looks up, lists and changes the single records of a queue. The shell calls `advance` of the queue first. */
+export class Jobs {
+  readonly #parts: QueueParts;
+  readonly #mayBegin: () => boolean;
+
+  constructor(parts: QueueParts, mayBegin: () => boolean) {
+    this.#parts = parts;
+    this.#mayBegin = mayBegin;
+  }
+
+  /** The sequence of the next event, or a lower one that no event has. */
+  get nextSequence(): number {
+    return this.#parts.records.history.events.nextSequence;
+  }
+
+  events(fromSequence: number, bytesMax: number): EventPage {
+    return this.#parts.records.history.read(fromSequence, bytesMax);
+  }
+
+  /** Whether the delay and the options of this offset are known. */
+  isRead(offset: number): boolean {
+    return offset < this.#parts.intake.nextOffset && (this.#parts.records.table.state(offset) & Flag.unread) === 0;
+  }
+
+  /** Whether all ids below this offset are known. */
+  knowsIds(endOffset: number): boolean {
+    return this.#parts.intake.nextOffset >= endOffset && this.#parts.intake.knowsKeys;
+  }
+
+  /** The newest unfinished record with this id, or else the last one that has ended. */
+  offsetOf(customId: string): number | undefined {
+    const { ids, history } = this.#parts.records;
+    return ids.offsetsOf(customId).at(-1) ?? history.offsetOf(customId);
+  }
+
+  status(offset: number): JobStatus {
+    const { table, history } = this.#parts.records;
+    if (offset >= this.#parts.intake.nextOffset) return { offset, state: 'ready', waitsFor: 'read', attempts: 0 };
+    if (table.phase(offset) !== Phase.finished) {
+      const { error, progress } = history.noteOf(offset) ?? {};
+      const texts = { error: error || undefined, progress: progress || undefined };
+      return { offset, attempts: table.deliveries(offset), ...texts, ...this.#waitOf(offset) };
+    }
+    const end = history.endOf(offset);
+    if (end === undefined) return { offset, state: 'finished', attempts: 0 };
+    return {
+      offset,
+      state: end.kind as JobOutcome,
+      attempts: end.attempts,
+      finishedMs: end.atMs,
+      error: end.error || undefined,
+      result: end.value || undefined,
+      duplicateOf: end.duplicateOf < 0 ? undefined : end.duplicateOf,
+    };
+  }
+
+  /** Some records in this state, ascending. A further call continues at `nextOffset`, which is Infinity at the end. */
+  list(
+    state: ListedState,
+    fromOffset: number,
+    countMax: number,
+  ): { readonly jobs: JobStatus[]; readonly nextOffset: number } {
+    const { table } = this.#parts.records;
+    const phase = phaseOf[state];
+    const jobs: JobStatus[] = [];
+    const untilOffset = table.first(fromOffset, () => true) + searchedOffsetsMax;
+    const isInPhase = (one: number): boolean => (one & phaseMask) === phase;
+    if (table.count(isInPhase) === 0) return { jobs, nextOffset: Infinity };
+    let offset = table.first(fromOffset, isInPhase, untilOffset);
+    for (; offset < untilOffset && jobs.length < countMax; offset = table.first(offset + 1, isInPhase, untilOffset))
+      if (phase !== Phase.available || this.#isBlocked(offset) === (state === 'blocked'))
+        jobs.push(this.status(offset));
+    return { jobs, nextOffset: table.first(Math.min(offset, untilOffset), () => true) };
+  }
+
+  /** Ends a waiting or dead record. A held one cannot be cancelled, because its handler may have had its effect. */
+  cancel(offset: number): boolean {
+    const { records } = this.#parts;
+    const phase = records.table.phase(offset);
+    if (!this.isRead(offset) || phase === Phase.finished || phase === Phase.held || phase === Phase.dying) return false;
+    records.totals.cancelled += 1;
+    records.addEvent(offset, { kind: 'cancelled' });
+    records.finish(offset);
+    return true;
+  }
+
+  /** Ends the delay or back-off of a record. It still waits for its key. */
+  promote(offset: number): boolean {
+    const { records } = this.#parts;
+    const { table } = records;
+    if (!this.isRead(offset) || table.phase(offset) !== Phase.waiting) return false;
+    table.setTrait(offset, Trait.ownTime, true);
+    table.setPhase(offset, Phase.available);
+    table.markDirty(pageOf(offset));
+    records.offer(offset);
+    return true;
+  }
+
+  /**
+   * Cancels some of the ready and blocked records in the range, and the delayed ones if asked. It stops at the first unread
+   * one. They get no events, because a backlog would push all results out of the history.
+   */
+  drain(
+    startOffset: number,
+    endOffset: number,
+    withDelayed: boolean,
+  ): { readonly count: number; readonly nextOffset: number } {
+    const { records, intake } = this.#parts;
+    const { table } = records;
+    const isDrained = (state: number): boolean =>
+      (state & phaseMask) === Phase.available || (withDelayed && (state & phaseMask) === Phase.waiting);
+    const untilOffset = Math.min(
+      endOffset,
+      intake.nextOffset,
+      table.first(startOffset, () => true) + searchedOffsetsMax,
+    );
+    let count = 0;
+    let offset = table.first(startOffset, isDrained, untilOffset);
+    for (; offset < untilOffset && count < recordsPerStepMax && this.isRead(offset); count += 1) {
+      records.finish(offset);
+      offset = table.first(offset + 1, isDrained, untilOffset);
+    }
+    records.totals.cancelled += count;
+    return { count, nextOffset: Math.max(startOffset, Math.min(offset, untilOffset)) };
+  }
+
+  #isBlocked(offset: number): boolean {
+    const { table } = this.#parts.records;
+    return (table.state(offset) & Flag.blocked) !== 0 || table.has(offset, Trait.parked);
+  }
+
+  #waitOf(offset: number): Pick<JobStatus, 'state' | 'waitsFor' | 'untilMs'> {
+    const { table } = this.#parts.records;
+    switch (table.phase(offset)) {
+      case Phase.held:
+        return { state: 'active', untilMs: this.#wallMsOf(this.#parts.locks.of(offset)?.untilMs) };
+      case Phase.dying:
+        return { state: 'dying', waitsFor: 'deadLetters' };
+      case Phase.dead:
+        return { state: 'dead', untilMs: table.time(offset) };
+      case Phase.waiting:
+        return {
+          state: 'delayed',
+          waitsFor: table.deliveries(offset) > 0 ? 'backoff' : 'time',
+          untilMs: table.hasOwnTime(offset) ? table.time(offset) : undefined,
+        };
+      default:
+        return { state: this.#isBlocked(offset) ? 'blocked' : 'ready', ...this.#obstacleOf(offset) };
+    }
+  }
+
+  #obstacleOf(offset: number): Pick<JobStatus, 'waitsFor' | 'untilMs'> {
+    const { table, ids, limiter, now } = this.#parts.records;
+    if (!this.isRead(offset)) return { waitsFor: 'read' };
+    if ((table.state(offset) & Flag.blocked) !== 0) return { waitsFor: 'key' };
+    if (ids.mustWait(offset)) return { waitsFor: 'customId' };
+    const key = table.key(offset);
+    const waitsFor = limiter.limitOf(key) ?? (table.has(offset, Trait.parked) ? 'key' : obstacleOf(this.#parts));
+    if (waitsFor === 'keyRate') return { waitsFor, untilMs: this.#wallMsOf(limiter.keyWindows.of(key)?.endMs) };
+    if (waitsFor === 'rate')
+      return { waitsFor, untilMs: this.#wallMsOf(now.monotonicMs + limiter.nextWindowInMs(now)) };
+    return { waitsFor: waitsFor ?? (table.deliveries(offset) > 0 || this.#mayBegin() ? 'worker' : 'memory') };
+  }
+
+  #wallMsOf(monotonicMs = Infinity): number | undefined {
+    const { now } = this.#parts.records;
+    return monotonicMs === Infinity ? undefined : Math.ceil(now.wallMs + monotonicMs - now.monotonicMs);
+  }
+}

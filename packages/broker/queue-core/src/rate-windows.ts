@@ -1,0 +1,78 @@
+import { recordsPerStepMax } from './limits.ts';
+import { StoredList } from './stored-list.ts';
+import type { Moment, StoredPage } from './types.ts';
+
+export interface RateWindow {
+  readonly sequence: number;
+  readonly key: number;
+  /** The deliveries that have begun in it. */
+  readonly count: number;
+  readonly beganWallMs: number;
+  /** On the monotonic clock, so a jump of the wall clock neither ends nor extends it. A load computes it again. */
+  endMs: number;
+}
+
+/** The open windows of one rate limit. A window begins with the first delivery for its key. They are stored, so a limit per day survives a restart. */
+export class RateWindows {
+  /** All windows have the same length, so they end in this order. */
+  readonly list: StoredList<RateWindow>;
+  /** The newest window in `list` for each key. */
+  readonly #byKey = new Map<number, RateWindow>();
+  readonly #windowMs: number;
+
+  constructor(kind: number, windowMs: number) {
+    this.list = new StoredList<RateWindow>(kind, { sequence: 0, key: 0, count: 0, beganWallMs: 0, endMs: 0 });
+    this.#windowMs = windowMs;
+  }
+
+  get firstEndMs(): number {
+    return this.list.first?.endMs ?? Infinity;
+  }
+
+  of(key: number): RateWindow | undefined {
+    return this.#byKey.get(key);
+  }
+
+  /** Counts a delivery. */
+  take(key: number, now: Moment): RateWindow {
+    const window =
+      this.#byKey.get(key) ??
+      this.list.append({
+        key,
+        count: 0,
+        beganWallMs: Math.ceil(now.wallMs),
+        endMs: Math.ceil(now.monotonicMs + this.#windowMs),
+      });
+    this.#byKey.set(key, window);
+    this.list.update(window, { count: window.count + 1 });
+    return window;
+  }
+
+  /** The delivery has not begun after all. */
+  giveBack(window: RateWindow | undefined): void {
+    if (window !== undefined && this.#byKey.get(window.key) === window)
+      this.list.update(window, { count: window.count - 1 });
+  }
+
+  /** Ends the windows whose time is over, and returns their keys. */
+  expire(monotonicMs: number): number[] {
+    const keys: number[] = [];
+    while (keys.length < recordsPerStepMax && this.firstEndMs <= monotonicMs) {
+      const window = this.list.first as RateWindow;
+      this.list.delete(window);
+      if (this.#byKey.get(window.key) === window) this.#byKey.delete(window.key);
+      keys.push(window.key);
+    }
+    return keys;
+  }
+
+  /** While the clock is in doubt, and if it has gone back, a stored window begins again. */
+  restore(page: StoredPage, { monotonicMs, wallMs, expiryMs = wallMs }: Moment): boolean {
+    const windows = this.list.restore(page);
+    for (const window of windows ?? []) {
+      window.endMs = Math.ceil(monotonicMs + this.#windowMs - Math.max(0, expiryMs - window.beganWallMs));
+      this.#byKey.set(window.key, window);
+    }
+    return windows !== undefined;
+  }
+}

@@ -1,0 +1,146 @@
+/**
+ * Entries in the order of their creation, stored in pages beside those of the records and in the same writes. So a result is
+ * stored together with its acceptance. A page is JSON: an array with the values of each entry. Its index is that of its
+ * sequences plus the base of the list, which is above the pages of all offsets.
+ */
+import { estimatedBytes, listPageBytesMax, listPageEntries } from './limits.ts';
+import type { StoredPage } from './types.ts';
+import { decoder, encoder } from './utf8.ts';
+
+/** The numbers are stored. */
+export const ListKind = { events: 1, notes: 2, queueWindows: 3, keyWindows: 4 } as const;
+
+const indexesPerList = 2 ** 45;
+
+/** 0 for a page of records. */
+export const listKindOf = (index: number): number => Math.floor(index / indexesPerList);
+
+interface Sequenced {
+  readonly sequence: number;
+}
+
+export class StoredList<Entry extends Sequenced> {
+  readonly kind: number;
+  /** The indexes of the pages that differ from their stored form. */
+  readonly dirty: Set<number> = new Set();
+  /** Ascending. No page is empty. */
+  readonly #pages = new Map<number, Entry[]>();
+  /** The names and types of the stored values, in their order. */
+  readonly #fields: readonly (readonly [name: string, type: string])[];
+  #nextSequence = 0;
+  /** The estimated memory of all that was added to the last page. */
+  #lastPageBytes = 0;
+  #size = 0;
+  #bytes = 0;
+
+  /** The fields of `sample` are stored, in its order. They are numbers and texts. */
+  constructor(kind: number, sample: Entry) {
+    this.kind = kind;
+    this.#fields = Object.entries(sample).map(([name, value]) => [name, typeof value]);
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Above the sequences of all entries. */
+  get nextSequence(): number {
+    return this.#nextSequence;
+  }
+
+  get first(): Entry | undefined {
+    return this.#size === 0 ? undefined : this.#pages.values().next().value?.[0];
+  }
+
+  /** The entries from this sequence on. */
+  *from(sequence: number): Generator<Entry> {
+    const firstIndex = this.#indexOf(sequence);
+    for (const [index, page] of this.#pages)
+      if (index >= firstIndex) yield* page.filter((entry) => entry.sequence >= sequence);
+  }
+
+  append(values: Omit<Entry, 'sequence'>): Entry {
+    let sequence = this.#nextSequence;
+    const isPageFull = this.#lastPageBytes >= listPageBytesMax && this.#size > 1;
+    if (isPageFull) sequence = listPageEntries * Math.ceil(sequence / listPageEntries);
+    const entry = { ...values, sequence } as Entry;
+    this.#add(entry);
+    this.dirty.add(this.#indexOf(sequence));
+    return entry;
+  }
+
+  /** This and `delete` are for entries of the list. */
+  update(entry: Entry, values: Partial<Omit<Entry, 'sequence'>>): void {
+    this.#bytes -= bytesOf(entry);
+    this.#bytes += bytesOf(Object.assign(entry, values));
+    this.dirty.add(this.#indexOf(entry.sequence));
+  }
+
+  delete(entry: Entry): void {
+    const index = this.#indexOf(entry.sequence);
+    const page = this.#pages.get(index) as Entry[];
+    page.splice(page.indexOf(entry), 1);
+    if (page.length === 0) this.#pages.delete(index);
+    this.#size -= 1;
+    this.#bytes -= bytesOf(entry);
+    this.dirty.add(index);
+  }
+
+  encode(index: number): Uint8Array {
+    const rows = this.#pages.get(index)?.map((entry) => this.#fields.map(([name]) => entry[name as keyof Entry]));
+    return encoder.encode(rows === undefined ? '' : JSON.stringify(rows));
+  }
+
+  /** Adds a stored page behind the earlier ones, and returns its entries. Undefined if it cannot be read. */
+  restore({ index, bytes }: StoredPage): Entry[] | undefined {
+    const rows = parse(bytes);
+    if (!Array.isArray(rows)) return undefined;
+    const entries: Entry[] = [];
+    for (const row of rows as unknown[]) {
+      if (!Array.isArray(row) || this.#fields.some(([, type], at) => typeof row[at] !== type)) return undefined;
+      const entry = Object.fromEntries(
+        this.#fields.map(([name], at) => [name, row[at] as unknown]),
+      ) as unknown as Entry;
+      if (entry.sequence < this.#nextSequence || this.#indexOf(entry.sequence) !== index) return undefined;
+      this.#add(entry);
+      entries.push(entry);
+    }
+    return entries;
+  }
+
+  #add(entry: Entry): void {
+    const index = this.#indexOf(entry.sequence);
+    const page = this.#pages.get(index) ?? [];
+    page.push(entry);
+    this.#pages.set(index, page);
+    this.#nextSequence = entry.sequence + 1;
+    this.#size += 1;
+    const bytes = bytesOf(entry);
+    this.#bytes += bytes;
+    this.#lastPageBytes = bytes + (page.length === 1 ? 0 : this.#lastPageBytes);
+  }
+
+  #indexOf(sequence: number): number {
+    return this.kind * indexesPerList + Math.floor(sequence / listPageEntries);
+  }
+}
+
+/** The estimated memory of an entry. */
+export function bytesOf(entry: object): number {
+  let bytes: number = estimatedBytes.entry;
+  for (const value of Object.values(entry)) if (typeof value === 'string') bytes += 2 * value.length;
+  return bytes;
+}
+
+function parse(bytes: Uint8Array): unknown {
+  try {
+    return JSON.parse(decoder.decode(bytes));
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}

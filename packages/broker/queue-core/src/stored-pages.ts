@@ -1,0 +1,86 @@
+import { type QueueParts, restorePage } from './changes.ts';
+import { pageOffsets, pagesPerWriteMax, writeBytesMax } from './limits.ts';
+import type { Lock } from './locks.ts';
+import { encodePage } from './page-codec.ts';
+import { Phase } from './record-table.ts';
+import { ListKind, listKindOf, type StoredList } from './stored-list.ts';
+import type { QueueWrite, StoredPage } from './types.ts';
+
+/** Loads the pages of a queue's records and lists, and divides their changes into writes. */
+export class StoredPages {
+  readonly #parts: QueueParts;
+  readonly #lists: readonly Pick<StoredList<never>, 'kind' | 'dirty' | 'encode'>[];
+  /** The pages below this offset are stored, though maybe in an earlier form. */
+  #storedOffset: number;
+
+  constructor(parts: QueueParts) {
+    const { history, limiter } = parts.records;
+    this.#parts = parts;
+    this.#lists = [history.events, history.notes, limiter.queueWindows.list, limiter.keyWindows.list];
+    this.#storedOffset = parts.intake.nextOffset;
+  }
+
+  get isDirty(): boolean {
+    const { records, intake } = this.#parts;
+    return (
+      records.table.isDirty || this.#storedOffset < intake.nextOffset || this.#lists.some(({ dirty }) => dirty.size > 0)
+    );
+  }
+
+  /** Held records get this lock. False if the page cannot be read. */
+  restore(page: StoredPage, lock: Lock): boolean {
+    const { history, limiter, table, now } = this.#parts.records;
+    switch (listKindOf(page.index)) {
+      case 0:
+        return restorePage(this.#parts, page, lock);
+      case ListKind.events:
+        return history.restoreEvents(page, this.#parts.intake.nextOffset);
+      case ListKind.notes:
+        return history.restoreNotes(page, (offset) => table.phase(offset) !== Phase.finished);
+      case ListKind.queueWindows:
+        return limiter.queueWindows.restore(page, now);
+      case ListKind.keyWindows:
+        return limiter.keyWindows.restore(page, now);
+      default:
+        return false;
+    }
+  }
+
+  /** The lists come first. If a leader dies between two writes, a job may run again, but no finished job lacks its result. */
+  take(hasRoom: boolean): QueueWrite {
+    const { records, intake } = this.#parts;
+    const pages: StoredPage[] = [];
+    let size = 0;
+    const isFull = (): boolean => pages.length === pagesPerWriteMax || size >= writeBytesMax;
+    const add = (index: number, bytes: Uint8Array): void => {
+      pages.push({ index, bytes });
+      size += bytes.length;
+    };
+    for (const list of this.#lists) {
+      for (const index of list.dirty) {
+        if (isFull()) return { pages, nextOffset: this.#storedOffset, isComplete: false };
+        add(index, list.encode(index));
+        list.dirty.delete(index);
+      }
+    }
+    for (const index of records.table.dirtyPages()) {
+      const nextOffset = Math.max(this.#storedOffset, Math.min(index * pageOffsets, intake.nextOffset));
+      if (isFull()) return { pages, nextOffset, isComplete: false };
+      add(index, encodePage(records, index, hasRoom));
+      records.table.markClean(index);
+    }
+    return { pages, nextOffset: intake.nextOffset, isComplete: true };
+  }
+
+  written({ nextOffset }: QueueWrite): void {
+    this.#storedOffset = nextOffset;
+  }
+
+  failed({ pages }: QueueWrite): void {
+    for (const { index } of pages) {
+      const list = this.#lists.find(({ kind }) => kind === listKindOf(index));
+      if (list === undefined) this.#parts.records.table.markDirty(index);
+      else list.dirty.add(index);
+    }
+  }
+}

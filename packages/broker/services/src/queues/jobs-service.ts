@@ -1,0 +1,236 @@
+import { describeError, ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import type { Caller } from '@ottla/login';
+import { levelProblem } from '@ottla/metadata-core';
+import { findPartition, type Submitted, topicNamed } from '@ottla/partitions';
+import { type JobStatus, listedStates, type Queue } from '@ottla/queue-core';
+import {
+  type ChangeJobRequest,
+  type ChangeJobResponse,
+  type DrainJobsRequest,
+  type DrainJobsResponse,
+  type GetJobRequest,
+  type GetJobResponse,
+  JobChange,
+  type JobPartition,
+  type ListJobsRequest,
+  type ListJobsResponse,
+  type ReadJobEventsRequest,
+  type ReadJobEventsResponse,
+} from '@ottla/rpc';
+import { jobResponseBytesMax, listedJobs, queueMeasureMsMax } from '../limits.ts';
+import { momentOf, pause } from './context.ts';
+import { detailsOf, readDetails } from './job-details.ts';
+import type { LedQueue } from './led-queue.ts';
+import type { SessionHost } from './queue-session.ts';
+import type { ShareGroupsService } from './share-groups-service.ts';
+
+type JobName = Pick<GetJobRequest, 'offset' | 'customId'>;
+type Refused = Extract<Submitted<never>, { ok: false }>;
+
+/** One call on a loaded queue. It waits for nothing beyond `untilMs`, except for its write. */
+interface JobCall {
+  readonly queue: LedQueue;
+  readonly untilMs: number;
+}
+
+const refusedWith = (problem: ProtocolOutcome): Refused => ({ ok: false, outcome: problem });
+const refused = (code: ErrorCode, message: string = describeError(code).sentence): Refused =>
+  refusedWith(outcome(code, message));
+const loading = refused(
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  'The leader is still reading the jobs of the partition.',
+);
+const noMemory = refused(
+  ErrorCode.POLICY_VIOLATION,
+  'The leader has no memory to read the newest jobs of the partition. Wait until the backlog is shorter, or give the nodes a larger heap.',
+);
+const unconfirmed = refused(
+  ErrorCode.REQUEST_TIMED_OUT,
+  'The change was not confirmed, and may be stored or not; look the jobs up.',
+);
+
+/** The single jobs of the partitions that this node leads. A reply waits for a write, so a deposed leader gives none (INV-QUEUE-1). */
+export class JobsService {
+  readonly #host: SessionHost;
+  readonly #groups: ShareGroupsService;
+
+  constructor(host: SessionHost, groups: ShareGroupsService) {
+    this.#host = host;
+    this.#groups = groups;
+  }
+
+  checkOptions(): Promise<Submitted<Record<string, never>>> {
+    const problem = levelProblem(this.#host.metadata.image(), 'jobOptions');
+    return Promise.resolve(problem === undefined ? { ok: true, reply: {} } : refusedWith(problem));
+  }
+
+  async get(caller: Caller, request: GetJobRequest): Promise<Submitted<GetJobResponse>> {
+    const call = await this.#open(caller, request.queue);
+    if ('ok' in call) return call;
+    const { queue } = call;
+    const found = await this.#find(call, request);
+    if (!found.ok) return found;
+    const status = found.reply;
+    if (status === undefined) return confirm(queue, {});
+    if (request.omitsRecord) return confirm(queue, { job: detailsOf(queue, status, undefined) });
+    const [job] = await readDetails(this.#host, queue, [status], Infinity);
+    return confirm(queue, { job });
+  }
+
+  async list(caller: Caller, request: ListJobsRequest): Promise<Submitted<ListJobsResponse>> {
+    const state = listedStates.find((one) => one === request.state);
+    if (state === undefined || request.jobsMax < 1)
+      return refused(
+        ErrorCode.INVALID_REQUEST,
+        `A listing needs a number of jobs, and one of the states ${listedStates.join(', ')}.`,
+      );
+    const call = await this.#open(caller, request.queue);
+    if ('ok' in call) return call;
+    const { queue } = call;
+    await queue.waitUntil(() => queue.isCaughtUp, call.untilMs);
+    const page = this.#advanced(queue)?.jobs.list(
+      state,
+      request.startOffset,
+      Math.min(request.jobsMax, listedJobs.countMax),
+    );
+    if (page === undefined) return loading;
+    const jobs = await readDetails(this.#host, queue, page.jobs, listedJobs.valueBytesMax);
+    const nextOffset = page.jobs[jobs.length]?.offset ?? page.nextOffset;
+    return confirm(queue, { jobs, nextOffset: nextOffset === Infinity ? undefined : nextOffset });
+  }
+
+  async change(caller: Caller, request: ChangeJobRequest): Promise<Submitted<ChangeJobResponse>> {
+    const action = (['cancel', 'promote'] as const).find((one) => JobChange[one] === request.change);
+    if (action === undefined) return refused(ErrorCode.INVALID_REQUEST, 'The request names no change.');
+    const call = await this.#open(caller, request.queue);
+    if ('ok' in call) return call;
+    const { queue } = call;
+    const found = await this.#find(call, request);
+    if (!found.ok) return found;
+    const { offset = -1, waitsFor } = found.reply ?? {};
+    if (waitsFor === 'transaction')
+      return refused(
+        ErrorCode.INVALID_REQUEST,
+        'The job is in or behind an open transaction; try again after its end.',
+      );
+    if (queue.core === undefined || (offset >= 0 && !queue.core.jobs.isRead(offset))) return unread(queue);
+    if (offset < 0 || !queue.core.jobs[action](offset)) return confirm(queue, { changed: false });
+    this.#audit(caller, `queue.job.${action}`, queue, { offset });
+    return confirm(queue, { changed: true }, unconfirmed);
+  }
+
+  async drain(caller: Caller, request: DrainJobsRequest): Promise<Submitted<DrainJobsResponse>> {
+    const call = await this.#open(caller, request.queue);
+    if ('ok' in call) return call;
+    const { queue, untilMs } = call;
+    const endOffset = Math.min(request.endOffset ?? Infinity, queue.readEnd);
+    let startOffset = Math.min(Math.max(0, request.startOffset), endOffset);
+    let jobs = 0;
+    while (startOffset < endOffset && this.#host.clock.monotonicMs() < untilMs) {
+      const step = this.#advanced(queue)?.jobs.drain(startOffset, endOffset, request.delayed);
+      if (step === undefined) break;
+      jobs += step.count;
+      startOffset = step.nextOffset;
+      queue.stepSoon();
+      await pause(this.#host.timers, 0);
+      await queue.waitUntil((core) => step.nextOffset >= endOffset || core.jobs.isRead(step.nextOffset), untilMs);
+    }
+    if (startOffset < endOffset && startOffset <= request.startOffset) return unread(queue);
+    if (jobs > 0) this.#audit(caller, 'queue.drain', queue, { jobs });
+    return confirm(queue, { jobs, startOffset, endOffset }, jobs > 0 ? unconfirmed : loading);
+  }
+
+  async events(
+    caller: Caller,
+    { queue: name, sequence }: ReadJobEventsRequest,
+  ): Promise<Submitted<ReadJobEventsResponse>> {
+    const call = await this.#open(caller, name);
+    if ('ok' in call) return call;
+    const { queue, untilMs } = call;
+    // The client may have set the config a moment ago, at another node.
+    if (queue.rules.resultsMs === 0 && !(await this.#host.metadata.caughtUp())) return loading;
+    if (queue.rules.resultsMs === 0)
+      return refused(
+        ErrorCode.INVALID_CONFIG,
+        `Group ${queue.address.groupId} keeps no results and events. Give new Queue the option keepResults, such as '1h', or set share.results.window.ms of the group.`,
+      );
+    await queue.waitUntil(({ jobs }) => jobs.nextSequence !== sequence, untilMs);
+    const jobs = queue.core?.jobs;
+    if (jobs === undefined) return loading;
+    const page = jobs.events(sequence ?? jobs.nextSequence, jobResponseBytesMax);
+    // The right may have been revoked during the wait.
+    const refusal = this.#refusal(caller, queue.address.groupId, queue.partition.topicName);
+    return refusal ?? (page.nextSequence === sequence ? { ok: true, reply: page } : confirm(queue, page));
+  }
+
+  #refusal(caller: Caller, groupId: string, topic: string): Refused | undefined {
+    const problem =
+      this.#groups.refusal(caller, groupId, 'read', [topic]) ?? levelProblem(this.#host.metadata.image(), 'jobOptions');
+    return problem && refusedWith(problem);
+  }
+
+  async #open(caller: Caller, name: JobPartition | undefined): Promise<JobCall | Refused> {
+    const host = this.#host;
+    const { groupId = '', topic = '', partition: index = 0 } = name ?? {};
+    const refusal = this.#refusal(caller, groupId, topic);
+    if (refusal !== undefined) return refusal;
+    const { partition, error } = findPartition(host, topicNamed(topic), index);
+    if (partition?.isLeader !== true)
+      return refused(partition === undefined ? error : ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    const untilMs = host.clock.monotonicMs() + queueMeasureMsMax;
+    const noQueue = refused(
+      ErrorCode.GROUP_ID_NOT_FOUND,
+      `There is no share group ${groupId} that reads topic ${topic}.`,
+    );
+    // The first group of a cluster creates the coordinators.
+    if (host.groups.coordinators.length === 0) return noQueue;
+    const queue = host.queueOf(groupId, partition);
+    await queue.waitUntil(() => true, untilMs);
+    if (queue.core !== undefined) return { queue, untilMs };
+    if (queue.closedWith === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return noQueue;
+    return queue.closedWith === undefined || queue.closedWith === ErrorCode.NONE ? loading : refused(queue.closedWith);
+  }
+
+  /** Waits until the leader has read the job, or for an id all jobs that were added before this call. */
+  async #find({ queue, untilMs }: JobCall, { offset, customId }: JobName): Promise<Submitted<JobStatus | undefined>> {
+    const { readEnd } = queue;
+    if (customId === undefined && (offset < 0 || offset >= queue.partition.highWatermark))
+      return { ok: true, reply: undefined };
+    if (customId === undefined && offset >= readEnd)
+      return { ok: true, reply: { offset, state: 'blocked', waitsFor: 'transaction', attempts: 0 } };
+    const isRead = ({ jobs }: Queue): boolean =>
+      customId === undefined ? jobs.isRead(offset) : jobs.knowsIds(readEnd);
+    await queue.waitUntil((core) => isRead(core) || queue.isCaughtUp, untilMs);
+    const core = this.#advanced(queue);
+    if (core === undefined || (!isRead(core) && !queue.isCaughtUp)) return loading;
+    const found = customId === undefined ? offset : core.jobs.offsetOf(customId);
+    if (found === undefined) return isRead(core) ? { ok: true, reply: undefined } : unread(queue);
+    return { ok: true, reply: core.jobs.status(found) };
+  }
+
+  /** Undefined if the queue was closed meanwhile. */
+  #advanced(queue: LedQueue): Queue | undefined {
+    queue.dropDeletedRecords();
+    queue.core?.advance(momentOf(this.#host));
+    return queue.core;
+  }
+
+  #audit(caller: Caller, action: string, { address, partition }: LedQueue, facts: Record<string, number>): void {
+    const names = { group: address.groupId, topic: partition.topicName, partition: partition.index };
+    this.#host.admission.audit.changed(caller, action, { ...names, ...facts });
+  }
+}
+
+async function confirm<Reply>(queue: LedQueue, reply: Reply, otherwise: Refused = loading): Promise<Submitted<Reply>> {
+  return (await queue.stored()) === ErrorCode.NONE ? { ok: true, reply } : otherwise;
+}
+
+/** The reason why a job is not read yet. */
+function unread({ isCaughtUp, rules }: LedQueue): Refused {
+  if (!isCaughtUp) return loading;
+  if (rules.readsOptions) return noMemory;
+  return refused(
+    ErrorCode.POLICY_VIOLATION,
+    'The group reads a record only when its turn is near; set share.delay.enable=true on it.',
+  );
+}

@@ -1,0 +1,145 @@
+/** `ottla queue jobs, job, cancel, promote, drain`. */
+import {
+  type JobAdmin,
+  type JobDescription,
+  jobWaitReasons,
+  type ListedJobState,
+  listedJobStates,
+  type QueueDescription,
+} from '@ottla/admin';
+import { type Command, Option } from 'commander';
+import { wholeNumber } from '../input/typed-values.ts';
+import { notice, printJson, printLines } from '../output/print.ts';
+import { UsageError } from '../usage-error.ts';
+import { type ClientFlags, clientCommand, counted, print, say, withAdmin } from './client-options.ts';
+
+interface JobFlags extends ClientFlags {
+  readonly topic?: string;
+}
+
+interface ListFlags extends JobFlags {
+  readonly state: ListedJobState;
+  readonly limit?: number;
+  readonly cursor?: string;
+}
+
+/** Adds the commands to `ottla queue`. */
+export function addJobCommands(queue: Command): void {
+  const command = (name: string, description: string): Command =>
+    clientCommand(queue.command(name).description(description)).option(
+      '--topic <name>',
+      'needed if the group reads several topics',
+    );
+  command('jobs <group>', 'list the jobs in one state, with why and until when they wait')
+    .addOption(new Option('--state <state>', 'the state of the jobs').choices(listedJobStates).default('ready'))
+    .option('--limit <count>', 'at most so many jobs, up to 1000; default: 100', wholeNumber(1))
+    .option('--cursor <cursor>', 'continue an earlier listing')
+    .action(list);
+  command('job <group> <id>', 'show one job; its id is such as 0-42, or its customId').action(show);
+  command('cancel <group> <id>', 'end a ready, delayed, blocked or dead job').action(
+    (group: string, id: string, flags: JobFlags) => change('cancel', group, id, flags),
+  );
+  command('promote <group> <id>', 'end the delay or back-off of a job').action(
+    (group: string, id: string, flags: JobFlags) => change('promote', group, id, flags),
+  );
+  command('drain <group>', 'count the ready and blocked jobs, and cancel them with --execute')
+    .option('--delayed', 'also the delayed jobs')
+    .option('--execute', 'cancel the jobs')
+    .action(drain);
+}
+
+function withJobs<Result>(
+  group: string,
+  flags: JobFlags,
+  use: (jobs: JobAdmin, queue: QueueDescription) => Promise<Result>,
+): Promise<Result> {
+  return withAdmin(flags, async ({ queues }) => {
+    const [queue, other] =
+      flags.topic === undefined ? await queues.describe(group) : [await queues.describeTopic(group, flags.topic)];
+    if (queue === undefined || other !== undefined)
+      throw new UsageError(`group ${group} reads several topics; name one with --topic`);
+    return use(queues.jobs(group, queue.topic), queue);
+  });
+}
+
+async function list(group: string, flags: ListFlags): Promise<void> {
+  const { jobs, cursor } = await withJobs(group, flags, (admin) => admin.list(flags.state, flags));
+  if (flags.json === true) {
+    printJson({ jobs: jobs.map(jsonOf), cursor: cursor ?? null });
+    return;
+  }
+  if (jobs.length === 0) printLines(`there are no ${flags.cursor === undefined ? '' : 'further '}${flags.state} jobs`);
+  else
+    print<JobDescription>(flags, jobs, {
+      id: ({ id }) => id,
+      name: ({ name = '-' }) => oneLine(name),
+      key: ({ record }) => oneLine(textOf(record?.key) ?? '-'),
+      attempts: ({ attempts, attemptsMax }) => `${attempts}/${attemptsMax}`,
+      'waits for': ({ waitsFor }) => (waitsFor === undefined ? '-' : jobWaitReasons[waitsFor]),
+      until: ({ until }) => until?.toISOString() ?? '-',
+      'last error': ({ error = '-' }) => oneLine(error),
+    });
+  if (cursor !== undefined) notice(`more may follow; continue with --cursor ${cursor}`);
+}
+
+async function show(group: string, id: string, flags: JobFlags): Promise<void> {
+  const job = await withJobs(group, flags, (jobs) => existing(jobs, group, id));
+  const fields = Object.entries<unknown>({ ...jsonOf(job), waitsFor: job.waitsFor && jobWaitReasons[job.waitsFor] });
+  const lines = fields.flatMap(([name, value]) =>
+    value === undefined || value === null ? [] : [`${name.padEnd(12)} ${lineOf(value)}`],
+  );
+  say(flags, lines, jsonOf(job));
+}
+
+async function change(action: 'cancel' | 'promote', group: string, id: string, flags: JobFlags): Promise<void> {
+  const [done, states] =
+    action === 'cancel' ? ['cancelled', 'ready, delayed, blocked or dead'] : ['promoted', 'delayed'];
+  await withJobs(group, flags, async (jobs) => {
+    if (await jobs[action](id)) return;
+    throw new Error(`job ${id} is ${(await existing(jobs, group, id)).state}; only a ${states} job can be ${done}`);
+  });
+  say(flags, `${done} job ${id} of ${group}`, { group, id, [done]: true });
+}
+
+async function drain(
+  group: string,
+  flags: JobFlags & { readonly delayed?: boolean; readonly execute?: boolean },
+): Promise<void> {
+  const { delayed = false, execute: executed = false } = flags;
+  const onProgress = (count: number): void => notice(`cancelled ${counted(count, 'job')} so far`);
+  const jobs = await withJobs(group, flags, (admin, queue) =>
+    executed
+      ? admin.drain({ delayed, onProgress })
+      : Promise.resolve(queue.ready + queue.blocked + (delayed ? queue.delayed : 0)),
+  );
+  const what = `${counted(jobs, 'job')} of ${group}`;
+  say(flags, executed ? `cancelled ${what}` : `nothing was changed; add --execute to cancel ${what}`, {
+    group,
+    jobs,
+    executed,
+  });
+}
+
+async function existing(jobs: JobAdmin, group: string, id: string): Promise<JobDescription> {
+  const job = await jobs.get(id);
+  if (job === undefined) throw new Error(`queue ${group} has no job ${id}; "ottla queue jobs ${group}" lists its jobs`);
+  return job;
+}
+
+function jsonOf({ record, ...status }: JobDescription): object {
+  const headers = record && Object.fromEntries(record.headers.map(({ key, value }) => [key, textOf(value)]));
+  return { ...status, key: textOf(record?.key), value: textOf(record?.value), valueBytes: record?.valueBytes, headers };
+}
+
+function textOf(bytes: Uint8Array | null = null): string | null {
+  return bytes && new TextDecoder().decode(bytes);
+}
+
+function lineOf(value: unknown): string {
+  if (value instanceof Date) return value.toISOString();
+  return typeof value === 'string' ? value.replace(/\p{Cc}+/gu, ' ') : JSON.stringify(value);
+}
+
+function oneLine(text: string): string {
+  return lineOf(text.length > 60 ? `${text.slice(0, 59)}…` : text);
+}

@@ -1,0 +1,209 @@
+/** The jobs part of the admin client. Its calls go to the leaders of the topic. */
+import type { RpcMethod } from '@ottla/base';
+import {
+  type Connection,
+  flagOption,
+  InvalidOptionError,
+  integerOption,
+  type LeaderCalls,
+  leaderlessError,
+  type MetadataView,
+  objectArgument,
+  shown,
+  textArgument,
+  wordArgument,
+} from '@ottla/client-core';
+import { JobChange, type JobPartition, jobsService } from '@ottla/rpc';
+import {
+  describedEvent,
+  describedJob,
+  type JobDescription,
+  type JobEventPage,
+  type JobPage,
+  type ListedJobState,
+  type ListJobsOptions,
+  listedJobStates,
+} from './job-types.ts';
+import { jobCallWaitMs, leadersTimeoutMsDefault, listedJobsMax } from './limits.ts';
+
+/** The way to the leaders of partitions. */
+export interface LeaderAccess {
+  readonly connection: Connection;
+  readonly metadata: MetadataView;
+  readonly leaders: LeaderCalls;
+}
+
+interface JobName {
+  readonly partition: number;
+  readonly offset: number;
+  readonly customId?: string;
+}
+
+/** `admin.queues.jobs(group, topic)`. The `id` of a job is its partition and offset, such as "0-42", or its `customId`. */
+export class JobAdmin {
+  readonly #access: LeaderAccess;
+  readonly #group: string;
+  readonly #topic: string;
+
+  constructor(access: LeaderAccess, group: string, topic: string) {
+    this.#access = access;
+    this.#group = textArgument('group', group);
+    this.#topic = textArgument('topic', topic);
+  }
+
+  /** Undefined if there is no such job. With `record: false` the log is not read, and the fields from the record are missing. */
+  async get(id: string, { record = true }: { readonly record?: boolean } = {}): Promise<JobDescription | undefined> {
+    const found = await Promise.all(
+      (await this.#namesOf(id)).map(async ({ partition, ...name }) => {
+        const { job } = await this.#call(
+          partition,
+          jobsService.getJob,
+          { ...name, omitsRecord: !record },
+          `get job ${id}`,
+        );
+        return job === undefined ? [] : [describedJob(partition, job)];
+      }),
+    );
+    return found.flat().find(({ finishedAt }) => finishedAt === undefined) ?? found.flat()[0];
+  }
+
+  /** A page of the jobs in one state, with why and until when they wait. */
+  async list(state: ListedJobState, options: ListJobsOptions = {}): Promise<JobPage> {
+    const { cursor = '0-0', limit = 100 } = objectArgument('options', options, 'an object, for example { limit: 10 }');
+    wordArgument('state', state, listedJobStates);
+    integerOption('limit', limit, 1, listedJobsMax);
+    const start = positionOf(cursor);
+    if (start === undefined)
+      throw new InvalidOptionError(`cursor is ${shown(cursor)}; it must be that of the last page`);
+    let { partition, offset } = start;
+    const count = await this.partitionCount();
+    const jobs: JobDescription[] = [];
+    while (partition < count && jobs.length < limit) {
+      const request = { state, startOffset: offset, jobsMax: limit - jobs.length };
+      const page = await this.#call(partition, jobsService.listJobs, request, 'list the jobs');
+      for (const job of page.jobs) jobs.push(describedJob(partition, job));
+      if (page.nextOffset === undefined) partition += 1;
+      offset = page.nextOffset ?? 0;
+    }
+    return { jobs, cursor: partition < count ? `${partition}-${offset}` : undefined };
+  }
+
+  /** Ends a ready, delayed, blocked or dead job. False if it is in another state, or if there is none. */
+  cancel(id: string): Promise<boolean> {
+    return this.#change(id, 'cancel');
+  }
+
+  /** Ends the delay or back-off of a job. False if it is not delayed. */
+  promote(id: string): Promise<boolean> {
+    return this.#change(id, 'promote');
+  }
+
+  /** Cancels the ready and blocked jobs that were added before this call, and with `delayed` those too. Resolves with their number. */
+  async drain(
+    options: { readonly delayed?: boolean | undefined; readonly onProgress?: (jobs: number) => void } = {},
+  ): Promise<number> {
+    const { delayed = false, onProgress } = objectArgument(
+      'options',
+      options,
+      'an object, for example { delayed: true }',
+    );
+    flagOption('delayed', delayed);
+    let count = 0;
+    const drainPartition = async (partition: number): Promise<void> => {
+      for (
+        let range: { startOffset: number; endOffset?: number } = { startOffset: 0 };
+        range.startOffset !== range.endOffset;
+      ) {
+        if (range.startOffset > 0) onProgress?.(count);
+        const { jobs, ...rest } = await this.#call(
+          partition,
+          jobsService.drainJobs,
+          { ...range, delayed },
+          'drain the jobs',
+        );
+        count += jobs;
+        range = rest;
+      }
+    };
+    await Promise.all(Array.from({ length: await this.partitionCount() }, (_, partition) => drainPartition(partition)));
+    return count;
+  }
+
+  /** Waits up to 2 s for the events of a partition from `sequence` on; 0 is the oldest. Without one, it only returns the current sequence. */
+  async events(partition: number, sequence?: number): Promise<JobEventPage> {
+    const { events, nextSequence, hasMissed } = await this.#call(
+      partition,
+      jobsService.readJobEvents,
+      { sequence },
+      'read the events',
+    );
+    return { events: events.map((event) => describedEvent(partition, event)), sequence: nextSequence, hasMissed };
+  }
+
+  /** Rejects unless the feature level of the cluster has priorities, ids and attempts of single jobs. */
+  async checkOptions(): Promise<void> {
+    await this.#access.connection.readAny(jobsService.checkJobOptions, {}, `use options of jobs on ${this.#topic}`);
+  }
+
+  /** The current number of the topic's partitions. */
+  async partitionCount(): Promise<number> {
+    const { metadata } = this.#access;
+    metadata.want([this.#topic]);
+    await metadata.refresh();
+    const topic = metadata.view.topics.get(this.#topic);
+    if (topic === undefined) throw leaderlessError(metadata.view, this.#topic, 0);
+    return topic.partitions.length;
+  }
+
+  async #change(id: string, change: 'cancel' | 'promote'): Promise<boolean> {
+    const responses = await Promise.all(
+      (await this.#namesOf(id)).map(({ partition, ...name }) =>
+        this.#call(partition, jobsService.changeJob, { ...name, change: JobChange[change] }, `${change} job ${id}`),
+      ),
+    );
+    return responses.some(({ changed }) => changed);
+  }
+
+  /** A job with a `customId` is in the partition of its key, so all partitions are asked. */
+  async #namesOf(id: string): Promise<JobName[]> {
+    const position = positionOf(textArgument('the id of a job', id));
+    if (position === undefined)
+      return Array.from({ length: await this.partitionCount() }, (_, partition) => ({
+        partition,
+        offset: 0,
+        customId: id,
+      }));
+    const isKnown = this.#access.metadata.view.topics.get(this.#topic)?.partitions[position.partition] !== undefined;
+    return isKnown || position.partition < (await this.partitionCount()) ? [position] : [];
+  }
+
+  #call<Request extends { readonly queue?: JobPartition | undefined }, Response>(
+    partition: number,
+    method: RpcMethod<Request, Response>,
+    request: NoInfer<Request>,
+    action: string,
+  ): Promise<Response> {
+    const { connection, leaders } = this.#access;
+    const queue = { groupId: this.#group, topic: this.#topic, partition };
+    const about = `${action} of queue ${this.#group}`;
+    const timeoutMs = connection.settings.requestTimeoutMs + jobCallWaitMs;
+    // After an unknown outcome, a repeated change would report that it has found nothing to change.
+    const isChange = method.path === jobsService.changeJob.path || method.path === jobsService.drainJobs.path;
+    const [response] = leaders.each<JobPartition, Response>([queue], {
+      about,
+      aboutOne: () => about,
+      timeoutMs: leadersTimeoutMsDefault,
+      mayRepeat: ({ retriable, outcome }) => retriable && (!isChange || outcome === 'definitelyFailed'),
+      ask: async (leader) => [
+        { ok: true, answer: await connection.callAt(leader, method, { ...request, queue }, about, timeoutMs) },
+      ],
+    });
+    return response as Promise<Response>;
+  }
+}
+
+/** Undefined unless the id is a partition and an offset. */
+export function positionOf(id: string): { readonly partition: number; readonly offset: number } | undefined {
+  const [, partition, offset] = /^(\d{1,9})-(\d{1,15})$/.exec(id) ?? [];
+  return offset === undefined ? undefined : { partition: Number(partition), offset: Number(offset) };
+}

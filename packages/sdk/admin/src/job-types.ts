@@ -1,0 +1,160 @@
+/** What the cluster says about single jobs. */
+import type { JobDetails, JobEventDetails } from '@ottla/rpc';
+
+/** The states in which jobs can be listed. They are those of `QueueCounts`. */
+export const listedJobStates = ['ready', 'active', 'delayed', 'blocked', 'dying', 'dead'] as const;
+export type ListedJobState = (typeof listedJobStates)[number];
+
+/** `failed`: for good, and it cannot be redriven. `finished`: the job has ended, and the queue does not know how any more. */
+export type JobState = ListedJobState | 'completed' | 'failed' | 'cancelled' | 'duplicate' | 'finished';
+
+/** The reasons why a job is not delivered now, each with the words that follow "waits for". */
+export const jobWaitReasons = {
+  worker: 'a free worker',
+  time: 'its time',
+  backoff: 'its next attempt',
+  key: 'an earlier job with its key',
+  customId: 'an earlier job with its id',
+  keyConcurrency: 'the end of an active job with its key',
+  keyRate: 'the rate limit of its key',
+  rate: 'the rate limit of the queue',
+  resume: 'the end of the pause',
+  locks: 'the limit of active jobs',
+  deadLetters: 'dead letters that are not written yet',
+  memory: 'memory on the coordinator of its group',
+  read: 'the leader to read it',
+  transaction: 'the end of an open transaction',
+} as const;
+
+/** A job as one group sees it. */
+export interface JobStatus {
+  /** Partition and offset, such as "0-42". */
+  readonly id: string;
+  /** The option of `add`. */
+  readonly customId: string | undefined;
+  /** The option of `add`, or the name of the job's schedule. */
+  readonly name: string | undefined;
+  /** From 'urgent' to 'background'. */
+  readonly priority: string;
+  /** One of the counts of the queue, or how the job has ended. */
+  readonly state: JobState;
+  /** Why the job is not delivered now; `jobWaitReasons` has a text for each. */
+  readonly waitsFor: keyof typeof jobWaitReasons | undefined;
+  /** The end of that wait if it is known, of the lock of an active job, or of the time in which a dead one can be redriven. */
+  readonly until: Date | undefined;
+  /** The attempts so far, with a running one. */
+  readonly attempts: number;
+  /** The job's own limit, or that of the queue. */
+  readonly attemptsMax: number;
+  /** Of the last failed attempt. For a completed job: why its result is missing. */
+  readonly error: string | undefined;
+  /** The last value of `job.progress`, until the job has ended. */
+  readonly progress: unknown;
+  /** What the handler has returned, if the queue keeps results. */
+  readonly result: unknown;
+  /** The id of the job that runs in place of a duplicate. */
+  readonly duplicateOf: string | undefined;
+  /** Undefined if the topic does not have the record any more. */
+  readonly addedAt: Date | undefined;
+  /** Known while the queue keeps the outcome. */
+  readonly finishedAt: Date | undefined;
+}
+
+export interface JobDescription extends JobStatus {
+  /** Undefined if the topic does not have it any more, or if it cannot be read. */
+  readonly record:
+    | {
+        readonly key: Uint8Array | null;
+        /** A listing has only its first 1,024 bytes. */
+        readonly value: Uint8Array | null;
+        readonly valueBytes: number;
+        readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[];
+      }
+    | undefined;
+}
+
+export interface ListJobsOptions {
+  /** `cursor` of the last page. */
+  readonly cursor?: string | undefined;
+  /** From 1 to 1,000. Default: 100. */
+  readonly limit?: number | undefined;
+}
+
+export interface JobPage<Job = JobDescription> {
+  /** By partition, and there in the order in which they were added. */
+  readonly jobs: readonly Job[];
+  /** For the next page, which may be empty. Undefined at the end. */
+  readonly cursor: string | undefined;
+}
+
+/** The end or the progress of a job. `failed` means for good. */
+export interface JobEvent
+  extends Pick<JobStatus, 'id' | 'customId' | 'attempts' | 'error' | 'progress' | 'result' | 'duplicateOf'> {
+  readonly type: 'completed' | 'failed' | 'cancelled' | 'duplicate' | 'progress';
+  readonly at: Date;
+}
+
+export interface JobEventPage {
+  readonly events: readonly JobEvent[];
+  /** For the next call. */
+  readonly sequence: number;
+  /** Events were dropped before they were read. */
+  readonly hasMissed: boolean;
+}
+
+const decoder = new TextDecoder();
+const dateOf = (ms: number | undefined): Date | undefined => (ms === undefined ? undefined : new Date(ms));
+
+export function describedJob(partition: number, { record, ...job }: JobDetails): JobDescription {
+  const header = (name: string): string | undefined => {
+    const value = record?.headers.findLast(({ key }) => key === name)?.value;
+    return value && decoder.decode(value);
+  };
+  return {
+    id: `${partition}-${job.offset}`,
+    customId: header('ottla-job-id'),
+    name: header('ottla-job-name') ?? header('ottla-schedule'),
+    priority: header('ottla-priority') ?? 'normal',
+    state: job.state as JobState,
+    waitsFor: job.waitsFor as JobStatus['waitsFor'],
+    until: dateOf(job.untilMs),
+    attempts: job.attempts,
+    attemptsMax: job.attemptsMax,
+    error: job.error,
+    progress: valueOf(job.progress),
+    result: valueOf(job.result),
+    duplicateOf: job.duplicateOf === undefined ? undefined : `${partition}-${job.duplicateOf}`,
+    addedAt: dateOf(record?.timestampMs),
+    finishedAt: dateOf(job.finishedMs),
+    record: record && {
+      key: record.key ?? null,
+      value: record.value ?? null,
+      valueBytes: record.valueBytes,
+      headers: record.headers.map(({ key, value = null }) => ({ key, value })),
+    },
+  };
+}
+
+export function describedEvent(partition: number, event: JobEventDetails): JobEvent {
+  const type = event.kind as JobEvent['type'];
+  return {
+    type,
+    id: `${partition}-${event.offset}`,
+    customId: event.customId || undefined,
+    attempts: event.attempts,
+    at: new Date(event.atMs),
+    error: event.error || undefined,
+    progress: type === 'progress' ? valueOf(event.value) : undefined,
+    result: type === 'completed' ? valueOf(event.value) : undefined,
+    duplicateOf: event.duplicateOf < 0 ? undefined : `${partition}-${event.duplicateOf}`,
+  };
+}
+
+function valueOf(json = ''): unknown {
+  try {
+    return json === '' ? undefined : JSON.parse(json);
+  } catch {
+    // A worker in another language may have sent plain text.
+    return json;
+  }
+}

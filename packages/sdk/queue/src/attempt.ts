@@ -1,0 +1,100 @@
+/** One attempt at a job, from its bytes to its verdict. */
+import { type ClientPlatform, InvalidStateError, SerializationError, TimedOutError } from '@ottla/client-core';
+import type { BatchRecord } from '@ottla/record-batch';
+import { WorkVerdict } from '@ottla/rpc';
+import type { HeldJob } from './held-job.ts';
+import { type AnyTopic, deserialize, loadSchemas } from './job-codec.ts';
+import { backoffMsOf, jobHeaders, numberIn } from './job-headers.ts';
+import { jobValueCharsMax, timeoutMsMax } from './limits.ts';
+import { isRejection, postponementMsOf, reasonOf } from './thrown.ts';
+import { within } from './within.ts';
+import type { OutcomeDetails } from './work-stream.ts';
+
+/** The worker, as its attempts see it. */
+export interface AttemptHost {
+  readonly platform: ClientPlatform;
+  readonly topic: AnyTopic;
+  /** Infinity: none. */
+  readonly timeoutMs: number;
+  readonly handler: (job: HeldJob) => unknown;
+  /** Sends the outcome, unless the job has one. */
+  finish(job: HeldJob, verdict: WorkVerdict, details?: OutcomeDetails): void;
+  sendProgress(job: HeldJob, value: string): void;
+  report(error: unknown, job: HeldJob): void;
+}
+
+const needsLevel = 'needs feature level 10; raise it with "ottla cluster upgrade --execute"';
+
+/** Never rejects. Without schemas the handler begins during this call, so the worker sees how long it blocks. */
+export async function runAttempt(host: AttemptHost, job: HeldJob): Promise<void> {
+  const { topic } = host;
+  const record = job.lock.record as BatchRecord;
+  try {
+    const loading = loadSchemas(topic, record);
+    if (loading !== undefined) await loading;
+    if (job.lock.isOver) return;
+    job.key = deserialize(topic, 'key', record);
+    job.data = deserialize(topic, 'value', record);
+    job.progress = (value) => reportProgress(host, job, value);
+    const result = await callHandler(host, job);
+    host.finish(job, WorkVerdict.accept, job.lock.group.keepsResults ? detailsOfResult(host, job, result) : undefined);
+  } catch (thrown) {
+    if (!job.lock.isOver) fail(host, job, thrown);
+  }
+}
+
+function callHandler(host: AttemptHost, job: HeldJob): unknown {
+  const timeoutMs = numberIn(job.options, jobHeaders.timeoutMs, timeoutMsMax) ?? host.timeoutMs;
+  if (timeoutMs === Infinity) return host.handler(job);
+  return within(host.platform.timers, timeoutMs, Promise.resolve(host.handler(job)), () => {
+    const error = new TimedOutError(`the attempt has taken longer than its timeout of ${timeoutMs} ms`);
+    job.abort(error);
+    throw error;
+  });
+}
+
+function fail(host: AttemptHost, job: HeldJob, thrown: unknown): void {
+  const postponedMs = postponementMsOf(thrown);
+  if (postponedMs !== undefined && job.lock.group.readsOptions) {
+    host.finish(job, WorkVerdict.postpone, { delayMs: postponedMs });
+    return;
+  }
+  const error =
+    postponedMs === undefined
+      ? thrown
+      : new InvalidStateError(`the attempt counts, because RetryLaterError ${needsLevel}`);
+  host.report(error, job);
+  const delayMs =
+    postponedMs ?? backoffMsOf(job.options, job.attempt, () => host.platform.randomness.uint32() / 2 ** 32);
+  host.finish(job, isRejection(error) ? WorkVerdict.reject : WorkVerdict.retry, { reason: reasonOf(error), delayMs });
+}
+
+/** The work is done, so a result that cannot be kept must not make it run again. */
+function detailsOfResult(host: AttemptHost, job: HeldJob, result: unknown): OutcomeDetails {
+  try {
+    return { value: jsonOf('the result', result) };
+  } catch (error) {
+    host.report(error, job);
+    return { reason: reasonOf(error) };
+  }
+}
+
+function reportProgress(host: AttemptHost, job: HeldJob, value: unknown): void {
+  if (!job.lock.group.readsOptions) throw new InvalidStateError(`progress ${needsLevel}`);
+  const json = jsonOf('the progress', value) ?? 'null';
+  if (job.lock.isOver || json === job.lock.progress) return;
+  job.lock.progress = json;
+  host.sendProgress(job, json);
+}
+
+function jsonOf(what: string, value: unknown): string | undefined {
+  try {
+    const json = JSON.stringify(value) as string | undefined;
+    if (json === undefined || json.length <= jobValueCharsMax) return json;
+    throw new RangeError(
+      `its JSON has ${json.length} characters, and the limit is ${jobValueCharsMax}; store it elsewhere`,
+    );
+  } catch (cause) {
+    throw new SerializationError(`${what} of the job is not kept: ${reasonOf(cause)}`, { cause });
+  }
+}

@@ -1,0 +1,119 @@
+import type { JobAdmin, JobEvent } from '@ottla/admin';
+import type { Timer } from '@ottla/base';
+import type { ClientPlatform } from '@ottla/client-core';
+import { leaderCheckMs, partitionCountAgeMsMax } from './limits.ts';
+import { reasonOf } from './thrown.ts';
+
+/** `missed`: the queue has dropped events before this process has read them. */
+export type QueueEvent = JobEvent | { readonly type: 'missed' };
+export type QueueListener = (event: QueueEvent) => unknown;
+
+/** The reads of all partitions, from a first listener until none is left. */
+interface Reading {
+  /** The partitions below this number have a loop. */
+  partitions: number;
+  timer?: Timer;
+}
+
+/** Reads the events of a queue for all listeners of this process. After a lost connection or leader it continues where it was. */
+export class EventFeed {
+  readonly #jobs: JobAdmin;
+  readonly #platform: ClientPlatform;
+  readonly #queue: string;
+  readonly #listeners = new Set<QueueListener>();
+  /** The timers of loops that pause after an error. */
+  readonly #pauses = new Set<Timer>();
+  /** These two are set together. A loop of another reading ends. */
+  #reading: Reading | undefined;
+  #started: Promise<void> | undefined;
+
+  constructor(jobs: JobAdmin, platform: ClientPlatform, queue: string) {
+    this.#jobs = jobs;
+    this.#platform = platform;
+    this.#queue = queue;
+  }
+
+  /** Resolves when the listener gets all later events. */
+  async add(listener: QueueListener): Promise<void> {
+    this.#listeners.add(listener);
+    this.#started ??= this.#start();
+    await this.#started;
+  }
+
+  /** The reading continues for some seconds, because a program often waits for one result after another. */
+  delete(listener: QueueListener): void {
+    this.#listeners.delete(listener);
+  }
+
+  /** Removes all listeners. */
+  stop(): void {
+    for (const timer of [this.#reading?.timer, ...this.#pauses]) timer?.cancel();
+    this.#pauses.clear();
+    this.#listeners.clear();
+    this.#reading = undefined;
+    this.#started = undefined;
+  }
+
+  async #start(): Promise<void> {
+    const reading: Reading = { partitions: 0 };
+    this.#reading = reading;
+    try {
+      reading.partitions = await this.#jobs.partitionCount();
+      const pages = await Promise.all(
+        Array.from({ length: reading.partitions }, (_, partition) => this.#jobs.events(partition)),
+      );
+      for (const [partition, { sequence }] of pages.entries()) void this.#follow(reading, partition, sequence);
+      this.#checkLater(reading);
+    } catch (error) {
+      this.stop();
+      throw error;
+    }
+  }
+
+  #checkLater(reading: Reading): void {
+    if (this.#reading !== reading) return;
+    reading.timer = this.#platform.timers.after(partitionCountAgeMsMax, () => {
+      if (this.#listeners.size === 0) this.stop();
+      else void this.#followNewPartitions(reading);
+    });
+  }
+
+  async #followNewPartitions(reading: Reading): Promise<void> {
+    // The loops of the known partitions report a cluster that does not answer.
+    const count = await this.#jobs.partitionCount().catch(() => 0);
+    for (; reading.partitions < count; reading.partitions += 1) void this.#follow(reading, reading.partitions, 0);
+    this.#checkLater(reading);
+  }
+
+  async #follow(reading: Reading, partition: number, fromSequence: number): Promise<void> {
+    let sequence = fromSequence;
+    try {
+      while (this.#reading === reading) {
+        const page = await this.#jobs.events(partition, sequence);
+        if (this.#reading !== reading) return;
+        if (page.hasMissed) this.#emit({ type: 'missed' });
+        for (const event of page.events) this.#emit(event);
+        ({ sequence } = page);
+      }
+    } catch (error) {
+      if (this.#reading !== reading) return;
+      this.#warn('queue.events.failed', error);
+      const timer = this.#platform.timers.after(leaderCheckMs.usual, () => {
+        this.#pauses.delete(timer);
+        void this.#follow(reading, partition, sequence);
+      });
+      this.#pauses.add(timer);
+    }
+  }
+
+  #emit(event: QueueEvent): void {
+    for (const listener of this.#listeners)
+      new Promise((resolve) => resolve(listener(event))).catch((thrown: unknown) =>
+        this.#warn('queue.listener.failed', thrown),
+      );
+  }
+
+  #warn(event: string, thrown: unknown): void {
+    this.#platform.logger.warn(event, { queue: this.#queue, reason: reasonOf(thrown) });
+  }
+}

@@ -1,0 +1,87 @@
+/** The options of a job as the headers of its record. Nodes follow its time, priority, id and attempts; workers the others. */
+import { flagOption, InvalidOptionError, shown, textArgument, wordArgument } from '@ottla/client-core';
+import { msOf } from './duration.ts';
+import { customIdBytesMax, delayMsMax, timeoutMsMax } from './limits.ts';
+import { type AddOptions, type Backoff, checkAttempts, checkBackoff, given, priorities } from './options.ts';
+
+type Headers = Readonly<Record<string, string>>;
+
+export const jobHeaders = {
+  dueMs: 'ottla-deliver-at',
+  name: 'ottla-job-name',
+  customId: 'ottla-job-id',
+  keepOneMore: 'ottla-keep-one-more',
+  priority: 'ottla-priority',
+  attempts: 'ottla-attempts',
+  backoff: 'ottla-backoff',
+  timeoutMs: 'ottla-timeout-ms',
+} as const;
+
+/** Whether the job has an option that a cluster below feature level 10 would ignore. */
+export function needsJobOptions({ priority, customId, attempts, backoff }: AddOptions<unknown>): boolean {
+  return priority !== undefined || customId !== undefined || attempts !== undefined || backoff !== undefined;
+}
+
+/** Throws an `InvalidOptionError`. */
+export function headersOf(options: AddOptions<unknown>, dueMs: number | undefined): [string, string][] {
+  const { headers, name, timeout, customId, keepOneMore = false } = options;
+  const texts = headers === undefined ? [] : Object.entries(headers);
+  for (const [header, text] of texts)
+    if (typeof text !== 'string') throw new InvalidOptionError(`the header ${header} must be text`);
+  if (dueMs !== undefined) texts.push([jobHeaders.dueMs, String(Math.ceil(dueMs))]);
+  if (name !== undefined) texts.push([jobHeaders.name, textArgument('name', name)]);
+  if (timeout !== undefined) texts.push([jobHeaders.timeoutMs, String(msOf('timeout', timeout, 1, timeoutMsMax))]);
+  if (flagOption('keepOneMore', keepOneMore)) {
+    if (customId === undefined) throw new InvalidOptionError('keepOneMore needs a customId');
+    texts.push([jobHeaders.keepOneMore, 'true']);
+  }
+  if (!needsJobOptions(options)) return texts;
+  return [
+    ...texts,
+    ...given(jobHeaders.priority, options.priority, (word) => wordArgument('priority', word, priorities)),
+    ...given(jobHeaders.customId, customId, checkCustomId),
+    ...given(jobHeaders.attempts, options.attempts, checkAttempts),
+    ...given(jobHeaders.backoff, options.backoff, backoffText),
+  ];
+}
+
+function checkCustomId(id: string): string {
+  if (/^\d+-\d+$/.test(textArgument('customId', id)))
+    throw new InvalidOptionError(
+      `customId is ${shown(id)}, which looks like a partition and an offset; put a word before it`,
+    );
+  if (Buffer.byteLength(id) > customIdBytesMax || /[\p{Cs}\ufffd]/u.test(id))
+    throw new InvalidOptionError(
+      `customId must be valid text of at most ${customIdBytesMax} bytes; use a hash of a longer one`,
+    );
+  return id;
+}
+
+function backoffText(backoff: Backoff): string {
+  const { type = 'exponential', delayMs = 1_000, maxDelayMs = 3_600_000, jitterPercent = 20 } = checkBackoff(backoff);
+  return [type, delayMs, maxDelayMs, jitterPercent].join();
+}
+
+/** The wait after this failed attempt; undefined if the job has no back-off of its own. `random` is from 0 to below 1. */
+export function backoffMsOf(headers: Headers, attempt: number, random: () => number): number | undefined {
+  const [, type, ...numbers] =
+    /^(fixed|exponential),(\d+),(\d+),(\d?\d|100)$/.exec(headers[jobHeaders.backoff] ?? '') ?? [];
+  if (type === undefined) return undefined;
+  const [firstMs = 0, maxMs = 0, jitterPercent = 0] = numbers.map(Number);
+  const fullMs = type === 'fixed' ? firstMs : Math.min(firstMs * 2 ** (attempt - 1), Math.max(firstMs, maxMs));
+  return Math.ceil(Math.min(fullMs, delayMsMax) * (1 - (jitterPercent / 100) * random()));
+}
+
+/** Undefined unless the header is a number from 1 to `most`. */
+export function numberIn(headers: Headers, header: string, most: number): number | undefined {
+  const text = headers[header];
+  return text !== undefined && /^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= most
+    ? Number(text)
+    : undefined;
+}
+
+/** 0 for 'urgent'. */
+export function priorityRankOf(headers: Headers): number {
+  const rank = (priorities as readonly unknown[]).indexOf(headers[jobHeaders.priority]);
+  return rank < 0 ? priorities.indexOf('normal') : rank;
+}
