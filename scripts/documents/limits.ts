@@ -67,12 +67,12 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Queues and schedules': {
     'broker/services':
-      'queueHeapShare deliveryBytesMax delayMsMax deadLetterBytesMax queueStoreWaitMsMax queuesMeasuredMax schedulesMax scheduleRunsPerSecondMax schedulesOfTopicShare scheduleRecordBytesMax scheduleIntervalMsMin missedRunsCountedMax',
+      'queueHeapShare deliveryBytesMax delayMsMax deadLetterBytesMax queueStoreWaitMsMax queuesMeasuredMax schedulesMax scheduleRunsPerSecondMax schedulesOfTopicShare scheduleRecordBytesMax scheduleIntervalMsMin missedRunsCountedMax scheduleClockStepMsMax customIdBytesMax jobValueCharsMax',
     'broker/queue-core':
-      'unfinishedRecordsMin deadMemoryShare deadRecordsMin keysMax dyingRecordsMax reasonBytesMax reclaimMs',
+      'unfinishedRecordsMin deadMemoryShare deadRecordsMin keysMax dyingRecordsMax reasonBytesMax reclaimMs readAheadMemoryShare endedIdsMax historyBytesMax historyMemoryShare keyWindowsMax',
     'broker/coordinators': 'shareTopicsMax shareMemberCharsMax sharePagesShare',
     'broker/kafka-listener': 'shareSessionsMax sharePartitionsPerSessionMax',
-    'sdk/queue': 'prefetchedJobsMax unbegunMsMax',
+    'sdk/queue': 'prefetchedJobsMax unbegunMsMax activeJobsMax addMsDefault',
   },
   'Consumer groups': {
     'broker/coordinators':

@@ -19,6 +19,8 @@ const entries = [
       'NodeAdmin',
       'HistoryQuestion',
       'QueueAdmin',
+      'JobAdmin',
+      'JobStatus',
       'BalancerAdmin',
       'ScheduleAdmin',
       'NewSchedule',
@@ -27,7 +29,18 @@ const entries = [
   [
     'ottla/queue',
     'sdk/queue',
-    ['Queue', 'QueueOptions', 'Backoff', 'AddOptions', 'WorkOptions', 'Job', 'Worker', 'ScheduleTimes'],
+    [
+      'Queue',
+      'QueueOptions',
+      'Backoff',
+      'RateLimit',
+      'JobOptions',
+      'AddOptions',
+      'WorkOptions',
+      'Job',
+      'Worker',
+      'ScheduleTimes',
+    ],
   ],
   [
     'ottla/coordination',
