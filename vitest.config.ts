@@ -49,7 +49,7 @@ const searches = [
   'packages/metadata/raft-simulation/test/**/*.test.ts',
   'packages/metadata/raft-node/test/*/swarm.test.ts',
   'packages/broker/coordinators/test/consumer-model.test.ts',
-  'packages/broker/queue-core/test/{model,scale}.test.ts',
+  'packages/broker/queue-core/test/{model,jobs-model,scale}.test.ts',
   'packages/broker/tiers/test/scale.test.ts',
   'packages/programs/node/test/http/{every-route,route-load}.test.ts',
   'packages/broker/coordinators/test/{groups.property,mixed.property,transactions/sequences}.test.ts',

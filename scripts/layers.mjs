@@ -224,6 +224,7 @@ export const layers = [
       'producer',
       'consumer',
       'platform-node',
+      'admin',
       'queue',
       'tiers',
     ],

@@ -75,8 +75,9 @@ export class History {
   }
 
   /** The record was redriven, so its failure is not its end any more. */
-  reopen(offset: number): void {
-    this.#endOf.delete(offset);
+  reopen(offset: number, atMs: number): void {
+    const end = this.#endOf.get(offset);
+    if (end !== undefined) this.#index(this.events.append({ ...end, kind: 'redriven', atMs, error: '' }));
   }
 
   add(event: Partial<Omit<JobEvent, 'sequence'>>): void {
@@ -92,7 +93,7 @@ export class History {
     let bytes = 0;
     for (const event of this.events.from(isOutdated ? 0 : fromSequence)) {
       if (bytes >= bytesMax) return { events, nextSequence: event.sequence, hasMissed };
-      if (event.kind !== 'expired') events.push({ ...event });
+      if (event.kind !== 'expired' && event.kind !== 'redriven') events.push({ ...event });
       bytes += bytesOf(event);
     }
     return { events, nextSequence, hasMissed };
@@ -136,7 +137,8 @@ export class History {
 
   #index(event: JobEvent): void {
     if (event.kind === 'progress' || event.kind === 'expired') return;
-    this.#endOf.set(event.offset, event);
+    if (event.kind === 'redriven') this.#endOf.delete(event.offset);
+    else this.#endOf.set(event.offset, event);
     if (event.customId !== '' && event.kind !== 'duplicate') this.#endOf.set(event.customId, event);
   }
 }

@@ -320,7 +320,7 @@ export class Queue {
     for (; offset < endOffset && count < recordsPerStepMax; offset = table.first(offset, isDead)) {
       table.setPhase(offset, Phase.available);
       table.setDeliveries(offset, 0);
-      records.history.reopen(offset);
+      records.history.reopen(offset, Math.floor(records.now.wallMs));
       if (readsKeys(this.rules) || table.has(offset, Trait.hasId)) this.#intake.markUnread(offset);
       else records.offer(offset);
       this.#startOffset = Math.min(this.#startOffset, offset);

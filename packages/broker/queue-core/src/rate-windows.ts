@@ -19,6 +19,8 @@ export class RateWindows {
   /** The newest window in `list` for each key. */
   readonly #byKey = new Map<number, RateWindow>();
   readonly #windowMs: number;
+  /** No loaded window ends before an earlier one, also if the clock has gone back between their beginnings. */
+  #restoredEndMs = 0;
 
   constructor(kind: number, windowMs: number) {
     this.list = new StoredList<RateWindow>(kind, { sequence: 0, key: 0, count: 0, beganWallMs: 0, endMs: 0 });
@@ -70,7 +72,9 @@ export class RateWindows {
   restore(page: StoredPage, { monotonicMs, wallMs, expiryMs = wallMs }: Moment): boolean {
     const windows = this.list.restore(page);
     for (const window of windows ?? []) {
-      window.endMs = Math.ceil(monotonicMs + this.#windowMs - Math.max(0, expiryMs - window.beganWallMs));
+      const endMs = Math.ceil(monotonicMs + this.#windowMs - Math.max(0, expiryMs - window.beganWallMs));
+      this.#restoredEndMs = Math.max(this.#restoredEndMs, endMs);
+      window.endMs = this.#restoredEndMs;
       this.#byKey.set(window.key, window);
     }
     return windows !== undefined;

@@ -214,8 +214,8 @@ export type JobOutcome = 'completed' | 'failed' | 'cancelled' | 'duplicate';
 export interface JobEvent {
   /** Ascending, with gaps. */
   readonly sequence: number;
-  /** An `expired` one only keeps its sequence from being used again. */
-  readonly kind: JobOutcome | 'progress' | 'expired';
+  /** Readers get neither `redriven`, which withdraws a failure, nor `expired`, which keeps its sequence from being used again. */
+  readonly kind: JobOutcome | 'progress' | 'redriven' | 'expired';
   readonly offset: number;
   readonly customId: string;
   readonly attempts: number;

@@ -1,7 +1,7 @@
 /** The queue beside a model that keeps one object for each record, and searches all of them for each decision. */
 import { expect, it } from 'vitest';
 import type { QueueRules, Verdict } from '../src/index.ts';
-import { type LoggedRecord, offsetsOf, Rig } from './rig.ts';
+import { type LoggedRecord, offsetsOf, Rig, randomOf } from './rig.ts';
 
 interface Modelled extends LoggedRecord {
   readonly offset: number;
@@ -75,16 +75,6 @@ class Model {
 }
 
 const copied = (records: readonly Modelled[]): Modelled[] => records.map((record) => ({ ...record }));
-
-function randomOf(seed: number): (below: number) => number {
-  let state = Math.imul(seed, 0x9e37_79b1) | 1;
-  return (below) => {
-    state ^= state << 13;
-    state ^= state >>> 17;
-    state ^= state << 5;
-    return (state >>> 0) % below;
-  };
-}
 
 const verdicts: readonly Verdict[] = ['accept', 'accept', 'accept', 'release', 'retry', 'reject', 'renew', 'putBack'];
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Queue } from '../src/index.ts';
-import { plainRules } from './rig.ts';
+import { offsetsOf, plainRules, Rig } from './rig.ts';
 
 it('five million delayed records need less than 128 MiB, and delay no new record after a failover (FAULT-213)', () => {
   const count = 5_000_000;
@@ -35,4 +35,20 @@ it('five million delayed records need less than 128 MiB, and delay no new record
   expect([second.counts.delayed, second.nextRead(count + 1)]).toEqual([count, undefined]);
   expect(second.acquire(1, 10, { monotonicMs: 0, wallMs: 999_999 })).toEqual([]);
   expect(second.acquire(1, 1, { monotonicMs: 0, wallMs: 1_000_000 })).toHaveLength(1);
+});
+
+it('an urgent record passes a backlog of two million, and reading ahead leaves half of the memory free', () => {
+  const rig = new Rig({ readsOptions: true });
+  rig.memory.bytesMax = 128 * 2 ** 20;
+  const urgent = { startOffset: 2_000_000, endOffset: 2_000_001, options: { priority: 2 } };
+
+  for (let wanted = rig.queue.nextRead(1e9); wanted !== undefined; wanted = rig.queue.nextRead(1e9)) {
+    const { startOffset } = wanted;
+    const run = startOffset === urgent.startOffset ? urgent : { startOffset, endOffset: startOffset + 10_000 };
+    rig.queue.admit({ ...wanted, endOffset: run.endOffset, runs: [run] }, rig.now);
+  }
+
+  expect([1, 2].map((holder) => offsetsOf(rig.queue.acquire(holder, 2, rig.now)))).toEqual([[2_000_000], [0, 1]]);
+  expect(rig.queue.nextOffset).toBeGreaterThan(3_000_000);
+  expect(rig.memory.usedBytes).toBeLessThan(65 * 2 ** 20);
 });

@@ -208,3 +208,16 @@ test('invalid options are refused with advice', async () => {
   expect(() => queueOf({ rateLimit: { max: 1, duration: 1 } as never })).toThrow('it has max, per');
   expect(() => queueOf({ keyConcurrency: 2, orderByKey: true })).toThrow('leave it out');
 });
+
+test('a schedule continues after the clock was 30 days ahead for a moment', async () => {
+  await start();
+  const queue = queueOf();
+  const seen = collect(queue);
+  await settle(queue.schedule('hourly', { cron: '@hourly' }, 'run'));
+  for (const days of [30, -30]) await cluster.clock.jump(days * 86_400_000);
+  seen.length = 0;
+
+  await cluster.clock.jump(3_600_000);
+
+  expect(seen).toEqual(['run#1']);
+});

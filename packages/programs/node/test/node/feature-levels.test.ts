@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
 import { encodeRecords, metadataLevel } from '@ottla/metadata-core';
 import { Producer } from '@ottla/producer';
+import { Queue } from '@ottla/queue';
 import kafkajs from 'kafkajs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { restoreSnapshot, snapshotWriter, startNode } from '../../src/index.ts';
@@ -69,4 +70,27 @@ test('both listeners refuse transactions at level 4, and the same producer works
   await admin.close();
 
   expect(await write()).toMatchObject({ offset: 0 });
+});
+
+test('options of jobs are refused at level 9, and apply to a running queue after the upgrade', async () => {
+  const dataDir = join(root, 'level-9-jobs');
+  await restoreOld(dataDir, 9);
+  await using node = await startNode({ dataDir, settings: { 'offsets.topic.num.partitions': 1 } });
+  const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  await using queue = new Queue<string>('jobs', { bootstrapServers: node.grpcBootstrap });
+  const addTwice = () => queue.addMany(['a', 'b'].map((data) => ({ data, customId: 'same', delay: '1h' })));
+  const advice = /need level 10 .* "ottla cluster upgrade --execute"/;
+  await queue.add('plain', { name: 'any' });
+  await new Promise((resolve) => queue.work(resolve));
+
+  await expect(addTwice()).rejects.toThrow(advice);
+  await expect(queue.promote('0-0')).rejects.toThrow(advice);
+  await expect(queue.schedule('s', { every: '1h', skipIfUnfinished: true }, '')).rejects.toThrow(advice);
+  const limit = { name: 'share.rate.limit', operation: 'set', value: '1' } as const;
+  await expect(admin.alterConfigs({ type: 'group', name: 'jobs' }, [limit])).rejects.toThrow(advice);
+  await admin.raiseFeatureLevels();
+  await admin.close();
+  await addTwice();
+
+  expect((await queue.listJobs('delayed')).jobs).toMatchObject([{ data: 'a' }]);
 });

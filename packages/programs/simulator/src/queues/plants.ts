@@ -99,6 +99,48 @@ const planted: readonly (readonly [Plant, number])[] = [
   ],
 ];
 
+/** The same for the rules of `job-history.ts`. Only even seeds have its workload. */
+const plantedInJobs: typeof planted = [
+  [
+    {
+      name: 'results-not-stored',
+      mistake: 'a leader confirms results that the next one does not know',
+      rpc: (rpc) =>
+        rewritingCalls(rpc, writeShare, (request) => ({
+          ...request,
+          pages: request.pages.filter(({ index }) => index < 2 ** 45),
+        })),
+    },
+    2,
+  ],
+  [
+    {
+      name: 'key-rate-ignored',
+      mistake: 'a key gets more jobs than its rate',
+      ...withConfig('share.key.rate.limit', '0'),
+    },
+    2,
+  ],
+  [
+    {
+      name: 'key-concurrency-ignored',
+      mistake: 'a key has too many active jobs',
+      ...withConfig('share.key.max.record.locks', '0'),
+    },
+    2,
+  ],
+  [
+    {
+      name: 'aborted-jobs-run',
+      mistake: 'a job of an aborted transaction runs',
+      ...withConfig('share.isolation.level', 'read_uncommitted'),
+    },
+    2,
+  ],
+];
+
+const all = [...planted, ...plantedInJobs];
+
 /** A short run in which leaders change. */
 const swarm: Partial<ClusterSwarm> = {
   faults: ['kill'],
@@ -109,6 +151,6 @@ const swarm: Partial<ClusterSwarm> = {
   newcomer: 'none',
 };
 
-export const queuePlants: readonly ClusterPlant[] = planted.map(([plant]) => ({ ...plant, swarm }));
+export const queuePlants: readonly ClusterPlant[] = all.map(([plant]) => ({ ...plant, swarm }));
 
-export const findingSeeds: ReadonlyMap<string, number> = new Map(planted.map(([{ name }, seed]) => [name, seed]));
+export const findingSeeds: ReadonlyMap<string, number> = new Map(all.map(([{ name }, seed]) => [name, seed]));

@@ -1,6 +1,6 @@
 /** Clients of `ottla/queue`: they add jobs with keys and delays, work on them and fail, while a schedule adds further ones. */
-import { messageOf, silentLogger } from '@ottla/base';
-import { type Job, OttlaClientError, Queue, type QueueOptions, RejectJobError } from '@ottla/queue';
+import { messageOf } from '@ottla/base';
+import { type Job, OttlaClientError, type Queue, type QueueOptions, RejectJobError } from '@ottla/queue';
 import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
@@ -10,6 +10,7 @@ import { BaseActor } from '../workload/actor.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
 import { type Attempt, type JobData, QueueHistory } from './history.ts';
+import { pause, queueOf } from './queue-clients.ts';
 
 const topic = 'jobs';
 const runsTopic = 'runs';
@@ -17,29 +18,6 @@ const partitions = 2;
 const attemptsMax = 4;
 const everyMs = 1_000;
 const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
-
-function queueOf<Data>(name: string, client: string, context: Context, options: QueueOptions = {}): Queue<Data> {
-  const { clock, timers, tools, brokers, randomness } = context;
-  const platform = {
-    clock,
-    timers,
-    rpc: context.rpcOf(client),
-    randomness: randomness.stream(`${client} ${name}`),
-    ...tools,
-    logger: silentLogger,
-  };
-  return new Queue<Data>(name, {
-    bootstrapServers: brokers.bootstrapServers,
-    clientId: client,
-    platform,
-    requestTimeoutMs: 2_000,
-    lockDuration: 3_000,
-    ...options,
-  });
-}
-
-const pause = ({ timers }: Context, ms: number): Promise<void> =>
-  new Promise((resolve) => void timers.after(ms, resolve));
 
 export class QueueWorkload implements ClusterExtension {
   readonly topics: ReadonlyMap<string, number> = new Map([

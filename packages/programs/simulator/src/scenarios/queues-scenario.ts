@@ -1,11 +1,12 @@
 import { simulateCluster } from '../cluster/simulate-cluster.ts';
 import { clusterSeedsToFindPlant } from '../limits.ts';
+import { JobWorkload } from '../queues/job-workload.ts';
 import { findingSeeds, queuePlants } from '../queues/plants.ts';
 import { QueueWorkload } from '../queues/workload.ts';
 import { clusterRun } from './cluster-scenario.ts';
 import type { Scenario } from './scenario.ts';
 
-/** The cluster and its faults, with a queue and a schedule. */
+/** The cluster and its faults, with a queue. Odd seeds have a schedule too, and even ones the options of jobs. */
 export const queuesScenario: Scenario = {
   name: 'queues',
   plants: queuePlants.map(({ name }) => name),
@@ -13,7 +14,8 @@ export const queuesScenario: Scenario = {
   findingSeeds,
   run: async (seed, { plant: name, stopAtFirst = false, keepAll = false }) => {
     const plant = queuePlants.find((one) => one.name === name);
-    const extension = new QueueWorkload({ orderByKey: seed % 4 !== 0 });
+    const extension =
+      seed % 2 === 0 ? new JobWorkload(seed % 4 === 0 ? 1 : 2) : new QueueWorkload({ orderByKey: seed % 8 !== 7 });
     return clusterRun(seed, await simulateCluster({ seed, plant, stopAtFirst, keepAll, extension }));
   },
 };

@@ -1,0 +1,151 @@
+/**
+ * A queue with priorities, ids, limits and results. Its jobs are added in transactions, cancelled, promoted and redriven, while
+ * connections are reset, the wall clock jumps, and retention deletes each second what the group has finished.
+ */
+import { Admin } from '@ottla/admin';
+import { messageOf } from '@ottla/base';
+import type { Queue, QueueEvent } from '@ottla/queue';
+import type { Violation } from '../checkers/violation.ts';
+import type { ClusterExtension } from '../cluster/extension.ts';
+import type { ClusterSwarm } from '../cluster/swarm.ts';
+import { partitionKey } from '../history/history.ts';
+import { recoveryLookMs } from '../limits.ts';
+import type { Clients } from '../workload/clients.ts';
+import type { Context } from '../workload/surroundings.ts';
+import { JobAdder, JobOperator, JobRunner, type JobSetting, jobsTopic, workOn } from './job-clients.ts';
+import { JobHistory, keyRateLimit } from './job-history.ts';
+import { clientOptionsOf, pause, queueOf } from './queue-clients.ts';
+import { QueueWorkload } from './workload.ts';
+
+const retention = { 'retention.keep.unfinished': 'true', 'retention.ms': '1000', 'segment.ms': '1000' };
+
+export class JobWorkload implements ClusterExtension {
+  readonly topics: ReadonlyMap<string, number> = new Map([[jobsTopic, 2]]);
+  readonly keys: ClusterExtension['keys'] = [partitionKey(jobsTopic, 0), partitionKey(jobsTopic, 1)];
+  readonly #keyConcurrency: number;
+  readonly #setting: JobSetting;
+  #context: Context | undefined;
+  /** Listens from before the first job until the first final read. */
+  #listening: Promise<Queue<string>> | undefined;
+  #reads = 0;
+
+  /** A `keyConcurrency` of 1 means order by key. */
+  constructor(keyConcurrency: number) {
+    this.#keyConcurrency = keyConcurrency;
+    const limits = { keyConcurrency, orderByKey: keyConcurrency === 1, keyRateLimit, rateLimit: { max: 15, per: 200 } };
+    this.#setting = {
+      history: new JobHistory(),
+      isReady: false,
+      options: { ...limits, backoff: { delay: 50 }, keepResults: '7d' },
+    };
+  }
+
+  swarm(drawn: ClusterSwarm): Partial<ClusterSwarm> {
+    const { settings, ...usual } = new QueueWorkload({ orderByKey: true }).swarm(drawn);
+    return {
+      ...usual,
+      settings: { ...settings, 'transaction.state.log.num.partitions': '1', 'log.retention.check.interval.ms': '1000' },
+      faults: [...new Set([...drawn.faults, 'reset' as const])],
+    };
+  }
+
+  start(clients: Clients, context: Context): void {
+    context.catalog.hide(`dlq.${jobsTopic}`);
+    this.#context = context;
+    this.#listening = this.#listen(context);
+    clients.add(2, 'adder', (name, own) => new JobAdder(name, own, this.#setting));
+    clients.add(1, 'operator', (name, own) => new JobOperator(name, own, this.#setting));
+    clients.add(2, 'worker', (name, own) => new JobRunner(name, own, this.#setting));
+  }
+
+  step(): void {
+    const { history } = this.#setting;
+    history.highestWallMs = Math.max(history.highestWallMs, this.#context?.clock.wallMs() ?? 0);
+  }
+
+  healed(): void {
+    // No rule depends on that time.
+  }
+
+  /** Finishes all jobs, and looks each one up. After the loss of power, each must have the same end. */
+  async readAll(context: Context): Promise<void> {
+    const { history, options } = this.#setting;
+    this.#reads += 1;
+    const listener = await this.#listening;
+    const queue = queueOf<string>(jobsTopic, `drainer-${this.#reads}`, context, options);
+    workOn(queue, context, history, () => Promise.resolve());
+    while (!(await persist(context, () => this.#promoteAll(queue)))) await pause(context, 500);
+    const jobs = [...history.jobs.values()].filter(({ id }) => id !== undefined);
+    for (let from = 0; from < jobs.length; from += 50)
+      await Promise.all(
+        jobs
+          .slice(from, from + 50)
+          .map(async (job) => job.ends.push(await persist(context, () => queue.getJob(job.id as string)))),
+      );
+    // A call of the listener may still wait for its timeout.
+    const isBehind = (): boolean =>
+      jobs.some(
+        ({ id = '', ends: [end] }) =>
+          history.events.get(id)?.at(-1)?.type !== (end?.state === 'dead' ? 'failed' : end?.state),
+      );
+    for (let waits = 0; waits < 20 && this.#reads === 1 && isBehind(); waits += 1) await pause(context, 500);
+    await Promise.all([queue.close(), listener?.close()]);
+    for (const {
+      ends: [end],
+    } of this.#reads === 1 ? jobs : []) {
+      context.history.tally.add(`job ${end?.state}`);
+      if (end?.addedAt === undefined) context.history.tally.add('job deleted by retention');
+    }
+  }
+
+  check(): readonly Violation[] {
+    const { history } = this.#setting;
+    if (history.attempts.length === 0) return [{ invariant: 'queue-traffic', message: 'no job was attempted' }];
+    return history.check(this.#keyConcurrency).slice(0, 10);
+  }
+
+  async #listen(context: Context): Promise<Queue<string>> {
+    const { history, options } = this.#setting;
+    const admin = new Admin(clientOptionsOf('listener', 'admin', context));
+    const changes = Object.entries(retention).map(([name, value]) => ({ name, value, operation: 'set' as const }));
+    await persist(context, () => admin.alterConfigs({ type: 'topic', name: jobsTopic }, changes));
+    await admin.close();
+    const queue = queueOf<string>(jobsTopic, 'listener', context, options);
+    const note = (event: QueueEvent): void => {
+      if (event.type === 'missed') history.violations.push({ invariant: 'job-events', message: 'events were missed' });
+      else if (event.type !== 'progress')
+        history.events.set(event.id, [
+          ...(history.events.get(event.id) ?? []),
+          { ...event, seenMs: context.clock.monotonicMs() },
+        ]);
+    };
+    await persist(context, () => queue.listen(note));
+    this.#setting.isReady = true;
+    return queue;
+  }
+
+  /** Resolves with whether all jobs have ended. A clock that has gone back an hour would make delayed ones wait for that hour. */
+  async #promoteAll(queue: Queue<string>): Promise<boolean> {
+    for (const { id, data = '' } of (await queue.listJobs('delayed')).jobs) {
+      this.#setting.history.jobs.get(data)?.requested.add('promote');
+      await queue.promote(id);
+    }
+    const { partitions, ready, active, delayed, blocked, dying, uncommitted } = await queue.describe();
+    return (
+      partitions.every(({ error }) => error === undefined) &&
+      ready + active + delayed + blocked + dying + uncommitted === 0
+    );
+  }
+}
+
+/** The simulator ends a run whose cluster does not recover. */
+async function persist<Result>(context: Context, call: () => Promise<Result>): Promise<Result> {
+  for (;;) {
+    try {
+      return await call();
+    } catch (error) {
+      context.timeline.note('jobs', `trouble: ${messageOf(error)}`);
+      await pause(context, recoveryLookMs);
+    }
+  }
+}

@@ -1,0 +1,32 @@
+/** What the workloads of queues share. */
+import { silentLogger } from '@ottla/base';
+import { Queue, type QueueOptions } from '@ottla/queue';
+import type { Context } from '../workload/surroundings.ts';
+
+export const lockMs = 3_000;
+
+/** The options of an SDK client on this host. `purpose` tells several clients of one host apart. */
+export function clientOptionsOf(
+  host: string,
+  purpose: string,
+  context: Context,
+): Pick<QueueOptions, 'bootstrapServers' | 'clientId' | 'platform' | 'requestTimeoutMs'> {
+  const { clock, timers, tools, brokers, randomness } = context;
+  const platform = {
+    clock,
+    timers,
+    rpc: context.rpcOf(host),
+    randomness: randomness.stream(`${host} ${purpose}`),
+    ...tools,
+    logger: silentLogger,
+  };
+  return { bootstrapServers: brokers.bootstrapServers, clientId: host, platform, requestTimeoutMs: 2_000 };
+}
+
+export function queueOf<Data>(name: string, host: string, context: Context, options: QueueOptions = {}): Queue<Data> {
+  return new Queue<Data>(name, { ...clientOptionsOf(host, name, context), lockDuration: lockMs, ...options });
+}
+
+export function pause({ timers }: Context, ms: number): Promise<void> {
+  return new Promise((resolve) => void timers.after(ms, resolve));
+}
