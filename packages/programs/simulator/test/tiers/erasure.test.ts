@@ -16,6 +16,7 @@ const checksMs = 3000;
 const logMs = lagMs + deleteDelayMs + checksMs;
 const pointsMs = retentionMs + 3 * intervalMs + sweepMs;
 const bucketMs = retentionMs + pointsMs;
+const journalMs = 11 * 60_000;
 
 async function withSecret(settings: Record<string, string> = {}): Promise<TieredCluster> {
   const world = await TieredCluster.started({
@@ -116,4 +117,18 @@ test('expired records, deleted records and deleted topics leave no bytes, also i
   await world.pass(pointsMs);
 
   expect(await placesOf(world, 'secret')).toEqual([]);
+});
+
+test('a value leaves the journal of an idle node', async () => {
+  const world = await withSecret({
+    'log.journal.bytes': '65536',
+    'backup.enable': 'false',
+    'remote.sweep.interval.ms': '3600000',
+  });
+  expect(await placesOf(world, 'secret-value')).toContain('journal');
+
+  await put(world, 't', 'secret-key', null);
+  await world.pass(journalMs);
+
+  expect(await placesOf(world, 'secret-value')).toEqual([]);
 });
