@@ -154,7 +154,7 @@ export class JobRunner extends JobClient {
     if (random.chance(0.2)) job.progress(job.attempt);
     await this.pause(random.chance(0.02) ? random.between(1_000, 5_000) : random.between(0, 150));
     if (random.chance(0.3))
-      throw random.pick([new RejectJobError('rejected'), new RetryLaterError(100), new Error('failed')]);
+      throw random.pick<Error>([new RejectJobError('rejected'), new RetryLaterError(100), new Error('failed')]);
   });
 
   async step(): Promise<void> {
