@@ -67,7 +67,9 @@ export async function restoreTopic(
   const { topicId, begun } = await call(storageService.restoreTopic, request, `restore topic ${topic}`);
   let copiedOffsets = 0;
   let unseenMs = 0;
-  for (let failingMs = 0; ; await wait(timers, restorePollMs)) {
+  let failingMs = 0;
+  for (let polls = 0; ; polls += 1) {
+    if (polls > 0) await wait(timers, restorePollMs);
     signal?.throwIfAborted();
     const { restoredTopics } = await call(storageService.describeStorage, {}, `wait for the restore of ${name}`);
     const restore = restoredTopics.map(topicRestoreOf).find((one) => one.topicId === topicId);

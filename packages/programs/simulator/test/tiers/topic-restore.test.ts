@@ -237,13 +237,47 @@ test('a refused restore deletes nothing, and one with a lost object stays closed
   world.store.objects.delete(key);
 
   const command = new AbortController();
-  const onProgress: RestoreTopicOptions['onProgress'] = ({ problem }) =>
-    void (problem && command.abort(new Error(problem)));
+  const onProgress: RestoreTopicOptions['onProgress'] = ({ problem }) => {
+    if (problem !== undefined) command.abort(new Error(problem));
+  };
   await expect(world.restore('t', { as: 'u', point, signal: command.signal, onProgress })).rejects.toThrow(key);
   await expect(world.restore('u', { as: 'v', point: await world.point() })).rejects.toThrow('has no topic u');
-  expect([isRestoring(topicByName(world.image, 'u')), await world.offset('u', 'latest')]).toEqual([true, -1]);
+  expect(isRestoring(topicByName(world.image, 'u'))).toBe(true);
+  expect(await world.offset('u', { kind: 'latest' })).toBe(-1);
   world.store.objects.set(key, bytes);
 
   await world.restore('t', { as: 'u' });
   expect(await world.content('u')).toEqual(before);
 });
+
+test.each(range(1, 3))(
+  'a restore gives equal records through crashes and failing requests, with seed %i',
+  async (seed) => {
+    const random = createSeededRandomness(seed);
+    const world = await World.started();
+    await world.create('t', seed % 2 === 0 ? tiered : {});
+    for (const round of range(0, 12)) {
+      await world.write('t', 8, { producerId: round % 3 });
+      if (round > 8 || random.chance(0.5)) world.end('t', round % 3, random.chance(0.6) ? 'commit' : 'abort');
+    }
+    await world.write('t', 1);
+    await world.deleteBefore('t', 11);
+    const before = await world.content('t');
+    await world.write('t', 3, { producerId: 7 });
+    await world.point();
+    world.store.fate = () => ({ delayMs: 150, fault: random.chance(0.1) ? 'fails' : undefined });
+
+    // This call fails when all nodes are down, and is repeated below.
+    world.admin.storage.restoreTopic('t', { as: 'u' }).catch(() => undefined);
+    await world.until(() => world.image.topicIds.has('u'));
+    for (const offset of [20, 50, 80, 100]) {
+      await world.until(() => world.replicas('u').some(({ isLeader, log }) => isLeader && log.endOffset > offset));
+      if (random.chance(0.5)) await world.killLeader('u');
+      await world.restart(() => undefined);
+    }
+
+    expect(await world.restore('t', { as: 'u' })).toMatchObject({ begun: false, markers: 1 });
+    world.store.fate = () => ({});
+    expect(await world.content('u')).toEqual(before);
+  },
+);
