@@ -7,9 +7,27 @@ export const integerBits = { int8: 8, int16: 16, int32: 32, int64: 64 } as const
 
 export const isBytes = (value: unknown): value is Uint8Array => ArrayBuffer.isView(value);
 
+/** In data without a schema, a number of JSON that a double would round. */
+export class ExactNumber {
+  readonly #digits: string;
+
+  constructor(digits: string) {
+    this.#digits = digits;
+  }
+
+  toString(): string {
+    return this.#digits;
+  }
+}
+
 /** A struct, or an object without a schema. */
 export const isStruct = (value: unknown): value is Struct =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) && !isBytes(value) && !(value instanceof Map);
+  typeof value === 'object' &&
+  value !== null &&
+  !Array.isArray(value) &&
+  !isBytes(value) &&
+  !(value instanceof Map) &&
+  !(value instanceof ExactNumber);
 
 export const bufferOf = (bytes: Uint8Array): Buffer =>
   Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -22,6 +40,7 @@ export function mismatch(value: unknown, wanted: string): never {
 function kindOf(value: unknown): string {
   if (value === null || value === undefined) return 'null';
   if (typeof value !== 'object') return `a ${typeof value}`;
+  if (value instanceof ExactNumber) return 'a number that a double would round';
   return isBytes(value) ? 'bytes' : Array.isArray(value) ? 'an array' : 'an object';
 }
 

@@ -8,6 +8,7 @@ import {
 } from '@ottla/connect';
 import { expect, test } from 'vitest';
 import { converterPlugins } from '../src/index.ts';
+import { writeData } from '../src/json/write.ts';
 import { keepsPlaces, successorOf } from '../src/registry/evolution.ts';
 
 const struct = (name: string, fields: Record<string, Schema>): Schema => ({
@@ -50,6 +51,16 @@ test('a row of an outbox becomes a message, and its delete is dropped', async ()
     ],
   });
   expect([eventOf('d', null), { ...eventOf('d'), value: null }].map(transform)).toEqual([null, null]);
+});
+
+test.each([
+  '{"amount":12345678901234567.89,"rates":[0.123456789012345678901,1e400,-1E-400]}',
+  '{"id":9007199254740993,"sum":0.30000000000000004,"text":"0.123456789012345678901"}',
+  '1.00000000000000000001',
+])('the payload %s of an outbox keeps its digits', async (payload) => {
+  const transform = await transformOf('outbox', { 'table.expand.json.payload': 'true' });
+
+  expect(writeData(transform(eventOf('c', { ...row, payload }))?.value)).toBe(payload);
 });
 
 test('columns of an outbox stand beside the payload, and an update is named', async () => {

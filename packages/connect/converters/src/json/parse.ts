@@ -1,7 +1,8 @@
 /** Reads the JSON of records without rounding its numbers. Invalid text is a `DataError` that advises another converter. */
 import { isUtf8 } from 'node:buffer';
-import { messageOf, parseExactJson, parseJsonMarking, parseMarkedJson } from '@ottla/base';
+import { markedDigits, messageOf, parseExactJson, parseJsonMarking, parseMarkedJson } from '@ottla/base';
 import { DataError } from '@ottla/connect';
+import { ExactNumber } from '../data.ts';
 
 /** Long numbers in the result must be read with `markedDigits`. */
 export const parseMarked = (text: string): unknown => parsed(text, parseMarkedJson);
@@ -12,6 +13,27 @@ export const parseMarking = (text: string, isMarked: (digits: string) => boolean
 
 /** Data without a schema: integers beyond 2^53 are bigints. */
 export const parseData = (text: string): unknown => parsed(text, parseExactJson);
+
+/** Like `parseData`, and each other number that a double would round is an `ExactNumber`. */
+export function parseExactData(text: string): unknown {
+  return /[\d.]{16}|\d[eE][+-]?\d{3}/.test(text) ? withExactNumbers(parseMarking(text, isRounded)) : parseData(text);
+}
+
+function isRounded(digits: string): boolean {
+  if (/^-?\d+$/.test(digits)) return !Number.isSafeInteger(Number(digits));
+  const significant = (text: string): string => /[1-9](\d*[1-9])?/.exec(text.replace(/e.*|\./gi, ''))?.[0] ?? '';
+  return significant(digits) !== significant(String(Number(digits)));
+}
+
+function withExactNumbers(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(withExactNumbers);
+  // The text may have an object with the name of the mark, whose content must not be written without quotes.
+  const digits = String(markedDigits(value));
+  if (/^-?\d+$/.test(digits)) return BigInt(digits);
+  if (/^-?(0|[1-9]\d*)(\.\d+)?(e[+-]?\d+)?$/i.test(digits)) return new ExactNumber(digits);
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, withExactNumbers(member)]));
+}
 
 /** Refuses bytes that are not UTF-8, and drops a byte order mark. */
 export function textOf(bytes: Buffer, start = 0, end: number = bytes.length): string {

@@ -1,6 +1,6 @@
 /** Writes values as Kafka's `JsonConverter` does, byte for byte. A schema is compiled once into nested functions. */
 import { decimalToBytes, type Field, getField, type MapSchema, type Schema, type Struct } from '@ottla/connect';
-import { bufferOf, checkedInteger, inField, isBytes, isStruct, mismatch, scaleOf } from '../data.ts';
+import { bufferOf, checkedInteger, ExactNumber, inField, isBytes, isStruct, mismatch, scaleOf } from '../data.ts';
 import { decimalText, doubleText, floatText, plainDecimal } from '../numbers.ts';
 
 export interface JsonOptions {
@@ -137,6 +137,7 @@ export function writeData(value: unknown): string {
   if (typeof value !== 'object') mismatch(value, 'data that JSON can hold');
   if (Array.isArray(value)) return `[${value.map(writeData).join(',')}]`;
   if (isBytes(value)) return base64(value);
+  if (value instanceof ExactNumber) return value.toString();
   if (value instanceof Date) return writeData(value.toJSON());
   const entries: [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value as Struct);
   if (entries.some(([key]) => typeof key !== 'string')) return writeData(entries);

@@ -15,7 +15,7 @@ import {
   warn,
 } from '@ottla/connect';
 import { bySchema, isStruct, schemaPool } from '../data.ts';
-import { parseData } from '../json/parse.ts';
+import { parseExactData } from '../json/parse.ts';
 import { writeData } from '../json/write.ts';
 import { parseDocument, typedDocument } from './documents.ts';
 import { fieldOf, pairsOf } from './part.ts';
@@ -60,7 +60,7 @@ export const outbox: TransformPlugin = defineTransform({
       type: 'boolean',
       default: false,
       aliases: ['collection.expand.json.payload'],
-      doc: 'Parses a payload of text as JSON. The value then has no schema. Without it, a payload that is a document becomes JSON text.',
+      doc: 'Parses a payload of text as JSON. The value then has no schema, and its numbers keep all their digits. Without it, a payload that is a document becomes JSON text.',
     },
     'table.op.invalid.behavior': {
       type: 'enum',
@@ -119,7 +119,7 @@ export const outbox: TransformPlugin = defineTransform({
       if ((given.value === null || given.value === '') && config['route.tombstone.on.empty.payload'])
         return { value: null };
       const isParsed = config['table.expand.json.payload'] && typeof given.value === 'string';
-      const payload = isParsed ? { value: parseData(given.value) } : given;
+      const payload = isParsed ? { value: parseExactData(given.value) } : given;
       if (enclosed.length === 0) return payload;
       const entries = enclosed.map(({ from, name }) => [name, cellOf(row, rowSchema, from).value] as const);
       return {
