@@ -6,6 +6,11 @@ const marks = new Set<string | null>(
   (['utf8', 'hex', 'base64'] as const).map((form) => Buffer.from('__debezium_unavailable_value').toString(form)),
 );
 
+/** A column that is widened keeps its values, while its events get more zeros or a smaller unit. */
+const padded = new Set<string | undefined>([logicalNames.decimal, 'io.debezium.time.ZonedTimestamp']);
+const inMilliseconds = new Set<string | undefined>(['io.debezium.time.Timestamp', 'io.debezium.time.Time']);
+const instant = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d+Z$/;
+
 /** Undefined for a row without a key. */
 export function rowOfEvent(
   name: string,
@@ -40,14 +45,20 @@ function entriesOf(schema: Schema | undefined, value: unknown): [string, string 
 function textOf(schema: Schema | undefined, value: unknown): string | null {
   if (value === null || value === undefined) return null;
   if (typeof value === 'string') {
-    const isPadded = schema?.name === logicalNames.decimal || schema?.name === 'io.debezium.time.ZonedTimestamp';
+    const isPadded = schema === undefined ? instant.test(value) : padded.has(schema.name);
     return isPadded && value.includes('.') ? value.replace(/\.?0*(Z?)$/, '$1') : value;
   }
+  if (inMilliseconds.has(schema?.name)) return microsecondsOf(BigInt(value as number | bigint));
   if (typeof value === 'number' && schema?.type === 'float32') return String(Math.fround(value));
   if (value instanceof Uint8Array) return Buffer.from(value).toString('hex');
   if (Array.isArray(value))
     return JSON.stringify(value.map((item) => textOf(schema?.type === 'array' ? schema.items : undefined, item)));
   return isStruct(value) ? JSON.stringify(entriesOf(schema, value)) : `${value as number | bigint | boolean}`;
+}
+
+/** The infinite timestamps are near 2^63 in both units. */
+function microsecondsOf(milliseconds: bigint): string {
+  return String(Math.abs(Number(milliseconds)) > 2 ** 62 ? milliseconds : milliseconds * 1_000n);
 }
 
 function fieldOf(schema: Schema | undefined, name: string): Schema | undefined {
