@@ -29,7 +29,11 @@ export const adviceCases: Cases = {
       const names = ['a b', 'a+b'];
       for (const name of names.map((one) => `FROM.${trial.server.quote(one)}`))
         await trial.run(`create table ${name} (id int primary key); insert into ${name} values (1)`);
-      const config = { ...trial.server.source(trial.from), 'topic.name.adjustment.mode': 'unicode' };
+      const config = {
+        ...trial.server.source(trial.from),
+        'topic.name.adjustment.mode': 'unicode',
+        'snapshot.auto': 'false',
+      };
       const source = trial.sourceOf(trial.server.sourceName, config);
       await trial.run('create table FROM.marks (id int primary key)');
       await source.start();

@@ -100,9 +100,6 @@ export const lossCases: Cases = {
     await source.readUntil(1);
     await trial.run(`alter table FROM.other rename to ${trial.server.isPostgres ? '' : 'FROM.'}in_b`);
 
-    await rejects(source.readUntil(2), /in_b has joined/);
-    await source.stop();
-    await source.start();
     await source.readUntil(2);
     await trial.run('insert into FROM.in_b values (3)');
     const events = eventsOf(await source.readUntil(3)).map(({ op, after }) => `${op} ${String(after?.['id'])}`);

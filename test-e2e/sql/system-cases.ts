@@ -95,9 +95,7 @@ export const postgresCases: Cases = {
     await trial.run('alter publication FROM add table FROM.b');
     await trial.run('insert into FROM.b values (3)');
 
-    await rejects(source.readUntil(2), /has joined/);
-    await source.stop();
-    await source.start();
+    await source.readUntil(3);
     await trial.run('insert into FROM.b values (4)');
     const events = eventsOf(await source.readUntil(4)).map(({ op, after }) => `${op} ${String(after?.['id'])}`);
     deepStrictEqual(events, ['r 1', 'r 2', 'r 3', 'c 4']);
@@ -112,9 +110,6 @@ export const postgresCases: Cases = {
       await source.readUntil(1);
       await trial.run(`create table FROM.other (id int primary key); insert into FROM.other values (2);
         alter table FROM.other rename to in_old; insert into FROM.in_old values (3)`);
-      await rejects(source.readUntil(2), /in_old has joined/);
-      await source.stop();
-      await source.start();
       const events = eventsOf(await source.readUntil(3)).map(({ op, after }) => `${op} ${String(after?.['id'])}`);
       deepStrictEqual(events, ['c 1', 'r 2', 'r 3']);
     } finally {
@@ -133,7 +128,7 @@ export const postgresCases: Cases = {
       await trial.until('the slot waits', "select 1 from pg_stat_activity where wait_event = 'transactionid'");
       await client.query('commit');
       await started;
-      await rejects(source.readUntil(1), /items has joined/);
+      deepStrictEqual(eventsOf(await source.readUntil(1))[0]?.after, { id: 1 });
     } finally {
       await client.end();
       await trial.run('drop publication FROM');

@@ -38,6 +38,9 @@ export function eventsOf(records: readonly ConnectRecord[]): Event[] {
   return records.flatMap(({ value }) => (value === null ? [] : (value as Event)));
 }
 
+/** The sources of a trial copy no table again by themselves, unless they get these settings. */
+export const healing: Config = { 'snapshot.auto': 'true', 'snapshot.auto.interval.ms': '0' };
+
 let trials = 0;
 
 export class Trial {
@@ -67,7 +70,11 @@ export class Trial {
   }
 
   source(config: Config = {}, tolerant = false): SourceHarness {
-    return this.sourceOf(this.server.sourceName, { ...this.server.source(this.from), ...config }, tolerant);
+    return this.sourceOf(
+      this.server.sourceName,
+      { ...this.server.source(this.from), 'snapshot.auto': 'false', ...config },
+      tolerant,
+    );
   }
 
   sourceOf(name: string, config: Config, tolerant = false): SourceHarness {
@@ -135,6 +142,22 @@ export class Trial {
     if (eventsOf(source.records.slice(start).filter(isMark))[0]?.op === 'r') await this.catchUp(source);
   }
 
+  /** Reads until the source has reviewed the catalog, which precedes each snapshot. The mark ends its wait for changes. */
+  async review(source: SourceHarness): Promise<void> {
+    await this.run(`insert into FROM.marks values (${++this.#marks})`);
+    await source.snapshot(`${this.from}.marks`);
+  }
+
+  /** Reads until the source has reviewed the catalog, and has ended its automatic copies. */
+  async settle(source: SourceHarness): Promise<void> {
+    const isHealing = (): boolean => /will copy it again|is being copied/.test(source.warnings.join());
+    await this.catchUp(source);
+    do {
+      await source.readUntil(() => !isHealing());
+      await this.review(source);
+    } while (isHealing());
+  }
+
   /** A started source, after these statements. */
   async withMarks(statements: string, config: Config = {}): Promise<SourceHarness> {
     await this.run(`create table FROM.marks (id int primary key); ${statements}`);
@@ -159,7 +182,8 @@ export class Trial {
     // A server has few slots. One that is still active is dropped by a later trial.
     if (this.server.isPostgres)
       await this.server.run(
-        'select pg_drop_replication_slot(slot_name)::text from pg_replication_slots where not active and not temporary',
+        `drop publication if exists ${this.from};
+        select pg_drop_replication_slot(slot_name)::text from pg_replication_slots where not active and not temporary`,
       );
   }
 }

@@ -103,6 +103,8 @@ export interface Database {
   /** The tables of users. */
   tables(withViews: boolean): Promise<TableName[]>;
   describe(name: TableName): Promise<CatalogTable | undefined>;
+  /** A warning, with advice, if row security may hide rows from a query. */
+  hiddenRowsOf?(table: CatalogTable): Promise<string | undefined>;
   /** The columns of a query's result. */
   columnsOf(query: string): Promise<Column[]>;
   /** Whether `after` agrees with `ORDER BY` for this column. */

@@ -18,8 +18,26 @@ export const slotWaitMsMax = 5_000;
 export const lockWaitSecondsMax = 10;
 /** A source looks for tables that have come into its patterns at most this often, unless one of them changes. */
 export const tableLookMsMin = 1_000;
-/** A running source waits this long for the lock that adds a table to its publication. Then it tries again later. */
-export const publishLockMsMax = 200;
+/** A running source waits this long for a lock while it looks at the catalog, or extends its publication. Then it tries again later. */
+export const catalogLockMsMax = 200;
+/** After this many failed looks at the catalog in a row, the task fails. */
+export const catalogFailuresMax = 5;
+/** After a look at the catalog, the next one waits this many times as long as it took. */
+export const catalogRestFactor = 10;
+/** One query reads the shapes of this many tables. Changes are published between two of them. */
+export const reviewedTablesMax = 250;
+/** A source remembers for this many names whether they are captured. Then it matches them again. */
+export const filteredNamesMax = 100_000;
+/** A table that joins with more rows is copied in chunks, so that the changes of the others do not wait. */
+export const joinSnapshotRowsMax = 10_000;
+/** A copy that cannot begin, because of a lock or an open transaction, is tried again after this time. */
+export const copyRetryMs = 200;
+/** A warning names a copy that has waited this long for an open transaction. */
+export const silentWriterWaitMsMax = 10_000;
+/** After an automatic copy of a table, the next one waits this many times as long as it took. */
+export const copyRestFactor = 10;
+/** A copy deletes this many keys without asking, however small its table is. */
+export const unaskedDeletesMax = 10;
 /** A cache of table shapes or plans is emptied at this size. */
 export const cachedShapesMax = 2_000;
 /** A row without a schema is compared with this many recent shapes. Then its shape is looked up. */

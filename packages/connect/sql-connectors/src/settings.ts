@@ -158,6 +158,29 @@ export const changeSettings = {
     allowed: ['warn', 'delete'],
     doc: 'What a snapshot at a start does if the topic already has keys that the table lacks. `delete` publishes a delete event for each. Choose it only if nobody else writes the topic.',
   },
+  'snapshot.auto': {
+    type: 'boolean',
+    doc: 'Whether the source copies a table again by itself when its rows have changed without events. Default: true, except for a connector whose offsets began with version 0.4 or older, with the transform `outbox`, and with a `snapshot.mode` that reads only changes.',
+  },
+  'snapshot.auto.interval.ms': {
+    type: 'duration',
+    default: 60_000,
+    min: 0,
+    doc: 'The least time between two automatic copies of a table. Unless it is 0, the source also waits ten times as long as the last copy took.',
+  },
+  'snapshot.auto.rows.per.second': {
+    type: 'int',
+    default: 10_000,
+    min: 1,
+    doc: 'The most rows that an automatic copy reads in a second. That includes the first copy of a large table that joins a running source.',
+  },
+  'snapshot.delete.max.percent': {
+    type: 'int',
+    default: 25,
+    min: 0,
+    max: 100,
+    doc: 'If a table lacks more than this share of its copy, and more than ten keys, only `ottla connect snapshot --force` deletes them. With 0 that holds for every key, and with 100 for none.',
+  },
   'include.schema.changes': {
     type: 'boolean',
     default: false,

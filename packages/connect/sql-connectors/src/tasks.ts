@@ -29,6 +29,7 @@ import { Offsets } from './sink/offsets.ts';
 import { applyForeignKeys, checkSink, TableSink } from './sink/table-sink.ts';
 import type { Writer } from './sink/writer.ts';
 import { ChangeSource, type SourceParts } from './source/change-source.ts';
+import { takesSnapshots } from './source/copy-rules.ts';
 import { Filter } from './source/filter.ts';
 import { checkNames } from './source/names-check.ts';
 import { checkPolling, PollingSource } from './source/polling-source.ts';
@@ -118,7 +119,9 @@ export async function alterSinkOffsets(
 async function checked(database: Database, context: CheckContext, check: () => Promise<Refusal[]>): Promise<Finding[]> {
   try {
     const findings = await check();
-    const positions = findings.some(({ tables }) => tables !== undefined) ? await context.storedPositions?.() : [];
+    const positions = findings.some(({ tables, subject }) => (tables ?? subject) !== undefined)
+      ? await context.storedPositions?.()
+      : [];
     return [
       { level: 'ok', message: `Connected to ${database.product} as ${database.address.user}.` },
       ...eased(findings, positions ?? []),
@@ -132,8 +135,9 @@ type LogParts = Omit<SourceParts, 'context'>;
 
 async function postgresParts(config: PostgresConfig, context: PluginContext, isScoped = false): Promise<LogParts> {
   const filter = new Filter(config);
+  const open = (): Promise<Postgres> => openPostgres(config, context);
   const openReplication = (): Promise<Postgres> => openPostgres(config, context, true);
-  const options = { ...logOptions(config, filter), ...namesOf(config, context), openReplication, isScoped };
+  const options = { ...logOptions(config, filter), ...namesOf(config, context), open, openReplication, isScoped };
   const database = await openPostgres(config, context);
   const writer = new PostgresWriter(database, 0);
   return { filter, log: new PostgresLog(database, options, context), encoderOf: writer.encoderOf.bind(writer) };
@@ -150,7 +154,7 @@ async function mysqlParts(config: MySqlConfig, context: PluginContext): Promise<
 
 function checkLog({ log, filter }: LogParts, context: CheckContext): Promise<Finding[]> {
   return checked(log.database, context, async () => [
-    ...((await log.check()) ?? []),
+    ...((await log.catalog.check()) ?? []),
     ...(await checkNames(log.database, filter)),
   ]);
 }
@@ -174,6 +178,7 @@ function namesOf(config: PostgresConfig, { connector }: PluginContext): Names {
     autocreate,
     failover: config['slot.failover'],
     recopies: config['snapshot.mode'] === 'when_needed',
+    copies: takesSnapshots(config['snapshot.mode']),
   };
 }
 

@@ -105,13 +105,25 @@ export interface SourceContext extends TaskContext {
   /**
    * The committed records of the topic that a record like this one goes to, with keys that fit its `keySchema`. A record of another
    * writer has the value null. Throws a `DataError` if the topic has records, and transforms or converters hide their keys.
+   * With `withFormerKeys`, it also returns the records from before the table got another key, instead of throwing.
    */
-  published?(sample: ConnectRecord): AsyncIterable<readonly Pick<ConnectRecord, 'key' | 'value'>[]>;
+  published?(
+    sample: ConnectRecord,
+    options?: { readonly withFormerKeys?: boolean },
+  ): AsyncIterable<readonly PublishedRecord[]>;
+  /** Whether the transform `outbox` turns the rows into events, which must not be published again unasked. */
+  readonly isOutbox?: boolean;
   /**
    * For a connector with `takesSnapshots`: the last request of `ottla connect snapshot` for each table. The task answers with the
-   * position `{ snapshot: TABLE }`, whose offset is a `SnapshotProgress`.
+   * position `{ snapshot: TABLE }`, whose offset is a `SnapshotProgress`. With `force`, it may delete any number of keys.
    */
-  snapshotRequests?(): readonly { readonly table: string; readonly id: string }[];
+  snapshotRequests?(): readonly { readonly table: string; readonly id: string; readonly force?: boolean }[];
+}
+
+/** A record that a source reads back from its topic. */
+export interface PublishedRecord extends Pick<ConnectRecord, 'key' | 'keySchema' | 'value'> {
+  /** Whether the key has other fields than that of the sample, or a number where that has text. */
+  readonly hasFormerKey?: boolean;
 }
 
 export interface SnapshotProgress {

@@ -61,3 +61,14 @@ export function sourcePartitionKey(partition: JsonObject): string {
       : value,
   );
 }
+
+/** Whether a key that was read back is from before its table got another one. See `PublishedRecord.hasFormerKey`. */
+export function isFormerKey(key: unknown, present: Schema | undefined): boolean {
+  if (typeof key !== 'object' || key === null || ArrayBuffer.isView(key) || present?.type !== 'struct') return false;
+  const parts = new Map<string, unknown>(Object.entries(key));
+  const isNumber = (name: string): boolean => ['number', 'bigint'].includes(typeof parts.get(name));
+  return (
+    parts.size !== present.fields.length ||
+    present.fields.some(({ name, schema }) => !parts.has(name) || (schema.type === 'string' && isNumber(name)))
+  );
+}

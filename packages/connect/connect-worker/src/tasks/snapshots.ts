@@ -7,7 +7,9 @@ import {
   type ConnectRecord,
   createPluginContext,
   DataError,
+  isFormerKey,
   type JsonObject,
+  type PublishedRecord,
   type SnapshotProgress,
   type SourceContext,
   type SourcePosition,
@@ -25,6 +27,8 @@ import { positionsTopicOf } from './topics.ts';
 export interface SnapshotOptions extends ConnectOptions {
   /** Ends the wait. The request stays stored. */
   readonly signal: AbortSignal;
+  /** Lets the source delete more of the keys than its `snapshot.delete.max.percent`. */
+  readonly force?: boolean | undefined;
   /** Called about once a second; with undefined while the source has not taken the request. */
   progressed?(progress: SnapshotProgress | undefined): void;
 }
@@ -49,7 +53,12 @@ export async function requestSnapshot(
     const id = String(Math.max(context.clock.wallMs(), Number(earlier ?? 0) + 1));
     const producer = new Producer<Bytes, Bytes>({ ...runtime.client, allowAutoTopicCreation: false });
     await producer
-      .sendMany([positions.recordOf({ partition: { request: table }, offset: { id } })])
+      .sendMany([
+        positions.recordOf({
+          partition: { request: table },
+          offset: { id, ...(options.force === true && { force: true }) },
+        }),
+      ])
       .finally(() => producer.close());
     let progress: SnapshotProgress | undefined;
     while (!options.signal.aborted && progress?.state !== 'done' && progress?.state !== 'refused') {
@@ -73,9 +82,10 @@ export async function followRequests(
   const { signal, logger } = run.context;
   const place = { topic: positionsTopicOf(runtime.group, pipeline.name), partition: 0 };
   const [end] = await runtime.admin.listOffsets([place], 'latest');
-  const requests = new Map<string, string>();
+  const requests = new Map<string, { readonly id: string; readonly force: boolean }>();
   const add = ({ partition: { request }, offset }: SourcePosition): void => {
-    if (typeof request === 'string' && typeof offset?.['id'] === 'string') requests.set(request, offset['id']);
+    if (typeof request === 'string' && typeof offset?.['id'] === 'string')
+      requests.set(request, { id: offset['id'], force: offset['force'] === true });
   };
   const consumer = new Consumer({ ...runtime.client, isolationLevel: 'read_uncommitted', autoOffsetReset: 'earliest' });
   run.defer(() => consumer.close());
@@ -99,7 +109,7 @@ export async function followRequests(
   return (known) => {
     for (const position of known) add(position);
     void follow();
-    return () => [...requests].map(([table, id]) => ({ table, id }));
+    return () => [...requests].map(([table, request]) => ({ table, ...request }));
   };
 }
 
@@ -108,13 +118,17 @@ export async function* publishedLike(
   run: TaskRun,
   stages: Stages,
   sample: ConnectRecord,
-): AsyncGenerator<Pick<ConnectRecord, 'key' | 'value'>[]> {
+  withFormerKeys = false,
+): AsyncGenerator<PublishedRecord[]> {
   const { runtime } = run.spec;
   const changed = transformed(stages, sample);
   const topic = changed?.topic ?? sample.topic;
   // Without the field `source`, a topic that a transform has chosen may have the rows of other tables.
   const isHidden =
     (topic !== sample.topic && !sourceOf(changed?.value)) || !isDeepStrictEqual(changed?.key, sample.key);
+  // Former keys are retired by tombstones, which a transform may drop.
+  const retiresKeys =
+    withFormerKeys && transformed(stages, { ...sample, value: null, valueSchema: undefined }) !== null;
   try {
     if ((await offsetsOf(runtime, topic, 'latest')).every(({ offset }) => offset === 0)) return;
     const writesEvents = changed !== null && sourceOf((await stages.asReadBack(changed)).value.value) !== undefined;
@@ -128,12 +142,13 @@ export async function* publishedLike(
           ? ['name', 'db', 'schema', 'table'].some((part) => source[part] !== own?.[part])
           : value.value !== null && writesEvents;
         // The last writer of a key owns it.
-        if (isForeign && hasFieldsOf(key.value, sample)) records.push({ key: key.value, value: null });
+        const hasFormerKey = retiresKeys && isFormerKey(key.value, sample.keySchema);
+        const isKnownForm = hasFormerKey || hasFieldsOf(key.value, sample);
+        if (isForeign && isKnownForm) records.push({ key: key.value, value: null, hasFormerKey });
         if (isForeign || (isHidden && value.value === null)) continue;
         if (isHidden) throw new DataError('the transforms hide which row a record belongs to.');
-        if (key.value !== null && !hasFieldsOf(key.value, sample))
-          throw new DataError('the topic has keys of another form.');
-        records.push({ key: key.value, value: value.value });
+        if (key.value !== null && !isKnownForm) throw new DataError('the topic has keys of another form.');
+        records.push({ key: key.value, keySchema: key.schema, value: value.value, hasFormerKey });
       }
       yield records;
     }

@@ -70,7 +70,8 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
     positions: known,
     position: (partition) => offsets.get(sourcePartitionKey(partition)) ?? undefined,
     reject: (record, error) => flow.skip(record, 'TASK_POLL', error),
-    published: (sample) => publishedLike(run, stages, sample),
+    published: (sample, options) => publishedLike(run, stages, sample, options?.withFormerKeys),
+    isOutbox: pipeline.steps.some((step) => step.plugin.name === 'outbox'),
     ...(requestsOf && { snapshotRequests: requestsOf(known) }),
   });
   run.defer(() => source.stop?.());

@@ -6,6 +6,7 @@ import {
   bytesOf,
   type CatalogTable,
   type Column,
+  codeOf,
   type Database,
   quoteTable,
   type Raw,
@@ -203,7 +204,11 @@ export class MySql implements Database {
     const rowEnd = isVersioned ? String(described.find((one) => one[3] === 'ROW END')?.[0] ?? 'row_end') : undefined;
     const indexes = new Map<string, string[]>();
     // Only this statement has the indexes in the server's own order, whose first one is the key in the log.
-    for (const [, isRepeated, index, , column] of await this.query(`show index from ${from}`))
+    const shown = await this.query(`show index from ${from}`).catch((error: unknown) => {
+      if (codeOf(error) !== 'ER_NO_SUCH_TABLE') throw error;
+    });
+    if (shown === undefined) return undefined;
+    for (const [, isRepeated, index, , column] of shown)
       if (Number(isRepeated) === 0 && column !== rowEnd)
         indexes.set(String(index), [...(indexes.get(String(index)) ?? []), String(column)]);
     const uniqueKeys = [...indexes.values()];

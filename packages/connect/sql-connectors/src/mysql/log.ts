@@ -1,12 +1,13 @@
 /** The changes of MySQL or MariaDB, from the binary log. A position has the file and the start of its transaction. */
 
-import { type Field, type Finding, type JsonObject, type PluginContext, type Struct, warn } from '@ottla/connect';
-import { bytesOf, codeOf, quoteTable, type Raw, type TableName } from '../database.ts';
+import { type Field, type JsonObject, type PluginContext, type Struct, warn } from '@ottla/connect';
+import { codeOf, quoteTable, type TableName } from '../database.ts';
 import { batchBytesMax, lockWaitSecondsMax } from '../limits.ts';
-import { type Change, type ChangeLog, type Gap, type LogPosition, type Review } from '../source/change-log.ts';
+import { type Change, type ChangeLog, type Gap, type LogPosition, type SnapshotPoint } from '../source/change-log.ts';
 import { commonSource } from '../source/events.ts';
 import type { Filter } from '../source/filter.ts';
 import { type Binlog, openBinlog } from './binlog.ts';
+import { MySqlCatalog } from './catalog.ts';
 import type { Committed, Undone } from './commits.ts';
 import { requirePlace, requireTransactions } from './continuation.ts';
 import { MySql, systemDatabases } from './database.ts';
@@ -14,9 +15,9 @@ import { sourceFields, withRow } from './event-source.ts';
 import { Gtids } from './gtids.ts';
 import { type BinlogEntry, type RowsEntry } from './log-events.ts';
 import { LogTables } from './log-tables.ts';
-import { checkServer, logStatusOf } from './server-check.ts';
-import { Shapes } from './shapes.ts';
+import { logStatusOf } from './server-check.ts';
 import { meaningOf } from './statements.ts';
+import { MySqlAccess } from './table-access.ts';
 
 interface LogOptions {
   readonly server: string;
@@ -36,6 +37,9 @@ const cannotMove =
 
 export class MySqlLog implements ChangeLog {
   readonly database: MySql;
+  readonly catalog: MySqlCatalog;
+  readonly access: MySqlAccess;
+  readonly isSnapshotCostly: boolean;
   readonly connector: string;
   readonly sourceFields: readonly Field[] = sourceFields;
   readonly gaps: Gap[] = [];
@@ -44,13 +48,11 @@ export class MySqlLog implements ChangeLog {
   readonly #options: LogOptions;
   readonly #context: PluginContext;
   readonly #tables: LogTables;
-  readonly #shapes: Shapes;
-  /** The names in lower case that tables have got since the last `joinedTables`. */
-  readonly #newNames = new Set<string>();
   #binlog: Binlog | undefined;
   /** Taken from the inbox, the next one last. */
   #waiting: Committed[] = [];
-  #hasNewCatalog = true;
+  /** The place of the last change that `read` has returned. */
+  #lastChangeAt = -1n;
   /** The name of the files without their number. */
   #stem = '';
   /** The server's own id. Files and positions mean nothing on another server. */
@@ -71,13 +73,9 @@ export class MySqlLog implements ChangeLog {
     this.#options = options;
     this.#context = context;
     this.#tables = new LogTables(database);
-    this.#shapes = new Shapes(database);
-  }
-
-  async check(): Promise<Finding[] | undefined> {
-    if (!this.#hasNewCatalog) return undefined;
-    this.#hasNewCatalog = false;
-    return checkServer(this.database, this.#options.filter, this.#options.follows);
+    this.catalog = new MySqlCatalog(database, options.filter, options.follows);
+    this.access = new MySqlAccess(database);
+    this.isSnapshotCostly = !database.isMariaDb;
   }
 
   async prepare(offset: JsonObject | undefined): Promise<TableName[]> {
@@ -93,11 +91,12 @@ export class MySqlLog implements ChangeLog {
       } else await this.#continueAt(offset);
       if (this.#gtids === undefined && Gtids.hasTags((await this.#end()).executed ?? ''))
         warn(this.#context, cannotMove);
+      this.catalog.database = await MySql.open(database.address, database.modes, this.#context);
     }
     return (await database.tables(false)).filter(this.#isCaptured);
   }
 
-  async beginSnapshot(tables: readonly TableName[]): Promise<bigint> {
+  async beginSnapshot(tables: readonly TableName[]): Promise<SnapshotPoint> {
     const { database } = this;
     // MySQL logs a transaction before others can see it, so writers must pause. MariaDB knows the position of a snapshot.
     const locker =
@@ -112,11 +111,11 @@ export class MySqlLog implements ChangeLog {
       });
       await database.query('set transaction isolation level repeatable read');
       await database.query('start transaction with consistent snapshot, read only');
-      if (!this.#options.follows) return 0n;
+      if (!this.#options.follows) return { at: 0n };
       if (locker !== undefined) {
         const { at, executed } = await this.#end();
         if (this.#isNew) await this.#startAt({ at, changes: 0 }, executed);
-        return at;
+        return { at };
       }
       const status = new Map(
         (await database.query("show status like 'binlog_snapshot_%'")).map(([name, value]) => [
@@ -127,24 +126,20 @@ export class MySqlLog implements ChangeLog {
       const at = this.#atOf(String(status.get('binlog_snapshot_file')), Number(status.get('binlog_snapshot_position')));
       // The end of the log may be ahead of a later snapshot, by transactions that were logged and not yet visible.
       if (at < this.position.at && this.#isNew) await this.#startAt({ at, changes: 0 }, undefined);
-      return at;
+      return { at };
     } finally {
       await locker?.close();
     }
   }
 
-  /** A transaction holds its locks until others can see it. The read waits for no lock, so it cannot cause a deadlock. */
-  async readCurrent(query: string, values: readonly Raw[], bytesMax: number = Infinity): Promise<Raw[][] | undefined> {
-    const { database } = this;
-    await database.query('set transaction isolation level read committed');
-    const locking = `${query} ${database.isMariaDb ? 'lock in share mode' : 'for share'} nowait`;
-    return database
-      .scan({ text: locking, values }, Infinity)
-      .collect(bytesOf, bytesMax)
-      .catch((error: unknown) => {
-        if (![1205, 3572].includes((error as { errno?: number }).errno ?? 0)) throw error;
-        return undefined;
-      });
+  async tryBeginSnapshot(table: TableName): Promise<SnapshotPoint | undefined> {
+    const point = await this.beginSnapshot([table]);
+    // The first read takes the lock that keeps migrations away until the end of the snapshot.
+    const read = (): Promise<unknown> =>
+      this.database.query(`select 1 from ${quoteTable(this.database, table)} limit 1`);
+    if (point.at > this.#lastChangeAt && (await this.access.unlessLocked(table, read)) !== undefined) return point;
+    await this.database.query('rollback');
+    return undefined;
   }
 
   async end(): Promise<bigint> {
@@ -158,26 +153,12 @@ export class MySqlLog implements ChangeLog {
     return this.position.at >= end || (isDrained && receivedAt >= end);
   }
 
-  get isReviewDue(): boolean {
-    return this.#shapes.isDue;
-  }
-
-  review(tables: readonly TableName[], shapeOf: (table: TableName) => JsonObject | undefined): Promise<Review[]> {
-    return this.#shapes.review(this.#options.follows ? tables : [], shapeOf);
-  }
-
-  async joinedTables(): Promise<TableName[]> {
-    const tables = this.#newNames.size === 0 ? [] : await this.database.tables(false);
-    const joined = tables.filter((table) => this.#newNames.has(table.name.toLowerCase()) && this.#isCaptured(table));
-    this.#newNames.clear();
-    return joined;
-  }
-
   snapshotSource(table: TableName): Struct {
     return this.#sourceOf(table, this.position.at, this.#context.clock.wallMs(), true);
   }
 
   async read(waits: boolean): Promise<Change[]> {
+    this.#isNew = false;
     this.#binlog ??= await this.#open(undefined);
     if (this.#waiting.length === 0 && (waits || !this.#binlog.inbox.isEmpty))
       this.#waiting = (await this.#binlog.inbox.take()).reverse();
@@ -211,6 +192,7 @@ export class MySqlLog implements ChangeLog {
           this.#binlog = await this.#open(entry.undone);
       }
     }
+    this.#lastChangeAt = changes.at(-1)?.at ?? this.#lastChangeAt;
     return changes;
   }
 
@@ -228,6 +210,7 @@ export class MySqlLog implements ChangeLog {
   async close(): Promise<void> {
     await this.#binlog?.close();
     await this.database.close();
+    if (this.catalog.database !== this.database) await this.catalog.database.close();
   }
 
   async #continueAt(offset: JsonObject): Promise<void> {
@@ -274,27 +257,19 @@ export class MySqlLog implements ChangeLog {
 
   async #addStatement({ text, schema, timeMs }: BinlogEntry & { kind: 'statement' }, changes: Change[]): Promise<void> {
     if (/^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT)\b/.test(text)) return;
-    const {
-      truncated,
-      renamed = [],
-      changed = [],
-      reason = '',
-      isUnlogged = false,
-      altered,
-      dropped = [],
-    } = meaningOf(text, schema);
+    const meaning = meaningOf(text, schema);
+    const { truncated, changed = [], reason = '', isUnlogged = false, altered, dropped = [] } = meaning;
     const { at, gtid } = this.#transaction;
-    this.#hasNewCatalog = true;
+    this.catalog.sawStatement(meaning);
     // A statement that defines tables counts as a change, so that a restart does not act on it again.
     if (truncated !== undefined || (changed.length > 0 && !isUnlogged)) {
       if (++this.#transaction.changes <= (at === this.position.at ? this.position.changes : 0)) return;
       [this.position, this.#partialGtid] = [{ at, changes: this.#transaction.changes }, gtid];
     }
     if (altered !== undefined && this.#isCaptured(altered)) {
-      const again = await this.#shapes.altered(altered, dropped);
+      const again = await this.catalog.shapes.altered(altered, dropped);
       if (again !== undefined) this.gaps.push({ tables: [altered], at, reason: again });
     }
-    for (const { name } of renamed) this.#newNames.add(name.toLowerCase());
     if (changed.length > 0) this.gaps.push({ tables: changed, at, reason });
     if (truncated === undefined || !this.#isCaptured(truncated)) return;
     const table = (await this.database.describe(truncated)) ?? { ...truncated, columns: [], key: [] };
@@ -326,14 +301,24 @@ export class MySqlLog implements ChangeLog {
   /** A restart reads its transaction from the start, and skips as many changes as the position has. */
   async #addRows(entry: RowsEntry, changes: Change[]): Promise<void> {
     const { table, rows, lacking } = await this.#tables.decode(entry);
-    this.#shapes.saw(table);
     const transaction = this.#transaction;
     const { at, gtid } = transaction;
+    if (this.catalog.shapes.saw(table) && (await this.access.obstacleOf(table)) !== undefined)
+      this.gaps.push({
+        tables: [table],
+        at,
+        reason: 'is hidden from the user, who lacks SELECT, and may have more rows',
+      });
     const done = at === this.position.at ? this.position.changes : 0;
     const common = this.#sourceOf(table, at, entry.timeMs, false);
     const lost = lacking.find(({ name, type }) => type !== undefined && this.#options.filter.hasColumn(table, name));
     if (lost !== undefined && entry.op !== 'd' && !this.gaps.some(({ tables }) => tables?.[0] === table))
-      this.gaps.push({ tables: [table], at, reason: `has got values in the generated column ${lost.name}` });
+      this.gaps.push({
+        tables: [table],
+        at,
+        reason: `has got values in the generated column ${lost.name}`,
+        recurs: true,
+      });
     for (const [row, values] of rows.entries())
       if (++transaction.changes > done && values !== undefined)
         changes.push({

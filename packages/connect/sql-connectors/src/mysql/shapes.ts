@@ -14,9 +14,11 @@ type Shape = {
 
 export class Shapes {
   readonly #database: MySql;
-  /** In lower case, the tables that statements have altered since the last review. Undefined before the first. */
-  #altered: Set<string> | undefined;
-
+  /** In lower case, the tables that statements have altered since the last review. */
+  readonly #altered = new Set<string>();
+  /** The tables that this task has reviewed, and those whose rows it has met in the log. */
+  readonly #reviewed = new Set<string>();
+  readonly #seen = new Set<string>();
   /** The first form in the log of each table since its last review. It stands in for the shape of a table that is new. */
   readonly #logged = new Map<string, Table>();
 
@@ -25,16 +27,27 @@ export class Shapes {
   }
 
   get isDue(): boolean {
-    return (this.#altered?.size ?? 0) > 0;
+    return this.#altered.size > 0;
   }
 
-  saw(table: Table): void {
-    if (!this.#logged.has(nameKeyOf(table))) this.#logged.set(nameKeyOf(table), table);
+  /** Returns whether these are the first rows of a table that no review has had. */
+  saw(table: Table): boolean {
+    const key = nameKeyOf(table);
+    if (!this.#logged.has(key)) this.#logged.set(key, table);
+    if (this.#reviewed.has(key) || this.#seen.has(key)) return false;
+    this.#seen.add(key);
+    this.touch(table);
+    return true;
+  }
+
+  /** The next review looks at this table. */
+  touch(table: TableName): void {
+    this.#altered.add(nameKeyOf(table).toLowerCase());
   }
 
   /** Returns a reason if a column that the statement has dropped is in the catalog again. */
   async altered(table: TableName, dropped: readonly string[]): Promise<string | undefined> {
-    this.#altered?.add(nameKeyOf(table).toLowerCase());
+    this.touch(table);
     const names = dropped.length === 0 ? [] : ((await this.#shapeOf(table, undefined))?.columns ?? []);
     return returnedColumn(
       dropped,
@@ -43,18 +56,20 @@ export class Shapes {
   }
 
   async review(tables: readonly TableName[], knownOf: (table: TableName) => JsonObject | undefined): Promise<Review[]> {
-    const [altered, reviews] = [this.#altered, [] as Review[]];
-    this.#altered = new Set();
+    const reviews: Review[] = [];
     for (const table of tables) {
       const [known, logged] = [knownOf(table) as Shape | undefined, this.#logged.get(nameKeyOf(table))];
       this.#logged.delete(nameKeyOf(table));
       const old = known ?? (logged && shapeOf(logged, undefined));
       const isNew = known === undefined && logged !== undefined;
-      if (!isNew && altered?.has(nameKeyOf(table).toLowerCase()) === false) continue;
+      if (!isNew && this.#reviewed.has(nameKeyOf(table)) && !this.#altered.has(nameKeyOf(table).toLowerCase()))
+        continue;
+      this.#reviewed.add(nameKeyOf(table));
       const shape = await this.#shapeOf(table, old);
       if (JSON.stringify(known) !== JSON.stringify(shape))
         reviews.push({ table, shape, reason: old && shape && reasonOf(old, shape) });
     }
+    this.#altered.clear();
     return reviews;
   }
 

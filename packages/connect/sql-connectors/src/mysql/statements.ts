@@ -16,6 +16,9 @@ export interface Meaning {
   readonly dropped?: readonly string[];
   /** Whether it is a write that was logged as its text. */
   readonly isUnlogged?: boolean;
+  /** Whether a `changed` table may have rows now, even if the log has never had one of it. */
+  readonly bringsRows?: boolean;
+  readonly grants?: boolean;
 }
 
 /** The clauses of `ALTER TABLE` that change rows, as words in lower case. */
@@ -52,7 +55,7 @@ export function meaningOf(text: string, schema: string): Meaning {
     return dot === '.' ? { schema: first, name: second } : { schema, name: first };
   };
   const [head = ''] =
-    /^\w+( (or replace|online|ignore|tables?|database|schema|if exists)(?= ))*/.exec(lower.join(' ')) ?? [];
+    /^\w+( (or replace|online|ignore|tables?|database|schema|if (not )?exists)(?= ))*/.exec(lower.join(' ')) ?? [];
   const start = head.split(' ').length;
   const behind = (pattern: RegExp): TableName[] =>
     lower.flatMap((word, index) => (pattern.test(word) ? nameAt(index + 1) : []));
@@ -62,6 +65,8 @@ export function meaningOf(text: string, schema: string): Meaning {
     return { changed: [{ schema: nameAt(start).name, name: '' }], reason: 'was dropped' };
   if (head.startsWith('drop table')) return { changed: listed(), reason: 'was dropped' };
   if (head.startsWith('create or replace table')) return { changed: [nameAt(start)], reason: 'was replaced' };
+  if (head.startsWith('create table')) return { altered: nameAt(start) };
+  if (head === 'grant') return { grants: true };
   if (head.startsWith('rename table'))
     return { renamed: behind(/^to$/), changed: [...listed(), ...behind(/^to$/)], reason: 'was renamed or replaced' };
   if (/^(insert|update|delete|replace|load|with)\b/.test(head))
@@ -69,6 +74,7 @@ export function meaningOf(text: string, schema: string): Meaning {
       changed: words.map((_, index) => nameAt(index)),
       reason: 'may have been changed by a statement without row events',
       isUnlogged: true,
+      bringsRows: true,
     };
   if (/^(create unique|drop) index /.test(lower.join(' '))) return { altered: nameAt(lower.indexOf('on') + 1) };
   if (!/^alter .*table/.test(head)) return {};
@@ -87,10 +93,11 @@ export function meaningOf(text: string, schema: string): Meaning {
       ) ?? [];
     return before === undefined ? [] : unquoted(words[clause.start + before.split(' ').length - 1] ?? '').toLowerCase();
   });
+  const bringsRows = clauses.some((clause) => /^(exchange|import|convert) (partition|table)/.test(clause.text));
   const alteration = { altered: nameAt(start), dropped };
   return reason === undefined
     ? alteration
-    : { ...alteration, changed: behind(/^table$/).concat(nameAt(start)), reason };
+    : { ...alteration, changed: behind(/^table$/).concat(nameAt(start)), reason, bringsRows };
 }
 
 /** Splits at the commas outside of parentheses. */

@@ -19,6 +19,7 @@ import { Inbox } from '../inbox.ts';
 import { connectMsMax, keepAliveMs } from '../limits.ts';
 import { connect } from '../main.ts';
 import { named, textType } from '../values/column-types.ts';
+import { hiddenRowsOf } from './row-security.ts';
 import { arrayType, builtInType, sessionSettings } from './types.ts';
 
 /** The server would cut a longer name without an error. */
@@ -144,7 +145,11 @@ export class Postgres implements Database {
     const uniqueKeys = indexes.map(([, names]) => JSON.parse(String(names)) as string[]);
     const key = indexes[0]?.[0] === 't' ? (uniqueKeys[0] ?? []) : [];
     const from = `${kind === 'r' ? 'only ' : ''}${quoteTable(this, { schema, name })}`;
-    return { schema, name, columns, key, uniqueKeys, from, logsOldRows: identity === 'f' };
+    return { schema, name, id: Number(id), columns, key, uniqueKeys, from, logsOldRows: identity === 'f' };
+  }
+
+  hiddenRowsOf(table: CatalogTable): Promise<string | undefined> {
+    return hiddenRowsOf(this, table, table.from);
   }
 
   async columnsOf(query: string): Promise<Column[]> {

@@ -1,62 +1,36 @@
 /** PostgreSQL's changes, from a logical replication slot. A position has the LSN of its transaction's commit record. */
 
-import { type Field, type Finding, type JsonObject, type PluginContext, type Struct, warn } from '@ottla/connect';
-import {
-  bytesOf,
-  type Column,
-  fullName,
-  nameKeyOf,
-  quoteTable,
-  type Raw,
-  type Table,
-  type TableName,
-} from '../database.ts';
-import { recentTransactionsMax, slotWaitMsMax } from '../limits.ts';
+import type { Field, JsonObject, PluginContext, Struct } from '@ottla/connect';
+import { type CatalogTable, columnsNamed, nameKeyOf, type TableName } from '../database.ts';
+import { copyRetryMs, slotWaitMsMax } from '../limits.ts';
 import {
   type Change,
   type ChangeLog,
+  type Gap,
   type LogPosition,
   LostHistory,
-  type Review,
   type Scope,
+  type SnapshotPoint,
   startOver,
 } from '../source/change-log.ts';
 import { commonSource } from '../source/events.ts';
-import type { Filter } from '../source/filter.ts';
+import { type CatalogOptions, PostgresCatalog } from './catalog.ts';
 import type { Postgres } from './database.ts';
 import { sourceFields, sourceOf } from './event-source.ts';
 import { diverged, History, markOf } from './history.ts';
+import { fitArrays, type LoggedTable, loggedTableOf } from './logged-table.ts';
 import { formatLsn, parseLsn, type Relation, type RowMessage } from './pgoutput.ts';
-import {
-  checkServer,
-  findSlot,
-  hasAllTables,
-  logEnd,
-  type Names,
-  publish,
-  publishedTables,
-  republish,
-  type Slot,
-} from './publication.ts';
-import { scopesOf } from './publication-scope.ts';
+import { findSlot, logEnd, publish, type Slot } from './publication.ts';
 import { Replication } from './replication.ts';
-import { reviewShapes } from './shapes.ts';
+import { beginReading, PostgresAccess } from './table-access.ts';
 import { readUnchangedValues } from './unchanged-values.ts';
 
-export interface LogOptions extends Names {
+export interface LogOptions extends CatalogOptions {
   readonly server: string;
   readonly rowsMax: number;
-  readonly filter: Filter;
-  /** Without it, no slot is left on the server. */
-  readonly follows: boolean;
   /** Whether a snapshot that nothing follows heeds the publication too. */
   readonly isScoped: boolean;
   readonly openReplication: () => Promise<Postgres>;
-}
-
-interface Captured {
-  readonly table: Table;
-  readonly isIdentity: readonly boolean[];
 }
 
 type Logged = Pick<Change, 'op'> &
@@ -65,23 +39,20 @@ type Logged = Pick<Change, 'op'> &
 
 export class PostgresLog implements ChangeLog {
   readonly database: Postgres;
+  readonly catalog: PostgresCatalog;
+  readonly access: PostgresAccess;
+  readonly gaps: Gap[] = [];
   readonly connector = 'postgresql';
   readonly sourceFields: readonly Field[] = sourceFields;
   position: LogPosition = { at: 0n, changes: 0 };
   readonly #options: LogOptions;
   readonly #context: PluginContext;
   /** Undefined for a table that is not captured. */
-  readonly #relations = new Map<number, Captured | undefined>();
-  /** For a publication of all tables: the ids of those that were not captured from their creation on. */
-  #olderIds: Set<number> | undefined;
-  #problems: { readonly text: string; readonly retract?: () => void } = { text: '' };
-  #scopes: ReadonlyMap<string, Scope> = new Map();
+  readonly #relations = new Map<number, LoggedTable | undefined>();
   /** The mark of the last transaction, or empty. Undefined while it is not known. */
   #last: string | undefined = '';
   /** Set until the slot has sent everything before the position again. */
   #history: History | undefined;
-  /** The ids of the last transactions that were read. */
-  #recent: number[] = [];
   /** The connection that created the slot. Its snapshot is valid until its next command. */
   #exported: { readonly connection: Postgres; readonly snapshot: string; readonly lsn: bigint } | undefined;
   #replication: Replication | undefined;
@@ -91,20 +62,20 @@ export class PostgresLog implements ChangeLog {
 
   constructor(database: Postgres, options: LogOptions, context: PluginContext) {
     this.database = database;
+    this.catalog = new PostgresCatalog(database, options);
+    this.access = new PostgresAccess(database, this.catalog);
     this.#options = options;
     this.#context = context;
   }
 
-  async check(): Promise<Finding[]> {
-    return this.#options.follows ? checkServer(this.database, this.#options, this.#options.filter) : [];
+  get isSnapshotCostly(): boolean {
+    return this.access.isStandby;
   }
 
   async prepare(offset: JsonObject | undefined): Promise<TableName[]> {
     const { database } = this;
     const { slot: name, filter, follows } = this.#options;
-    await database.query('set statement_timeout = 0');
-    await database.query('set idle_in_transaction_session_timeout = 0');
-    if (this.#options.isScoped) await this.#readScopes();
+    if (this.#options.isScoped) await this.catalog.readScopes();
     if (!follows) return (await database.tables(false)).filter((table) => filter.hasTable(table));
     let slot = await this.#freeSlot();
     if (slot?.isLost === true && this.#options.recopies) {
@@ -114,7 +85,6 @@ export class PostgresLog implements ChangeLog {
     if (offset !== undefined) await this.#continueAt(offset, slot);
     // The slot cannot decode changes that are older than the publication.
     const tables = await publish(database, this.#options, filter);
-    await this.#readScopes();
     if (slot?.failsOver === false && this.#options.failover) {
       const connection = await this.#options.openReplication();
       await connection
@@ -125,66 +95,33 @@ export class PostgresLog implements ChangeLog {
     if (offset === undefined) this.#last = slot === undefined ? '' : undefined;
     if (offset === undefined)
       this.position = { at: slot ? parseLsn(slot.confirmedLsn) : await this.#createSlot(name, ''), changes: 0 };
-    // After the slot, which has waited for transactions that may have created and filled tables.
-    if (await hasAllTables(database, this.#options.publication)) {
-      const ids = await database.query("select oid from pg_class where relkind in ('r', 'p')");
-      this.#olderIds = new Set(ids.map(([id]) => Number(id)));
-    }
+    this.access.isStandby = (await database.query('select where pg_is_in_recovery()')).length > 0;
+    await this.catalog.follow();
     return tables;
   }
 
-  async beginSnapshot(): Promise<bigint> {
-    const { database } = this;
-    let lsn = 0n;
-    if (this.#options.follows) {
+  async beginSnapshot(tables: readonly TableName[]): Promise<SnapshotPoint> {
+    const { database, access } = this;
+    if (this.#options.follows && this.#exported === undefined) {
+      if (!access.isStandby) {
+        await this.#waitForWriters(tables);
+        await database.query(beginReading);
+        return access.takeSnapshot();
+      }
       const [[pid] = []] = await database.query('select pg_backend_pid()');
-      lsn = this.#exported?.lsn ?? (await this.#createSlot(`ottla_snapshot_${Number(pid)}`, 'TEMPORARY'));
+      await this.#createSlot(`ottla_snapshot_${Number(pid)}`, 'TEMPORARY');
     }
-    await database.query('begin isolation level repeatable read read only');
-    if (this.#exported !== undefined)
-      await database.query(`set transaction snapshot ${database.client.escapeLiteral(this.#exported.snapshot)}`);
+    const exported = this.#exported;
+    await database.query(beginReading);
+    if (exported !== undefined)
+      await database.query(`set transaction snapshot ${database.client.escapeLiteral(exported.snapshot)}`);
+    await database.query('savepoint unlocked');
     await this.#closeExporter();
-    return lsn;
+    return { at: exported?.lsn ?? 0n };
   }
 
-  /** A table that `ALTER TABLE` has rewritten looks empty to an older snapshot. */
-  async enterTable(table: TableName): Promise<void> {
-    const quoted = quoteTable(this.database, table);
-    await this.database.query(`lock table ${quoted} in access share mode`);
-    const query = `select 1 from pg_class where relfilenode <> pg_relation_filenode(oid)
-      and (oid = $1::regclass or oid in (select relid from pg_partition_tree($1::regclass)))`;
-    if ((await this.database.query(query, [quoted])).length > 0)
-      throw new Error(`${fullName(table)} was rewritten during the snapshot. The task continues with a new snapshot.`);
-  }
-
-  async joinedTables(): Promise<TableName[]> {
-    const { tables, problems } = await republish(this.database, this.#options, this.#options.filter);
-    if (problems !== this.#problems.text) {
-      this.#problems.retract?.();
-      const shown = problems !== '' && { retract: warn(this.#context, `New tables are not read. ${problems}`) };
-      this.#problems = { text: problems, ...shown };
-    }
-    return tables.filter(({ id = 0 }) => this.#olderIds?.has(id) ?? true);
-  }
-
-  async review(
-    watched: readonly TableName[],
-    shapeOf: (table: TableName) => JsonObject | undefined,
-  ): Promise<Review[]> {
-    const { publication: name, filter, follows } = this.#options;
-    if (!follows) return [];
-    await this.#readScopes();
-    const tables = ((await publishedTables(this.database, name)) ?? []).filter((table) => filter.hasTable(table));
-    const present = new Set(tables.map(nameKeyOf));
-    const gone = watched.filter((table) => !present.has(nameKeyOf(table)) && shapeOf(table) !== undefined);
-    return [
-      ...gone.map((table) => ({
-        table,
-        shape: undefined,
-        reason: 'was dropped or renamed, or has left the publication',
-      })),
-      ...(await reviewShapes(this.database, { name, tables, scopes: this.#scopes }, shapeOf)),
-    ];
+  tryBeginSnapshot(table: TableName): Promise<SnapshotPoint | undefined> {
+    return this.access.isStandby ? this.beginSnapshot([table]) : this.access.tryBeginSnapshot(table);
   }
 
   /** The place of the next insert may lie behind the header of a page, which no keep-alive reaches on an idle server. */
@@ -200,15 +137,7 @@ export class PostgresLog implements ChangeLog {
   }
 
   scopeOf(table: TableName): Scope | undefined {
-    return this.#scopes.get(nameKeyOf(table));
-  }
-
-  /** A transaction is in the log before others can see it. It holds the lock on its id until they can. */
-  async readCurrent(text: string, values: readonly Raw[], bytesMax: number = Infinity): Promise<Raw[][] | undefined> {
-    const running = "select from pg_locks where mode = 'ExclusiveLock' and granted and transactionid::text = any($1)";
-    if (this.#recent.length > 0 && (await this.database.query(running, [this.#recent])).length > 0) return undefined;
-    this.#recent = [];
-    return this.database.scan({ text, values }, Infinity).collect(bytesOf, bytesMax);
+    return this.catalog.scopes.get(nameKeyOf(table));
   }
 
   snapshotSource(table: TableName): Struct {
@@ -231,7 +160,7 @@ export class PostgresLog implements ChangeLog {
         case 'begin': {
           const common = this.#commonSource(message.timeMicros, false);
           this.#transaction = { at: message.commitLsn, common, xid: message.xid, changes: 0, mark: markOf(message) };
-          if (this.#recent.push(message.xid) > 2 * recentTransactionsMax) this.#recent.splice(0, recentTransactionsMax);
+          this.access.sawTransaction(message.xid);
           break;
         }
         case 'commit':
@@ -251,6 +180,10 @@ export class PostgresLog implements ChangeLog {
           for (const relation of message.relations) this.#addRow({ op: 't', relation, lsn: message.lsn }, changes);
       }
     }
+    return changes;
+  }
+
+  complete(changes: Change[]): Promise<Change[]> {
     return readUnchangedValues(this.database, changes);
   }
 
@@ -265,6 +198,7 @@ export class PostgresLog implements ChangeLog {
 
   async close(): Promise<void> {
     await Promise.all([this.#replication?.close(), this.#closeExporter(), this.database.close()]);
+    if (this.catalog.database !== this.database) await this.catalog.database.close();
   }
 
   async #continueAt({ lsn, changes = 0, last }: JsonObject, slot: Slot | undefined): Promise<void> {
@@ -282,8 +216,12 @@ export class PostgresLog implements ChangeLog {
     if (this.#last !== undefined) this.#history = new History(at, this.#last, confirmed);
   }
 
-  async #readScopes(): Promise<void> {
-    this.#scopes = (await scopesOf(this.database, this.#options.publication, this.#options.filter)).scopes;
+  /** The log lacks what a transaction has written before the table was published, so the snapshot must see that transaction. */
+  async #waitForWriters(tables: readonly TableName[]): Promise<void> {
+    const haveEnded = await this.access.awaitWriters(tables);
+    if (await haveEnded()) return;
+    this.#context.logger.info('the snapshot waits for open transactions that have written its tables');
+    while (!(await haveEnded())) await this.#context.sleep(copyRetryMs);
   }
 
   /** Changes share LSNs, as the rows of a `COPY` do. So they are counted, and a restart skips that many. */
@@ -296,8 +234,15 @@ export class PostgresLog implements ChangeLog {
     this.#last = transaction.mark;
     const captured = this.#relations.get(relation);
     if (captured === undefined) return;
-    const { table, isIdentity } = captured;
-    const old = isKeyOnly === true ? before?.map((value, index) => (isIdentity[index] ? value : undefined)) : before;
+    if (!captured.hasChanges) this.#compare(captured.relation, captured.current, captured.table.key);
+    captured.hasChanges = true;
+    if (captured.unknownArrays.length > 0) for (const row of [before, after]) fitArrays(captured, row);
+    const { table } = captured;
+    const { columns } = captured.relation;
+    const old =
+      isKeyOnly === true
+        ? before?.map((value, index) => (columns[index]?.isIdentity === true ? value : undefined))
+        : before;
     // A large value is not null. The old row has null for it if its partition logs only the key.
     const now =
       old && after?.includes(undefined)
@@ -308,31 +253,21 @@ export class PostgresLog implements ChangeLog {
   }
 
   async #setRelation(relation: Relation): Promise<void> {
-    const [known, captured] = [this.#relations.get(relation.id), await this.#capture(relation)];
-    if (captured === undefined || (known !== undefined && fullName(known.table) !== fullName(relation)))
-      this.#olderIds?.add(relation.id);
-    this.#relations.set(relation.id, captured);
+    const isCaptured = this.#options.filter.hasTable(relation);
+    this.#relations.set(relation.id, isCaptured ? await loggedTableOf(this.database, relation) : undefined);
+    if (!isCaptured) this.#compare(relation, undefined, []);
   }
 
-  /** The message has the columns as they were at the change. The catalog adds what the message lacks. */
-  async #capture(relation: Relation): Promise<Captured | undefined> {
-    if (!this.#options.filter.hasTable(relation)) return undefined;
-    const current = await this.database.describe(relation);
-    const columns: Column[] = [];
-    for (const { name, type: oid, modifier, isIdentity } of relation.columns) {
-      const { type, sqlType, length } = await this.database.typeOf(oid, modifier);
-      const known = current?.columns.find((column) => column.name === name);
-      const isText = known?.sqlType === sqlType && known.type?.schema.type === 'string' && type.schema.type === 'array';
-      const isOptional = known?.isOptional ?? (!isIdentity || relation.identity === 'f');
-      columns.push({ name, type: isText ? known.type : type, sqlType, length, isOptional, isGenerated: false });
-    }
-    const identity = relation.columns.filter(({ isIdentity }) => isIdentity).map(({ name }) => name);
-    const declared = current?.key ?? [];
-    const key = 'di'.includes(relation.identity)
-      ? identity.sort((one, other) => declared.indexOf(one) - declared.indexOf(other))
-      : declared;
-    const table = { schema: relation.schema, name: relation.name, id: relation.id, columns, key };
-    return { table, isIdentity: relation.columns.map(({ isIdentity }) => isIdentity) };
+  /** A review misses a migration that is undone before it, or that comes before the first shape of its table. */
+  #compare(relation: Relation, current: CatalogTable | undefined, loggedKey: readonly string[]): void {
+    const renamed = this.catalog.sawTable(relation, current);
+    const at = this.#transaction?.at;
+    if (at === undefined) return;
+    if (renamed !== undefined) this.gaps.push({ tables: [renamed], at, reason: 'was changed under another name' });
+    if (current?.id !== relation.id) return;
+    const key = columnsNamed(current, current.key).flatMap(({ name, isGenerated }) => (isGenerated ? [] : name));
+    if (key.length === current.key.length && key.join() !== loggedKey.join())
+      this.gaps.push({ tables: [relation], at, reason: 'has got another key' });
   }
 
   async #freeSlot(): Promise<Slot | undefined> {

@@ -5,14 +5,13 @@ import type { Scope } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Postgres } from './database.ts';
 
-/** Before version 15, the view has no filters and no columns. */
-const scopesQuery = `select schemaname, tablename, to_jsonb(p) ->> 'rowfilter', (
-    select json_object_agg(attname, case when attgenerated <> '' and current_setting('server_version_num')::int < 180000 then false
-      else coalesce(to_jsonb(p) -> 'attnames' ? attname::text, true) end order by attnum)
-    from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped),
-    (select coalesce(json_agg(attname), '[]') from pg_attribute where attrelid = c.oid and attgenerated <> '')
-  from pg_publication_tables p join pg_namespace n on nspname = schemaname
-  join pg_class c on relname = tablename and relnamespace = n.oid where pubname = $1 order by 1, 2`;
+/** The filter and the omitted columns of each table. Before version 15, the view has no filters and no columns. */
+const scopesQuery = `select schemaname, tablename, entry ->> 'rowfilter', (
+    select json_agg(json_build_array(attname, attgenerated <> '') order by attnum) from pg_attribute
+    where attrelid = (select oid from pg_class where relname = tablename and relnamespace = (select oid from pg_namespace where nspname = schemaname))
+      and attnum > 0 and not attisdropped
+      and (attgenerated <> '' and current_setting('server_version_num')::int < 180000 or not entry -> 'attnames' ? attname::text))
+  from (select schemaname, tablename, to_jsonb(p) entry from pg_publication_tables p where pubname = $1 offset 0) entries order by 1, 2`;
 const operationsQuery =
   'select pubinsert, pubupdate, pubdelete, pubtruncate, pubviaroot from pg_publication where pubname = $1';
 
@@ -39,17 +38,16 @@ export async function scopesOf(database: Postgres, publication: string, filter: 
     warnings.push(
       `The publication ${publication} has the changes of ${fullName(table)} only under the names of its partitions. Run ${alter} (publish_via_partition_root = true).`,
     );
-  for (const [schema, name, condition, columns, generated] of await database.query(scopesQuery, [publication])) {
+  for (const [schema, name, condition, columns] of await database.query(scopesQuery, [publication])) {
     const table = { schema: String(schema), name: String(name) };
     if (!filter.hasTable(table)) continue;
-    const all = Object.entries(JSON.parse(String(columns ?? '{}')) as Record<string, boolean>);
-    const omitted = all.flatMap(([column, isPublished]) => (isPublished ? [] : column));
+    const all = JSON.parse(String(columns ?? '[]')) as [name: string, isGenerated: boolean][];
+    const omitted = all.map(([column]) => column);
     scopes.set(nameKeyOf(table), { condition: condition === null ? undefined : String(condition), omitted });
     const subject = `The publication ${publication}`;
     if (condition !== null)
       warnings.push(`${subject} has only the rows of ${fullName(table)} with ${String(condition)}.`);
-    const computed = JSON.parse(String(generated)) as string[];
-    for (const column of omitted.filter((one) => filter.hasColumn(table, one) && !computed.includes(one)))
+    for (const [column] of all.filter(([one, isGenerated]) => filter.hasColumn(table, one) && !isGenerated))
       warnings.push(`${subject} leaves out ${fullName(table)}.${column}. If it should, add it to column.exclude.list.`);
   }
   return { scopes, findings: warnings.map((message) => ({ level: 'warning', message })) };

@@ -2,11 +2,13 @@
 
 import { ConnectConfigError, type Finding } from '@ottla/connect';
 import { codeOf, fullName, nameKeyOf, quoteTable, type TableName } from '../database.ts';
-import { publishLockMsMax } from '../limits.ts';
 import { startOver } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';
+import type { Refusal } from '../source/refusals.ts';
 import type { Postgres } from './database.ts';
+import { unknownInCatalog } from './known-catalog.ts';
 import { scopesOf } from './publication-scope.ts';
+import { obstaclesIn, rightsColumns } from './row-security.ts';
 import { checkKinds, hasIdentity as identityCondition } from './table-check.ts';
 
 export interface Names {
@@ -17,6 +19,8 @@ export interface Names {
   readonly failover: boolean;
   /** Whether a slot that has lost its WAL is replaced, with a new snapshot. */
   readonly recopies: boolean;
+  /** Whether the source takes snapshots. */
+  readonly copies: boolean;
 }
 
 export interface Slot {
@@ -38,8 +42,8 @@ const serverQuery = `select current_setting('server_version_num'), current_setti
   has_database_privilege(current_database(), 'create')`;
 const slotQuery = `select active, confirmed_flush_lsn, wal_status = 'lost', plugin = 'pgoutput' and database = current_database(),
   pg_size_pretty(${logEnd} - restart_lsn), to_jsonb(slots) ->> 'failover' from pg_replication_slots slots where slot_name = $1`;
-const tablesQuery = `select n.nspname, c.relname, has_table_privilege(c.oid, 'select'), pg_has_role(c.relowner, 'usage'),
-  ${identityCondition}, c.relpersistence = 'p', row_security_active(c.oid)
+const tablesQuery = `select n.nspname, c.relname, pg_has_role(c.relowner, 'usage'),
+  ${identityCondition}, c.relpersistence = 'p', ${rightsColumns}
   from pg_class c join pg_namespace n on n.oid = c.relnamespace where c.relkind in ('r', 'p') and c.relpersistence <> 't'
   and not c.relispartition and n.nspname not in ('pg_catalog', 'information_schema') order by 1, 2`;
 
@@ -52,7 +56,7 @@ export async function findSlot(database: Postgres, name: string): Promise<Slot |
 }
 
 /** Changes nothing. */
-export async function checkServer(database: Postgres, names: Names, filter: Filter): Promise<Finding[]> {
+export async function checkServer(database: Postgres, names: Names, filter: Filter): Promise<Refusal[]> {
   const [[version, level, freeSlots, mayReplicate, mayCreate] = []] = await database.query(serverQuery);
   if (Number(version) < 130_000) return [error(`${database.product} is too old. Version 13 or newer is needed.`)];
   const findings: Finding[] = [];
@@ -87,20 +91,22 @@ export async function checkServer(database: Postgres, names: Names, filter: Filt
     const grant = `GRANT CREATE ON DATABASE ${database.quote(database.address.database)} TO ${user}`;
     findings.push(error(`The user may not create the publication ${names.publication}. Create it, or run ${grant}.`));
   }
-  return [...findings, ...(await checkTables(database, names, filter, published))];
+  const unknown = (await unknownInCatalog(database, filter)).map((message) => ({ level: 'warning', message }) as const);
+  return [...findings, ...unknown, ...(await checkTables(database, names, filter, published))];
 }
 
 /** Creates or extends the publication. Returns its captured tables. */
 export async function publish(database: Postgres, names: Names, filter: Filter): Promise<TableName[]> {
   const published = await publishedTables(database, names.publication);
-  const missing = await missingTables(database, filter, published);
-  const list = listOf(database, missing);
+  const { added, refusals } = await additions(database, names, filter, published);
   const publication = database.quote(names.publication);
   if (published === undefined) {
-    const tables = names.autocreate === 'all_tables' ? 'all tables' : `table ${list}`;
+    const isForAll = names.autocreate === 'all_tables';
+    if (refusals.length > 0 && (isForAll || added.length === 0)) throw new ConnectConfigError(refusals.join('\n'));
+    const tables = isForAll ? 'all tables' : `table ${listOf(database, added)}`;
     await database.query(`create publication ${publication} for ${tables} with (publish_via_partition_root = true)`);
-  } else if (names.autocreate === 'filtered' && missing.length > 0)
-    await database.query(`alter publication ${publication} add table ${list}`);
+  } else if (added.length > 0)
+    await database.query(`alter publication ${publication} add table ${listOf(database, added)}`);
   const captured = (await publishedTables(database, names.publication))?.filter((table) => filter.hasTable(table));
   if (captured === undefined) throw new ConnectConfigError(`The publication ${names.publication} was dropped.`);
   return captured;
@@ -112,89 +118,96 @@ export async function hasAllTables(database: Postgres, publication: string): Pro
   return (await database.query(query, [publication])).length > 0;
 }
 
-/** The captured tables of a running source's publication. Adds new ones, unless there are `problems` with them. */
+/** The captured tables of a running source's publication, with the new ones that it can add. It is not complete if one was locked. */
 export async function republish(
   database: Postgres,
   names: Names,
   filter: Filter,
-): Promise<{ tables: TableName[]; problems: string }> {
-  const published = (await publishedTables(database, names.publication)) ?? [];
-  const tables = published.filter((table) => filter.hasTable(table));
-  const missing = names.autocreate === 'filtered' ? await missingTables(database, filter, tables) : [];
-  if (missing.length === 0) return { tables, problems: '' };
-  const findings = await checkTables(database, names, filter, published);
-  const problems = findings.flatMap(({ level, message }) => (level === 'error' ? message : [])).join('\n');
-  if (problems !== '') return { tables, problems };
-  const add = `alter publication ${database.quote(names.publication)} add table ${listOf(database, missing)}`;
-  // A table that is locked or gone is looked at again later, so that the others do not wait.
-  await database.query(`set local lock_timeout = ${publishLockMsMax}; ${add}`).catch((error: unknown) => {
-    if (!['55P03', '42P01'].includes(codeOf(error))) throw error;
-  });
-  const now = (await publishedTables(database, names.publication)) ?? [];
-  return { tables: now.filter((table) => filter.hasTable(table)), problems };
+): Promise<{ tables: TableName[]; isComplete: boolean }> {
+  const before = (await publishedTables(database, names.publication)) ?? [];
+  const { added } = await additions(database, names, filter, before);
+  let isComplete = true;
+  for (const table of added) {
+    try {
+      await database.query(
+        `alter publication ${database.quote(names.publication)} add table ${listOf(database, [table])}`,
+      );
+    } catch (error) {
+      // It is locked, gone, or added by someone else. The next review looks again, so that the others do not wait.
+      if (!['55P03', '42P01', '42710'].includes(codeOf(error))) throw error;
+      isComplete = false;
+    }
+  }
+  const now = added.length === 0 ? before : ((await publishedTables(database, names.publication)) ?? []);
+  return { tables: now.filter((table) => filter.hasTable(table)), isComplete };
 }
 
 function listOf(database: Postgres, tables: readonly TableName[]): string {
   return tables.map((table) => `only ${quoteTable(database, table)}`).join();
 }
 
-async function missingTables(
+/** The captured tables that the source should add to the publication, and why it must not add others. */
+async function additions(
   database: Postgres,
+  names: Names,
   filter: Filter,
-  published: readonly TableName[] = [],
-): Promise<TableName[]> {
-  const known = new Set(published.map(({ schema, name }) => `${schema}\0${name}`));
-  const tables = await database.tables(false);
-  return tables.filter((table) => filter.hasTable(table) && !known.has(`${table.schema}\0${table.name}`));
+  published: readonly TableName[] | undefined,
+): Promise<{ added: TableName[]; refusals: string[] }> {
+  const known = new Set(published?.map(nameKeyOf));
+  const tables = names.autocreate === 'filtered' ? await database.tables(false) : [];
+  const missing = tables.filter((table) => filter.hasTable(table) && !known.has(nameKeyOf(table)));
+  if (published !== undefined && missing.length === 0) return { added: [], refusals: [] };
+  const errors = (await checkTables(database, names, filter, published)).filter(({ level }) => level === 'error');
+  const refused = new Set(errors.map(({ subject }) => subject && nameKeyOf(subject)));
+  const isForAll = await hasAllTables(database, names.publication);
+  return {
+    added: isForAll ? [] : missing.filter((table) => !refused.has(nameKeyOf(table))),
+    refusals: errors.map(({ message }) => message),
+  };
 }
 
 async function checkTables(
   database: Postgres,
-  { publication, autocreate }: Names,
+  { publication, autocreate, copies }: Names,
   filter: Filter,
   published: readonly TableName[] | undefined,
-): Promise<Finding[]> {
+): Promise<Refusal[]> {
+  const known = new Set(published?.map(nameKeyOf));
+  const ownerQuery = "select from pg_publication where pubname = $1 and not pg_has_role(pubowner, 'usage')";
+  const mayExtend = (await database.query(ownerQuery, [publication])).length === 0;
   const isAdded = (table: TableName): boolean =>
-    !has(published, table) &&
+    !known.has(nameKeyOf(table)) &&
     (autocreate === 'all_tables' ? published === undefined : filter.hasTable(table) && autocreate === 'filtered');
   const { scopes, findings: omissions } = await scopesOf(database, publication, filter);
   const isPublished = (table: TableName, column: string): boolean =>
     scopes.get(nameKeyOf(table))?.omitted.includes(column) === false;
-  const findings = [...omissions, ...(await checkKinds(database, filter, isAdded, isPublished))];
+  const findings: Refusal[] = [...omissions, ...(await checkKinds(database, filter, isAdded, isPublished))];
   let count = 0;
-  for (const [schema, name, mayRead, isOwner, hasIdentity, isLogged, hidesRows] of await database.query(tablesQuery)) {
+  for (const [schema, name, isOwner, hasIdentity, isLogged, ...rights] of await database.query(tablesQuery)) {
     const table = { schema: String(schema), name: String(name) };
     const [shown, quoted] = [fullName(table), quoteTable(database, table)];
     const isCaptured = filter.hasTable(table);
+    const refuse = (message: string): void => void findings.push({ level: 'error', message, subject: table });
     if (isAdded(table)) {
-      if (isLogged !== 't' && isCaptured)
-        findings.push(error(`${shown} is unlogged, so its changes cannot be read. Exclude it.`));
+      if (isLogged !== 't' && isCaptured) refuse(`${shown} is unlogged, so its changes cannot be read. Exclude it.`);
       // In a publication, such a table would refuse the application's own updates and deletes.
       else if (isLogged === 't' && hasIdentity !== 't')
-        findings.push(
-          error(
-            `${shown} has no primary key as its replica identity. Add one, run ALTER TABLE ${quoted} REPLICA IDENTITY FULL, or leave the table out.`,
-          ),
+        refuse(
+          `${shown} has no primary key as its replica identity, so it is not read. Add one, run ALTER TABLE ${quoted} REPLICA IDENTITY FULL, or leave the table out.`,
         );
       else if (isOwner !== 't')
-        findings.push(
-          error(`Only the owner of ${shown} may publish it. Let the owner add it to the publication ${publication}.`),
-        );
-    } else if (isCaptured && published !== undefined && !has(published, table))
+        refuse(`Only the owner of ${shown} may publish it. Let the owner add it to the publication ${publication}.`);
+      else if (!mayExtend)
+        refuse(`Only the owner of the publication ${publication} may extend it. Let the owner add ${shown}.`);
+    } else if (isCaptured && published !== undefined && !known.has(nameKeyOf(table)))
       findings.push({
         level: 'warning',
-        message: `${shown} is not in the publication ${publication}, so it is not read.`,
+        message: `${shown} is ${isLogged === 't' ? `not in the publication ${publication}` : 'unlogged'}, so it is not read.`,
       });
     if (!isCaptured) continue;
     count++;
-    const user = database.quote(database.address.user);
-    if (mayRead !== 't')
-      findings.push(error(`The user may not read ${shown}. Run GRANT SELECT ON ${quoted} TO ${user}.`));
-    if (hidesRows === 't')
-      findings.push({
-        level: 'warning',
-        message: `Row security may hide rows of ${shown} from the snapshot. Run ALTER ROLE ${user} BYPASSRLS.`,
-      });
+    for (const message of obstaclesIn(database, table, rights))
+      findings.push({ level: copies ? 'error' : 'warning', message, subject: table });
   }
   if (count > 0) return [...findings, { level: 'ok', message: `Captured tables: ${count}.` }];
   const level = autocreate === 'filtered' && published === undefined ? 'error' : 'warning';
@@ -208,17 +221,13 @@ async function checkTables(
 export async function publishedTables(database: Postgres, publication: string): Promise<TableName[] | undefined> {
   if ((await database.query('select 1 from pg_publication where pubname = $1', [publication])).length === 0)
     return undefined;
-  const query = `select schemaname, tablename, c.oid from pg_publication_tables join pg_namespace n on nspname = schemaname
-    join pg_class c on relname = tablename and relnamespace = n.oid where pubname = $1 order by 1, 2`;
+  const query = `select nspname, relname, c.oid from pg_class c join pg_namespace n on n.oid = relnamespace
+    where c.oid in (select relid from pg_get_publication_tables($1::text)) order by 1, 2`;
   return (await database.query(query, [publication])).map(([schema, name, id]) => ({
     schema: String(schema),
     name: String(name),
     id: Number(id),
   }));
-}
-
-function has(tables: readonly TableName[] | undefined, table: TableName): boolean {
-  return tables?.some(({ schema, name }) => name === table.name && schema === table.schema) === true;
 }
 
 function error(message: string): Finding {

@@ -1,44 +1,50 @@
 /** PostgreSQL does not log what DDL does to rows. So the source keeps the shape of each table, and compares it with the catalog. */
 
-import type { JsonObject } from '@ottla/connect';
+import type { Schema } from '@ottla/connect';
 import { codeOf, nameKeyOf, quoteTable, type TableName } from '../database.ts';
-import type { Review, Scope } from '../source/change-log.ts';
-import { droppedColumns, returnedColumn } from '../source/dropped-columns.ts';
+import { reviewedTablesMax } from '../limits.ts';
+import type { Review, Scope, Watched } from '../source/change-log.ts';
+import { droppedColumns } from '../source/dropped-columns.ts';
 import type { Postgres } from './database.ts';
+import { changeOfRows, changeOfValues, namesOf, type Shape } from './shape-changes.ts';
 
-type Shape = {
-  /** By number: the name, the transaction that changed the column last, and whether old rows have a value for it. */
-  readonly columns: Readonly<Record<string, readonly [name: string, version: string, isFilled: boolean]>>;
-  /** By the ids of the partitions, or of the table itself: their files. */
-  readonly files: Readonly<Record<string, string>>;
-  /** By the ids of the labels of its enums. */
-  readonly labels: Readonly<Record<string, string>>;
-  /** By the ids of the partitions: the transactions that attached them. */
-  readonly links: Readonly<Record<string, string>>;
-  /** The id of the entry that lists the table in the publication, or empty. */
-  readonly listing: string;
-  readonly dropped: readonly string[];
-  readonly key: string;
-  readonly id: number;
-  readonly scope: string;
-};
+const ownColumns = "pg_attribute a where attrelid = c.oid and attnum > 0 and not attisdropped and attgenerated = ''";
+const ownLabels = `pg_enum e where enumtypid = any(array(select unnest((select array[t.oid, typelem, typbasetype] from pg_type t where t.oid = atttypid))
+  from pg_attribute where attrelid = c.oid and attnum > 0))`;
+const schemaRoute = `(select s.xmin::text || ' ' || (select min(d.xmin::text) from pg_depend d
+    where classid = 'pg_class'::regclass and objid = c.oid and refclassid = 'pg_namespace'::regclass)
+  from pg_publication_namespace s where pnpubid = p.oid and pnnspid = c.relnamespace)`;
 
-const shapesQuery = `select nspname, relname, json_build_object('id', c.oid::int8,
-  'columns', (select coalesce(json_object_agg(attnum, json_build_array(attname, a.xmin::text, atthasmissing or exists (
-      select from pg_partition_tree(c.oid) join pg_attribute part on part.attrelid = relid
-      where part.attname = a.attname and part.atthasmissing)) order by attnum), '{}')
-    from pg_attribute a where attrelid = c.oid and attnum > 0 and not attisdropped and attgenerated = ''),
-  'files', (select coalesce(json_object_agg(oid, relfilenode::text order by oid), '{}') from pg_class
-    where relkind = 'r' and oid = any(array(select relid::oid from pg_partition_tree(c.oid)) || c.oid)),
-  'labels', (select coalesce(json_object_agg(oid, left(md5(enumlabel), 8) order by oid), '{}') from pg_enum where enumtypid in (
-    select unnest(array[t.oid, typelem, typbasetype]) from pg_attribute join pg_type t on t.oid = atttypid where attrelid = c.oid)),
-  'links', (select coalesce(json_object_agg(inhrelid, i.xmin::text order by inhrelid), '{}') from pg_inherits i
-    where inhrelid in (select relid::oid from pg_partition_tree(c.oid) where level > 0)),
-  'listing', coalesce((select r.oid::text from pg_publication_rel r join pg_publication p on p.oid = prpubid
-    where prrelid = c.oid and pubname = $2), ''),
+/**
+ * Each subquery reads one catalog by an index. With joins, the planner may choose a scan for each table, which takes minutes for 3,000.
+ * The partitions are not found with `pg_partition_tree`, which waits for their locks.
+ */
+const shapesQuery = (hasSchemas: boolean): string => `select json_build_object('id', c.oid::int8,
+  'columns', (select coalesce(json_object_agg(attnum, json_build_array(attname, a.xmin::text, atthasmissing or c.relkind = 'p' and exists (
+      select from pg_attribute part where part.attrelid = any(parts) and part.attname = a.attname and part.atthasmissing)) order by attnum), '{}')
+    from ${ownColumns}),
+  'types', (select coalesce(json_object_agg(attnum, json_build_array(atttypid::int8, atttypmod) order by attnum), '{}') from ${ownColumns}),
+  'drops', (select count(*) from pg_attribute where attrelid = c.oid and attnum > 0 and attisdropped),
+  'files', (select coalesce(json_object_agg(oid, relfilenode::text order by oid), '{}') from pg_class where relkind = 'r' and oid = any(parts || c.oid)),
+  'toast', c.reltoastrelid::int8,
+  'labels', (select coalesce(json_object_agg(oid, left(md5(enumlabel), 8) order by oid), '{}') from ${ownLabels}),
+  'links', (select coalesce(json_object_agg(inhrelid, i.xmin::text order by inhrelid), '{}') from pg_inherits i where inhrelid = any(parts)),
+  'listing', coalesce((select r.oid::text from pg_publication_rel r where prrelid = c.oid and prpubid = p.oid), ''),
+  'route', concat_ws(' ', p.xmin, ${hasSchemas ? schemaRoute : 'null'}),
   'key', coalesce((select indkey::text from pg_index where indrelid = c.oid and (indisreplident or indisprimary)
     order by indisreplident desc limit 1), ''))
-  from pg_class c join pg_namespace n on n.oid = relnamespace where c.oid = any($1)`;
+  from pg_publication p, pg_class c, lateral (select case when c.relkind = 'p' then array(with recursive tree (id) as (
+      select inhrelid from pg_inherits where inhparent = c.oid union all select inhrelid from tree join pg_inherits on inhparent = id)
+    select id from tree) else '{}' end as parts offset 0) partitions
+  where c.oid = any($1) and pubname = $2`;
+
+/** Whether a table was rewritten, or else altered, since its creation. The row of the system column `ctid` has the creating transaction. */
+const youthQuery = `select relfilenode not in (0, c.oid),
+    exists (select from pg_attribute a where attrelid = c.oid and attnum > 0 and (atthasmissing or attisdropped or not a.xmin = birth.xmin))
+    or exists (select from pg_index i where indrelid = c.oid and (indisprimary or indisreplident) and not i.xmin = birth.xmin)
+    or exists (select from pg_type t where t.oid = reltype and not t.xmin = birth.xmin)
+    or exists (select from ${ownLabels} and age(e.xmin) < age(birth.xmin))
+  from pg_class c join pg_attribute birth on birth.attrelid = c.oid and birth.attname = 'ctid' where c.oid = $1`;
 
 interface Publication {
   readonly name: string;
@@ -50,53 +56,68 @@ interface Publication {
 export async function reviewShapes(
   database: Postgres,
   { name: publication, tables, scopes }: Publication,
-  knownOf: (table: TableName) => JsonObject | undefined,
-): Promise<Review[]> {
-  const reviews: Review[] = [];
-  for (const [schema, name, json] of await database.query(shapesQuery, [tables.map(({ id = 0 }) => id), publication])) {
-    const table = { schema: String(schema), name: String(name) };
-    const scope = JSON.stringify(scopes.get(nameKeyOf(table))?.condition ?? '');
-    const [known, found] = [knownOf(table) as Shape | undefined, JSON.parse(String(json)) as Shape];
-    const earlier = known?.id === found.id ? [...known.dropped, ...namesOf(known)] : [];
-    const shape = { ...found, scope, dropped: droppedColumns(earlier, namesOf(found)) };
-    if (JSON.stringify(known) !== JSON.stringify(shape))
-      reviews.push({ table, shape, reason: known && (await reasonOf(database, table, known, shape)) });
+  watched: Watched,
+): Promise<(Review & { readonly shape: Shape })[]> {
+  const reviews = [];
+  const query = shapesQuery(hasSchemaPublications(database));
+  for (let start = 0; start < tables.length; start += reviewedTablesMax) {
+    const byId = new Map(tables.slice(start, start + reviewedTablesMax).map((table) => [table.id ?? 0, table]));
+    for (const [json] of await database.query(query, [[...byId.keys()], publication])) {
+      const found = JSON.parse(String(json)) as Shape;
+      const table = byId.get(found.id);
+      if (table === undefined) continue;
+      const scope = JSON.stringify(scopes.get(nameKeyOf(table))?.condition ?? '');
+      const known = watched.shapeOf(table) as Shape | undefined;
+      const earlier = known?.id === found.id ? [...known.dropped, ...namesOf(known)] : [];
+      const shape = { ...found, scope, dropped: droppedColumns(earlier, namesOf(found)) };
+      if (JSON.stringify(known) === JSON.stringify(shape)) continue;
+      const youth = known === undefined && watched.isYoung(table) ? await reasonOfYoung(database, table) : undefined;
+      reviews.push({ table, shape, reason: known ? await reasonOf(database, table, known, shape) : youth });
+    }
   }
   return reviews;
 }
 
-async function reasonOf(database: Postgres, table: TableName, old: Shape, now: Shape): Promise<string | undefined> {
-  const [files, columns] = [Object.entries(old.files), Object.entries(now.columns)];
-  if (old.id !== now.id) return 'was dropped and created again';
-  if (old.scope !== now.scope) return 'has another row filter in the publication';
-  if (old.listing !== now.listing) return 'was out of the publication for a while, or is listed there in another way';
-  if (Object.entries(old.links).some(([id, link]) => (now.links[id] ?? link) !== link))
-    return 'has a partition that was detached for a while';
-  if (files.some(([id]) => !(id in now.files))) return 'has lost the rows of a partition';
-  for (const id of Object.keys(now.files))
-    if (!(id in old.files) && (await hasOlderRows(database, id))) return 'has gained the rows of a partition';
-  const isRewritten = files.some(([id, file]) => now.files[id] !== file);
-  const isAltered = columns.some(([number, [, version]]) => old.columns[number]?.[1] !== version);
-  // The log has the TRUNCATE of a whole table, but not that of one partition.
-  if (isRewritten && !(String(now.id) in now.files)) return 'has a partition that was truncated or rewritten';
-  const names = namesOf(old);
-  const reason = [
-    isRewritten && isAltered && 'was rewritten with new or converted values',
-    returnedColumn(old.dropped, namesOf(now)),
-    old.key !== now.key && 'has got another key',
-    Object.entries(old.labels).some(([id, label]) => (now.labels[id] ?? label) !== label) &&
-      'has an enum with a renamed value',
-    ...columns.map(([number, [name, , isFilled]]) => {
-      const [earlier] = old.columns[number] ?? [];
-      if (earlier !== undefined) return earlier !== name && `has the renamed column ${name}`;
-      return (isFilled || names.includes(name)) && `has got the column ${name} with a value for its existing rows`;
-    }),
-  ].find((one) => typeof one === 'string');
-  return reason !== undefined && (await hasRow(database, quoteTable(database, table))) ? reason : undefined;
+export function hasSchemaPublications({ product }: Postgres): boolean {
+  return !/^PostgreSQL 1[34]\b/.test(product);
 }
 
-function namesOf({ columns }: Shape): string[] {
-  return Object.values(columns).map(([name]) => name);
+async function reasonOf(database: Postgres, table: TableName, old: Shape, now: Shape): Promise<string | undefined> {
+  const ofRows = changeOfRows(old, now);
+  if (ofRows !== undefined) return ofRows;
+  for (const [id, file] of Object.entries(now.files))
+    if (!(id in old.files) && (file !== id || (await hasOlderRows(database, id))))
+      return 'has gained the rows of a partition';
+  const reason = changeOfValues(old, now) ?? (await changeOfForm(database, old, now));
+  // The deletes that have emptied a table may have had its new key, so that the old keys stay in the topic.
+  if (reason === undefined || keyOf(old) !== keyOf(now)) return reason;
+  return (await hasRow(database, quoteTable(database, table))) ? reason : undefined;
+}
+
+function keyOf({ key, columns }: Shape): string {
+  return JSON.stringify(key.split(' ').map((number) => columns[number]?.[0]));
+}
+
+/** No earlier shape tells what was changed, so each change counts. */
+async function reasonOfYoung(database: Postgres, table: TableName): Promise<string | undefined> {
+  const [[isRewritten, isAltered] = []] = await database.query(youthQuery, [table.id ?? 0]);
+  const isChanged = isRewritten === 't' || (isAltered === 't' && (await hasRow(database, quoteTable(database, table))));
+  return isChanged ? 'was altered soon after its creation, and may have got other values' : undefined;
+}
+
+/** Some types change without a rewrite. From `timestamp(3)` to `timestamp`, new events count microseconds and old ones milliseconds. */
+async function changeOfForm(database: Postgres, old: Shape, now: Shape): Promise<string | undefined> {
+  const nameOf = (schema: Schema): string =>
+    schema.type === 'array' ? nameOf(schema.items) : (schema.name ?? schema.type);
+  for (const [number, type] of Object.entries(now.types ?? {})) {
+    const earlier = old.types?.[number] ?? type;
+    if (earlier.join() === type.join()) continue;
+    if (
+      nameOf((await database.typeOf(...earlier)).type.schema) !== nameOf((await database.typeOf(...type)).type.schema)
+    )
+      return `has the column ${now.columns[number]?.[0] ?? ''}, whose values were converted to another form`;
+  }
+  return undefined;
 }
 
 /** Whether a partition has rows that are older than its place in the table. */
@@ -107,12 +128,12 @@ async function hasOlderRows(database: Postgres, id: string): Promise<boolean> {
   return name !== undefined && hasRow(database, `${String(name)} where age(xmin) >= (${attached})`);
 }
 
-/** A table that the user may not read, or that was just dropped, may have had one. */
+/** A table that the user may not read, that has row security, that is locked or that was just dropped, may have one. */
 function hasRow(database: Postgres, from: string): Promise<boolean> {
   return database.query(`select from ${from} limit 1`).then(
     (rows) => rows.length > 0,
     (error: unknown) => {
-      if (!['42501', '42P01'].includes(codeOf(error))) throw error;
+      if (!['42501', '42P01', '3F000', '55P03'].includes(codeOf(error))) throw error;
       return true;
     },
   );

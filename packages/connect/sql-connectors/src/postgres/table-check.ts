@@ -4,7 +4,6 @@ import { fullName, quoteTable, type TableName } from '../database.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Refusal } from '../source/refusals.ts';
 import type { Postgres } from './database.ts';
-import { unknownInCatalog } from './known-catalog.ts';
 
 /** The condition that the table `c` has a replica identity. */
 export const hasIdentity = `(c.relreplident = 'f' or exists (select from pg_index where indrelid = c.oid and indimmediate
@@ -48,6 +47,7 @@ export async function checkKinds(
     else if (identified !== 't')
       findings.push({
         level: isAdded(root) ? 'error' : 'warning',
+        subject: root,
         message: `${subject} has no replica identity. In a publication, it refuses the application's UPDATE and DELETE. Add a primary key to ${fullName(root)}, or run ${alter}.`,
       });
     else if (isNarrower === 't')
@@ -71,10 +71,14 @@ export async function checkKinds(
     if (isPublished(table, column)) continue;
     const subject = `${fullName(table)}.${column} is generated, and the log lacks it.`;
     if (isKey === 't')
-      findings.push({ level: 'error', message: `${subject} It is in the key, so exclude the table.`, tables: [table] });
+      findings.push({
+        level: 'error',
+        message: `${subject} It is in the key, so exclude the table.`,
+        tables: [table],
+        subject: table,
+      });
     else if (filter.hasColumn(table, column))
       warn(`${subject} It is left out. Generate it in the copy too, and add it to column.exclude.list.`);
   }
-  for (const message of await unknownInCatalog(database, filter)) warn(message);
   return findings;
 }

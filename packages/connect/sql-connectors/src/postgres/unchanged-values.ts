@@ -3,14 +3,16 @@
  * sink keeps its value. That fails if the type has no room for the mark, or if the row has a new key. Then the value is
  * read from the table. If it has changed again meanwhile, a later event has the same value.
  */
+import { ConnectConfigError } from '@ottla/connect';
 import { type Column, codeOf, columnsNamed, quoteTable, type Raw } from '../database.ts';
 import type { Change } from '../source/change-log.ts';
 import { changesKey } from '../source/events.ts';
 import { markOf } from '../source/row-format.ts';
 import type { Postgres } from './database.ts';
+import { obstacleOf } from './row-security.ts';
 
-/** The table or the column was dropped or renamed after the change. */
-const gone = ['42P01', '42703'];
+/** The table or the column was dropped or renamed after the change, the key has another type, or the user lacks a right. */
+const gone = ['42P01', '42703', '22P02', '42501'];
 
 export async function readUnchangedValues(database: Postgres, changes: Change[]): Promise<Change[]> {
   if (!changes.some(({ after }) => after?.includes(undefined))) return changes;
@@ -33,7 +35,14 @@ export async function readUnchangedValues(database: Postgres, changes: Change[])
         if (gone.includes(codeOf(error))) return [];
         throw error;
       });
-    if (row === undefined) continue;
+    if (row === undefined) {
+      // The event would have null for a value that still exists. The task waits at this change instead, until the user may read it.
+      const obstacle = await obstacleOf(database, table);
+      if (obstacle === undefined) continue;
+      throw new ConnectConfigError(
+        `An update has left out the large value of ${list(missing)}, which cannot be read. ${obstacle}`,
+      );
+    }
     const filled = table.columns.map((column, index) =>
       missing.includes(column) ? row[missing.indexOf(column)] : after[index],
     );

@@ -14,7 +14,7 @@ import { type Encode, fullName, quoteTable, type Raw, type TableName } from '../
 import { cachedShapesMax } from '../limits.ts';
 import type { SinkConfig } from '../settings.ts';
 import { unavailable } from '../values/column-types.ts';
-import { isStruct } from '../values/structs.ts';
+import { formerKeyHeader, isStruct } from '../values/structs.ts';
 import { Zone } from '../values/zones.ts';
 import { kindOf } from './kinds.ts';
 import { withoutRounding } from './rounding.ts';
@@ -81,6 +81,7 @@ export class Rows {
       return undefined;
     }
     const isDelete = content.op === 'd';
+    if (isDelete && record.headers?.some(({ name }) => name === formerKeyHeader) === true) return undefined;
     // Debezium's tombstone follows its delete event, which names the table.
     if (isDelete && (!this.#config['delete.enabled'] || (this.#names.usesSource && record.value === null)))
       return undefined;

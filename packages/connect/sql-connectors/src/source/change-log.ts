@@ -32,6 +32,8 @@ export interface Gap {
   readonly at: bigint;
   /** Continues a sentence that begins with the table. */
   readonly reason: string;
+  /** Each further change of the table has this gap too, so an automatic copy would never end the warning. */
+  readonly recurs?: boolean;
 }
 
 /** A table whose entry in the catalog is new or has changed. With a `reason`, its rows have changed too. */
@@ -56,42 +58,81 @@ export const verifyAdvice = 'Compare it with its topic by ottla connect verify.'
 /** The log cannot continue at the stored position. Only a new snapshot helps. */
 export class LostHistory extends ConnectConfigError {}
 
-export interface ChangeLog {
-  /** The connection for snapshots and for the catalog. */
+/** A snapshot sees the transactions before `at`, except the `unseen` ones: those with these `ids`, and with ids from `from` on. */
+export interface SnapshotPoint {
+  readonly at: bigint;
+  readonly unseen?: { readonly from: number; readonly ids: readonly number[] } | undefined;
+}
+
+/** What earlier reviews have left. */
+export interface Watched {
+  readonly tables: readonly TableName[];
+  readonly shapeOf: (table: TableName) => JsonObject | undefined;
+  /** For a table without a shape: whether its topic may have events that no snapshot follows. */
+  readonly isYoung: (table: TableName) => boolean;
+}
+
+export interface Catalog {
+  /** The connection of `check`. In a running source, the log does not wait for it. */
   readonly database: Database;
+  /** Whether `read` has met a statement that must be reviewed at once. Undefined if the log lacks migrations, so that reviews run beside it. */
+  readonly isReviewDue?: boolean;
+  /** The findings about the server and the captured tables. Undefined if they cannot have changed since the last call. */
+  check(): Promise<Refusal[] | undefined>;
+  /** Compares the captured tables with the shapes of earlier reviews. Undefined if the catalog is as it was. */
+  review(watched: Watched): Promise<Review[] | undefined>;
+  /** Captured tables that may have rows which `read` has never returned, such as renamed ones. It is called after each `read`. */
+  joinedTables(): Promise<TableName[]>;
+  /** Those of these columns that the shape neither has nor remembers. */
+  unknownColumns?(names: readonly string[], shape: JsonObject | undefined): string[];
+}
+
+/** Reads tables on `ChangeLog.database`. */
+export interface TableAccess {
+  /** Why the user cannot read all rows of the table, with advice. */
+  obstacleOf(table: TableName): Promise<string | undefined>;
+  /** The rows of a query that sees all changes which `read` has returned. Undefined if that is not possible right now. They end with the row that reaches `bytesMax`. */
+  readCurrent(query: string, values: readonly Raw[], bytesMax?: number): Promise<Raw[][] | undefined>;
+  /** Runs queries on one definition of the table. Undefined if a migration is in the way. */
+  unlessLocked<Result>(table: TableName, work: () => Promise<Result>): Promise<Result | undefined>;
+  /** The result tells whether the transactions that are writing these tables now have ended. */
+  awaitWriters?(tables: readonly TableName[]): Promise<() => Promise<boolean>>;
+  /** Called before a snapshot reads a table. Throws if the snapshot cannot see its rows any more. */
+  enter?(table: TableName): Promise<void>;
+}
+
+export interface ChangeLog {
+  /** The connection for snapshots, and for the columns of changes. */
+  readonly database: Database;
+  readonly catalog: Catalog;
+  readonly access: TableAccess;
+  /** Whether the start of a snapshot stops the writers of other tables, or waits for them. */
+  readonly isSnapshotCostly: boolean;
   /** Debezium's name of the connector, and the fields that it adds to `source`. */
   readonly connector: string;
   readonly sourceFields: readonly Field[];
   /** Everything before it was returned by `read`. */
   readonly position: LogPosition;
   /** What `read` has met. The caller removes them. */
-  readonly gaps?: Gap[];
-  /** The findings about the server and the captured tables. Undefined if they cannot have changed since the last call. */
-  check(): Promise<Refusal[] | undefined>;
-  /** Compares the captured tables with the shapes of earlier reviews. */
-  review(watched: readonly TableName[], shapeOf: (table: TableName) => JsonObject | undefined): Promise<Review[]>;
-  /** Whether `read` has met a statement that should be reviewed at once. */
-  readonly isReviewDue?: boolean;
+  readonly gaps: Gap[];
   /** Set after `prepare` if the offset is that of another server: its `at` there. */
   readonly formerAt?: bigint | undefined;
   /** The present end of the log, and whether `read` has returned everything before such an end. */
   end(): Promise<bigint>;
   hasReached(end: bigint): boolean;
   scopeOf?(table: TableName): Scope | undefined;
-  /** The rows of a query that sees all changes which `read` has returned. Undefined if that is not possible right now. They end with the row that reaches `bytesMax`. */
-  readCurrent(query: string, values: readonly Raw[], bytesMax?: number): Promise<Raw[][] | undefined>;
   /** Sets `position` to the stored offset or, without one, to the present. Returns the captured tables. */
   prepare(offset: JsonObject | undefined): Promise<TableName[]>;
-  /** Begins a transaction on `database` that sees exactly the transactions before the returned `at`. */
-  beginSnapshot(tables: readonly TableName[]): Promise<bigint>;
-  /** Called before the snapshot reads a table. Throws if the snapshot cannot see its rows any more. */
-  enterTable?(table: TableName): Promise<void>;
-  /** Captured tables that may have rows which `read` has never returned, such as renamed ones. `prepare` would return them. */
-  joinedTables(): Promise<TableName[]>;
+  /** Begins a transaction on `database`, before the first `read`. */
+  beginSnapshot(tables: readonly TableName[]): Promise<SnapshotPoint>;
+  /** Begins one that sees all changes which `read` has returned. Undefined if that is not possible right now. */
+  tryBeginSnapshot(table: TableName): Promise<SnapshotPoint | undefined>;
   /** The field `source` for the rows of a snapshot. */
   snapshotSource(table: TableName): Struct;
   /** The next changes of captured tables; none after a while, or at once without `waits`. */
   read(waits: boolean): Promise<Change[]>;
+  /** Adds the values that the events of these changes need, and that the log lacks. */
+  complete?(changes: Change[]): Promise<Change[]>;
   offsetOf(position: LogPosition): JsonObject;
   /** The events before this position are committed, so the server may forget them. */
   confirm?(position: LogPosition): void;

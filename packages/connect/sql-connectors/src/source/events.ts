@@ -14,6 +14,7 @@ import {
 } from '@ottla/connect';
 import type { Table, TableName } from '../database.ts';
 import type { ChangeConfig } from '../settings.ts';
+import { formerKeyHeader } from '../values/structs.ts';
 import type { Change, ChangeLog, Values } from './change-log.ts';
 import type { Filter } from './filter.ts';
 import { clashesOf, renamingAdvice } from './names-check.ts';
@@ -113,6 +114,11 @@ export class Events {
     const zeros = Object.entries(format.rows.valueOf([], false));
     const before = Object.fromEntries(zeros.map(([name, zero]) => [name, Object.hasOwn(key, name) ? key[name] : zero]));
     this.#push(format, key, this.#envelope('d', before, null, source));
+  }
+
+  /** The tombstone for a key of a former form. Its header tells a sink that the row has not been deleted. */
+  retire(record: Pick<ConnectRecord, 'topic' | 'key' | 'keySchema'>): void {
+    this.#records.push({ ...record, value: null, headers: [{ name: formerKeyHeader, value: 'true' }] });
   }
 
   keyOf(table: Table, values: Values): Struct {

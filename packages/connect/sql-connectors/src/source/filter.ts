@@ -4,7 +4,7 @@ import { messageOf } from '@ottla/base';
 import { ConnectConfigError } from '@ottla/connect';
 import { RE2JS } from 're2js';
 import { fullName, type Table, type TableName } from '../database.ts';
-import { cachedShapesMax } from '../limits.ts';
+import { filteredNamesMax } from '../limits.ts';
 import { type ChangeConfig, offsetsTableDefault } from '../settings.ts';
 import { type Mask, masksOf } from './masks.ts';
 import { topicNameOf } from './row-format.ts';
@@ -89,13 +89,18 @@ export class Filter {
   /** A sentence for each setting that has no effect with these tables. */
   ineffective(tables: readonly TableName[]): string[] {
     const names = tables.map(fullName);
+    const plain = new Set(names.filter((name) => /^[\w.]+$/.test(name)));
     const isUnused = (matches: Matcher | undefined): boolean => matches !== undefined && !names.some(matches);
     return [
       ...(this.#config['include.schema.changes']
         ? ['Schema changes have no events. Remove include.schema.changes.']
         : []),
       ...this.#config['table.include.list']
-        .filter((pattern) => isUnused(matcherOf('table.include.list', [pattern])))
+        // A list with thousands of plain names would cost millions of matches.
+        .filter(
+          (pattern) =>
+            !plain.has(pattern.replaceAll('\\.', '.')) && isUnused(matcherOf('table.include.list', [pattern])),
+        )
         .map((pattern) => `No table matches ${pattern} in table.include.list.`),
       ...(this.#keys.some(([matches]) => isUnused(matches))
         ? ['An item of message.key.columns matches no captured table.']
@@ -123,7 +128,7 @@ export class Filter {
     if (has === undefined) {
       // Publishing the offsets of a sink in the same database could feed that sink for ever.
       has = table.name !== offsetsTableDefault && this.#schema(table.schema) && this.#table(fullName(table));
-      if (this.#known.size >= cachedShapesMax) this.#known.clear();
+      if (this.#known.size >= filteredNamesMax) this.#known.clear();
       this.#known.set(key, has);
     }
     return has;
@@ -144,7 +149,8 @@ export function matcherOf(setting: string, patterns: readonly string[]): ((name:
       throw new ConnectConfigError(`${pattern} in ${setting} is no regular expression: ${messageOf(cause)}`, { cause });
     }
   });
-  return (name) => compiled.some((pattern) => pattern.matches(name));
+  const plain = new Set(patterns.map((one) => one.replaceAll('\\.', '.')).filter((one) => /^[\w.]+$/.test(one)));
+  return (name) => plain.has(name) || compiled.some((pattern) => pattern.matches(name));
 }
 
 function listOf(text: string, separator: string): string[] {

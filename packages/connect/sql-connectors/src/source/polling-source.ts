@@ -33,6 +33,8 @@ export class PollingSource implements SourceTask {
   readonly #offsets = new Map<string, JsonObject>();
   readonly #formats = new Map<string, { readonly shape: string; readonly format: RowFormat }>();
   readonly #checkDueMs = new Map<string, number>();
+  /** By table: takes the warning about row security back. */
+  readonly #hidden = new Map<string, () => void>();
   #unread: TableName[] = [];
   #reading: Reading | undefined;
   #nextRoundMs = 0;
@@ -80,6 +82,7 @@ export class PollingSource implements SourceTask {
     const name = this.#unread.shift();
     const table = name && (await describe(config, database, name));
     if (table === undefined) return undefined;
+    this.#showHidden(table, await database.hiddenRowsOf?.(table));
     const order = orderOf(config, database, table);
     const conditions = order.map((column) => `${database.quote(column)} is not null`);
     const [time] = config.mode.startsWith('timestamp') ? columnsNamed(table, order) : [];
@@ -101,6 +104,15 @@ export class PollingSource implements SourceTask {
     });
     const isUnique = config.mode.endsWith('incrementing') || table.key.length > 0;
     return { scan, format: this.#formatOf(scan), isUnique };
+  }
+
+  /** A policy may be meant to choose the rows, so the visible ones are read. */
+  #showHidden(table: TableName, warning: string | undefined): void {
+    if (warning !== undefined) this.#hidden.set(fullName(table), warn(this.#context, warning));
+    else {
+      this.#hidden.get(fullName(table))?.();
+      this.#hidden.delete(fullName(table));
+    }
   }
 
   /** Converters cache by the identity of a schema, so it stays while the table does. */
@@ -131,6 +143,8 @@ export async function checkPolling(config: PollingConfig, database: Database): P
     const order = orderOf(config, database, table).join(', ');
     await database.query(`select * from ${table.from} limit 0`);
     findings.push({ level: 'ok', message: `${fullName(table)} is read ${order === '' ? 'whole' : `by ${order}`}.` });
+    const hidden = await database.hiddenRowsOf?.(table);
+    if (hidden !== undefined) findings.push({ level: 'warning', message: hidden });
     for (const message of await warningsOf(config, database, table)) findings.push({ level: 'warning', message });
   }
   return findings;

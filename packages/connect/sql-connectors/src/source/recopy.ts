@@ -1,10 +1,22 @@
 /**
  * Copies one table again, in chunks between the batches of the log. A chunk is never older than the changes before it, and all later
- * changes follow it, so the last event of each key is its current row. The keys that have vanished are deleted first.
+ * changes follow it, so the last event of each key is its current row. The keys that have vanished are deleted first, after a
+ * pass that only counts them.
  */
+import { counted } from '@ottla/base';
 import type { JsonObject } from '@ottla/connect';
-import { bytesOf, type CatalogTable, columnsNamed, fullName, type Table, type TableName } from '../database.ts';
+import {
+  bytesOf,
+  type CatalogTable,
+  columnsNamed,
+  type Database,
+  fullName,
+  type Table,
+  type TableName,
+} from '../database.ts';
 import { batchBytesMax, firstChunkRows } from '../limits.ts';
+import type { ChangeLog } from './change-log.ts';
+import { rowsNeededToDelete } from './copy-rules.ts';
 import type { Filter } from './filter.ts';
 import { Sweep, type SweepParts } from './sweep.ts';
 import { type ScanOptions, Selection } from './table-scan.ts';
@@ -34,61 +46,135 @@ export function snapshotOptions({ log, filter }: RecopyParts, table: CatalogTabl
   return { order: table.key, condition, isWanted };
 }
 
+export function hasOrderedKey(database: Database, table: Table): boolean {
+  return table.key.length > 0 && columnsNamed(table, table.key).every((column) => database.isOrdered(column));
+}
+
+/** Whether the captured part of a table has more rows than that. It reads no further ones. */
+export async function hasMoreRows(log: ChangeLog, table: CatalogTable, rows: number): Promise<boolean> {
+  const condition = log.scopeOf?.(table)?.condition ?? 'true';
+  return (await log.database.query(`select 1 from ${table.from} where ${condition} limit 1 offset ${rows}`)).length > 0;
+}
+
+interface DeleteLimit {
+  /** Of the keys in the topic. */
+  readonly percentMax: number;
+  /** Whether more vanished keys make it do nothing. Otherwise it leaves them, and copies the rows. */
+  readonly refuses: boolean;
+  /** The sentence that says how to delete them all the same. */
+  readonly advice: string;
+}
+
 export class Recopy {
   readonly name: TableName;
   progress: Progress;
+  /** Rows and keys that the database was asked for. */
+  rowsRead = 0;
+  /** Why it was refused, if a further right of the user would help. */
+  obstacle: string | undefined;
+  isGone = false;
   readonly #parts: RecopyParts;
+  readonly #limit: DeleteLimit;
   #sweep: Sweep | undefined;
+  /** The keys that the limit has allowed to delete. Undefined while they are counted. */
+  #allowedKeys: number | undefined;
   /** Converters cache by the identity of a schema, so the table stays the same object while it has the same columns. */
   #table: Table | undefined;
   #rowsMax: number;
 
-  constructor(parts: RecopyParts, name: TableName, progress: Progress) {
+  constructor(parts: RecopyParts, name: TableName, progress: Progress, limit: DeleteLimit) {
     this.#parts = parts;
     this.name = name;
     this.progress = progress;
+    this.#limit = limit;
+    this.#allowedKeys = limit.percentMax === 100 ? Infinity : undefined;
     this.#rowsMax = Math.min(firstChunkRows, parts.rowsMax);
   }
 
-  /** Returns false if rows were locked, so that nothing was read. */
+  /** Returns false if the table or its rows were locked, so that nothing was read. */
   async step(): Promise<boolean> {
-    const { log, deletes } = this.#parts;
-    const catalog = await log.database.describe(this.name);
-    const shown = fullName(this.name);
-    if (catalog === undefined)
-      return this.#set({ state: 'done', message: `${shown} does not exist. Its topic stays as it is.` });
-    if (catalog.key.length === 0 || !columnsNamed(catalog, catalog.key).every((one) => log.database.isOrdered(one)))
-      return this.#set({
-        state: 'refused',
-        message: `${shown} has no key that orders its rows. Give it a primary key of numbers, text or times, or delete the connector's offsets to copy all tables again.`,
-      });
-    const selection = new Selection(log.database, catalog, {
-      ...snapshotOptions(this.#parts, catalog),
-      offset: this.progress,
-    });
-    if (JSON.stringify(this.#table) !== JSON.stringify(selection.table)) this.#table = selection.table;
-    const table = this.#table ?? selection.table;
-    if (this.progress.state === 'copying') return this.#copy(selection, table);
-    if (!deletes) return this.#set({ state: 'copying' });
-    this.#sweep ??= new Sweep(
-      { ...this.#parts, query: (text, values) => log.readCurrent(text, values) },
-      catalog,
-      table,
-    );
-    const before = this.#sweep.count;
-    const state = (await this.#sweep.step()) ? 'copying' : 'deleting';
-    const { count, problem = null } = this.#sweep;
-    return this.#set({ state, deleted: this.progress.deleted + count - before, message: problem });
+    // Reading the topic may take long, and a lock on the table would hold up the application's migrations meanwhile.
+    if (this.#sweep?.readsTopic === true) return this.#sweep.step().then(() => true);
+    return (await this.#parts.log.access.unlessLocked(this.name, () => this.#readTable())) ?? false;
   }
 
   async close(): Promise<void> {
     await this.#sweep?.close();
+    this.#sweep = undefined;
+  }
+
+  async #readTable(): Promise<boolean> {
+    const { log, deletes } = this.#parts;
+    this.obstacle = await log.access.obstacleOf(this.name);
+    if (this.obstacle !== undefined) return this.#set({ state: 'refused', message: this.obstacle });
+    const catalog = await log.database.describe(this.name);
+    const shown = fullName(this.name);
+    this.isGone = catalog === undefined;
+    if (catalog === undefined)
+      return this.#set({ state: 'done', message: `${shown} does not exist. Its topic stays as it is.` });
+    if (!hasOrderedKey(log.database, catalog))
+      return this.#set({
+        state: 'refused',
+        message: `${shown} has no key that orders its rows. Give it a primary key of numbers, text or times, or delete the connector's offsets to copy all tables again.`,
+      });
+    // The last key means nothing in another type, so the copy then begins again.
+    const keyTypes = columnsNamed(catalog, catalog.key)
+      .map(({ sqlType }) => sqlType)
+      .join();
+    this.#set((this.progress['keyTypes'] ?? keyTypes) === keyTypes ? { keyTypes } : { keyTypes, columns: null });
+    const selection = new Selection(log.database, catalog, {
+      ...snapshotOptions(this.#parts, catalog),
+      offset: this.progress,
+    });
+    if (this.#table === undefined || JSON.stringify(this.#table) !== JSON.stringify(selection.table)) {
+      this.#table = selection.table;
+      await this.close();
+    }
+    if (this.progress.state === 'copying') return this.#copy(selection, this.#table);
+    return deletes ? this.#delete(catalog, this.#table) : this.#set({ state: 'copying' });
+  }
+
+  async #delete(catalog: CatalogTable, table: Table): Promise<boolean> {
+    const { access } = this.#parts.log;
+    const sweep = this.#sweep;
+    const allowed = this.#allowedKeys;
+    if (sweep === undefined) {
+      const query: SweepParts['query'] = (text, values) => {
+        this.rowsRead += values.length / table.key.length;
+        return access.readCurrent(text, values);
+      };
+      this.#sweep = new Sweep({ ...this.#parts, query, isDry: allowed === undefined }, catalog, table);
+      return true;
+    }
+    // More keys may vanish after the count, as by a TRUNCATE.
+    if (allowed !== undefined && sweep.expectedCount > allowed) return this.#decide(catalog, sweep.expectedCount);
+    const before = sweep.count;
+    const isDone = await sweep.step();
+    if (allowed !== undefined) this.#set({ deleted: this.progress.deleted + sweep.count - before });
+    if (!isDone) return true;
+    await this.close();
+    if (allowed === undefined && sweep.count + sweep.formerCount > 0)
+      return this.#decide(catalog, this.#limit.percentMax === 0 ? sweep.count || sweep.formerCount : sweep.count);
+    return this.#set({ state: 'copying', message: sweep.problem ?? null });
+  }
+
+  async #decide(catalog: CatalogTable, keys: number): Promise<true> {
+    const { percentMax, refuses, advice } = this.#limit;
+    const rows = rowsNeededToDelete(keys, percentMax);
+    if (rows === 0 || (rows < Infinity && (await hasMoreRows(this.#parts.log, catalog, rows - 1)))) {
+      this.#allowedKeys = keys;
+      return true;
+    }
+    await this.close();
+    const share = percentMax === 0 ? '' : `, which is more than ${percentMax}% of the copy`;
+    const message = `${fullName(this.name)} lacks ${counted(keys, 'key')} of its topic${share}. ${advice}`;
+    return this.#set({ state: refuses ? 'refused' : 'copying', message });
   }
 
   async #copy(selection: Selection, table: Table): Promise<boolean> {
     const { log, events, rowsMax } = this.#parts;
     const limit = this.#rowsMax;
-    const rows = await log.readCurrent(
+    const rows = await log.access.readCurrent(
       `${selection.statement.text} limit ${limit}`,
       selection.statement.values,
       batchBytesMax,
@@ -99,6 +185,7 @@ export class Recopy {
     const source = log.snapshotSource(this.name);
     for (const after of rows) events.add({ op: 'r', table, before: undefined, after, source });
     selection.pass(rows);
+    this.rowsRead += rows.length;
     const state = rows.length < limit && bytes < batchBytesMax ? 'done' : 'copying';
     return this.#set({ ...selection.offset, state, copied: this.progress.copied + rows.length });
   }

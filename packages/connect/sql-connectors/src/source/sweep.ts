@@ -5,6 +5,7 @@ import {
   DataError,
   getField,
   logicalNames,
+  type PublishedRecord,
   type Schema,
   type SourceContext,
   type Struct,
@@ -23,12 +24,15 @@ import { sweptKeysMax, vanishedKeysMax } from '../limits.ts';
 import { comparableOf, isStruct } from '../values/structs.ts';
 import type { ChangeLog } from './change-log.ts';
 import type { Events } from './events.ts';
+import { inPresentUnits, presentKeyOf } from './former-keys.ts';
 
 export interface SweepParts {
   readonly log: ChangeLog;
   readonly events: Events;
   readonly context: SourceContext;
   readonly encoderOf: (schema: Schema, column: Column) => Encode;
+  /** Whether the source copies tables again by itself. Only then it retires the keys of a former form. */
+  readonly heals: boolean;
   /** The keys are only counted, because they may be those of another writer. */
   readonly isDry?: boolean;
   /** Undefined: ask again later. */
@@ -38,6 +42,8 @@ export interface SweepParts {
 export class Sweep {
   /** The vanished keys so far. */
   count = 0;
+  /** The keys of a former form so far. Each gets a tombstone, because the copy publishes its row under another key. */
+  formerCount = 0;
   /** Why keys may have stayed. */
   problem: string | undefined;
   readonly #parts: SweepParts;
@@ -45,9 +51,17 @@ export class Sweep {
   readonly #table: Table;
   readonly #sample: ConnectRecord;
   readonly #key: readonly Column[];
-  readonly #batches: AsyncIterator<readonly Pick<ConnectRecord, 'key' | 'value'>[]> | undefined;
+  readonly #batches: AsyncIterator<readonly PublishedRecord[]> | undefined;
   /** Keys that are not in the table, and that the topic has not deleted so far. */
   readonly #vanished = new Map<string, Struct>();
+  /** Keys of a former form that the topic has not deleted so far, with the keys that their rows have now. */
+  readonly #former = new Map<
+    string,
+    Pick<PublishedRecord, 'key' | 'keySchema'> & { readonly present: Struct | undefined }
+  >();
+  /** The ids of those present keys for which the topic has no later record. */
+  readonly #inherited = new Set<string>();
+  #isDone = false;
   #unchecked: (readonly [string, Struct])[] = [];
   /** Whether the unchecked keys have vanished before. They are checked again, because their rows may have come back meanwhile. */
   #isFinal = false;
@@ -60,24 +74,40 @@ export class Sweep {
     this.#table = table;
     this.#sample = parts.events.sampleOf(table, parts.log.snapshotSource(table));
     this.#key = columnsNamed(table, isStruct(this.#sample.key) ? Object.keys(this.#sample.key) : []);
-    this.#batches = parts.context.published?.(this.#sample)[Symbol.asyncIterator]();
+    const withFormerKeys = parts.heals && this.#key.length > 0;
+    this.#batches = parts.context.published?.(this.#sample, { withFormerKeys })[Symbol.asyncIterator]();
+  }
+
+  /** Whether the next step asks the topic, and not the table. */
+  get readsTopic(): boolean {
+    return !this.#isDone && this.#unchecked.length === 0;
+  }
+
+  /** `count` with the keys that the next steps delete, unless their rows have come back. */
+  get expectedCount(): number {
+    return this.count + (this.#isFinal ? this.#unchecked.length : 0);
   }
 
   /** Does a little of the work. Returns whether all is done. */
   async step(): Promise<boolean> {
+    if (this.#isDone) return true;
     try {
+      const hasRoom = this.#vanished.size < vanishedKeysMax;
       if (this.#unchecked.length > 0) await this.#check();
-      else if (this.#vanished.size < vanishedKeysMax && (await this.#read())) this.#isFinal = false;
-      else if (this.#vanished.size === 0) return true;
+      else if (hasRoom && this.#former.size < vanishedKeysMax && (await this.#read())) this.#isFinal = false;
+      else if (hasRoom && this.#former.size > 0) this.#retire();
+      else if (this.#vanished.size === 0) this.#isDone = true;
       else {
-        [this.#unchecked, this.#isFinal] = [[...this.#vanished], true];
+        this.#unchecked = [...this.#vanished];
+        this.#isFinal = true;
         this.#vanished.clear();
       }
-      return false;
+      return this.#isDone;
     } catch (error) {
       // An old key may be no value of the column's new type.
       if (!(error instanceof DataError) && !/^(22|CONNECT_DATA)/.test(codeOf(error))) throw error;
       this.problem = `Rows that have left ${fullName(this.#table)} may still be in its topic: ${messageOf(error)}`;
+      this.#isDone = true;
       await this.close();
       return true;
     }
@@ -92,22 +122,50 @@ export class Sweep {
     const next = await this.#batches?.next();
     if (next === undefined || next.done === true) return false;
     const live = new Map<string, Struct>();
-    for (const { key, value } of next.value) {
-      const source = isStruct(value) && 'op' in value ? value['source'] : undefined;
-      if (isStruct(value) ? value['op'] === 't' : key === null) continue;
-      if (!isStruct(key)) throw new DataError('the topic has rows without a key, which cannot be deleted.');
+    for (const record of next.value) {
+      const { value, keySchema } = record;
+      if (isStruct(value) ? value['op'] === 't' : record.key === null) continue;
+      const isDeleted = isDelete(value);
+      if (record.hasFormerKey === true) {
+        this.#addFormer(record, isDeleted);
+        continue;
+      }
+      const given = record.key ?? (this.#parts.heals ? presentKeyOf(record, this.#key) : undefined);
+      if (!isStruct(given)) throw new DataError('the topic has rows without a key, which cannot be deleted.');
+      const key = inPresentUnits(given, keySchema, this.#key);
       const id = this.#idOf(key);
-      const isDeleted = isStruct(value)
-        ? isStruct(source)
-          ? value['op'] === 'd'
-          : value['__deleted'] === 'true'
-        : value === null;
+      this.#inherited.delete(id);
       this.#vanished.delete(id);
       if (isDeleted) live.delete(id);
       else live.set(id, key);
     }
     this.#unchecked = [...live];
     return true;
+  }
+
+  #addFormer(record: PublishedRecord, isDeleted: boolean): void {
+    const { key, keySchema } = record;
+    const id = JSON.stringify([Object.keys(key as Struct), comparableOf(key)]);
+    const earlier = this.#former.get(id)?.present;
+    const present = isDeleted ? undefined : presentKeyOf(record, this.#key);
+    if (earlier !== undefined) this.#inherited.delete(this.#idOf(earlier));
+    if (present !== undefined) this.#inherited.add(this.#idOf(present));
+    if (isDeleted) this.#former.delete(id);
+    else this.#former.set(id, { key, keySchema, present });
+  }
+
+  /** A sink ignores the tombstones, and knows the rows by their present keys. So those are checked like the keys of the topic. */
+  #retire(): void {
+    this.#isFinal = false;
+    let count = 0;
+    for (const [id, { key, keySchema, present }] of this.#former) {
+      if (++count > sweptKeysMax) break;
+      this.#former.delete(id);
+      this.formerCount++;
+      if (this.#parts.isDry !== true) this.#parts.events.retire({ topic: this.#sample.topic, key, keySchema });
+      if (present !== undefined && this.#inherited.delete(this.#idOf(present)))
+        this.#unchecked.push([this.#idOf(present), present]);
+    }
   }
 
   async #check(): Promise<void> {
@@ -165,6 +223,12 @@ export class Sweep {
   #idOf(key: Struct): string {
     return JSON.stringify(this.#key.map(({ name }) => comparableOf(getField(key, name))));
   }
+}
+
+/** A tombstone, a delete event, or what the transform `unwrap` makes of one. */
+function isDelete(value: unknown): boolean {
+  if (!isStruct(value)) return value === null;
+  return 'op' in value && isStruct(value['source']) ? value['op'] === 'd' : value['__deleted'] === 'true';
 }
 
 /** Such a key would not be found in its table. */

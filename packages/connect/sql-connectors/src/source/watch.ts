@@ -5,6 +5,7 @@ import {
   ConnectConfigError,
   type Finding,
   type JsonObject,
+  type PluginContext,
   type SourceContext,
   type SourcePosition,
   warn,
@@ -13,23 +14,48 @@ import { fullName, nameKeyOf, type TableName } from '../database.ts';
 import type { Filter } from './filter.ts';
 import { topicNameOf } from './row-format.ts';
 
-interface Watched {
+/** The position of a watched table. */
+type Stored = {
+  readonly topic?: string;
+  readonly shape?: JsonObject;
+  readonly warning?: string;
+  /** Whether a copy of the table ends the warning, and the source may make it unasked. */
+  readonly isDue?: boolean;
+  /** The table has left the catalog or the publication, and its topic still has its rows. */
+  readonly isGone?: boolean;
+  /** The first snapshot has found other keys in the topic. They may be those of another writer, so only a person may delete keys. */
+  readonly isShared?: boolean;
+  /** Columns that events have had, and that no review has looked for yet. */
+  readonly logged?: readonly string[];
+};
+
+interface Entry {
   readonly table: TableName;
-  offset: JsonObject;
+  offset: Stored;
   retract?: (() => void) | undefined;
 }
 
+interface WatchParts {
+  readonly filter: Pick<Filter, 'hasTable'>;
+  readonly context: PluginContext & Pick<SourceContext, 'positions'>;
+  readonly store: (position: SourcePosition) => void;
+  readonly heals: boolean;
+}
+
+const notShown = 'which its topic does not show.';
+
 export class Watch {
   readonly #server: string;
-  readonly #context: SourceContext;
-  readonly #store: (position: SourcePosition) => void;
-  readonly #tables = new Map<string, Watched>();
+  readonly #parts: WatchParts;
+  readonly #tables = new Map<string, Entry>();
+  /** The tables with `isDue`, the oldest first. Empty unless the source heals. */
+  readonly #due = new Set<TableName>();
   readonly #findings = new Map<string, () => void>();
 
-  constructor(server: string, filter: Filter, context: SourceContext, store: (position: SourcePosition) => void) {
+  constructor(server: string, parts: WatchParts) {
+    const { context, filter, store } = parts;
     this.#server = server;
-    this.#context = context;
-    this.#store = store;
+    this.#parts = parts;
     for (const { partition, offset } of context.positions) {
       const { schema, watched: name } = partition;
       if (typeof schema !== 'string' || typeof name !== 'string' || offset === null) continue;
@@ -42,6 +68,18 @@ export class Watch {
     return [...this.#tables.values()].map(({ table }) => table);
   }
 
+  get dueTables(): Iterable<TableName> {
+    return this.#due;
+  }
+
+  /** The one table that is meant by `SCHEMA.TABLE` or `TABLE`. */
+  find(written: string): TableName | undefined {
+    const named = this.tables.filter(({ name }) => written.endsWith(name));
+    const exact = named.filter((table) => fullName(table) === written);
+    const [table, other] = exact.length > 0 ? exact : named.filter(({ name }) => name === written);
+    return other === undefined ? table : undefined;
+  }
+
   /** Shows these findings instead of the last ones. With `isStart`, an error is thrown. */
   report(findings: readonly Finding[], isStart: boolean): void {
     const errors = findings.filter(({ level }) => level === 'error').map(({ message }) => message);
@@ -50,74 +88,131 @@ export class Watch {
     for (const [message, retract] of this.#findings)
       if (!messages.has(message) && this.#findings.delete(message)) retract();
     for (const message of messages)
-      if (!this.#findings.has(message)) this.#findings.set(message, warn(this.#context, message));
+      if (!this.#findings.has(message)) this.#findings.set(message, warn(this.#parts.context, message));
   }
 
   /** Adds the table. Its topic is stored only if it is not that of the default settings. */
   setTopic(table: TableName, topic: string, wasPublished: boolean): void {
-    const watched = this.#of(table);
     const usual = topicNameOf(`${this.#server}.${fullName(table)}`);
-    const { topic: old = usual, ...rest } = watched.offset;
-    if (old === topic) return;
-    this.#set(watched, topic === usual ? rest : { ...rest, topic });
-    if (wasPublished) this.#advise(table, `${fullName(table)} has the new topic ${topic}, which lacks its older rows.`);
+    if ((this.#of(table).offset.topic ?? usual) === topic) return;
+    this.#set(table, { topic: topic === usual ? undefined : topic });
+    if (wasPublished)
+      this.#advise(table, `${fullName(table)} has the new topic ${topic}, which lacks its older rows.`, true);
   }
 
   shapeOf(table: TableName): JsonObject | undefined {
-    return this.#of(table).offset['shape'] as JsonObject | undefined;
+    return this.#stored(table).shape;
   }
 
   setShape(table: TableName, shape: JsonObject | undefined): void {
-    const watched = this.#of(table);
-    const { shape: _, ...rest } = watched.offset;
-    this.#set(watched, shape === undefined ? rest : { ...rest, shape });
+    this.#set(table, { shape });
   }
 
-  warningOf(table: TableName): unknown {
-    return this.#of(table).offset['warning'];
+  isGone(table: TableName): boolean {
+    return this.#stored(table).isGone === true;
   }
 
-  /** `reason` continues a sentence that begins with the table. */
-  differs(table: TableName, reason: string): void {
-    this.#advise(table, `${fullName(table)} ${reason}, which its topic does not show.`);
+  setGone(table: TableName, isGone: boolean): void {
+    this.#set(table, isGone ? { isGone, shape: undefined } : { isGone: undefined });
+  }
+
+  get loggedColumns(): (readonly [TableName, readonly string[]])[] {
+    return [...this.#tables.values()].flatMap(({ table, offset }) =>
+      offset.logged ? [[table, offset.logged] as const] : [],
+    );
+  }
+
+  addLoggedColumns(table: TableName, names: readonly string[]): void {
+    this.#set(table, { logged: [...new Set([...(this.#stored(table).logged ?? []), ...names])] });
+  }
+
+  removeLoggedColumns(table: TableName, names: readonly string[]): void {
+    const logged = this.#stored(table).logged?.filter((name) => !names.includes(name));
+    this.#set(table, { logged: logged?.length === 0 ? undefined : logged });
+  }
+
+  /** Whether the source will copy the table again by itself. */
+  isDue(table: TableName): boolean {
+    return this.#due.has(this.#of(table).table);
+  }
+
+  /** `reason` continues a sentence that begins with the table. A reason that `recurs` causes no automatic copy, and hides none that does. */
+  differs(table: TableName, reason: string, recurs = false): void {
+    if (!recurs || !this.isDue(table)) this.#advise(table, `${fullName(table)} ${reason}, ${notShown}`, !recurs);
   }
 
   hasSurplus(table: TableName, keys: number): void {
     const found = `${fullName(table)} lacks ${counted(keys, 'key')} that its topic had before the snapshot.`;
-    this.#advise(table, `${found} If nobody else writes that topic, they should be deleted.`);
+    this.#set(table, { isShared: true });
+    this.#advise(table, `${found} If nobody else writes that topic, they should be deleted.`, false);
   }
 
+  isShared(table: TableName): boolean {
+    return this.#stored(table).isShared === true;
+  }
+
+  ownsTopic(table: TableName): void {
+    this.#set(table, { isShared: undefined });
+  }
+
+  warningOf(table: TableName): string | undefined {
+    return this.#stored(table).warning;
+  }
+
+  /** Sets a warning that causes no automatic copy. */
   setWarning(table: TableName, warning: string | undefined): void {
-    const watched = this.#of(table);
-    const { warning: old, ...rest } = watched.offset;
-    if (old === warning) return;
-    this.#set(watched, warning === undefined ? rest : { ...rest, warning });
-    this.#show(watched);
+    this.setAlert(table, warning === undefined ? {} : { warning });
   }
 
-  #advise(table: TableName, problem: string): void {
-    const command = ['ottla connect snapshot', ...[this.#context.connector, fullName(table)].map(shellWord)].join(' ');
-    this.setWarning(table, `${problem} Run: ${command}`);
+  /** The warning together with what follows from it, for `setAlert`. */
+  alertOf(table: TableName): Pick<Stored, 'warning' | 'isDue'> {
+    const { warning, isDue } = this.#stored(table);
+    return { ...(warning !== undefined && { warning }), ...(isDue !== undefined && { isDue }) };
   }
 
-  #of({ schema, name }: TableName): Watched {
+  setAlert(table: TableName, { warning, isDue }: Pick<Stored, 'warning' | 'isDue'>): void {
+    if (this.#set(table, { warning, isDue })) this.#show(this.#of(table));
+  }
+
+  commandFor(table: TableName): string {
+    return `ottla connect snapshot ${shellWord(this.#parts.context.connector)} ${shellWord(fullName(table))}`;
+  }
+
+  #advise(table: TableName, problem: string, isDue: boolean): void {
+    const lead = isDue && this.#parts.heals ? 'The source will copy it again. To do that now, run:' : 'Run:';
+    this.setAlert(table, { warning: `${problem} ${lead} ${this.commandFor(table)}`, isDue });
+  }
+
+  #stored(table: TableName): Stored {
+    return this.#tables.get(nameKeyOf(table))?.offset ?? {};
+  }
+
+  #of({ schema, name }: TableName): Entry {
     const table = { schema, name };
-    const watched = this.#tables.get(nameKeyOf(table)) ?? { table, offset: {} };
-    this.#tables.set(nameKeyOf(table), watched);
-    return watched;
+    const entry = this.#tables.get(nameKeyOf(table)) ?? { table, offset: {} };
+    this.#tables.set(nameKeyOf(table), entry);
+    return entry;
   }
 
-  #set(watched: Watched, offset: JsonObject): void {
-    const { schema, name } = watched.table;
-    watched.offset = offset;
-    const partition = { server: this.#server, schema, watched: name };
-    this.#store({ partition, offset: Object.keys(offset).length === 0 ? null : offset });
+  /** Undefined removes a field. Returns whether anything has changed. */
+  #set(table: TableName, change: { [Field in keyof Stored]?: Stored[Field] | undefined }): boolean {
+    const entry = this.#of(table);
+    if (Object.entries(change).every(([field, value]) => entry.offset[field as keyof Stored] === value)) return false;
+    const fields = Object.entries({ ...entry.offset, ...change }).filter(([, value]) => value !== undefined);
+    entry.offset = Object.fromEntries(fields);
+    const partition = { server: this.#server, schema: table.schema, watched: table.name };
+    this.#parts.store({ partition, offset: fields.length === 0 ? null : entry.offset });
+    return true;
   }
 
-  #show(watched: Watched): void {
-    const { warning } = watched.offset;
-    watched.retract?.();
-    watched.retract = typeof warning === 'string' ? warn(this.#context, warning) : undefined;
+  #show(entry: Entry): void {
+    // Version 0.4 stores only the text.
+    const { warning } = entry.offset;
+    const isDue = entry.offset.isDue ?? warning?.includes(notShown);
+    if (warning !== undefined && isDue === true && this.#parts.heals) this.#due.add(entry.table);
+    else this.#due.delete(entry.table);
+    entry.retract?.();
+    entry.retract = warning === undefined ? undefined : warn(this.#parts.context, warning);
   }
 }
 

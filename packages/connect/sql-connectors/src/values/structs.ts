@@ -17,3 +17,6 @@ export function comparableOf(value: unknown): string | null {
   if (typeof value !== 'object') return `${value as string | number | bigint | boolean}`;
   return JSON.stringify(Object.values(value).map(comparableOf));
 }
+
+/** The header of a tombstone that removes a key of a former form from a topic. Its row still exists, under another key. */
+export const formerKeyHeader = '__ottla.formerkey';

@@ -25,6 +25,7 @@ export function addConnectRepairCommands(connect: Command, untilSignal: UntilSig
     .action((files: readonly string[], flags: VerifyFlags) => untilSignal((signal) => verify(files, flags, signal)));
   clientCommand(connect.command('snapshot <name> <table>'))
     .description('let a running source copy one table again, and delete the keys that have vanished from it')
+    .option('--force', 'confirm: delete the vanished keys also if they are a large part of the copy')
     .addOption(groupOption())
     .action((name: string, table: string, flags: SnapshotFlags) =>
       untilSignal((signal) => snapshot(name, table, flags, signal)),
@@ -32,7 +33,7 @@ export function addConnectRepairCommands(connect: Command, untilSignal: UntilSig
 }
 
 type VerifyFlags = ConnectFlags & { readonly wait?: number };
-type SnapshotFlags = ClientFlags & { readonly group: string };
+type SnapshotFlags = ClientFlags & { readonly group: string; readonly force?: boolean };
 
 async function verify(files: readonly string[], flags: VerifyFlags, signal: AbortSignal): Promise<void> {
   const configs = await readConnectors(files);
@@ -74,11 +75,14 @@ async function snapshot(name: string, table: string, flags: SnapshotFlags, signa
   const progress = output.isTerminal ? startProgress(table, output, () => performance.now()) : undefined;
   let [looks, shown] = [0, 0];
   const answer = await requestSnapshot(name, table, {
-    ...{ client: clientOptionsOf(flags), group: flags.group, signal },
+    client: clientOptionsOf(flags),
+    group: flags.group,
+    force: flags.force,
+    signal,
     progressed: (now) => {
       if (now === undefined && ++looks === silentLooks)
         notice(
-          `${name} has not begun: it is not running, is behind the log of its database, or still copies another table. The request stays stored if you stop waiting.`,
+          `${name} has not begun: it is not running, is behind the log of its database, waits for a transaction that has written the table, or still copies another table. The request stays stored if you stop waiting.`,
         );
       progress?.add((now?.copied ?? shown) - shown, 0);
       shown = now?.copied ?? shown;

@@ -4,7 +4,7 @@ import { harnessWaitMsMax } from '../limits.ts';
 import { type ContextOptions, createPluginContext } from '../main.ts';
 import { configOf } from '../parse-config.ts';
 import type { PluginContext, SnapshotProgress, SourceBatch, SourceConnector, SourceTask } from '../plugin.ts';
-import { type ConnectRecord, type SourcePosition, sourcePartitionKey } from '../record.ts';
+import { type ConnectRecord, isFormerKey, type SourcePosition, sourcePartitionKey } from '../record.ts';
 import type { RawConfig } from '../settings.ts';
 
 export interface HarnessOptions extends Omit<ContextOptions, 'signal'> {
@@ -18,7 +18,7 @@ export class SourceHarness {
   readonly rejected: { readonly record: ConnectRecord; readonly error: unknown }[] = [];
   /** Those of the running task. */
   warnings: readonly string[] = [];
-  readonly #requests = new Map<string, string>();
+  readonly #requests = new Map<string, { readonly id: string; readonly force: boolean }>();
   readonly #positions = new Map<string, SourcePosition>();
   readonly #connector: SourceConnector;
   readonly #raw: RawConfig;
@@ -53,10 +53,13 @@ export class SourceHarness {
       taskCount: 1,
       positions: this.positions,
       position: (partition) => known.get(sourcePartitionKey(partition))?.offset ?? undefined,
-      snapshotRequests: () => [...this.#requests].map(([table, id]) => ({ table, id })),
-      published: async function* ({ topic }) {
+      snapshotRequests: () => [...this.#requests].map(([table, request]) => ({ table, ...request })),
+      published: async function* ({ topic, keySchema }, { withFormerKeys = false } = {}) {
         const own = records.filter((record) => record.topic === topic);
-        if (own.length > 0) yield own;
+        if (own.length > 0)
+          yield own.map((one) =>
+            withFormerKeys && isFormerKey(one.key, keySchema) ? { ...one, hasFormerKey: true } : one,
+          );
       },
       reject: (record, error) => {
         if (this.#options.tolerant !== true) throw error;
@@ -107,11 +110,11 @@ export class SourceHarness {
   }
 
   /** Asks for a snapshot as `ottla connect snapshot` does, and polls until it has ended. */
-  async snapshot(table: string): Promise<SnapshotProgress> {
-    const id = String(Number(this.#requests.get(table) ?? 0) + 1);
+  async snapshot(table: string, { force = false }: { readonly force?: boolean } = {}): Promise<SnapshotProgress> {
+    const id = String(Number(this.#requests.get(table)?.id ?? 0) + 1);
     const progress = (): SnapshotProgress =>
       (this.#positions.get(sourcePartitionKey({ snapshot: table }))?.offset ?? {}) as unknown as SnapshotProgress;
-    this.#requests.set(table, id);
+    this.#requests.set(table, { id, force });
     await this.readUntil(() => progress().id === id && ['done', 'refused'].includes(progress().state));
     return progress();
   }

@@ -1,0 +1,67 @@
+/** Follows the catalog of MySQL or MariaDB. The log has each migration, so only the tables that its statements name are looked at. */
+import type { Finding } from '@ottla/connect';
+import type { TableName } from '../database.ts';
+import type { Catalog, Review, Watched } from '../source/change-log.ts';
+import type { Filter } from '../source/filter.ts';
+import type { MySql } from './database.ts';
+import { checkServer } from './server-check.ts';
+import { Shapes } from './shapes.ts';
+import type { Meaning } from './statements.ts';
+
+export class MySqlCatalog implements Catalog {
+  /** For `check`. A source that follows the log replaces it with a second connection. */
+  database: MySql;
+  readonly shapes: Shapes;
+  readonly #main: MySql;
+  readonly #filter: Filter;
+  readonly #follows: boolean;
+  /** In lower case, the names under which rows have appeared without events since the last `joinedTables`. */
+  readonly #newNames = new Set<string>();
+  /** The user may see further tables. */
+  #hasNewRights = false;
+  #statements = 0;
+  /** `#statements` at the start of the last complete check. */
+  #checked = -1;
+
+  constructor(database: MySql, filter: Filter, follows: boolean) {
+    this.database = database;
+    this.shapes = new Shapes(database);
+    this.#main = database;
+    this.#filter = filter;
+    this.#follows = follows;
+  }
+
+  get isReviewDue(): boolean {
+    return this.shapes.isDue;
+  }
+
+  sawStatement({ renamed = [], changed = [], bringsRows = false, grants = false, isUnlogged = false }: Meaning): void {
+    this.#statements++;
+    this.#hasNewRights ||= grants;
+    for (const { name } of bringsRows ? changed : renamed) this.#newNames.add(name.toLowerCase());
+    for (const table of isUnlogged ? [] : changed) this.shapes.touch(table);
+  }
+
+  async check(): Promise<Finding[] | undefined> {
+    const statements = this.#statements;
+    if (statements === this.#checked) return undefined;
+    const findings = await checkServer(this.database, this.#filter, this.#follows);
+    this.#checked = statements;
+    return findings;
+  }
+
+  async review({ tables, shapeOf }: Watched): Promise<Review[] | undefined> {
+    const reviews = await this.shapes.review(tables, shapeOf);
+    return reviews.length === 0 ? undefined : reviews;
+  }
+
+  async joinedTables(): Promise<TableName[]> {
+    if (this.#newNames.size === 0 && !this.#hasNewRights) return [];
+    const joined = (await this.#main.tables(false)).filter(
+      (table) => (this.#hasNewRights || this.#newNames.has(table.name.toLowerCase())) && this.#filter.hasTable(table),
+    );
+    this.#newNames.clear();
+    this.#hasNewRights = false;
+    return joined;
+  }
+}

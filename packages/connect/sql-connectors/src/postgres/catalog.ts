@@ -1,0 +1,126 @@
+/** Follows PostgreSQL's catalog: extends the publication, finds the tables that join, and compares the shapes of the others. */
+import type { JsonObject } from '@ottla/connect';
+import { type CatalogTable, nameKeyOf, type TableName } from '../database.ts';
+import { catalogLockMsMax } from '../limits.ts';
+import type { Catalog, Review, Scope, Watched } from '../source/change-log.ts';
+import type { Filter } from '../source/filter.ts';
+import type { Refusal } from '../source/refusals.ts';
+import type { Postgres } from './database.ts';
+import { checkServer, hasAllTables, type Names, republish } from './publication.ts';
+import { scopesOf } from './publication-scope.ts';
+import { namesOf, type Shape } from './shape-changes.ts';
+import { hasSchemaPublications, reviewShapes } from './shapes.ts';
+
+export interface CatalogOptions extends Names {
+  readonly filter: Filter;
+  /** Without it, no slot is left on the server. */
+  readonly follows: boolean;
+  readonly open: () => Promise<Postgres>;
+}
+
+const lastingTables = "pg_class where relkind in ('r', 'p') and relpersistence <> 't'";
+/** A migration adds, removes or replaces a row in one of these. Temporary tables and `VACUUM` do not. */
+const watchedRows = [
+  lastingTables,
+  `pg_attribute where attnum > 0 and attrelid in (select oid from ${lastingTables})`,
+  `pg_index where indrelid in (select oid from ${lastingTables})`,
+  ...'enum inherits namespace policy auth_members publication publication_rel'.split(' ').map((name) => `pg_${name}`),
+];
+
+export class PostgresCatalog implements Catalog {
+  /** The connection of the log until `follow`, and then one of its own. */
+  database: Postgres;
+  /** By `nameKeyOf`. */
+  scopes: ReadonlyMap<string, Scope> = new Map();
+  readonly #options: CatalogOptions;
+  /** For a publication of all tables: the ids of those that were not captured from their creation on. */
+  #olderIds: Set<number> | undefined;
+  /** By id: the captured tables of the last review. */
+  #tables = new Map<number, TableName>();
+  readonly #joined: TableName[] = [];
+  /** Counts the tables in the log that the last review did not have. They may be gone again, which leaves the catalog as it was. */
+  #strangers = 0;
+  /** The state of the catalog before the last complete review. */
+  #version = '';
+
+  constructor(database: Postgres, options: CatalogOptions) {
+    this.database = database;
+    this.#options = options;
+  }
+
+  async check(): Promise<Refusal[]> {
+    return this.#options.follows ? checkServer(this.database, this.#options, this.#options.filter) : [];
+  }
+
+  /** Call it after the slot is created, which waits for transactions that may have created and filled tables. */
+  async follow(): Promise<void> {
+    this.database = await this.#options.open();
+    // Without row_security, a query that a policy would filter fails.
+    await this.database.query(
+      `set statement_timeout = 0; set jit = off; set row_security = off; set lock_timeout = ${catalogLockMsMax}`,
+    );
+    if (!(await hasAllTables(this.database, this.#options.publication))) return;
+    this.#olderIds = new Set((await this.database.query(`select oid from ${lastingTables}`)).map(([id]) => Number(id)));
+  }
+
+  async readScopes(): Promise<void> {
+    this.scopes = (await scopesOf(this.database, this.#options.publication, this.#options.filter)).scopes;
+  }
+
+  async review(watched: Watched): Promise<Review[] | undefined> {
+    const { database } = this;
+    const { publication: name, filter } = this.#options;
+    const version = await this.#readVersion();
+    if (version === this.#version) return undefined;
+    const { tables, isComplete } = await republish(database, this.#options, filter);
+    if (this.#olderIds !== undefined && !(await hasAllTables(database, name))) this.#olderIds = undefined;
+    await this.readScopes();
+    const reviews = await reviewShapes(database, { name, tables, scopes: this.scopes }, watched);
+    for (const { table, shape } of reviews) if (!(String(table.id) in shape.files)) this.#olderIds?.add(shape.id);
+    this.#version = isComplete ? version : '';
+    this.#tables = new Map(tables.map((table) => [table.id ?? 0, table]));
+    for (const table of tables) if (this.#isOlder(table)) this.#joined.push(table);
+    const present = new Set(tables.map(nameKeyOf));
+    const reason = 'was dropped or renamed, or has left the publication';
+    const gone = watched.tables.filter((table) => !present.has(nameKeyOf(table)));
+    return [...gone.map((table) => ({ table, shape: undefined, reason })), ...reviews];
+  }
+
+  joinedTables(): Promise<TableName[]> {
+    return Promise.resolve(this.#joined.splice(0));
+  }
+
+  unknownColumns(names: readonly string[], shape: JsonObject | undefined): string[] {
+    const known = shape === undefined ? [] : [...namesOf(shape as Shape), ...(shape as Shape).dropped];
+    return names.filter((name) => !known.includes(name));
+  }
+
+  /**
+   * Notes that the log has a change of this table. `current` is the captured table that has its name now. Returns the table as the last
+   * review knew it, if that was under another name, whose topic then lacks the change.
+   */
+  sawTable(logged: TableName & { readonly id: number }, current: CatalogTable | undefined): TableName | undefined {
+    const { schema, name, id } = logged;
+    const reviewed = this.#tables.get(id);
+    const isRenamed = reviewed !== undefined && nameKeyOf(reviewed) !== nameKeyOf(logged);
+    // A partitioned table gains and loses rows with its partitions, so the log is never trusted to have them all.
+    if (isRenamed || current?.id !== id || !current.from.startsWith('only ')) this.#olderIds?.add(id);
+    if (current?.id === id && this.#isOlder(logged)) this.#joined.push({ schema, name, id });
+    if (isRenamed || (reviewed === undefined && this.#options.filter.hasTable(logged))) this.#strangers++;
+    return isRenamed ? reviewed : undefined;
+  }
+
+  #isOlder({ id = 0 }: TableName): boolean {
+    return this.#olderIds?.has(id) ?? true;
+  }
+
+  /** Much cheaper than a review. */
+  async #readVersion(): Promise<string> {
+    const strangers = this.#strangers;
+    const sums = [...watchedRows, ...(hasSchemaPublications(this.database) ? ['pg_publication_namespace'] : [])].map(
+      (rows) => `(select sum(hashtext(xmin::text)) from ${rows})`,
+    );
+    const query = `select ${sums.join()}, rolsuper, rolbypassrls from pg_roles where rolname = current_user`;
+    return JSON.stringify([strangers, await this.database.query(query)]);
+  }
+}

@@ -1,0 +1,31 @@
+/** The rules of copying a table again: whether a source does so by itself, how often and how fast, and how much a copy may delete. */
+import type { SourceContext, SourcePosition } from '@ottla/connect';
+import { copyRestFactor, unaskedDeletesMax } from '../limits.ts';
+import type { ChangeConfig } from '../settings.ts';
+
+export function takesSnapshots(mode: ChangeConfig['snapshot.mode']): boolean {
+  return ['initial', 'initial_only', 'always', 'when_needed', 'exported'].includes(mode);
+}
+
+/** A connector stores it at its first start. One that has other positions and lacks it began with a version without `snapshot.auto`. */
+export const healsByDefault: SourcePosition = { partition: { default: 'snapshot.auto' }, offset: { value: true } };
+
+/** The rows of an outbox are events, which a second copy would publish again. */
+export function heals(
+  config: Pick<ChangeConfig, 'snapshot.auto' | 'snapshot.mode'>,
+  { positions, isOutbox = false }: Pick<SourceContext, 'positions' | 'isOutbox'>,
+): boolean {
+  const isNew = positions.length === 0 || positions.some(({ partition }) => partition['default'] === 'snapshot.auto');
+  return config['snapshot.auto'] ?? (isNew && !isOutbox && takesSnapshots(config['snapshot.mode']));
+}
+
+/** The rows that a table must have, so that a copy may delete this many keys without asking. With 25 percent, 100 keys need 300 rows. */
+export function rowsNeededToDelete(keys: number, percentMax: number): number {
+  if (keys === 0 || (keys <= unaskedDeletesMax && percentMax > 0)) return 0;
+  return Math.ceil((keys * (100 - percentMax)) / percentMax);
+}
+
+/** The pause before the next automatic copy of a table. It grows with the table, so that frequent migrations cause no constant load. */
+export function restMsAfter(copyMs: number, intervalMs: number): number {
+  return intervalMs === 0 ? 0 : Math.max(intervalMs, copyRestFactor * copyMs);
+}

@@ -1,0 +1,34 @@
+/** The keys that a topic has from before its table got another key, or another type in it. */
+import { type ConnectRecord, getField, type Schema, type Struct } from '@ottla/connect';
+import type { Column } from '../database.ts';
+import { isStruct } from '../values/structs.ts';
+
+/** The key that the row of an old record has now. Undefined if the record lacks a column of it, as it does for a new column. */
+export function presentKeyOf(
+  { key, value }: Pick<ConnectRecord, 'key' | 'value'>,
+  columns: readonly Pick<Column, 'name' | 'type'>[],
+): Struct | undefined {
+  const row = isStruct(value) && isStruct(value['source']) ? (value['after'] ?? value['before']) : value;
+  const known = { ...(isStruct(row) && row), ...(isStruct(key) && key) };
+  const entries = columns.map(({ name, type }) => {
+    const part = getField(known, name);
+    const isNumber = typeof part === 'number' || typeof part === 'bigint';
+    return [name, isNumber && type?.schema.type === 'string' ? String(part) : part] as const;
+  });
+  return entries.length === 0 || entries.some(([, part]) => part === null) ? undefined : Object.fromEntries(entries);
+}
+
+/** A key from before a timestamp in it was widened counts milliseconds. It is the same key, in another unit. */
+export function inPresentUnits(
+  key: Struct,
+  schema: Schema | undefined,
+  columns: readonly Pick<Column, 'name' | 'type'>[],
+): Struct {
+  let result = key;
+  for (const field of schema?.type === 'struct' ? schema.fields : []) {
+    if (field.schema.name !== 'io.debezium.time.Timestamp') continue;
+    if (columns.find(({ name }) => name === field.name)?.type?.schema.name === 'io.debezium.time.MicroTimestamp')
+      result = { ...result, [field.name]: BigInt(key[field.name] as number | bigint) * 1_000n };
+  }
+  return result;
+}
