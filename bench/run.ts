@@ -11,6 +11,7 @@ import { balancerScenario } from './scenarios/balancer.ts';
 import { commitsScenario } from './scenarios/commits.ts';
 import { compactionScenario } from './scenarios/compaction.ts';
 import { connectScenario } from './scenarios/connect.ts';
+import { connectTablesScenario } from './scenarios/connect-tables.ts';
 import { consoleScenario } from './scenarios/console.ts';
 import { consumeScenario } from './scenarios/consume.ts';
 import { failoverScenario } from './scenarios/failover.ts';
@@ -62,6 +63,7 @@ const scenarios: readonly Scenario[] = [
   streamsScenario,
   streamKeysScenario,
   connectScenario,
+  connectTablesScenario,
   consoleScenario,
   queuesScenario,
   tiersScenario,
@@ -74,6 +76,7 @@ const byNameOnly: readonly Scenario[] = [
   sizingScenario,
   streamsScenario,
   connectScenario,
+  connectTablesScenario,
   queuesScenario,
   tiersScenario,
 ];
