@@ -41,7 +41,7 @@ const needs = {
   tools: { debian: ['curl', 'xz-utils'] },
   kcat: { debian: ['kcat'] },
   faults: { debian: ['iptables', 'strace', 'faketime', 'gcc', 'libc6-dev'] },
-  databases: { debian: ['postgresql', 'mariadb-server'] },
+  databases: { debian: ['postgresql', 'mariadb-server', 'pgbouncer'] },
   browser: { debian: ['chromium', 'fonts-dejavu-core'] },
   testssl: { debian: ['testssl.sh'] },
   java: { debian: java },

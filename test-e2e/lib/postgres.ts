@@ -15,7 +15,8 @@ const debianFolder = '/usr/lib/postgresql';
 const newVersion = '18.6';
 const startMsMax = 120_000;
 /** PostgreSQL refuses to run as root. */
-const account = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
+export const account: { uid: number; gid: number } | undefined =
+  process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 
 /** The folder with the programs of the server. Another version is chosen by putting its folder first in `PATH`. */
 export function findPostgres(): Found<string> {

@@ -16,6 +16,7 @@ const variables: Readonly<Record<string, readonly [form: RegExp, meaning: string
   OLD_IMAGE: undefined,
   PYTHON: undefined,
   KAFKA_PORT: undefined,
+  MIGRATIONS: undefined,
 };
 
 /** A sentence for each variable that is unknown or has an invalid value. */

@@ -11,6 +11,7 @@ import { program, startNodeProcess } from '../lib/node-process.ts';
 import { findNewPostgres, type Postgres } from '../lib/postgres.ts';
 import { runToEnd, waitUntil } from '../lib/processes.ts';
 import { sized } from '../lib/settings.ts';
+import { whileRunning } from './running.ts';
 import { type Config, Server } from './servers.ts';
 import { type Cases, Trial } from './trial.ts';
 
@@ -22,24 +23,9 @@ function sourceOf({ server, from }: Trial, more: Config = {}): Config {
     'connector.class': server.sourceName,
     ...server.source(from),
     'topic.creation.default.partitions': '3',
+    'snapshot.auto': 'false',
     ...more,
   };
-}
-
-/** Runs the connectors during the work. */
-async function whileRunning(
-  configs: readonly Config[],
-  bootstrapServers: string,
-  work: () => Promise<void>,
-): Promise<void> {
-  const stopping = new AbortController();
-  const running = runConnectors(configs, {
-    client: { bootstrapServers },
-    signal: stopping.signal,
-    logger: createConnectLogger({ level: 'warn' }),
-  });
-  await Promise.race([running, work()]).finally(() => stopping.abort());
-  await running;
 }
 
 async function differencesOf(config: Config, bootstrapServers: string, waitMs = 60_000): Promise<string[]> {

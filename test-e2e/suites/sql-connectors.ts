@@ -6,9 +6,11 @@ import { commonCases } from '../sql/common-cases.ts';
 import { contractCases } from '../sql/contract-cases.ts';
 import { faultCases, mysqlFaultCases, postgresFaultCases } from '../sql/fault-cases.ts';
 import { guideCases } from '../sql/guide-cases.ts';
+import { healingCases, postgresHealingCases } from '../sql/healing-cases.ts';
 import { generatedCase } from '../sql/histories/comparison.ts';
 import { lossCases } from '../sql/loss-cases.ts';
 import { repairCases } from '../sql/repair-cases.ts';
+import { replayCases } from '../sql/replay-cases.ts';
 import { chosenSystems, type Server, withServer } from '../sql/servers.ts';
 import { mysqlCases, postgresCases } from '../sql/system-cases.ts';
 import { Trial } from '../sql/trial.ts';
@@ -24,9 +26,11 @@ async function runCases(server: Server): Promise<string[]> {
     ...lossCases,
     ...faultCases,
     ...adviceCases,
+    ...healingCases,
+    ...(server.isPostgres && postgresHealingCases),
     ...repairCases,
     ...(server.isPostgres
-      ? { ...postgresCases, ...postgresFaultCases, ...postgresAdviceCases, ...guideCases }
+      ? { ...postgresCases, ...postgresFaultCases, ...postgresAdviceCases, ...guideCases, ...replayCases }
       : { ...mysqlCases, ...mysqlFaultCases, ...mysqlAdviceCases }),
   }).map(([name, body]) => ({
     name,
@@ -36,8 +40,9 @@ async function runCases(server: Server): Promise<string[]> {
     },
   }));
   const problems: string[] = [];
-  for (const { name, run } of [...contractCases(server), ...own, generatedCase(server)]) {
-    if (!isChosen(name)) continue;
+  const byNameOnly = generatedCase(server, true);
+  for (const { name, run } of [...contractCases(server), ...own, generatedCase(server, false), byNameOnly]) {
+    if (!isChosen(name, name !== byNameOnly.name)) continue;
     const startMs = performance.now();
     const problem = await run().then(
       () => '',

@@ -1,5 +1,6 @@
 /** From a seed: tables, and the transactions and migrations of an application. The sink's tables get the same columns and no constraints. */
 import type { Server } from '../servers.ts';
+import { swapOf } from './swaps.ts';
 import { keyTypes, postgresDefinitions, type Type, typesOf, widerTypesOf } from './types.ts';
 
 interface Column extends Type {
@@ -17,6 +18,10 @@ export interface Table {
 interface Migration {
   /** The server may refuse it. */
   readonly text: string;
+  /** Statements before it, each of which the server may refuse. */
+  readonly steps?: readonly string[];
+  /** The name under which it is counted. */
+  readonly kind?: string;
   readonly changesType?: boolean;
   /** What follows for the sink's table if the server has taken it. */
   done(): string;
@@ -53,7 +58,7 @@ export class History {
   schema(): string {
     const parents =
       'create table FROM.parents (id int primary key); insert into FROM.parents values (0), (1), (2), (3), (4), (5)';
-    const tables = Array.from({ length: 1 + this.below(3) }, () => this.#create());
+    const tables = Array.from({ length: 1 + this.below(3) }, () => this.createTable());
     return [...(this.#server.isPostgres ? [postgresDefinitions] : []), parents, ...tables].join(';\n');
   }
 
@@ -72,8 +77,12 @@ export class History {
     ])();
   }
 
-  migration(): Migration {
-    const table = this.pick(this.tables);
+  /** Statements that give each table new rows, and each row a new version. */
+  sweepingWrites(): string[] {
+    return this.tables.flatMap((table) => [0, 3].map((choice) => this.#write(false, table, choice)));
+  }
+
+  migration(table: Table = this.pick(this.tables)): Migration {
     const { isPostgres, system } = this.#server;
     const [from, to] = [`FROM.${this.#quote(table)}`, `TO.${this.#quote(table)}`];
     const alter = `${system === 'mariadb' ? 'set system_versioning_alter_history = keep; ' : ''}alter table ${from}`;
@@ -107,7 +116,44 @@ export class History {
       () => only(`truncate table ${from}`),
       () => only(`create index ${this.#quote(column)} on ${from} ((${this.#quote(this.pick(table.key))} is null))`),
       () => only(isPostgres ? `vacuum full ${from}` : `optimize table ${from}`),
+      () => this.#swap(table),
+      () => (isPostgres ? this.#unloggedLoad(table) : this.#swap(table)),
+      () => this.#underAnotherName(table),
     ])();
+  }
+
+  #swap(table: Table): Migration {
+    // LIKE does not copy the dimensions of an array, without which the source refuses its values.
+    if (!['plain', 'myisam'].includes(table.kind) || table.columns.some(({ sql }) => sql.endsWith('[][]')))
+      return this.#underAnotherName(table);
+    const tool = this.pick(['gh-ost', 'pt-osc'] as const);
+    const column = { name: this.#name(), sql: 'int', values: ['1', '2'] };
+    const [begin, text] = swapOf(this.#server, tool, {
+      name: table.name,
+      key: table.key.map((one) => this.#quote(one)),
+      columns: [...table.key, ...table.columns].map((one) => this.#quote(one)),
+      alteration: `add ${this.#quote(column)} int default 7`,
+    });
+    const done = (): string => {
+      table.columns.push(column);
+      return `alter table TO.${this.#quote(table)} add ${this.#definition(column)}`;
+    };
+    return { kind: this.#server.isPostgres ? 'swaps' : tool, steps: [begin, this.#write(false, table)], text, done };
+  }
+
+  /** The server refuses the first step for a table that a publication lists by name. */
+  #unloggedLoad(table: Table): Migration {
+    const alter = `alter table FROM.${this.#quote(table)} set`;
+    const steps = [`${alter} unlogged`, this.#write(false, table), this.#write(false, table)];
+    return { kind: 'unlogged loads', steps, text: `${alter} logged`, done: () => 'select 1' };
+  }
+
+  #underAnotherName(table: Table): Migration {
+    const other = { ...table, name: this.#name() };
+    const rename = (from: Table, to: Table): string =>
+      `alter table FROM.${this.#quote(from)} rename to ${this.#server.isPostgres ? '' : 'FROM.'}${this.#quote(to)}`;
+    const steps = [rename(table, other), this.#write(false, other)];
+    return { kind: 'renamed and back', steps, text: rename(other, table), done: () => 'select 1' };
   }
 
   /** The column becomes a wider number or text. PostgreSQL may also give it other values on the way. */
@@ -147,7 +193,8 @@ export class History {
     ]);
   }
 
-  #create(): string {
+  /** The statements must succeed. */
+  createTable(): string {
     const { isPostgres, system } = this.#server;
     const kind = this.pick(kinds[system]);
     const id: Column = { name: 'id', sql: 'int', values: ['0', '1', '2', '3', '4', '5'] };
@@ -186,8 +233,8 @@ export class History {
     return `create table FROM.${name} (${definitions}, ${constraint}) ${rest ?? ''}; create table TO.${name} (${definitions}, ${kind === 'keyless' ? constraint : `primary key (${list})`})`;
   }
 
-  #write(cascades: boolean): string {
-    const table = this.pick(this.tables);
+  /** `choice` is an index into the list of statements at the end. */
+  #write(cascades: boolean, table: Table = this.pick(this.tables), choice: number = this.below(8)): string {
     const [name, all] = [`FROM.${this.#quote(table)}`, [...table.key, ...table.columns]];
     const [part, other] = [this.pick(table.key), this.pick(table.columns)];
     const valueOf = (column: Column): string =>
@@ -199,7 +246,7 @@ export class History {
       this.#server.isPostgres ? `insert ${rows()} on conflict do nothing` : `replace ${rows()}`;
     // Most tables without a key are logs, whose rows never change.
     if (table.kind === 'keyless' && this.below(8) > 0) return insert();
-    return this.pick([
+    const statements = [
       ...[insert, insert, insert],
       () => `update ${name} set ${equals(other)}`,
       () => `update ${name} set ${equals(other)} where ${equals(part)}`,
@@ -209,7 +256,8 @@ export class History {
         !cascades
           ? insert()
           : `delete from FROM.parents where id = ${this.below(6)}; insert into FROM.parents select n from ${this.#server.numbers(0, 5)} where n not in (select id from FROM.parents)`,
-    ])();
+    ];
+    return (statements[choice] ?? insert)();
   }
 
   #column(): Column {
