@@ -51,7 +51,7 @@ export async function mustBeEqual(original: string, dataDir: string, mebibytes: 
       'latest',
     );
     equal(
-      ends.reduce((sum, { offset }) => sum + Number(offset), 0),
+      ends.reduce((sum, { offset }) => sum + offset, 0),
       mebibytes * recordsPerMebibyte,
     );
   } finally {

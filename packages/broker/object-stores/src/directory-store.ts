@@ -46,9 +46,10 @@ export class DirectoryStore implements ObjectStore {
       try {
         const { position, length } = range ?? { position: 0, length: (await file.stat()).size };
         const bytes = new Uint8Array(length);
-        for (let at = 0; ; moved()) {
+        for (let at = 0; ; ) {
           const { bytesRead } = await file.read(bytes, at, Math.min(pieceBytesMax, length - at), position + at);
           at += bytesRead;
+          moved();
           if (bytesRead === 0 || at === bytes.length) return bytes.subarray(0, at);
         }
       } finally {

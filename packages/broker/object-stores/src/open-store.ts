@@ -1,7 +1,14 @@
 /** Opens the object store that a URL names. */
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { type Crc32c, messageOf, type ObjectStore, ObjectStoreError, s3ClientFor, systemCodeOf } from '@ottla/base';
+import {
+  type Crc32c,
+  messageOf,
+  type ObjectStore,
+  ObjectStoreError,
+  s3ClientToInstall,
+  systemCodeOf,
+} from '@ottla/base';
 import { DirectoryStore } from './directory-store.ts';
 import type { S3Parameters } from './s3-store.ts';
 
@@ -39,8 +46,7 @@ export async function openObjectStore(options: StoreOptions): Promise<ObjectStor
     throw invalid('set both remote.storage.access.key.id and remote.storage.secret.access.key, or none of them');
   const { S3Store } = await import('./s3-store.ts').catch((error: unknown) => {
     if (!systemCodeOf(error).endsWith('MODULE_NOT_FOUND')) throw error;
-    const sdk = s3ClientFor(process.versions.node);
-    throw invalid(`an s3:// URL needs one more package; run "npm install ${sdk}" (${messageOf(error)})`);
+    throw invalid(`an s3:// URL needs one more package (${messageOf(error)}); run npm install ${s3ClientToInstall}`);
   });
   const folders = url.pathname.split('/').filter((folder) => folder !== '');
   const prefix = folders.map((folder) => `${folder}/`).join('');

@@ -25,7 +25,7 @@ export function nameOf(cause: unknown): string {
   return isError(cause) ? cause.name : '';
 }
 
-/** Whether the server may have refused a header that it does not know. R2 answers 501; others answer 400, or leave it out of the signature. */
+/** Whether the server may have refused a header that it does not know. Cloudflare answers 501; others answer 400, or leave it out of the signature. */
 export function mayRefuseHeader(cause: unknown): boolean {
   const name = nameOf(cause);
   const status = statusOf(cause);

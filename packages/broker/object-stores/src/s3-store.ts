@@ -132,7 +132,7 @@ export class S3Store implements ObjectStore {
     return this.#request('list', folder, { signal, progressed }, async ({ Bucket, Key: Prefix }, moved) => {
       const request = { Bucket, Prefix, StartAfter: after && prefix + after, MaxKeys: listedKeysMax };
       // A page may be empty although keys follow.
-      for (let ContinuationToken: string | undefined; ; moved()) {
+      for (let ContinuationToken: string | undefined; ; ) {
         const page = await this.#client.send(
           new ListObjectsV2Command({ ...request, ContinuationToken }),
           endedBy(signal),
@@ -142,6 +142,7 @@ export class S3Store implements ObjectStore {
         );
         ContinuationToken = page.NextContinuationToken;
         if (keys.length > 0 || ContinuationToken === undefined) return keys;
+        moved();
       }
     });
   }

@@ -124,7 +124,7 @@ test('a waiting request shares the progress of the one before it', async () => {
   const events: string[] = [];
 
   await Promise.all([
-    queue.run({}, (moved) => Promise.resolve(moved())),
+    queue.run({}, (moved) => Promise.resolve().then(moved)),
     queue.run({ progressed: () => events.push('progress') }, () => Promise.resolve(events.push('begun'))),
   ]);
 

@@ -1,6 +1,6 @@
 /** The declaration of the S3 sink. */
 
-import { messageOf, s3ClientFor } from '@ottla/base';
+import { messageOf, s3ClientToInstall } from '@ottla/base';
 import { defineSink, type Finding, loadDriver, type PluginContext, type SinkConnector } from '@ottla/connect';
 import type { Bucket } from './bucket.ts';
 import { type Config, problemsOf, settings, shortName } from './settings.ts';
@@ -70,7 +70,7 @@ function unusedCompression(config: Config): Finding[] {
 }
 
 async function openBucket(config: Config, context: PluginContext) {
-  const loaded = await loadDriver(s3ClientFor(process.versions.node), () => import('./bucket.ts'));
+  const loaded = await loadDriver(s3ClientToInstall, () => import('./bucket.ts'));
   return new loaded.Bucket(config, context.signal);
 }
 

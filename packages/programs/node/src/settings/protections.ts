@@ -12,12 +12,12 @@ import { requiresLogin } from './security.ts';
 /** Points and `node.json` store the keys. */
 const titles = {
   tls: 'TLS',
-  tlsOnly: 'no listener without TLS',
+  tlsOnly: 'TLS on all listeners',
   login: 'logins',
-  loginOnly: 'no listener without a login',
+  loginOnly: 'logins on all listeners',
   httpLogin: 'a login for HTTP',
   acls: 'enforced ACLs',
-  denyByDefault: 'no access to resources without an ACL',
+  denyByDefault: 'denial of resources without an ACL',
 } as const;
 
 type Protection = keyof typeof titles;
