@@ -18,6 +18,7 @@ import { ReadAheadBudget } from './caches/read-ahead.ts';
 import { ReadBuffers } from './caches/read-buffers.ts';
 import { TailBudget } from './caches/tail-cache.ts';
 import { TrustedBytes } from './caches/trusted-bytes.ts';
+import { BorrowedBuffers } from './commit/borrowed-buffers.ts';
 import { CommitLoop } from './commit/commit-loop.ts';
 import { fileNameOf } from './damage/damage-file.ts';
 import { lastReadableBatch } from './damage/last-committed.ts';
@@ -33,6 +34,7 @@ import { Journal } from './journal/journal.ts';
 import { withJournal } from './journal/journaled-files.ts';
 import { replayJournal } from './journal/replay.ts';
 import {
+  BORROWED_SHARE,
   CLEAN_STOP_LINE_BYTES_MAX,
   CLOSE_PARALLEL_MAX,
   COMPACTION_KEYS_MAX,
@@ -108,6 +110,7 @@ class DiskLogManager implements LogManager {
     this.#shared = {
       ports,
       writeFiles: new WriteFiles(ports, options.writeFilesMax ?? shareOf(files, WRITE_FILES_SHARE, WRITE_FILES_MAX)),
+      borrowed: new BorrowedBuffers(BORROWED_SHARE * (journal?.heldBytesMax ?? tailBytesMax)),
       commitLoop: new CommitLoop(ports, this.#journal),
       filePool: new FilePool(files, options.openFilesMax ?? shareOf(files, OPEN_FILES_SHARE, OPEN_FILES_MAX)),
       indexCache: new IndexCache(options.indexCacheBytesMax ?? INDEX_CACHE_BYTES_MAX),

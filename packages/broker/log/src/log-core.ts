@@ -9,6 +9,7 @@ import type { ReadBuffers } from './caches/read-buffers.ts';
 import type { TailBudget } from './caches/tail-cache.ts';
 import { TailCache } from './caches/tail-cache.ts';
 import type { TrustedBytes } from './caches/trusted-bytes.ts';
+import type { BorrowedBuffers } from './commit/borrowed-buffers.ts';
 import type { CommitLoop } from './commit/commit-loop.ts';
 import type { DeletionRule } from './deletion/decide-starts.ts';
 import type { LogOwner } from './deletion/facts.ts';
@@ -36,6 +37,7 @@ export interface LogShared {
   readonly ports: LogPorts;
   readonly filePool: FilePool;
   readonly writeFiles: WriteFiles;
+  readonly borrowed: BorrowedBuffers;
   readonly commitLoop: CommitLoop;
   readonly indexCache: IndexCache;
   readonly tailBudget: TailBudget;

@@ -1,10 +1,10 @@
-import type { Metrics, PartitionIndex, Randomness, TopicId } from '@ottla/base';
+import type { Metrics, PartitionIndex, TopicId } from '@ottla/base';
 import type { ScrubOptions } from './damage/scrubber.ts';
 import type { DeletionRule } from './deletion/decide-starts.ts';
 import type { LogOwner } from './deletion/facts.ts';
 import type { CopyVerdict, OldFiles } from './outcomes/log-damage.ts';
 import type { PartitionLog } from './partition-log.ts';
-import type { LogPorts, LogSettings } from './settings.ts';
+import type { JournalOptions, LogPorts, LogSettings } from './settings.ts';
 import type { PendingWrites } from './state/pending-total.ts';
 
 /** The options for opening a manager. */
@@ -52,19 +52,6 @@ export interface LogManagerOptions {
   readonly deletionRule?: DeletionRule | undefined;
   /** Without it, damage is found only by reads. */
   readonly scrub?: ScrubOptions;
-}
-
-/** The journal, in which small groups of all logs share one sync. */
-export interface JournalOptions {
-  /** The size to which both files together may grow. */
-  readonly bytes: number;
-  /** The memory for bytes that are in the journal, but not yet in their segments. At the limit, appends wait. */
-  readonly heldBytesMax: number;
-  readonly randomness: Randomness;
-  /** Whether the files may be created, because every version that can open the directory knows them. */
-  readonly isAllowed: () => boolean;
-  /** Another directory for the files, as an absolute path. Files that are created before it is allowed lie beside the logs. */
-  readonly ownDirectory?: { readonly path: string; readonly isAllowed: () => boolean } | undefined;
 }
 
 /** All partition logs of one data directory. Paths contain only ids, never names. */

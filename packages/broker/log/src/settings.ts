@@ -6,6 +6,7 @@ import type {
   Crc32c,
   FileSystem,
   Logger,
+  Randomness,
   Timers,
   WorkerPool,
 } from '@ottla/base';
@@ -105,6 +106,19 @@ export const defaultLogSettings: LogSettings = Object.freeze({
   maxCompactionLagMs: Number.MAX_SAFE_INTEGER,
   deleteRetentionMs: 86_400_000,
 });
+
+/** The journal, in which small groups of all logs share one sync. */
+export interface JournalOptions {
+  /** The size to which both files together may grow. */
+  readonly bytes: number;
+  /** The memory for bytes that are in the journal, but not yet in their segments. At the limit, appends wait. */
+  readonly heldBytesMax: number;
+  readonly randomness: Randomness;
+  /** Whether the files may be created, because every version that can open the directory knows them. */
+  readonly isAllowed: () => boolean;
+  /** Another directory for the files, as an absolute path. Files that are created before it is allowed lie beside the logs. */
+  readonly ownDirectory?: { readonly path: string; readonly isAllowed: () => boolean } | undefined;
+}
 
 /** The ports that a log works through. */
 export interface LogPorts {

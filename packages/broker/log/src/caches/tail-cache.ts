@@ -144,7 +144,7 @@ export class TailCache {
    */
   add(appended: AppendedBytes, committedEnd: number): void {
     const { bytes, bufferRef, startOffset, endOffset } = appended;
-    if (this.#isUnread()) {
+    if (this.isUnread) {
       if (this.#bytes > 0) this.clear();
       bufferRef?.release();
       return;
@@ -208,7 +208,8 @@ export class TailCache {
     return taken;
   }
 
-  #isUnread(): boolean {
+  /** Whether `add` keeps nothing. */
+  get isUnread(): boolean {
     return (
       this.#bytesSinceRead >= TAIL_UNREAD_BYTES && this.#budget.upkeeps - this.#readAtUpkeep >= TAIL_UNREAD_UPKEEPS
     );

@@ -36,20 +36,21 @@ export class HeldBytes {
     for (const bufferRef of group.bufferRefs) this.#bufferRefs.push(bufferRef);
     assert(this.#chunks.length === this.#bufferRefs.length, 'each held chunk has a reference');
     this.end = position + group.bytes;
-    this.#charge(memoryOf(group.bufferRefs));
+    // A borrowed buffer states no memory.
+    this.#charge(Math.max(group.bytes, memoryOf(group.bufferRefs)) + group.chunks.length * HELD_CHUNK_OVERHEAD_BYTES);
   }
 
   /** Writes what is held now, and releases it. One call at a time. After an error everything is still held. */
   async writeTo(file: FileHandle): Promise<void> {
     if (this.isEmpty) return;
-    const { end } = this;
+    const { end, memoryBytes } = this;
     const chunks = this.#chunks.slice();
     await file.write(chunks, this.#start);
-    this.#release(chunks.length, end);
+    this.#release(chunks.length, end, memoryBytes);
   }
 
   drop(): void {
-    this.#release(this.#chunks.length, this.end);
+    this.#release(this.#chunks.length, this.end, this.memoryBytes);
   }
 
   /** Reads like `file.read`, as if the held bytes were in the file. */
@@ -73,11 +74,11 @@ export class HeldBytes {
   }
 
   /** Releases the first chunks, which end at this position. */
-  #release(count: number, end: number): void {
+  #release(count: number, end: number, memoryBytes: number): void {
     const bufferRefs = this.#bufferRefs.splice(0, count);
     this.#chunks.splice(0, count);
     this.#start = end;
-    this.#charge(-memoryOf(bufferRefs));
+    this.#charge(-memoryBytes);
     releaseAll(bufferRefs);
   }
 
@@ -89,6 +90,6 @@ export class HeldBytes {
 
 function memoryOf(bufferRefs: readonly BufferRef[]): number {
   let bytes = 0;
-  for (const { memoryBytes } of bufferRefs) bytes += memoryBytes + HELD_CHUNK_OVERHEAD_BYTES;
+  for (const { memoryBytes } of bufferRefs) bytes += memoryBytes;
   return bytes;
 }

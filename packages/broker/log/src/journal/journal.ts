@@ -21,8 +21,8 @@ import {
   HELD_WRITE_SHARE,
   JOURNAL_PARALLEL_MAX,
 } from '../limits.ts';
-import type { JournalOptions } from '../log-manager.ts';
 import type { LogMetrics } from '../log-metrics.ts';
+import type { JournalOptions } from '../settings.ts';
 import { type JournalEntry, RecordEncoder } from './format.ts';
 import type { Group } from './held-bytes.ts';
 import { JournalCore } from './journal-core.ts';

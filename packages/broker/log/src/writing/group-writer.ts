@@ -285,6 +285,7 @@ export class GroupWriter implements Committer, FileUser {
         commitLoop.writeEnded();
       }
     } catch (error) {
+      releaseAll(group.bufferRefs);
       // The failed write does not affect earlier writes.
       await this.#syncing;
       if (this.#inFlight === group) this.#hooks.writeFailed(error);

@@ -1,5 +1,5 @@
 /** The appends of one log that wait for the disk, divided into groups. */
-import { assert, type BufferRef } from '@ottla/base';
+import { assert, type BufferRef, releaseAll } from '@ottla/base';
 import type { AppendedBytes } from '../caches/tail-cache.ts';
 import { GROUP_BYTES_MAX, GROUP_CHUNKS_MAX } from '../limits.ts';
 import type { Segment } from '../segments/segment.ts';
@@ -61,6 +61,7 @@ export class WriteQueue {
   }
 
   clear(): void {
+    for (let group = this.#first; group !== undefined; group = group.next) releaseAll(group.bufferRefs);
     this.#first = undefined;
     this.#last = undefined;
     this.#bytes = 0;

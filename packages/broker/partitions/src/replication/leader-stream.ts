@@ -263,14 +263,10 @@ export class LeaderStream implements ReplicaLink {
     const { welcome, batches, progress, divergences, refusals } = response;
     if (welcome !== undefined) this.#welcomed(welcome.clusterId, welcome.nodeId);
     for (const item of progress) this.#subscribed.get(item.subscription)?.progressed(item);
-    // A log keeps the memory of a message only if no other partition shares it.
-    const ownRef = batches.every(({ subscription }) => subscription === batches[0]?.subscription)
-      ? bufferRef
-      : undefined;
     for (const item of batches) {
       const replica = this.#subscribed.get(item.subscription);
       if (replica === undefined) this.grant(bytesOf(item.batches));
-      else replica.take(item, ownRef);
+      else replica.take(item, bufferRef);
     }
     for (const { subscription, leaderEpoch, endOffset } of divergences)
       void this.#ended(subscription)?.diverged({ leaderEpoch: leaderEpoch as never, endOffset: endOffset as Offset });
