@@ -38,10 +38,16 @@ import { etcdScenario } from './versus/etcd/etcd-scenario.ts';
 import { besideOneNode, besideThreeNodes } from './versus/kafka-scenario.ts';
 import { queuesScenario } from './versus/queues.ts';
 import { sizingScenario } from './versus/sizing.ts';
+import { replicatedWritesScenario } from './write-path/beside-commit.ts';
+import { writeFloorScenario } from './write-path/beside-floor.ts';
+import { manyPartitionsScenario } from './write-path/beside-kafka.ts';
+import { singleSendsScenario } from './write-path/single-sends.ts';
 
 const scenarios: readonly Scenario[] = [
   limitsScenario,
   produceScenario,
+  writeFloorScenario,
+  singleSendsScenario,
   timestampsScenario,
   consumeScenario,
   latencyScenario,
@@ -71,6 +77,7 @@ const scenarios: readonly Scenario[] = [
 ];
 
 const byNameOnly: readonly Scenario[] = [
+  writeFloorScenario,
   failoverScenario,
   balancerScenario,
   sizingScenario,
@@ -112,9 +119,12 @@ function choose(options: BenchOptions): readonly Scenario[] {
 
 function offeredWith({ versus, versusCommit, nodes }: BenchOptions): readonly Scenario[] {
   if (nodes !== 1 && (nodes !== 3 || versus !== 'kafka')) throw new Error('--nodes is 3, and needs --vs kafka');
-  if (versus === undefined) return versusCommit === undefined ? scenarios : [commitScenario(versusCommit)];
+  if (versus === undefined)
+    return versusCommit === undefined
+      ? scenarios
+      : [commitScenario(versusCommit), replicatedWritesScenario(versusCommit)];
   if (versusCommit !== undefined) throw new Error('--vs and --vs-commit exclude each other: run one after the other');
-  if (versus === 'kafka') return nodes === 3 ? besideThreeNodes : besideOneNode;
+  if (versus === 'kafka') return nodes === 3 ? besideThreeNodes : [...besideOneNode, manyPartitionsScenario];
   if (versus === 'etcd') return [etcdScenario];
   throw new Error(`--vs must be kafka or etcd, not ${versus}; --vs-commit compares with a commit`);
 }

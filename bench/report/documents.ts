@@ -84,7 +84,7 @@ function commandOf(name: string, options: BenchOptions): string {
     ...(options.versus === undefined ? [] : [`--vs ${options.versus}`]),
     ...(options.nodes > 1 ? [`--nodes ${options.nodes}`] : []),
     ...(options.versusCommit === undefined ? [] : [`--vs-commit ${options.versusCommit}`]),
-    ...(options.versusCommit !== undefined || name === options.versus ? [] : [name]),
+    ...(name === options.versus ? [] : [name]),
     ...(options.quick ? ['--quick'] : []),
     ...(options.full ? ['--full'] : []),
     ...(options.inFlight === usual.inFlight ? [] : [`--in-flight ${options.inFlight}`]),

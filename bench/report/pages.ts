@@ -23,6 +23,7 @@ const mainSections: Readonly<Record<string, string>> = {
   kafka: 'One node: throughput and memory',
   'kafka-reads': 'One node: readers that cost almost nothing',
   'kafka-writes': 'One node: writers that cost almost nothing',
+  'kafka-many-partitions': 'One node: 100 partitions, runs of 5 s',
   'kafka-durability': 'One node: ordinary producers, with and without syncs',
   'kafka-loads': 'One node: clients with their default settings',
   'kafka-tls': 'One node: throughput with TLS',

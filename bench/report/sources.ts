@@ -18,6 +18,7 @@ const withSdk = [
   'streams',
   'stream-keys',
   'queues',
+  'single-sends',
   'tiers',
 ];
 

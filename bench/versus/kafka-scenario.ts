@@ -130,7 +130,7 @@ interface Part {
 }
 
 /** A scenario that is left out if Kafka or its client is missing. */
-function besideKafka(
+export function besideKafka(
   { name, part, findClient }: Part,
   measure: (context: BenchContext, classPath: string, client: string) => Promise<ScenarioResult>,
 ): Scenario {

@@ -8,10 +8,15 @@ export interface KcatServer {
   /** `host:port` of all nodes, separated by commas. */
   readonly bootstrap: string;
   readonly kcatSettings?: readonly string[];
+  /** kcat consumes with its default queue of 64 MB. Default: false. */
+  readonly hasDefaultQueue?: boolean;
 }
 
 /** Options of kcat for producing. The queue has the records that the network cannot accept immediately. */
 const produceSettings = ['linger.ms=5', 'queue.buffering.max.kbytes=1048576', 'queue.buffering.max.messages=1000000'];
+
+/** librdkafka pauses for up to a second when its queue is full, so a faster server would get a lower figure. */
+const largeQueue = ['queued.max.messages.kbytes=2097151', 'queued.min.messages=10000000'];
 
 /** Sends each line of a file as a record to partition 0. Returns the duration in seconds. */
 export function kcatProduce(server: KcatServer, topic: string, input: Input, acks: 'all' | '1'): Promise<number> {
@@ -26,7 +31,21 @@ export function kcatSpread(server: KcatServer, topic: string, input: Input): Pro
 
 /** Reads this many records of partition 0 from its start and discards them. Returns the duration in seconds. */
 export function kcatConsume(server: KcatServer, topic: string, records: number): Promise<number> {
-  return timed(['-C', ...flagsFor(server), '-t', topic, '-p', '0', '-o', 'beginning', '-c', String(records), '-u']);
+  const queue = server.hasDefaultQueue === true ? [] : largeQueue.flatMap((setting) => ['-X', setting]);
+  return timed([
+    '-C',
+    ...flagsFor(server),
+    ...queue,
+    '-t',
+    topic,
+    '-p',
+    '0',
+    '-o',
+    'beginning',
+    '-c',
+    String(records),
+    '-u',
+  ]);
 }
 
 function flagsFor({ bootstrap, kcatSettings = [] }: KcatServer): readonly string[] {

@@ -76,19 +76,23 @@ export async function measureThroughput(
       );
       rows.push({ label, wanted, cpuWanted: plan.cpuWanted?.produce, runs });
     }
-  for (const input of plan.consumes ? inputs : []) {
-    const label = `consume ${input.recordBytes} B`;
+  const reads = [
+    ...inputs.map((input) => ({ input, hasDefaultQueue: false })),
+    ...inputs.slice(0, 1).map((input) => ({ input, hasDefaultQueue: true })),
+  ];
+  for (const { input, hasDefaultQueue } of plan.consumes ? reads : []) {
+    const label = `consume ${input.recordBytes} B${hasDefaultQueue ? ", kcat's default queue" : ''}`;
     if (!match.isChosen(label)) continue;
     match.progress(label);
-    const topic = `consume-${input.recordBytes}`;
+    const topic = `consume-${rows.length}`;
     for (const to of [match.kafka, match.ottla]) {
       await makeTopic(to, topic, settingsOf(to, '1'));
       await produceAll(to, topic, input, '1');
     }
     const runs = await inTurn(
       match.pairs,
-      () => consumeAll(match.kafka, topic, input),
-      () => consumeAll(match.ottla, topic, input),
+      () => consumeAll({ ...match.kafka, hasDefaultQueue }, topic, input),
+      () => consumeAll({ ...match.ottla, hasDefaultQueue }, topic, input),
     );
     for (const to of [match.kafka, match.ottla]) await dropTopic(to, topic);
     rows.push({ label, wanted: plan.consumeWanted ?? '>= 0.9', cpuWanted: plan.cpuWanted?.consume, runs });

@@ -11,6 +11,9 @@ export interface Parties {
   readonly to: Candidate;
 }
 
+/** Kafka's tools make their own records. */
+type ToolParties = Omit<Parties, 'input'> & { readonly input: Pick<Input, 'records' | 'recordBytes'> };
+
 export interface Load {
   readonly label: string;
   readonly partitions: number;
@@ -79,9 +82,13 @@ export const loadsOfDurability: readonly Load[] = [kcat(1), producer(1), produce
 export const loadsOfThreeNodes: readonly Load[] = [...[1, 16, 100].map(kcat), producer(100)];
 
 /** Fills the topic `backlog` with batches of the Java producer. */
-export const writeBacklog = (parties: Parties): Promise<number> => runTools(parties, [produce(parties, 'backlog')]);
+export const writeBacklog = (parties: Parties): Promise<number> => produceWithJava(parties, 'backlog');
 
-const produce = ({ to, input }: Parties, topic = 'live'): string =>
+/** Returns the seconds that count. */
+export const produceWithJava = (parties: ToolParties, topic: string): Promise<number> =>
+  runTools(parties, [produce(parties, topic)]);
+
+const produce = ({ to, input }: ToolParties, topic = 'live'): string =>
   `produce --bootstrap-server ${to.bootstrap} --topic ${topic} --num-records ${input.records} --record-size ${input.recordBytes} --throughput -1`;
 
 /** With the classic protocol, Kafka would let a new group wait for three seconds. */
@@ -89,7 +96,7 @@ const consume = ({ to, input }: Parties, topic: string): string =>
   `consume --bootstrap-server ${to.bootstrap} --topic ${topic} --num-records ${input.records} --timeout 60000 --hide-header --command-property group.protocol=consumer`;
 
 /** Returns the time that the last tool reports, without its start and without the rebalance. Throws if a count is wrong. */
-async function runTools({ java, input, to }: Parties, commands: readonly string[]): Promise<number> {
+async function runTools({ java, input, to }: ToolParties, commands: readonly string[]): Promise<number> {
   java.order(commands.join(' & '));
   const lines: string[] = [];
   for (let line = await java.nextLine(); line !== 'done'; line = await java.nextLine()) lines.push(line);

@@ -107,7 +107,7 @@ async function runOnce(parties: Parties, load: Load, to: Candidate, isSynced: bo
   return run;
 }
 
-function leadersOf({ port }: Candidate, topic: string): Promise<WriteLoad['leaders']> {
+export function leadersOf({ port }: Candidate, topic: string): Promise<WriteLoad['leaders']> {
   return withAdmin(`127.0.0.1:${port}`, async (admin) => {
     const { brokers } = await admin.describeCluster();
     const partitions = (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]?.partitions ?? [];
