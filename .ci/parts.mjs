@@ -45,6 +45,7 @@ export const shortParts = [
   part('static', 'nice npm run -s verify -- --keep-going static', { uses: computing }),
   part('seeds', 'nice npm run -s verify -- --keep-going seeds', { uses: computing }),
   part('cluster-seeds', 'nice npm run -s simulate -- --scenario cluster --seeds 1-2', { uses: computing }),
+  part('deletion-seeds', 'nice npm run -s simulate -- --scenario deletion --seeds 1-2', { uses: computing }),
   // The stored clusters have fixed ports, which a connection of another suite could take.
   small('small-released', 'released', { needs: 'tools', uses: { suites: 2 } }),
   small('small-chaos', 'chaos', { cases: 'containers', needs: 'image' }),
@@ -79,6 +80,7 @@ export const furtherParts = [
   simulation('queues', '1-16'),
   part('simulate-voters', 'nice npm run -s simulate -- --scenario voters --seeds 1-30', { uses: computing }),
   simulation('balancer', '1-16'),
+  simulation('deletion', '1-16'),
   simulation('tiers', '1-16'),
   part('model', 'nice npm run -s model', { uses: computing }),
   // The tests of the packages that call Node, with its newest long-term version.
@@ -109,6 +111,7 @@ export const furtherParts = [
     uses: { suites: 1, engine: 1 },
   }),
   suites('runbook', 'runbook'),
+  suites('deletion', 'deletion', { needs: 'faults kcat' }),
   suites('faults', 'faults'),
   suites('cluster', 'cluster frozen histories'),
   suites('replication', 'replication', { needs: 'faults python' }),

@@ -27,6 +27,7 @@ import { runConnectRest } from './suites/connect-rest.ts';
 import { runConnectS3 } from './suites/connect-s3.ts';
 import { runConsole } from './suites/console.ts';
 import { runConverters } from './suites/converters.ts';
+import { runDeletion } from './suites/deletion.ts';
 import { runFaults } from './suites/faults.ts';
 import { runFlink } from './suites/flink.ts';
 import { runForeignPages } from './suites/foreign-pages.ts';
@@ -126,6 +127,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   connect: () => onNode(({ grpc }) => runConnect(grpc), shortSessionFlags),
   'connect-rest': () => onNode(runConnectRest),
   'kafka-streams': runKafkaStreams,
+  deletion: () => runDeletion(sized(50, 5)),
   'kafka-connect': runKafkaConnect,
   tiers: () => runTiers(sized(5120, 64)),
   restore: runRestore,

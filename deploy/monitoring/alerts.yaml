@@ -245,6 +245,13 @@ groups:
         annotations:
           summary: A record of {{ $labels.topic }} has waited {{ $value | humanizeDuration }} for a worker of {{ $labels.group }}.
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaExpiryPaused
+        expr: ottla_clock_expiry_paused == 1
+        for: 20m
+        labels: { severity: warning }
+        annotations:
+          summary: The clock of {{ $labels.instance }} may be wrong, so nothing expires there and its disk fills.
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaBucketFailing
         expr: ottla_remote_bucket_usable == 0 or on (instance) sum by (instance) (ottla_remote_failing_partitions) > 0
         for: 5m

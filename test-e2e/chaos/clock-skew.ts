@@ -12,6 +12,11 @@ const installTimeoutMs = 120_000;
 let folder = '';
 const clockOf = (id: number): string => join(folder, `clock-${id}`);
 
+/** `skew` is as libfaketime reads it, such as `+30d`. */
+export function setClock(id: number, skew: string): void {
+  writeFileSync(clockOf(id), skew);
+}
+
 export const clockSkew: Scenario = {
   name: 'clock-skew',
   prepare: async () => {

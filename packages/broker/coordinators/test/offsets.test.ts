@@ -140,6 +140,19 @@ test.each([
   expect(rig.ask('list', {})).toEqual([]);
 });
 
+test('offsets do not expire while the clock may be wrong', () => {
+  const rig = new Rig();
+  rig.ask('commitOffsets', committing({ t: 5 }));
+  rig.pausesExpiry = true;
+
+  rig.wait(8 * day);
+  expect(committed(rig, 't')).toBe(5);
+  rig.pausesExpiry = false;
+  rig.wait(day);
+
+  expect(committed(rig, 't')).toBe(-1);
+});
+
 test('offsets of a rebalancing group do not expire', () => {
   const rig = new Rig();
   rig.ask('commitOffsets', committing({ t: 5 }));

@@ -19,6 +19,7 @@ type Wanted<Kind extends Asking['kind']> = Omit<Extract<Asking, { kind: Kind }>,
 
 /** Drives a coordinator with its own clock. Appended records are committed immediately, or by `commit`. */
 export class Rig {
+  pausesExpiry = false;
   nowMs = 1_000_000;
   readonly log: CoordinatorRecord[] = [];
   readonly replies = new Map<RequestId, GroupReply>();
@@ -114,7 +115,7 @@ export class Rig {
   }
 
   #now() {
-    return { monotonicMs: this.nowMs, wallMs: this.nowMs };
+    return { monotonicMs: this.nowMs, wallMs: this.nowMs, pausesExpiry: this.pausesExpiry };
   }
 
   #run(effects: ReturnType<GroupCoordinator['handle']>): void {

@@ -163,7 +163,7 @@ describe('retention of a segment with wrong timestamps in its headers', () => {
     expect((await committedRecords(rig, log)).map(({ offset }) => offset)).toEqual([0, 1, 4, 5]);
   });
 
-  it('reads no record on a follower whose leader deletes first, and later only those that are left', async () => {
+  it('reads no record on a follower and as a leader only those that are left', async () => {
     const rig = new Rig(undefined, { segmentBytes: 2000, indexIntervalBytes: 1, retentionMs: dayMs });
     const leader = new Rig(undefined, { segmentBytes: 2000 });
     const leaderLog = await leader.log();
@@ -173,12 +173,14 @@ describe('retention of a segment with wrong timestamps in its headers', () => {
     log.noteHighWatermark(log.endOffset);
     await rig.run(manager.upkeep());
     const readBytes = countReads(rig);
+    const owner = { topicName: 't', appliesRetention: false, archive: undefined, onStartMoved: () => undefined };
+    log.belongTo(owner);
     rig.time.jumpWall(dayMs + 1000);
 
     await rig.run(manager.upkeep());
     const first = readBytes();
     await rig.run(log.deleteRecordsBefore(20 as Offset));
-    rig.time.jumpWall(60_000);
+    owner.appliesRetention = true;
     await rig.run(manager.upkeep());
 
     expect(first).toBe(0);

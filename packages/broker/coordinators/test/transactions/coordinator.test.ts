@@ -209,6 +209,20 @@ describe('time', () => {
     expect(rig.ask('end', { ...producer, commit: true, raisesEpoch: true })).toEqual(next);
   });
 
+  test('an unused id stays while the clock may be wrong', () => {
+    const memory = { bytesMax: Infinity, usedBytes: 0 };
+    const rig = new TransactionRig(memory);
+    init(rig);
+    rig.pausesExpiry = true;
+
+    rig.wait(idExpirationMs);
+    expect(memory.usedBytes).toBeGreaterThan(0);
+    rig.pausesExpiry = false;
+    rig.wait(60_000);
+
+    expect(memory.usedBytes).toBe(0);
+  });
+
   test('an unused id expires with its memory and its record, and its producer can begin again', () => {
     const memory = { bytesMax: Infinity, usedBytes: 0 };
     const rig = new TransactionRig(memory);

@@ -22,6 +22,7 @@ export const newProducer: ProducerEpoch = { producerId: -1, producerEpoch: -1 };
 
 /** Drives a transaction coordinator with its own clock. Records are committed immediately; markers wait for `mark`. */
 export class TransactionRig {
+  pausesExpiry = false;
   nowMs = 1_000_000;
   hasProducerIds = true;
   readonly log: CoordinatorRecord[] = [];
@@ -114,7 +115,7 @@ export class TransactionRig {
   }
 
   #now() {
-    return { monotonicMs: this.nowMs, wallMs: this.nowMs };
+    return { monotonicMs: this.nowMs, wallMs: this.nowMs, pausesExpiry: this.pausesExpiry };
   }
 
   #run(effects: ReturnType<TransactionCoordinator['handle']>): void {

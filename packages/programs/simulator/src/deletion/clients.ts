@@ -1,7 +1,7 @@
 /** The clients of one ledger. Each creates its topic during the faults, because the first upload of a topic is a case of its own. */
-import { ErrorCode, silentLogger } from '@ottla/base';
+import { ErrorCode, type ProducerId, silentLogger } from '@ottla/base';
 import { Queue } from '@ottla/queue';
-import { batchEndOffset, forEachBatch, RecordBatchBuilder } from '@ottla/record-batch';
+import { batchEndOffset, forEachBatch, noProducer, RecordBatchBuilder } from '@ottla/record-batch';
 import { BaseActor } from '../workload/actor.ts';
 import {
   createTopicCall,
@@ -89,7 +89,10 @@ export class LedgerWriter extends BaseActor {
     const isTombstone = ledger.isCompacted && this.random.chance(0.3);
     const value = isTombstone ? null : JSON.stringify(`${serial} ${'.'.repeat(this.random.below(400))}`);
     const sentMs = clock.wallMs();
-    const builder = new RecordBatchBuilder({ batchBytesMax: 1000 });
+    // A log with the state of a producer has maintenance to do in each second.
+    const producer =
+      serial % 8 === 0 ? { producerId: (1e6 + serial) as ProducerId, producerEpoch: 0, baseSequence: 0 } : noProducer;
+    const builder = new RecordBatchBuilder({ batchBytesMax: 1000, producer });
     builder.tryAppend({
       key: encoder.encode(key),
       value: value === null ? null : encoder.encode(value),

@@ -1,8 +1,10 @@
 /** Planted bugs in the rules of deletion. */
 import { decideStarts } from '@ottla/log';
+import { VirtualTime } from '@ottla/testing';
 import type { ClusterPlant } from '../cluster/plants/cluster-plant.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
 
+const latestTrueMs = new VirtualTime().clock.wallMs() + 600_000;
 const anyClock = { 'clock.skew.max.ms': String(1000 * 86_400_000), 'clock.jump.wait.ms': '0' };
 
 export const deletionPlants: readonly (ClusterPlant & Pick<ClusterSwarm, 'settings'>)[] = [
@@ -18,11 +20,14 @@ export const deletionPlants: readonly (ClusterPlant & Pick<ClusterSwarm, 'settin
   },
   {
     name: 'follower-uses-own-clock',
-    mistake:
-      'followers apply retention by their own clocks; leaders apply none here, so the loss is that of a follower',
+    mistake: 'followers apply retention by their own clocks',
     swarm: {},
     settings: anyClock,
-    deletionRule: (facts) => decideStarts({ ...facts, leads: !facts.leads }),
+    deletionRule: (facts) => {
+      // A leader still pauses, so the loss is that of a follower.
+      const nowMs = facts.leads && facts.nowMs > latestTrueMs ? -Infinity : facts.nowMs;
+      return decideStarts({ ...facts, nowMs, leads: true });
+    },
   },
   { name: 'unchecked-clock', mistake: 'a node trusts its clock', swarm: {}, settings: anyClock },
   {

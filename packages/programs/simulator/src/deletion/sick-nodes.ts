@@ -1,4 +1,5 @@
 /** Faults of nodes that stay alive, or return at once. They run beside the faults of the swarm. */
+import type { Member } from '../cluster/cluster.ts';
 import type { MembershipOptions } from '../cluster/membership.ts';
 
 const dayMs = 86_400_000;
@@ -37,11 +38,11 @@ export async function delayCompletions(options: MembershipOptions, isOver: () =>
   const chance = options.chance.stream('completions');
   for (; !isOver(); await pause(chance.between(1, 600))) {
     history.tally.add('delayed completion');
-    chance.pick(cluster.members).machine.disk.faults.add({
-      operation: 'sync',
-      effect: { kind: 'slow', delayMs: chance.between(300, 2500) },
-      on: (path) => path.startsWith('/data/logs/') && path.endsWith('.tmp'),
-      times: chance.between(1, 3),
-    });
+    delaySideFiles(chance.pick(cluster.members), chance.between(300, 2500), chance.between(1, 3));
   }
+}
+
+export function delaySideFiles({ machine }: Member, delayMs: number, times: number): void {
+  const on = (path: string): boolean => path.startsWith('/data/logs/') && path.endsWith('.tmp');
+  machine.disk.faults.add({ operation: 'sync', effect: { kind: 'slow', delayMs }, on, times });
 }

@@ -18,7 +18,7 @@ import type { BucketOfProcess } from '../world/machine.ts';
 import { LedgerReader, LedgerWriter } from './clients.ts';
 import { GoneRecords } from './gone-records.ts';
 import { Ledger } from './ledger.ts';
-import { crashInLoop, delayCompletions, skewClocks } from './sick-nodes.ts';
+import { crashInLoop, delayCompletions, delaySideFiles, skewClocks } from './sick-nodes.ts';
 
 const shortMs = '2000';
 /** Longer than any run, and shorter than the error of a wrong clock. */
@@ -33,6 +33,7 @@ export class DeletionWorkload implements ClusterExtension {
   #context: Context | undefined;
   #gone: GoneRecords | undefined;
   #isHealed = false;
+  #firstUploadMs = 0;
 
   constructor(seed: number, settings: ClusterSwarm['settings']) {
     this.#chance = createSeededRandomness(seed).stream('deletion');
@@ -64,7 +65,7 @@ export class DeletionWorkload implements ClusterExtension {
       settings: {
         'default.replication.factor': '3',
         'min.insync.replicas': '2',
-        'log.retention.check.interval.ms': '500',
+        'log.retention.check.interval.ms': this.#chance.pick(['500', '1500']),
         'remote.segment.bytes': '2048',
         'remote.upload.interval.ms': '1500',
         'remote.sweep.interval.ms': '6000',
@@ -81,12 +82,14 @@ export class DeletionWorkload implements ClusterExtension {
     const store = new VirtualObjectStore(time.timers);
     const chance = this.#chance.stream('bucket');
     const delayMsMax = chance.pick([5, 100, 400]);
-    store.fate = () => ({
-      fault: !this.#isHealed && this.#context !== undefined && chance.chance(0.03) ? 'losesResponse' : undefined,
-      delayMs: chance.between(1, this.#isHealed || this.#context === undefined ? 5 : delayMsMax),
-    });
+    store.fate = ({ key }) => {
+      if (this.#isHealed || this.#context === undefined) return { delayMs: 1 };
+      if (time.elapsedMs < this.#firstUploadMs && key.includes('/segments/'))
+        return { delayMs: this.#firstUploadMs - time.elapsedMs };
+      return { fault: chance.chance(0.03) ? 'losesResponse' : undefined, delayMs: chance.between(1, delayMsMax) };
+    };
     return (platform, life) => (parts) =>
-      new NodeStorage({ store: livingStore(store, life), platform, cacheBytes: 65_536, requestTimeoutMs: 1000 }, parts);
+      new NodeStorage({ store: livingStore(store, life), platform, cacheBytes: 65_536, requestTimeoutMs: 6000 }, parts);
   }
 
   start(clients: Clients, context: Context): void {
@@ -105,6 +108,13 @@ export class DeletionWorkload implements ClusterExtension {
 
   async operate(options: MembershipOptions, nowMs: () => number): Promise<void> {
     const endMs = nowMs() + options.swarm.safetyMs;
+    if (this.#chance.chance(0.4)) {
+      // The first uploads of the topics are committed while the work of their logs waits.
+      this.#firstUploadMs = nowMs() + 5000;
+      void options.pause(this.#chance.between(2000, 3500)).then(() => {
+        for (const member of options.cluster.members) delaySideFiles(member, 4000, this.#ledgers.length);
+      });
+    }
     const drawn = [
       [skewClocks, 0.85],
       [crashInLoop, 0.3],

@@ -1,0 +1,73 @@
+import type { PartitionIndex, TopicId } from '@ottla/base';
+import type { PartitionLog } from '@ottla/log';
+import { expect, test } from 'vitest';
+import { type ScriptedCluster, startScripted } from './scripted-cluster.ts';
+
+const monthMs = 30 * 86_400_000;
+const values = ['a', 'b', 'c'];
+const settings = { 'clock.jump.wait.ms': '20s', 'log.retention.check.interval.ms': '1s' };
+
+const logOf = (world: ScriptedCluster, id: number, topicId: TopicId): PartitionLog =>
+  world.node(id).logs.get(topicId, 0 as PartitionIndex)!;
+
+test.each([
+  ['leader', 1],
+  ['follower', 2],
+])('a %s whose clock is 30 days ahead keeps records and producers, and says so', async (_, id) => {
+  const world = await startScripted(1, { settings });
+  const topicId = await world.createTopic('t');
+  await world.produce('t', values);
+
+  world.machine(id).clockSkewMs = monthMs;
+  await world.control.pass(25_000);
+  expect(logOf(world, id, topicId).producers()).toHaveLength(1);
+  world.machine(id).clockSkewMs = 0;
+  await world.until(() => world.events('clock.expiry_resumed').length > 0);
+  await world.stop(1);
+
+  expect(await world.consume('t', 3)).toEqual(values);
+  expect(world.events('clock.expiry_paused')).toEqual([expect.stringMatching(`n${id}.*30 days ahead of the clocks`)]);
+});
+
+test('nodes that all start 30 days later wait before they delete, also after a further restart', async () => {
+  const world = await startScripted(1, { settings });
+  const topicId = await world.createTopic('t');
+  await world.produce('t', values);
+  await world.control.pass(2000);
+
+  for (const jumpMs of [monthMs, 0]) {
+    for (const id of [1, 2, 3]) world.machine(id).kill();
+    world.control.time.jumpWall(jumpMs);
+    await world.start(1, 2, 3);
+    await world.control.pass(12_000);
+  }
+
+  expect(logOf(world, 1, topicId).startOffset).toBe(0);
+  await world.until(() => [1, 2, 3].every((id) => logOf(world, id, topicId).sizeBytes === 0));
+});
+
+test('a leader that is cut off applies no retention, which an operator may have raised', async () => {
+  const world = await startScripted(1, { settings });
+  const topicId = await world.createTopic('t', { configs: { 'retention.ms': '5000' } });
+  await world.produce('t', values);
+
+  world.cluster.stall(['n2', 'n3'].flatMap((other) => [['n1', other] as const, [other, 'n1'] as const]));
+  await world.until(() => logOf(world, 2, topicId).startOffset === 3);
+  await world.control.pass(3000);
+
+  expect(logOf(world, 1, topicId).startOffset).toBe(0);
+});
+
+test('a follower on a full volume gets space from the retention of its leader', async () => {
+  const world = await startScripted(1, { journalBytes: 0, settings: { ...settings, 'log.min.free.bytes': '1MB' } });
+  const topicId = await world.createTopic('t', { configs: { 'retention.ms': '15000' } });
+  await world.produce('t', values);
+  await world.control.pass(2000);
+  const { disk } = world.machine(3);
+  disk.capacityBytes = disk.usedBytes + 4000;
+
+  await world.produce('t', ['x'.repeat(10_000)]);
+  expect(logOf(world, 3, topicId).state).toBe('noSpace');
+
+  await world.until(() => logOf(world, 3, topicId).sizeBytes === 0, 30_000);
+});
