@@ -11,7 +11,7 @@ import { endWithUs } from '../lib/node-process.ts';
 import { hasProgram, runToEnd, waitUntil } from '../lib/processes.ts';
 import { isChosen } from '../lib/settings.ts';
 
-/** With the program of 0.4.0, both cases fail. */
+/** Another version, for a comparison. */
 const program = process.env['OTTLA_E2E_OLD_PROGRAM'];
 const waitMs = 180_000;
 
@@ -84,7 +84,7 @@ async function checkNewTopic(cluster: RealCluster, admin: Admin, topic: string):
 
 /** Node 1 leads one partition and follows two. Then each node is restarted, so that the others lead its partitions. */
 async function checkWrongClocks(): Promise<void> {
-  const prepared = await clockSkew.prepare?.();
+  const prepared = await clockSkew.prepare?.('processes');
   if (prepared === undefined || 'missing' in prepared) return console.log(`SKIPPED ${prepared?.missing}`);
   const cluster = await RealCluster.started(undefined, program, { envOf: prepared.envOf, logLevel: 'info' });
   const hasLogged = (event: RegExp): Promise<boolean> =>

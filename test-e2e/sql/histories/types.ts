@@ -197,7 +197,8 @@ export const typesOf = (system: System): readonly Type[] => ofSystem[system];
 
 /** Types that take each value of this one, as it is written in SQL. */
 export function widerTypesOf(system: System, sql: string): string[] {
-  if (/^((?!point)\w*int(eger)?\b|year)/.test(sql) && !sql.includes('[')) return ['bigint', 'decimal(30,2)', 'varchar(40)'];
+  if (/^((?!point)\w*int(eger)?\b|year)/.test(sql) && !sql.includes('['))
+    return ['bigint', 'decimal(30,2)', 'varchar(40)'];
   if (/^(real|float)$/.test(sql)) return ['double precision'];
   if (sql === 'date' && system !== 'postgres') return ['datetime(3)'];
   if (system === 'postgres') return ['text'];

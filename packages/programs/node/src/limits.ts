@@ -97,8 +97,10 @@ export const decodingMsMax = 1_000;
 /** Characters of the input of a job for the registry that are written in one turn of the event loop. */
 export const jobTextCharsPerTurnMax: number = 256 * 1024;
 
-/** How often a node saves the time in its data directory, and how often it looks whether that is due. */
+/** How often a node saves the time in its data directory. */
 export const lastTimeSaveMs = 600_000;
+
+/** How often it looks whether that is due, and whether its clock counts as right again. */
 export const lastTimeRetryMs = 1000;
 
 /** A node that starts later than this after its saved time treats that like a jump of its clock. */

@@ -8,8 +8,8 @@
  *     +--------------- waiting: a record is in flight, the journal is full, or many writes are in flight
  * ```
  *
- * INV-LOOP-1: at most one record is in flight. It has at most one group of each log.
- * INV-LOOP-2: a log waits only for work whose end starts another pass.
+ * INV-CLOOP-1: at most one record is in flight. It has at most one group of each log.
+ * INV-CLOOP-2: a log waits only for work whose end starts another pass.
  */
 import { assert, type Clock, type Timers } from '@ottla/base';
 import type { Journal } from '../journal/journal.ts';

@@ -1,4 +1,4 @@
-/** INV-DEL-3: each acknowledged record that a replica or the bucket has given up had a reason, by the true time and the configs. */
+/** Each acknowledged record that a replica or the bucket has given up had a reason, by the true time and the configs. */
 import { type Offset, releaseAll } from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
 import { archiveOf, type MetadataImage } from '@ottla/metadata-core';
