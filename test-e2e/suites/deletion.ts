@@ -84,8 +84,11 @@ async function checkNewTopic(cluster: RealCluster, admin: Admin, topic: string):
 
 /** Node 1 leads one partition and follows two. Then each node is restarted, so that the others lead its partitions. */
 async function checkWrongClocks(): Promise<void> {
-  const prepared = await clockSkew.prepare?.('processes');
-  if (prepared === undefined || 'missing' in prepared) return console.log(`SKIPPED ${prepared?.missing}`);
+  const prepared = await clockSkew.prepare!('processes');
+  if ('missing' in prepared) {
+    console.log(`SKIPPED ${prepared.missing}`);
+    return;
+  }
   const cluster = await RealCluster.started(undefined, program, { envOf: prepared.envOf, logLevel: 'info' });
   const hasLogged = (event: RegExp): Promise<boolean> =>
     Promise.resolve(event.test(cluster.members[0]?.node?.output() ?? ''));

@@ -105,7 +105,10 @@ export class LedgerWriter extends BaseActor {
     const { responses } = await leader.call(produceCall({ topic: ledger.topic, partition: 0, acks: -1, records }));
     const response = responses[0]?.partitionResponses[0];
     record.hasResponse = true;
-    if (response?.errorCode !== ErrorCode.NONE) return this.client.forget(ledger.key);
+    if (response?.errorCode !== ErrorCode.NONE) {
+      this.client.forget(ledger.key);
+      return;
+    }
     ledger.acknowledge(record, response.baseOffset);
     this.#acknowledged += 1;
   }

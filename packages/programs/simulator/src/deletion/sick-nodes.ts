@@ -8,7 +8,8 @@ const dayMs = 86_400_000;
 export async function skewClocks(options: MembershipOptions, isOver: () => boolean): Promise<void> {
   const { cluster, crashes, history, note, pause } = options;
   const chance = options.chance.stream('clocks');
-  for (await pause(chance.between(500, 3000)); !isOver(); await pause(chance.between(500, 3000))) {
+  await pause(chance.between(500, 3000));
+  while (!isOver()) {
     const member = chance.pick(cluster.members);
     const skewMs = chance.pick([30 * dayMs, 30 * dayMs, 1_200_000, -30 * dayMs, -1_200_000]);
     note(`the clock of ${member.host} is off by ${skewMs} ms`);
@@ -17,6 +18,7 @@ export async function skewClocks(options: MembershipOptions, isOver: () => boole
     if (chance.chance(0.3)) crashes.kill(member, 50);
     await pause(chance.between(100, 4000));
     member.machine.clockSkewMs = 0;
+    await pause(chance.between(500, 3000));
   }
 }
 
@@ -25,10 +27,12 @@ export async function crashInLoop(options: MembershipOptions, isOver: () => bool
   const { cluster, crashes, history, pause } = options;
   const chance = options.chance.stream('crash loop');
   const member = chance.pick(cluster.members);
-  for (await pause(chance.between(1000, 6000)); !isOver(); await pause(chance.between(1, 1500))) {
+  await pause(chance.between(1000, 6000));
+  while (!isOver()) {
     history.tally.add('crash in a loop');
     crashes.kill(member, 500);
     await crashes.restarted(member);
+    await pause(chance.between(1, 1500));
   }
 }
 
@@ -36,9 +40,10 @@ export async function crashInLoop(options: MembershipOptions, isOver: () => bool
 export async function delayCompletions(options: MembershipOptions, isOver: () => boolean): Promise<void> {
   const { cluster, history, pause } = options;
   const chance = options.chance.stream('completions');
-  for (; !isOver(); await pause(chance.between(1, 600))) {
+  while (!isOver()) {
     history.tally.add('delayed completion');
     delaySideFiles(chance.pick(cluster.members), chance.between(300, 2500), chance.between(1, 3));
+    await pause(chance.between(1, 600));
   }
 }
 
