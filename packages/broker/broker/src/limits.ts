@@ -44,9 +44,6 @@ export const indexCacheMemoryShare: number = 1 / 64;
  * half of it is written.
  */
 export const writeQueueMemoryShare: number = 1 / 32;
-
-/** The share of `memory.max.bytes` for appends that the journal has, but their segments do not. Above: small appends wait. */
-export const journalMemoryShare: number = 1 / 16;
 /**
  * The share of `memory.max.bytes` for the entries of the Raft log: one half for slow followers, the other one for entries
  * after the last snapshot. If a snapshot is larger than that half, the next one follows after as many bytes of entries.

@@ -3,7 +3,6 @@ import {
   coordinationMemoryShare,
   fileReadAheadMemoryShare,
   indexCacheMemoryShare,
-  journalMemoryShare,
   metadataLogMemoryShare,
   parkedRequestBytes,
   parkedRequestsMemoryShare,
@@ -34,8 +33,6 @@ export interface MemoryShares {
   readonly indexCacheBytes: number;
   /** The write queues of all logs. */
   readonly writeQueueBytes: number;
-  /** Appends that the journal has, but their segments do not. */
-  readonly journalHeldBytes: number;
   /** The entries of the Raft log. */
   readonly metadataLogBytes: number;
   /** The revisions that are kept for resumed watches. */
@@ -58,7 +55,6 @@ export function memoryShares(memoryBytes: number): MemoryShares {
     fileReadAheadBytes: share(fileReadAheadMemoryShare),
     indexCacheBytes: share(indexCacheMemoryShare),
     writeQueueBytes: share(writeQueueMemoryShare),
-    journalHeldBytes: share(journalMemoryShare),
     metadataLogBytes: share(metadataLogMemoryShare),
     watchHistoryBytes: share(watchHistoryMemoryShare),
     coordinationBytes: share(coordinationMemoryShare),

@@ -34,7 +34,7 @@ export function openLogs(
   const mayUseDirectory = (): boolean => hasCapability(metadata.image(), 'journalDirectory');
   const journal = {
     bytes: journalBytes,
-    heldBytesMax: shares.journalHeldBytes,
+    heldBytesMax: shares.writeQueueBytes,
     randomness: platform.randomness.stream('journal'),
     isAllowed: () => hasCapability(metadata.image(), 'journal'),
     ownDirectory: journalDirectory === '' ? undefined : { path: resolve(journalDirectory), isAllowed: mayUseDirectory },
