@@ -11,7 +11,7 @@ export class ObjectStoreError extends OttlaError<ObjectStoreErrorCode> {}
 
 /** The store works, and asks for fewer requests. */
 export class StoreThrottledError extends ObjectStoreError {
-  constructor(message: string, options?: ErrorOptions) {
+  constructor(message: string, options?: { readonly cause?: unknown }) {
     super('unavailable', message, options);
   }
 }
