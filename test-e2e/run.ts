@@ -5,74 +5,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { shortSessionFlags } from './lib/connect-worker.ts';
 import { startNodeProcess } from './lib/node-process.ts';
 import { type Found, findProcessFiles, findProgram, findSpace, skip } from './lib/requirements.ts';
 import { firstSeed, scale, settingProblems, sized, takeFilterProblems } from './lib/settings.ts';
 import { summaryOf, type Verdict } from './lib/verdict.ts';
-import { runCrashes as runQueueCrashes } from './queues/crashes.ts';
-import { runDelays } from './queues/delays.ts';
-import { runFranzGo, runJava, runJavaFailover } from './queues/kafka-clients.ts';
-import { aclToolFlags, runAclTool } from './suites/acl-tool.ts';
-import { runAvroVerdicts } from './suites/avro-verdicts.ts';
-import { runBesideDebezium } from './suites/beside-debezium.ts';
-import { runBesideKafka } from './suites/beside-kafka.ts';
-import { runBigLog } from './suites/big-log.ts';
-import { runChaos } from './suites/chaos.ts';
-import { matrixFlags, runFullMatrix, runNodeMatrix } from './suites/clients.ts';
-import { runCluster } from './suites/cluster.ts';
-import { runConnect } from './suites/connect.ts';
-import { runConnectFiles } from './suites/connect-files.ts';
-import { runConnectRest } from './suites/connect-rest.ts';
-import { runConnectS3 } from './suites/connect-s3.ts';
-import { runConsole } from './suites/console.ts';
-import { runConverters } from './suites/converters.ts';
-import { runDeletion } from './suites/deletion.ts';
-import { runFaults } from './suites/faults.ts';
-import { runFlink } from './suites/flink.ts';
-import { runForeignPages } from './suites/foreign-pages.ts';
-import { runFrozen } from './suites/frozen.ts';
-import { runGroupTool } from './suites/group-tool.ts';
-import { groupFlags, runGroups } from './suites/groups.ts';
-import { runHandOver } from './suites/hand-over.ts';
-import { runHistories } from './suites/histories.ts';
-import { runHostile } from './suites/hostile.ts';
-import { runHostileBytes } from './suites/hostile-bytes.ts';
-import { runHungDisk } from './suites/hung-disk.ts';
-import { runInstall } from './suites/install.ts';
-import { runKafkaConnect } from './suites/kafka-connect.ts';
-import { runKafkaDefinitions } from './suites/kafka-definitions.ts';
-import { runKafkaStreams } from './suites/kafka-streams.ts';
-import { runKill } from './suites/kill-node.ts';
-import { runKubernetes } from './suites/kubernetes.ts';
-import { runLimits } from './suites/limits.ts';
-import { runLogins } from './suites/logins.ts';
-import { runMirrorMaker } from './suites/mirror-maker.ts';
-import { runMongodb } from './suites/mongodb.ts';
-import { runMoves } from './suites/moves.ts';
-import { runPeers } from './suites/peers.ts';
-import { runPostgresOffsets } from './suites/postgres-offsets.ts';
-import { runPythonGrpc } from './suites/python-grpc.ts';
-import { runReleased } from './suites/released.ts';
-import { runReleasedConnectors } from './suites/released-connectors.ts';
-import { runReplication } from './suites/replication.ts';
-import { runRestore } from './suites/restore.ts';
-import { runRoles } from './suites/roles.ts';
-import { runRunbook } from './suites/runbook.ts';
-import { runSchemas } from './suites/schemas.ts';
-import { runSecure } from './suites/secure.ts';
-import { runSecureCompose } from './suites/secure-compose.ts';
-import { runSqlConnectors } from './suites/sql-connectors.ts';
-import { runSqlCrashes } from './suites/sql-crashes.ts';
-import { runStalls } from './suites/stalls.ts';
-import { runStart } from './suites/start.ts';
-import { runStops } from './suites/stops.ts';
-import { runStreamCrashes } from './suites/stream-crashes.ts';
-import { runStreamOperators } from './suites/stream-operators.ts';
-import { runTiers } from './suites/tiers.ts';
-import { runTlsScan } from './suites/tls-scan.ts';
-import { runTransactions } from './suites/transactions.ts';
-import { runUpgrade } from './suites/upgrade.ts';
 
 interface Addresses {
   readonly kafka: string;
@@ -84,75 +20,120 @@ const bigLogGigabytes = scale;
 /** The free space that the suite needs, relative to the log. */
 const bigLogSpaceFactor = 2.2;
 
-/** Every suite returns its problems. Measured times go through `tooSlow`. */
+/**
+ * Every suite returns its problems. Measured times go through `tooSlow`. A suite is imported when it runs: to load all of them
+ * takes longer than many of them run.
+ */
 const suites: Record<string, () => Promise<string[] | Verdict>> = {
-  'node-clients': () => onNode(async (listeners) => counted(await runNodeMatrix(listeners)), matrixFlags),
-  start: runStart,
-  install: runInstall,
-  released: runReleased,
-  'released-connectors': runReleasedConnectors,
-  clients: () => onNode(async (listeners) => counted(await runFullMatrix(listeners)), matrixFlags),
-  'python-grpc': () => onNode(({ grpc }) => runPythonGrpc(grpc)),
-  schemas: runSchemas,
-  'group-tool': () => onNode(runGroupTool),
-  'share-java': () => onNode(runJava),
-  'share-failover': () => runJavaFailover(sized(40_000)),
-  'share-go': () => onNode((listeners) => runFranzGo(listeners, sized(100_000, 5_000))),
-  'queue-crashes': () => runQueueCrashes(sized(6, 1)),
-  'queue-delays': () => runDelays(sized(5_000_000, 100_000)),
-  peers: runPeers,
-  'mirror-maker': runMirrorMaker,
-  groups: () => onNode(runGroups, groupFlags),
-  logins: runLogins,
-  console: async () => ifFound(await findProgram('chromium', 'chromium'), runConsole),
-  faults: runFaults,
-  hostile: () => ifFound(findProcessFiles(), runHostile),
-  'hostile-bytes': runHostileBytes,
-  'beside-kafka': () => runBesideKafka({ firstSeed, requests: sized(3_000, 200), hasAcls: false }),
-  'beside-kafka-acls': () => runBesideKafka({ firstSeed, requests: sized(600, 200), hasAcls: true }),
-  'kafka-definitions': runKafkaDefinitions,
-  'acl-tool': () => onNode(runAclTool, aclToolFlags),
-  'avro-verdicts': runAvroVerdicts,
-  converters: runConverters,
-  mongodb: runMongodb,
-  limits: () => ifFound(findProcessFiles(), runLimits),
-  kill: runKill,
-  cluster: runCluster,
-  replication: runReplication,
-  transactions: runTransactions,
-  'postgres-offsets': () => onNode(runPostgresOffsets),
-  'sql-connectors': runSqlConnectors,
-  'sql-crashes': () => runSqlCrashes(),
-  'beside-debezium': runBesideDebezium,
-  connect: () => onNode(({ grpc }) => runConnect(grpc), shortSessionFlags),
-  'connect-rest': () => onNode(runConnectRest),
-  'kafka-streams': runKafkaStreams,
-  deletion: () => runDeletion(sized(50, 5)),
-  'kafka-connect': runKafkaConnect,
-  tiers: () => runTiers(sized(5120, 64)),
-  restore: runRestore,
-  'connect-s3': () => onNode(({ grpc }) => runConnectS3(grpc, sized(30)), shortSessionFlags),
-  'connect-files': () => onNode(runConnectFiles, shortSessionFlags),
-  flink: runFlink,
-  'stream-operators': () => runStreamOperators(sized(300, 50)),
-  'stream-crashes': () => runStreamCrashes(sized(2)),
-  runbook: runRunbook,
-  roles: runRoles,
-  moves: runMoves,
-  'hand-over': runHandOver,
-  'hung-disk': runHungDisk,
-  stops: runStops,
-  stalls: runStalls,
-  upgrade: runUpgrade,
-  secure: runSecure,
-  'secure-compose': runSecureCompose,
-  'foreign-pages': async () => ifFound(await findProgram('chromium', 'chromium'), runForeignPages),
-  'tls-scan': async () => ifFound(await findProgram('testssl', 'testssl.sh'), runTlsScan),
-  kubernetes: runKubernetes,
-  frozen: runFrozen,
-  histories: runHistories,
-  chaos: runChaos,
-  'big-log': () => ifFound(findSpace(bigLogGigabytes * bigLogSpaceFactor), () => runBigLog(bigLogGigabytes)),
+  'node-clients': async () => {
+    const { runNodeMatrix, matrixFlags } = await import('./suites/clients.ts');
+    return onNode(async (listeners) => counted(await runNodeMatrix(listeners)), matrixFlags);
+  },
+  start: async () => (await import('./suites/start.ts')).runStart(),
+  install: async () => (await import('./suites/install.ts')).runInstall(),
+  released: async () => (await import('./suites/released.ts')).runReleased(),
+  'released-connectors': async () => (await import('./suites/released-connectors.ts')).runReleasedConnectors(),
+  clients: async () => {
+    const { runFullMatrix, matrixFlags } = await import('./suites/clients.ts');
+    return onNode(async (listeners) => counted(await runFullMatrix(listeners)), matrixFlags);
+  },
+  'python-grpc': async () => {
+    const { runPythonGrpc } = await import('./suites/python-grpc.ts');
+    return onNode(({ grpc }) => runPythonGrpc(grpc));
+  },
+  schemas: async () => (await import('./suites/schemas.ts')).runSchemas(),
+  'group-tool': async () => onNode((await import('./suites/group-tool.ts')).runGroupTool),
+  'share-java': async () => onNode((await import('./queues/kafka-clients.ts')).runJava),
+  'share-failover': async () => (await import('./queues/kafka-clients.ts')).runJavaFailover(sized(40_000)),
+  'share-go': async () => {
+    const { runFranzGo } = await import('./queues/kafka-clients.ts');
+    return onNode((listeners) => runFranzGo(listeners, sized(100_000, 5_000)));
+  },
+  'queue-crashes': async () => (await import('./queues/crashes.ts')).runCrashes(sized(6, 1)),
+  'queue-delays': async () => (await import('./queues/delays.ts')).runDelays(sized(5_000_000, 100_000)),
+  peers: async () => (await import('./suites/peers.ts')).runPeers(),
+  'mirror-maker': async () => (await import('./suites/mirror-maker.ts')).runMirrorMaker(),
+  groups: async () => {
+    const { runGroups, groupFlags } = await import('./suites/groups.ts');
+    return onNode(runGroups, groupFlags);
+  },
+  logins: async () => (await import('./suites/logins.ts')).runLogins(),
+  console: async () =>
+    ifFound(await findProgram('chromium', 'chromium'), (await import('./suites/console.ts')).runConsole),
+  faults: async () => (await import('./suites/faults.ts')).runFaults(),
+  hostile: async () => ifFound(findProcessFiles(), (await import('./suites/hostile.ts')).runHostile),
+  'hostile-bytes': async () => (await import('./suites/hostile-bytes.ts')).runHostileBytes(),
+  'beside-kafka': async () =>
+    (await import('./suites/beside-kafka.ts')).runBesideKafka({
+      firstSeed,
+      requests: sized(3_000, 200),
+      hasAcls: false,
+    }),
+  'beside-kafka-acls': async () =>
+    (await import('./suites/beside-kafka.ts')).runBesideKafka({ firstSeed, requests: sized(600, 200), hasAcls: true }),
+  'kafka-definitions': async () => (await import('./suites/kafka-definitions.ts')).runKafkaDefinitions(),
+  'acl-tool': async () => {
+    const { runAclTool, aclToolFlags } = await import('./suites/acl-tool.ts');
+    return onNode(runAclTool, aclToolFlags);
+  },
+  'avro-verdicts': async () => (await import('./suites/avro-verdicts.ts')).runAvroVerdicts(),
+  converters: async () => (await import('./suites/converters.ts')).runConverters(),
+  mongodb: async () => (await import('./suites/mongodb.ts')).runMongodb(),
+  limits: async () => ifFound(findProcessFiles(), (await import('./suites/limits.ts')).runLimits),
+  kill: async () => (await import('./suites/kill-node.ts')).runKill(),
+  cluster: async () => (await import('./suites/cluster.ts')).runCluster(),
+  replication: async () => (await import('./suites/replication.ts')).runReplication(),
+  transactions: async () => (await import('./suites/transactions.ts')).runTransactions(),
+  'postgres-offsets': async () => onNode((await import('./suites/postgres-offsets.ts')).runPostgresOffsets),
+  'sql-connectors': async () => (await import('./suites/sql-connectors.ts')).runSqlConnectors(),
+  'sql-crashes': async () => (await import('./suites/sql-crashes.ts')).runSqlCrashes(),
+  'beside-debezium': async () => (await import('./suites/beside-debezium.ts')).runBesideDebezium(),
+  connect: async () => {
+    const { runConnect } = await import('./suites/connect.ts');
+    const { shortSessionFlags } = await import('./lib/connect-worker.ts');
+    return onNode(({ grpc }) => runConnect(grpc), shortSessionFlags);
+  },
+  'connect-rest': async () => onNode((await import('./suites/connect-rest.ts')).runConnectRest),
+  'kafka-streams': async () => (await import('./suites/kafka-streams.ts')).runKafkaStreams(),
+  deletion: async () => (await import('./suites/deletion.ts')).runDeletion(sized(50, 5)),
+  'kafka-connect': async () => (await import('./suites/kafka-connect.ts')).runKafkaConnect(),
+  tiers: async () => (await import('./suites/tiers.ts')).runTiers(sized(5120, 64)),
+  restore: async () => (await import('./suites/restore.ts')).runRestore(),
+  'connect-s3': async () => {
+    const { runConnectS3 } = await import('./suites/connect-s3.ts');
+    const { shortSessionFlags } = await import('./lib/connect-worker.ts');
+    return onNode(({ grpc }) => runConnectS3(grpc, sized(30)), shortSessionFlags);
+  },
+  'connect-files': async () => {
+    const { runConnectFiles } = await import('./suites/connect-files.ts');
+    const { shortSessionFlags } = await import('./lib/connect-worker.ts');
+    return onNode(runConnectFiles, shortSessionFlags);
+  },
+  flink: async () => (await import('./suites/flink.ts')).runFlink(),
+  'stream-operators': async () => (await import('./suites/stream-operators.ts')).runStreamOperators(sized(300, 50)),
+  'stream-crashes': async () => (await import('./suites/stream-crashes.ts')).runStreamCrashes(sized(2)),
+  runbook: async () => (await import('./suites/runbook.ts')).runRunbook(),
+  roles: async () => (await import('./suites/roles.ts')).runRoles(),
+  moves: async () => (await import('./suites/moves.ts')).runMoves(),
+  'hand-over': async () => (await import('./suites/hand-over.ts')).runHandOver(),
+  'hung-disk': async () => (await import('./suites/hung-disk.ts')).runHungDisk(),
+  stops: async () => (await import('./suites/stops.ts')).runStops(),
+  stalls: async () => (await import('./suites/stalls.ts')).runStalls(),
+  upgrade: async () => (await import('./suites/upgrade.ts')).runUpgrade(),
+  secure: async () => (await import('./suites/secure.ts')).runSecure(),
+  'secure-compose': async () => (await import('./suites/secure-compose.ts')).runSecureCompose(),
+  'foreign-pages': async () =>
+    ifFound(await findProgram('chromium', 'chromium'), (await import('./suites/foreign-pages.ts')).runForeignPages),
+  'tls-scan': async () =>
+    ifFound(await findProgram('testssl', 'testssl.sh'), (await import('./suites/tls-scan.ts')).runTlsScan),
+  kubernetes: async () => (await import('./suites/kubernetes.ts')).runKubernetes(),
+  frozen: async () => (await import('./suites/frozen.ts')).runFrozen(),
+  histories: async () => (await import('./suites/histories.ts')).runHistories(),
+  chaos: async () => (await import('./suites/chaos.ts')).runChaos(),
+  'big-log': async () => {
+    const { runBigLog } = await import('./suites/big-log.ts');
+    return ifFound(findSpace(bigLogGigabytes * bigLogSpaceFactor), () => runBigLog(bigLogGigabytes));
+  },
 };
 
 /** Run only by name: `clients` includes the first one, and the others take long or need an idle machine. */
