@@ -62,14 +62,11 @@ export const clientIdDefault = 'ottla-client';
 export function resolveClientOptions(options: ClientOptions): ClientSettings {
   // A string has no property `bootstrapServers`, so without this check the client would connect to the default server.
   objectArgument('options', options, "an object, for example { bootstrapServers: '127.0.0.1:9093' }");
-  const texts = serversOf(options.bootstrapServers ?? bootstrapServerDefault)
-    .map((text) => text.trim())
-    .filter((text) => text !== '');
-  if (texts.length === 0) throw new InvalidOptionError('bootstrapServers names no server; give at least one host:port');
+  const bootstrapServers = bootstrapServersOf(options);
   objectOption('logger', options.logger, ['debug', 'info', 'warn', 'error']);
   checkOpenTelemetry(options.openTelemetry);
   return {
-    bootstrapServers: texts.map((text) => parseAddress(text)),
+    bootstrapServers,
     ...(options.tls === undefined || options.tls === false ? {} : { tls: tlsClientOf(options.tls) }),
     clientId: textArgument('clientId', options.clientId ?? clientIdDefault),
     credentials: credentialsOf(options.sasl),
@@ -78,6 +75,17 @@ export function resolveClientOptions(options: ClientOptions): ClientSettings {
     retryBackoffMs: integerOption('retryBackoffMs', options.retryBackoffMs ?? 100, 0),
     retryBackoffMaxMs: integerOption('retryBackoffMaxMs', options.retryBackoffMaxMs ?? 1_000, 0),
   };
+}
+
+/** At least one address. Throws an `InvalidOptionError`. */
+export function bootstrapServersOf(options: ClientOptions): [ServerAddress, ...ServerAddress[]] {
+  const [first, ...others] = serversOf(options.bootstrapServers ?? bootstrapServerDefault)
+    .map((text) => text.trim())
+    .filter((text) => text !== '')
+    .map((text) => parseAddress(text));
+  if (first === undefined)
+    throw new InvalidOptionError('bootstrapServers names no server; give at least one host:port');
+  return [first, ...others];
 }
 
 function serversOf(servers: unknown): readonly string[] {

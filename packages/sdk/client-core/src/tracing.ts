@@ -2,10 +2,11 @@
  * Spans by OpenTelemetry's conventions for messaging, and their context in the headers of records. The propagator of the application
  * decides which headers those are. A client without the option `openTelemetry` has no such object.
  */
-import { ottlaVersion } from '@ottla/base';
+import { ottlaVersion, randomUuid } from '@ottla/base';
 import { spanLinksMax } from './limits.ts';
+import { platformOf } from './main.ts';
 import type { OpenTelemetryApi, SpanAttributes, SpanIds, SpanLink, TraceContext } from './open-telemetry.ts';
-import { type ClientOptions, clientIdDefault } from './options.ts';
+import { bootstrapServersOf, type ClientOptions, clientIdDefault } from './options.ts';
 import { TracedSpan } from './traced-span.ts';
 
 export interface TracedHeader {
@@ -38,6 +39,7 @@ const operations = {
   relay: ['send', 'send', 2],
   poll: ['poll', 'receive', 2],
   process: ['process', 'process', 4],
+  commit: ['commit', 'settle', 2],
 } as const;
 
 const encoder = new TextEncoder();
@@ -49,14 +51,24 @@ export class Tracing {
   readonly #group: SpanAttributes;
 
   /** Undefined if the options do not ask for traces. `group` is that of a client which reads. */
-  static of({ openTelemetry, clientId }: ClientOptions, group?: string): Tracing | undefined {
-    return openTelemetry ? new Tracing(openTelemetry, clientId ?? clientIdDefault, group) : undefined;
+  static of(options: ClientOptions, group?: string): Tracing | undefined {
+    if (!options.openTelemetry) return undefined;
+    const [{ host, port }] = bootstrapServersOf(options);
+    // The instances of a service share their `clientId`, on which quotas depend, and the conventions ask for a unique id.
+    const instance = randomUuid(platformOf(options).randomness).slice(0, 8);
+    const client = {
+      // Kafka's clients report the same topics under this system, and a backend joins both sides by it.
+      'messaging.system': 'kafka',
+      'messaging.client.id': `${options.clientId ?? clientIdDefault}@${instance}`,
+      'server.address': host,
+      'server.port': port,
+    };
+    return new Tracing(options.openTelemetry, client, group);
   }
 
-  private constructor(api: OpenTelemetryApi, clientId: string, group: string | undefined) {
+  private constructor(api: OpenTelemetryApi, client: SpanAttributes, group: string | undefined) {
     this.#api = api;
-    // Kafka's clients report the same topics under this system, and a backend joins both sides by it.
-    this.#client = { 'messaging.system': 'kafka', 'messaging.client.id': clientId };
+    this.#client = client;
     this.#group = group === undefined ? {} : { 'messaging.consumer.group.name': group };
   }
 

@@ -79,8 +79,9 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value>):
   };
   const failed = (error: OttlaClientError): void => source.fail(error);
   const shared = { connection, assignment, offsets, conditions, settings, changed };
-  const group = settings.group === undefined ? undefined : new ConsumerGroup({ ...shared, failed }, settings.group);
   const tracing = Tracing.of(options, settings.group?.groupId);
+  const group =
+    settings.group === undefined ? undefined : new ConsumerGroup({ ...shared, failed, tracing }, settings.group);
   // V8 gives each object that begins with a spread a hidden class of its own, which discards the compiled code of `poll`.
   return { metadata, ...shared, delivery: new Delivery(), fetcher, source, group, tracing, lookedUp };
 }

@@ -104,7 +104,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     const { delivery, conditions } = this.#parts;
     const isLost = offsets === undefined && delivery.isLost;
     if (offsets === undefined) delivery.end('finished');
-    const committing = group.commits.commit(offsets);
+    const committing = group.commits.commit(offsets, this.#parts.tracing?.active);
     conditions.check();
     await committing;
     if (isLost) throw group.commits.lossError();

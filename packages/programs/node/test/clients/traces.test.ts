@@ -85,7 +85,9 @@ describe('a producer and a consumer', () => {
 
     const common = {
       'messaging.system': 'kafka',
-      'messaging.client.id': 'ottla-client',
+      'messaging.client.id': expect.stringMatching(/^ottla-client@\w{8}$/),
+      'server.address': cluster.grpcBootstrap.split(':')[0],
+      'server.port': Number(cluster.grpcBootstrap.split(':')[1]),
       'messaging.destination.name': 'a',
       'messaging.destination.partition.id': '0',
       'messaging.kafka.offset': 0,
@@ -98,8 +100,28 @@ describe('a producer and a consumer', () => {
     expect([send?.kind, process?.kind]).toEqual([SpanKind.PRODUCER, SpanKind.CONSUMER]);
     expect(send?.attributes).toEqual({ ...common, ...operation('send') });
     expect(process?.attributes).toEqual({ ...common, ...operation('process'), 'messaging.consumer.group.name': 'g' });
+    expect(send?.attributes['messaging.client.id']).not.toBe(process?.attributes['messaging.client.id']);
     expect(linksOf(process)).toEqual(['request > send a']);
     expect(await headersIn('a')).toEqual([['source=web', headerOf('send a'), 'baggage=shop=Graz']]);
+  });
+
+  test('settle offsets below the span of the caller, and in a trace of its own if nobody has asked', async () => {
+    const consumer = kept(new Consumer({ ...traced(), groupId: 'settling', autoOffsetReset: 'earliest' }));
+    const producer = producerOf(plain());
+    await settle(producer.send({ topic: 'settled', value: 'first' }));
+    consumer.subscribe(['settled']);
+    await settle(consumer.poll(10_000));
+    await request('request', () => consumer.commit());
+
+    await settle(producer.send({ topic: 'settled', value: 'second' }));
+    void consumer.run({ eachRecord: () => undefined });
+    await inSpan('unrelated', () => advance(30_000));
+
+    expect(pathsTo('commit settled').slice(-2)).toEqual(['request > commit settled', 'commit settled']);
+    expect(named('commit settled')[0]?.attributes).toMatchObject({
+      'messaging.operation.type': 'settle',
+      'messaging.consumer.group.name': 'settling',
+    });
   });
 
   test('make no span and add no header without the option', async () => {

@@ -1,6 +1,13 @@
 /** Sends the commits of the queue in `commit-queue.ts`, and commits in the background. */
 import { ErrorCode, messageOf, type Timer } from '@ottla/base';
-import { type Connection, errorOfItem, OttlaClientError } from '@ottla/client-core';
+import {
+  type Connection,
+  commonTopicOf,
+  errorOfItem,
+  OttlaClientError,
+  type TraceContext,
+  type Tracing,
+} from '@ottla/client-core';
 import { offsetsRenewalMs } from '../limits.ts';
 import type { GroupSettings } from '../options.ts';
 import type { Assignment } from '../ownership/assignment.ts';
@@ -12,12 +19,15 @@ export interface CommitsParts {
   readonly connection: Connection;
   readonly assignment: Assignment;
   readonly coordinator: CoordinatorCalls;
+  readonly tracing?: Tracing | undefined;
   readonly member: () => { readonly committer: Committer; readonly mayCommit: boolean; readonly isLost: boolean };
   /** A partition may have waited for the commit. */
   readonly changed: () => void;
 }
 
 interface Caller {
+  /** Undefined for an automatic commit, whose timer has the context of some unrelated work. */
+  readonly context: TraceContext | undefined;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
 }
@@ -48,14 +58,14 @@ export class Commits {
   }
 
   /** Commits these offsets, or those of all finished records. */
-  commit(chosen?: readonly OffsetToCommit[]): Promise<void> {
+  commit(chosen?: readonly OffsetToCommit[], context?: TraceContext): Promise<void> {
     if (chosen !== undefined && chosen.length > 0 && this.#parts.member().isLost)
       return Promise.reject(this.lossError());
     const commit = this.#queue.add(chosen);
     const callers = this.#callers.get(commit) ?? [];
     this.#callers.set(commit, callers);
     const committing = new Promise<void>((resolve, reject) => {
-      callers.push({ resolve, reject });
+      callers.push({ context, resolve, reject });
     });
     this.#last = committing.catch(() => undefined);
     this.#next();
@@ -124,7 +134,7 @@ export class Commits {
     if (commit === undefined) return;
     const callers = this.#callers.get(commit) ?? [];
     this.#callers.delete(commit);
-    void this.#send(commit)
+    void this.#send(commit, callers.find(({ context }) => context !== undefined)?.context)
       .then(
         () => callers.map(({ resolve }) => resolve()),
         (thrown: unknown) => callers.map(({ reject }) => reject(thrown)),
@@ -132,8 +142,8 @@ export class Commits {
       .then(() => this.#next());
   }
 
-  async #send(commit: Commit): Promise<void> {
-    const { connection, assignment, coordinator, member, changed } = this.#parts;
+  async #send(commit: Commit, context: TraceContext | undefined): Promise<void> {
+    const { connection, assignment, coordinator, member, changed, tracing } = this.#parts;
     let sent = 0;
     const attempt = () => {
       if (commit.isLost) throw this.lossError();
@@ -142,8 +152,16 @@ export class Commits {
       return offsets;
     };
     try {
-      if (attempt().length > 0)
-        await coordinator.commit(attempt, () => member().committer, connection.settings.requestTimeoutMs);
+      const offsets = attempt();
+      if (offsets.length > 0) {
+        const span = tracing?.start('commit', {
+          parent: context ?? tracing.root,
+          topic: commonTopicOf(offsets),
+          attributes: {},
+        });
+        const stored = coordinator.commit(attempt, () => member().committer, connection.settings.requestTimeoutMs);
+        await (span?.endWith(stored) ?? stored);
+      }
       this.#queue.end('stored');
     } catch (thrown) {
       this.#queue.end(outcomeOf(thrown));

@@ -2,7 +2,7 @@
 import { leaveTimeoutMsMax } from '../limits.ts';
 import type { GroupSettings } from '../options.ts';
 import type { Ownership } from '../ownership/ownership.ts';
-import { Commits } from './commits.ts';
+import { Commits, type CommitsParts } from './commits.ts';
 import { CoordinatorCalls } from './coordinator-calls.ts';
 import { Handover, type HandoverParts } from './handover.ts';
 import { Membership } from './membership.ts';
@@ -17,7 +17,7 @@ export interface GroupMetadata {
   readonly groupInstanceId: string | undefined;
 }
 
-export type ConsumerGroupParts = Omit<HandoverParts, 'coordinator' | 'commits'>;
+export type ConsumerGroupParts = Omit<HandoverParts, 'coordinator' | 'commits'> & Pick<CommitsParts, 'tracing'>;
 
 export class ConsumerGroup {
   readonly membership: Membership;
