@@ -4,6 +4,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { messageOf } from '@ottla/base';
 import { startWorker } from '@ottla/connect-worker';
 import { startCluster } from '@ottla/node';
@@ -56,11 +57,15 @@ async function start(httpPort: number, defer: Defer): Promise<DemoAddresses> {
   const reserved = createServer().listen(0, host).unref();
   await once(reserved, 'listening');
   const { port } = reserved.address() as AddressInfo;
+  const bucket = join(directory, 'bucket');
+  await mkdir(bucket);
   const cluster = await startCluster({
     dataDir: join(directory, 'nodes'),
     httpPort,
     settings: {
       'http.connect.urls': `http://${host}:${port}`,
+      'remote.storage.url': pathToFileURL(bucket).href,
+      'backup.enable': true,
       'offsets.topic.num.partitions': 3,
       'transaction.state.log.num.partitions': 3,
     },
