@@ -164,6 +164,11 @@ const table: Readonly<Record<string, Draw>> = {
 
   'DescribeLogDirs.topics.partitions': partition,
 
+  '*.principalType': among('User', 'User', 'Group'),
+  '*.principalName': among('alice', ''),
+  '*.hmac': among(Buffer.from('a token')),
+  'CreateDelegationToken.ownerPrincipalType': among('User', 'Group'),
+  'CreateDelegationToken.ownerPrincipalName': among('alice', '', null),
   'DescribeClientQuotas.components': quotaFilter,
   'AlterClientQuotas.entries.entity': quotaEntity,
   'AlterClientQuotas.entries.ops.key': among(

@@ -86,6 +86,8 @@ const rules: Readonly<Record<string, Rule>> = {
   matchingAcls: unordered,
   // The parts of a quota's entity have no order.
   entity: (value, reading) => (normalForm(value, reading) as unknown[]).map((part) => JSON.stringify(part)).sort(),
+  // As text, so that their order is compared too.
+  'DescribeClientQuotas.values': (value) => JSON.stringify(value),
   // Null and an empty list both mean that there are none.
   abortedTransactions: (value) => value ?? [],
   records: (value, reading) => (value === null ? null : batchesOf(value as Uint8Array, reading)),

@@ -22,6 +22,7 @@ const needs = (...rights: readonly RequestRight[]): RequestRule => ({ rights, is
 const lists = (right: RequestRight): RequestRule => ({ rights: [right], isListing: true });
 
 const open = needs();
+const refusesTokens = { ...open, note: 'Always refused: there are no delegation tokens.' };
 const readsTopics = {
   ...needs('describe topic'),
   note: 'A missing topic is created only with the right of CreateTopics.',
@@ -89,6 +90,10 @@ export const kafkaRules: RequestRules = {
   AlterReplicaLogDirs: needs('alter cluster'),
   DescribeLogDirs: needs('describe cluster'),
   CreatePartitions: needs('alter topic'),
+  CreateDelegationToken: refusesTokens,
+  RenewDelegationToken: refusesTokens,
+  ExpireDelegationToken: refusesTokens,
+  DescribeDelegationToken: refusesTokens,
   DeleteGroups: needs('delete group'),
   ElectLeaders: needs('alter cluster'),
   IncrementalAlterConfigs: altersConfigs,

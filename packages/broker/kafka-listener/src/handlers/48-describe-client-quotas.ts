@@ -32,6 +32,9 @@ const handler: ApiHandler<DescribeClientQuotasRequest, DescribeClientQuotasRespo
 /** DescribeClientQuotas. */
 export const describeClientQuotasHandler: AnyApiHandler = sealed(handler);
 
+/** The order of Kafka's responses, on which the tests of some clients depend. */
+const limitOrder = ['consumer_byte_rate', 'request_percentage', 'producer_byte_rate'];
+
 const matchExact = 0;
 const matchDefault = 1;
 const matchAny = 2;
@@ -77,6 +80,8 @@ function entryOf({ entity, limits }: ClientQuota): NonNullable<DescribeClientQuo
     entity: parts.flatMap(({ entityType, entityName }) =>
       entityName === undefined ? [] : [{ entityType, entityName }],
     ),
-    values: [...limits].map(([key, value]) => ({ key, value })),
+    values: [...limits]
+      .map(([key, value]) => ({ key, value }))
+      .sort((one, other) => limitOrder.indexOf(one.key) - limitOrder.indexOf(other.key)),
   };
 }

@@ -34,7 +34,11 @@ async function alter(call: KafkaCall, request: AlterClientQuotasRequest): Promis
     throttleTimeMs: 0,
     entries: request.entries.map(({ entity }, place) => {
       const { code, message } = outcomes[place] ?? { code: 0, message: '' };
-      return { errorCode: code, errorMessage: messageOrNull({ code, message }), entity };
+      // Kafka puts the client id before the user, whatever the order of the request.
+      const parts = entity.toSorted(
+        (one, other) => Number(one.entityType === 'user') - Number(other.entityType === 'user'),
+      );
+      return { errorCode: code, errorMessage: messageOrNull({ code, message }), entity: parts };
     }),
   };
 }

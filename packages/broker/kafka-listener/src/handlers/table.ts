@@ -33,6 +33,7 @@ import { alterReplicaLogDirsHandler } from './34-alter-replica-log-dirs.ts';
 import { describeLogDirsHandler } from './35-describe-log-dirs.ts';
 import { saslAuthenticateHandler } from './36-sasl-authenticate.ts';
 import { createPartitionsHandler } from './37-create-partitions.ts';
+import { delegationTokenHandlers } from './38-41-delegation-tokens.ts';
 import { deleteGroupsHandler } from './42-delete-groups.ts';
 import { electLeadersHandler } from './43-elect-leaders.ts';
 import { incrementalAlterConfigsHandler } from './44-incremental-alter-configs.ts';
@@ -97,6 +98,7 @@ const handlers: readonly AnyApiHandler[] = [
   describeLogDirsHandler,
   saslAuthenticateHandler,
   createPartitionsHandler,
+  ...delegationTokenHandlers,
   deleteGroupsHandler,
   electLeadersHandler,
   incrementalAlterConfigsHandler,

@@ -58,8 +58,8 @@ test('quotas are set, described with a filter, and deleted', async () => {
     {
       entity: [{ entityType: 'client-id', entityName: 'a' }],
       values: [
-        { key: 'producer_byte_rate', value: 1e9 },
         { key: 'request_percentage', value: 200.5 },
+        { key: 'producer_byte_rate', value: 1e9 },
       ],
     },
   ]);
