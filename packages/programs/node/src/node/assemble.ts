@@ -36,7 +36,7 @@ import { openPorts } from '../settings/security.ts';
 import { advertisable, openClientListeners } from './client-listeners.ts';
 import { logClusterWarnings } from './cluster-warnings.ts';
 import { takeDataDirectory } from './data-directory.ts';
-import { probeDisk } from './disk-probe.ts';
+import { probeDisk, probedDirectories } from './disk-probe.ts';
 import { createFirstUser } from './first-user.ts';
 import { amendIdentity, type NodeIdentity, takeIdentity } from './identity.ts';
 import { compareWithLastTime, keepLastTime } from './last-time.ts';
@@ -196,6 +196,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   });
   undo.add(() => logs.close());
   undo.add(async () => options.schemaWorkers?.close());
+  const probed = probedDirectories(directory, resolved);
   const broker = createBroker({
     platform,
     rpc: platform.rpc,
@@ -217,8 +218,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     volumeBytes: () => platform.files.volumeBytes(directory),
     usedBytes: platform.files.occupiedBytes?.bind(platform.files, directory),
     measureSyncs: () => syncTimes(platform.files, platform.clock, directory),
-    probeDisk:
-      platform.files.isVolatile === true ? undefined : (calling) => probeDisk(platform.files, directory, calling),
+    probeDisk: platform.files.isVolatile === true ? undefined : (calling) => probeDisk(platform.files, probed, calling),
     openPorts: openPorts(settings),
     probePeers: () => made.peerChecks.probeAll(),
     readPath: { usesSendfile, reason: reason ?? '' },

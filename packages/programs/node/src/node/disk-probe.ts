@@ -1,24 +1,42 @@
-import type { FileSystem } from '@ottla/base';
+import { resolve } from 'node:path';
+import type { FileSystem, ResolvedSettings } from '@ottla/base';
+import { brokerSettings } from '@ottla/broker';
 
 const probeBytes = 512;
 
-/** Overwrites and syncs a small file in the data directory, and one in `metadata/`, which may be a volume of its own. The files stay. */
+/** The directories of a node that may each be on a volume of their own. */
+export function probedDirectories(dataDirectory: string, resolved: ResolvedSettings): readonly string[] {
+  const { journalBytes, journalDirectory } = brokerSettings(resolved);
+  const journal = journalBytes === 0 || journalDirectory === '' ? [] : [resolve(journalDirectory)];
+  return [dataDirectory, `${dataDirectory}/metadata`, ...journal];
+}
+
+/** Overwrites and syncs a small file in each directory. The files stay. Throws only at the end, so that a full volume hides no hung one. */
 export async function probeDisk(
   files: FileSystem,
-  dataDirectory: string,
+  directories: readonly string[],
   calling: (directory: string) => void,
 ): Promise<void> {
-  for (const directory of [dataDirectory, `${dataDirectory}/metadata`]) {
+  const errors: unknown[] = [];
+  for (const directory of directories)
+    await probeDirectory(files, directory, calling).catch((error: unknown) => void errors.push(error));
+  if (errors.length > 0) throw errors[0];
+}
+
+async function probeDirectory(
+  files: FileSystem,
+  directory: string,
+  calling: (directory: string) => void,
+): Promise<void> {
+  calling(directory);
+  const file = await files.open(`${directory}/disk-probe.tmp`, 'write');
+  try {
     calling(directory);
-    const file = await files.open(`${directory}/disk-probe.tmp`, 'write');
-    try {
-      calling(directory);
-      await file.write([new Uint8Array(probeBytes)], 0);
-      calling(directory);
-      await file.sync();
-    } finally {
-      calling(directory);
-      await file.close();
-    }
+    await file.write([new Uint8Array(probeBytes)], 0);
+    calling(directory);
+    await file.sync();
+  } finally {
+    calling(directory);
+    await file.close();
   }
 }

@@ -5,8 +5,8 @@ import { startScripted } from './scripted-cluster.ts';
 const all = [1, 2, 3];
 
 /** Broker 1 leads the partition. */
-async function started(metadataLeader: number) {
-  const settings = { 'disk.hang.timeout.ms': '10000' };
+async function started(metadataLeader: number, more: Readonly<Record<string, string>> = {}) {
+  const settings = { 'disk.hang.timeout.ms': '10000', ...more };
   const cluster = await startScripted(1, { sessionTimeoutMs: 9000, replicaLagMs: 30_000, settings });
   await cluster.settle(cluster.node(1).metadata.quorum.transferLeadership(metadataLeader));
   const topicId = await cluster.createTopic('t');
@@ -66,4 +66,19 @@ test('a leader stays if each write and each sync takes 7 s', async () => {
 
   expect(cluster.events('disk.hung')).toEqual([]);
   expect(state()).toEqual(before);
+});
+
+test.each(['/journal', '/data/metadata'])('a leader withdraws if only the volume of %s hangs', async (directory) => {
+  const { cluster, state } = await started(1, { 'log.journal.dir': '/journal', 'log.journal.bytes': '16777216' });
+  // The simulated store of the metadata has no directory.
+  await cluster.settle(cluster.machine(1).disk.makeDirectory(directory));
+  const on = (path: string): boolean => path.startsWith(`${directory}/`);
+
+  cluster
+    .machine(1)
+    .disk.faults.add({ operation: 'write', on, effect: { kind: 'slow', delayMs: 600_000 }, times: Infinity });
+  await cluster.until(() => state().leader !== 1, 20_000);
+  await cluster.produce('t', ['during']);
+
+  expect(cluster.node(1).broker.notReadyBecause).toContain(`the disk of ${directory} has not answered`);
 });
