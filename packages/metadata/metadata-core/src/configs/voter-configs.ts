@@ -16,7 +16,8 @@ export const voterConfigs: { readonly replacement: BooleanSetting; readonly away
   awayMs: {
     kind: 'duration',
     name: 'metadata.voter.away.ms',
-    documentation: 'A voter counts as lost when the metadata leader has had no contact with it for this time.',
+    documentation:
+      'A voter counts as lost when the metadata leader has had no contact with it for this time, or when it lags and has stored nothing for this time.',
     default: 300_000,
     min: 2000,
     boundReason: 'a number without a unit is in milliseconds; 5m is 5 minutes',

@@ -18,7 +18,14 @@ export interface ReplacementInput {
   readonly tickMs: number;
   readonly awayMs: number;
   readonly image: Pick<MetadataImage, 'brokers' | 'cluster'>;
+  readonly stalls: Stalls;
 }
+
+/** The members that lack committed entries, and for how long each has stored nothing. One with a hung disk still responds to heartbeats. */
+export type Stalls = ReadonlyMap<
+  NodeId,
+  { readonly match: number; readonly snapshotBytes: number; readonly stalledMs: number }
+>;
 
 interface Replacement {
   readonly lost: NodeId;
@@ -26,20 +33,34 @@ interface Replacement {
   readonly target: MembershipTarget;
 }
 
+/** `before` is the result of the previous call, `elapsedMs` ago. */
+export function nextStalls(before: Stalls, { followers, commit }: RaftStatus, elapsedMs: number): Stalls {
+  const lagging = followers.filter(({ match }) => match < commit);
+  return new Map(
+    lagging.map(({ id, match, snapshotBytes }) => {
+      const last = before.get(id);
+      const isStalled = last?.match === match && last.snapshotBytes === snapshotBytes;
+      return [id, { match, snapshotBytes, stalledMs: isStalled ? last.stalledMs + elapsedMs : 0 }];
+    }),
+  );
+}
+
 /** Undefined if none is lost, or if the members must not change now. */
 export function lostVoter(input: ReplacementInput): NodeId | undefined {
-  const { status, tickMs, awayMs } = input;
+  const { status, tickMs, awayMs, stalls } = input;
   const { membership, followers } = status;
   if (!status.isMembershipCommitted || isJoint(membership)) return undefined;
   if (membership.voters.filter((id) => keepsUp(input, id)).length * 2 <= membership.voters.length) return undefined;
   return followers.find(
-    ({ id, ticksSinceContact }) => membership.voters.includes(id) && ticksSinceContact * tickMs >= awayMs,
+    ({ id, ticksSinceContact }) =>
+      membership.voters.includes(id) && Math.max(ticksSinceContact * tickMs, stalls.get(id)?.stalledMs ?? 0) >= awayMs,
   )?.id;
 }
 
-/** Whether a member responds, and has nearly the whole log on its disk. */
-export function keepsUp({ status, tickMs }: ReplacementInput, id: NodeId): boolean {
+/** Whether a member responds, stores entries, and has nearly the whole log on its disk. */
+export function keepsUp({ status, tickMs, stalls }: ReplacementInput, id: NodeId): boolean {
   if (id === status.id) return true;
+  if ((stalls.get(id)?.stalledMs ?? 0) > 0) return false;
   const follower = status.followers.find((one) => one.id === id);
   if (follower === undefined || follower.ticksSinceContact * tickMs >= successorSilenceMsMax) return false;
   return follower.match > 0 && follower.match + successorLagEntriesMax >= status.commit;

@@ -4,7 +4,14 @@ import { type MetadataImage, type NodeDefaults, voterAwayMs } from '@ottla/metad
 import { voterCheckMs, voterSearchMsMax } from '../limits.ts';
 import type { LogMember } from '../log/replicated-log.ts';
 import { queryMembers } from '../probes/query-members.ts';
-import { keepsUp, lostVoter, planReplacement, type ReplacementInput } from './voter-replacement.ts';
+import {
+  keepsUp,
+  lostVoter,
+  nextStalls,
+  planReplacement,
+  type ReplacementInput,
+  type Stalls,
+} from './voter-replacement.ts';
 
 interface VoterReplacerOptions {
   readonly platform: { readonly timers: Timers; readonly logger: Logger };
@@ -21,6 +28,8 @@ export class VoterReplacer {
   #timer: Timer | undefined;
   /** The lost voter for which the lack of a successor was logged. */
   #logged: number | undefined;
+  /** Empty if this node does not lead. */
+  #stalls: Stalls = new Map();
 
   constructor(options: VoterReplacerOptions) {
     this.#options = options;
@@ -28,7 +37,7 @@ export class VoterReplacer {
 
   begin(delayMs: number = voterCheckMs): void {
     const timer = this.#options.platform.timers.after(delayMs, () => {
-      void this.#check().then((nextMs) => {
+      void this.#check(delayMs).then((nextMs) => {
         if (this.#timer === timer) this.begin(nextMs);
       });
     });
@@ -38,12 +47,13 @@ export class VoterReplacer {
   end(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
+    this.#stalls = new Map();
   }
 
   /** Returns the time until the next check. */
-  async #check(): Promise<number> {
+  async #check(elapsedMs: number): Promise<number> {
     const { peers, platform, idleLeader } = this.#options;
-    const before = this.#input();
+    const before = this.#observe(elapsedMs);
     const lost = before && lostVoter(before);
     if (before === undefined || lost === undefined) {
       this.#logged = undefined;
@@ -53,7 +63,7 @@ export class VoterReplacer {
     const addresses = learners.filter((id) => keepsUp(before, id)).flatMap((id) => labels.get(id) ?? []);
     const { members } = await queryMembers(peers.rpc, peers.clusterId, addresses);
     // The voter may have returned meanwhile. No `await` lies between this state and the proposal.
-    const input = this.#input();
+    const input = this.#observe(0);
     if (input === undefined || lostVoter(input) !== lost) return voterCheckMs;
     const planned = planReplacement(input, members);
     if (planned === undefined) {
@@ -64,17 +74,19 @@ export class VoterReplacer {
       platform.logger.warn('metadata.voter_replaced', {
         lost: planned.lost,
         successor: planned.successor,
-        reason: `no contact for ${input.awayMs} ms; node ${lost} is a learner now, and can return`,
+        reason: `no contact or no stored entry for ${input.awayMs} ms; node ${lost} is a learner now, and can return`,
       });
     return voterCheckMs;
   }
 
-  #input(): ReplacementInput | undefined {
+  #observe(elapsedMs: number): ReplacementInput | undefined {
     const image = this.#options.image();
     const member = this.#options.idleLeader();
     const awayMs = voterAwayMs(image, this.#options.node);
     if (this.#timer === undefined || member === undefined || awayMs === undefined) return undefined;
-    return { status: member.status(), tickMs: member.tickMs, awayMs, image };
+    const status = member.status();
+    this.#stalls = nextStalls(this.#stalls, status, elapsedMs);
+    return { status, tickMs: member.tickMs, awayMs, image, stalls: this.#stalls };
   }
 
   #logNoSuccessor(lost: number): void {
@@ -83,7 +95,7 @@ export class VoterReplacer {
     this.#options.platform.logger.warn('metadata.voter_lost', {
       lost,
       reason: 'no learner with the role metadata has caught up, so none can take its vote',
-      hint: `start node ${lost}, or a new node with --metadata-standby true`,
+      hint: `start node ${lost} or check its disk, or start a new node with --metadata-standby true`,
     });
   }
 }

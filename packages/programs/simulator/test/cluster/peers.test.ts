@@ -25,3 +25,14 @@ test('a node that is only a broker gets no vote, and the leader says once that n
   expect(cluster.node(4).metadata.quorum.local().role).toBe('learner');
   expect(cluster.events('metadata.voter_lost')).toHaveLength(1);
 });
+
+test('a voter whose disk hangs is lost, although it responds', async () => {
+  const cluster = await startScripted(1, { settings: { 'metadata.voter.away.ms': '2000' } });
+  await cluster.settle(cluster.node(1).metadata.quorum.transferLeadership(1));
+
+  cluster.machine(2).freezeDisk();
+  await cluster.createTopic('t');
+  await cluster.control.pass(6000);
+
+  expect(cluster.events('metadata.voter_lost')).toHaveLength(1);
+});
