@@ -87,11 +87,15 @@ export class HandOvers {
     }
     // A replica that joins the ISR from now on must have the records too.
     this.#stopAwaits = 'any';
-    if (waiting.length === 0) return;
+    // The stop does not wait for an eligible leader that is down, but that one may return first.
+    const unreplicated = [...partitions].filter(
+      ({ replicas, state }) => replicas?.mayBeReplaced(state.eligibleLeaders) === false,
+    );
+    if (unreplicated.length === 0) return;
     logger.warn('broker.stop.unreplicated', {
-      count: waiting.length,
-      partitions: waiting.slice(0, unreplicatedShownMax).map(({ topicName, index }) => `${topicName}-${index}`),
-      hint: 'followers did not catch up in time; if one of them becomes the leader, the last records with acks=1 are lost',
+      count: unreplicated.length,
+      partitions: unreplicated.slice(0, unreplicatedShownMax).map(({ topicName, index }) => `${topicName}-${index}`),
+      hint: 'followers are down or did not catch up in time; if one of them becomes the leader, the last records with acks=1 are lost. Start this node before those that are down',
     });
   }
 

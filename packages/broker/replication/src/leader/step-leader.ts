@@ -217,10 +217,18 @@ function replicatedEnd(state: LeaderState): Offset {
   return end;
 }
 
+/**
+ * The end of the records that the next leader has. When all nodes stop at once, the last follower may leave the ISR during the hand-over. It
+ * stays eligible, and leads if it starts first, so only the committed records are safe.
+ */
+function handedOverEnd(state: LeaderState): Offset {
+  return state.maximalFollowers.length === 0 ? state.highWatermark : replicatedEnd(state);
+}
+
 /** Adds an effect for each completed request. Copies the effects only if there is one. */
 function completed(state: LeaderState, first: readonly LeaderEffect[]): readonly LeaderEffect[] {
   let effects: LeaderEffect[] | undefined;
-  const end = state.isHandingOver ? replicatedEnd(state) : state.ownDurable;
+  const end = state.isHandingOver ? handedOverEnd(state) : state.ownDurable;
   let wait = state.waitsForLeader.takeReached(end);
   if (wait !== undefined && end > state.acknowledgedEnd) state.acknowledgedEnd = end;
   while (wait !== undefined) {

@@ -8,63 +8,15 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   canCommit,
-  hasAcknowledged,
   isHeldAtCut,
   knowsCommitted,
   type LeaderEffect,
   type LeaderInput,
   type LeaderState,
-  openLeader,
   stepLeader,
   type WaitId,
 } from '../../src/index.ts';
-
-const at = (offset: number): Offset => offset as Offset;
-const wait = (id: number): WaitId => id as WaitId;
-const brokers = (...ids: number[]): ReadonlySet<BrokerId> => new Set(ids as BrokerId[]);
-
-interface Counts {
-  readonly minInsyncReplicas?: number;
-  readonly replicaCount?: number;
-}
-
-function leader(isr: readonly number[], more: Counts & { readonly logEnd?: number } = {}): LeaderState {
-  return openLeader({
-    self: 1 as BrokerId,
-    leaderEpoch: 5 as LeaderEpoch,
-    logStart: at(0),
-    logEnd: at(more.logEnd ?? 0),
-    ownDurable: at(more.logEnd ?? 0),
-    highWatermark: at(0),
-    isr: brokers(...isr),
-    minInsyncReplicas: more.minInsyncReplicas ?? 1,
-    replicaCount: more.replicaCount ?? 3,
-  });
-}
-
-/** The metadata has this ISR, with the same number of replicas as before. */
-function commitIsr(state: LeaderState, isr: ReadonlySet<BrokerId>): readonly LeaderEffect[] {
-  const { minInsyncReplicas, replicaCount } = state;
-  return stepLeader(state, { kind: 'isrCommitted', isr, minInsyncReplicas, replicaCount });
-}
-
-function append(state: LeaderState, endOffset: number, id?: number, acks: 'all' | 'leader' = 'all') {
-  return id === undefined
-    ? stepLeader(state, { kind: 'appended', endOffset: at(endOffset), wait: undefined, acks: undefined })
-    : stepLeader(state, { kind: 'appended', endOffset: at(endOffset), wait: wait(id), acks });
-}
-
-const own = (state: LeaderState, end: number) => stepLeader(state, { kind: 'ownDurable', endOffset: at(end) });
-const from = (state: LeaderState, follower: number, end: number, epoch = 5) =>
-  stepLeader(state, {
-    kind: 'followerDurable',
-    follower: follower as BrokerId,
-    leaderEpoch: epoch as LeaderEpoch,
-    endOffset: at(end),
-  });
-const advance = (to: number): LeaderEffect => ({ kind: 'advanceHighWatermark', to: at(to) });
-const acknowledge = (id: number): LeaderEffect => ({ kind: 'acknowledge', wait: wait(id) });
-const reject = (id: number, code: ErrorCode): LeaderEffect => ({ kind: 'reject', wait: wait(id), code });
+import { acknowledge, advance, append, at, brokers, commitIsr, from, leader, own, reject, wait } from './steps.ts';
 
 test('with the leader as the only ISR member, recovered records are committed immediately', () => {
   expect(leader([1], { logEnd: 7 }).highWatermark).toBe(7);
@@ -375,41 +327,4 @@ test('a hold ends with the leadership', () => {
   stepLeader(state, { kind: 'resigned' });
 
   expect(isHeldAtCut(state)).toBe(false);
-});
-
-test('during a hand-over, acks=1 waits for all members of the ISR, also if they are too few to commit', () => {
-  const state = leader([1, 2], { minInsyncReplicas: 3 });
-  append(state, 3, 1, 'leader');
-  own(state, 3);
-  append(state, 5, 2, 'leader');
-  stepLeader(state, { kind: 'handOverChanged', isHandingOver: true });
-
-  expect(own(state, 5)).toEqual([]);
-  expect(hasAcknowledged(state, 2 as BrokerId)).toBe(false);
-  expect(from(state, 2, 3)).toEqual([]);
-  expect(hasAcknowledged(state, 2 as BrokerId)).toBe(true);
-  expect(from(state, 2, 5)).toEqual([{ kind: 'acknowledge', wait: 2 }]);
-  expect(hasAcknowledged(state, 2 as BrokerId)).toBe(true);
-});
-
-test('a cancelled hand-over acknowledges the requests that it has delayed', () => {
-  const state = leader([1, 2]);
-  stepLeader(state, { kind: 'handOverChanged', isHandingOver: true });
-  append(state, 3, 1, 'leader');
-  own(state, 3);
-
-  expect(stepLeader(state, { kind: 'handOverChanged', isHandingOver: false })).toEqual([
-    { kind: 'acknowledge', wait: 1 },
-  ]);
-});
-
-test('a hand-over waits for the records of an earlier leadership, but not for unacknowledged ones', () => {
-  const state = leader([1, 2], { logEnd: 4 });
-  append(state, 9, 1);
-  own(state, 9);
-  expect(hasAcknowledged(state, 2 as BrokerId)).toBe(false);
-
-  from(state, 2, 4);
-
-  expect(hasAcknowledged(state, 2 as BrokerId)).toBe(true);
 });

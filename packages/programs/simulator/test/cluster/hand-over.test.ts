@@ -78,3 +78,15 @@ test('a stop ends and names the partition if no follower gets the records', asyn
 
   expect(cluster.events('broker.stop.unreplicated')).toHaveLength(1);
 });
+
+test('a stop names the partition if an eligible replica is down and lacks records', async () => {
+  const cluster = await startScripted();
+  await cluster.createTopic('t', { replicas: [1, 2], configs: { 'min.insync.replicas': '2' } });
+  await cluster.stop(2);
+  const producer = cluster.producer({ acks: 1 });
+  await cluster.settle(producer.send({ ...name, value: 'only on broker 1' }).then(() => producer.close()));
+
+  await cluster.stop(1);
+
+  expect(cluster.events('broker.stop.unreplicated')).toHaveLength(1);
+});
