@@ -94,3 +94,15 @@ it('a peer port is named with the nodes that do not reach it', () => {
   expect(findingsWith((_, to) => to === 4)).toEqual(['warning 4 not reached from nodes 1, 2, 3: refused']);
   expect(findingsWith((_, to) => to === 4, [4])).toEqual(['ok - 6 of 6 connections work']);
 });
+
+it('does not advise to start a broker that runs with a hung disk', () => {
+  const members = [0, 0, 1500].map((silentMs, index) => ({ id: index + 1, role: 'voter', silentMs }));
+  const health = { quorum: { leaderId: 1, members }, brokers: [2, 3].map((id) => ({ id, fenced: true })) };
+  const nodes = [nodeWith({ hungDisks: [{ nodeId: 3, problem: 'the disk of /data has not answered for 12 s' }] })];
+
+  const [quorum, down, hung] = checkCluster(health as unknown as Parameters<typeof checkCluster>[0], nodes);
+
+  expect(down).toMatchObject({ found: 'out of service: 2', remedy: expect.stringMatching(/^start them/) });
+  expect(hung).toMatchObject({ found: 'out of service: 3', remedy: expect.stringContaining('row "disk"') });
+  expect(quorum?.remedy).toBe(hung?.remedy);
+});

@@ -102,7 +102,14 @@ export function makeMetadata(platform: Platform, options: MetadataOptions): Node
     ([id, address]): InitialVoter => ({ id: id as NodeId, address }),
   );
   const { nodeId, clusterId } = identity;
-  const self = { nodeId, clusterId, address: peers?.address ?? '', initialVoters, onlyBroker: join !== undefined };
+  const self = {
+    nodeId,
+    clusterId,
+    address: peers?.address ?? '',
+    peerPort: settings.peerPort,
+    initialVoters,
+    onlyBroker: join !== undefined,
+  };
   const peerChecks = new PeerChecks({ clusterId, nodeId, platform, log, image: () => service.image() });
   const registrations = [
     ...quorum.registrations,

@@ -3,7 +3,7 @@ import type { BrokerId } from '@ottla/base';
 import type { LocalQuorum, TopicState } from '@ottla/metadata-core';
 import type { Removal } from '@ottla/metadata-service';
 import { type Membership, membersOf, type NodeId } from '@ottla/raft-core';
-import { type InitialVoter, initialVotersText } from '@ottla/raft-node';
+import { type InitialVoter, initialVotersText, peerPlaceOf } from '@ottla/raft-node';
 
 /** A node of a cluster with several nodes. */
 export interface NodeAmongOthers {
@@ -11,6 +11,8 @@ export interface NodeAmongOthers {
   readonly clusterId: string;
   /** The address of its peer port. */
   readonly address: string;
+  /** The port on which it listens. Behind a proxy, that of `address` is another one. */
+  readonly peerPort?: number;
   /** In the format of the setting `metadata.nodes`. */
   readonly initialVoters: readonly InitialVoter[];
   /** Whether it has only the role `broker`, so that it joins by itself. Default: false. */
@@ -41,7 +43,17 @@ export function joiningText({ leaderId, role }: LocalQuorum, membership: Members
   if (leaderId >= 0) return `the metadata leader, node ${leaderId}, has not answered yet`;
   if (role === 'outsider' && membersOf(membership).length === 0)
     return node.onlyBroker === true ? 'the metadata leader has not sent the metadata yet' : newMemberText(node);
-  return `the metadata has no leader yet; more than half of ${memberText(membership, membership.voters)} must run and reach each other`;
+  return `the metadata has no leader yet; more than half of ${memberText(membership, membership.voters)} must run and reach each other; ${ownPortText(membership, node)}`;
+}
+
+/** A node that nobody reaches gets no message from the leader, so it cannot tell that there is one. */
+function ownPortText({ labels }: Membership, { nodeId, address, peerPort }: NodeAmongOthers): string {
+  const known = labels.get(nodeId as NodeId) ?? address;
+  const advice =
+    peerPort === undefined || peerPort === peerPlaceOf(known)?.port
+      ? 'check firewalls and that address'
+      : `its peer.port is ${peerPort}, so correct that, or forward the address to it`;
+  return `if \`ottla cluster status\` shows a leader, it does not reach this node at ${known}: ${advice}`;
 }
 
 /** The node was never a member. */

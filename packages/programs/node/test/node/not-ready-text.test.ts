@@ -71,3 +71,11 @@ test('replicas of a broker that are not in sync are counted, except in partition
   expect(outOfSyncText(topics, 2)).toBe('2 replicas on this broker are not in sync with their leaders');
   expect(outOfSyncText(topics, 4)).toBeUndefined();
 });
+
+test('a member without a leader names its own address, and a peer port that differs from it', () => {
+  const membership = membershipOf({ voters: [1, 2, 4] as NodeId[], learners: [] });
+  const textWith = (peerPort: number): string => joiningText(local({}), membership, { ...node, peerPort });
+
+  expect(textWith(9394)).toContain('does not reach this node at [::1]:9394: check firewalls');
+  expect(textWith(9399)).toContain('at [::1]:9394: its peer.port is 9399');
+});

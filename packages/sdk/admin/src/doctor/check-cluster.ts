@@ -17,7 +17,7 @@ export function checkCluster(
 ): readonly Finding[] {
   return [
     checkQuorum(health, nodes, replaced),
-    ...checkBrokers(health, replaced),
+    ...checkBrokers(health, nodes, replaced),
     checkClocks(nodes),
     checkVersions(nodes),
     ...checkSharedAddresses(nodes),
@@ -43,21 +43,26 @@ function checkQuorum(
   const silent = voters.filter(({ id, silentMs = 0 }) => silentMs > limitOf(id)).map(({ id }) => id);
   const found = `leader ${quorum.leaderId}, ${voters.length} voter${voters.length === 1 ? '' : 's'}`;
   const lost = silent.find((id) => replaced.includes(id));
+  const advice =
+    lost === undefined ? 'start them, or check the network between the peer ports' : replaceVoter(String(lost));
   if (silent.length > 0)
     return {
       level: 'warning',
       check,
       node: undefined,
       found: `${found}, ${voters.length - silent.length} with contact; no contact to ${silent.join(', ')}`,
-      remedy:
-        lost === undefined ? 'start them, or check the network between the peer ports' : replaceVoter(String(lost)),
+      remedy: silent.every((id) => hasHungDisk(nodes, id)) ? seeDisks : advice,
     };
   if (voters.length % 2 === 1) return fine(check, undefined, found);
   const remedy = `${voters.length} voters tolerate ${voters.length === 2 ? 'no failure' : `no more failures than ${voters.length - 1}`}: add a voter with ottla cluster members add`;
   return { level: 'warning', check, node: undefined, found, remedy };
 }
 
-function checkBrokers({ brokers, quorum }: ClusterHealth, replaced: readonly number[]): readonly Finding[] {
+function checkBrokers(
+  { brokers, quorum }: ClusterHealth,
+  nodes: readonly ExaminedNode[],
+  replaced: readonly number[],
+): readonly Finding[] {
   const check = 'brokers';
   const fenced = brokers.filter((broker) => broker.fenced).map(({ id }) => id);
   if (fenced.length === 0) return [fine(check, undefined, `${brokers.length} active`)];
@@ -65,8 +70,10 @@ function checkBrokers({ brokers, quorum }: ClusterHealth, replaced: readonly num
   const isMember = (id: number): boolean => quorum === undefined || quorum.members.some((member) => member.id === id);
   const isVoter = (id: number): boolean =>
     quorum?.members.some((one) => one.id === id && one.role === 'voter') === true;
-  const down = fenced.filter((id) => isMember(id) && !replaced.includes(id));
-  const spare = fenced.filter((id) => isMember(id) && replaced.includes(id));
+  const hung = fenced.filter((id) => isMember(id) && hasHungDisk(nodes, id));
+  const stopped = fenced.filter((id) => isMember(id) && !hung.includes(id));
+  const down = stopped.filter((id) => !replaced.includes(id));
+  const spare = stopped.filter((id) => replaced.includes(id));
   const removed = fenced.filter((id) => !isMember(id));
   return [
     ...problemOf(
@@ -74,6 +81,7 @@ function checkBrokers({ brokers, quorum }: ClusterHealth, replaced: readonly num
       down,
       quorum === undefined || down.some(isVoter) ? startThem : startLearners,
     ),
+    ...problemOf(`out of service: ${hung.join(', ')}`, hung, () => seeDisks),
     ...problemOf(`registered, but no members of this cluster: ${removed.join(', ')}`, removed, unregisterThem),
     ...problemOf(
       `out of service, and without replicas: ${spare.join(', ')}`,
@@ -83,6 +91,11 @@ function checkBrokers({ brokers, quorum }: ClusterHealth, replaced: readonly num
   ];
 }
 
+function hasHungDisk(nodes: readonly ExaminedNode[], id: number): boolean {
+  return nodes.some(({ examination }) => examination?.hungDisks?.some(({ nodeId }) => nodeId === id) === true);
+}
+
+const seeDisks = 'they run, and return by themselves when their disks work: see the row "disk"';
 const startThem = (id: string): string =>
   `start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
 const startLearners = (id: string): string =>
