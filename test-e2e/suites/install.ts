@@ -1,5 +1,5 @@
 /** The package `ottla` in an empty directory, from a git URL and from a tarball: types, embedding, SDKs, the command, and users' tools. */
-import { copyFileSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -64,6 +64,8 @@ async function tryInstallation(project: string, source: string): Promise<string[
   const problems: string[] = [];
   if (JSON.stringify(found) !== JSON.stringify(expected)) problems.push(`the job answered ${JSON.stringify(found)}`);
   if (!String(topics).includes('greetings')) problems.push(`the command listed ${String(topics)}`);
+  if (!existsSync(join(project, 'node_modules/ottla/deploy/migration/compare.sh')))
+    problems.push('compare.sh of the guide for moving from Kafka is missing');
   problems.push(...(await tryDemo(project)), ...(await tryPackageIndex(project, 'sendfile')));
   rmSync(join(project, 'node_modules/koffi'), { recursive: true });
   return [...problems, ...(await tryPackageIndex(project, 'copy'))];
