@@ -222,3 +222,10 @@ export class World {
     return this.sizes.get(`${topic}-${index}`) ?? 0;
   }
 }
+
+/** One partition of a gigabyte, on the brokers 1 to 3. */
+export function fourBrokers(): World {
+  const world = new World(4);
+  world.place('t', [[1, 2, 3]], { bytes: [gigabyte] });
+  return world;
+}
