@@ -97,16 +97,18 @@ export class ClockChecks {
       clock.check();
       return this.#round === round;
     };
+    // A broker that was alone until now no longer counts as a single node.
+    clock.step({ kind: 'compared', peers, pending: ids.length });
     await Promise.all(
       ids.map(async (id) => {
         peers.push(...(await this.#read(id)));
         // A broker that has just died must not keep this one without a verdict until the call times out.
         if (2 * peers.length >= ids.length && isCurrent() && clock.state.others === 'unknown')
-          clock.step({ kind: 'compared', peers });
+          clock.step({ kind: 'compared', peers, pending: ids.length - peers.length });
       }),
     );
     if (!isCurrent()) return;
-    clock.step({ kind: 'compared', peers });
+    clock.step({ kind: 'compared', peers, pending: 0 });
     this.#round = undefined;
     this.#comparedAtMs = clock.monotonicMs();
     this.#report();

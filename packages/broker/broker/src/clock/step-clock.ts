@@ -27,6 +27,8 @@ export interface ClockState {
   aloneSinceMs: number | undefined;
   /** The time of the cluster, while this clock may differ from it. */
   clusterOffsetMs: number | undefined;
+  /** Whether other clocks have shown that this one is the wrong one. That stays true when their brokers stop. */
+  isRefuted: boolean;
 }
 
 export interface PeerClock {
@@ -43,11 +45,19 @@ export type ClockInput =
   | { readonly kind: 'restarted'; readonly fromOffsetMs: number }
   /** No clock can be asked. With `hasOthers`, the other brokers are only out of service. */
   | { readonly kind: 'alone'; readonly hasOthers: boolean }
-  /** The responses to requests that were sent after the last jump. */
-  | { readonly kind: 'compared'; readonly peers: readonly PeerClock[] };
+  /** The responses to requests that were sent after the last jump. `pending` more may still come. */
+  | { readonly kind: 'compared'; readonly peers: readonly PeerClock[]; readonly pending: number };
 
 export function newClockState(limits: ClockLimits, offsetMs: number): ClockState {
-  return { limits, offsetMs, jump: undefined, others: 'unknown', aloneSinceMs: undefined, clusterOffsetMs: undefined };
+  return {
+    limits,
+    offsetMs,
+    jump: undefined,
+    others: 'unknown',
+    aloneSinceMs: undefined,
+    clusterOffsetMs: undefined,
+    isRefuted: false,
+  };
 }
 
 export function stepClock(state: ClockState, input: ClockInput, nowMs: number): void {
@@ -63,9 +73,11 @@ export function stepClock(state: ClockState, input: ClockInput, nowMs: number): 
       alone(state, input.hasOthers, nowMs);
       break;
     case 'compared':
-      compared(state, input.peers);
+      compared(state, input.peers, input.pending);
   }
-  if (state.jump !== undefined && nowMs >= state.jump.untilMs) state.jump = undefined;
+  // Waiting proves nothing against another clock. Of two brokers that differ, only the jump tells which one is wrong.
+  const mayEndWait = state.others === 'agree' || state.others === 'none' || state.limits.waitMs === 0;
+  if (mayEndWait && state.jump !== undefined && nowMs >= state.jump.untilMs) state.jump = undefined;
 }
 
 export function isJump(state: ClockState, offsetMs: number): boolean {
@@ -79,10 +91,9 @@ export function isTrusted({ jump, others }: ClockState): boolean {
 /**
  * The offset for the times that the node stores. A clock that is 30 days behind would stamp records and committed offsets so that they expire
  * as soon as it is corrected. Without the time of the cluster, the later one of the two times of a jump counts: it only keeps things longer,
- * and it is the right one on a laptop that wakes up.
+ * and it is the right one on a laptop that wakes up. That also holds for brokers that agree because they share the clock of one machine.
  */
-export function stampOffsetMs({ clusterOffsetMs, offsetMs, jump, others }: ClockState): number {
-  if (others === 'agree') return offsetMs;
+export function stampOffsetMs({ clusterOffsetMs, offsetMs, jump }: ClockState): number {
   return clusterOffsetMs ?? Math.max(offsetMs, jump?.fromOffsetMs ?? offsetMs);
 }
 
@@ -90,20 +101,23 @@ function jumped(state: ClockState, offsetMs: number, nowMs: number): void {
   const { skewMsMax, waitMs } = state.limits;
   const fromOffsetMs = state.jump?.fromOffsetMs ?? state.offsetMs;
   const hasReturned = Math.abs(offsetMs - fromOffsetMs) <= skewMsMax;
+  if (state.others === 'agree' && waitMs > 0 && !hasReturned) state.clusterOffsetMs = stampOffsetMs(state);
   state.jump = hasReturned ? undefined : { fromOffsetMs, untilMs: nowMs + waitMs, whileStopped: false };
-  if (state.others === 'agree' && waitMs > 0) state.clusterOffsetMs = state.offsetMs;
+  state.isRefuted = false;
   if (state.others !== 'none') state.others = 'unknown';
 }
 
-/** The last broker of a cluster must not fill its disk, so after the wait it counts as a single node. */
+/** The last broker of a cluster must not fill its disk, so after the wait it counts as a single node, unless its clock is known to be wrong. */
 function alone(state: ClockState, hasOthers: boolean, nowMs: number): void {
   state.aloneSinceMs ??= nowMs;
   if (hasOthers && nowMs - state.aloneSinceMs < state.limits.waitMs) return;
+  if (state.isRefuted && isJump(state, stampOffsetMs(state))) return;
   state.others = 'none';
+  state.isRefuted = false;
   state.clusterOffsetMs = undefined;
 }
 
-function compared(state: ClockState, peers: readonly PeerClock[]): void {
+function compared(state: ClockState, peers: readonly PeerClock[], pending: number): void {
   const near = (offsetMs: number): PeerClock[] =>
     peers.filter((peer) => Math.abs(peer.offsetMs - offsetMs) - peer.errorMs <= state.limits.skewMsMax);
   state.aloneSinceMs = undefined;
@@ -118,13 +132,28 @@ function compared(state: ClockState, peers: readonly PeerClock[]): void {
     .sort((left, right) => left.offsetMs - right.offsetMs);
   const median = differing[differing.length >> 1];
   if (median === undefined || 1 + agreeing.length > differing.length) {
+    // Two wrong clocks of five would be the majority of the first three.
+    if (1 + agreeing.length <= differing.length + pending) return;
     state.others = 'agree';
+    state.isRefuted = false;
     state.clusterOffsetMs = undefined;
     if (agreeing.some(({ hasJumped }) => !hasJumped)) state.jump = undefined;
     return;
   }
   state.others = { aheadMs: state.offsetMs - median.offsetMs };
-  if (2 * near(median.offsetMs).length > 1 + peers.length) state.clusterOffsetMs = median.offsetMs;
-  // With one clock against one, the clock that has jumped is more likely wrong.
-  else if (state.jump !== undefined && !median.hasJumped) state.clusterOffsetMs ??= median.offsetMs;
+  if (2 * near(median.offsetMs).length > 1 + peers.length) {
+    state.clusterOffsetMs = median.offsetMs;
+    state.isRefuted = true;
+  } else breakTie(state, median);
+}
+
+/**
+ * With one clock against one, the clock that has jumped is more likely wrong. A long stop only looks like a jump, so it refutes nothing, and
+ * the other clock is the wrong one if it shows a time before that stop.
+ */
+function breakTie(state: ClockState, peer: PeerClock): void {
+  const { jump, limits } = state;
+  if (jump === undefined || peer.hasJumped || peer.offsetMs < jump.fromOffsetMs - limits.skewMsMax) return;
+  state.clusterOffsetMs ??= peer.offsetMs;
+  state.isRefuted ||= !jump.whileStopped;
 }

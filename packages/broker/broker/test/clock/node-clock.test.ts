@@ -28,11 +28,12 @@ function pass(ms: number): void {
 }
 
 /** The other brokers have these errors. */
-function compare(skews: readonly number[], hasJumped = false): void {
+function compare(skews: readonly number[], hasJumped = false, pending = 0): void {
   const trueOffsetMs = time.clock.wallMs() - time.clock.monotonicMs();
   clock.check();
   clock.step({
     kind: 'compared',
+    pending,
     peers: skews.map((one) => ({ offsetMs: trueOffsetMs + one, errorMs: 1, hasJumped })),
   });
 }
@@ -105,6 +106,52 @@ describe('a broker of a cluster', () => {
     expect(isPaused()).toBe(true);
 
     pass(waitMs);
+    expect(isPaused()).toBe(false);
+  });
+
+  test.each([-monthMs, monthMs])('stores no early time while the clock that all share is off by %i ms', (wrongMs) => {
+    compare([0, 0]);
+    skewMs = wrongMs;
+    compare([wrongMs, wrongMs], true);
+    expect(stampErrorMs()).toBe(Math.max(0, wrongMs));
+
+    skewMs = 0;
+    expect(stampErrorMs()).toBe(0);
+  });
+
+  test('is not confirmed by a second wrong clock of five that responds early', () => {
+    skewMs = monthMs;
+    compare([monthMs, 0], false, 2);
+
+    expect(isPaused()).toBe(true);
+  });
+
+  test('takes no time from before its own stop from the only other broker', () => {
+    clock.step({ kind: 'restarted', fromOffsetMs: clock.state.offsetMs - 7_200_000 });
+    compare([-monthMs]);
+
+    expect([isPaused(), stampErrorMs()]).toEqual([true, 0]);
+  });
+
+  test('keeps its earlier time beyond the wait while the only other broker differs', () => {
+    skewMs = -monthMs;
+    compare([0], true);
+    pass(2 * waitMs);
+    compare([0]);
+
+    expect([isPaused(), stampErrorMs()]).toEqual([true, 0]);
+  });
+
+  test.each([[[0]], [[0, 0]]])('that the clocks %j have proved wrong stays paused without them', (skews) => {
+    skewMs = monthMs;
+    compare(skews);
+    pass(2 * waitMs);
+    clock.step({ kind: 'alone', hasOthers: false });
+    expect([isPaused(), stampErrorMs()]).toEqual([true, 0]);
+
+    skewMs = 0;
+    pass(1000);
+    clock.step({ kind: 'alone', hasOthers: false });
     expect(isPaused()).toBe(false);
   });
 
