@@ -83,6 +83,19 @@ describe('a partition without tiers', () => {
   });
 });
 
+test.each([
+  [850, undefined],
+  [750, 200],
+])('a segment from a clock that was ahead is as old as the next one (retention.ms=%i)', (retentionMs, to) => {
+  const stamped = segments(0, 500).map((one, index) =>
+    index === 0 ? { ...one, maxTimestampMs: 1e9, lastAppendMs: 1e9 } : one,
+  );
+  const uploaded = { archive, manifest: { ...manifest, segments: stamped.slice(0, 3) } };
+
+  expect(decideStarts(facts({ retentionMs }, { segments: stamped })).files?.to).toBe(to);
+  expect(decideStarts(facts({ retentionMs, tiers }, uploaded)).metadata?.to).toBe(to);
+});
+
 describe('a tiered partition', () => {
   test.each([true, false])('never takes the start of its files for its own (empty archive: %s)', (isEmpty) => {
     const starts = decideStarts(facts({ tiers }, { localStart: 300, archive: { ...archive, isEmpty } }));

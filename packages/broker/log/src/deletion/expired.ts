@@ -33,7 +33,7 @@ export function expiredFiles(
     if (sizeBytes === 0 || endOffset > endOffsetMax) break;
     excessBytes -= sizeBytes;
     const hasTimes = hasCopies || segment.hasRecordTimes || segment.baseOffset >= facts.recordTimesFrom;
-    const isOld = isTooOld(facts, segment, retentionMs);
+    const isOld = isTooOld(facts, segment, segments, retentionMs);
     if (hasTimes && isOld) expired = { endOffset, limit: 'age' };
     else if (excessBytes >= 0 && segment !== segments.at(-1)) expired = { endOffset, limit: 'size' };
     else return isOld ? { ...expired, unread: segment } : expired;
@@ -53,7 +53,7 @@ export function expiredInBucket(facts: DeletionFacts, startOffset: number, keptO
     excessBytes -= segment.sizeBytes;
     if (endOffset <= startOffset) continue;
     if (endOffset > Math.min(keptOffset, facts.highWatermark)) break;
-    if (isTooOld(facts, segment, config.retentionMs)) expired = { endOffset, limit: 'age' };
+    if (isTooOld(facts, segment, manifest.segments, config.retentionMs)) expired = { endOffset, limit: 'age' };
     else if (excessBytes >= 0) expired = { endOffset, limit: 'size' };
     else break;
   }
@@ -65,11 +65,29 @@ export function expiredInBucket(facts: DeletionFacts, startOffset: number, keptO
  * that timestamp is unknown or in the future. Records that arrive with old timestamps, as in a backfill, stay for a while, so that
  * consumers can read them. An append time far in the future is from a wrong clock and keeps nothing.
  */
-function isTooOld({ nowMs, config }: DeletionFacts, segment: StoredSegment, retentionMs: number): boolean {
+function isTooOld(
+  { nowMs, config }: DeletionFacts,
+  segment: StoredSegment,
+  all: readonly StoredSegment[],
+  retentionMs: number,
+): boolean {
+  if (retentionMs < 0 || nowMs === -Infinity) return false;
   const { maxTimestampMs, lastAppendMs } = segment;
-  const sinceMs = maxTimestampMs >= 0 && maxTimestampMs <= nowMs ? maxTimestampMs : lastAppendMs;
-  if (retentionMs < 0 || nowMs - sinceMs <= retentionMs) return false;
+  const sinceMs = maxTimestampMs >= 0 && maxTimestampMs <= nowMs ? maxTimestampMs : writtenByMs(segment, all, nowMs);
+  if (nowMs - sinceMs <= retentionMs) return false;
   return Math.abs(nowMs - lastAppendMs) >= Math.min(config.retentionCheckIntervalMs, retentionMs);
+}
+
+/**
+ * A time at which the segment had all its records. One that was stamped by a clock 30 days ahead would keep itself and all later segments
+ * for 30 days more, so it takes the first time after it that is not in the future.
+ */
+function writtenByMs(segment: StoredSegment, all: readonly StoredSegment[], nowMs: number): number {
+  if (segment.lastAppendMs <= nowMs) return segment.lastAppendMs;
+  const later = all.find(
+    ({ endOffset, lastAppendMs }) => endOffset > segment.endOffset && lastAppendMs >= 0 && lastAppendMs <= nowMs,
+  );
+  return (later ?? segment).lastAppendMs;
 }
 
 /** The bytes of the files that begin at or above an offset. */

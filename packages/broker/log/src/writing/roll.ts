@@ -20,7 +20,8 @@ export function mustRoll(core: LogCore, append: NextAppend): boolean {
   if (append.endOffset - 1 - active.baseOffset > RELATIVE_OFFSET_MAX) return append.startOffset > active.baseOffset;
   if (active.sizeBytes === 0) return false;
   if (active.sizeBytes + append.bytes > settings.segmentBytes) return true;
-  if (active.firstAppendMs >= 0 && append.nowMs - active.firstAppendMs >= settings.segmentMs) return true;
+  // A first append in the future is from a clock that was ahead. Retention cannot delete a segment that never ends.
+  if (active.firstAppendMs >= 0 && Math.abs(append.nowMs - active.firstAppendMs) >= settings.segmentMs) return true;
   return ((active.index?.offsets.count ?? 0) + 1) * indexEntryBytes > settings.segmentIndexBytes;
 }
 

@@ -20,6 +20,8 @@ export async function oldestSegments(of: PartitionArchive): Promise<ManifestFact
 
 function mayHaveExpired({ log, pointer, context }: PartitionArchive): boolean {
   const { retentionMs, retentionBytes } = log.settings;
-  if (retentionMs >= 0 && expiryMs(context.clock) - pointer.oldestMs > retentionMs) return true;
+  const ageMs = expiryMs(context.clock) - pointer.oldestMs;
+  // A negative age is from a clock that was ahead. Only the later segments tell the real one.
+  if (retentionMs >= 0 && Number.isFinite(ageMs) && (ageMs > retentionMs || ageMs < 0)) return true;
   return retentionBytes >= 0 && pointer.bytes + log.sizeFrom(pointer.endOffset) > retentionBytes;
 }

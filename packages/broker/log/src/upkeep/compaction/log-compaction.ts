@@ -52,7 +52,7 @@ export class LogCompaction {
     const core = this.#core;
     if (!this.#isPossible || core.shared.ports.clock.monotonicMs() < this.#retryAtMs) return undefined;
     const { active, settings } = core;
-    const isOld = active.firstAppendMs >= 0 && nowMs - active.firstAppendMs >= settings.maxCompactionLagMs;
+    const isOld = active.firstAppendMs >= 0 && Math.abs(nowMs - active.firstAppendMs) >= settings.maxCompactionLagMs;
     if (isOld && active.sizeBytes > 0) rollSegment(core, this.#writer, core.offsets.end);
     const range = compactionRange(core, nowMs);
     if (range === undefined) return undefined;

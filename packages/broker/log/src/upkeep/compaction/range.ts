@@ -32,7 +32,7 @@ export function compactionRange(
   const segments: Segment[] = [];
   let cleanBytes = 0;
   let dirtyBytes = 0;
-  let oldestMs = Number.POSITIVE_INFINITY;
+  let isOverdue = false;
   for (const segment of core.segments.all) {
     if (!isClosed(core, segment) || segment.endOffset > stableOffset) break;
     const isDirty = segment.endOffset > dirtyOffset;
@@ -41,7 +41,8 @@ export function compactionRange(
     if (!isDirty) cleanBytes += segment.sizeBytes;
     else {
       dirtyBytes += segment.sizeBytes;
-      if (segment.firstAppendMs >= 0) oldestMs = Math.min(oldestMs, segment.firstAppendMs);
+      // An append time in the future is from a clock that was ahead, and must not delay the compaction until then.
+      isOverdue ||= segment.firstAppendMs >= 0 && Math.abs(nowMs - segment.firstAppendMs) > maxCompactionLagMs;
     }
   }
   const last = segments.at(-1);
@@ -51,7 +52,7 @@ export function compactionRange(
     dirtyOffset,
     endOffset: last.endOffset,
     dirtyRatio: dirtyBytes / (cleanBytes + dirtyBytes),
-    isOverdue: nowMs - oldestMs > maxCompactionLagMs,
+    isOverdue,
   };
 }
 
