@@ -31,6 +31,9 @@ export class QueueRetention {
   async #check(): Promise<void> {
     const keeping = [...this.#context.partitions].filter(({ log }) => log.settings.keepsUnfinished === true);
     const led = keeping.filter(({ isLeader }) => isLeader);
+    // A group may be added or rewound while this node does not ask. When it leads again, its old offset would delete unfinished jobs.
+    for (const { log, isLeader } of this.#context.partitions)
+      if (!isLeader || log.settings.keepsUnfinished !== true) log.noteFinished(0 as Offset);
     if (led.length > 0) await this.#release(led);
     this.#timer = undefined;
     if (keeping.length > 0) this.watch();

@@ -46,6 +46,54 @@ test('nodes that all start 30 days later wait before they delete, also after a f
   await world.until(() => [1, 2, 3].every((id) => logOf(world, id, topicId).sizeBytes === 0));
 });
 
+/** As on one machine with three nodes. */
+async function skewAll(world: ScriptedCluster, skewMs: number): Promise<void> {
+  for (const id of [1, 2, 3]) world.machine(id).clockSkewMs = skewMs;
+  await world.control.pass(3000);
+}
+
+test('records stay that were written while the clock of all nodes was behind', async () => {
+  const world = await startScripted(1, { settings });
+  const topicId = await world.createTopic('t', { configs: { 'message.timestamp.type': 'LogAppendTime' } });
+
+  await skewAll(world, -monthMs);
+  await world.produce('t', values);
+  await skewAll(world, 0);
+
+  expect(logOf(world, 1, topicId).startOffset).toBe(0);
+});
+
+test('records that were written while the clock of all nodes was ahead do not stop retention', async () => {
+  const world = await startScripted(1, { settings });
+  const configs = { 'message.timestamp.type': 'LogAppendTime', 'retention.ms': '3000', 'segment.ms': '1000' };
+  const topicId = await world.createTopic('t', { configs });
+
+  await skewAll(world, monthMs);
+  await world.produce('t', values);
+  await skewAll(world, 0);
+  for (let second = 0; second < 8; second += 1) {
+    await world.produce('t', ['later']);
+    await world.control.pass(1000);
+  }
+
+  expect(logOf(world, 1, topicId).startOffset).toBeGreaterThan(3);
+});
+
+test('a new leader keeps jobs that were finished when it led last, but are unfinished now', async () => {
+  const world = await startScripted(1, { settings: { 'log.retention.check.interval.ms': '10s' } });
+  const configs = { 'retention.ms': '1000', 'retention.keep.unfinished': 'true' };
+  const topicId = await world.createTopic('t', { replicas: [1, 2], configs });
+  await world.produce('t', values);
+  const log = logOf(world, 2, topicId);
+  log.noteFinished(log.endOffset);
+
+  await world.control.pass(11_000);
+  await world.stop(1);
+  await world.control.pass(4000);
+
+  expect([world.state(topicId).leader, log.startOffset]).toEqual([2, 0]);
+});
+
 test('a leader that is cut off applies no retention, which an operator may have raised', async () => {
   const world = await startScripted(1, { settings });
   const topicId = await world.createTopic('t', { configs: { 'retention.ms': '5000' } });
