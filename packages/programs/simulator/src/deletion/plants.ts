@@ -7,7 +7,12 @@ import type { ClusterSwarm } from '../cluster/swarm.ts';
 const latestTrueMs = new VirtualTime().clock.wallMs() + 600_000;
 const anyClock = { 'clock.skew.max.ms': String(1000 * 86_400_000), 'clock.jump.wait.ms': '0' };
 
-export const deletionPlants: readonly (ClusterPlant & Pick<ClusterSwarm, 'settings'>)[] = [
+export interface DeletionPlant extends ClusterPlant, Pick<ClusterSwarm, 'settings'> {
+  /** They replace the drawn configs of each topic. */
+  readonly topicConfigs?: Readonly<Record<string, string>>;
+}
+
+export const deletionPlants: readonly DeletionPlant[] = [
   {
     name: 'start-from-local-files',
     mistake: 'after the first upload, a tiered leader takes the start of its files for the start of the partition',
@@ -23,6 +28,12 @@ export const deletionPlants: readonly (ClusterPlant & Pick<ClusterSwarm, 'settin
     mistake: 'followers apply retention by their own clocks',
     swarm: {},
     settings: anyClock,
+    // An unchecked clock also harms stamps and compaction. The checker would report that, with or without this mistake.
+    topicConfigs: {
+      'message.timestamp.type': 'CreateTime',
+      'min.compaction.lag.ms': '0',
+      'delete.retention.ms': String(1000 * 86_400_000),
+    },
     deletionRule: (facts) => {
       // A leader still pauses, so the loss is that of a follower.
       const nowMs = facts.leads && facts.nowMs > latestTrueMs ? -Infinity : facts.nowMs;

@@ -18,6 +18,7 @@ import type { BucketOfProcess } from '../world/machine.ts';
 import { LedgerReader, LedgerWriter } from './clients.ts';
 import { GoneRecords } from './gone-records.ts';
 import { Ledger } from './ledger.ts';
+import type { DeletionPlant } from './plants.ts';
 import { crashInLoop, delayCompletions, delaySideFiles, skewClocks } from './sick-nodes.ts';
 
 const shortMs = '2000';
@@ -35,10 +36,10 @@ export class DeletionWorkload implements ClusterExtension {
   #isHealed = false;
   #firstUploadMs = 0;
 
-  constructor(seed: number, settings: ClusterSwarm['settings']) {
+  constructor(seed: number, plant: DeletionPlant | undefined) {
     this.#chance = createSeededRandomness(seed).stream('deletion');
-    this.#settings = settings;
-    this.#ledgers = drawLedgers(this.#chance);
+    this.#settings = plant?.settings;
+    this.#ledgers = drawLedgers(this.#chance, plant?.topicConfigs);
     this.keys = this.#ledgers.map(({ key }) => key);
   }
 
@@ -162,7 +163,7 @@ export class DeletionWorkload implements ClusterExtension {
   }
 }
 
-function drawLedgers(chance: SeededRandomness): Ledger[] {
+function drawLedgers(chance: SeededRandomness, fixedConfigs: DeletionPlant['topicConfigs']): Ledger[] {
   const tiered = { 'remote.storage.enable': 'true', 'local.retention.bytes': '1' };
   const maybeTiered = (): Record<string, string> => (chance.chance(0.5) ? tiered : {});
   const topics: Record<string, Record<string, string>> = {
@@ -189,6 +190,7 @@ function drawLedgers(chance: SeededRandomness): Ledger[] {
         'segment.ms': chance.pick(['700', '3000']),
         'message.timestamp.type': chance.pick(['CreateTime', 'LogAppendTime']),
         ...configs,
+        ...fixedConfigs,
       }),
   );
 }

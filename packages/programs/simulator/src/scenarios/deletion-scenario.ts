@@ -12,7 +12,7 @@ export const deletionScenario: Scenario = {
   seedsToFindPlant: clusterSeedsToFindPlant,
   run: async (seed, { plant: name, stopAtFirst = false, keepAll = false }) => {
     const plant = deletionPlants.find((one) => one.name === name);
-    const extension = new DeletionWorkload(seed, plant?.settings);
+    const extension = new DeletionWorkload(seed, plant);
     return clusterRun(seed, await simulateCluster({ seed, plant, stopAtFirst, keepAll, extension }));
   },
 };
