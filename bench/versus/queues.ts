@@ -10,6 +10,7 @@ import { gatherOutput } from '../../test-e2e/lib/node-process.ts';
 import { hasProgram, root, runToEnd, waitUntil } from '../../test-e2e/lib/processes.ts';
 import { endWithUs, makeFolder, removeFolder } from '../lib/cleanup.ts';
 import { withNode } from '../lib/nodes.ts';
+import { sleep } from '../lib/pace.ts';
 import { ratiosOf, spreadOf } from '../lib/statistics.ts';
 import { type Measure, nothing } from '../report/result.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
@@ -19,6 +20,9 @@ const folder = join(root, '.cache', 'bench-bullmq');
 const data = { text: 'x'.repeat(200 - '{"text":""}'.length) };
 const jobsPerBulk = 1_000;
 const concurrency = 100;
+const adders = 50;
+/** After each timed job, so that its acceptance is stored and the worker is idle again. */
+const idleMs = 3;
 
 /** A new, empty queue of either system. */
 interface Contender {
@@ -26,6 +30,8 @@ interface Contender {
   addBulk(count: number): Promise<unknown>;
   /** Resolves when the server has confirmed the acceptance of so many jobs. */
   process(count: number): Promise<void>;
+  /** Starts a worker. */
+  work(handler: () => void): { close(): Promise<void> };
   close(): Promise<unknown>;
 }
 
@@ -46,17 +52,28 @@ interface BullMq {
   ) => { on(event: 'completed', listener: () => void): void; close(): Promise<void> };
 }
 
-type Rates = Record<'bulk adds' | 'single adds' | 'processed jobs', number>;
+/** Each figure with its targets, as ratios to BullMQ on the two servers. */
+const figures = {
+  'bulk adds': { unit: 'jobs/s', toUsual: '>= 3', toSynced: '>= 5' },
+  'single adds': { unit: 'jobs/s' },
+  '50 concurrent adders': { unit: 'jobs/s', toSynced: '>= 1.5' },
+  'processed jobs': { unit: 'jobs/s', toUsual: '>= 3', toSynced: '>= 5' },
+  'time from add to handler': { unit: 'ms', toSynced: '<= 1.2' },
+} as const;
+
+type Figure = keyof typeof figures;
+type Figures = Record<Figure, number>;
+type Runs = Record<'Ottla' | 'Redis' | 'synced Redis', Figures[]>;
 
 export const queuesScenario: Scenario = {
   name: 'queues',
-  about: 'jobs per second beside BullMQ on Redis, with its defaults and with a sync for each write',
+  about: 'jobs per second and their wait beside BullMQ on Redis, with its defaults and with a sync for each write',
   peer: `BullMQ ${bullmqVersion}`,
   run: async ({ options, progress }) => {
     if (!hasProgram('redis-server')) return { ...nothing, skipped: ['there is no redis-server on the path'] };
     const bullmq = await loadBullMq();
-    const jobs = options.quick ? 2_000 : 40_000;
-    const runs: Record<'Ottla' | 'Redis' | 'synced Redis', Rates[]> = { Ottla: [], Redis: [], 'synced Redis': [] };
+    const jobs = options.quick ? 2_000 : 30_000;
+    const runs: Runs = { Ottla: [], Redis: [], 'synced Redis': [] };
     const lateMs: number[] = [];
     await withNode(({ process: { ports } }) =>
       withRedis([], (usual) =>
@@ -76,22 +93,7 @@ export const queuesScenario: Scenario = {
         }),
       ),
     );
-    const measures = (['bulk adds', 'single adds', 'processed jobs'] as const).flatMap((what): Measure[] => {
-      const of = (name: keyof typeof runs): number[] => runs[name].map((rates) => rates[what]);
-      return [
-        ...(['Ottla', 'Redis', 'synced Redis'] as const).map((name) => ({
-          name: `${what}, ${name}`,
-          unit: 'jobs/s',
-          value: spreadOf(of(name)),
-        })),
-        {
-          name: `${what}, Ottla to BullMQ`,
-          unit: '×',
-          value: ratiosOf(of('Ottla'), of('Redis')),
-          ...(what === 'single adds' ? {} : { wanted: '>= 3' }),
-        },
-      ];
-    });
+    const measures = (Object.keys(figures) as Figure[]).flatMap((figure) => measuresOf(figure, runs));
     measures.push({
       name: 'delayed jobs on an idle node, p99 of lateness',
       unit: 'ms',
@@ -102,22 +104,67 @@ export const queuesScenario: Scenario = {
   },
 };
 
-/** Single adds are awaited one by one. */
-async function measure(queue: Contender, jobs: number): Promise<Rates> {
-  const rateOf = async (count: number, times: number, work: () => Promise<unknown>): Promise<number> => {
-    const beganMs = performance.now();
-    for (let time = 0; time < times; time += 1) await work();
-    return (1_000 * count) / (performance.now() - beganMs);
-  };
-  await queue.add();
+function measuresOf(figure: Figure, runs: Runs): Measure[] {
+  const { unit, toUsual, toSynced }: { unit: string; toUsual?: string; toSynced?: string } = figures[figure];
+  const of = (name: keyof Runs): number[] => runs[name].map((run) => run[figure]);
+  const ratio = (name: string, peer: keyof Runs, wanted: string | undefined): Measure => ({
+    name: `${figure}, Ottla to ${name}`,
+    unit: '×',
+    value: ratiosOf(of('Ottla'), of(peer)),
+    ...(wanted === undefined ? {} : { wanted }),
+  });
+  return [
+    ...(Object.keys(runs) as (keyof Runs)[]).map((name) => ({ name: `${figure}, ${name}`, unit, value: spreadOf(of(name)) })),
+    ratio('BullMQ', 'Redis', toUsual),
+    ratio('synced BullMQ', 'synced Redis', toSynced),
+  ];
+}
+
+/** Each adder awaits its jobs one by one, and all use the same client. */
+async function measure(queue: Contender, jobs: number): Promise<Figures> {
   const singles = jobs / 20;
-  const rates = {
-    'bulk adds': await rateOf(jobs, jobs / jobsPerBulk, () => queue.addBulk(jobsPerBulk)),
-    'single adds': await rateOf(singles, singles, () => queue.add()),
-    'processed jobs': await rateOf(1 + jobs + singles, 1, () => queue.process(1 + jobs + singles)),
+  const concurrent = jobs / 2;
+  const all = 1 + jobs + singles + concurrent;
+  await queue.add();
+  const measured = {
+    'bulk adds': await rateOf(jobs, () => repeat(jobs / jobsPerBulk, () => queue.addBulk(jobsPerBulk))),
+    'single adds': await rateOf(singles, () => repeat(singles, () => queue.add())),
+    '50 concurrent adders': await rateOf(concurrent, () =>
+      Promise.all(Array.from({ length: adders }, () => repeat(concurrent / adders, () => queue.add()))),
+    ),
+    'processed jobs': await rateOf(all, () => queue.process(all)),
+    'time from add to handler': await waitMs(queue, jobs / 100),
   };
   await queue.close();
-  return rates;
+  return measured;
+}
+
+async function rateOf(count: number, work: () => Promise<unknown>): Promise<number> {
+  const beganMs = performance.now();
+  await work();
+  return (1_000 * count) / (performance.now() - beganMs);
+}
+
+async function repeat(times: number, work: () => Promise<unknown>): Promise<void> {
+  for (let time = 0; time < times; time += 1) await work();
+}
+
+/** The median time from the call of `add` until the handler of an idle worker begins. */
+async function waitMs(queue: Contender, jobs: number): Promise<number> {
+  const waitsMs: number[] = [];
+  let began: (atMs: number) => void = () => undefined;
+  const worker = queue.work(() => began(performance.now()));
+  await repeat(jobs, async () => {
+    const beginning = new Promise<number>((resolve) => {
+      began = resolve;
+    });
+    const addedMs = performance.now();
+    await queue.add();
+    waitsMs.push((await beginning) - addedMs);
+    await sleep(idleMs);
+  });
+  await worker.close();
+  return spreadOf(waitsMs).median;
 }
 
 /** The jobs are due 5 ms apart, after all are added. */
@@ -147,6 +194,7 @@ function ottlaQueue(bootstrapServers: string, name: string): Contender {
           onError: reject,
         });
       }),
+    work: (handler) => queue.work(handler, { concurrency }),
     close: () => queue.close(),
   };
 }
@@ -163,6 +211,7 @@ function bullQueue({ Queue: BullQueue, Worker }: BullMq, port: number): Contende
         const worker = new Worker('jobs', () => Promise.resolve(), { connection, concurrency });
         worker.on('completed', () => void (--left === 0 && worker.close().then(resolve)));
       }),
+    work: (handler) => new Worker('jobs', () => Promise.resolve().then(handler), { connection, concurrency }),
     close: () => queue.obliterate().then(() => queue.close()),
   };
 }
