@@ -48,6 +48,8 @@ export class JobAdder extends JobClient {
     transactionTimeoutMs: 3_000,
   });
   #added = 0;
+  /** Until then, half of the steps try to, so that a short run has an aborted job too. */
+  #hasAborted = false;
 
   override get acknowledged(): number {
     return this.#added;
@@ -60,7 +62,7 @@ export class JobAdder extends JobClient {
 
   async step(): Promise<void> {
     if (!this.isWorking() || !this.setting.isReady) return;
-    if (this.random.chance(0.1)) await this.#addInTransaction(this.#draw());
+    if (this.random.chance(this.#hasAborted ? 0.1 : 0.5)) await this.#addInTransaction(this.#draw());
     else await Promise.all(Array.from({ length: this.random.between(1, 4) }, () => this.#add(this.#draw())));
     this.#added += 1;
     await this.pause(120);
@@ -71,21 +73,22 @@ export class JobAdder extends JobClient {
   }
 
   async #addInTransaction(job: TrackedJob): Promise<void> {
-    job.isAborted = this.random.chance(0.4);
+    job.isAborted = !this.#hasAborted || this.random.chance(0.4);
     job.id = await this.#producer.transaction(async (transaction) => {
       const id = await this.queue.add(job.options.data, { ...job.options, transaction });
-      if (job.isAborted === true) throw new Error('aborted on purpose');
-      return id;
+      if (job.isAborted !== true) return id;
+      this.#hasAborted = true;
+      this.context.history.tally.add('job aborted');
+      throw new Error('aborted on purpose');
     });
+    this.context.history.tally.add('job committed');
   }
 
   #draw(): TrackedJob {
     const { random, context } = this;
-    const { jobs } = this.setting.history;
     const key = random.chance(0.6) ? random.pick(['a', 'a', 'b', 'c']) : undefined;
     const customId = random.chance(0.4) ? `of ${key}` : undefined;
     const options = {
-      data: `job ${jobs.size}`,
       key,
       customId,
       keepOneMore: customId !== undefined && random.chance(0.5),
@@ -94,15 +97,7 @@ export class JobAdder extends JobClient {
       backoff: random.chance(0.3) ? { delay: 200 } : undefined,
       at: random.chance(0.15) ? Math.ceil(context.clock.wallMs()) + random.between(1, 2_000) : undefined,
     };
-    const job: TrackedJob = {
-      options,
-      sentMs: context.clock.monotonicMs(),
-      attempts: [],
-      requested: new Set(),
-      ends: [],
-    };
-    jobs.set(options.data, job);
-    return job;
+    return this.setting.history.track(options, context.clock.monotonicMs());
   }
 }
 

@@ -2,6 +2,7 @@
 import type { JobEvent, JobStatus, NewJob } from '@ottla/queue';
 import type { Violation } from '../checkers/violation.ts';
 
+export const rateLimit = { max: 8, per: 200 } as const;
 export const keyRateLimit = { max: 3, per: 500 } as const;
 
 /** A job, from before its `add` on. Its data is its name. */
@@ -47,6 +48,14 @@ export class JobHistory {
   readonly violations: Violation[] = [];
   highestWallMs = 0;
 
+  /** Registers a job that is about to be added, and gives it its name. */
+  track(options: Omit<TrackedJob['options'], 'data'>, sentMs: number): TrackedJob {
+    const data = `job ${this.jobs.size}`;
+    const job: TrackedJob = { options: { data, ...options }, sentMs, attempts: [], requested: new Set(), ends: [] };
+    this.jobs.set(data, job);
+    return job;
+  }
+
   /** A `keyConcurrency` of 1 means order by key. */
   check(keyConcurrency: number): Violation[] {
     const violations = [...this.violations];
@@ -54,6 +63,7 @@ export class JobHistory {
       void violations.push({ invariant, message: `job ${id} ${JSON.stringify(options)} ${message}` });
     for (const [index, attempt] of this.attempts.entries()) {
       checkAttempt(attempt, violate);
+      checkRate(attempt, this.attempts.slice(0, index), violate);
       checkNeighbours(attempt, this.attempts.slice(0, index), keyConcurrency, violate);
     }
     for (const job of this.jobs.values()) for (const end of job.ends) this.#checkEnd(job, end, violate);
@@ -90,6 +100,17 @@ function checkAttempt({ job, attempt, beganMs, wallMs }: JobAttempt, violate: Vi
   if (attempt > job.options.attempts) violate('too-many-attempts', job, `had attempt ${attempt}`);
   if (wallMs < (job.options.at ?? 0) && !job.requested.has('promote'))
     violate('early-job', job, `has run at ${wallMs}`);
+}
+
+/**
+ * The jobs that were added since this one were all acquired since then, however late their deliveries have arrived. One window
+ * was open at that moment, and permits of the window before may still have been on their way.
+ */
+function checkRate({ job, beganMs }: JobAttempt, earlier: readonly JobAttempt[], violate: Violate): void {
+  const count = 1 + earlier.filter((other) => other.job.sentMs >= job.sentMs).length;
+  const spanMs = beganMs - job.sentMs;
+  if (count > rateLimit.max * (2 + Math.ceil(spanMs / rateLimit.per)))
+    violate('queue-rate', job, `was attempt ${count} within ${spanMs} ms`);
 }
 
 function checkNeighbours(

@@ -13,11 +13,15 @@ import { recoveryLookMs } from '../limits.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
 import { JobAdder, JobOperator, JobRunner, type JobSetting, jobsTopic, workOn } from './job-clients.ts';
-import { JobHistory, keyRateLimit } from './job-history.ts';
+import { JobHistory, keyRateLimit, rateLimit } from './job-history.ts';
 import { clientOptionsOf, pause, queueOf } from './queue-clients.ts';
 import { QueueWorkload } from './workload.ts';
 
 const retention = { 'retention.keep.unfinished': 'true', 'retention.ms': '1000', 'segment.ms': '1000' };
+const bursts = [
+  { key: 'burst', length: 12 },
+  { key: undefined, length: 50 },
+];
 
 export class JobWorkload implements ClusterExtension {
   readonly topics: ReadonlyMap<string, number> = new Map([[jobsTopic, 2]]);
@@ -32,7 +36,7 @@ export class JobWorkload implements ClusterExtension {
   /** A `keyConcurrency` of 1 means order by key. */
   constructor(keyConcurrency: number) {
     this.#keyConcurrency = keyConcurrency;
-    const limits = { keyConcurrency, orderByKey: keyConcurrency === 1, keyRateLimit, rateLimit: { max: 15, per: 200 } };
+    const limits = { keyConcurrency, orderByKey: keyConcurrency === 1, keyRateLimit, rateLimit };
     this.#setting = {
       history: new JobHistory(),
       isReady: false,
@@ -74,7 +78,8 @@ export class JobWorkload implements ClusterExtension {
     const listener = await this.#listening;
     const queue = queueOf<string>(jobsTopic, `drainer-${this.#reads}`, context, options);
     workOn(queue, context, history, () => Promise.resolve());
-    while (!(await persist(context, () => this.#promoteAll(queue)))) await pause(context, 500);
+    await this.#finishAll(context, queue);
+    if (this.#reads === 1) await this.#runBursts(context, queue);
     const jobs = [...history.jobs.values()].filter(({ id }) => id !== undefined);
     for (let from = 0; from < jobs.length; from += 50)
       await Promise.all(
@@ -122,6 +127,26 @@ export class JobWorkload implements ClusterExtension {
     await persist(context, () => queue.listen(note));
     this.#setting.isReady = true;
     return queue;
+  }
+
+  /** The workers of the faulty phase are too slow to exceed a rate by much, so only these jobs show that the limits hold. */
+  async #runBursts(context: Context, queue: Queue<string>): Promise<void> {
+    const { history } = this.#setting;
+    for (const { key, length } of bursts) {
+      const sentMs = context.clock.monotonicMs();
+      const jobs = Array.from({ length }, () => history.track({ key, attempts: 2, at: undefined }, sentMs));
+      // A job without an id is not looked up, as in the faulty phase.
+      await Promise.allSettled(
+        jobs.map(async (job) => {
+          job.id = await queue.add(job.options.data, job.options);
+        }),
+      );
+      await this.#finishAll(context, queue);
+    }
+  }
+
+  async #finishAll(context: Context, queue: Queue<string>): Promise<void> {
+    while (!(await persist(context, () => this.#promoteAll(queue)))) await pause(context, 250);
   }
 
   /** Resolves with whether all jobs have ended. A clock that has gone back an hour would make delayed ones wait for that hour. */

@@ -114,6 +114,10 @@ const plantedInJobs: typeof planted = [
     2,
   ],
   [
+    { name: 'rate-ignored', mistake: 'a queue gets more jobs than its rate', ...withConfig('share.rate.limit', '0') },
+    2,
+  ],
+  [
     {
       name: 'key-rate-ignored',
       mistake: 'a key gets more jobs than its rate',
