@@ -114,7 +114,11 @@ function measuresOf(figure: Figure, runs: Runs): Measure[] {
     ...(wanted === undefined ? {} : { wanted }),
   });
   return [
-    ...(Object.keys(runs) as (keyof Runs)[]).map((name) => ({ name: `${figure}, ${name}`, unit, value: spreadOf(of(name)) })),
+    ...(Object.keys(runs) as (keyof Runs)[]).map((name) => ({
+      name: `${figure}, ${name}`,
+      unit,
+      value: spreadOf(of(name)),
+    })),
     ratio('BullMQ', 'Redis', toUsual),
     ratio('synced BullMQ', 'synced Redis', toSynced),
   ];

@@ -15,7 +15,7 @@ export function obstacleOf({ records, locks, intake }: QueueParts): WaitReason |
   if (locks.size >= rules.locksMax) return 'locks';
   // The records that workers hold from the last leader count for their keys.
   if (rules.keyConcurrency > 0 && !intake.knowsHeldKeys) return 'read';
-  return records.limiter.room > 0 ? undefined : 'rate';
+  return records.limiter.isReached ? 'rate' : undefined;
 }
 
 /** The highest priority with a record for this holder. */
@@ -36,6 +36,7 @@ export function acquire(parts: QueueParts, holder: Holder, recordsMax: number, m
   if (level === undefined) return [];
   const { records, locks } = parts;
   const { table, rules, ready, limiter } = records;
+  if (limiter.rate.room <= 0) limiter.rate.want(recordsMax, ready.size);
   const lock = newLock(holder, records.now.monotonicMs + rules.lockMs, takesSuspects(parts, level, holder));
   const room = Math.min(recordsMax, rules.locksMax - locks.size, limiter.room);
   for (let sizeMax = room, skipped = 0; lock.size < sizeMax && skipped < dyingRecordsMax; ) {

@@ -45,6 +45,11 @@ export class History {
     return this.events.bytes + this.notes.bytes;
   }
 
+  /** Whether an event has not expired yet. */
+  get hasEvents(): boolean {
+    return this.events.size > Number(this.events.first?.kind === 'expired');
+  }
+
   noteOf(offset: number): Note | undefined {
     return this.#noteOf.get(offset);
   }

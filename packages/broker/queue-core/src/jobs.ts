@@ -43,6 +43,10 @@ export class Jobs {
     return this.#parts.intake.nextOffset >= endOffset && this.#parts.intake.knowsKeys;
   }
 
+  hasUnfinished(customId: string): boolean {
+    return this.#parts.records.ids.offsetsOf(customId).length > 0;
+  }
+
   /** The newest unfinished record with this id, or else the last one that has ended. */
   offsetOf(customId: string): number | undefined {
     const { ids, history } = this.#parts.records;
@@ -166,15 +170,14 @@ export class Jobs {
   }
 
   #obstacleOf(offset: number): Pick<JobStatus, 'waitsFor' | 'untilMs'> {
-    const { table, ids, limiter, now } = this.#parts.records;
+    const { table, ids, limiter } = this.#parts.records;
     if (!this.isRead(offset)) return { waitsFor: 'read' };
     if ((table.state(offset) & Flag.blocked) !== 0) return { waitsFor: 'key' };
     if (ids.mustWait(offset)) return { waitsFor: 'customId' };
     const key = table.key(offset);
     const waitsFor = limiter.limitOf(key) ?? (table.has(offset, Trait.parked) ? 'key' : obstacleOf(this.#parts));
     if (waitsFor === 'keyRate') return { waitsFor, untilMs: this.#wallMsOf(limiter.keyWindows.of(key)?.endMs) };
-    if (waitsFor === 'rate')
-      return { waitsFor, untilMs: this.#wallMsOf(now.monotonicMs + limiter.nextWindowInMs(now)) };
+    if (waitsFor === 'rate') return { waitsFor, untilMs: this.#wallMsOf(limiter.rate.reachedUntilMs) };
     return { waitsFor: waitsFor ?? (table.deliveries(offset) > 0 || this.#mayBegin() ? 'worker' : 'memory') };
   }
 

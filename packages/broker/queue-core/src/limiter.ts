@@ -1,12 +1,10 @@
 import { estimatedBytes, keyWindowsMax } from './limits.ts';
 import { PairHeap } from './pair-heap.ts';
+import { QueueRate } from './queue-rate.ts';
 import { type RateWindow, RateWindows } from './rate-windows.ts';
 import { type RecordTable, Trait } from './record-table.ts';
 import { ListKind } from './stored-list.ts';
 import type { Moment, QueueRules } from './types.ts';
-
-/** The partition of a queue, and the current number of partitions of its topic. */
-export type PartitionOf = () => { readonly index: number; readonly count: number };
 
 /** The records, as their limiter sees them. */
 export interface LimitedRecords {
@@ -17,9 +15,9 @@ export interface LimitedRecords {
 }
 
 /** What a held record counts against. */
-interface Permit {
+interface Charge {
   readonly key: number;
-  readonly queueWindow?: RateWindow | undefined;
+  readonly undoRate?: (() => void) | undefined;
   readonly keyWindow?: RateWindow | undefined;
 }
 
@@ -29,21 +27,19 @@ interface Permit {
  * change of the key unparks one, and the delivery of that one unparks the next.
  */
 export class Limiter {
-  readonly queueWindows: RateWindows;
+  readonly rate: QueueRate;
   readonly keyWindows: RateWindows;
   readonly #records: LimitedRecords;
-  readonly #partition: PartitionOf;
   /** By offset, for held records. */
-  readonly #permits = new Map<number, Permit>();
-  /** The number of permits for each key that has some. */
+  readonly #charges = new Map<number, Charge>();
+  /** The number of charges for each key that has some. */
   readonly #held = new Map<number, number>();
   /** For each key, by priority and offset. An entry is outdated if its record has ended. */
   readonly #parked = new Map<number, PairHeap>();
 
-  constructor(records: LimitedRecords, partition: PartitionOf) {
+  constructor(records: LimitedRecords, partitionCount: () => number) {
     this.#records = records;
-    this.#partition = partition;
-    this.queueWindows = new RateWindows(ListKind.queueWindows, records.rules.rate.windowMs);
+    this.rate = new QueueRate(records, partitionCount);
     this.keyWindows = new RateWindows(ListKind.keyWindows, records.rules.keyRate.windowMs);
   }
 
@@ -51,30 +47,18 @@ export class Limiter {
     return this.keyWindows.list.bytes + this.#parked.size * estimatedBytes.parkedKey + 32 * this.#records.table.parked;
   }
 
-  /**
-   * The number of deliveries that may begin now. Partitions have different leaders, so each gets an equal part of the rate, and
-   * the remainder goes round: a rate of 4 on three partitions is 2, 1, 1 in one window, and 1, 1, 2 in the next.
-   */
+  /** The number of deliveries that may begin now. */
   get room(): number {
-    const { rate, keyRate } = this.#records.rules;
-    const windowsLeft = keyRate.max === 0 ? Infinity : keyWindowsMax - this.keyWindows.list.size;
-    if (rate.max === 0) return windowsLeft;
-    const { index, count } = this.#partition();
-    const number = this.#windowNumber;
-    const share = Math.floor((rate.max + ((index + number) % count)) / count);
-    return Math.min(windowsLeft, share - (this.queueWindows.of(number)?.count ?? 0));
+    return Math.min(this.#keyWindowsLeft, this.rate.room);
   }
 
-  /** The time until the queue's next window; Infinity if none is open. */
-  nextWindowInMs({ monotonicMs, wallMs }: Moment): number {
-    const { max, windowMs } = this.#records.rules.rate;
-    return max > 0 && this.#partition().count > 1
-      ? windowMs - (wallMs % windowMs)
-      : this.queueWindows.firstEndMs - monotonicMs;
+  /** Whether only time can make room. */
+  get isReached(): boolean {
+    return this.#keyWindowsLeft <= 0 || this.rate.isReached;
   }
 
   wakeInMs(now: Moment): number {
-    return Math.min(this.room > 0 ? Infinity : this.nextWindowInMs(now), this.keyWindows.firstEndMs - now.monotonicMs);
+    return Math.min(this.rate.wakeAtMs, this.keyWindows.firstEndMs) - now.monotonicMs;
   }
 
   /** The limit that the key has reached. */
@@ -101,40 +85,38 @@ export class Limiter {
     const { table, rules, now } = this.#records;
     const key = table.key(offset);
     if (key < 0 && rules.rate.max === 0) return;
-    const queueWindow = rules.rate.max > 0 ? this.queueWindows.take(this.#windowNumber, now) : undefined;
+    const undoRate = rules.rate.max > 0 ? this.rate.take() : undefined;
     const keyWindow = key >= 0 && rules.keyRate.max > 0 ? this.keyWindows.take(key, now) : undefined;
-    this.hold(offset, { key, queueWindow, keyWindow });
+    this.hold(offset, { key, undoRate, keyWindow });
     this.#unparkOne(key);
   }
 
   /** Counts a held record for its key. One of the last leader is in the stored windows already. */
-  hold(offset: number, permit: Permit): void {
-    this.#permits.set(offset, permit);
-    this.#count(permit.key, 1);
+  hold(offset: number, charge: Charge): void {
+    this.#charges.set(offset, charge);
+    this.#count(charge.key, 1);
   }
 
   /** The record is not held any more, or has ended without a delivery. */
   release(offset: number, hasBegun = true): void {
-    if (this.#permits.size + this.#parked.size === 0) return;
-    const permit = this.#permits.get(offset);
-    this.#permits.delete(offset);
-    if (permit !== undefined) this.#count(permit.key, -1);
+    if (this.#charges.size + this.#parked.size === 0) return;
+    const charge = this.#charges.get(offset);
+    this.#charges.delete(offset);
+    if (charge !== undefined) this.#count(charge.key, -1);
     if (!hasBegun) {
-      this.queueWindows.giveBack(permit?.queueWindow);
-      this.keyWindows.giveBack(permit?.keyWindow);
+      charge?.undoRate?.();
+      this.keyWindows.giveBack(charge?.keyWindow);
     }
     this.#unparkOne(this.#records.table.key(offset));
   }
 
   advance(monotonicMs: number): void {
-    this.queueWindows.expire(monotonicMs);
+    this.rate.windows.expire(monotonicMs);
     for (const key of this.keyWindows.expire(monotonicMs)) this.#unparkOne(key);
   }
 
-  /** Several partitions agree on their windows by the wall clock. A single one begins a window with a delivery. */
-  get #windowNumber(): number {
-    const { now, rules } = this.#records;
-    return this.#partition().count > 1 ? Math.floor(now.wallMs / rules.rate.windowMs) : 0;
+  get #keyWindowsLeft(): number {
+    return this.#records.rules.keyRate.max === 0 ? Infinity : keyWindowsMax - this.keyWindows.list.size;
   }
 
   #count(key: number, change: number): void {

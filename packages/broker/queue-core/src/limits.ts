@@ -76,3 +76,12 @@ export const listPageBytesMax = 16_384;
 
 /** Offsets that one step of a listing or a drain searches. The next step continues behind them. */
 export const searchedOffsetsMax = 500_000;
+
+/** The share of a queue's rate that its partitions together request beyond what their workers ask for. */
+export const permitBatchShare = 0.1;
+
+/** Milliseconds until a refused partition asks again: at most if the window is used up, and if others have their turn first. */
+export const permitRetryMs = { usedUp: 1_000, othersFirst: 25 } as const;
+
+/** Milliseconds for which permits are kept for a partition whose turn has come. Then the next one gets them. */
+export const permitTurnMs = 500;

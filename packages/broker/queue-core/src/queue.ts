@@ -6,13 +6,13 @@
  * 3. Store the writes of `takeWrite`, one at a time. After a failure, call `writeFailed`.
  * 4. Let no result out before a complete write that was taken after it is stored: no acquired record, no confirmation
  *    and no dead letter (INV-QUEUE-1). So a deposed leader delivers nothing, and no delivery has the number of an earlier one.
+ * 5. After `acquire`, request `rate.wanted` permits from the queue of partition 0, and pass its response to `receivePermits`.
  */
 
 import { acquire, levelFor, obstacleOf, parkLimited } from './acquire.ts';
 import { apply, holds, type QueueParts } from './changes.ts';
 import { Intake } from './intake.ts';
 import { Jobs } from './jobs.ts';
-import type { PartitionOf } from './limiter.ts';
 import {
   deadMemoryShare,
   deadRecordsMin,
@@ -27,6 +27,7 @@ import {
   unfinishedRecordsMin,
 } from './limits.ts';
 import { Locks, newLock, nobody } from './locks.ts';
+import type { QueueRate } from './queue-rate.ts';
 import { Flag, Phase, phaseMask, Trait } from './record-table.ts';
 import { causeOf, Records } from './records.ts';
 import { keepsLocks, readsKeys } from './rules.ts';
@@ -38,6 +39,7 @@ import type {
   FinishedRead,
   Holder,
   Moment,
+  PermitGrant,
   QueueCounts,
   QueueMemory,
   QueueRules,
@@ -52,8 +54,8 @@ export interface QueueOptions {
   readonly memory: QueueMemory;
   /** From 0 to below 1, for the jitter. */
   readonly random: () => number;
-  /** Default: the only one. */
-  readonly partition?: PartitionOf;
+  /** The current number of the topic's partitions. Default: 1. */
+  readonly partitionCount?: () => number;
 }
 
 const unanswered = causeOf('unanswered');
@@ -63,12 +65,12 @@ const isDead = (state: number): boolean => (state & phaseMask) === Phase.dead;
 const isKept = (state: number): boolean => (state & phaseMask) > 0;
 const isDroppable = (state: number): boolean => isKept(state) && ((state & phaseMask) < Phase.held || isDead(state));
 
-const onlyPartition: PartitionOf = () => ({ index: 0, count: 1 });
-
 export class Queue {
   /** Set by the shell while the store has no memory for more pages. */
   isStoreFull = false;
   readonly jobs: Jobs;
+  /** The shell calls `advance` before `grant`. */
+  readonly rate: Pick<QueueRate, 'wanted' | 'grant'>;
   readonly #records: Records;
   readonly #pages: StoredPages;
   readonly #intake: Intake;
@@ -84,8 +86,9 @@ export class Queue {
   #mustPark = false;
 
   /** A queue without unfinished records. `restore` adds the stored ones. */
-  constructor(nextOffset: number, { rules, memory, random, partition = onlyPartition }: QueueOptions) {
-    this.#records = new Records(rules, random, partition);
+  constructor(nextOffset: number, { rules, memory, random, partitionCount = () => 1 }: QueueOptions) {
+    this.#records = new Records(rules, random, partitionCount);
+    this.rate = this.#records.limiter.rate;
     this.#intake = new Intake(this.#records, nextOffset);
     this.#parts = { records: this.#records, intake: this.#intake, locks: this.#locks };
     this.#memory = memory;
@@ -165,9 +168,13 @@ export class Queue {
     return !this.isStoreFull || table.begun - table.count(isDead) < unfinishedRecordsMin;
   }
 
-  /** Whether records are held or wait for their dead letter. Then the queue has work also without workers. */
+  /**
+   * Whether the queue has work also without workers: records are held or wait for their dead letter, or results and windows
+   * must expire. Those of a queue that is not loaded would stay in the memory of the store for good.
+   */
   get isBusy(): boolean {
-    return this.#locks.size + this.#records.causes.size > 0;
+    const { causes, history, limiter } = this.#records;
+    return this.#locks.size + causes.size + limiter.keyWindows.list.size > 0 || history.hasEvents;
   }
 
   /** Whether `acquire` may return records. */
@@ -210,6 +217,11 @@ export class Queue {
   acquire(holder: Holder, recordsMax: number, now: Moment): AcquiredRange[] {
     this.advance(now);
     return acquire(this.#parts, holder, recordsMax, this.mayBegin);
+  }
+
+  receivePermits(grant: PermitGrant, now: Moment): void {
+    this.#records.now = now;
+    this.#records.limiter.rate.receive(grant);
   }
 
   /** Whether the acknowledgement must wait for a read after a load. The result of a record could not be found by its id otherwise. */

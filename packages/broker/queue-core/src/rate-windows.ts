@@ -35,8 +35,8 @@ export class RateWindows {
     return this.#byKey.get(key);
   }
 
-  /** Counts a delivery. */
-  take(key: number, now: Moment): RateWindow {
+  /** Counts deliveries. */
+  take(key: number, now: Moment, count = 1): RateWindow {
     const window =
       this.#byKey.get(key) ??
       this.list.append({
@@ -46,7 +46,7 @@ export class RateWindows {
         endMs: Math.ceil(now.monotonicMs + this.#windowMs),
       });
     this.#byKey.set(key, window);
-    this.list.update(window, { count: window.count + 1 });
+    this.list.update(window, { count: window.count + count });
     return window;
   }
 

@@ -1,7 +1,7 @@
 import { CustomIds } from './custom-ids.ts';
 import { History } from './history.ts';
 import { KeyChains } from './key-chains.ts';
-import { Limiter, type PartitionOf } from './limiter.ts';
+import { Limiter } from './limiter.ts';
 import { estimatedBytes, reasonBytesMax, recordsPerStepMax } from './limits.ts';
 import { PairHeap } from './pair-heap.ts';
 import { ReadyRecords } from './ready-records.ts';
@@ -63,10 +63,10 @@ export class Records {
   /** Up to this size, `#waiting` keeps its outdated entries. */
   #waitingSizeMin = recordsPerStepMax;
 
-  constructor(rules: QueueRules, random: () => number, partition: PartitionOf) {
+  constructor(rules: QueueRules, random: () => number, partitionCount: () => number) {
     this.rules = rules;
     this.#random = random;
-    this.limiter = new Limiter(this, partition);
+    this.limiter = new Limiter(this, partitionCount);
   }
 
   get bytes(): number {

@@ -16,7 +16,7 @@ export class StoredPages {
   constructor(parts: QueueParts) {
     const { history, limiter } = parts.records;
     this.#parts = parts;
-    this.#lists = [history.events, history.notes, limiter.queueWindows.list, limiter.keyWindows.list];
+    this.#lists = [history.events, history.notes, limiter.rate.windows.list, limiter.keyWindows.list];
     this.#storedOffset = parts.intake.nextOffset;
   }
 
@@ -38,7 +38,7 @@ export class StoredPages {
       case ListKind.notes:
         return history.restoreNotes(page, (offset) => table.phase(offset) !== Phase.finished);
       case ListKind.queueWindows:
-        return limiter.queueWindows.restore(page, now);
+        return limiter.rate.windows.restore(page, now);
       case ListKind.keyWindows:
         return limiter.keyWindows.restore(page, now);
       default:

@@ -24,6 +24,14 @@ export interface Rate {
   readonly windowMs: number;
 }
 
+/** The response of partition 0 to a partition that wants to deliver records under a rate limit. */
+export interface PermitGrant {
+  /** The number of deliveries that may begin. */
+  readonly permits: number;
+  /** The time until the permits expire. Without permits: until there may be some. */
+  readonly endsInMs: number;
+}
+
 /** The configs of a group. Some are fixed for the life of a `Queue`; see `needsLoad`. */
 export interface QueueRules {
   readonly lockMs: number;

@@ -31,20 +31,6 @@ it('a new leader delivers nothing before it has counted the held records of each
   expect([acquire(rig, 1), rig.take(1)]).toEqual([[], []]);
 });
 
-it.each([1, 4, 9])('three partitions together deliver a rate of %i in each window, and each gets its turns', (max) => {
-  const rigs = [0, 1, 2].map((index) =>
-    Object.assign(new Rig({ rate: { max, windowMs: 100 } }), { partition: { index, count: 3 } }),
-  );
-  for (const rig of rigs) rig.append(50);
-
-  for (const nowMs of [30, 100, 250]) {
-    for (const rig of rigs) rig.nowMs = nowMs;
-    expect(rigs.flatMap((rig) => [...rig.take(1), ...rig.take(2)])).toHaveLength(max);
-  }
-
-  expect(rigs.map(({ queue, now }) => [queue.counts.held, queue.wakeInMs(now)])).toEqual(Array(3).fill([max, 50]));
-});
-
 it('dead records and results do not expire while the clock is in doubt', () => {
   const rig = new Rig({ hasDeadLetters: true, resultsMs: 1_000 });
   rig.append(2);
@@ -83,6 +69,20 @@ it('results stay within their memory, and a reader learns that it has missed som
   expect(rig.memory.historyBytes).toBeLessThan(1_100_000);
   expect([0, 299].map((offset) => rig.queue.jobs.status(offset).state)).toEqual(['finished', 'completed']);
   expect([0, nextSequence].map((sequence) => rig.queue.jobs.events(sequence, 1).hasMissed)).toEqual([true, false]);
+});
+
+it('a queue stays busy until its results and the windows of its keys have expired', () => {
+  for (const rules of [{ resultsMs: 1_000 }, { keyRate: { max: 1, windowMs: 1_000 } }]) {
+    const rig = new Rig(rules);
+    rig.append(1, { key: 1 });
+    rig.say(1, 'accept', rig.take(1));
+    expect(rig.queue.isBusy).toBe(true);
+
+    rig.nowMs += 1_000;
+    rig.queue.advance(rig.now);
+
+    expect(rig.queue.isBusy).toBe(false);
+  }
 });
 
 it('cancelled delays and finished ids return their memory', () => {

@@ -48,7 +48,7 @@ export class Rig {
   /** The wall clock minus the monotonic one. */
   skewMs = 0;
   isClockInDoubt = false;
-  partition = { index: 0, count: 1 };
+  partitionCount = 1;
   readOffsets = 100;
   offsetsRead = 0;
   random = (): number => 0.5;
@@ -122,7 +122,7 @@ export class Rig {
       rules,
       memory: this.memory,
       random: () => this.random(),
-      partition: () => this.partition,
+      partitionCount: () => this.partitionCount,
     });
   }
 }

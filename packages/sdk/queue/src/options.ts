@@ -59,7 +59,7 @@ export interface QueueOptions extends ClientOptions {
   readonly orderByKey?: boolean;
   /** The topic for jobs that have failed for good; false drops and counts them. Default: "dlq." and the group. */
   readonly deadLetterTopic?: string | false;
-  /** For the whole queue. Each partition gets an equal part. `false` removes it. Default: none. */
+  /** For all workers and partitions together. `false` removes it. Default: none. */
   readonly rateLimit?: RateLimit | false;
   /** The same for each key. Jobs with other keys pass those that wait. */
   readonly keyRateLimit?: RateLimit | false;

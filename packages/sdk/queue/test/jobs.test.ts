@@ -1,7 +1,21 @@
 /** Priorities, ids, results and limits, and the calls about single jobs. */
+import { Producer } from '@ottla/producer';
 import { afterEach, expect, test } from 'vitest';
 import { type QueueEvent, RejectJobError, RetryLaterError } from '../src/index.ts';
-import { admin, advance, cluster, collect, nowMs, queueOf, settle, sleep, start, stop } from './virtual-queues.ts';
+import {
+  admin,
+  advance,
+  cluster,
+  collect,
+  connection,
+  kept,
+  nowMs,
+  queueOf,
+  settle,
+  sleep,
+  start,
+  stop,
+} from './virtual-queues.ts';
 
 const jobsOf = (length: number, options: object = {}): { data: string }[] =>
   Array.from({ length }, (_, index) => ({ data: String(index), ...options }));
@@ -152,6 +166,41 @@ test('the rate of a queue holds for all workers together, and through a restart'
   await advance(20_000);
 
   expect(seen.flat()).toHaveLength(10);
+});
+
+test('jobs in one of several partitions get the whole rate, which holds through the loss of a leader', async () => {
+  await start(3);
+  const queue = queueOf({ partitions: 6, orderByKey: false, rateLimit: { max: 4, per: '15s' } });
+  await settle(queue.addMany(jobsOf(6, { key: 'a' })));
+  const seen = collect(queue, undefined, 2);
+  await advance(1_000);
+  expect(seen).toHaveLength(4);
+  await settle(queue.addMany(jobsOf(12).map(({ data }) => ({ data, key: data }))));
+  const [topic] = await settle(admin.describeTopics(['jobs']));
+
+  await cluster.kill(cluster.nodes.findIndex(({ nodeId }) => nodeId === topic?.partitions[0]?.leaderId));
+  await advance(12_000);
+  expect(seen).toHaveLength(4);
+  await advance(14_000);
+
+  expect(seen).toHaveLength(8);
+});
+
+test('a job behind an open transaction is not mistaken for an earlier one with its id, or for none', async () => {
+  await start(1, { 'transaction.state.log.num.partitions': '1' });
+  const queue = queueOf({ keepResults: '1h' });
+  collect(queue, ({ data }) => data);
+  await settle(queue.add('old', { customId: 'report' }).then((id) => queue.result(id)));
+  const transaction = await settle(kept(new Producer({ ...connection(), transactionalId: 'app' })).beginTransaction());
+  await settle(queue.add('other', { transaction }));
+  await settle(queue.add('new', { customId: 'report' }));
+  await settle(queue.add('unwanted', { customId: 'reminder', delay: '1h' }));
+
+  const calls = Promise.all([queue.result('report'), queue.cancel('reminder')]);
+  await advance(3_000);
+  await settle(transaction.commit());
+
+  expect(await settle(calls)).toEqual(['new', true]);
 });
 
 test('a key at its limits holds back no other key', async () => {

@@ -1,18 +1,20 @@
 import type { Timer, TopicId } from '@ottla/base';
-import { type MetadataImage, shareConfigs } from '@ottla/metadata-core';
-import { shareRulesOf } from '../groups/share-rules.ts';
+import { ConfigResourceType, configOf, type MetadataImage, shareConfigs } from '@ottla/metadata-core';
 import { queueResumeMs } from '../limits.ts';
 import type { SessionHost } from './queue-session.ts';
 import { listShares } from './queue-store.ts';
 
+/** The configs that can give a queue work without workers. */
+const busyConfigs = [shareConfigs.deadLetterTopic, shareConfigs.resultsMs, shareConfigs.keyRateMax];
+
 /**
- * Loads the queues whose last leader has left records that are held or wait for their dead letter. So the letters are
- * written also if no worker comes. A cluster in which no group has a topic for dead letters has no timer and no call.
+ * Loads the queues whose last leader has left held records, dead letters to write, or results and windows to expire. So that
+ * work is done also if no worker comes. A cluster in which no group has one of `busyConfigs` has no timer and no call.
  */
 export class BusyQueues {
   readonly #host: SessionHost;
   #configs: MetadataImage['configs'] | undefined;
-  #hasLetterTopics = false;
+  #mayHaveBusyQueues = false;
   #timer: Timer | undefined;
   #timerMs = Infinity;
   #isClosed = false;
@@ -34,10 +36,9 @@ export class BusyQueues {
   #checkIn(ms: number): void {
     const { metadata, clock, timers } = this.#host;
     const { configs } = metadata.image();
-    if (configs !== this.#configs)
-      this.#hasLetterTopics = [...configs.values()].some((own) => own.has(shareConfigs.deadLetterTopic.name));
+    if (configs !== this.#configs) this.#mayHaveBusyQueues = [...configs.values()].some(hasBusyConfig);
     this.#configs = configs;
-    if (this.#isClosed || !this.#hasLetterTopics || this.#timerMs <= clock.monotonicMs() + ms) return;
+    if (this.#isClosed || !this.#mayHaveBusyQueues || this.#timerMs <= clock.monotonicMs() + ms) return;
     this.#timer?.cancel();
     this.#timerMs = clock.monotonicMs() + ms;
     this.#timer = timers.after(ms, () => void this.#check());
@@ -53,8 +54,13 @@ export class BusyQueues {
     for (const { groupId, topicId, busyPartitions } of shares)
       for (const index of busyPartitions) {
         const partition = host.partitions.get(topicId as TopicId, index);
-        if (partition?.isLeader === true && !partition.isRestoring && shareRulesOf(host, groupId).hasDeadLetters)
+        const own = configOf(host.metadata.image(), { type: ConfigResourceType.group, name: groupId });
+        if (partition?.isLeader === true && !partition.isRestoring && hasBusyConfig(own))
           host.queueOf(groupId, partition);
       }
   }
+}
+
+function hasBusyConfig(own: ReadonlyMap<string, string>): boolean {
+  return busyConfigs.some(({ name }) => own.has(name));
 }

@@ -44,6 +44,10 @@ const noMemory = refused(
   ErrorCode.POLICY_VIOLATION,
   'The leader has no memory to read the newest jobs of the partition. Wait until the backlog is shorter, or give the nodes a larger heap.',
 );
+const openTransaction = refused(
+  ErrorCode.UNSTABLE_OFFSET_COMMIT,
+  'An open transaction holds back the newest jobs of the partition, and one of them may have this id. Try again after its end, or use the id that add has returned.',
+);
 const unconfirmed = refused(
   ErrorCode.REQUEST_TIMED_OUT,
   'The change was not confirmed, and may be stored or not; look the jobs up.',
@@ -191,21 +195,34 @@ export class JobsService {
     return queue.closedWith === undefined || queue.closedWith === ErrorCode.NONE ? loading : refused(queue.closedWith);
   }
 
-  /** Waits until the leader has read the job, or for an id all jobs that were added before this call. */
-  async #find({ queue, untilMs }: JobCall, { offset, customId }: JobName): Promise<Submitted<JobStatus | undefined>> {
-    const { readEnd } = queue;
-    if (customId === undefined && (offset < 0 || offset >= queue.partition.highWatermark))
-      return { ok: true, reply: undefined };
-    if (customId === undefined && offset >= readEnd)
+  /** Waits until the leader has read the job. */
+  async #find(call: JobCall, { offset, customId }: JobName): Promise<Submitted<JobStatus | undefined>> {
+    if (customId !== undefined) return this.#findById(call, customId);
+    const { queue, untilMs } = call;
+    if (offset < 0 || offset >= queue.partition.highWatermark) return { ok: true, reply: undefined };
+    if (offset >= queue.readEnd)
       return { ok: true, reply: { offset, state: 'blocked', waitsFor: 'transaction', attempts: 0 } };
-    const isRead = ({ jobs }: Queue): boolean =>
-      customId === undefined ? jobs.isRead(offset) : jobs.knowsIds(readEnd);
-    await queue.waitUntil((core) => isRead(core) || queue.isCaughtUp, untilMs);
+    const hasReply = ({ jobs }: Queue): boolean => jobs.isRead(offset) || queue.isCaughtUp;
+    await queue.waitUntil(hasReply, untilMs);
     const core = this.#advanced(queue);
-    if (core === undefined || (!isRead(core) && !queue.isCaughtUp)) return loading;
-    const found = customId === undefined ? offset : core.jobs.offsetOf(customId);
-    if (found === undefined) return isRead(core) ? { ok: true, reply: undefined } : unread(queue);
-    return { ok: true, reply: core.jobs.status(found) };
+    return core !== undefined && hasReply(core) ? { ok: true, reply: core.jobs.status(offset) } : loading;
+  }
+
+  /**
+   * Waits until the leader has read all jobs that were added before this call. If an open transaction or the memory prevents
+   * that, only an unfinished job is a reply. Otherwise the caller could get the result of yesterday's job with this id for the
+   * one that it has just added.
+   */
+  async #findById({ queue, untilMs }: JobCall, customId: string): Promise<Submitted<JobStatus | undefined>> {
+    const { highWatermark } = queue.partition;
+    const hasReply = ({ jobs }: Queue): boolean =>
+      jobs.knowsIds(highWatermark) || (queue.isCaughtUp && jobs.hasUnfinished(customId));
+    const isHeldBack = (): boolean => queue.readEnd < highWatermark;
+    await queue.waitUntil((core) => hasReply(core) || (queue.isCaughtUp && !isHeldBack()), untilMs);
+    const core = this.#advanced(queue);
+    if (core === undefined || !hasReply(core)) return isHeldBack() ? openTransaction : unread(queue);
+    const offset = core.jobs.offsetOf(customId);
+    return { ok: true, reply: offset === undefined ? undefined : core.jobs.status(offset) };
   }
 
   /** Undefined if the queue was closed meanwhile. */

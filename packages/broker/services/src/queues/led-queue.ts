@@ -15,6 +15,7 @@ import { writeDeadLetters } from './dead-letters.ts';
 import { QueueReport, type ReportHost } from './queue-report.ts';
 import { type LoadedState, loadState } from './queue-store.ts';
 import { QueueWaiters } from './queue-waiters.ts';
+import { requestPermits } from './rate-permits.ts';
 import { scanLog } from './scan-log.ts';
 import { ScannedBatches, type ScannedMemory } from './scanned-batches.ts';
 import { type Loss, StateWriter } from './state-writer.ts';
@@ -57,8 +58,8 @@ export class LedQueue implements ReadWaiter {
   readonly #host: QueueHost;
   readonly #epoch: LeaderEpoch;
   readonly #report: QueueReport;
-  /** At most one read of the log and one write of dead letters are in flight. */
-  readonly #inFlight = { read: false, deadLetters: false };
+  /** At most one read of the log, one write of dead letters and one request for permits are in flight. */
+  readonly #inFlight = { read: false, deadLetters: false, permits: false };
   #isStepScheduled = false;
   /** Set together with `core`. */
   #writer: StateWriter | undefined;
@@ -128,6 +129,13 @@ export class LedQueue implements ReadWaiter {
   stored(): Promise<ErrorCode> {
     this.stepSoon();
     return this.#writer?.stored() ?? Promise.resolve(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  /** Requests the permits that an acquisition has lacked, if any. The waiters are woken after the response. */
+  requestPermits(): void {
+    const { core } = this;
+    if (core === undefined || core.rate.wanted === 0) return;
+    this.#runExclusive('permits', 'queue.permits.failed', () => requestPermits(this.#host, this.address, core));
   }
 
   /** Schedules one step for all changes of this turn of the event loop. */
@@ -240,10 +248,7 @@ export class LedQueue implements ReadWaiter {
       rules,
       memory: host.memory,
       random: () => host.randomness.uint32() / 2 ** 32,
-      partition: () => ({
-        index: this.partition.index,
-        count: host.metadata.image().topics.get(this.partition.topicId)?.partitions.length ?? 1,
-      }),
+      partitionCount: () => host.metadata.image().topics.get(this.partition.topicId)?.partitions.length ?? 1,
     });
     for (let from = 0; from < pages.length && this.closedWith === undefined; from += queuePagesPerTurnMax) {
       if (from > 0) await pause(host.timers, 0);
@@ -344,7 +349,7 @@ export class LedQueue implements ReadWaiter {
     await this.stored();
   }
 
-  #runExclusive(kind: 'read' | 'deadLetters', event: string, work: () => Promise<void>): void {
+  #runExclusive(kind: 'read' | 'deadLetters' | 'permits', event: string, work: () => Promise<void>): void {
     if (this.#inFlight[kind]) return;
     this.#inFlight[kind] = true;
     const done = (): void => {

@@ -121,6 +121,7 @@ export class QueueSession {
       const { core, waiters } = queue;
       const share = request.sharesWithIdle === true ? waiters.shareOf(this.#waiter, core?.readyCount ?? 0) : left;
       const ranges = core?.acquire(this.#holder, Math.min(left, share), now) ?? [];
+      queue.requestPermits();
       waiters.served(this.#waiter, ranges.length > 0);
       if (ranges.length > 0) acquired.push({ queue, ranges, stored: queue.stored() });
       else if (queue.readError !== ErrorCode.NONE)

@@ -14,6 +14,7 @@ import { QueueMetrics } from './queue-metrics.ts';
 import { QueueRetention } from './queue-retention.ts';
 import { QueueSession, type SessionHost } from './queue-session.ts';
 import { serveStore } from './queue-store.ts';
+import { servePermits } from './rate-permits.ts';
 import { ShareGroupsService } from './share-groups-service.ts';
 
 /**
@@ -61,6 +62,7 @@ export class Queues implements HostedCoordinator {
     serveStore(this.#host);
     serveDeadLetters(this.#host);
     serveMeasures(this.#host);
+    servePermits(this.#host);
   }
 
   /** Whether requests must not wait any more. */

@@ -113,6 +113,8 @@ export {
 export {
   AppendDeadLettersRequest,
   AppendDeadLettersResponse,
+  GrantPermitsRequest,
+  GrantPermitsResponse,
   ListSharesRequest,
   ListSharesResponse,
   ListedShare,

@@ -75,7 +75,7 @@ export interface ShareOffsets {
   readonly lostRecords: number;
   /** The wall time at which the last loss was counted. */
   readonly lostAtMs: number;
-  /** Records are held, or wait for their dead letter. */
+  /** Records are held or wait for their dead letter, or results and windows must expire. */
   readonly isBusy: boolean;
 }
 
@@ -983,6 +983,97 @@ export function readRedriveShareResponse(reader: ProtoReader): RedriveShareRespo
   return { code, records };
 }
 
+/** The message GrantPermitsRequest. */
+export interface GrantPermitsRequest {
+  /** The partition that wants to deliver records. */
+  readonly address?: ShareAddress | undefined;
+  readonly wanted: number;
+}
+
+/** Encodes and decodes {@link GrantPermitsRequest}. */
+export const GrantPermitsRequest: MessageCodec<GrantPermitsRequest> = {
+  encode: (message) => encodeWith(message, writeGrantPermitsRequest, 0),
+  decode: (bytes) => readGrantPermitsRequest(new ProtoReader(bytes)),
+};
+
+export function writeGrantPermitsRequest(writer: ProtoWriter, message: GrantPermitsRequest): void {
+  if (message.wanted !== 0) {
+    writer.int32(message.wanted);
+    writer.tag(16);
+  }
+  if (message.address !== undefined) {
+    const mark1 = writer.written;
+    writeShareAddress(writer, message.address);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readGrantPermitsRequest(reader: ProtoReader): GrantPermitsRequest {
+  let address: ShareAddress | undefined;
+  let wanted: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        address = readShareAddress(reader);
+        reader.leave(outer);
+        break;
+      }
+      case 16:
+        wanted = reader.int32();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { address, wanted };
+}
+
+/** The message GrantPermitsResponse. */
+export interface GrantPermitsResponse {
+  readonly permits: number;
+  /** The time until the permits expire. Without permits: until there may be some. */
+  readonly endsInMs: number;
+}
+
+/** Encodes and decodes {@link GrantPermitsResponse}. */
+export const GrantPermitsResponse: MessageCodec<GrantPermitsResponse> = {
+  encode: (message) => encodeWith(message, writeGrantPermitsResponse, 0),
+  decode: (bytes) => readGrantPermitsResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeGrantPermitsResponse(writer: ProtoWriter, message: GrantPermitsResponse): void {
+  if (message.endsInMs !== 0) {
+    writer.int64(message.endsInMs);
+    writer.tag(16);
+  }
+  if (message.permits !== 0) {
+    writer.int32(message.permits);
+    writer.tag(8);
+  }
+}
+
+export function readGrantPermitsResponse(reader: ProtoReader): GrantPermitsResponse {
+  let permits: number = 0;
+  let endsInMs: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        permits = reader.int32();
+        break;
+      case 16:
+        endsInMs = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { permits, endsInMs };
+}
+
 /** The message AppendDeadLettersRequest. */
 export interface AppendDeadLettersRequest {
   readonly topic: string;
@@ -1097,6 +1188,8 @@ export const peerSharesService: {
   readonly measureShares: RpcMethod<MeasureSharesRequest, MeasureSharesResponse>;
   /** To the leader of the partition. The response is sent when the change is stored. */
   readonly redriveShare: RpcMethod<RedriveShareRequest, RedriveShareResponse>;
+  /** To the leader of partition 0, for a group with a rate limit, which needs feature level 10. Permits are sent when they are stored. */
+  readonly grantPermits: RpcMethod<GrantPermitsRequest, GrantPermitsResponse>;
   /** To the leader of a partition of the topic for dead letters. The response is sent when they are committed. */
   readonly appendDeadLetters: RpcMethod<AppendDeadLettersRequest, AppendDeadLettersResponse>;
 } = {
@@ -1135,6 +1228,12 @@ export const peerSharesService: {
     kind: 'unary',
     request: RedriveShareRequest,
     response: RedriveShareResponse,
+  },
+  grantPermits: {
+    path: '/ottla.peer.v1.PeerShares/GrantPermits',
+    kind: 'unary',
+    request: GrantPermitsRequest,
+    response: GrantPermitsResponse,
   },
   appendDeadLetters: {
     path: '/ottla.peer.v1.PeerShares/AppendDeadLetters',

@@ -79,7 +79,7 @@ const jobConfigs: Readonly<Record<JobNumbers, NumberSetting>> = {
     'int',
     'share.rate.limit',
     [0, 0, 1_000_000_000],
-    'How many deliveries of a topic begin in one window, for all members of a share group together. Each partition gets an equal part. 0: no limit.',
+    'How many deliveries of a topic begin in one window, for all members of a share group together. 0: no limit.',
   ),
   rateWindowMs: number('duration', 'share.rate.window.ms', [10, 1_000, 366 * dayMs], 'The window of share.rate.limit.'),
   keyRateMax: number(
