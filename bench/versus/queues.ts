@@ -30,6 +30,8 @@ interface Contender {
   addBulk(count: number): Promise<unknown>;
   /** Resolves when the server has confirmed the acceptance of so many jobs. */
   process(count: number): Promise<void>;
+  /** A further client of the same queue. */
+  connect(): Pick<Contender, 'add' | 'close'>;
   /** Starts a worker. */
   work(handler: () => void): { close(): Promise<void> };
   close(): Promise<unknown>;
@@ -57,6 +59,7 @@ const figures = {
   'bulk adds': { unit: 'jobs/s', toUsual: '>= 3', toSynced: '>= 5' },
   'single adds': { unit: 'jobs/s' },
   '50 concurrent adders': { unit: 'jobs/s', toSynced: '>= 1.5' },
+  '50 adders with a connection each': { unit: 'jobs/s', toSynced: '>= 1.5' },
   'processed jobs': { unit: 'jobs/s', toUsual: '>= 3', toSynced: '>= 5' },
   'time from add to handler': { unit: 'ms', toSynced: '<= 1.2' },
 } as const;
@@ -72,7 +75,7 @@ export const queuesScenario: Scenario = {
   run: async ({ options, progress }) => {
     if (!hasProgram('redis-server')) return { ...nothing, skipped: ['there is no redis-server on the path'] };
     const bullmq = await loadBullMq();
-    const jobs = options.quick ? 2_000 : 30_000;
+    const jobs = options.quick ? 2_000 : 20_000;
     const runs: Runs = { Ottla: [], Redis: [], 'synced Redis': [] };
     const lateMs: number[] = [];
     await withNode(({ process: { ports } }) =>
@@ -124,22 +127,24 @@ function measuresOf(figure: Figure, runs: Runs): Measure[] {
   ];
 }
 
-/** Each adder awaits its jobs one by one, and all use the same client. */
+/** Each adder awaits its jobs one by one. The concurrent ones share a client, as the requests of a web server do. */
 async function measure(queue: Contender, jobs: number): Promise<Figures> {
   const singles = jobs / 20;
-  const concurrent = jobs / 2;
-  const all = 1 + jobs + singles + concurrent;
-  await queue.add();
+  const concurrent = jobs / 4;
+  const clients = Array.from({ length: adders }, () => queue.connect());
+  const all = 1 + adders + jobs + singles + 2 * concurrent;
+  const addTogether = (through: readonly Pick<Contender, 'add'>[]): Promise<number> =>
+    rateOf(concurrent, () => Promise.all(through.map((client) => repeat(concurrent / adders, () => client.add()))));
+  for (const client of [queue, ...clients]) await client.add();
   const measured = {
     'bulk adds': await rateOf(jobs, () => repeat(jobs / jobsPerBulk, () => queue.addBulk(jobsPerBulk))),
     'single adds': await rateOf(singles, () => repeat(singles, () => queue.add())),
-    '50 concurrent adders': await rateOf(concurrent, () =>
-      Promise.all(Array.from({ length: adders }, () => repeat(concurrent / adders, () => queue.add()))),
-    ),
+    '50 concurrent adders': await addTogether(clients.map(() => queue)),
+    '50 adders with a connection each': await addTogether(clients),
     'processed jobs': await rateOf(all, () => queue.process(all)),
     'time from add to handler': await waitMs(queue, jobs / 100),
   };
-  await queue.close();
+  for (const client of [...clients, queue]) await client.close();
   return measured;
 }
 
@@ -198,6 +203,7 @@ function ottlaQueue(bootstrapServers: string, name: string): Contender {
           onError: reject,
         });
       }),
+    connect: () => ottlaQueue(bootstrapServers, name),
     work: (handler) => queue.work(handler, { concurrency }),
     close: () => queue.close(),
   };
@@ -215,6 +221,10 @@ function bullQueue({ Queue: BullQueue, Worker }: BullMq, port: number): Contende
         const worker = new Worker('jobs', () => Promise.resolve(), { connection, concurrency });
         worker.on('completed', () => void (--left === 0 && worker.close().then(resolve)));
       }),
+    connect: () => {
+      const client = new BullQueue('jobs', { connection });
+      return { add: () => client.add('job', data), close: () => client.close() };
+    },
     work: (handler) => new Worker('jobs', () => Promise.resolve().then(handler), { connection, concurrency }),
     close: () => queue.obliterate().then(() => queue.close()),
   };
