@@ -13,15 +13,12 @@ import { recoveryLookMs } from '../limits.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
 import { JobAdder, JobOperator, JobRunner, type JobSetting, jobsTopic, workOn } from './job-clients.ts';
-import { JobHistory, keyRateLimit, rateLimit } from './job-history.ts';
+import { JobHistory, keyRateLimit, rateLimit, type TrackedJob } from './job-history.ts';
 import { clientOptionsOf, pause, queueOf } from './queue-clients.ts';
 import { QueueWorkload } from './workload.ts';
 
 const retention = { 'retention.keep.unfinished': 'true', 'retention.ms': '1000', 'segment.ms': '1000' };
-const bursts = [
-  { key: 'burst', length: 12 },
-  { key: undefined, length: 50 },
-];
+const burstKey = 'burst';
 
 export class JobWorkload implements ClusterExtension {
   readonly topics: ReadonlyMap<string, number> = new Map([[jobsTopic, 2]]);
@@ -77,7 +74,7 @@ export class JobWorkload implements ClusterExtension {
     this.#reads += 1;
     const listener = await this.#listening;
     const queue = queueOf<string>(jobsTopic, `drainer-${this.#reads}`, context, options);
-    workOn(queue, context, history, () => Promise.resolve());
+    workOn(queue, context, history, ({ key }) => (key === burstKey ? pause(context, 30) : Promise.resolve()));
     await this.#finishAll(context, queue);
     if (this.#reads === 1) await this.#runBursts(context, queue);
     const jobs = [...history.jobs.values()].filter(({ id }) => id !== undefined);
@@ -132,17 +129,36 @@ export class JobWorkload implements ClusterExtension {
   /** The workers of the faulty phase are too slow to exceed a rate by much, so only these jobs show that the limits hold. */
   async #runBursts(context: Context, queue: Queue<string>): Promise<void> {
     const { history } = this.#setting;
-    for (const { key, length } of bursts) {
-      const sentMs = context.clock.monotonicMs();
-      const jobs = Array.from({ length }, () => history.track({ key, attempts: 2, at: undefined }, sentMs));
-      // A job without an id is not looked up, as in the faulty phase.
-      await Promise.allSettled(
-        jobs.map(async (job) => {
-          job.id = await queue.add(job.options.data, job.options);
-        }),
-      );
-      await this.#finishAll(context, queue);
-    }
+    const [normal, urgent] = (await this.#runBurst(context, queue, burstKey, 12)).slice(-2);
+    const isLate = Number(urgent?.attempts[0]?.beganMs) >= Number(normal?.attempts[0]?.beganMs);
+    // With order by key, the rule `key-order` demands the opposite.
+    if (this.#keyConcurrency > 1 && isLate)
+      history.violations.push({
+        invariant: 'job-priority',
+        message: `the urgent job ${urgent?.id} has not passed its backlog`,
+      });
+    await this.#runBurst(context, queue, undefined, 50);
+  }
+
+  /** The last job is urgent. One whose `add` fails has no id and is not looked up, as in the faulty phase. */
+  async #runBurst(
+    context: Context,
+    queue: Queue<string>,
+    key: string | undefined,
+    length: number,
+  ): Promise<TrackedJob[]> {
+    const sentMs = context.clock.monotonicMs();
+    const jobs = Array.from({ length }, (_, index) => {
+      const priority = index === length - 1 ? 'urgent' : 'normal';
+      return this.#setting.history.track({ key, priority, attempts: 2, at: undefined }, sentMs);
+    });
+    await Promise.allSettled(
+      jobs.map(async (job) => {
+        job.id = await queue.add(job.options.data, job.options);
+      }),
+    );
+    await this.#finishAll(context, queue);
+    return jobs;
   }
 
   async #finishAll(context: Context, queue: Queue<string>): Promise<void> {
