@@ -19,6 +19,8 @@ export interface AttemptHost {
   readonly handler: (job: HeldJob) => unknown;
   /** Sends the outcome, unless the job has one. */
   finish(job: HeldJob, verdict: WorkVerdict, details?: OutcomeDetails): void;
+  /** By the newest response of a node. The group may have begun to keep results while the handler ran. */
+  keepsResults(): boolean;
   sendProgress(job: HeldJob, value: string): void;
   report(error: unknown, job: HeldJob): void;
 }
@@ -37,7 +39,8 @@ export async function runAttempt(host: AttemptHost, job: HeldJob): Promise<void>
     job.data = deserialize(topic, 'value', record);
     job.progress = (value) => reportProgress(host, job, value);
     const result = await callHandler(host, job);
-    host.finish(job, WorkVerdict.accept, job.lock.group.keepsResults ? detailsOfResult(host, job, result) : undefined);
+    const isKept = job.lock.group.keepsResults || host.keepsResults();
+    host.finish(job, WorkVerdict.accept, isKept ? detailsOfResult(host, job, result) : undefined);
   } catch (thrown) {
     if (!job.lock.isOver) fail(host, job, thrown);
   }

@@ -31,6 +31,8 @@ export interface WorkerEvents {
  * confirmed or refused, or until the lock of its job is over.
  */
 export class LeaderStreams implements WorkStreamEvents {
+  /** From the newest response. */
+  keepsResults = false;
   readonly #connection: Connection;
   readonly #metadata: MetadataView;
   readonly #start: WorkStart;
@@ -113,6 +115,7 @@ export class LeaderStreams implements WorkStreamEvents {
 
   received(stream: WorkStream, response: WorkResponse): void {
     this.#failingSinceMs = Infinity;
+    this.keepsResults = response.keepsResults;
     if (response.leadersChanged) this.#refreshSoon();
     for (const problem of response.problems) this.#events.problem(errorOfItem(problem, `queue ${this.#start.topic}`));
     for (const delivery of response.deliveries) {

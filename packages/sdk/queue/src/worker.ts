@@ -89,6 +89,7 @@ export class Worker {
       timeoutMs: parts.timeoutMs,
       handler: tracedHandler(parts),
       finish: (job, verdict, details) => this.#finish(job, verdict, details),
+      keepsResults: () => this.#streams?.keepsResults === true,
       sendProgress: (job, value) => this.#streams?.send(job, WorkVerdict.renew, { value }),
       report: (error, job) => this.#report(error, job),
     };

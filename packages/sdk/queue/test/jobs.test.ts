@@ -135,6 +135,15 @@ test('results need keepResults, and end with its time', async () => {
   await expect(settle(queue.result('0-0'))).rejects.toMatchObject({ state: 'finished' });
 });
 
+test('a job that is active when keepResults is set has its result', async () => {
+  await start();
+  collect(queueOf(), () => sleep(2_000).then(() => 42));
+  const id = await settle(queueOf().add('x'));
+  await advance(1_000);
+
+  expect(await settle(queueOf({ keepResults: '1h' }).result(id))).toBe(42);
+});
+
 test('a job with the id of an unfinished one is dropped, and keepOneMore keeps the last one behind an active one', async () => {
   await start();
   const queue = queueOf({ partitions: 3, keepResults: '1h' });

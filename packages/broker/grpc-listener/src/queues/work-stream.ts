@@ -60,6 +60,8 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   #partitions: readonly SessionPartition[] = [];
   /** The leaders of the topic, as text. */
   #leaders: string | undefined;
+  /** As the last response has said. */
+  #keepsResults = false;
   #recordsMax = 0;
   #sent = 0;
   #problemMs = -Infinity;
@@ -137,17 +139,17 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       topicId: topic.id,
       atMs: this.#arrivedMs,
       session,
-      unfollow: services.queues.onChange(() => this.#followLeaders()),
+      unfollow: services.queues.onChange(() => this.#followMetadata()),
     };
-    this.#followLeaders();
+    this.#followMetadata();
     this.#run(this.#beat(this.#started));
     return undefined;
   }
 
-  #followLeaders(): void {
+  #followMetadata(): void {
     if (this.#started === undefined || this.#isOver) return;
-    const { topicId, topic: name } = this.#started;
-    const { metadata } = this.#parts;
+    const { topicId, topic: name, groupId } = this.#started;
+    const { metadata, services } = this.#parts;
     const leaders = metadata
       .image()
       .topics.get(topicId)
@@ -160,6 +162,8 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#partitions = leaders.flatMap((leader, partition) => (leader === nodeId ? [{ topicId, partition }] : []));
     if (this.#isMember && this.#leaders !== leaders.join()) this.#write({ leadersChanged: true });
     this.#leaders = leaders.join();
+    // The worker would otherwise leave out the results of the jobs that it holds.
+    if (this.#isMember && !this.#keepsResults && services.queues.rulesOf(groupId).resultsMs > 0) this.#write({});
     this.#take();
   }
 
@@ -286,12 +290,13 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const { lockMs, deliveriesMax, readsOptions, resultsMs } = this.#parts.services.queues.rulesOf(
       this.#started?.groupId ?? '',
     );
+    this.#keepsResults = resultsMs > 0;
     const isWritable = this.#stream.write(
       {
         lockMs,
         attemptsMax: deliveriesMax,
         readsOptions,
-        keepsResults: resultsMs > 0,
+        keepsResults: this.#keepsResults,
         deliveries: [],
         problems: [],
         leadersChanged: false,

@@ -80,7 +80,7 @@ export class Queues implements HostedCoordinator {
     return shareRulesOf(this.#host, groupId);
   }
 
-  /** Calls the function after changes of partitions, and when the broker stops. Returns the function that ends that. */
+  /** Calls the function after changes of partitions or configs, and when the broker stops. Returns the function that ends that. */
   onChange(follower: () => void): () => void {
     this.#followers.add(follower);
     return () => void this.#followers.delete(follower);
@@ -92,7 +92,9 @@ export class Queues implements HostedCoordinator {
     const { metadataLevel } = this.#host.metadata.image().cluster;
     if (configs.length > 0 || metadataLevel !== this.#level) for (const queue of this.#all()) queue.configure();
     this.#level = metadataLevel;
-    if (configs.length > 0) this.#retention.watch();
+    if (configs.length === 0) return;
+    this.#retention.watch();
+    this.#tellFollowers();
   }
 
   topicChanged(topicId: TopicId): void {
