@@ -4,6 +4,7 @@
  */
 import type { Crc32c } from '@ottla/base';
 import { lazily, requireNative } from '../compression/native-module.ts';
+import { createFoldedCrc32c, foldedBytesMin } from './folded-crc32c.ts';
 
 interface Crc32Module {
   readonly crc32c: Crc32c;
@@ -17,8 +18,19 @@ const chosen = lazily((): Crc32Module => {
   }
 });
 
+/** On x64, the module needs 9 µs for 16 KiB, and 5 µs with folding. Other processors were not compared. */
+const forLongInput = lazily((): Crc32c => {
+  const { crc32c } = chosen();
+  try {
+    return process.arch === 'x64' ? createFoldedCrc32c(crc32c) : crc32c;
+  } catch {
+    return crc32c; // the same result, only slower
+  }
+});
+
 /** The checksum of `bytes`, continuing `previous`. */
-export const nodeCrc32c: Crc32c = (bytes, previous) => chosen().crc32c(bytes, previous ?? 0);
+export const nodeCrc32c: Crc32c = (bytes, previous = 0) =>
+  bytes.length < foldedBytesMin ? chosen().crc32c(bytes, previous) : forLongInput()(bytes, previous);
 
 const table = lazily(() =>
   Int32Array.from({ length: 256 }, (_, byte) => {
