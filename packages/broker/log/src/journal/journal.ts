@@ -59,7 +59,8 @@ export class Journal implements SegmentJournal {
   readonly #releases = new Map<number, (failure: Failure | undefined) => void>();
   #releaseId = 0;
   #closed: (() => void) | undefined;
-  #isWritingHeld = false;
+  /** Running calls of `#writeWaves`: at most one that frees memory, and one that empties a file. */
+  #waveWriters = 0;
   /** The segments of this pass that hold enough for a write of their own. */
   #large: SegmentHandle[] = [];
   /** Since when groups wait although no record is in flight. */
@@ -87,7 +88,7 @@ export class Journal implements SegmentJournal {
 
   /** Whether such a call will come. */
   get isWorking(): boolean {
-    return this.#core.isWorking || this.#isWritingHeld;
+    return this.#core.isWorking || this.#waveWriters > 0;
   }
 
   /** If the group is taken, the segment takes over its references. */
@@ -112,7 +113,7 @@ export class Journal implements SegmentJournal {
     const stored = this.#record?.isInFlight === false ? this.#record.ended : undefined;
     for (const effect of this.#core.step({ kind: 'passEnded', nowMs })) this.#perform(effect);
     // A stuck journal repeats its writes with each tick, not with each pass.
-    if (!this.#isWritingHeld && (stored !== undefined || this.#fullSinceMs !== undefined)) {
+    if (this.#waveWriters === 0 && (stored !== undefined || this.#fullSinceMs !== undefined)) {
       if (this.held.memoryBytes >= HELD_WRITE_SHARE * this.#parts.heldBytesMax)
         void this.#writeHeld(this.#core.segments);
       else if (this.#large.length > 0) void this.#writeHeld(this.#large);
@@ -267,17 +268,22 @@ export class Journal implements SegmentJournal {
     for (const [index, file] of this.#files.entries()) await file.create(index, sizeBytes, path);
   }
 
-  /** Tries all segments, and throws the first error. */
+  /**
+   * Tries all segments, and throws the first error. They are written in waves first, which costs less than a write before each sync.
+   * Bytes that arrive later have their entries in the other file.
+   */
   async #settleAll(handles: readonly SegmentHandle[]): Promise<void> {
     const errors: unknown[] = [];
-    await forEachParallel(handles, JOURNAL_PARALLEL_MAX, (handle) =>
-      this.#settle(handle).catch((error: unknown) => void errors.push(error)),
-    );
+    const noteError = (error: unknown): void => void errors.push(error);
+    await this.#writeWaves(handles.filter(({ isClosed }) => !isClosed)).catch(noteError);
+    const areWritten = errors.length === 0;
+    await forEachParallel(handles, JOURNAL_PARALLEL_MAX, (handle) => this.#settle(handle, areWritten).catch(noteError));
     if (errors.length > 0) throw errors[0];
   }
 
-  async #settle(handle: SegmentHandle): Promise<void> {
-    if (handle.needsJournal && (await this.#isDeleted(handle))) await handle.discard();
+  async #settle(handle: SegmentHandle, isWritten: boolean): Promise<void> {
+    if (isWritten && !handle.isClosed) await handle.settleWritten();
+    else if (handle.needsJournal && (await this.#isDeleted(handle))) await handle.discard();
     else await handle.settle();
   }
 
@@ -286,8 +292,16 @@ export class Journal implements SegmentJournal {
   }
 
   async #writeHeld(handles: readonly SegmentHandle[]): Promise<void> {
+    try {
+      await this.#writeWaves(handles);
+    } catch (error) {
+      this.#step({ kind: 'segmentFailed', failure: { error } });
+    }
+  }
+
+  async #writeWaves(handles: readonly SegmentHandle[]): Promise<void> {
     const { clock, metrics } = this.#parts;
-    this.#isWritingHeld = true;
+    this.#waveWriters += 1;
     try {
       for (const wave of wavesOf(handles)) {
         const startMs = clock.monotonicMs();
@@ -295,10 +309,9 @@ export class Journal implements SegmentJournal {
         metrics.write.observe((clock.monotonicMs() - startMs) / 1000);
         this.#progressed();
       }
-    } catch (error) {
-      this.#step({ kind: 'segmentFailed', failure: { error } });
+    } finally {
+      this.#waveWriters -= 1;
     }
-    this.#isWritingHeld = false;
   }
 }
 

@@ -102,6 +102,11 @@ export class SegmentHandle implements FileHandle {
   async settle(): Promise<void> {
     if (!this.needsJournal) return;
     if (!this.held.isEmpty) await this.writeHeld();
+    await this.settleWritten();
+  }
+
+  /** The same for what `writeHeld` has written. */
+  async settleWritten(): Promise<void> {
     await this.#syncs.run(async () => {
       if (this.needsJournal) await this.#syncFile();
     });
