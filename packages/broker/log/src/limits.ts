@@ -73,7 +73,7 @@ export const HELD_WAVE_SEGMENTS_MAX = 32;
 export const HELD_WRITE_SHARE = 0.75;
 
 /**
- * The buffers of requests that unwritten batches may keep alive, as a multiple of that memory, or without a journal of the tail caches.
+ * The buffers of requests that small batches may keep alive, as a multiple of that memory or that of the tail caches, whichever is larger.
  * A full buffer of the pool is at most a quarter larger than its batches. Further batches are copied.
  */
 export const BORROWED_SHARE = 1.25;
@@ -110,6 +110,9 @@ export const TAIL_UNREAD_BYTES: number = 256 * 1024;
 
 /** Maintenance runs since that read which must have passed too. */
 export const TAIL_UNREAD_UPKEEPS = 5;
+
+/** Maintenance runs for which the tail cache keeps a batch in a borrowed buffer. Later readers get it from its segment. */
+export const TAIL_LOAN_UPKEEPS = 5;
 
 /** Bytes in the tail caches of all logs. The oldest of all are dropped. A node uses a share of `memory.max.bytes` instead. */
 export const TAIL_CACHE_BYTES_MAX: number = 64 * 1024 * 1024;

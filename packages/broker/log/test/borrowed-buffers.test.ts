@@ -1,6 +1,6 @@
-/** Batches of logs without readers wait for their segments in the buffer of their request. */
-import { BufferRef } from '@ottla/base';
-import { expect, it } from 'vitest';
+/** Batches wait for their segments and readers in the buffer of their request. */
+import { BufferRef, type Offset, releaseAll } from '@ottla/base';
+import { assert, expect, it } from 'vitest';
 import { JOURNAL_AGE_MS, TAIL_UNREAD_BYTES } from '../src/index.ts';
 import { isSegment, Story } from './journaled.ts';
 import { batch } from './rig.ts';
@@ -9,7 +9,11 @@ const requestBytes = 10_000;
 
 /** Two logs that may borrow two requests. */
 async function unread(): Promise<Story> {
-  const story = await Story.begin({ partitions: 2, journal: { bytes: 65_536, heldBytesMax: 2 * requestBytes } });
+  const story = await Story.begin({
+    partitions: 2,
+    journal: { bytes: 65_536, heldBytesMax: 2 * requestBytes },
+    manager: { tailCacheBytesMax: requestBytes },
+  });
   await story.store([0, 1], TAIL_UNREAD_BYTES);
   return story;
 }
@@ -46,14 +50,23 @@ it('requests are kept up to the limit, and until the segments have their batches
     expect(records.slice(-4).map((record) => record.at(-1))).toEqual(['a', 'b', 'c', 'd']);
 });
 
-it('logs with readers copy their batches, because the tail cache keeps them for long', async () => {
+it('a response keeps the request alive after the segments and the tail caches have given it back', async () => {
   const story = await unread();
   const live = new Set<string>();
   await story.read();
 
   request(story, 'a', live);
+  await story.rig.run(story.log().sync());
+  const endOffsetMax = story.log().endOffset;
+  const startOffset = (endOffsetMax - 1) as Offset;
+  const read = story.log().read({ startOffset, endOffsetMax, bytesMax: requestBytes, minOneBatch: true });
+  assert('bufferRefs' in read, 'the tail cache has the batch');
+  await story.rig.time.advance(JOURNAL_AGE_MS + 2000);
+  expect([...live]).toEqual(['a']);
+  releaseAll(read.bufferRefs);
 
   expect(live.size).toBe(0);
+  for (const records of await story.read()) expect(records.at(-1)).toMatch(/=a$/);
 });
 
 it('failed logs give back the requests that were queued or in flight', async () => {

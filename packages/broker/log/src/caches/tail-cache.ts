@@ -6,7 +6,7 @@
  */
 import type { BufferRef } from '@ottla/base';
 import { batchEndOffset, wholeBatchBytes } from '@ottla/record-batch';
-import { TAIL_CACHE_LOG_BYTES_MAX, TAIL_UNREAD_BYTES, TAIL_UNREAD_UPKEEPS } from '../limits.ts';
+import { TAIL_CACHE_LOG_BYTES_MAX, TAIL_LOAN_UPKEEPS, TAIL_UNREAD_BYTES, TAIL_UNREAD_UPKEEPS } from '../limits.ts';
 
 interface TailChunk {
   readonly cache: TailCache;
@@ -17,6 +17,7 @@ interface TailChunk {
   bufferRef: BufferRef | undefined;
   readonly startOffset: number;
   readonly endOffset: number;
+  readonly addedAtUpkeep: number;
   dropped: boolean;
 }
 
@@ -49,6 +50,9 @@ export interface TailRequest {
 
 const staleChunksMax = 1024;
 
+/** A loan of `BorrowedBuffers` states no memory. */
+const isBorrowed = ({ bufferRef }: TailChunk): boolean => bufferRef?.memoryBytes === 0;
+
 /**
  * The maximum size of all tail caches together. Logs above their own limit drop their oldest chunks first, then the oldest chunk of all logs
  * is dropped. So a log whose records are not committed for long does not displace the records of the others.
@@ -62,6 +66,8 @@ export class TailBudget {
   #first = 0;
   #dropped = 0;
   #upkeeps = 0;
+  /** The chunks in borrowed buffers. */
+  #loans = 0;
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
@@ -76,13 +82,19 @@ export class TailBudget {
     return this.#upkeeps;
   }
 
+  /** Drops old chunks in borrowed buffers. Otherwise logs that have become idle could use up the loans of all others for ever. */
   upkeep(): void {
     this.#upkeeps += 1;
+    for (const chunk of this.#chunks) {
+      if (this.#loans === 0 || this.#upkeeps - chunk.addedAtUpkeep < TAIL_LOAN_UPKEEPS) return;
+      if (isBorrowed(chunk)) chunk.cache.dropThrough(chunk);
+    }
   }
 
   add(chunk: TailChunk): void {
     this.#chunks.push(chunk);
     this.#bytes += chunk.bytes.length;
+    if (isBorrowed(chunk)) this.#loans += 1;
     while (this.#bytes > this.#bytesMax) {
       if (this.oversized.size === 0) this.#dropOldest();
       else this.oversized.values().next().value?.dropFirst();
@@ -94,6 +106,7 @@ export class TailBudget {
     chunk.dropped = true;
     this.#bytes -= chunk.bytes.length;
     this.#dropped += 1;
+    if (isBorrowed(chunk)) this.#loans -= 1;
     if (this.#dropped * 2 > this.#chunks.length + staleChunksMax) this.#compact();
   }
 
@@ -144,13 +157,21 @@ export class TailCache {
    */
   add(appended: AppendedBytes, committedEnd: number): void {
     const { bytes, bufferRef, startOffset, endOffset } = appended;
-    if (this.isUnread) {
+    if (this.#isUnread) {
       if (this.#bytes > 0) this.clear();
       bufferRef?.release();
       return;
     }
     this.#bytesSinceRead += bytes.length;
-    const chunk: TailChunk = { cache: this, bytes, bufferRef, startOffset, endOffset, dropped: false };
+    const chunk: TailChunk = {
+      cache: this,
+      bytes,
+      bufferRef,
+      startOffset,
+      endOffset,
+      addedAtUpkeep: this.#budget.upkeeps,
+      dropped: false,
+    };
     this.#chunks.push(chunk);
     this.#bytes += chunk.bytes.length;
     if (this.#bytes > TAIL_CACHE_LOG_BYTES_MAX) this.#budget.oversized.add(this);
@@ -209,7 +230,7 @@ export class TailCache {
   }
 
   /** Whether `add` keeps nothing. */
-  get isUnread(): boolean {
+  get #isUnread(): boolean {
     return (
       this.#bytesSinceRead >= TAIL_UNREAD_BYTES && this.#budget.upkeeps - this.#readAtUpkeep >= TAIL_UNREAD_UPKEEPS
     );

@@ -1,6 +1,6 @@
 /**
- * The buffers of requests and replication messages in which batches of several logs wait for their segments, without a copy. One
- * small batch keeps its whole buffer alive, so the buffers are counted here, each once.
+ * The buffers of requests and replication messages in which batches of several logs wait for their segments and readers, without a
+ * copy. One small batch keeps its whole buffer alive, so the buffers are counted here, each once.
  */
 import { assert, BufferRef } from '@ottla/base';
 

@@ -1,7 +1,7 @@
 /**
  * Appends batches. All checks come first and all changes afterwards, in one synchronous step. It reads the bytes once
- * for the CRC and once for the timestamps of a client's records, and looks up the producer once. The bytes are queued
- * without a copy if they fill at least half of a pooled buffer, or if nobody reads the log.
+ * for the CRC and once for the timestamps of a client's records, and looks up the producer once. The bytes stay in the
+ * pooled buffer into which their request was read, which the writer, the journal and the tail cache share.
  */
 import { assert, type BufferRef, ErrorCode, type Offset } from '@ottla/base';
 import {
@@ -238,12 +238,12 @@ interface NewBytes extends KeptBytes {
 }
 
 /**
- * Copies a small batch if the tail cache would keep a much larger buffer alive. Memory that is not pooled is copied too.
- * Otherwise it would stay in the tail cache so long that the garbage collector moves it to the old generation.
+ * A small batch keeps a much larger buffer alive, so it borrows that, and is copied at the limit of the loans. Memory that is not pooled is
+ * always copied. Otherwise it would stay in the tail cache so long that the garbage collector moves it to the old generation.
  */
 function ownBytes(core: LogCore, batches: Uint8Array, { bufferRef }: AppendOptions): KeptBytes {
   const isSmallPart = bufferRef !== undefined && batches.length * 2 < bufferRef.memoryBytes;
-  const loan = isSmallPart && core.tail.isUnread ? core.shared.borrowed.borrow(bufferRef) : undefined;
+  const loan = isSmallPart ? core.shared.borrowed.borrow(bufferRef) : undefined;
   if (loan !== undefined) {
     loan.retain();
     return { bytes: batches, bufferRef: loan };
