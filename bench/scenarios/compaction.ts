@@ -57,7 +57,7 @@ async function fill(
     const options = { leaderEpoch: 0 as LeaderEpoch, origin: 'client', nowMs: Date.now() } as const;
     const outcome = log.append(createBatch(first, keys, ports), options);
     if (outcome.kind !== 'appended') throw new Error(`a batch was not appended: ${JSON.stringify(outcome)}`);
-    if (log.pendingBytes > 16 * MiB) await log.sync();
+    if (log.describe().pendingBytes > 16 * MiB) await log.sync();
   }
   await log.sync();
   log.noteHighWatermark(log.endOffset);

@@ -129,7 +129,7 @@ async function lookUp(log: PartitionLog, time: VirtualTime): Promise<void> {
   await time.settle(log.offsetOfMaxTimestamp(log.endOffset));
   await time.settle(log.abortedTransactions(log.startOffset, log.endOffset).catch(isDamage));
   log.endOffsetForEpoch(1 as LeaderEpoch);
-  log.producers();
+  log.producers.describe();
   log.describe();
 }
 

@@ -9,16 +9,15 @@ import type { Advance, DeletionFacts, DeletionRequest, LogOwner } from './deleti
 import { isNoSpace } from './files/file-shortage.ts';
 import { LogCore, type LogPlace, type LogShared } from './log-core.ts';
 import type { AppendOptions, AppendOutcome } from './outcomes/append-outcome.ts';
-import type { CopyVerdict, FoundDamage, LogDamage, LogRepair, OldFiles } from './outcomes/log-damage.ts';
+import type { CopyVerdict, FoundDamage, LogDamage, OldFiles } from './outcomes/log-damage.ts';
 import type {
   AbortedTransaction,
   EpochEnd,
-  ProducerDescription,
   ReadOutcome,
   ReadRequest,
   TimestampedOffset,
 } from './outcomes/read-outcome.ts';
-import type { LogDescription, LogListener, LogState, PartitionLog } from './partition-log.ts';
+import type { LogDescription, LogListener, LogProducers, LogState, PartitionLog } from './partition-log.ts';
 import { readLog } from './reading/read.ts';
 import { findByOffset, findByTime, findMaxTimestamp } from './reading/time-lookup.ts';
 import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
@@ -29,7 +28,7 @@ import type { LogSettings } from './settings.ts';
 import { LogCompaction } from './upkeep/compaction/log-compaction.ts';
 import { LogUpkeep, quietly } from './upkeep/log-upkeep.ts';
 import { deleteOnRequest, dropBelowLocalStart, reportAdvance, startsOf } from './upkeep/retention.ts';
-import { appendBatches, isRepeated, noteRefused } from './writing/append.ts';
+import { appendBatches } from './writing/append.ts';
 import { failLog, rewindAfterNoSpace } from './writing/failure.ts';
 import { startLogAt, truncateLog } from './writing/follower-log.ts';
 import { GroupWriter } from './writing/group-writer.ts';
@@ -83,16 +82,10 @@ export class DiskPartitionLog implements PartitionLog {
     return this.#core.place.partition;
   }
   get state(): LogState {
-    return this.#core.state;
-  }
-  get directory(): string {
-    return this.#core.place.directory;
+    return this.#core.status.state;
   }
   get damage(): LogDamage | undefined {
     return damageOf(this.#core);
-  }
-  get repairs(): readonly LogRepair[] {
-    return this.#core.damage.content.repairs;
   }
   get startOffset(): Offset {
     return this.#core.offsets.start as Offset;
@@ -116,26 +109,21 @@ export class DiskPartitionLog implements PartitionLog {
   get removedTombstonesEnd(): Offset {
     return this.#core.marks.removedTombstonesEnd as Offset;
   }
-  get pendingBytes(): number {
-    return this.#core.commit.pendingBytes;
-  }
   get sizeBytes(): number {
     return this.#core.segments.sizeBytes;
-  }
-  get segmentCount(): number {
-    return this.#core.segments.all.length;
   }
   get settings(): LogSettings {
     return this.#core.settings;
   }
+  get producers(): LogProducers {
+    return this.#core.producers;
+  }
   get lastEpoch(): LeaderEpoch {
-    return this.#core.lastRecordEpoch as LeaderEpoch;
+    return this.#core.epochs.epochAt(this.#core.offsets.end - 1) as LeaderEpoch;
   }
   get firstUnstableOffset(): Offset | undefined {
-    return this.#core.firstUnstableOffset as Offset | undefined;
-  }
-  get firstOpenTransactionMs(): number | undefined {
-    return this.#core.producers.firstOpenTransactionMs;
+    const offset = this.#core.producers.firstUnstableOffset(this.highWatermark);
+    return offset === undefined ? undefined : (Math.max(offset, this.startOffset) as Offset);
   }
   get abortRemovals(): number {
     const { segments, status } = this.#core;
@@ -196,24 +184,12 @@ export class DiskPartitionLog implements PartitionLog {
     return metadata;
   }
 
-  get recordTimesFrom(): Offset {
-    return this.#core.marks.recordTimesFrom as Offset;
-  }
-
   startEpoch(leaderEpoch: LeaderEpoch): void {
-    this.#core.startEpoch(leaderEpoch);
+    this.#core.epochs.lead(leaderEpoch, this.endOffset);
   }
 
   append(batches: Uint8Array, options: AppendOptions): AppendOutcome {
     return appendBatches(this.#core, this.#writer, batches, options);
-  }
-
-  noteRefused(batch: Uint8Array): void {
-    noteRefused(this.#core, batch);
-  }
-
-  isRepeated(batch: Uint8Array): boolean {
-    return isRepeated(this.#core, batch);
   }
 
   read(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
@@ -260,16 +236,8 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   async sync(): Promise<void> {
-    if (this.#core.state === 'failed') throw this.#core.status.fault ?? new Error('the log has failed');
+    if (this.#core.status.state === 'failed') throw this.#core.status.fault ?? new Error('the log has failed');
     await this.#writer.flush();
-  }
-
-  producers(): readonly ProducerDescription[] {
-    return this.#core.producers.describe();
-  }
-
-  producer(producerId: number): ProducerDescription | undefined {
-    return this.#core.producers.describeOne(producerId);
   }
 
   describe(): LogDescription {
@@ -277,7 +245,7 @@ export class DiskPartitionLog implements PartitionLog {
     return {
       topicId: this.topicId,
       partition: this.partition,
-      state: core.state,
+      state: core.status.state,
       startOffset: this.startOffset,
       endOffset: this.endOffset,
       durableEndOffset: this.durableEndOffset,
@@ -287,6 +255,9 @@ export class DiskPartitionLog implements PartitionLog {
       pendingBytes: core.commit.pendingBytes,
       tailCacheBytes: core.tail.bytes,
       producerCount: core.producers.count,
+      directory: core.place.directory,
+      repairs: core.damage.content.repairs,
+      recordTimesFrom: core.marks.recordTimesFrom as Offset,
     };
   }
 
@@ -345,7 +316,8 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   #writeFailed(error: unknown): void {
-    if (isNoSpace(error) && this.#core.state === 'open') void rewindAfterNoSpace(this.#core, this.#writer, error);
+    if (isNoSpace(error) && this.#core.status.state === 'open')
+      void rewindAfterNoSpace(this.#core, this.#writer, error);
     else failLog(this.#core, this.#writer, error);
   }
 
@@ -360,7 +332,7 @@ export class DiskPartitionLog implements PartitionLog {
         // The policy may have been changed back meanwhile.
         if (this.settings.flushPolicy !== 'os') return;
         core.commit.usePolicy('os', core.offsets.end);
-        core.advanceDurable();
+        this.#writer.advanceDurable();
       }),
     );
   }

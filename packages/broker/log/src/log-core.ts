@@ -1,6 +1,6 @@
 /**
  * The state of one log, which its parts share. Appends, reads, writes, checkpoints and retention each have a file of their
- * own and work on this state. The classes in `state/` own most of it; this class has the changes that span several of them.
+ * own and work on this state. The classes in `state/` own most of it, and assert its invariants.
  */
 import { type PartitionIndex, SerialQueue, type TopicId } from '@ottla/base';
 import type { IndexCache } from './caches/index-cache.ts';
@@ -18,10 +18,9 @@ import { type SegmentName, SegmentSuffix, segmentFile } from './files/paths.ts';
 import type { WriteFiles } from './files/write-files.ts';
 import type { LogMetrics } from './log-metrics.ts';
 import type { ReadOutcome, ReadRequest } from './outcomes/read-outcome.ts';
-import type { LogListener, LogState } from './partition-log.ts';
+import type { LogListener } from './partition-log.ts';
 import { ProducerStates } from './producers/producer-states.ts';
 import { EpochCache } from './segments/epoch-cache.ts';
-import type { Segment } from './segments/segment.ts';
 import type { LogPorts, LogSettings } from './settings.ts';
 import { CommitState } from './state/commit-state.ts';
 import { DamageRecord } from './state/damage-record.ts';
@@ -89,6 +88,7 @@ export class LogCore {
   readonly status: LogStatus = new LogStatus();
   readonly offsets: LogOffsets = new LogOffsets();
   readonly segments: SegmentList = new SegmentList();
+  readonly epochs: EpochCache = new EpochCache();
   readonly marks: LogMarks = new LogMarks();
   readonly damage: DamageRecord = new DamageRecord();
   readonly deletedFiles: DeletedFiles = new DeletedFiles();
@@ -98,9 +98,6 @@ export class LogCore {
   readonly tasks: SerialQueue = new SerialQueue();
   #settings: LogSettings;
   #listener = noListener;
-  #epochs = new EpochCache();
-  /** The epoch in which this log leads its partition; -1 if it has received records of a leader since. */
-  #leadingEpoch = -1;
   #producers = new ProducerStates();
   #ahead: ReadAhead | undefined;
   #checkpoint = firstCheckpoint;
@@ -121,10 +118,6 @@ export class LogCore {
     return this.#listener;
   }
 
-  get epochs(): EpochCache {
-    return this.#epochs;
-  }
-
   get producers(): ProducerStates {
     return this.#producers;
   }
@@ -138,33 +131,10 @@ export class LogCore {
     return this.#checkpoint;
   }
 
-  get state(): LogState {
-    return this.status.state;
-  }
-
-  get rewinding(): boolean {
-    return this.status.rewinding;
-  }
-
-  get active(): Segment {
-    return this.segments.active;
-  }
-
   /** Whether the log has had no record since it began at its start offset. Then no file contains a batch. */
   get isUnwritten(): boolean {
     const { segment, position } = this.#checkpoint;
-    return segment === 0 && position === 0 && this.segments.all.length === 1 && this.active.sizeBytes === 0;
-  }
-
-  /** The leader epoch of the last record; -1 if there is none. */
-  get lastRecordEpoch(): number {
-    return this.epochs.epochAt(this.offsets.end - 1);
-  }
-
-  /** See `PartitionLog.firstUnstableOffset`. */
-  get firstUnstableOffset(): number | undefined {
-    const offset = this.producers.firstUnstableOffset(this.offsets.highWatermark);
-    return offset === undefined ? undefined : Math.max(offset, this.offsets.start);
+    return segment === 0 && position === 0 && this.segments.all.length === 1 && this.segments.active.sizeBytes === 0;
   }
 
   /** The path of the segment's batches. */
@@ -181,10 +151,6 @@ export class LogCore {
     this.#settings = settings;
   }
 
-  replaceEpochs(epochs: EpochCache): void {
-    this.#epochs = epochs;
-  }
-
   replaceProducers(producers: ProducerStates): void {
     this.#producers = producers;
   }
@@ -197,53 +163,5 @@ export class LogCore {
   beginReadAhead(read: (request: ReadRequest) => Promise<ReadOutcome>): ReadAhead {
     this.#ahead = new ReadAhead(this.shared.readAheadBudget, read);
     return this.#ahead;
-  }
-
-  /** In memory, the log ends at `end`. The files are truncated afterwards. */
-  moveEnd(end: number): void {
-    this.tail.truncateAt(end);
-    this.#ahead?.clear();
-    this.offsets.truncateAt(end);
-  }
-
-  /** In memory, the log is empty and continues at `offset`. The files are removed afterwards. */
-  beginAt(offset: number): void {
-    this.tail.clear();
-    this.#ahead?.clear();
-    this.segments.beginAt(offset);
-    this.offsets.reset(offset, offset);
-    this.damage.forgetDamage();
-    this.#epochs = new EpochCache();
-    this.#producers = new ProducerStates();
-    if (offset > 0) this.#producers.noteMissingBatches();
-    this.marks.forgetGapsFile();
-  }
-
-  /** This log leads its partition from now on. */
-  startEpoch(leaderEpoch: number): void {
-    this.#leadingEpoch = leaderEpoch;
-    this.epochs.note(leaderEpoch, this.offsets.end);
-  }
-
-  /** This log receives records of a leader. */
-  follow(): void {
-    this.#leadingEpoch = -1;
-  }
-
-  /**
-   * The disk has lost the end of the log, perhaps with the first record of the epoch in which it leads. The epoch then starts at the new
-   * end. Without it, followers that have copied the record would have no epoch in common with this log, and would remove everything.
-   */
-  keepLeadingEpoch(): void {
-    if (this.#leadingEpoch >= 0) this.epochs.note(this.#leadingEpoch, this.offsets.end);
-  }
-
-  /** Advances the durable end offset, according to the flush policy, and informs the listener. */
-  advanceDurable(): void {
-    const { offsets } = this;
-    const end = this.commit.policy === 'group' ? offsets.syncedEnd : offsets.writtenEnd;
-    if (end <= offsets.durableEnd || end > this.status.reportedEndMax) return;
-    offsets.noteDurable(end);
-    this.#listener.onDurable(end as never);
   }
 }

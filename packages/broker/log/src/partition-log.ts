@@ -48,7 +48,7 @@ export interface LogListener {
  */
 export type LogState = 'open' | 'noSpace' | 'failed' | 'closed';
 
-/** The state of a log, for people and metrics. */
+/** The state of a log, for people, metrics and background work. */
 export interface LogDescription {
   readonly topicId: TopicId;
   readonly partition: PartitionIndex;
@@ -59,9 +59,28 @@ export interface LogDescription {
   readonly recoveryOffset: Offset;
   readonly sizeBytes: number;
   readonly segmentCount: number;
+  /** Queued bytes that are not durable. */
   readonly pendingBytes: number;
   readonly tailCacheBytes: number;
   readonly producerCount: number;
+  readonly directory: string;
+  /** The last repairs, the oldest first. */
+  readonly repairs: readonly LogRepair[];
+  /** The headers of batches below this offset may state a lower timestamp than their records have. */
+  readonly recordTimesFrom: Offset;
+}
+
+/** The idempotent and transactional producers of a log. Of a batch, the header is sufficient. */
+export interface LogProducers {
+  /** Wall time at which this replica appended the first batch of the oldest open transaction. It outlasts a restart. */
+  readonly firstOpenTransactionMs: number | undefined;
+  /** A client's batch was rejected before `append`. Later batches of the same producer are then refused until this one is sent again. */
+  noteRefused(batch: Uint8Array): void;
+  /** Whether `append` would find that an idempotent producer has sent this batch before. */
+  isRepeated(batch: Uint8Array): boolean;
+  describe(): readonly ProducerDescription[];
+  /** Undefined if the log has no state of this producer. */
+  describeOne(producerId: number): ProducerDescription | undefined;
 }
 
 /**
@@ -72,12 +91,9 @@ export interface LogDescription {
 export interface PartitionLog {
   readonly topicId: TopicId;
   readonly partition: PartitionIndex;
-  readonly directory: string;
   readonly state: LogState;
   /** Damage that needs a copy from another replica. It survives restarts, and ends when the affected records are deleted. */
   readonly damage: LogDamage | undefined;
-  /** The last repairs, the oldest first. */
-  readonly repairs: readonly LogRepair[];
   /** The first offset that can be read (Kafka's log start offset). */
   readonly startOffset: Offset;
   /** One after the last appended record, durable or not (Kafka's log end offset). */
@@ -86,8 +102,6 @@ export interface PartitionLog {
   readonly writtenEndOffset: Offset;
   /** One after the last record that is durable by the flush policy. */
   readonly durableEndOffset: Offset;
-  /** Queued bytes that are not durable. The broker pauses producers when this exceeds `PENDING_BYTES_HIGH`. */
-  readonly pendingBytes: number;
   /**
    * The largest known offset below which every record is committed (see `noteHighWatermark`). After a restart it can be
    * lower than before, but never above what was committed.
@@ -102,8 +116,9 @@ export interface PartitionLog {
   readonly compactedOffset: Offset;
   /** The size of all current segments in bytes. */
   readonly sizeBytes: number;
-  readonly segmentCount: number;
   readonly settings: LogSettings;
+  /** A truncation replaces this object, so do not keep it across an `await`. */
+  readonly producers: LogProducers;
   /**
    * The leader epoch of the last record; -1 if the log has no record. Epochs in which this log led without writing a
    * record do not count. A follower sends `lastEpoch` and `endOffset` to its leader, which finds the divergence with
@@ -115,8 +130,6 @@ export interface PartitionLog {
    * undefined if there is none. `read_committed` readers stop there.
    */
   readonly firstUnstableOffset: Offset | undefined;
-  /** Wall time at which this replica appended the first batch of the oldest open transaction. It outlasts a restart. */
-  readonly firstOpenTransactionMs: number | undefined;
   /**
    * Grows when aborted transactions may have been removed from the log. A reader that sees it grow between the call of
    * `read` and the result of `abortedTransactions` must read again: its batches may belong to such a transaction.
@@ -150,8 +163,6 @@ export interface PartitionLog {
     facts: Pick<DeletionFacts, 'manifest' | 'request'>,
     commit: (startOffset: number) => Promise<void>,
   ): Promise<Advance | undefined>;
-  /** The headers of batches below this offset may state a lower timestamp than their records have. */
-  readonly recordTimesFrom: Offset;
   /** The epoch of a new leader starts at the end of this log. */
   startEpoch(leaderEpoch: LeaderEpoch): void;
 
@@ -161,13 +172,6 @@ export interface PartitionLog {
    * must not change the bytes afterwards, except after `refused` and `duplicate`.
    */
   append(batches: Uint8Array, options: AppendOptions): AppendOutcome;
-  /**
-   * Reports that a client's batch was rejected before `append`. Later batches of the same producer are then refused
-   * until this one is sent again. The header of the batch is sufficient.
-   */
-  noteRefused(batch: Uint8Array): void;
-  /** Whether `append` would find that an idempotent producer has sent this batch before. The header is sufficient. */
-  isRepeated(batch: Uint8Array): boolean;
   /**
    * Returns the result directly if the records are in the tail cache, otherwise a promise. Damage and disk errors are
    * part of the result; the promise never rejects because of them.
@@ -220,8 +224,5 @@ export interface PartitionLog {
    * log failed.
    */
   sync(): Promise<void>;
-  producers(): readonly ProducerDescription[];
-  /** The state of one producer; undefined if this log has none. */
-  producer(producerId: number): ProducerDescription | undefined;
   describe(): LogDescription;
 }

@@ -153,12 +153,12 @@ it('a transaction that has been open for a minute keeps its age through a crash'
   const rig = new Rig();
   const log = await rig.log();
   await begin(rig, log, 0);
-  const beganMs = log.firstOpenTransactionMs;
+  const beganMs = log.producers.firstOpenTransactionMs;
   await rig.time.advance(60_000);
 
   const again = rig.after(rig.disk.killProcess());
   await again.time.advance(5000);
 
   expect(beganMs).toBeGreaterThan(0);
-  expect((await again.log()).firstOpenTransactionMs).toBe(beganMs);
+  expect((await again.log()).producers.firstOpenTransactionMs).toBe(beganMs);
 });

@@ -142,13 +142,13 @@ describe('the clean-shutdown entry of a log', () => {
         batch({ values: [`v${at}`], timestampMs: 1000 + at, producer: { id: 1, epoch: 0, sequence: at } }),
         { leaderEpoch: (at < 3 ? 2 : 5) as LeaderEpoch },
       );
-    const before = log.producers();
+    const before = log.producers.describe();
     await rig.run(manager.close());
     expect(await rig.disk.stat(path)).toBeDefined();
 
     const again = await rig.log();
 
-    expect(again.producers()).toEqual(before);
+    expect(again.producers.describe()).toEqual(before);
     expect(again.lastEpoch).toBe(5);
     expect(again.endOffsetForEpoch(2 as LeaderEpoch)).toEqual({ leaderEpoch: 2, endOffset: 3 });
     expect(await rig.run(again.offsetForTime(1004, 6 as Offset))).toMatchObject({ offset: 4, timestampMs: 1004 });
@@ -176,7 +176,7 @@ describe('the clean-shutdown entry of a log', () => {
     const last = await rig.log();
 
     expect((await readAll(rig, last)).map(({ value }) => value)).toEqual(wanted);
-    expect(last.producers()).toMatchObject([{ producerId: 1, lastSequence: 5 }]);
+    expect(last.producers.describe()).toMatchObject([{ producerId: 1, lastSequence: 5 }]);
     expect(last.endOffsetForEpoch(3 as LeaderEpoch)).toEqual({ leaderEpoch: 3, endOffset: 4 });
   });
 
@@ -197,7 +197,7 @@ describe('the clean-shutdown entry of a log', () => {
     const opened = await again.log();
 
     expect(calls.filter(isLog)).toEqual([]);
-    expect(opened.producers()).toMatchObject([{ producerId: 1, lastSequence: 0 }]);
+    expect(opened.producers.describe()).toMatchObject([{ producerId: 1, lastSequence: 0 }]);
   });
 
   it('is not enough for a log with much data after its checkpoint, which gets a new checkpoint', async () => {
@@ -369,7 +369,7 @@ describe('no clean-shutdown entry', () => {
     const log = await rig.log();
 
     expect(log.lastEpoch).toBe(3);
-    expect(log.producers()).toMatchObject([{ producerId: 2 }]);
+    expect(log.producers.describe()).toMatchObject([{ producerId: 2 }]);
     expect(rig.append(log, batchOf(recordB), { leaderEpoch: 3 as LeaderEpoch }).kind).toBe('duplicate');
     expect(await readAll(rig, log)).toEqual([{ offset: 0, value: 'b' }]);
   });

@@ -64,7 +64,7 @@ async function full(): Promise<{ readonly story: Story; readonly stored: Promise
   for (let round = 0; round < 2; round += 1) await story.store([0], 700);
   const stored = story.append(1, 700);
   await story.rig.time.advance(100);
-  expect(story.log(1).pendingBytes).toBeGreaterThan(700);
+  expect(story.log(1).describe().pendingBytes).toBeGreaterThan(700);
   return { story, stored };
 }
 

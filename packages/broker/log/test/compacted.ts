@@ -144,7 +144,7 @@ export class CommittedReader {
 
 /** The last stable offset that the log has when all of its markers are committed; undefined without an open transaction. */
 export function firstOpenOffset(log: PartitionLog): number | undefined {
-  const starts = log.producers().flatMap(({ transactionStartOffset: start }) => (start < 0 ? [] : [start]));
+  const starts = log.producers.describe().flatMap(({ transactionStartOffset: start }) => (start < 0 ? [] : [start]));
   return starts.length === 0 ? undefined : Math.min(...starts);
 }
 

@@ -223,7 +223,7 @@ describe('compaction', () => {
     await compact(rig, manager, log);
 
     expect(rig.events.filter(({ event }) => event === 'log.compaction_failed')).toHaveLength(1);
-    expect(log.segmentCount).toBe(3);
+    expect(log.describe().segmentCount).toBe(3);
     expect(log.damage?.file).toBe('00000000000000000000.log');
   });
 

@@ -94,7 +94,7 @@ async function recover(
   const rig = Object.assign(story.rig.after(disk), { time: story.rig.time });
   const log = await rig.log();
   const found = await readAll(rig, log);
-  expect([log.damage, log.repairs], 'a crash is no damage').toEqual([undefined, []]);
+  expect([log.damage, log.describe().repairs], 'a crash is no damage').toEqual([undefined, []]);
   expect(found.map(({ offset }) => offset)).toEqual(
     Array.from({ length: log.endOffset - log.startOffset }, (_, at) => log.startOffset + at),
   );

@@ -37,7 +37,7 @@ async function factsOf(rig: Rig, log: PartitionLog): Promise<unknown> {
     records: await readAll(rig, log),
     aborted: await rig.run(log.abortedTransactions(0 as Offset, log.endOffset)),
     epochs: [0, 1, 2, 3].map((epoch) => log.endOffsetForEpoch(epoch as LeaderEpoch)),
-    sequences: log.producers().map(({ producerId, lastSequence }) => [producerId, lastSequence]),
+    sequences: log.producers.describe().map(({ producerId, lastSequence }) => [producerId, lastSequence]),
     byTime: await rig.run(log.offsetForTime(3000, log.endOffset)),
   };
 }
@@ -86,7 +86,7 @@ describe('a file that follows from the segments', () => {
     const again = await later.log();
 
     expect(await factsOf(later, again)).toEqual(facts);
-    expect([again.damage, again.repairs.map(({ file }) => file)]).toEqual([undefined, reported]);
+    expect([again.damage, again.describe().repairs.map(({ file }) => file)]).toEqual([undefined, reported]);
     const rebuilt = (of: Rig): number => of.events.filter(({ event }) => event === 'log.file_rebuilt').length;
     expect([rebuilt(rig), rebuilt(later)]).toEqual([reported.length, 0]);
   });

@@ -20,7 +20,7 @@ describe('append', () => {
     expect(first).toMatchObject({ kind: 'appended', startOffset: 0, endOffset: 2, logAppendTimeMs: -1 });
     expect(second).toMatchObject({ kind: 'appended', startOffset: 2, endOffset: 3 });
     expect(durable).toEqual([3]);
-    expect(log.pendingBytes).toBe(0);
+    expect(log.describe().pendingBytes).toBe(0);
     expect(await readAll(rig, log)).toEqual([
       { offset: 0, value: 'a' },
       { offset: 1, value: 'b' },

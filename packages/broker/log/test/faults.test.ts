@@ -345,7 +345,7 @@ describe('a full volume (FAULT-69)', () => {
       await rig.time.advance(1);
 
       expect(reported).toEqual({ durable: [1], rolledBack: [1], failed: [] });
-      expect(log).toMatchObject({ state: 'noSpace', endOffset: 1, pendingBytes: 0 });
+      expect(log.describe()).toMatchObject({ state: 'noSpace', endOffset: 1, pendingBytes: 0 });
       expect(rig.append(log, batch())).toMatchObject({ reason: 'noSpace', errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
       expect(await readAll(rig, log)).toEqual([{ offset: 0, value: 'v0' }]);
       await rig.run(manager.upkeep());

@@ -96,7 +96,7 @@ it('a truncation to the high watermark leaves the producers that had written bef
 
   expect(await rig.run(log.truncateTo(committed))).toBe(committed);
 
-  expect(log.producers()).toMatchObject([{ producerId: 7, lastSequence: 2 }]);
+  expect(log.producers.describe()).toMatchObject([{ producerId: 7, lastSequence: 2 }]);
   expect(rig.append(log, by(1), { leaderEpoch: 1 as LeaderEpoch })).toMatchObject({
     kind: 'duplicate',
     startOffset: 1,

@@ -95,7 +95,7 @@ describe('a truncation', () => {
     await rig.store(log, batch());
 
     expect(calls).toEqual(['rolled back 3', 'written 4', 'durable 4']);
-    expect(log.pendingBytes).toBe(0);
+    expect(log.describe().pendingBytes).toBe(0);
   });
 
   it('reports pending appends that stay as durable', async () => {
@@ -199,7 +199,7 @@ describe('a new start', () => {
     await rig.run(log.startAt(offset as Offset));
 
     expect([log.startOffset, log.endOffset, log.durableEndOffset]).toEqual([offset, offset, offset]);
-    expect([log.lastEpoch, log.producers(), log.sizeBytes]).toEqual([-1, [], 0]);
+    expect([log.lastEpoch, log.producers.describe(), log.sizeBytes]).toEqual([-1, [], 0]);
     expect((await read(rig, log, offset + 1)).kind).toBe('outOfRange');
     const leader = new Rig(undefined, { segmentBytes: 200 });
     const copied = await leader.log();
@@ -301,7 +301,7 @@ describe('a new start', () => {
       const next = `${offset}: ${offset} ${offset + 1} ${offset + 2}`;
       const possible = point.boundary >= stored ? [next] : point.boundary >= done ? [empty, next] : [old, empty];
       expect(possible, point.description).toContain(found);
-      expect(recovered.producers().length, point.description).toBe(found === old ? 1 : 0);
+      expect(recovered.producers.describe().length, point.description).toBe(found === old ? 1 : 0);
       seen.add(found);
     }
     expect(seen.size).toBe(3);

@@ -200,7 +200,7 @@ async function stateOf({ rig, log }: Side, epochMax: number): Promise<unknown> {
   return {
     batches: Buffer.concat(chunks).toString('hex'),
     epochs: epochs.filter(({ leaderEpoch }) => leaderEpoch >= 0 && leaderEpoch < log.lastEpoch),
-    producers: log.producers().toSorted((left, right) => left.producerId - right.producerId),
+    producers: log.producers.describe().toSorted((left, right) => left.producerId - right.producerId),
     aborted: await rig.run(log.abortedTransactions(0 as Offset, log.endOffset)),
     latest: await rig.run(log.offsetOfMaxTimestamp(log.endOffset)),
     byTime: await Promise.all(times.map((time) => rig.run(log.offsetForTime(time, log.endOffset)))),

@@ -82,7 +82,7 @@ describe('a crash at any step', () => {
 
     for (const padding of [0, large, 0, 300, 300, large, 0, 0]) await story.store([0], padding);
 
-    expect(story.log().segmentCount).toBeGreaterThanOrEqual(3);
+    expect(story.log().describe().segmentCount).toBeGreaterThanOrEqual(3);
     await checkCrashes(story, since);
   });
 
@@ -163,7 +163,7 @@ describe('a crash at any step of the replay', () => {
     story.disk.faults.add({ operation: 'write', effect, on: (path) => path.endsWith('000.log') });
     for (let round = 0; round < 10; round += 1) await story.store();
     expect(new Set(story.records().map(({ path }) => path)).size).toBe(2);
-    expect([story.clears, story.log().segmentCount]).toEqual([0, 3]);
+    expect([story.clears, story.log().describe().segmentCount]).toEqual([0, 3]);
     return story;
   }
 

@@ -80,7 +80,7 @@ describe('small appends', () => {
     await story.rig.time.advance(JOURNAL_AGE_MS + 2000);
 
     expect(story.events('journal.')).toEqual([]);
-    expect([story.log().segmentCount, story.clears]).toEqual([2, 2]);
+    expect([story.log().describe().segmentCount, story.clears]).toEqual([2, 2]);
   });
 });
 

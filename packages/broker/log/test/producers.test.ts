@@ -175,11 +175,11 @@ describe('sequences', () => {
     await send(rig, log, from(0));
     rig.time.jumpWall(9_000);
     await rig.run(manager.upkeep());
-    expect(log.producers()).toHaveLength(1);
+    expect(log.producers.describe()).toHaveLength(1);
     rig.time.jumpWall(2_000);
     await rig.run(manager.upkeep());
 
-    expect(log.producers()).toHaveLength(0);
+    expect(log.producers.describe()).toHaveLength(0);
     expect(await send(rig, log, from(1))).toMatchObject({ kind: 'appended' });
   });
 
@@ -189,7 +189,7 @@ describe('sequences', () => {
       const rig = new Rig(undefined, { segmentBytes: 200 });
       const { manager, log } = await rig.withManager();
       for (let sequence = 0; sequence < 7; sequence += 1) await send(rig, log, from(sequence));
-      const before = log.producers();
+      const before = log.producers.describe();
       await rig.run(manager.close());
       const snapshot = `${directory}/00000000000000000007.snapshot`;
       if (how === 'missing') await rig.disk.remove(snapshot);
@@ -199,7 +199,7 @@ describe('sequences', () => {
 
       const again = await rig.log();
 
-      expect(again.producers()).toEqual(before);
+      expect(again.producers.describe()).toEqual(before);
       expect(await send(rig, again, from(3))).toMatchObject({ kind: 'duplicate', startOffset: 3 });
     },
   );
@@ -214,13 +214,13 @@ describe('truncation', () => {
     await rig.run(manager.close());
     const second = await rig.withManager();
     await rig.run(second.log.truncateTo(3 as Offset));
-    expect(second.log.producers()).toMatchObject([{ producerId: 7, lastSequence: 2 }]);
+    expect(second.log.producers.describe()).toMatchObject([{ producerId: 7, lastSequence: 2 }]);
     for (let sequence = 0; sequence < 6; sequence += 1) await send(rig, second.log, from(sequence, { id: 8 }));
-    const before = second.log.producers();
+    const before = second.log.producers.describe();
     await rig.run(second.manager.close());
     rig.disk.flipBit(`${directory}/00000000000000000009.snapshot`, 60);
 
-    expect((await rig.log()).producers()).toEqual(before);
+    expect((await rig.log()).producers.describe()).toEqual(before);
   });
 });
 

@@ -47,7 +47,7 @@ describe('producer states', () => {
     await rig.time.advance(5000);
     await rig.run(manager.upkeep());
     await rig.store(log, batch({ values: ['of nobody'] }));
-    expect(log.producers()).toEqual([]);
+    expect(log.producers.describe()).toEqual([]);
     await rig.run(manager.close());
 
     const again = rig.after(rig.disk.killProcess());

@@ -52,7 +52,7 @@ describe('during a sync', () => {
     expect(withSmall).toBe(before);
     expect(withLarge).toBeGreaterThan(before + WRITE_AHEAD_BYTES);
     expect(durable).toBe(1);
-    expect(log).toMatchObject({ durableEndOffset: 4, pendingBytes: 0 });
+    expect(log.describe()).toMatchObject({ durableEndOffset: 4, pendingBytes: 0 });
   });
 
   it('at most one group is written ahead', async () => {
@@ -67,7 +67,7 @@ describe('during a sync', () => {
 
     expect(ahead).toBeGreaterThan(GROUP_BYTES_MAX / 2);
     expect(ahead).toBeLessThanOrEqual(GROUP_BYTES_MAX);
-    expect(log).toMatchObject({ durableEndOffset: 32, pendingBytes: 0 });
+    expect(log.describe()).toMatchObject({ durableEndOffset: 32, pendingBytes: 0 });
   });
 
   it('nothing is written to the next segment', async () => {
@@ -100,7 +100,7 @@ describe('during a sync', () => {
     await rig.time.advance(2_000);
 
     expect(reported).toEqual(['durable 2', 'back to 2']);
-    expect([log.endOffset, log.pendingBytes]).toEqual([2, 0]);
+    expect([log.endOffset, log.describe().pendingBytes]).toEqual([2, 0]);
   });
 
   it('a failed sync with a group written ahead stops the log at its durable end (FAULT-17)', async () => {
@@ -125,7 +125,7 @@ describe('during a sync', () => {
     const again = Object.assign(rig.after(rig.disk.killProcess()), { time: rig.time });
 
     expect(reported).toEqual(['durable', 'failed 2']);
-    expect([log.state, log.endOffset, log.pendingBytes]).toEqual(['failed', 2, 0]);
+    expect([log.state, log.endOffset, log.describe().pendingBytes]).toEqual(['failed', 2, 0]);
     expect((await readAll(again, await again.log())).length).toBeGreaterThanOrEqual(2);
   });
 
@@ -139,7 +139,7 @@ describe('during a sync', () => {
 
     expect(cut).toBe(2);
     expect((await readAll(rig, log)).map(({ value }) => value)).toEqual(['0', '1', 'after']);
-    expect(log.pendingBytes).toBe(0);
+    expect(log.describe().pendingBytes).toBe(0);
   });
 
   it('a flush ends while appends continue', async () => {

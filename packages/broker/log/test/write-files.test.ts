@@ -121,7 +121,7 @@ describe('files for writing', () => {
       await rig.store(one!, batch({ values: [`one-${round}`] }));
       await rig.store(two!, batch({ values: [`two-${round}`] }));
     }
-    const segments = one!.segmentCount;
+    const segments = one!.describe().segmentCount;
     await rig.run(manager.close());
     const again = await rig.open();
 

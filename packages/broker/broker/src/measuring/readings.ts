@@ -117,7 +117,7 @@ function declareLogs(metrics: Metrics, partitions: PartitionTable): void {
     metrics.reading({ name, help, labels: ['topic'] }, (report) => {
       for (const topic of partitions.topics()) {
         let sum = 0;
-        for (const partition of topic.partitions) sum += partition?.log[of] ?? 0;
+        for (const partition of topic.partitions) sum += partition?.log.describe()[of] ?? 0;
         report(sum, topic.name);
       }
     });

@@ -62,7 +62,7 @@ export async function writePartitionFile(core: LogCore, checkpoint: Checkpoint, 
 
 /** The current state. Appends may change the log while these values are synced and written. */
 function capture(core: LogCore): Captured {
-  const { active } = core;
+  const { active } = core.segments;
   const hasProducers = !core.producers.isBlank && !core.isUnwritten;
   const snapshotOffset = hasProducers ? core.offsets.end : -1;
   const rows = core.segments.all.map(segmentRow);
@@ -91,7 +91,7 @@ export class CheckpointPostponed extends Error {
  * batches.
  */
 export async function makeCheckpoint(core: LogCore, writer: { flush(): Promise<void> }): Promise<void> {
-  if (core.rewinding) throw core.status.fault ?? new CheckpointPostponed();
+  if (core.status.rewinding) throw core.status.fault ?? new CheckpointPostponed();
   const captured = capture(core);
   await writer.flush();
   await persistIndexes(core);

@@ -16,7 +16,7 @@ export function indexPlace(core: LogCore, segment: Segment): IndexPlace {
 
 /** The index of a segment. It is loaded if it is not in memory. */
 export async function indexOf(core: LogCore, segment: Segment): Promise<SegmentIndex> {
-  if (segment !== core.active && segment.index !== undefined) core.shared.indexCache.used(segment);
+  if (segment !== core.segments.active && segment.index !== undefined) core.shared.indexCache.used(segment);
   if (segment.index !== undefined) return segment.index;
   const index = await loadIndex(core, segment, segment.writtenBytes);
   if (!core.segments.has(segment)) return index;
@@ -32,7 +32,7 @@ export async function indexOf(core: LogCore, segment: Segment): Promise<SegmentI
 export async function rebuildIndex(core: LogCore, segment: Segment): Promise<SegmentIndex> {
   const index = new SegmentIndex();
   await coverRest(core, segment, { index, to: segment.writtenBytes });
-  if (segment !== core.active) {
+  if (segment !== core.segments.active) {
     segment.index = index;
     core.shared.indexCache.used(segment);
   }
@@ -50,7 +50,7 @@ export async function loadIndex(core: LogCore, segment: Segment, to: number, may
   await coverRest(core, segment, { index, to });
   // The files of a deleted or compacted segment are gone for a good reason.
   const isCurrent = core.segments.has(segment) || segment.baseOffset > (core.segments.all.at(-1)?.baseOffset ?? -1);
-  if (isCurrent && !core.rewinding && !mayBeTorn) for (const path of short) noteRebuilt(core, path);
+  if (isCurrent && !core.status.rewinding && !mayBeTorn) for (const path of short) noteRebuilt(core, path);
   return index;
 }
 

@@ -126,7 +126,7 @@ async function rebuild(core: LogCore, segment: Segment): Promise<readonly Aborte
   noteRebuilt(core, path);
   // A checkpoint writes only the lists of segments that are open. The caller may hold the queue, so this does not wait.
   const persist = async (): Promise<void> => {
-    if (core.state === 'open' && core.segments.has(segment) && segment.aborted === aborted)
+    if (core.status.state === 'open' && core.segments.has(segment) && segment.aborted === aborted)
       await persistAborted(core, segment);
   };
   if (segment.baseOffset < core.checkpoint.segment)

@@ -32,7 +32,7 @@ export async function checkLog(core: LogCore, visit?: (batch: ScannedBatch) => v
     return epochFault(core, batch);
   };
   for (;;) {
-    if (core.state === 'closed' || core.status.rewindsBegun > rewindsEnded) return 'interrupted';
+    if (core.status.state === 'closed' || core.status.rewindsBegun > rewindsEnded) return 'interrupted';
     const segment = core.segments.all.find((one) => one.baseOffset < writtenEnd && !checked.has(one));
     if (segment === undefined) return 'whole';
     if ((await checkSegment(core, segment, checkEpoch)) === 'damaged') return 'damaged';
@@ -51,7 +51,7 @@ export function epochFault(core: LogCore, { bytes, at }: ScannedBatch): string |
 export async function checkSegment(core: LogCore, segment: Segment, visit: Visit, pause?: Pause): Promise<CheckResult> {
   const { rewindsEnded } = core.status;
   const fault = await faultOf(core, segment, visit, pause);
-  if (core.state === 'closed') return 'interrupted';
+  if (core.status.state === 'closed') return 'interrupted';
   if (fault === undefined) return 'whole';
   if (core.status.rewindsBegun > rewindsEnded || !core.segments.has(segment)) return 'interrupted';
   core.shared.trusted?.at(core.pathOf(segment))?.withdraw();
@@ -67,7 +67,7 @@ export async function faultOf(
   pause?: Pause,
 ): Promise<string | undefined> {
   const range = { from: 0, to: segment.writtenBytes };
-  if (range.to === 0 || core.state === 'closed') return undefined;
+  if (range.to === 0 || core.status.state === 'closed') return undefined;
   const rules = storedBatchRules(core.shared.ports.crc32c);
   let expected = segment.baseOffset;
   let fault: string | undefined;
@@ -81,7 +81,7 @@ export async function faultOf(
       fault ??= `a batch states offset ${baseOffset} where ${expected} should be`;
     fault ??= visit(batch);
     expected = batchEndOffset(bytes, at);
-    return fault === undefined && core.state !== 'closed';
+    return fault === undefined && core.status.state !== 'closed';
   };
   try {
     const end = await core.shared.filePool.use(core.pathOf(segment), (file) => scanBatches(file, range, check, pause));

@@ -27,7 +27,7 @@ export function damageOf(core: LogCore): LogDamage | undefined {
 
 /** Logs and saves damage that is new. A closed log saves nothing, because another log may have its directory by now. */
 export function noteDamage(core: LogCore, found: FoundDamage): void {
-  if (core.state === 'closed' || found.endOffset <= core.offsets.localStart) return;
+  if (core.status.state === 'closed' || found.endOffset <= core.offsets.localStart) return;
   const known = damageOf(core);
   const mayLackRecords = found.mayLackRecords === true || known?.mayLackRecords === true;
   const isCovered = known !== undefined && (found.file === known.file || found.endOffset <= known.endOffset);
@@ -43,7 +43,7 @@ export function noteDamage(core: LogCore, found: FoundDamage): void {
 
 /** A missing or damaged file was built again from the segments. The next checkpoint writes it. */
 export function noteRebuilt(core: LogCore, path: string): void {
-  if (core.state === 'closed') return;
+  if (core.status.state === 'closed') return;
   const { topicId, partition } = core.place;
   core.shared.ports.logger.warn('log.file_rebuilt', { topicId, partition, path });
   core.damage.noteRebuiltFile();

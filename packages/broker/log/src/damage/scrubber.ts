@@ -82,7 +82,7 @@ export class Scrubber {
   /** A fault is confirmed by a second read, because an error of the disk may pass, and a whole copy is expensive. */
   async #scrub(core: LogCore, segment: Segment): Promise<void> {
     const isWanted = (): boolean =>
-      !this.#isStopped && core.state !== 'closed' && core.segments.has(segment) && damageOf(core) === undefined;
+      !this.#isStopped && core.status.state !== 'closed' && core.segments.has(segment) && damageOf(core) === undefined;
     if (!isWanted()) return;
     let [readBytes, costBytes] = [0, SCRUB_SEGMENT_BYTES_MIN];
     const pause = async (): Promise<boolean> => {

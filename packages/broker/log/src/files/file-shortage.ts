@@ -48,10 +48,10 @@ export async function waitingForFiles<Result>(
  * the log is closed meanwhile.
  */
 export async function waitingForFilesAndSpace<Result>(
-  log: { readonly shared: FileOwners; readonly state: string },
+  log: { readonly shared: FileOwners; readonly status: { readonly state: string } },
   work: () => Promise<Result>,
 ): Promise<Result> {
-  const isWanted = (): boolean => log.state !== 'closed';
+  const isWanted = (): boolean => log.status.state !== 'closed';
   for (let attempt = 0; ; attempt += 1) {
     try {
       return await waitingForFiles(log.shared, work, isWanted);

@@ -85,6 +85,7 @@ export class HeldBytes {
   #charge(bytes: number): void {
     this.memoryBytes += bytes;
     this.#total.memoryBytes += bytes;
+    assert((this.memoryBytes === 0) === this.isEmpty, 'held bytes count as memory until they are released');
   }
 }
 

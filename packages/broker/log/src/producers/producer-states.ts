@@ -7,6 +7,7 @@
  * INV-PLOG-6: the last sequence number of a producer's epoch is followed by the next one in the log, modulo 2^31.
  */
 import { ErrorCode } from '@ottla/base';
+import { batchHeaderBytes, batchProducerId } from '@ottla/record-batch';
 import { PRODUCER_WINDOW_BATCHES, PRODUCERS_MAX, REFUSED_PRODUCERS_MAX } from '../limits.ts';
 import type { ProducerDescription } from '../outcomes/read-outcome.ts';
 import { type EndingRow, EndingTransactions } from './ending-transactions.ts';
@@ -17,6 +18,7 @@ import {
   outOfOrder,
   type ProducerBatch,
   type ProducerEntry,
+  producerFields,
   type SequenceVerdict,
 } from './sequence-check.ts';
 
@@ -101,12 +103,21 @@ export class ProducerStates {
     return checkKnown(entry, batch);
   }
 
+  isRepeated(batch: Uint8Array): boolean {
+    return batchProducerId(batch, 0) >= 0 && this.check(producerFields(batch, 0)).kind === 'duplicate';
+  }
+
   /**
    * Notes a rejected batch. If its producer is unknown, later batches are refused until this one is sent again.
    * Otherwise a later batch could be appended first. The retry of this one would then be out of order, and its records
    * would be lost.
    */
-  noteRefused({ producerId, producerEpoch, baseSequence }: RefusedBatch & { readonly producerId: number }): void {
+  noteRefused(batch: Uint8Array): void {
+    if (batch.length >= batchHeaderBytes && batchProducerId(batch, 0) >= 0)
+      this.#rememberRefused(producerFields(batch, 0));
+  }
+
+  #rememberRefused({ producerId, producerEpoch, baseSequence }: RefusedBatch & { readonly producerId: number }): void {
     if (baseSequence < 0 || this.#entries.has(producerId)) return;
     const refused = (this.#refused ??= new Map<number, RefusedBatch>());
     const known = refused.get(producerId);
@@ -126,9 +137,9 @@ export class ProducerStates {
   noteTakenBack(before: ProducerStates): void {
     for (const { producerId, epoch: producerEpoch, batches } of before.#entries.values()) {
       const [first] = batches;
-      if (first !== undefined) this.noteRefused({ producerId, producerEpoch, baseSequence: first.baseSequence });
+      if (first !== undefined) this.#rememberRefused({ producerId, producerEpoch, baseSequence: first.baseSequence });
     }
-    for (const [producerId, refused] of before.#refused ?? []) this.noteRefused({ producerId, ...refused });
+    for (const [producerId, refused] of before.#refused ?? []) this.#rememberRefused({ producerId, ...refused });
   }
 
   /** Batches are missing in this log. They may contain the state of any producer that is unknown here. */

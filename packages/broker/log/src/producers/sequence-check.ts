@@ -1,5 +1,13 @@
 /** Decides whether a batch continues its producer's sequence, is a duplicate, or must be rejected. */
 import { ErrorCode } from '@ottla/base';
+import {
+  batchBaseSequence,
+  batchIsTransactional,
+  batchLastSequence,
+  batchMaxTimestamp,
+  batchProducerEpoch,
+  batchProducerId,
+} from '@ottla/record-batch';
 
 /** The producer fields of a batch, and its offsets. */
 export interface ProducerBatch {
@@ -9,6 +17,18 @@ export interface ProducerBatch {
   readonly lastSequence: number;
   readonly isTransactional: boolean;
   readonly timestampMs: number;
+}
+
+/** The producer fields of a batch that was sent by an idempotent producer. */
+export function producerFields(bytes: Uint8Array, at: number): ProducerBatch {
+  return {
+    producerId: batchProducerId(bytes, at),
+    producerEpoch: batchProducerEpoch(bytes, at),
+    baseSequence: batchBaseSequence(bytes, at),
+    lastSequence: batchLastSequence(bytes, at),
+    isTransactional: batchIsTransactional(bytes, at),
+    timestampMs: batchMaxTimestamp(bytes, at),
+  };
 }
 
 /** The result of the sequence check. */

@@ -38,7 +38,7 @@ export function readRange(
   wanted: RangeRequest,
 ): ReadBatches | Promise<void> | undefined {
   const { trusted, filePool, rangeBytesMin } = core.shared;
-  if (trusted === undefined || core.rewinding) return undefined;
+  if (trusted === undefined || core.status.rewinding) return undefined;
   const isInTail = request.startOffset >= (core.tail.startOffset ?? Number.POSITIVE_INFINITY);
   const bytesMin = isInTail ? rangeBytesMin.inTail : rangeBytesMin.inFiles;
   const segment = core.segments.at(request.startOffset);
@@ -71,7 +71,7 @@ export function readRange(
   const neededEnd = from + (isCut ? Math.max(bytesMin, wanted.bytesEnough) : bytesMin);
   const end = trustedEnd < neededEnd ? undefined : findEnd(headers, offsets, start, { request, limit, trustedEnd });
   if (end === undefined || end.position < neededEnd) return undefined;
-  if (segment !== core.active) core.shared.indexCache.used(segment);
+  if (segment !== core.segments.active) core.shared.indexCache.used(segment);
   return lend(core, { segment, file, trust }, { from, end }, wanted.reader);
 }
 

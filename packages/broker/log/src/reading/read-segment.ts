@@ -66,7 +66,8 @@ export async function readSegment(
     );
   let found = await read(index);
   // The damage may be in the index, so the read is repeated with a new index.
-  if (found.kind === 'damaged' && segment !== core.active) found = await read(await rebuildIndex(core, segment));
+  if (found.kind === 'damaged' && segment !== core.segments.active)
+    found = await read(await rebuildIndex(core, segment));
   if (found.kind === 'damaged' && core.status.rewindsBegun > rewindsEnded)
     throw new FileSystemError('notFound', path, `${path} was truncated during the read`);
   if (found.kind === 'damaged') return damaged(core, segment, { ...found, offset: request.startOffset });

@@ -115,7 +115,7 @@ async function readFiles(core: LogCore, request: ReadRequest): Promise<ReadOutco
       const isLost = error.code === 'io' || error.code === 'notFound';
       if ((isLost || isGone(error)) && attempt < READ_ATTEMPTS_MAX) continue;
       const wasTruncated = core.status.rewindsBegun > rewindsEnded;
-      if (isLost && !wasTruncated && core.state !== 'closed')
+      if (isLost && !wasTruncated && core.status.state !== 'closed')
         core.listener.onDamaged?.(unreadable(core, request, error));
       return storageError(core, request, error);
     }

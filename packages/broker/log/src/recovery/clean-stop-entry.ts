@@ -73,7 +73,8 @@ export interface FoundSegment extends SegmentName {
  * entry; the caller must then make a checkpoint first.
  */
 export async function cleanStopEntry(core: LogCore): Promise<CleanStopEntry | undefined> {
-  const { active, checkpoint, place } = core;
+  const { checkpoint, place } = core;
+  const { active } = core.segments;
   const tail = (await isAtCheckpoint(core)) ? null : storedTail(core);
   if (tail === undefined) return undefined;
   return {
@@ -102,7 +103,8 @@ export async function identityOf(core: LogCore, path: string): Promise<string> {
  * that was never written.
  */
 async function isAtCheckpoint(core: LogCore): Promise<boolean> {
-  const { active, checkpoint } = core;
+  const { checkpoint } = core;
+  const { active } = core.segments;
   const isAtEnd =
     checkpoint.offset === core.offsets.end &&
     checkpoint.segment === active.baseOffset &&
@@ -112,7 +114,8 @@ async function isAtCheckpoint(core: LogCore): Promise<boolean> {
 }
 
 function storedTail(core: LogCore): StoredTail | undefined {
-  const { active, checkpoint, producers } = core;
+  const { checkpoint, producers } = core;
+  const { active } = core.segments;
   const { index } = active;
   if (core.segments.all.some((segment) => segment !== active && segment.baseOffset >= checkpoint.segment))
     return undefined;

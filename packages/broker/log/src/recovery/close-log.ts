@@ -17,7 +17,8 @@ export async function closeLog(
   writer: GroupWriter,
   backgroundEnded: () => Promise<void>,
 ): Promise<CleanStopEntry | undefined> {
-  const wasOpen = core.state === 'open' || core.state === 'noSpace';
+  const before = core.status.state;
+  const wasOpen = before === 'open' || before === 'noSpace';
   core.status.close();
   await writer.idle();
   await backgroundEnded();
@@ -47,7 +48,7 @@ async function finish(core: LogCore, writer: GroupWriter): Promise<CleanStopEntr
     }),
   );
   // A log that is being truncated changes for a little longer.
-  return core.rewinding ? undefined : entry;
+  return core.status.rewinding ? undefined : entry;
 }
 
 async function release(core: LogCore, segment: Segment): Promise<void> {

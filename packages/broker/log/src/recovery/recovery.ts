@@ -99,7 +99,7 @@ function restoreMarks(core: LogCore, file: PartitionFile | undefined): void {
   core.marks.restore({
     recordTimesFrom: file?.recordTimesFrom ?? core.offsets.end,
     compactedOffset: file?.compactedOffset ?? 0,
-    compactionEndOffset: file?.compactionEndOffset ?? (isCompacted ? core.active.baseOffset : 0),
+    compactionEndOffset: file?.compactionEndOffset ?? (isCompacted ? core.segments.active.baseOffset : 0),
     removedTombstonesEnd: file?.removedTombstonesEnd ?? 0,
   });
 }
@@ -119,7 +119,7 @@ async function takeTail(core: LogCore, tail: RestoredTail, names: readonly strin
   core.segments.restore(tail.segment);
   endLog(core);
   await removeSnapshotsAbove(core, core.checkpoint.offset, snapshotOffsetsIn(names));
-  core.replaceEpochs(tail.epochs);
+  core.epochs.replaceBy(tail.epochs);
   core.replaceProducers(tail.producers);
 }
 
@@ -345,7 +345,7 @@ function endLog(core: LogCore): void {
     core.segments.restore(newSegment(least));
   }
   core.segments.restored();
-  const end = core.active.endOffset;
+  const end = core.segments.active.endOffset;
   // The files have all records of the log, so it starts where they start.
   const filesStart = Math.min(core.segments.all[0]?.baseOffset ?? end, end);
   core.offsets.reset(Math.max(core.offsets.start, filesStart), end);

@@ -25,10 +25,10 @@ export async function restoreStates(
   await removeSnapshotsAbove(core, offset, snapshotOffsetsIn(names));
   const read = await readEpochs(core);
   const isKnown = file !== undefined && read.kind === 'content';
-  core.replaceEpochs(read.kind === 'content' ? read.content : new EpochCache());
+  core.epochs.replaceBy(read.kind === 'content' ? read.content : new EpochCache());
   core.epochs.truncateAt(offset);
   if (!isKnown && (offset > 0 || file === undefined)) {
-    core.replaceEpochs(new EpochCache());
+    core.epochs.replaceBy(new EpochCache());
     await scanInto(core, { epochs: core.epochs, producers: new ProducerStates() }, { from: 0, to: offset });
     if (file !== undefined) noteRebuilt(core, epochFilePlace(core).path);
   }

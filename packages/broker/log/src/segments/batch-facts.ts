@@ -4,23 +4,19 @@
  */
 import {
   batchBaseOffset,
-  batchBaseSequence,
   batchBaseTimestamp,
   batchEndOffset,
   batchHasDeleteHorizon,
   batchIsControl,
-  batchIsTransactional,
-  batchLastSequence,
   batchLeaderEpoch,
   batchMaxTimestamp,
-  batchProducerEpoch,
   batchProducerId,
   batchTimestampType,
   TimestampType,
 } from '@ottla/record-batch';
 import type { AbortedTransaction } from '../outcomes/read-outcome.ts';
 import type { ProducerStates } from '../producers/producer-states.ts';
-import type { ProducerBatch } from '../producers/sequence-check.ts';
+import { producerFields } from '../producers/sequence-check.ts';
 import { readTransactionMarker } from '../producers/transaction-marker.ts';
 import type { EpochCache } from './epoch-cache.ts';
 
@@ -29,18 +25,6 @@ export function largestTimestamp(bytes: Uint8Array, at: number): number {
   const max = batchMaxTimestamp(bytes, at);
   const hasOwnBase = batchHasDeleteHorizon(bytes, at) || batchTimestampType(bytes, at) === TimestampType.logAppendTime;
   return hasOwnBase ? max : Math.max(max, batchBaseTimestamp(bytes, at));
-}
-
-/** The producer fields of a batch that was sent by an idempotent producer. */
-export function producerFields(bytes: Uint8Array, at: number): ProducerBatch {
-  return {
-    producerId: batchProducerId(bytes, at),
-    producerEpoch: batchProducerEpoch(bytes, at),
-    baseSequence: batchBaseSequence(bytes, at),
-    lastSequence: batchLastSequence(bytes, at),
-    isTransactional: batchIsTransactional(bytes, at),
-    timestampMs: batchMaxTimestamp(bytes, at),
-  };
 }
 
 /**

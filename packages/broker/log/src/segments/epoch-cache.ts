@@ -15,6 +15,8 @@ export class EpochCache {
   #starts: EpochStart[] = [];
   /** The epoch of the last start. Each append reads it. */
   #last = -1;
+  /** The epoch in which this log leads its partition; -1 if it has received records of a leader since. */
+  #leading = -1;
 
   /** The latest epoch; -1 if there is none. */
   get last(): number {
@@ -34,6 +36,31 @@ export class EpochCache {
     else this.#starts.push({ epoch, startOffset });
     if (this.#starts.length > EPOCHS_MAX) this.#starts.shift();
     this.#last = epoch;
+  }
+
+  /** This log leads its partition from now on. */
+  lead(epoch: number, logEndOffset: number): void {
+    this.#leading = epoch;
+    this.note(epoch, logEndOffset);
+  }
+
+  /** This log receives records of a leader. */
+  follow(): void {
+    this.#leading = -1;
+  }
+
+  /**
+   * The disk has lost the end of the log, perhaps with the first record of the epoch in which it leads. The epoch then starts at the new
+   * end. Without it, followers that have copied the record would have no epoch in common with this log, and would remove everything.
+   */
+  keepLeading(logEndOffset: number): void {
+    if (this.#leading >= 0) this.note(this.#leading, logEndOffset);
+  }
+
+  /** Takes the start offsets of another cache in place of its own. */
+  replaceBy(other: EpochCache): void {
+    this.#starts = other.#starts.slice();
+    this.#last = other.#last;
   }
 
   /** The epoch of the record at `offset`; -1 if unknown. */

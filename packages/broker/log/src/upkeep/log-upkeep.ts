@@ -41,8 +41,8 @@ export class LogUpkeep {
     const core = this.#core;
     await quietly(core, 'log.probe_failed', () => probeSpace(core));
     await quietly(core, 'log.file_not_removed', () => removeDue(core));
-    if (core.state !== 'closed') await saveDamage(core);
-    if ((core.state !== 'open' && core.state !== 'noSpace') || core.rewinding) return;
+    if (core.status.state !== 'closed') await saveDamage(core);
+    if ((core.status.state !== 'open' && core.status.state !== 'noSpace') || core.status.rewinding) return;
     this.#syncIfDue(nowMs);
     core.producers.expire(expiryMs(core.shared.ports.clock) - core.settings.producerIdExpirationMs);
     // On a full volume, retention is what frees space.
@@ -71,7 +71,7 @@ export class LogUpkeep {
   /** A sync is much cheaper than a checkpoint. Maintenance waits for it, so that only a few logs sync at a time. */
   async #boundLoss(): Promise<void> {
     const core = this.#core;
-    if (core.commit.policy !== 'os' || core.state !== 'open' || core.rewinding) return;
+    if (core.commit.policy !== 'os' || core.status.state !== 'open' || core.status.rewinding) return;
     const nowMs = core.shared.ports.clock.monotonicMs();
     const isOld = nowMs - Math.max(this.#checkpointedAtMs, this.#boundedAtMs) >= SYNC_INTERVAL_OS_MS;
     if (!isOld || this.#bytesBehindCheckpoint < CHECKPOINT_BYTES_MIN) return;
@@ -82,7 +82,7 @@ export class LogUpkeep {
   /** Whether maintenance has nothing to do. This is the case for most logs, so the check must be cheap. */
   #isQuiet(): boolean {
     const core = this.#core;
-    if (core.state !== 'open' || core.rewinding || !core.deletedFiles.isEmpty) return false;
+    if (core.status.state !== 'open' || core.status.rewinding || !core.deletedFiles.isEmpty) return false;
     if (this.#checkpointWanted || this.#isCheckpointDue() || core.damage.isUnsaved) return false;
     if (core.commit.policy === 'os' && core.offsets.syncedEnd < core.offsets.writtenEnd) return false;
     return core.producers.count === 0 && !isRetentionDue(core);
@@ -132,7 +132,7 @@ export class LogUpkeep {
 
   async #makeCheckpoints(): Promise<void> {
     const core = this.#core;
-    while (this.#checkpointWanted && core.state === 'open' && !core.rewinding) {
+    while (this.#checkpointWanted && core.status.state === 'open' && !core.status.rewinding) {
       this.#checkpointWanted = false;
       core.damage.checkpointBegins();
       this.#checkpointedAtMs = core.shared.ports.clock.monotonicMs();

@@ -19,7 +19,7 @@ export function startsOf(
   { manifest, request }: Pick<DeletionFacts, 'manifest' | 'request'> = {},
 ): Starts {
   const { offsets, marks, shared } = core;
-  const isOpen = (core.state === 'open' || core.state === 'noSpace') && !core.rewinding;
+  const isOpen = (core.status.state === 'open' || core.status.state === 'noSpace') && !core.status.rewinding;
   if (!isOpen && request === undefined) return {};
   const owner = marks.owner ?? shared.deletion.defaultOwner;
   return shared.deletion.rule({
@@ -73,10 +73,10 @@ export function reportAdvance(core: LogCore, start: 'log' | 'files', advance: Ad
 }
 
 /** A file without a record above the start, as an earlier release has left it after DeleteRecords. */
-function hasDeletedFile({ segments, offsets, state, rewinding }: LogCore): boolean {
+function hasDeletedFile({ segments, offsets, status }: LogCore): boolean {
   const [oldest] = segments.all;
   const isDeleted = oldest !== undefined && oldest.sizeBytes > 0 && oldest.endOffset <= offsets.start;
-  return isDeleted && state === 'open' && !rewinding;
+  return isDeleted && status.state === 'open' && !status.rewinding;
 }
 
 async function readTimesOrWarn(core: LogCore, unknown: Segment, isStopped: () => boolean): Promise<void> {
@@ -116,13 +116,13 @@ async function advanceFiles(core: LogCore, writer: GroupWriter, advance: Advance
 
 /** Makes `offset` the start of the log, durably, and deletes the segments below it. */
 async function deleteBelow(core: LogCore, writer: GroupWriter, offset: number): Promise<void> {
-  const canRoll = (core.state === 'open' || core.state === 'noSpace') && !core.rewinding;
-  if (canRoll && offset === core.offsets.end && core.active.sizeBytes > 0) rollSegment(core, writer, offset);
+  const canRoll = (core.status.state === 'open' || core.status.state === 'noSpace') && !core.status.rewinding;
+  if (canRoll && offset === core.offsets.end && core.segments.active.sizeBytes > 0) rollSegment(core, writer, offset);
   const isBehindCheckpoint = core.segments
     .below(offset)
     .some(({ baseOffset }) => baseOffset >= core.checkpoint.segment);
   if (isBehindCheckpoint) await makeCheckpoint(core, writer);
-  if (offset === core.offsets.end && core.active.sizeBytes === 0) await createFile(core, core.active);
+  if (offset === core.offsets.end && core.segments.active.sizeBytes === 0) await createFile(core, core.segments.active);
   const gone = core.segments.below(offset);
   await makingRoom(core, gone, () => writePartitionFile(core, core.checkpoint, offset));
   core.offsets.raiseStart(offset);

@@ -31,8 +31,9 @@ import {
 import { RELATIVE_OFFSET_MAX, STORED_BATCH_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import type { AppendOptions, AppendOutcome, DuplicateBatch, RefusedAppend } from '../outcomes/append-outcome.ts';
+import { producerFields } from '../producers/sequence-check.ts';
 import { readTransactionMarker } from '../producers/transaction-marker.ts';
-import { largestTimestamp, noteBatch, producerFields } from '../segments/batch-facts.ts';
+import { largestTimestamp, noteBatch } from '../segments/batch-facts.ts';
 import type { GroupWriter } from './group-writer.ts';
 import { refusal, refused } from './refusal.ts';
 import { mustRoll, rollSegment } from './roll.ts';
@@ -46,11 +47,11 @@ export function appendBatches(
   batches: Uint8Array,
   options: AppendOptions,
 ): AppendOutcome {
-  if (options.origin === 'replica') core.follow();
+  if (options.origin === 'replica') core.epochs.follow();
   const latest: number[] = [];
   const verdict = refusal(core, batches.length) ?? refuseEpoch(core, options) ?? check(core, batches, options, latest);
   if (verdict !== undefined) {
-    if (verdict.kind === 'refused' && options.origin === 'client') noteRefused(core, batches);
+    if (verdict.kind === 'refused' && options.origin === 'client') core.producers.noteRefused(batches);
     return verdict;
   }
   const { bytes, bufferRef } = ownBytes(core, batches, options);
@@ -64,19 +65,6 @@ function check(
   latest: number[],
 ): RefusedAppend | DuplicateBatch | undefined {
   return options.origin === 'replica' ? checkReplica(core, batches) : checkNew(core, batches, options, latest);
-}
-
-/**
- * A client's batch was rejected. If this log does not know its producer, later batches are rejected too, until this one
- * is sent again.
- */
-export function noteRefused(core: LogCore, batches: Uint8Array): void {
-  if (batches.length < batchHeaderBytes || batchProducerId(batches, 0) < 0) return;
-  core.producers.noteRefused(producerFields(batches, 0));
-}
-
-export function isRepeated(core: LogCore, batch: Uint8Array): boolean {
-  return batchProducerId(batch, 0) >= 0 && core.producers.check(producerFields(batch, 0)).kind === 'duplicate';
 }
 
 function refuseEpoch(core: LogCore, options: AppendOptions): RefusedAppend | undefined {
@@ -196,7 +184,7 @@ function checkProducer(
 function checkReplica(core: LogCore, bytes: Uint8Array): RefusedAppend | undefined {
   const rules = storedBatchRules(core.shared.ports.crc32c, { batchBytesMax: STORED_BATCH_BYTES_MAX });
   let expected = beginsBeforeStart(core, bytes) ? 0 : core.offsets.end;
-  let epoch = core.lastRecordEpoch;
+  let epoch = core.epochs.epochAt(core.offsets.end - 1);
   let at = 0;
   do {
     const fault = validateBatch(bytes, at, bytes.length, rules);
@@ -214,7 +202,7 @@ function checkReplica(core: LogCore, bytes: Uint8Array): RefusedAppend | undefin
 
 function beginsBeforeStart(core: LogCore, bytes: Uint8Array): boolean {
   if (!core.isUnwritten || bytes.length < batchHeaderBytes) return false;
-  const { baseOffset, nameIsDurable } = core.active;
+  const { baseOffset, nameIsDurable } = core.segments.active;
   const hasPlace = !nameIsDurable || batchBaseOffset(bytes, 0) >= baseOffset;
   return hasPlace && batchEndOffset(bytes, 0) > core.offsets.end;
 }
@@ -265,14 +253,14 @@ function take(core: LogCore, writer: GroupWriter, kept: NewBytes, options: Appen
   const isReplica = options.origin === 'replica';
   const startOffset = isReplica ? batchBaseOffset(bytes, 0) : core.offsets.end;
   const offsetsEnd = isReplica ? lastEndOffset(bytes) : startOffset + countOffsets(bytes);
-  if (startOffset < core.active.baseOffset) core.segments.beginAt(startOffset);
+  if (startOffset < core.segments.active.baseOffset) core.segments.beginAt(startOffset);
   // Epochs in which this log led without writing a record may be later than those of its leader's batches.
   if (isReplica) core.epochs.truncateAt(core.offsets.end);
   if (mustRoll(core, { startOffset, endOffset: offsetsEnd, bytes: bytes.length, nowMs: options.nowMs }))
     rollSegment(core, writer, baseOffsetFor(core, startOffset, offsetsEnd));
   const logAppendTimeMs = !isReplica && core.settings.messageTimestampType === 'LogAppendTime' ? options.nowMs : noTime;
   const endOffset = assign(core, kept, options, logAppendTimeMs);
-  const { active } = core;
+  const { active } = core.segments;
   active.noteAppended(active.sizeBytes + bytes.length, endOffset, options.nowMs);
   core.offsets.noteAppended(endOffset);
   if (isReplica) core.marks.noteReplicated(endOffset);
@@ -313,7 +301,7 @@ function lastEndOffset(bytes: Uint8Array): number {
  * end offset.
  */
 function assign(core: LogCore, { bytes, latest }: NewBytes, options: AppendOptions, logAppendTimeMs: number): number {
-  const { active } = core;
+  const { active } = core.segments;
   let end = core.offsets.end;
   for (let at = 0, size = 0, index = 0; at < bytes.length; at += size, index += 1) {
     size = batchSizeBytes(bytes, at);
@@ -346,7 +334,7 @@ function lacksRecords(bytes: Uint8Array, at: number): boolean {
 }
 
 function noteInSegment(core: LogCore, bytes: Uint8Array, at: number, position: number): void {
-  const { active } = core;
+  const { active } = core.segments;
   const maxTimestampMs = largestTimestamp(bytes, at);
   const batch = {
     baseOffset: batchBaseOffset(bytes, at),

@@ -15,6 +15,8 @@ import { waitingForFilesAndSpace } from '../files/file-shortage.ts';
 import { deletedSuffix, partitionFileName, temporarySuffix } from '../files/paths.ts';
 import { writeSideFile } from '../files/side-file.ts';
 import { firstCheckpoint, type LogCore } from '../log-core.ts';
+import { ProducerStates } from '../producers/producer-states.ts';
+import { EpochCache } from '../segments/epoch-cache.ts';
 import { HistoryScan, type LogHistory } from '../segments/log-history.ts';
 import { segmentRow } from '../segments/segment.ts';
 import { makingRoom } from './deletion.ts';
@@ -22,12 +24,12 @@ import { makingRoom } from './deletion.ts';
 /** Removes everything. Start and end of the log are then `offset`. Runs in the log's serial queue while appends are refused. */
 export async function emptyLog(core: LogCore, offset: number): Promise<void> {
   const old = core.segments.all;
-  const recoverySegment = Math.max(core.active.baseOffset, offset) + 1;
+  const recoverySegment = Math.max(core.segments.active.baseOffset, offset) + 1;
   core.marks.clear();
   core.commit.forgetRecords();
   const nothing = { ...firstCheckpoint, offset, segment: recoverySegment };
   await waitingForFilesAndSpace(core, () => makingRoom(core, old, () => writePartitionFile(core, nothing, offset)));
-  core.beginAt(offset);
+  beginAt(core, offset);
   for (const { file } of old) await file?.close();
   await waitingForFilesAndSpace(core, () => removeFiles(core));
   for (const segment of old) {
@@ -37,15 +39,28 @@ export async function emptyLog(core: LogCore, offset: number): Promise<void> {
   await waitingForFilesAndSpace(core, () => writePartitionFile(core, firstCheckpoint, offset));
 }
 
+/** In memory, the log is empty and continues at `offset`. The files are removed afterwards. */
+function beginAt(core: LogCore, offset: number): void {
+  core.tail.clear();
+  core.ahead?.clear();
+  core.segments.beginAt(offset);
+  core.offsets.reset(offset, offset);
+  core.damage.forgetDamage();
+  core.epochs.replaceBy(new EpochCache());
+  core.replaceProducers(new ProducerStates());
+  if (offset > 0) core.producers.noteMissingBatches();
+  core.marks.forgetGapsFile();
+}
+
 /** Gives an empty log the epochs and producers of the batches before its start, with a checkpoint there. */
 export async function takeHistory(core: LogCore, history: LogHistory): Promise<void> {
   const offset = core.offsets.end;
   const { epochs, producers } = new HistoryScan(offset, history);
   await writeSideFile(epochFilePlace(core), epochFormat, epochs.rows());
   await writeSideFile(snapshotPlace(core, offset), snapshotFormat, history.producers);
-  const rows = [segmentRow(core.active)];
+  const rows = [segmentRow(core.segments.active)];
   await writePartitionFile(core, { offset, segment: offset, position: 0, snapshotOffset: offset, rows }, offset);
-  core.replaceEpochs(epochs);
+  core.epochs.replaceBy(epochs);
   core.replaceProducers(producers);
 }
 

@@ -8,7 +8,7 @@ import { waitingForFilesAndSpace } from '../files/file-shortage.ts';
 import { SPACE_RESUME_BYTES } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import type { GroupWriter } from './group-writer.ts';
-import { truncateFilesAt } from './truncate.ts';
+import { moveEnd, truncateFilesAt } from './truncate.ts';
 
 function asError(thrown: unknown): Error {
   return thrown instanceof Error ? thrown : new Error(messageOf(thrown));
@@ -19,7 +19,7 @@ function asError(thrown: unknown): Error {
  * while the log is being closed, because bytes that were queued after a failed write must not be written.
  */
 export function failLog(core: LogCore, writer: GroupWriter, thrown: unknown): void {
-  if (core.state === 'failed') return;
+  if (core.status.state === 'failed') return;
   const error = asError(thrown);
   core.status.fail(error);
   writer.drop();
@@ -36,17 +36,17 @@ export function failLog(core: LogCore, writer: GroupWriter, thrown: unknown): vo
 /** In memory, the log ends at its durable end. */
 function dropUndurable(core: LogCore): void {
   const end = core.offsets.durableEnd;
-  while (core.segments.all.length > 1 && core.active.baseOffset >= end) {
+  while (core.segments.all.length > 1 && core.segments.active.baseOffset >= end) {
     // No valid data was written through this file, so an error of `close` loses nothing.
-    void core.active.file?.close().catch(() => undefined);
+    void core.segments.active.file?.close().catch(() => undefined);
     core.segments.removeActive();
   }
-  const { active } = core;
+  const { active } = core.segments;
   const bytes = active.syncedEndOffset === end ? active.syncedBytes : active.writtenBytes;
   active.settle(bytes, Math.max(end, active.baseOffset));
-  core.moveEnd(end);
+  moveEnd(core, end);
   core.epochs.truncateAt(end);
-  core.keepLeadingEpoch();
+  core.epochs.keepLeading(core.offsets.end);
 }
 
 /** A write found a full volume. The log ends before this write, and the file is truncated there. */
@@ -56,7 +56,7 @@ export async function rewindAfterNoSpace(core: LogCore, writer: GroupWriter, thr
   core.status.waitForSpace(error);
   core.status.beginRewind();
   writer.drop();
-  core.moveEnd(end);
+  moveEnd(core, end);
   core.shared.ports.logger.error('log.no_space', {
     topicId: core.place.topicId,
     partition: core.place.partition,
@@ -68,7 +68,7 @@ export async function rewindAfterNoSpace(core: LogCore, writer: GroupWriter, thr
     await core.tasks.run(async () => {
       const before = core.producers;
       await waitingForFilesAndSpace(core, () => truncateFilesAt(core, end));
-      core.keepLeadingEpoch();
+      core.epochs.keepLeading(core.offsets.end);
       core.producers.noteTakenBack(before);
     });
     core.status.endRewind();
@@ -91,5 +91,5 @@ export async function probeSpace(core: LogCore): Promise<void> {
 }
 
 function waitsForSpace(core: LogCore): boolean {
-  return core.state === 'noSpace' && !core.rewinding;
+  return core.status.state === 'noSpace' && !core.status.rewinding;
 }

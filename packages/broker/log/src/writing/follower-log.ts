@@ -10,14 +10,14 @@ import type { LogHistory } from '../segments/log-history.ts';
 import { emptyLog, takeHistory } from './empty-log.ts';
 import { failLog } from './failure.ts';
 import type { GroupWriter } from './group-writer.ts';
-import { truncateFilesAt, wholeBatchesEnd } from './truncate.ts';
+import { moveEnd, truncateFilesAt, wholeBatchesEnd } from './truncate.ts';
 
 /**
  * Removes everything from `offset` on, and the whole batch that contains it. Returns the new end offset. If no record
  * remains, the log continues at `offset`, or at its start offset if that is lower.
  */
 export async function truncateLog(core: LogCore, writer: GroupWriter, offset: number): Promise<number> {
-  if (offset >= core.offsets.end && !core.rewinding) return keepRecords(core);
+  if (offset >= core.offsets.end && !core.status.rewinding) return keepRecords(core);
   return rewind(core, writer, offset, async () => {
     if (offset >= core.offsets.end) return keepRecords(core);
     const { start, localStart } = core.offsets;
@@ -26,7 +26,7 @@ export async function truncateLog(core: LogCore, writer: GroupWriter, offset: nu
     writer.drop();
     if (end <= localStart || (await dependsOnLater(core, end))) await emptyLog(core, Math.min(offset, start));
     else {
-      core.moveEnd(end);
+      moveEnd(core, end);
       await waitingForFilesAndSpace(core, () => truncateFilesAt(core, end));
     }
     return core.offsets.end;
@@ -86,12 +86,12 @@ async function rewind(
     return await core.tasks.run(() => truncateOrFail(core, writer, work));
   } finally {
     core.status.endRewind();
-    if (!core.rewinding) core.advanceDurable();
+    if (!core.status.rewinding) writer.advanceDurable();
   }
 }
 
 async function truncateOrFail(core: LogCore, writer: GroupWriter, work: () => Promise<number>): Promise<number> {
-  if (core.state === 'failed' || core.state === 'closed')
+  if (core.status.state === 'failed' || core.status.state === 'closed')
     throw core.status.fault ?? new Error('the log is closed and cannot be truncated');
   const { start: startOffset, end: endOffset } = core.offsets;
   core.status.noteTruncation();

@@ -79,6 +79,7 @@ export class GroupWriter implements Committer, FileUser {
     }
     const admission = journal === undefined ? 'refused' : this.#offer(journal, group);
     if (admission === 'wait' || (admission === 'refused' && !mayWrite)) return 'wait';
+    assert(this.#queue.bytes <= this.#core.commit.pendingBytes, 'queued bytes count as pending');
     this.#queue.take(group);
     this.#inFlight = group;
     this.#phase = admission === 'taken' ? 'inRecord' : 'writing';
@@ -108,13 +109,22 @@ export class GroupWriter implements Committer, FileUser {
     this.#groupEnded();
   }
 
+  /** Advances the durable end offset, according to the flush policy, and informs the listener. */
+  advanceDurable(): void {
+    const { offsets, commit, status, listener } = this.#core;
+    const end = commit.policy === 'group' ? offsets.syncedEnd : offsets.writtenEnd;
+    if (end <= offsets.durableEnd || end > status.reportedEndMax) return;
+    offsets.noteDurable(end);
+    listener.onDurable(end as Offset);
+  }
+
   wantCheckpoint(): void {
     this.#bytesSinceCheckpoint = 0;
     this.#hooks.wantCheckpoint();
   }
 
   get hasFile(): boolean {
-    return this.#core.active.file !== undefined;
+    return this.#core.segments.active.file !== undefined;
   }
 
   /** Closes the file of the active segment when all of it is synced. The next write reopens it. */
@@ -189,17 +199,17 @@ export class GroupWriter implements Committer, FileUser {
   }
 
   #mayCloseFile(): boolean {
-    return !this.#isBusy() && !this.#core.rewinding;
+    return !this.#isBusy() && !this.#core.status.rewinding;
   }
 
   get #isSynced(): boolean {
-    const { active } = this.#core;
+    const { active } = this.#core.segments;
     return this.#unsynced.size === 0 && active.syncedBytes >= active.writtenBytes;
   }
 
   async #giveBack(): Promise<void> {
     if (!this.#isSynced) await this.syncWritten();
-    const { active } = this.#core;
+    const { active } = this.#core.segments;
     const { file } = active;
     // New bytes arrived during the sync.
     if (!this.#mayCloseFile() || !this.#isSynced) return;
@@ -255,7 +265,7 @@ export class GroupWriter implements Committer, FileUser {
 
   #heldBytesLost(error: Error): void {
     // A truncation meets the error itself.
-    if (this.#core.state !== 'closed' && !this.#core.rewinding) this.#hooks.syncFailed(error);
+    if (this.#core.status.state !== 'closed' && !this.#core.status.rewinding) this.#hooks.syncFailed(error);
   }
 
   /** The journal has failed with this group in its record. */
@@ -329,7 +339,7 @@ export class GroupWriter implements Committer, FileUser {
   /** These bytes are synced, or only written if the flush policy requires no sync. */
   #settled(bytes: number): void {
     this.#core.commit.addPendingBytes(-bytes);
-    this.#core.advanceDurable();
+    this.advanceDurable();
     this.#bytesSinceCheckpoint += bytes;
     const bytesMax = this.#core.commit.policy === 'os' ? CHECKPOINT_OS_BYTES : CHECKPOINT_BYTES;
     if (this.#bytesSinceCheckpoint >= bytesMax) this.wantCheckpoint();
@@ -375,7 +385,7 @@ export class GroupWriter implements Committer, FileUser {
     }
     if (this.#drops !== drops) return;
     for (const { segment, bytes, endOffset } of marks) this.#noteSynced(segment, bytes, endOffset);
-    core.advanceDurable();
+    this.advanceDurable();
   }
 
   #noteSynced(segment: Segment, bytes: number, endOffset: number): void {

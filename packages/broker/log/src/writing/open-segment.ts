@@ -18,7 +18,7 @@ export async function openForWriting(core: LogCore, segment: Segment, user: File
     try {
       return await fileOf(core, segment, user);
     } catch (error) {
-      if (!isOutOfFiles(error) || core.state !== 'open') throw error;
+      if (!isOutOfFiles(error) || core.status.state !== 'open') throw error;
       const { topicId, partition } = place;
       if (attempt === 0)
         shared.ports.logger.warn('log.waits_for_file', { topicId, partition, reason: messageOf(error) });

@@ -16,7 +16,8 @@ export interface NextAppend {
 
 /** Whether the append needs a new segment. */
 export function mustRoll(core: LogCore, append: NextAppend): boolean {
-  const { active, settings } = core;
+  const { settings } = core;
+  const { active } = core.segments;
   if (append.endOffset - 1 - active.baseOffset > RELATIVE_OFFSET_MAX) return append.startOffset > active.baseOffset;
   if (active.sizeBytes === 0) return false;
   if (active.sizeBytes + append.bytes > settings.segmentBytes) return true;

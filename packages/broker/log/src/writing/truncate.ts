@@ -12,6 +12,13 @@ import { type Segment, segmentRow } from '../segments/segment.ts';
 import { makingRoom } from './deletion.ts';
 import { replaceByStart } from './replace-by-start.ts';
 
+/** In memory, the log ends at `end`. The files are truncated afterwards. */
+export function moveEnd(core: LogCore, end: number): void {
+  core.tail.truncateAt(end);
+  core.ahead?.clear();
+  core.offsets.truncateAt(end);
+}
+
 /**
  * Truncates files and state to `end`, which must not be below the start offset, nor inside a batch. Runs in the log's serial queue while appends
  * are refused. The checkpoint is changed first, so that after a crash the log never has less than the checkpoint says.
@@ -73,8 +80,8 @@ async function lastEndBelow(
 
 /** Removes the later segments durably one by one, newest first. So a crash leaves no hole in the log. */
 async function removeAfter(core: LogCore, last: Segment): Promise<void> {
-  while (core.active !== last) {
-    await removeSegmentFiles(core, core.active);
+  while (core.segments.active !== last) {
+    await removeSegmentFiles(core, core.segments.active);
     await core.shared.ports.files.syncDirectory(core.place.directory);
     core.segments.removeActive();
   }

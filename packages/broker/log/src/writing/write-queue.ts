@@ -38,6 +38,7 @@ export class WriteQueue {
     const last = this.#last;
     const bytes = chunk.length;
     const records = endOffset - startOffset;
+    assert(last === undefined || startOffset >= last.endOffset, 'appends are queued in the order of their offsets');
     this.#bytes += bytes;
     if (last?.segment === segment && last.chunks.length < GROUP_CHUNKS_MAX && last.bytes + bytes <= GROUP_BYTES_MAX) {
       last.chunks.push(chunk);
@@ -58,6 +59,7 @@ export class WriteQueue {
     if (group.next === undefined) this.#last = undefined;
     group.next = undefined;
     this.#bytes -= group.bytes;
+    assert((this.#bytes === 0) === (this.#first === undefined), 'the bytes of the queue are those of its groups');
   }
 
   clear(): void {

@@ -279,7 +279,7 @@ export class MetadataPublisher {
     partition.isRestoring = isRestoring(image.topics.get(log.topicId));
     partition.schemaRule = settings.schemaRule;
     partition.takeRole(state, settings.minInsyncReplicas);
-    for (const header of partitions.earlyWrites.take(log.topicId, log.partition)) log.noteRefused(header);
+    for (const header of partitions.earlyWrites.take(log.topicId, log.partition)) log.producers.noteRefused(header);
     partitions.addTopic(log.topicId, topicName).partitions[log.partition] = partition;
     partitions.comeOnline(log.topicId, log.partition);
   }

@@ -36,7 +36,7 @@ export function damagedReplicas(
 }
 
 function lastRepairOf(log: PartitionLog, nowMs: number): DamagedReplica | undefined {
-  const last = log.repairs.at(-1);
+  const last = log.describe().repairs.at(-1);
   if (last === undefined || nowMs - last.repairedMs > repairShownMs) return undefined;
   const { topicId, partition } = log;
   return {
@@ -48,6 +48,7 @@ function lastRepairOf(log: PartitionLog, nowMs: number): DamagedReplica | undefi
   };
 }
 
-function pathOf({ directory }: PartitionLog, file: string): string {
+function pathOf(log: PartitionLog, file: string): string {
+  const { directory } = log.describe();
   return file === '' ? directory : `${directory}/${file}`;
 }

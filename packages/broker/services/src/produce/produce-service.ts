@@ -114,7 +114,7 @@ export class ProduceService {
     if (topic === undefined || item.batches === undefined) return;
     const { nodeId } = metadata.quorum.local();
     const open = partitions.get(topic.id, item.partition);
-    open?.log.noteRefused(item.batches);
+    open?.log.producers.noteRefused(item.batches);
     if (found.currentLeader?.leaderId === nodeId) partitions.earlyWrites.note(topic.id, item.partition, item.batches);
   }
 
@@ -137,7 +137,7 @@ export class ProduceService {
     if (batches === undefined) return failure(error);
     const { refusal: noSpace } = this.#context.diskSpace;
     if (error !== ErrorCode.NONE || noSpace !== undefined) {
-      partition.log.noteRefused(batches);
+      partition.log.producers.noteRefused(batches);
       if (noSpace !== undefined && partition.replicas !== undefined) partition.replicas.hasRefusedWrites = true;
       return error === ErrorCode.NONE ? failure(ErrorCode.KAFKA_STORAGE_ERROR, noSpace) : failure(error);
     }
@@ -204,7 +204,7 @@ export class ProduceService {
     const lacksReplicas = request.acks === 'all' && !partition.hasEnoughReplicas;
     if (refusal === ErrorCode.NONE && !lacksReplicas)
       return this.#store(request, partition, batch, this.#context.clock.wallMs());
-    partition.log.noteRefused(batch.batches);
+    partition.log.producers.noteRefused(batch.batches);
     const result =
       refusal === ErrorCode.NONE ? failure(ErrorCode.NOT_ENOUGH_REPLICAS) : failure(refusal, gateMessages.get(refusal));
     return { result, outcome: undefined };
@@ -214,10 +214,10 @@ export class ProduceService {
     const { prepared, schemaFault } = checked;
     let refused = prepared === undefined ? undefined : faultOf(prepared);
     // A repeated batch is in the log already, even if its schema was deleted or the validation was turned on since then.
-    if (schemaFault !== undefined && !partition.log.isRepeated(batches))
+    if (schemaFault !== undefined && !partition.log.producers.isRepeated(batches))
       refused ??= { ...failure(schemaFault.code, schemaFault.message), recordFaults: schemaFault.recordFaults };
     if (refused !== undefined) {
-      partition.log.noteRefused(batches);
+      partition.log.producers.noteRefused(batches);
       return { result: refused, outcome: undefined };
     }
     const recompressed = prepared?.recompressed;

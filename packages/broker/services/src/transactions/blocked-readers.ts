@@ -59,7 +59,7 @@ export class BlockedReaders {
     const nowMs = this.#observe();
     return [...this.#blocks].flatMap(([{ isLeader, log, topicName: topic, index: partition }, { offset, sinceMs }]) => {
       // A transaction may have begun below the start of the log.
-      const producers = isLeader ? log.producers() : [];
+      const producers = isLeader ? log.producers.describe() : [];
       const producer = producers.find(({ transactionStartOffset: start }) => start >= 0 && start <= offset);
       if (producer === undefined) return [];
       const { producerId, producerEpoch, transactionStartOffset: startOffset } = producer;
@@ -89,6 +89,6 @@ export class BlockedReaders {
 
   #openMs({ log }: Partition): number {
     const wallMs = this.#context.clock.wallMs();
-    return Math.max(0, wallMs - (log.firstOpenTransactionMs ?? wallMs));
+    return Math.max(0, wallMs - (log.producers.firstOpenTransactionMs ?? wallMs));
   }
 }

@@ -77,7 +77,7 @@ function reasonAgainst(partition: Partition, marker: WriteMarkersRequest, { lead
   const error = partition.checkEpoch(leaderEpoch);
   if (error !== ErrorCode.NONE) return error;
   if (!partition.hasEnoughReplicas) return ErrorCode.NOT_ENOUGH_REPLICAS;
-  const known = partition.log.producer(marker.producerId);
+  const known = partition.log.producers.describeOne(marker.producerId);
   const isOpenInEpoch = known?.producerEpoch === marker.producerEpoch && known.transactionStartOffset >= 0;
   return marker.hasNextEpoch && isOpenInEpoch ? ErrorCode.INVALID_PRODUCER_EPOCH : ErrorCode.NONE;
 }

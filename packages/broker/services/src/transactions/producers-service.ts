@@ -82,7 +82,7 @@ export class ProducersService {
     const found = findPermitted(this.#context, caller, 'read', { topic, partition });
     if (found.partition === undefined) return { error: found.error, producers: [] };
     if (!found.partition.isLeader) return { error: ErrorCode.NOT_LEADER_OR_FOLLOWER, producers: [] };
-    return { error: ErrorCode.NONE, producers: found.partition.log.producers() };
+    return { error: ErrorCode.NONE, producers: found.partition.log.producers.describe() };
   }
 
   #requestBlock(): Promise<ProtocolOutcome> {

@@ -72,7 +72,7 @@ export class TransactionAdminService {
     const found = findPartition(this.#context, topicNamed(topic), partition);
     const error = found.partition?.checkEpoch(-1) ?? found.error;
     if (error !== ErrorCode.NONE) return outcome(error);
-    const open = found.partition?.log.producers().find((one) => one.transactionStartOffset === startOffset);
+    const open = found.partition?.log.producers.describe().find((one) => one.transactionStartOffset === startOffset);
     if (open === undefined || startOffset < 0)
       return outcome(
         ErrorCode.INVALID_TXN_STATE,

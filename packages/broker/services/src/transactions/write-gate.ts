@@ -128,7 +128,8 @@ export class WriteGate {
       const { partition, waiting = [] } = verification;
       // A replaced coordinator may not know that the transaction has ended.
       const isReplaced =
-        (partition.log.producer(writer.producerId)?.coordinatorEpoch ?? -1) > (response?.coordinatorEpoch ?? -1);
+        (partition.log.producers.describeOne(writer.producerId)?.coordinatorEpoch ?? -1) >
+        (response?.coordinatorEpoch ?? -1);
       verification.code = isReplaced ? tryAgain : writeError(response?.codes[index], writer);
       verification.waiting = undefined;
       for (const proceed of waiting) proceed();
@@ -161,7 +162,7 @@ export class WriteGate {
 
 /** NONE if the transaction is open in the log, an error if its epoch is over, and undefined if the log cannot tell. */
 function stateInLog({ log }: Partition, { producerId, producerEpoch }: ProducerEpoch): ErrorCode | undefined {
-  const known = log.producer(producerId);
+  const known = log.producers.describeOne(producerId);
   if (known === undefined || known.producerEpoch < producerEpoch) return undefined;
   if (known.producerEpoch > producerEpoch) return ErrorCode.INVALID_PRODUCER_EPOCH;
   return known.transactionStartOffset >= 0 ? ErrorCode.NONE : undefined;

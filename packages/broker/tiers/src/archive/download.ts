@@ -43,7 +43,7 @@ export async function continueDownload(
     const outcome = log.append(batches, { origin: 'replica', leaderEpoch: -1 as LeaderEpoch, nowMs: clock.wallMs() });
     if (outcome.kind === 'refused') throw new Error(outcome.message);
     download.copied?.(batches);
-    if (log.pendingBytes >= aheadOf(download) * batches.length) await log.sync();
+    if (log.describe().pendingBytes >= aheadOf(download) * batches.length) await log.sync();
   }
   await log.sync();
   if (log.endOffset !== endOffset)

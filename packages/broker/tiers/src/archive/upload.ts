@@ -149,7 +149,7 @@ class SegmentReader {
       if (read.kind === 'damaged') throw new Error(read.message);
       if (read.kind === 'outOfRange' || read.bytes === 0) throw new UploadOutdated(`offset ${startOffset} was removed`);
       const nowMs = clock.wallMs();
-      if (startOffset < log.recordTimesFrom)
+      if (startOffset < log.describe().recordTimesFrom)
         chunk.maxTimestampMs = Math.max(chunk.maxTimestampMs, await largestRecordTime(this.#upload, read.chunks));
       for (const bytes of read.chunks) {
         forEachBatch(bytes, (at) => {

@@ -52,7 +52,7 @@ export class TransactionOutcomes {
       const topic = image.topics.get(log.topicId);
       const leaderEpoch = ((topic?.partitions[log.partition]?.leaderEpoch ?? 0) +
         leaderEpochsPerGeneration) as LeaderEpoch;
-      for (const { producerId, producerEpoch, coordinatorEpoch, transactionStartOffset } of log.producers()) {
+      for (const { producerId, producerEpoch, coordinatorEpoch, transactionStartOffset } of log.producers.describe()) {
         if (transactionStartOffset < 0) continue;
         const commits = this.committingIn(topic?.name ?? '', log.partition).includes(producerId);
         const nowMs = clock.wallMs();

@@ -55,7 +55,9 @@ export class PartitionFiller {
   }
 
   async #endTransactions(reader: PointReader, part: Part): Promise<void> {
-    const open = this.#partition.log.producers().filter(({ transactionStartOffset }) => transactionStartOffset >= 0);
+    const open = this.#partition.log.producers
+      .describe()
+      .filter(({ transactionStartOffset }) => transactionStartOffset >= 0);
     if (open.length === 0) return;
     const committing = new Set<number>((await reader.committing(part)).map(retiredId));
     for (const producer of open)

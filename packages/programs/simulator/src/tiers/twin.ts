@@ -118,7 +118,7 @@ export class Twin {
       log.epochOfOffset((start + at) as Offset),
     );
     const changes = epochs.flatMap((epoch, at) => (epoch === epochs[at - 1] ? [] : `${epoch}@${start + at}`));
-    const producers = (start > 0 ? [] : log.producers()).map(
+    const producers = (start > 0 ? [] : log.producers.describe()).map(
       (one) => `${one.producerId}/${one.producerEpoch}/${one.lastSequence}/${one.transactionStartOffset}`,
     );
     return `end ${log.endOffset}, epochs ${changes.join(' ')}, producers ${producers.sort().join(' ')}`;

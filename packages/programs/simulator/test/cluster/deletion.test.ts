@@ -20,7 +20,7 @@ test.each([
 
   world.machine(id).clockSkewMs = monthMs;
   await world.control.pass(25_000);
-  expect(logOf(world, id, topicId).producers()).toHaveLength(1);
+  expect(logOf(world, id, topicId).producers.describe()).toHaveLength(1);
   world.machine(id).clockSkewMs = 0;
   await world.until(() => world.events('clock.expiry_resumed').length > 0);
   await world.stop(1);

@@ -159,7 +159,7 @@ export class TieredCluster {
       builder.tryAppend({ key: key ?? null, value: value ?? null, timestampMs: how.timestampMs ?? nowMs, headers: [] });
       const batch = builder.build(tools.compression, tools.crc32c);
       if (how.producerId !== undefined) {
-        const baseSequence = (partition.log.producer(how.producerId)?.lastSequence ?? -1) + 1;
+        const baseSequence = (partition.log.producers.describeOne(how.producerId)?.lastSequence ?? -1) + 1;
         // The attribute of a transactional batch.
         batch[BatchField.attributes + 1] = 0x10;
         setBatchProducer(

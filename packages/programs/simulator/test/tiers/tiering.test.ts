@@ -196,9 +196,12 @@ test('a replica that was away copies only the local part, and has the producers 
   await world.settle(world.machine(away).start());
 
   const log = world.replicas('t')[0]?.log;
-  expect([log?.startOffset, log?.sizeBytes, log?.producer(7)?.lastSequence, log?.epochOfOffset(0 as Offset)]).toEqual([
-    46, 0, 39, 0,
-  ]);
+  expect([
+    log?.startOffset,
+    log?.sizeBytes,
+    log?.producers.describeOne(7)?.lastSequence,
+    log?.epochOfOffset(0 as Offset),
+  ]).toEqual([46, 0, 39, 0]);
 });
 
 test('tiering is switched on for an existing topic, and off only with consent', async () => {
@@ -262,7 +265,7 @@ test('a damaged batch is read from the bucket, and a damaged replica is replaced
   const { log, state } = world.leader('t');
   const machine = world.machine(state.leader);
   await world.settle(machine.stop());
-  machine.disk.flipBit(`${log.directory}/${'0'.repeat(20)}.log`, 100);
+  machine.disk.flipBit(`${log.describe().directory}/${'0'.repeat(20)}.log`, 100);
   await world.settle(machine.start());
   await world.until(() => world.replicas('t').length === 3);
   const damaged = machine.node?.logs.get(log.topicId, log.partition);

@@ -51,7 +51,8 @@ export class LogCompaction {
   dirtyRatio(nowMs: number): number | undefined {
     const core = this.#core;
     if (!this.#isPossible || core.shared.ports.clock.monotonicMs() < this.#retryAtMs) return undefined;
-    const { active, settings } = core;
+    const { settings } = core;
+    const { active } = core.segments;
     const isOld = active.firstAppendMs >= 0 && Math.abs(nowMs - active.firstAppendMs) >= settings.maxCompactionLagMs;
     if (isOld && active.sizeBytes > 0) rollSegment(core, this.#writer, core.offsets.end);
     const range = compactionRange(core, nowMs);
@@ -74,7 +75,8 @@ export class LogCompaction {
   }
 
   get #isPossible(): boolean {
-    const { state, rewinding, settings } = this.#core;
+    const { settings } = this.#core;
+    const { state, rewinding } = this.#core.status;
     return state === 'open' && !rewinding && settings.compacted;
   }
 
@@ -101,7 +103,7 @@ export class LogCompaction {
       };
       logger.info('log.compacted', { ...fields, ms: clock.monotonicMs() - startMs });
     } catch (error) {
-      if (error instanceof CompactionStopped || core.state === 'closed') return;
+      if (error instanceof CompactionStopped || core.status.state === 'closed') return;
       this.#retryAtMs = clock.monotonicMs() + COMPACTION_RETRY_MS;
       this.#noteOutcome(true);
       core.shared.metrics.compaction.failed.add(1);

@@ -57,14 +57,15 @@ export function compactionRange(
 }
 
 /** Below this offset, no transaction is open and no record can disappear. */
-function stableEnd({ offsets, firstUnstableOffset }: LogCore): number {
-  return Math.min(offsets.highWatermark, offsets.durableEnd, firstUnstableOffset ?? Number.POSITIVE_INFINITY);
+function stableEnd({ offsets, producers }: LogCore): number {
+  const unstable = producers.firstUnstableOffset(offsets.highWatermark) ?? Number.POSITIVE_INFINITY;
+  return Math.min(offsets.highWatermark, offsets.durableEnd, Math.max(unstable, offsets.start));
 }
 
 /** Whether the segment is complete, synced, and covered by the checkpoint. */
 function isClosed(core: LogCore, segment: Segment): boolean {
   return (
-    segment !== core.active &&
+    segment !== core.segments.active &&
     segment.baseOffset < core.checkpoint.segment &&
     segment.file === undefined &&
     segment.syncedBytes === segment.sizeBytes

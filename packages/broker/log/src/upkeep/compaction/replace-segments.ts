@@ -26,7 +26,7 @@ export function replaceSegments(run: CompactionRun, replaced: readonly Segment[]
     const isCurrent = replaced.every(
       (segment) => core.segments.has(segment) && segment.baseOffset < core.checkpoint.segment,
     );
-    if (core.state !== 'open' || core.rewinding || run.isOutdated || !isCurrent) return false;
+    if (core.status.state !== 'open' || core.status.rewinding || run.isOutdated || !isCurrent) return false;
     core.marks.noteSuperseded(run.usedEndOffset);
     core.marks.noteRemovedTombstones(run.removedTombstonesEnd);
     const bases = new Set(replaced.map(({ baseOffset }) => baseOffset));
