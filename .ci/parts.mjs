@@ -102,6 +102,7 @@ export const furtherParts = [
   chaos('chaos-machines', 'disconnect,one-way,slow-disk,full-disk,clock-skew'),
   suites('released', 'released', { needs: 'tools', uses: { suites: 2 } }),
   suites('released-connectors', 'released-connectors', { needs: 'releases databases mongodb seaweedfs' }),
+  suites('released-journal', 'released-journal', { needs: 'releases' }),
   suites('peers', 'peers'),
   suites('upgrade', 'upgrade', { needs: 'releases' }),
   sample('chaos-upgrade', 'chaos', {

@@ -33,6 +33,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   install: async () => (await import('./suites/install.ts')).runInstall(),
   released: async () => (await import('./suites/released.ts')).runReleased(),
   'released-connectors': async () => (await import('./suites/released-connectors.ts')).runReleasedConnectors(),
+  'released-journal': async () => (await import('./suites/released-journal.ts')).runReleasedJournal(),
   clients: async () => {
     const { runFullMatrix, matrixFlags } = await import('./suites/clients.ts');
     return onNode(async (listeners) => counted(await runFullMatrix(listeners)), matrixFlags);
