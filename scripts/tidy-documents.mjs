@@ -1,7 +1,7 @@
 /** The checks of `tidy.mjs` for documents: their length, links and paths, and the lists of faults, marks, invariants and limits. */
 import { posix } from 'node:path';
 
-const readmeWordsMax = 800;
+const readmeWordsMax = 1000;
 
 /** Returns the problems of a repository, given the paths of its files and a function that reads one. */
 export function documentProblems(files, read) {

@@ -1,7 +1,7 @@
 /**
- * Generates the pages of `docs/performance` and their pictures. `bench/figures` has the latest figures of each scenario, one
- * file each. A run replaces the files of its scenarios, and the pages are generated from all of them. The figures of
- * tests and simulations are files in the same format, written by hand.
+ * Generates the pages of `docs/performance`, their pictures, and the figures of the README. `bench/figures` has the latest figures
+ * of each scenario, one file each. A run replaces the files of its scenarios, and the pages are generated from all of them. The
+ * figures of tests and simulations are files in the same format, written by hand.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,8 +9,10 @@ import { root } from '../../test-e2e/lib/processes.ts';
 import { type BenchOptions, readOptions } from '../lib/options.ts';
 import { drawBars } from './bars.ts';
 import { drawCurve } from './curve.ts';
-import { mainPage, type Section, tablesPage } from './pages.ts';
 import type { BenchRun, Figure } from './result.ts';
+import type { Section } from './section.ts';
+import { summaryPage, withHeadlines } from './summary.ts';
+import { tablesPage } from './tables-page.ts';
 import { measuresTable } from './text.ts';
 
 const pageFolder = join(root, 'docs', 'performance');
@@ -42,8 +44,10 @@ export function changedPages(): readonly string[] {
 
 function generatePages(): ReadonlyMap<string, string> {
   const sections = readSections();
+  const readme = join(root, 'README.md');
   return new Map([
-    [join(pageFolder, 'README.md'), mainPage(sections)],
+    [readme, withHeadlines(readFileSync(readme, 'utf8'), sections)],
+    [join(pageFolder, 'README.md'), summaryPage(sections)],
     [join(pageFolder, 'tables.md'), tablesPage(sections)],
   ]);
 }

@@ -1,0 +1,117 @@
+/** `docs/performance/README.md`, and the table of figures in the README. */
+import { type Comparison, type ComparisonGroup, comparisonGroups, headlineLabels } from './comparisons.ts';
+import { generatedNote, markdownTable, page } from './markdown.ts';
+import { findCell, isOutdated, type Section } from './section.ts';
+
+/** A comparison with its stored figures. */
+interface Row {
+  readonly label: string;
+  readonly section: Section;
+  readonly unit: string;
+  readonly ottla: string;
+  readonly peer: string;
+  readonly ratio: string;
+}
+
+const noRatio = '–';
+
+const method = [
+  '- Both servers run in turn on one machine, after a warm-up, and share its cores with the same clients. Records have 1 KiB.',
+  "- A figure is the median of its runs. A ratio is Ottla's figure divided by the other, for each pair of runs, and is given as median (minimum–maximum). " +
+    'So it can differ from the quotient of the two medians. If its range includes 1, the runs do not show which server is faster.',
+  '- kcat and the Java clients do work for each record, and can be the limit themselves. The *generator* repeats prepared requests, or reads only ' +
+    'the headers of batches, so it shows the limit of the broker.',
+  '- Most runs last seconds, and all use the loopback interface. A broker of Ottla has one event loop, while Kafka uses more cores if it gets them. ' +
+    'For your own machines, see [Size a cluster](../operations/sizing.md).',
+].join('\n');
+
+export function summaryPage(sections: readonly Section[]): string {
+  const used = [...new Set(allRows(sections).map(({ section }) => section))];
+  return page([
+    '# Performance',
+    `This page compares Ottla with ${distinct(used.map(({ peer }) => peer))}, on ${distinct(used.map(({ machine }) => machine))}. ` +
+      'The first number of the machine counts its cores. [All measured figures](tables.md) also cover the [SDKs](tables.md#sdk), ' +
+      '[transactions](tables.md#kafka-transactions), [share consumers](tables.md#kafka-shares), [streams](tables.md#streams), ' +
+      '[connectors](tables.md#connect), [coordination](tables.md#etcd) and [tiered storage](tables.md#tiers).',
+    '## Method',
+    method,
+    ...comparisonGroups.flatMap((group) => paragraphsOf(group, sections)),
+    '## Repeat the measurements',
+    '[Benchmarks](../../bench/README.md) says what these commands need.',
+    markdownTable(
+      ['command', 'figures', 'commit', 'source changed since'],
+      used.map((section) => [
+        `\`${section.command}\``,
+        `[${section.name}](tables.md#${section.name})`,
+        section.commit,
+        isOutdated(section) ? 'yes' : 'no',
+      ]),
+    ),
+    generatedNote,
+  ]);
+}
+
+/** Replaces the first table below the heading "Figures". The worst load is chosen here, so a new measurement cannot hide it. */
+export function withHeadlines(readme: string, sections: readonly Section[]): string {
+  const rows = allRows(sections);
+  const chosen = headlineLabels.map((label) => {
+    const comparison = comparisonGroups.flatMap((group) => group.rows).find((row) => row.label === label);
+    const row = comparison && rowOf(comparison, sections);
+    if (row !== undefined) return row;
+    throw new Error(
+      `bench/figures lacks "${label}" for the README; store a run of ${comparison?.scenario} that has it`,
+    );
+  });
+  const worst = rows
+    .filter(({ unit, ratio }) => unit === 'MB/s' && ratio !== noRatio)
+    .reduce((lowest, row) => (Number.parseFloat(row.ratio) < Number.parseFloat(lowest.ratio) ? row : lowest));
+  const shown = [
+    ...chosen.filter(({ label, ratio }) => label !== worst.label || ratio !== worst.ratio),
+    { ...worst, label: `worst load: ${worst.label}` },
+  ];
+  const table = /(?<=^## Figures\n[^|#]*)^(\|.*\n)+/m;
+  if (!table.test(readme)) throw new Error('README.md needs a table below the heading "Figures"');
+  return readme.replace(table, `${tableOf('Kafka', shown)}\n`);
+}
+
+function allRows(sections: readonly Section[]): Row[] {
+  return comparisonGroups.flatMap(({ rows }) => rows.flatMap((row) => rowOf(row, sections) ?? []));
+}
+
+function paragraphsOf({ heading, text, peerName, rows }: ComparisonGroup, sections: readonly Section[]): string[] {
+  const found = rows.flatMap((row) => rowOf(row, sections) ?? []);
+  const missing = rows.filter((row) => rowOf(row, sections) === undefined).map(({ label }) => label);
+  return [
+    `## ${heading}`,
+    text,
+    tableOf(peerName, found),
+    ...(missing.length === 0 ? [] : [`No stored result: ${missing.join('; ')}.`]),
+  ];
+}
+
+function rowOf(comparison: Comparison, sections: readonly Section[]): Row | undefined {
+  const section = sections.find(({ name }) => name === comparison.scenario);
+  if (section === undefined) return undefined;
+  const ottla = findCell(section, comparison.ottla);
+  const peer = findCell(section, comparison.peer);
+  const ratio = comparison.ratio === undefined ? noRatio : findCell(section, comparison.ratio);
+  if (ottla === undefined || peer === undefined || ratio === undefined) return undefined;
+  return { label: comparison.label, unit: comparison.unit, section, ottla, peer, ratio };
+}
+
+function tableOf(peerName: string, rows: readonly Row[]): string {
+  const median = (text: string): string => text.replace(/ \(.*/, '').replaceAll(' ', ',');
+  return markdownTable(
+    ['', 'Ottla', peerName, 'ratio'],
+    rows.map(({ label, unit, ottla, peer, ratio }) => [
+      label,
+      `${median(ottla)} ${unit}`,
+      `${median(peer)} ${unit}`,
+      ratio.replace(/\d\.\d{3}/g, (digits) => Number(digits).toFixed(2)),
+    ]),
+  );
+}
+
+function distinct(texts: ReadonlyArray<string | undefined>): string {
+  return [...new Set(texts)].filter((text) => text !== undefined).join(' and ');
+}
