@@ -149,11 +149,11 @@ export interface SourceTask {
 export interface SourceBatch {
   /** The records to write, in order. The list may be empty. */
   readonly records: readonly ConnectRecord[];
-  /** The positions behind these records. A batch without records may have them too. */
+  /** The positions after these records. A batch without records may have them too. */
   readonly positions?: readonly SourcePosition[] | undefined;
   /** Called after the commit, in the order of the batches, possibly during a `poll`. A crash may omit it. */
   readonly committed?: (() => Awaitable<void>) | undefined;
-  /** The task cannot resume behind this batch. It is committed with the next one, if the transaction is younger than 45 seconds. */
+  /** The task cannot resume after this batch. It is committed with the next one, if the transaction is younger than 45 seconds. */
   readonly continues?: boolean | undefined;
   /** The source has no more data, ever. `ottla connect run` ends when all its tasks have said so. */
   readonly done?: boolean | undefined;
@@ -219,7 +219,7 @@ export interface SinkTask {
   /** Writes or buffers records, which are in order within each partition. No more are read than fit into a few batches. */
   put(records: readonly SinkRecord[]): Awaitable<void>;
   /**
-   * Called about once a second, also without new records, with the offsets behind all records so far. Returns the offsets
+   * Called about once a second, also without new records, with the offsets after all records so far. Returns the offsets
    * that may be committed; nothing means all. With `closing`, partitions are about to be revoked or the task stops.
    * Without this method, records count as stored when `put` resolves.
    */

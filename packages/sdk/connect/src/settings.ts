@@ -38,7 +38,7 @@ export interface Setting {
   readonly max?: number;
   /** Treats another type like a `password`, for example a `map` of HTTP headers. A password in a URL is always masked. */
   readonly secret?: boolean;
-  /** Masks everything behind the host of a URL, because web hooks have their keys there. */
+  /** Masks everything after the host of a URL, because web hooks have their keys there. */
   readonly secretPath?: boolean;
 }
 

@@ -94,7 +94,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /**
-   * Commits the position behind all returned records, or behind those whose handler in `run` is done. With an argument: commits these
+   * Commits the position after all returned records, or after those whose handler in `run` is done. With an argument: commits these
    * offsets, each that of the next record to read. If the member has lost partitions of the records meanwhile, it commits the offsets of the
    * others and rejects with UNKNOWN_MEMBER_ID.
    */
@@ -131,8 +131,8 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
 
   /**
    * Returns at most `maxPollRecords` records, and waits up to `timeoutMs` for the first one. The positions advance
-   * behind the returned records. The next call finishes them: then their offsets can be committed. If a record cannot be read, it
-   * rejects with a `DeserializationError` or `CorruptBatchError`. It does so each time until you call `skip()` or seek behind it.
+   * after the returned records. The next call finishes them: then their offsets can be committed. If a record cannot be read, it
+   * rejects with a `DeserializationError` or `CorruptBatchError`. It does so each time until you call `skip()` or seek past it.
    */
   async poll(timeoutMs: number): Promise<ConsumerRecord<Key, Value>[]> {
     this.#assertOpen();
@@ -207,7 +207,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     this.#change(places, (owner) => owner.restart('earliest'));
   }
 
-  /** Sets the position behind the last record. Without an argument: for all assigned partitions. */
+  /** Sets the position after the last record. Without an argument: for all assigned partitions. */
   seekToEnd(places: readonly TopicPartition[] = this.assignment()): void {
     this.#change(places, (owner) => owner.restart('latest'));
   }
@@ -252,7 +252,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     return this.#bounds(places, { at: 'earliest', timeoutMs });
   }
 
-  /** The offset behind the last readable record, for each partition. */
+  /** The offset after the last readable record, for each partition. */
   endOffsets(
     places: readonly TopicPartition[],
     timeoutMs: number = offsetsTimeoutMsDefault,
@@ -261,7 +261,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /**
-   * Looks up offsets and returns a promise for each partition: the first offset, the one behind the last record, or
+   * Looks up offsets and returns a promise for each partition: the first offset, the one after the last record, or
    * that of the first record at or after a timestamp (undefined if there is none). Each promise settles as soon as its
    * leader has answered. Each rejects with a client error, or with a `TimedOutError` after `timeoutMs`.
    */

@@ -117,7 +117,7 @@ export class Streams {
   }
 
   /**
-   * Resolves when the results of a record are committed, also behind repartition topics, and the views of this instance contain them. Pass
+   * Resolves when the results of a record are committed, also after repartition topics, and the views of this instance contain them. Pass
    * the result of `producer.send`. Without it: for all records that the inputs of streams and tables have now, and for the windows and
    * timers that their times make due, which can take `partitionIdleMs`.
    */

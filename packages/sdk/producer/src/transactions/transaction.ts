@@ -11,7 +11,7 @@ export interface Transaction<Key = string | Uint8Array, Value = string | Uint8Ar
   /** Like `Producer.sendMany`. Rejects with a `TransactionFailedError`. */
   sendMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentRange[]>;
   /**
-   * Adds the offsets behind all records that the application has received from a `Consumer` with a `groupId` and `enableAutoCommit:
+   * Adds the offsets after all records that the application has received from a `Consumer` with a `groupId` and `enableAutoCommit:
    * false`. From now on, each transaction of this producer that does not commit rewinds the consumer to its committed offsets. An
    * application that holds records back passes `offsets`: that of the next record for each partition, which must be assigned. Its
    * listener `revoked` must commit or drop the records of a partition; without that listener, a rebalance fails the transaction.
