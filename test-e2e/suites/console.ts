@@ -8,6 +8,7 @@ import { adminTasks } from '../console/admin-tasks.ts';
 import { launchBrowser, savesPictures, until, Visitor } from '../console/browser.ts';
 import { decodingTasks } from '../console/decoding-tasks.ts';
 import { startDemo } from '../console/demo.ts';
+import { jobTasks } from '../console/job-tasks.ts';
 import { browseLargeRecords, followBursts, furnish, recordTasks } from '../console/record-tasks.ts';
 import { password, type Scene, startStage, type Tasks } from '../console/stage.ts';
 import { watchTasks } from '../console/watch-tasks.ts';
@@ -20,6 +21,7 @@ const withoutLogins: Tasks = {
   ...adminTasks,
   ...decodingTasks,
   ...watchTasks,
+  ...jobTasks,
   'a page of large records in many partitions': browseLargeRecords,
   'U2: a long list has one page of rows; the keyboard reaches them': async ({ visitor, admin }) => {
     await admin.createTopics(Array.from({ length: 60 }, (_, n) => ({ name: `many-${100 + n}`, replicationFactor: 1 })));
@@ -84,6 +86,7 @@ const withLogins: Tasks = {
   ...adminTasks,
   ...decodingTasks,
   ...watchTasks,
+  ...jobTasks,
   'a user has only their own rights, and their session ends with their password': async (scene) => {
     const { visitor, admin } = scene;
     await admin.users.create('bob', password);

@@ -12,6 +12,8 @@ export const livePauseMs = 500;
 export const refreshMs = 3_000;
 /** Characters of a key or value that are shown at first. A button shows more. */
 export const shownCharsMax = 40_000;
+/** Characters of a job's name, error or progress in a list. The details of the job have all. */
+export const cellCharsMax = 120;
 /** Characters of an export. Above: it fails, and asks for a filter. */
 export const exportCharsMax = 500_000_000;
 /** Characters of JSON in one request that resends records. Each may take three bytes of the node's limit. */

@@ -13,7 +13,7 @@ import {
   textArgument,
   wordArgument,
 } from '@ottla/client-core';
-import { JobChange, type JobPartition, jobsService } from '@ottla/rpc';
+import { JobChange, type JobDetails, type JobPartition, jobsService } from '@ottla/rpc';
 import {
   describedEvent,
   describedJob,
@@ -24,7 +24,7 @@ import {
   type ListJobsOptions,
   listedJobStates,
 } from './job-types.ts';
-import { jobCallWaitMs, leadersTimeoutMsDefault, listedJobsMax } from './limits.ts';
+import { jobCallWaitMs, leadersTimeoutMsDefault, listedJobBytesMax, listedJobsMax } from './limits.ts';
 
 /** The way to the leaders of partitions. */
 export interface LeaderAccess {
@@ -78,10 +78,12 @@ export class JobAdmin {
     let { partition, offset } = start;
     const count = await this.partitionCount();
     const jobs: JobDescription[] = [];
-    while (partition < count && jobs.length < limit) {
+    let bytes = 0;
+    while (partition < count && jobs.length < limit && bytes < listedJobBytesMax) {
       const request = { state, startOffset: offset, jobsMax: limit - jobs.length };
       const page = await this.#call(partition, jobsService.listJobs, request, 'list the jobs');
       for (const job of page.jobs) jobs.push(describedJob(partition, job));
+      bytes += page.jobs.reduce((sum, job) => sum + bytesOf(job), 0);
       if (page.nextOffset === undefined) partition += 1;
       offset = page.nextOffset ?? 0;
     }
@@ -200,6 +202,12 @@ export class JobAdmin {
     });
     return response as Promise<Response>;
   }
+}
+
+/** A listing cuts the value of a job, but its key and headers can have a megabyte. */
+function bytesOf({ record, progress = '' }: JobDetails): number {
+  const parts = record === undefined ? [] : [record, ...record.headers];
+  return parts.reduce((sum, { key, value }) => sum + 8 + (key?.length ?? 0) + (value?.length ?? 0), progress.length);
 }
 
 /** Undefined unless the id is a partition and an offset. */

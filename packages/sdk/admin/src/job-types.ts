@@ -76,7 +76,7 @@ export interface JobDescription extends JobStatus {
 export interface ListJobsOptions {
   /** `cursor` of the last page. */
   readonly cursor?: string | undefined;
-  /** From 1 to 1,000. Default: 100. */
+  /** From 1 to 1,000. Default: 100. A page also ends after about 4 MiB. */
   readonly limit?: number | undefined;
 }
 

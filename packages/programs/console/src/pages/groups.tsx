@@ -124,7 +124,7 @@ export function GroupPage({ name }: { readonly name: string }): ReactNode {
         submit="Delete"
         loss={
           isQueue(group)
-            ? 'This deletes which jobs are done, waiting and dead. A worker that returns may skip jobs or run them again.'
+            ? 'This deletes which jobs are finished, delayed and dead. A worker that returns may skip jobs or run them again.'
             : `This deletes ${counted(group.offsets.length, 'committed offset')}. A consumer that returns may skip records or read them again.`
         }
         run={remove}

@@ -1,17 +1,22 @@
 /** Queues: share groups, with the numbers of their jobs. */
 import type { ReactNode } from 'react';
-import { link } from '../address.ts';
+import { go, link, useAddress } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
 import { count, counted, duration, sentence, unknown } from '../text/format.ts';
 import { Action, QuickAction } from '../ui/dialog.tsx';
-import { Field, type Values } from '../ui/fields.tsx';
+import { Field, Select, type Values } from '../ui/fields.tsx';
 import { Card, Facts, NameLink, Page, Tabs } from '../ui/page.tsx';
 import { Badge, Loaded, Notice } from '../ui/states.tsx';
 import { type Column, List } from '../ui/table.tsx';
 import { Configs } from './configs.tsx';
+import { queueTarget } from './job.tsx';
+import { JobList } from './job-list.tsx';
 
 type Counts = Readonly<
-  Record<'ready' | 'active' | 'delayed' | 'blocked' | 'dying' | 'dead' | 'lost' | 'oldestReadyMs', number>
+  Record<
+    'ready' | 'active' | 'delayed' | 'blocked' | 'dying' | 'dead' | 'lost' | 'uncommitted' | 'oldestReadyMs',
+    number
+  >
 >;
 
 interface Queue extends Counts {
@@ -35,8 +40,9 @@ export interface Queues {
 const tabs = { jobs: 'Jobs', configs: 'Configs' };
 const figures: Readonly<Record<string, (counts: Counts) => string>> = {
   Ready: ({ ready }) => count(ready),
-  Running: ({ active }) => count(active),
-  Waiting: ({ delayed, blocked }) => count(delayed + blocked),
+  Active: ({ active }) => count(active),
+  Delayed: ({ delayed }) => count(delayed),
+  Blocked: ({ blocked }) => count(blocked),
   Dead: ({ dead }) => count(dead),
   'Oldest ready': ({ ready, oldestReadyMs }) => (ready === 0 ? unknown : duration(oldestReadyMs)),
 };
@@ -74,7 +80,11 @@ export function QueueList({ queues }: Queues): ReactNode {
       textOf={({ group, topic }) => `${group} ${topic}`}
       hint="A queue appears with its first job or worker. You see those whose group and topic you may describe."
       columns={[
-        ['Name', ({ group }) => <NameLink to="queues" name={group} />, 'wide'],
+        [
+          'Name',
+          ({ group, topic }) => <NameLink to="queues" name={group} parameters={topic === group ? {} : { topic }} />,
+          'wide',
+        ],
         ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />],
         ['State', (queue) => <State queue={queue} />],
         ['Workers', ({ workers }) => count(workers), 'number'],
@@ -84,14 +94,13 @@ export function QueueList({ queues }: Queues): ReactNode {
   );
 }
 
-/** A group that reads several topics has a queue on each. */
 export function QueuePage({ name, view }: { readonly name: string; readonly view: string }): ReactNode {
   const query = useApi<Queues>(path`api/v1/queues/${name}`, 1_500);
   const configs = path`api/v1/groups/${name}/configs`;
   const first = query.data?.queues[0];
   const setPaused = (isPaused: boolean) => async (): Promise<string> => {
     await send('PATCH', configs, { body: { 'share.paused': isPaused || null } });
-    return isPaused ? `Paused queue ${name}. Its running jobs continue.` : `Resumed queue ${name}.`;
+    return isPaused ? `Paused queue ${name}. Its active jobs continue.` : `Resumed queue ${name}.`;
   };
   const actions = first && <QuickAction label={first.paused ? 'Resume' : 'Pause'} run={setPaused(!first.paused)} />;
   return (
@@ -105,7 +114,7 @@ export function QueuePage({ name, view }: { readonly name: string; readonly view
                 <Configs target={configs} source="group" names={/^(share|errors)\./} />
               </Card>
             ) : (
-              queues.map((queue) => <Jobs key={queue.topic} queue={queue} />)
+              <ChosenTopic queues={queues} />
             )}
           </>
         )}
@@ -114,14 +123,35 @@ export function QueuePage({ name, view }: { readonly name: string; readonly view
   );
 }
 
+/** A group that reads several topics has a queue on each. */
+function ChosenTopic({ queues }: Queues): ReactNode {
+  const { query } = useAddress();
+  const queue = queues.find(({ topic }) => topic === query.get('topic')) ?? queues[0];
+  if (queue === undefined) return undefined;
+  return (
+    <>
+      {queues.length > 1 && (
+        <Select
+          label="Topic"
+          value={queue.topic}
+          choices={queues.map(({ topic }) => topic)}
+          onChange={({ target }) => go(link(['queues', queue.group], { topic: target.value }))}
+        />
+      )}
+      <Jobs key={queue.topic} queue={queue} />
+    </>
+  );
+}
+
 function Jobs({ queue }: { readonly queue: Queue }): ReactNode {
-  const { topic, deadLetterTopic, lost, dying } = queue;
+  const { topic, deadLetterTopic, lost, dying, uncommitted } = queue;
   const error = errorOf(queue);
   const actions = (
     <>
       <a href={link(['topics', topic])}>Records</a>
       {deadLetterTopic !== undefined && <a href={link(['topics', deadLetterTopic])}>Dead letters</a>}
       <Redrive queue={queue} />
+      <Drain queue={queue} />
     </>
   );
   const sums = Object.entries(figures).map(
@@ -138,13 +168,15 @@ function Jobs({ queue }: { readonly queue: Queue }): ReactNode {
           Topic {topic} has deleted {counted(lost, 'unfinished job')}.
         </Notice>
       )}
-      {dying > 0 && <Notice>Dead letters that are not written yet: {count(dying)}.</Notice>}
+      {dying > 0 && <Notice>Dying jobs, whose dead letters are not written yet: {count(dying)}.</Notice>}
+      {uncommitted > 0 && (
+        <Notice>An open transaction holds back up to {counted(uncommitted, 'job')}. The lists leave them out.</Notice>
+      )}
       <Facts of={{ Workers: count(queue.workers), ...Object.fromEntries(sums) }} />
       <Card title={`Jobs in ${topic}`} actions={actions}>
-        <p className="remark">
-          Waiting for their time or a back-off: {count(queue.delayed)}. For an earlier job with their key:{' '}
-          {count(queue.blocked)}.
-        </p>
+        <JobList queue={queue} />
+      </Card>
+      <Card title="Partitions">
         <List
           noun="partitions"
           rows={queue.partitions}
@@ -188,7 +220,35 @@ function Redrive({ queue: { group, topic, dead } }: { readonly queue: Queue }): 
         label="Only this job"
         name="job"
         placeholder="0-42"
-        hint="Partition and offset, as in the list of dead letters."
+        hint="Partition and offset, as in the list of dead jobs."
+      />
+    </Action>
+  );
+}
+
+function Drain({ queue }: { readonly queue: Queue }): ReactNode {
+  const { group, topic, ready, blocked, delayed } = queue;
+  const run = async (values: Values): Promise<string> => {
+    const body = { delayed: values('delayed') === 'cancel' };
+    const { drained } = await send<{ drained: number }>('POST', `${queueTarget(queue)}/drain`, { body });
+    return `Cancelled ${counted(drained, 'job')} of ${group}.`;
+  };
+  return (
+    <Action
+      label="Drain"
+      look="danger"
+      title={`Drain queue ${group}`}
+      loss={`This cancels all ready and blocked jobs in ${topic}, now ${count(ready + blocked)}. They cannot be redriven. Active and dead jobs stay.`}
+      confirmWith={group}
+      run={run}
+    >
+      <Select
+        label="Delayed jobs"
+        name="delayed"
+        choices={[
+          ['keep', 'Keep them'],
+          ['cancel', `Cancel them too, now ${count(delayed)}`],
+        ]}
       />
     </Action>
   );

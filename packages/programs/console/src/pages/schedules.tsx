@@ -2,7 +2,7 @@
 import { type ReactNode, useState } from 'react';
 import { path, send, useApi } from '../api.ts';
 import { base64Of, bytesOf, type Data } from '../text/bytes.ts';
-import { duration, time } from '../text/format.ts';
+import { duration, second } from '../text/format.ts';
 import { Preview } from '../ui/code.tsx';
 import { Action, FormDialog, Opener } from '../ui/dialog.tsx';
 import { Field, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
@@ -18,12 +18,14 @@ interface Schedule extends Data {
   readonly everyMs?: number;
   readonly key: string | null;
   readonly keyEncoding?: 'base64';
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly skipIfUnfinished?: boolean;
   readonly nextRunMs: number;
   readonly lastRunMs?: number;
 }
 
+const headersExample = '{"ottla-priority": "high"}';
 const targetOf = (topic: string, name: string): string => path`api/v1/topics/${topic}/schedules/${name}`;
-const second = (ms: number): string => time(ms).slice(0, 19);
 
 export function SchedulesPage(): ReactNode {
   const query = useApi<{ readonly schedules: readonly Schedule[] }>('api/v1/schedules', 10_000);
@@ -133,6 +135,8 @@ function ScheduleForm({ existing, others, onClose }: FormProps): ReactNode {
       keyEncoding: key.valueEncoding,
       value: typed('value', value),
       valueEncoding: value.valueEncoding,
+      headers: headersIn(values('headers')),
+      skipIfUnfinished: values('overlap') === 'skip',
     };
     const { nextRunMs } = await send<Schedule>('PUT', targetOf(topic, name), { body: { ...times, ...record } });
     return `Saved schedule ${name}. Its next run is at ${second(nextRunMs)} UTC.`;
@@ -185,8 +189,44 @@ function ScheduleForm({ existing, others, onClose }: FormProps): ReactNode {
         defaultValue={value.value ?? ''}
         hint="Workers of ottla/queue expect JSON."
       />
+      <OptionFields schedule={seen} />
     </FormDialog>
   );
+}
+
+const overlaps = [
+  ['add', 'Add the next run'],
+  ['skip', 'Skip the next run'],
+] as const;
+
+/** As JSON, headers keep their line breaks and spaces. */
+function OptionFields({ schedule }: { readonly schedule: Schedule | undefined }): ReactNode {
+  return (
+    <>
+      <TextArea
+        label="Headers"
+        name="headers"
+        rows={2}
+        defaultValue={JSON.stringify(schedule?.headers)}
+        hint={`The options of a job are headers too, such as ${headersExample}.`}
+      />
+      <Select
+        label="While an earlier run is unfinished"
+        name="overlap"
+        defaultValue={schedule?.skipIfUnfinished === true ? 'skip' : 'add'}
+        choices={overlaps}
+      />
+    </>
+  );
+}
+
+/** The node checks their shape. */
+function headersIn(text: string): unknown {
+  try {
+    return JSON.parse(text.trim() || '{}');
+  } catch {
+    throw new Error(`The headers are not JSON; write them like ${headersExample}.`);
+  }
 }
 
 /** A text field would drop carriage returns. */

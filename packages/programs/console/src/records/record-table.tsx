@@ -169,7 +169,7 @@ function RecordDetails({ record }: { readonly record: ShownRecord }): ReactNode 
 }
 
 /** In their order, with repeated names. */
-function Headers({ headers }: { readonly headers: readonly Header[] }): ReactNode {
+export function Headers({ headers }: { readonly headers: readonly Header[] }): ReactNode {
   const [shownMax, setShownMax] = useState(pageRows);
   const [opened, setOpened] = useState<number>();
   const whole = opened === undefined ? undefined : headers[opened];

@@ -18,4 +18,7 @@ export interface ShownRecord extends Data {
 }
 
 export const idOf = ({ partition, offset }: ShownRecord): string => `${partition}:${offset}`;
-export const keyOf = ({ key, keyEncoding }: ShownRecord): Data => ({ value: key, valueEncoding: keyEncoding });
+export const keyOf = ({ key, keyEncoding }: Pick<ShownRecord, 'key' | 'keyEncoding'>): Data => ({
+  value: key,
+  valueEncoding: keyEncoding,
+});

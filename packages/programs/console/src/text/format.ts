@@ -38,6 +38,9 @@ export function time(ms: number): string {
   return ms < 0 || Number.isNaN(date.getTime()) ? unknown : date.toISOString().replace('T', ' ').replace('Z', '');
 }
 
+/** The same without milliseconds. */
+export const second = (ms: number): string => time(ms).slice(0, 19);
+
 /** A message of a node as a sentence. */
 export function sentence(message: string): string {
   const text = message.replace(/^[a-z]+(?= )/, (word) => word.charAt(0).toUpperCase() + word.slice(1));

@@ -55,6 +55,8 @@ export function ignoreHeldEnter(event: KeyboardEvent): void {
 export interface FormProps {
   readonly title: string;
   readonly submit: string;
+  /** The label of the button that closes the form. Default: Cancel. */
+  readonly dismiss?: string;
   readonly kind?: 'wide';
   /** What will be lost. It makes the action a destructive one. */
   readonly loss?: string;
@@ -67,7 +69,7 @@ export interface FormProps {
 }
 
 export function FormDialog(props: FormProps & Pick<DialogProps, 'onClose'>): ReactNode {
-  const { title, submit, kind, loss, confirmWith, run, onChange, onClose, children } = props;
+  const { title, submit, dismiss = 'Cancel', kind, loss, confirmWith, run, onChange, onClose, children } = props;
   const [state, setState] = useState<{ readonly isRunning?: true; readonly error?: string }>({});
   const [typed, setTyped] = useState('');
   const [closing] = useState(() => new AbortController());
@@ -120,7 +122,7 @@ export function FormDialog(props: FormProps & Pick<DialogProps, 'onClose'>): Rea
         {state.error !== undefined && <Notice tone="bad">{state.error}</Notice>}
         <footer>
           <button type="button" onClick={onClose}>
-            Cancel
+            {dismiss}
           </button>
           <button
             type="submit"

@@ -1,6 +1,6 @@
 /** The parts of a page. */
 import { type ReactNode, useEffect } from 'react';
-import { link } from '../address.ts';
+import { link, type Parameters } from '../address.ts';
 import { visible } from '../text/bytes.ts';
 
 interface PageProps {
@@ -92,10 +92,16 @@ export function Facts({ of, look = 'facts' }: FactsProps): ReactNode {
   );
 }
 
+interface NameLinkProps {
+  readonly to: string;
+  readonly name: string;
+  readonly parameters?: Parameters;
+}
+
 /** A link to the page of a named thing. */
-export function NameLink({ to, name }: { readonly to: string; readonly name: string }): ReactNode {
+export function NameLink({ to, name, parameters }: NameLinkProps): ReactNode {
   return (
-    <a className="name" href={link([to, name])}>
+    <a className="name" href={link([to, name], parameters)}>
       {visible(name)}
     </a>
   );

@@ -6,10 +6,10 @@ import { bytesJson, type Encoding, encoding, textOrNull } from './record-shape.t
 import { bytesFrom } from './write-records.ts';
 
 const counts = {
-  ready: integer('Waiting for a worker. A long backlog counts as ready, because its keys and delays are not read yet.'),
+  ready: integer('Waiting for a worker. Jobs that the leader has not read yet count as ready.'),
   active: integer('Held by workers.'),
   delayed: integer('Waiting for their time, or for the end of a back-off.'),
-  blocked: integer('Waiting for an earlier job with their key.'),
+  blocked: integer('Waiting for an earlier job with their key or id, or for a limit of their key.'),
   uncommitted: integer('Offsets from the first job of an open transaction on. They wait for its end.'),
   dying: integer('Failed for good, and their dead letter is not written yet.'),
   dead: integer('Failed for good. They can be redriven.'),

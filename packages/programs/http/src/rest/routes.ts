@@ -13,6 +13,7 @@ import { configOperations } from './configs.ts';
 import { coordinationOperations } from './coordination.ts';
 import { encodeValue } from './decoding.ts';
 import { groupOperations } from './groups.ts';
+import { jobOperations } from './jobs.ts';
 import { jsonBytes, jsonText } from './json-text.ts';
 import { loginOperations } from './login.ts';
 import { monitoringOperations } from './monitoring.ts';
@@ -37,6 +38,7 @@ const operations: readonly Operation[] = [
   ...configOperations,
   ...groupOperations,
   ...queueOperations,
+  ...jobOperations,
   ...clusterOperations,
   ...balancerOperations,
   ...storageOperations,

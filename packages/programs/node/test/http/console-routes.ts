@@ -1,5 +1,7 @@
 /** The routes that the web console adds. They run in rest-api.test.ts, whose cluster and count of operations they share. */
+
 import { Admin } from '@ottla/admin';
+import { Queue } from '@ottla/queue';
 import { describe, expect, it } from 'vitest';
 import { cluster, type Json, ok, portOf, refusal, send, valuesOf } from './rest-cluster.ts';
 
@@ -179,6 +181,35 @@ export function describeConsoleRoutes(): void {
       expect(await ok('GET', '/cluster/history')).not.toHaveProperty('incompleteBecause');
       for (const path of ['/nodes/9', '/nodes/x', '/nodes/x/partitions'])
         expect(await refusal('GET', path)).toMatch(/^404/);
+    });
+
+    it('lists jobs in pages of bounded size, finds one by its own id, and promotes, cancels and drains them', async () => {
+      await using queue = new Queue('work', { bootstrapServers: cluster.grpcBootstrap });
+      const at = Date.now() + 3_600_000;
+      await queue.add('é'.repeat(600), { customId: 'a/b?%', at });
+      await queue.addMany(Array.from({ length: 7 }, () => ({ data: 1, headers: { large: 'x'.repeat(900_000) } })));
+      const base = '/queues/work/topics/work';
+      const job = `${base}/jobs/${encodeURIComponent('a/b?%')}`;
+
+      expect(await ok('GET', `${base}/jobs?state=delayed`)).toMatchObject({
+        jobs: [
+          { id: '0-0', waitsFor: 'time', untilMs: at, record: { value: `"${'é'.repeat(511)}`, valueBytes: 1_202 } },
+        ],
+      });
+      expect((await ok('GET', `${base}/jobs?state=ready`))['cursor']).toMatch(/^0-[67]$/);
+      expect(await ok('GET', job)).toMatchObject({ state: 'delayed', record: { value: `"${'é'.repeat(600)}"` } });
+      for (const promoted of [true, false]) expect(await ok('POST', `${job}/promote`)).toEqual({ promoted });
+      for (const cancelled of [true, false]) expect(await ok('POST', `${job}/cancel`)).toEqual({ cancelled });
+      expect(await ok('POST', `${base}/drain`, {})).toEqual({ drained: 7 });
+      for (const query of ['state=waiting', 'state=ready&cursor=x'])
+        expect(await refusal('GET', `${base}/jobs?${query}`)).toMatch(/^400/);
+      for (const path of [
+        `${base}/jobs/0-99`,
+        '/queues/none/topics/work/jobs?state=ready',
+        '/queues/work/topics/none/jobs/x',
+      ])
+        expect(await refusal('GET', path)).toMatch(/^404/);
+      for (const kind of ['groups', 'topics']) await ok('DELETE', `/${kind}/work`);
     });
 
     it('describes a queue, and keeps the bytes of a schedule', async () => {

@@ -9,6 +9,7 @@ import { Admin } from '@ottla/admin';
 import { Coordination } from '@ottla/coordination';
 import { createHttpRoutes, type NodeAccess } from '@ottla/http';
 import { Producer } from '@ottla/producer';
+import { Queue } from '@ottla/queue';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Load, largeSchema, loads } from './route-loads.ts';
 import { parameters, samples, schema } from './route-samples.ts';
@@ -81,6 +82,11 @@ async function furnish(client: { readonly bootstrapServers: string }): Promise<v
   const offsets = [{ topic: 't', partition: 0, offset: 0 }];
   await inGroups(200, (index) => admin.resetOffsets(index === 0 ? 'g' : `g${index}`, { offsets }));
   for (const topic of ['t', 'partitioned']) await admin.queues.create('q', topic);
+  const queue = new Queue('work', { ...client, group: 'w' });
+  await queue.addMany(
+    Array.from({ length: 1_001 }, (_, index) => ({ data: 'x'.repeat(index < 1_000 ? 2_000 : 900_000) })),
+  );
+  await queue.close();
   const daily = { topic: 't', everyMs: 86_400_000, value: 'x'.repeat(1_000) };
   await inGroups(200, (index) => admin.schedules.put({ ...daily, name: index === 0 ? 'n' : `n${index}` }));
   // An array of 900,000 integers in MessagePack.

@@ -1,0 +1,137 @@
+/** One job of a queue: its details, and the actions on it. */
+import type { ReactNode } from 'react';
+import { go, link, linkWith } from '../address.ts';
+import { path, send, useApi } from '../api.ts';
+import { keyOf, type ShownRecord } from '../records/record.ts';
+import { Headers } from '../records/record-table.tsx';
+import { visible } from '../text/bytes.ts';
+import { second } from '../text/format.ts';
+import { DataView } from '../ui/code.tsx';
+import { Action, Dialog, QuickAction } from '../ui/dialog.tsx';
+import { Facts } from '../ui/page.tsx';
+import { Loaded, Notice } from '../ui/states.tsx';
+
+export interface QueueName {
+  readonly group: string;
+  readonly topic: string;
+}
+
+export interface Job {
+  readonly id: string;
+  readonly customId?: string;
+  readonly name?: string;
+  readonly priority: string;
+  readonly state: string;
+  readonly waitsForText?: string;
+  readonly untilMs?: number;
+  readonly attempts: number;
+  readonly attemptsMax: number;
+  readonly error?: string;
+  readonly progress?: unknown;
+  readonly result?: unknown;
+  readonly duplicateOf?: string;
+  readonly addedMs?: number;
+  readonly finishedMs?: number;
+  readonly record?: Pick<ShownRecord, 'key' | 'keyEncoding' | 'value' | 'valueEncoding' | 'headers'>;
+}
+
+interface JobProps {
+  readonly queue: QueueName;
+  readonly job: Job;
+}
+
+export const queueTarget = ({ group, topic }: QueueName): string => path`api/v1/queues/${group}/topics/${topic}`;
+const jobTarget = (queue: QueueName, id: string): string => queueTarget(queue) + path`/jobs/${id}`;
+
+/** The meaning of `untilMs` in this state. */
+export function untilTitle(state: string): string {
+  if (state === 'active') return 'Locked until (UTC)';
+  return state === 'dead' ? 'Kept until (UTC)' : 'Until (UTC)';
+}
+
+/** `id` can also be a `customId`. */
+export function JobDrawer({ queue, id }: { readonly queue: QueueName; readonly id: string }): ReactNode {
+  const query = useApi<Job>(jobTarget(queue, id));
+  return (
+    <Dialog title={`Job ${id}`} kind="drawer" onClose={() => go(linkWith({ job: undefined }))}>
+      <div className="fields">
+        <Loaded query={query}>{(job) => <JobDetails key={job.id} queue={queue} job={job} />}</Loaded>
+      </div>
+    </Dialog>
+  );
+}
+
+function JobDetails({ queue, job }: JobProps): ReactNode {
+  const { id, state, record, duplicateOf } = job;
+  const facts = Object.entries<ReactNode>({
+    Id: id,
+    'Custom id': job.customId && visible(job.customId),
+    Name: job.name && visible(job.name),
+    'Waits for': job.waitsForText,
+    [untilTitle(state)]: job.untilMs && second(job.untilMs),
+    'Last error': job.error && visible(job.error),
+    'Duplicate of': duplicateOf && <a href={linkWith({ job: duplicateOf })}>{duplicateOf}</a>,
+    'Added (UTC)': job.addedMs && second(job.addedMs),
+    'Ended (UTC)': job.finishedMs && second(job.finishedMs),
+  });
+  return (
+    <>
+      <Facts
+        of={{ State: state, Attempts: `${job.attempts} of ${job.attemptsMax}`, Priority: visible(job.priority) }}
+      />
+      <Facts look="lines" of={Object.fromEntries(facts.filter(([, value]) => value !== undefined))} />
+      <div className="toolbar">
+        {record && (
+          <a href={link(['topics', queue.topic, 'records'], { record: id.replace('-', ':') })}>Record in the topic</a>
+        )}
+        <span className="last">
+          <JobActions queue={queue} job={job} />
+        </span>
+      </div>
+      {job.progress !== undefined && <DataView title="Progress" data={{ value: JSON.stringify(job.progress) }} />}
+      {job.result !== undefined && <DataView title="Result" data={{ value: JSON.stringify(job.result) }} />}
+      {record === undefined ? (
+        <Notice>The topic does not have the record of this job any more, or cannot read it.</Notice>
+      ) : (
+        <>
+          <DataView title="Key" data={keyOf(record)} />
+          <DataView title="Data" data={record} />
+          <Headers headers={record.headers} />
+        </>
+      )}
+    </>
+  );
+}
+
+/** The actions that the state of the job allows. That state may have changed since it was read. */
+export function JobActions({ queue, job: { id, state } }: JobProps): ReactNode {
+  const target = jobTarget(queue, id);
+  const change =
+    (done: 'promoted' | 'redriven' | 'cancelled', route: string, body?: object) => async (): Promise<string> => {
+      const response = await send<Record<typeof done, boolean | number>>('POST', route, { body });
+      if (response[done]) return `Job ${id} was ${done}.`;
+      throw new Error(`Job ${id} was not ${done}, because it is ${(await send<Job>('GET', target)).state} now.`);
+    };
+  const redrive = change('redriven', path`api/v1/queues/${queue.group}/redrive`, { topic: queue.topic, job: id });
+  const about = `job ${id}`;
+  return (
+    <>
+      {state === 'delayed' && (
+        <QuickAction label="Promote" about={about} look="quiet" run={change('promoted', `${target}/promote`)} />
+      )}
+      {state === 'dead' && <QuickAction label="Redrive" about={about} look="quiet" run={redrive} />}
+      {['ready', 'delayed', 'blocked', 'dead'].includes(state) && (
+        <Action
+          label="Cancel"
+          about={about}
+          look="quiet danger"
+          title={`Cancel job ${id}`}
+          submit="Cancel the job"
+          dismiss="Keep the job"
+          loss={`No worker of ${queue.group} gets this job, and it cannot be redriven. Its record stays in the topic.`}
+          run={change('cancelled', `${target}/cancel`)}
+        />
+      )}
+    </>
+  );
+}

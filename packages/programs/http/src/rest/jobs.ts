@@ -1,0 +1,130 @@
+/** The single jobs of a queue. A group can read several topics, so each path names both. */
+import { isUtf8 } from 'node:buffer';
+import {
+  type JobAdmin,
+  type JobDescription,
+  jobWaitReasons,
+  type ListedJobState,
+  type ListJobsOptions,
+  listedJobStates,
+} from '@ottla/admin';
+import { HttpError } from '@ottla/http-guards';
+import { type Call, choice, flag, integer, list, members, type Operation, text } from './operation.ts';
+import { bytesJson, encoding, headerList, textOrNull } from './record-shape.ts';
+
+const queuePath = '/queues/{queue}/topics/{topic}';
+
+const job = members({
+  id: text('Partition and offset, such as `0-42`.'),
+  'customId?': text(),
+  'name?': text(),
+  priority: text(),
+  state: choice([...listedJobStates, 'completed', 'failed', 'cancelled', 'duplicate', 'finished']),
+  'waitsFor?': choice(Object.keys(jobWaitReasons), 'Why the job is not delivered now.'),
+  'waitsForText?': text('The same for people: the words that follow "waits for".'),
+  'untilMs?': integer(
+    'The end of that wait, of the lock of an active job, or of the time in which a dead one can be redriven. Milliseconds since 1970.',
+  ),
+  attempts: integer('So far, with an active one.'),
+  attemptsMax: integer(),
+  'error?': text('Of the last failed attempt. For a completed job: why its result is missing.'),
+  'progress?': { description: 'Any JSON: the last progress of an unfinished job.' },
+  'result?': { description: 'Any JSON: what the handler has returned, if the queue keeps results.' },
+  'duplicateOf?': text('The job that runs in place of a duplicate.'),
+  'addedMs?': integer('Milliseconds since 1970.'),
+  'finishedMs?': integer('Milliseconds since 1970.'),
+  'record?': members({
+    key: textOrNull,
+    'keyEncoding?': encoding,
+    value: textOrNull,
+    'valueEncoding?': encoding,
+    valueBytes: integer('Of the whole value. A listing has at most its first 1,024 bytes.'),
+    headers: headerList,
+  }),
+});
+
+const listJobs: Operation<ListJobsOptions & { readonly state: ListedJobState }> = {
+  id: 'listJobs',
+  method: 'get',
+  path: `${queuePath}/jobs`,
+  summary: 'Lists the jobs in one state by partition and offset, with why and until when they wait.',
+  query: {
+    state: choice(listedJobStates),
+    'limit?': integer('Default: 100.', 1, 1_000),
+    'cursor?': text('That of the previous page.'),
+  },
+  answer: members({ jobs: list(job), 'cursor?': text('For the next page, which may be empty. Absent at the end.') }),
+  run: async (call) => {
+    const { jobs, cursor } = await jobsOf(call).list(call.input.state, call.input);
+    return { jobs: jobs.map(jobJson), cursor };
+  },
+};
+
+const getJob: Operation = {
+  id: 'getJob',
+  method: 'get',
+  path: `${queuePath}/jobs/{job}`,
+  summary: 'Describes the job with this partition and offset, such as `0-42`, or with this `customId`.',
+  answer: job,
+  run: async (call) => {
+    const found = await jobsOf(call).get(call.param('job'));
+    if (found === undefined) throw new HttpError(404, `queue ${call.param('queue')} has no job ${call.param('job')}`);
+    return jobJson(found);
+  },
+};
+
+const cancelJob: Operation = {
+  id: 'cancelJob',
+  method: 'post',
+  path: `${queuePath}/jobs/{job}/cancel`,
+  summary: 'Ends a ready, delayed, blocked or dead job. Its record stays in the topic.',
+  answer: members({ cancelled: flag('False if the job is in another state, or if there is none.') }),
+  run: async (call) => ({ cancelled: await jobsOf(call).cancel(call.param('job')) }),
+};
+
+const promoteJob: Operation = {
+  id: 'promoteJob',
+  method: 'post',
+  path: `${queuePath}/jobs/{job}/promote`,
+  summary: 'Ends the delay or back-off of a job.',
+  answer: members({ promoted: flag('False if the job is not delayed, or if there is none.') }),
+  run: async (call) => ({ promoted: await jobsOf(call).promote(call.param('job')) }),
+};
+
+const drainJobs: Operation<{ readonly delayed?: boolean }> = {
+  id: 'drainJobs',
+  method: 'post',
+  path: `${queuePath}/drain`,
+  summary: 'Cancels all ready and blocked jobs.',
+  body: members({ 'delayed?': flag('Also the delayed jobs.') }),
+  answer: members({ drained: integer() }),
+  run: async (call) => ({ drained: await jobsOf(call).drain(call.input) }),
+};
+
+export const jobOperations: readonly Operation[] = [listJobs, getJob, cancelJob, promoteJob, drainJobs];
+
+function jobsOf({ c, param }: Call<unknown>): JobAdmin {
+  return c.var.clients.admin.queues.jobs(param('queue'), param('topic'));
+}
+
+function jobJson({ until, addedAt, finishedAt, record, ...status }: JobDescription): object {
+  return {
+    ...status,
+    waitsForText: status.waitsFor && jobWaitReasons[status.waitsFor],
+    untilMs: until?.getTime(),
+    addedMs: addedAt?.getTime(),
+    finishedMs: finishedAt?.getTime(),
+    record: record && {
+      ...bytesJson('key', record.key),
+      ...bytesJson('value', record.value && withWholeCharacters(record.value, record.valueBytes)),
+      valueBytes: record.valueBytes,
+      headers: record.headers.map(({ key, value }) => ({ key, ...bytesJson('value', value) })),
+    },
+  };
+}
+
+/** A listing can cut a text inside a character, which would turn all of it into base64. */
+function withWholeCharacters(value: Uint8Array, valueBytes: number): Uint8Array {
+  if (value.length === valueBytes) return value;
+  return [0, 1, 2, 3].map((cut) => value.subarray(0, value.length - cut)).find((start) => isUtf8(start)) ?? value;
+}

@@ -1,0 +1,130 @@
+/** The lists of jobs in the console, and the options of schedules. These tasks need no earlier ones. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type Job, Queue, RejectJobError } from '@ottla/queue';
+import { until } from './browser.ts';
+import { markup, type Scene, type Tasks } from './stage.ts';
+
+const customId = `a/b?c#%41 ${markup}`;
+
+export const jobTasks: Tasks = {
+  'jobs are listed by state with why and until when they wait, and are changed': async (scene) => {
+    await scene.admin.createTopics([
+      { name: 'renders', replicationFactor: 2 },
+      { name: 'dlq.renders', replicationFactor: 2, configs: { 'errors.deadletterqueue.group.enable': 'true' } },
+    ]);
+    const queue = new Queue<string>('renders', { ...scene.client, keepResults: '1h' });
+    try {
+      await listEachState(scene, queue);
+      await changeJobs(scene, queue);
+    } finally {
+      await queue.close(0);
+    }
+  },
+
+  'the form of a schedule keeps and changes the options of its jobs': async ({ visitor, admin, inspect }) => {
+    await admin.createTopics([{ name: 'digests', replicationFactor: 2 }]);
+    const headers = { 'ottla-priority': 'high', note: `${markup}\r\n ` };
+    await admin.schedules.put({
+      topic: 'digests',
+      name: 'daily',
+      everyMs: 86_400_000,
+      headers,
+      skipIfUnfinished: true,
+    });
+    const stored = async () =>
+      (await admin.schedules.list('digests')).flatMap((one) => [one.headers, one.skipIfUnfinished]);
+    await visitor.open('schedules');
+
+    await visitor.submit('Edit daily of digests', { Seconds: '7200' }, 'Saved schedule daily.');
+    assert.deepEqual(await stored(), [headers, true]);
+
+    await visitor.submit('Edit daily of digests', { Headers: 'a: b' }, 'The headers are not JSON');
+    await visitor.fill({ Headers: '{"a":"b"}', 'While an earlier run is unfinished': 'add' });
+    await inspect('options of a schedule');
+    await visitor.confirm('Saved schedule daily.');
+    assert.deepEqual(await stored(), [{ a: 'b' }, false]);
+    await admin.schedules.delete('digests', 'daily');
+  },
+};
+
+async function render({ data, signal, progress }: Job<string>): Promise<string> {
+  if (data === 'bad') throw new RejectJobError(markup);
+  if (data === 'flaky') throw new Error('the printer does not answer');
+  progress('<b>half</b>');
+  if (data === 'slow') await once(signal, 'abort');
+  return '<i>rendered</i>';
+}
+
+/** Leaves the only worker busy with job 0-4. */
+async function listEachState({ visitor, inspect }: Scene, queue: Queue<string>): Promise<void> {
+  const at = new Date(Date.now() + 86_400_000);
+  await queue.addMany([
+    { data: 'good' },
+    { data: 'bad' },
+    { data: 'flaky', backoff: { delay: '1h' } },
+    { data: '<b>later</b>', at, name: markup, customId, priority: 'high' },
+    { data: 'slow', key: markup },
+    { data: 'next', key: markup },
+  ]);
+  queue.work(render, { onError: () => undefined });
+  await visitor.open('queues/renders');
+  await visitor.press('Active');
+  await visitor.seesRows('jobs', [0, 2, 4], ['0-4 1 of 5 "<b>half</b>"']);
+  await visitor.press('Blocked');
+  await visitor.seesRows('jobs', [0, 1, 4], [`0-5 "next"key ${markup} an earlier job with its key`]);
+  await visitor.press('Dead');
+  await visitor.seesRows('jobs', [0, 3], [`0-1 ${markup}`]);
+  await visitor.press('Delayed');
+  await visitor.seesRows(
+    'jobs',
+    [1, 3, 4],
+    ['"flaky" the printer does not answer its next attempt', '"<b>later</b>" – its time'],
+  );
+  await visitor.sees(at.toISOString().slice(0, 19).replace('T', ' '));
+  await visitor.sees(`${markup} · ${customId}`);
+  await inspect('delayed jobs');
+  for (const [id, text] of Object.entries({
+    '0-0': '<i>rendered</i>',
+    '..': 'has no job ..',
+    [customId]: 'Custom id',
+  })) {
+    await visitor.fill({ 'Id of a job': id });
+    await visitor.press('Find');
+    await visitor.sees(text);
+    assert.equal(await visitor.page.locator(':is(main, dialog) :is(img, b, i)').count(), 0);
+    if (id === customId) await inspect('job');
+    await visitor.press('Close');
+  }
+}
+
+async function changeJobs({ visitor, admin }: Scene, queue: Queue<string>): Promise<void> {
+  await queue.pause();
+  await visitor.press('Promote job 0-3');
+  await visitor.sees('Job 0-3 was promoted.');
+  await visitor.press('Dead');
+  await visitor.press('Redrive job 0-1');
+  await visitor.sees('No dead jobs');
+  await visitor.press('Ready');
+  await visitor.seesRows('jobs', [1, 4], ['"bad" the end of the pause', '"<b>later</b>" the end of the pause']);
+  await visitor.submit('Cancel job 0-3', {}, 'Job 0-3 was cancelled.');
+  assert.equal((await queue.getJob('0-3'))?.state, 'cancelled');
+
+  await queue.addMany(Array.from({ length: 50 }, () => ({ data: 'more' })));
+  await visitor.press('Next');
+  await visitor.seesRows('jobs', [0], ['0-55']);
+  await visitor.press('First');
+  await until('the first page', async () => (await visitor.rows('jobs', 0)).length, 50);
+
+  const confirmation = { 'Type renders to confirm': 'renders' };
+  await visitor.submit('Drain', confirmation, 'Cancelled 52 jobs of renders.');
+  await visitor.submit('Drain', { ...confirmation, 'Delayed jobs': 'cancel' }, 'Cancelled 1 job of renders.');
+  await visitor.seesRows('partitions', [2, 3, 4, 5, 6], ['0 1 0 0 0']);
+  await admin.queues.create('renders', 'dlq.renders');
+  await visitor.fill({ Topic: 'dlq.renders' });
+  await visitor.sees('Jobs in dlq.renders');
+  await visitor.open('queues/renders?topic=renders&job=0-2');
+  await visitor.page.getByRole('link', { name: 'Record in the topic' }).click();
+  await visitor.sees('Record in renders');
+  await visitor.press('Close');
+}
