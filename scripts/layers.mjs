@@ -114,6 +114,7 @@ export const layers = [
   { path: 'sdk/coordination', pure: false, imports: ['base', 'rpc', 'client-core'] },
   { path: 'sdk/admin', pure: false, imports: ['base', 'rpc', 'client-core', 'coordination'] },
   { path: 'sdk/queue', pure: false, imports: ['base', 'record-batch', 'rpc', 'client-core', 'producer', 'admin'] },
+  { path: 'sdk/nestjs', pure: false, imports: ['client-core', 'queue'] },
   { path: 'formats/schema-formats', pure: false, imports: ['base'] },
   { path: 'sdk/schemas', pure: false, imports: ['base', 'client-core', 'schema-formats', 'producer', 'consumer'] },
   {

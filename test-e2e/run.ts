@@ -52,6 +52,10 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   },
   'queue-crashes': async () => (await import('./queues/crashes.ts')).runCrashes(sized(6, 1)),
   'queue-delays': async () => (await import('./queues/delays.ts')).runDelays(sized(5_000_000, 100_000)),
+  nestjs: async () => {
+    const { runNestJs } = await import('./suites/nestjs.ts');
+    return onNode(({ grpc }) => runNestJs(grpc));
+  },
   peers: async () => (await import('./suites/peers.ts')).runPeers(),
   'mirror-maker': async () => (await import('./suites/mirror-maker.ts')).runMirrorMaker(),
   groups: async () => {

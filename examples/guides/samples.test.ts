@@ -137,6 +137,7 @@ function commandOf({ language, file, code, output }: Sample): string[] {
     .replaceAll('127.0.0.1:9093', node.grpcBootstrap)
     .replaceAll('127.0.0.1:9092', node.kafkaBootstrap);
   const copy = join(copies, `${basename(file)}.mjs`);
-  writeFileSync(copy, transformSync(onThisNode, { loader: 'ts', target: 'node20' }).code);
+  const tsconfigRaw = { compilerOptions: { experimentalDecorators: true } };
+  writeFileSync(copy, transformSync(onThisNode, { loader: 'ts', target: 'node20', tsconfigRaw }).code);
   return [process.execPath, copy];
 }

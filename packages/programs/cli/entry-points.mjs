@@ -14,6 +14,7 @@ export const entryPoints = {
   coordination: { module: 'sdk/coordination/dist/index.js', name: 'ottla/coordination' },
   schemas: { module: 'sdk/schemas/dist/index.js', name: 'ottla/schemas' },
   queue: { module: 'sdk/queue/dist/index.js', name: 'ottla/queue' },
+  nestjs: { module: 'sdk/nestjs/dist/index.js', name: 'ottla/nestjs' },
   streams: { module: 'sdk/streams/dist/index.js', name: 'ottla/streams' },
   connect: { module: 'sdk/connect/dist/index.js', name: 'ottla/connect' },
 };

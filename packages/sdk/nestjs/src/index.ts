@@ -1,0 +1,14 @@
+export {
+  getQueueToken,
+  InjectQueue,
+  JOB_REF,
+  OnQueueEvent,
+  OnWorkerEvent,
+  Processor,
+  type ProcessorOptions,
+  QueueEventsListener,
+  type WorkerEvent,
+} from './decorators.ts';
+export { type AsyncOptions, QueueModule } from './queue-module.ts';
+export type { QueueModuleOptions, RegisterQueueOptions } from './queue-registry.ts';
+export { WorkerHost } from './worker-host.ts';

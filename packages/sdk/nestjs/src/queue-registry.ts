@@ -1,0 +1,53 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { OnApplicationShutdown } from '@nestjs/common';
+import { flagOption, InvalidOptionError, integerOption, objectArgument } from '@ottla/client-core';
+import { Queue, type QueueOptions, type QueueTopic } from '@ottla/queue';
+
+/** The options of `new Queue` in it are defaults for all queues. */
+export interface QueueModuleOptions extends QueueOptions {
+  /** False for a process that only adds jobs: its processors get no workers. Default: true. */
+  readonly workers?: boolean;
+  /** How long a shutdown waits for active jobs. Then they go to other workers, without using an attempt. Default: 30 000. */
+  readonly closeTimeoutMs?: number;
+}
+
+export interface RegisterQueueOptions extends QueueOptions {
+  /** The name for `@InjectQueue` and `@Processor`. */
+  readonly name: string;
+  /** The name of the topic, or a typed topic. Default: `name`. */
+  readonly topic?: string | QueueTopic<never, never, unknown, unknown>;
+}
+
+type AnyQueue = Queue<never, never, unknown, unknown>;
+
+/** The queues of one application, one for each name. */
+export class QueueRegistry implements OnApplicationShutdown {
+  readonly hasWorkers: boolean;
+  readonly closeTimeoutMs: number;
+  readonly defaults: QueueOptions;
+  readonly #queues = new Map<string, { readonly queue: AnyQueue; readonly options: RegisterQueueOptions }>();
+
+  constructor(options: QueueModuleOptions = {}) {
+    const { workers = true, closeTimeoutMs = 30_000, ...defaults } = objectArgument('options', options, 'an object');
+    this.hasWorkers = flagOption('workers', workers);
+    this.closeTimeoutMs = integerOption('closeTimeoutMs', closeTimeoutMs, 0, 86_400_000);
+    this.defaults = defaults;
+  }
+
+  /** With two sets of options for one name, the order of the modules would decide which one the worker gets. */
+  register(options: RegisterQueueOptions): AnyQueue {
+    const { name, topic = name, ...own } = options;
+    const entry = this.#queues.get(name) ?? { options, queue: new Queue(topic, { ...this.defaults, ...own }) };
+    if (!isDeepStrictEqual(entry.options, options))
+      throw new InvalidOptionError(
+        `queue ${name} is registered twice with different options; give both the same, or register it in one module that has exports: [QueueModule], and import that`,
+      );
+    this.#queues.set(name, entry);
+    return entry.queue;
+  }
+
+  /** Nest calls this hook after it has closed the HTTP server, so the last requests can still add jobs. */
+  async onApplicationShutdown(): Promise<void> {
+    await Promise.all([...this.#queues.values()].map(({ queue }) => queue.close(this.closeTimeoutMs)));
+  }
+}

@@ -1,0 +1,201 @@
+/** Real Nest applications, with a node on the virtual clock. */
+import {
+  type INestApplicationContext,
+  Inject,
+  Module,
+  type ModuleMetadata,
+  type Provider,
+  Scope,
+} from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { type Job, type JobEvent, type Queue, RetryLaterError } from '@ottla/queue';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { advance, collect, connection, queueOf, settle, sleep, start, stop } from '../../queue/test/virtual-queues.ts';
+import {
+  getQueueToken,
+  InjectQueue,
+  JOB_REF,
+  OnQueueEvent,
+  OnWorkerEvent,
+  Processor,
+  QueueEventsListener,
+  QueueModule,
+  type QueueModuleOptions,
+  WorkerHost,
+} from '../src/index.ts';
+
+let app: INestApplicationContext | undefined;
+let seen: string[];
+let logged: string[];
+
+beforeEach(() => {
+  seen = [];
+  logged = [];
+  return start();
+});
+
+afterEach(async () => {
+  await shutDown();
+  await stop();
+});
+
+async function boot(
+  providers: Provider[],
+  options: QueueModuleOptions = {},
+  imports: ModuleMetadata['imports'] = [QueueModule.registerQueue({ name: 'jobs' })],
+): Promise<Queue<string>> {
+  @Module({ imports: [QueueModule.forRoot({ ...connection(), ...options }), ...imports], providers })
+  class AppModule {}
+  const keep = (message: unknown): void => void logged.push(String(message).split('\n')[0]!);
+  const logger = { log: () => undefined, warn: keep, error: keep };
+  app = await settle(NestFactory.createApplicationContext(AppModule, { logger, abortOnError: false }));
+  return app.get(getQueueToken('jobs'));
+}
+
+async function shutDown(): Promise<void> {
+  if (app !== undefined) await settle(app.close());
+  app = undefined;
+}
+
+@Processor('jobs', { timeout: '10s' })
+class Plain extends WorkerHost {
+  async process({ data }: Job<string>): Promise<unknown> {
+    if (data === 'bad') throw new Error('no address');
+    if (data === 'later') throw new RetryLaterError('1h');
+    await sleep(data === 'slow' ? 11_000 : 1_000);
+    return data === 'unkept' ? 1n : data.toUpperCase();
+  }
+}
+
+test('each attempt has one event for its outcome, and an event method that throws does not fail its job', async () => {
+  @QueueEventsListener('jobs')
+  class Observed extends Plain {
+    @OnWorkerEvent('completed')
+    completed(job: Job<string>): void {
+      seen.push(`completed ${job.data}`);
+      if (job.data === 'good') throw new Error('a bug');
+    }
+    @OnWorkerEvent('failed')
+    failed(job: Job<string>, error: Error): void {
+      seen.push(`failed ${job.data}: ${error.name}`);
+    }
+    @OnQueueEvent('completed')
+    stored({ result }: JobEvent): void {
+      results.push(result);
+    }
+  }
+  const results: unknown[] = [];
+  const queue = await boot([Observed, { provide: 'alias', useExisting: Observed }], { attempts: 1, keepResults: '1h' });
+
+  await settle(queue.addMany(['good', 'bad', 'later', 'slow', 'unkept'].map((data) => ({ data }))));
+  await advance(15_000);
+
+  expect(seen).toEqual(['completed good', 'failed bad: Error', 'failed slow: TimedOutError', 'completed unkept']);
+  expect(results).toEqual(['GOOD', undefined]);
+  expect(logged).toEqual(['Observed.completed: Error: a bug', expect.stringMatching(/job 0-4 .* is not kept/)]);
+  expect(await settle(queue.describe())).toMatchObject({ workers: 1, dead: 2, delayed: 1 });
+});
+
+test('jobs and their events run only between the hooks of other providers, and the last hook can add a job', async () => {
+  class Database extends Plain {
+    @InjectQueue('jobs') queue!: Queue<string>;
+    async onModuleInit(): Promise<void> {
+      await this.queue.add('first');
+      await sleep(3_000);
+      seen.push('connected');
+    }
+    onApplicationBootstrap(): void {
+      this.worker.concurrency = 2;
+    }
+    @OnWorkerEvent('completed')
+    async completed(): Promise<void> {
+      await sleep(1_000);
+      seen.push('written');
+    }
+    onModuleDestroy(): void {
+      seen.push('closed');
+    }
+    async onApplicationShutdown(): Promise<void> {
+      await this.queue.add('last');
+    }
+  }
+  const queue = await boot([Database]);
+  await advance(500);
+
+  await shutDown();
+
+  expect(seen).toEqual(['connected', 'written', 'closed']);
+  expect(await settle(queueOf().describe())).toMatchObject({ ready: 1, active: 0 });
+  await expect(queue.add('late')).rejects.toThrow('is closed');
+});
+
+test('a job that outlasts closeTimeoutMs goes to another worker with all its attempts', async () => {
+  const queue = await boot([Plain], { closeTimeoutMs: 100 });
+  await settle(queue.add('slow'));
+  await advance(500);
+
+  await shutDown();
+  const next = collect(queueOf());
+  await advance(500);
+
+  expect(next).toEqual(['slow#1']);
+});
+
+test('a request-scoped processor is created for each job; options come from a factory', async () => {
+  @Processor({ name: 'jobs', scope: Scope.REQUEST }, { concurrency: 2 })
+  class Scoped extends WorkerHost {
+    @Inject(JOB_REF) job!: Job<string>;
+    process(): void {
+      seen.push(`${this.job.data} ${this.worker.concurrency}`);
+    }
+  }
+  @Module({ providers: [{ provide: 'topic', useValue: 'staging.jobs' }], exports: ['topic'] })
+  class ConfigModule {}
+  const options = {
+    name: 'jobs',
+    imports: [ConfigModule],
+    inject: ['topic'],
+    useFactory: (topic: string) => ({ topic }),
+  };
+  @Module({ imports: [QueueModule.registerQueueAsync(options)], exports: [QueueModule] })
+  class SharedModule {}
+  const user = { provide: 'user', inject: [getQueueToken('jobs')], useFactory: ({ name }: Queue) => seen.push(name) };
+  const queue = await boot([Scoped, user], {}, [SharedModule]);
+
+  await settle(queue.addMany([{ data: 'a' }, { data: 'b' }]));
+  await advance(500);
+
+  expect(seen).toEqual(['staging.jobs', 'a 2', 'b 2']);
+});
+
+test('no worker starts with workers: false, or for a queue that a test has replaced', async () => {
+  await boot([Plain], { workers: false });
+  expect(() => app?.get(Plain).worker).toThrow('Plain has no worker');
+  await shutDown();
+
+  await boot([Plain, { provide: getQueueToken('jobs'), useValue: {} }], {}, []);
+
+  expect(logged).toEqual(['Plain is not started, because the provider of queue jobs is not a Queue']);
+});
+
+test('mistakes fail the start, with advice', async () => {
+  class Undeclared {
+    @OnWorkerEvent('failed')
+    failed(): void {
+      seen.push('failed');
+    }
+  }
+  @Processor('jobs')
+  class Empty {}
+  @QueueEventsListener('jobs')
+  class Listener {}
+  const twice = [1, 2].map((attempts) => QueueModule.registerQueue({ name: 'jobs', attempts }));
+
+  await expect(boot([Plain], {}, [])).rejects.toThrow('Plain uses queue jobs, which is not registered');
+  await expect(boot([Undeclared])).rejects.toThrow('needs @Processor');
+  await expect(boot([Empty])).rejects.toThrow('needs a method process');
+  await expect(boot([Listener])).rejects.toThrow('keepResults');
+  await expect(boot([], {}, twice)).rejects.toThrow('registered twice');
+  await expect(boot([], {}, [QueueModule.forRoot()])).rejects.toThrow('imported twice');
+  expect(() => OnWorkerEvent('stalled' as never)).toThrow(/active.*completed/);
+});
