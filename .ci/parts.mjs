@@ -124,6 +124,7 @@ export const furtherParts = [
   suites('transactions', 'transactions', { needs: 'kcat python kafka' }),
   suites('shares', 'share-java share-failover share-go', { needs: 'kafka go' }),
   suites('queues', 'queue-crashes queue-delays'),
+  suites('beside-bullmq', 'beside-bullmq', { needs: 'redis' }),
   suites('nestjs', 'nestjs'),
   suites('streams', 'stream-operators stream-crashes', { needs: 'kafka-streams' }),
   suites('connect', 'connect connect-files'),

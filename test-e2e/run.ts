@@ -52,6 +52,12 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   },
   'queue-crashes': async () => (await import('./queues/crashes.ts')).runCrashes(sized(6, 1)),
   'queue-delays': async () => (await import('./queues/delays.ts')).runDelays(sized(5_000_000, 100_000)),
+  'beside-bullmq': async () => {
+    const { runBesideBullMq } = await import('./suites/beside-bullmq.ts');
+    return ifFound(await findProgram('redis-server', 'redis-server'), () =>
+      onNode(({ grpc }) => runBesideBullMq(grpc)),
+    );
+  },
   nestjs: async () => {
     const { runNestJs } = await import('./suites/nestjs.ts');
     return onNode(({ grpc }) => runNestJs(grpc));
