@@ -72,6 +72,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'unfinishedRecordsMin deadMemoryShare deadRecordsMin keysMax dyingRecordsMax reasonBytesMax reclaimMs readAheadMemoryShare endedIdsMax historyBytesMax historyMemoryShare keyWindowsMax',
     'broker/coordinators': 'shareTopicsMax shareMemberCharsMax sharePagesShare',
     'broker/kafka-listener': 'shareSessionsMax sharePartitionsPerSessionMax',
+    'sdk/admin': 'listedJobBytesMax',
     'sdk/queue': 'prefetchedJobsMax unbegunMsMax activeJobsMax addMsDefault',
   },
   'Consumer groups': {

@@ -42,6 +42,7 @@ const entries = [
       'ScheduleTimes',
     ],
   ],
+  ['ottla/nestjs', 'sdk/nestjs', ['QueueModule', 'QueueModuleOptions', 'RegisterQueueOptions']],
   [
     'ottla/coordination',
     'sdk/coordination',

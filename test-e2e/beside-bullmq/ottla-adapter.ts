@@ -10,7 +10,7 @@ export function ottlaAdapter(bootstrapServers: string): OpenQueue {
   return (name, rateLimit) => {
     const queue = new Queue<string>(name, {
       bootstrapServers,
-      partitions: 1,
+
       keepResults: '1h',
       rateLimit: rateLimit ?? false,
     });

@@ -82,7 +82,7 @@ export const watchTasks: Tasks = {
       };
       queue.work(work, { concurrency: 4, onError: () => undefined });
       await visitor.open('queues');
-      await visitor.seesRows('queues', [0, 2, 3, 4, 5, 6, 7, 8], ['mails working 1 0 1 1 0 2']);
+      await visitor.seesRows('queues', [0, 2, 3, 4, 5, 6, 7, 8], ['mails running 1 0 1 1 0 2']);
       await inspect('queues');
       await visitor.page.getByRole('link', { name: 'mails' }).first().click();
       await visitor.submit('Redrive', { 'Only this job': '0-2' }, 'Job 0-2 is not dead.');

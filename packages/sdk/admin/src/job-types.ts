@@ -42,7 +42,7 @@ export interface JobStatus {
   readonly waitsFor: keyof typeof jobWaitReasons | undefined;
   /** The end of that wait if it is known, of the lock of an active job, or of the time in which a dead one can be redriven. */
   readonly until: Date | undefined;
-  /** The attempts so far, with a running one. */
+  /** The attempts so far, with an active one. */
   readonly attempts: number;
   /** The job's own limit, or that of the queue. */
   readonly attemptsMax: number;

@@ -58,7 +58,7 @@ function State({ queue }: { readonly queue: Queue }): ReactNode {
   if (queue.paused) return <Badge>paused</Badge>;
   if (errorOf(queue) !== undefined) return <Badge tone="bad">unavailable</Badge>;
   if (queue.full) return <Badge tone="bad">full</Badge>;
-  return queue.workers === 0 ? <Badge tone="warning">no workers</Badge> : <Badge tone="good">working</Badge>;
+  return queue.workers === 0 ? <Badge tone="warning">no workers</Badge> : <Badge tone="good">running</Badge>;
 }
 
 export function QueuesPage(): ReactNode {

@@ -169,7 +169,7 @@ export function Action(props: OpenerProps & Omit<FormProps, 'submit'> & { readon
   return <Opener {...props}>{(close) => <FormDialog submit={props.label} {...props} onClose={close} />}</Opener>;
 }
 
-/** A button for an action that loses nothing. */
+/** A button for an action that loses nothing. A double click counts once, because the next row may have moved under the pointer. */
 export function QuickAction({
   label,
   look,
@@ -181,7 +181,12 @@ export function QuickAction({
     refreshAll();
   };
   return (
-    <button type="button" className={look} aria-label={about && `${label} ${about}`} onClick={() => void perform()}>
+    <button
+      type="button"
+      className={look}
+      aria-label={about && `${label} ${about}`}
+      onClick={({ detail }) => detail <= 1 && void perform()}
+    >
       {label}
     </button>
   );

@@ -184,11 +184,11 @@ export function describeConsoleRoutes(): void {
     });
 
     it('lists jobs in pages of bounded size, finds one by its own id, and promotes, cancels and drains them', async () => {
-      await using queue = new Queue('work', { bootstrapServers: cluster.grpcBootstrap });
+      await using queue = new Queue('todo', { bootstrapServers: cluster.grpcBootstrap });
       const at = Date.now() + 3_600_000;
       await queue.add('é'.repeat(600), { customId: 'a/b?%', at });
       await queue.addMany(Array.from({ length: 7 }, () => ({ data: 1, headers: { large: 'x'.repeat(900_000) } })));
-      const base = '/queues/work/topics/work';
+      const base = '/queues/todo/topics/todo';
       const job = `${base}/jobs/${encodeURIComponent('a/b?%')}`;
 
       expect(await ok('GET', `${base}/jobs?state=delayed`)).toMatchObject({
@@ -205,11 +205,11 @@ export function describeConsoleRoutes(): void {
         expect(await refusal('GET', `${base}/jobs?${query}`)).toMatch(/^400/);
       for (const path of [
         `${base}/jobs/0-99`,
-        '/queues/none/topics/work/jobs?state=ready',
-        '/queues/work/topics/none/jobs/x',
+        '/queues/none/topics/todo/jobs?state=ready',
+        '/queues/todo/topics/none/jobs/x',
       ])
         expect(await refusal('GET', path)).toMatch(/^404/);
-      for (const kind of ['groups', 'topics']) await ok('DELETE', `/${kind}/work`);
+      for (const kind of ['groups', 'topics']) await ok('DELETE', `/${kind}/todo`);
     });
 
     it('describes a queue, and keeps the bytes of a schedule', async () => {

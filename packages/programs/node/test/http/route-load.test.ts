@@ -82,7 +82,7 @@ async function furnish(client: { readonly bootstrapServers: string }): Promise<v
   const offsets = [{ topic: 't', partition: 0, offset: 0 }];
   await inGroups(200, (index) => admin.resetOffsets(index === 0 ? 'g' : `g${index}`, { offsets }));
   for (const topic of ['t', 'partitioned']) await admin.queues.create('q', topic);
-  const queue = new Queue('work', { ...client, group: 'w' });
+  const queue = new Queue('todo', { ...client, group: 'w' });
   await queue.addMany(
     Array.from({ length: 1_001 }, (_, index) => ({ data: 'x'.repeat(index < 1_000 ? 2_000 : 900_000) })),
   );

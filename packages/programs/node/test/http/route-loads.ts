@@ -116,13 +116,13 @@ export const loads: Readonly<Record<string, readonly Load[]>> = {
   'GET /api/v1/queues/:queue': [{ count: 10 }],
   'POST /api/v1/queues/:queue/redrive': [many, { body: () => '{"topic":"partitioned"}', count: 2 }],
   'GET /api/v1/queues/:queue/topics/:topic/jobs': [
-    at('/api/v1/queues/w/topics/work/jobs?state=ready&limit=1000', 20),
+    at('/api/v1/queues/w/topics/todo/jobs?state=ready&limit=1000', 20),
     at('/api/v1/queues/q/topics/partitioned/jobs?state=dead', 2),
   ],
-  'GET /api/v1/queues/:queue/topics/:topic/jobs/:job': [at('/api/v1/queues/w/topics/work/jobs/0-1000', 20)],
+  'GET /api/v1/queues/:queue/topics/:topic/jobs/:job': [at('/api/v1/queues/w/topics/todo/jobs/0-1000', 20)],
   'POST /api/v1/queues/:queue/topics/:topic/jobs/:job/cancel': [many],
   'POST /api/v1/queues/:queue/topics/:topic/jobs/:job/promote': [many],
-  'POST /api/v1/queues/:queue/topics/:topic/drain': [many, at('/api/v1/queues/w/topics/work/drain', 2)],
+  'POST /api/v1/queues/:queue/topics/:topic/drain': [many, at('/api/v1/queues/w/topics/todo/drain', 2)],
   'GET /api/v1/schedules': [{ count: 20 }],
   'PUT /api/v1/topics/:topic/schedules/:schedule': [
     single,
