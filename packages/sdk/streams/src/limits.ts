@@ -86,6 +86,8 @@ export const waitingTimesMax = 1_000;
 
 /** The pause between two looks at the times that the tasks of the application have committed. */
 export const timeCheckMs = 100;
+/** The longest pause between two looks at the inputs of a quiet task. With a short idle timeout, it is a tenth of that. */
+export const activityCheckMsMax = 1_000;
 
 /** The pause between two log lines about late, dropped or other such records of one kind and cause. */
 export const noticeIntervalMs = 60_000;

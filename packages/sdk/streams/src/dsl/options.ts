@@ -49,8 +49,8 @@ export interface LatenessOptions<Late> {
   /** How long a window stays open after its end, in event time, for records that are out of order. Default: 0. */
   readonly graceMs?: number;
   /**
-   * Closes all open windows of a partition that has had no record for this wall-clock time, unless a record is on its way. Later records
-   * for these windows are late. Default: only records close windows.
+   * Closes all open windows when the input topics have had no record for this wall-clock time, unless a record is on its way. Later records
+   * for these windows are late. A quiet partition of a busy topic follows the event time of the others. Default: only records close windows.
    */
   readonly idleTimeoutMs?: number;
   /** A function that gets the stream of the records that came after all their windows had closed. They are counted in any case. */

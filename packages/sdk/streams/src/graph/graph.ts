@@ -115,8 +115,8 @@ export interface TaskContext {
    * fail in its place.
    */
   emitDue(receiver: Receiver, key: unknown, value: unknown, timestamp: number, old?: unknown): void;
-  /** Has no effect if the store has no idle timeout. */
-  onIdle(spec: StoreSpec, close: () => void): void;
+  /** Has no effect if the store has no idle timeout. `close` must not advance the store beyond `limitMs`. */
+  onIdle(spec: StoreSpec, close: (limitMs: number) => void): void;
   onTick(intervalMs: number, tick: (wallMs: number) => void): void;
   /** `fire` is called often, and runs the work that is due by the time of day. */
   onWallTime(fire: (wallMs: number) => void): void;

@@ -74,8 +74,8 @@ export function joinStreams(left: Flow, right: Flow, joining: Joining, window: J
       const waitMs = Math.max(backMs, aheadMs) + graceMs;
       task.onTime({ catchUp, ...(time === 'delays' && queueTiming(store, waitMs, idleTimeoutMs)) });
       if (index === 0)
-        task.onIdle(spec, () => {
-          store.advance(store.recordTimeMs + waitMs + 1);
+        task.onIdle(spec, (limitMs) => {
+          store.advance(Math.min(limitMs, store.recordTimeMs + waitMs + 1));
           store.takeDue(emitMiss);
         });
       return (recordKey, value, timestamp) => {
@@ -280,8 +280,8 @@ function joinTableHistory(stream: Flow, table: Changes, joining: Joining): Flow 
   const records = through(stream, `${name}: ${shape}`, (task, forward) => {
     const { store, meet, release } = partsIn(task, forward);
     const late = lateRecords.receiverIn(task, spec);
-    task.onIdle(spec, () => {
-      store.advance(store.recordTimeMs + graceMs + 1);
+    task.onIdle(spec, (limitMs) => {
+      store.advance(Math.min(limitMs, store.recordTimeMs + graceMs + 1));
       release();
     });
     return (recordKey, value, timestamp) => {

@@ -106,8 +106,8 @@ export function windowed(
       isBusy: () => idleTimeoutMs !== undefined && isOpen(),
       ...(resultsFrom && { resultsFrom: (timeMs) => resultsFrom(isOpen() ? Math.min(timeMs, store.timeMs) : timeMs) }),
     });
-    task.onIdle(spec, () => {
-      store.advance(operator.closedAt(store.recordTimeMs));
+    task.onIdle(spec, (limitMs) => {
+      store.advance(Math.min(limitMs, operator.closedAt(store.recordTimeMs)));
       catchUp();
     });
     return (key, recordValue, timestamp) => {

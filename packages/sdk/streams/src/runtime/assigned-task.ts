@@ -8,6 +8,7 @@ import type { Stage } from '../graph/plan.ts';
 import { pollRecordsMax } from '../limits.ts';
 import type { Input } from '../task/input.ts';
 import { Task } from '../task/task.ts';
+import type { IdleHook } from '../task/task-time.ts';
 import type { Restore } from './local-state.ts';
 import type { InstanceParts } from './parts.ts';
 import type { Layout } from './topics.ts';
@@ -32,8 +33,8 @@ export class AssignedTask {
   task: Task | undefined;
   /** When the last record came, on the monotonic clock. */
   lastRecordMs = 0;
-  /** The quiet time that the task was last told. */
-  idleMs = 0;
+  /** The idle timeouts that have closed all their windows since that record. */
+  readonly firedHooks: Set<IdleHook> = new Set();
   readonly #consumer: Consumer;
   #feeds: Feed[] = [];
   #bounds: readonly { readonly start: number; readonly end: number; readonly metadata: string }[] | undefined;
@@ -105,6 +106,11 @@ export class AssignedTask {
       if (!isFull && feed.isPaused) this.#consumer.resume([feed]);
       feed.isPaused = isFull;
     }
+  }
+
+  /** In the order of the operators. */
+  get pendingHooks(): IdleHook[] {
+    return this.task?.idleHooks.filter((hook) => !this.firedHooks.has(hook)) ?? [];
   }
 
   get hasWaitingRecords(): boolean {

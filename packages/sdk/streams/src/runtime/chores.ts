@@ -1,6 +1,15 @@
 /** The work of a member beside its loop: event time, idle timeouts, standbys, progress reports, and the deletion of processed internal records. */
 import { messageOf, type Timer } from '@ottla/base';
-import { pollMsMax, purgeIntervalMs, restoreReportMs, standbyCheckMs, timeCheckMs } from '../limits.ts';
+import {
+  activityCheckMsMax,
+  pollMsMax,
+  purgeIntervalMs,
+  restoreReportMs,
+  standbyCheckMs,
+  timeCheckMs,
+} from '../limits.ts';
+import type { IdleHook } from '../task/task-time.ts';
+import { InputActivity } from '../time/input-activity.ts';
 import type { AssignedTask } from './assigned-task.ts';
 import type { LocalState } from './local-state.ts';
 import type { Member } from './member.ts';
@@ -42,9 +51,10 @@ export function startChores(parts: InstanceParts, member: Member, state: LocalSt
     spreadMs = nowMs;
     await spreadTime(parts, member, progress);
   };
+  const activity = new InputActivity();
   const stops = [
     ...(times.tracked.size === 0 ? [] : [repeat(parts, timeCheckMs, spreadIfDue)]),
-    repeat(parts, pollMsMax, () => closeIdle(parts, member, progress)),
+    repeat(parts, pollMsMax, () => closeIdle(parts, member, progress, activity)),
     repeat(parts, standbyCheckMs, async () => {
       if (!state.needsArranging) return;
       const [group] = await parts.admin.describeGroups([parts.plan.applicationId], { lag: false });
@@ -88,23 +98,42 @@ async function spreadTime({ platform }: InstanceParts, member: Member, progress:
 }
 
 /**
- * A task is idle only if no record is on its way to it (S4). So the application must first commit all that its inputs have, on all
- * instances and through all repartition topics, and the task must have got none of it.
+ * A quiet task follows the time of its busy inputs. It closes all its windows only if all inputs are quiet, and no record is on its way to
+ * it (S4). So the application must first commit all that its inputs have, on all instances and through all repartition topics, and the task
+ * must have got none of it.
  */
-async function closeIdle({ platform }: InstanceParts, member: Member, progress: Progress): Promise<void> {
+async function closeIdle(
+  { platform }: InstanceParts,
+  member: Member,
+  progress: Progress,
+  activity: InputActivity,
+): Promise<void> {
   const startMs = platform.clock.monotonicMs();
-  const nextTimeoutOf = ({ task, lastRecordMs, idleMs }: AssignedTask): number => {
-    const timeouts = task?.idleHooks.map(({ timeoutMs }) => timeoutMs) ?? [];
-    return Math.min(...timeouts.filter((timeoutMs) => idleMs < timeoutMs && timeoutMs <= startMs - lastRecordMs));
+  const needsLook = ({ pendingHooks, lastRecordMs }: AssignedTask): boolean => {
+    const waitedMs = startMs - Math.max(lastRecordMs, activity.observedAtMs);
+    return pendingHooks.some(({ timeoutMs }) => waitedMs >= Math.min(timeoutMs / 10, activityCheckMsMax));
   };
+  if (!member.assigned.some(needsLook)) return;
+  activity.observe(await progress.snapshot(member.layout, member.layout.times.watched), startMs);
+  const inputTimeOf = ({ sources, timeoutMs }: IdleHook): number => activity.timeOf(sources, timeoutMs);
+  const dueIn = ({ pendingHooks, lastRecordMs }: AssignedTask): IdleHook[] =>
+    pendingHooks.filter(({ timeoutMs }) => timeoutMs <= startMs - lastRecordMs);
+  const following = (): IdleHook[] => member.assigned.flatMap(dueIn).filter((hook) => inputTimeOf(hook) < Infinity);
+  const closingIn = (assigned: AssignedTask): IdleHook[] =>
+    dueIn(assigned).filter((hook) => inputTimeOf(hook) === Infinity);
+  if (following().length > 0)
+    member.request(() => {
+      for (const hook of following()) hook.advance(inputTimeOf(hook));
+    });
   // Operators with a longer timeout may need the results of the others, so they wait for the next turn.
-  const timeoutMs = Math.min(...member.assigned.map(nextTimeoutOf));
+  const timeoutMs = Math.min(...member.assigned.flatMap(closingIn).map((hook) => hook.timeoutMs));
   if (timeoutMs === Infinity) return;
   await progress.drained(member.layout);
   await member.commitAfter(() => {
-    for (const assigned of member.assigned.filter((one) => nextTimeoutOf(one) === timeoutMs)) {
-      assigned.idleMs = timeoutMs;
-      assigned.task?.idle(timeoutMs);
-    }
+    for (const assigned of member.assigned)
+      for (const hook of closingIn(assigned).filter((one) => one.timeoutMs === timeoutMs)) {
+        assigned.firedHooks.add(hook);
+        hook.advance(Infinity);
+      }
   });
 }

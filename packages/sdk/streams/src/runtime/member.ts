@@ -228,7 +228,7 @@ export class Member {
         if (!input) continue;
         input.add(records.slice(from, to));
         assigned.lastRecordMs = nowMs;
-        assigned.idleMs = 0;
+        if (assigned.firedHooks.size > 0) assigned.firedHooks.clear();
       }
     }
     for (const assigned of this.assigned) assigned.polled();

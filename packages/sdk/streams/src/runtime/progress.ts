@@ -1,6 +1,7 @@
 /** Waits until the application, with all its instances, has committed the results of some records. */
 import { ClosedError, wait } from '@ottla/client-core';
 import { Consumer, type PartitionPosition, partitionKey } from '@ottla/consumer';
+import type { Source } from '../graph/graph.ts';
 import { progressCheckMs } from '../limits.ts';
 import { type Snapshot, TimeBoard } from '../time/time-board.ts';
 import { type InstanceParts, persistently } from './parts.ts';
@@ -69,9 +70,9 @@ export class Progress {
   }
 
   /** The committed offsets of the inputs that decide event time, and after them their ends. It waits for no open transaction. */
-  async snapshot(layout: Layout): Promise<Snapshot> {
+  async snapshot(layout: Layout, inputs: ReadonlySet<Source> = layout.times.tracked): Promise<Snapshot> {
     const { plan, admin } = this.#parts;
-    const sources = [...layout.times.tracked];
+    const sources = [...inputs];
     const [group] = await admin.describeGroups([plan.applicationId], { lag: false });
     const committed = new Map(group?.offsets.map((offset) => [partitionKey(offset), offset]));
     const ends = await this.#ends(

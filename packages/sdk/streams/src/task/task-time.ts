@@ -10,6 +10,15 @@ import { packMarks, type ResultMark, unpackMarks } from '../time/marks.ts';
 import type { TimePlan } from '../time/time-plan.ts';
 import type { Input } from './input.ts';
 
+/** The idle timeout of an operator. */
+export interface IdleHook {
+  readonly timeoutMs: number;
+  /** The input topics that lead to the operator. */
+  readonly sources: readonly Source[];
+  /** Closes the windows that end before the event time of those inputs; with `Infinity` all. */
+  readonly advance: (inputTimeMs: number) => void;
+}
+
 const absent: Clock = { timeMs: -1, isIdle: true };
 
 /** The time behind an operator that emits results later than their records. It moves only when the operator is at rest. */
@@ -40,6 +49,7 @@ export class TaskTime {
   readonly #steps: (() => void)[] = [];
   readonly #results = new Map<TopicRef, { readonly clock: Clock; writtenMs: number }>();
   readonly #clocks = new Map<Node, Clock>();
+  #timings: ReadonlyMap<Node, Timing> = new Map();
 
   constructor(times: TimePlan, inputs: readonly Input[]) {
     this.#times = times;
@@ -49,6 +59,7 @@ export class TaskTime {
   /** Call it once, when the operators exist. */
   connect(stage: Stage, timings: ReadonlyMap<Node, Timing>, stores: ReadonlyMap<StoreSpec, Store>): void {
     const times = this.#times;
+    this.#timings = timings;
     for (const node of stage.nodes) {
       const [timing = {}, before] = [timings.get(node), this.#clockBefore(node)];
       const held =
@@ -89,9 +100,34 @@ export class TaskTime {
     for (const step of this.#steps) step();
   }
 
+  /** The earliest time of the further records for a store, if the input topics have reached `inputTimeMs`. */
+  limitOf(spec: StoreSpec, inputTimeMs: number): number {
+    if (inputTimeMs === Infinity) return Infinity;
+    const timeBehind = (node: Node): number => {
+      const timeMs = timeBefore(node);
+      return this.#timings.get(node)?.resultsFrom?.(timeMs, false) ?? timeMs;
+    };
+    const timeBefore = (node: Node): number => {
+      const repartitioned = this.#inputs.find(({ source }) => source.node === node && source.topic.isInternal);
+      const parentTimes = this.#times.parentsOf(node).map(timeBehind);
+      return Math.min(inputTimeMs, repartitioned?.clock.timeMs ?? Infinity, ...parentTimes);
+    };
+    return Math.min(...this.#times.nodesOf(spec).map(timeBefore));
+  }
+
+  /**
+   * When an idle input topic gets records, no input counts as idle until the next verdict. An outage may have ended, and the partners
+   * of these records may be about to come.
+   */
+  wakeTogether(): void {
+    const hasResumed = ({ source, clock, position }: Input): boolean =>
+      !source.topic.isInternal && position > clock.idleEndOffset;
+    if (this.#inputs.some(hasResumed)) for (const { clock } of this.#inputs) clock.wake();
+  }
+
   /** The metadata for the offset of an input. Call it after `settle`. */
   metadataOf({ source, clock: { timeMs, reachedMs, isIdle } }: Input): string {
-    if (!this.#times.tracked.has(source)) return '';
+    if (!this.#times.commitsTimeOf(source)) return '';
     const results = new Map<string, ResultMark>();
     for (const [{ name }, { clock, writtenMs }] of this.#results)
       results.set(name, { timeMs: clock.timeMs, writtenMs, isIdle: clock.isIdle });
@@ -100,7 +136,7 @@ export class TaskTime {
 
   /** Continues with the committed times of an input. */
   resume({ source, clock }: Input, metadata: string): void {
-    if (!this.#times.tracked.has(source)) return;
+    if (!this.#times.commitsTimeOf(source)) return;
     const marks = unpackMarks(metadata);
     clock.timeMs = marks.timeMs;
     clock.reachedMs = marks.reachedMs;

@@ -22,7 +22,7 @@ import { Input, type InputRecord } from './input.ts';
 import { InputChecks } from './input-checks.ts';
 import { entryName, type NoticeCounts, type Notices } from './notices.ts';
 import { checkRules, deadLetter, type OutputRecord, pairsOf, type TopicRules } from './records.ts';
-import { TaskTime } from './task-time.ts';
+import { type IdleHook, TaskTime } from './task-time.ts';
 import type { RecordStep, ResultWriter, TaskTracing } from './task-tracing.ts';
 
 /** What happens to a record that fails: the application stops, the record is skipped, or it goes to a topic. */
@@ -80,7 +80,7 @@ export class Task implements TaskContext, Journal {
   /** The calls that are not resumed, oldest first. */
   readonly calls: WaitingCall[] = [];
   /** In the order of the operators. */
-  readonly idleHooks: { readonly timeoutMs: number; readonly close: () => void }[] = [];
+  readonly idleHooks: IdleHook[] = [];
   outputs: OutputRecord[] = [];
   wallMs = 0;
   horizonMs = 0;
@@ -156,6 +156,7 @@ export class Task implements TaskContext, Journal {
   run(isFull: () => boolean): number {
     let count = 0;
     this.#readClock();
+    this.time.wakeTogether();
     while (this.calls.length < this.callsMax && !isFull()) {
       const earliest = this.#earliest();
       const input = earliest && this.#checks.choose(earliest, this.inputs);
@@ -173,6 +174,7 @@ export class Task implements TaskContext, Journal {
     }
     this.#record = undefined;
     for (const input of this.inputs) input.clock.reach(input.nextOffset, input.position);
+    this.time.wakeTogether();
     this.#setup.counts.processed += count;
     this.#hasResults ||= count > 0;
     return count;
@@ -208,13 +210,7 @@ export class Task implements TaskContext, Journal {
 
   /** No record has come for this time, and none is on its way. */
   idle(quietMs: number): void {
-    for (const { timeoutMs, close } of this.idleHooks) {
-      if (quietMs < timeoutMs) continue;
-      this.#alone(close);
-      this.flush();
-    }
-    // The time of a store may have advanced.
-    this.#hasResults = true;
+    for (const { timeoutMs, advance } of this.idleHooks) if (quietMs >= timeoutMs) advance(Infinity);
   }
 
   drop(operator: string, part: 'key' | 'value'): void {
@@ -298,12 +294,15 @@ export class Task implements TaskContext, Journal {
     }
   }
 
-  onIdle(spec: StoreSpec, close: () => void): void {
-    const timeoutMs = this.#setup.plan.idleTimeoutOf(spec);
-    // Results of an earlier operator may be waiting for a partition to become idle.
-    const waitMs =
-      this.#times.isBehindDelay(spec) && Math.max(...this.#times.taskCounts) > 1 ? this.#setup.partitionIdleMs : 0;
-    if (timeoutMs !== undefined) this.idleHooks.unshift({ timeoutMs: timeoutMs + waitMs, close });
+  onIdle(spec: StoreSpec, close: (limitMs: number) => void): void {
+    const timeoutMs = this.#times.idleTimeoutOf(spec, this.#setup.partitionIdleMs);
+    const advance = (inputTimeMs: number): void => {
+      const { timeMs } = this.store(spec);
+      this.#alone(() => close(this.time.limitOf(spec, inputTimeMs)));
+      this.flush();
+      this.#hasResults ||= inputTimeMs === Infinity || this.store(spec).timeMs > timeMs;
+    };
+    if (timeoutMs !== undefined) this.idleHooks.unshift({ timeoutMs, sources: this.#times.inputsOf(spec), advance });
   }
 
   onTick(intervalMs: number, tick: (wallMs: number) => void): void {

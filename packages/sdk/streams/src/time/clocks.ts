@@ -54,6 +54,8 @@ export class InputClock implements Clock {
   congestedTopic: string | undefined;
   isAwaited = false;
   slowestMs = -1;
+  /** The end of the partition in the last verdict, if that found it idle. */
+  idleEndOffset: number = Infinity;
   /** Verdicts whose records are not all taken, oldest first. */
   readonly #waiting: Verdict[] = [];
   /** The time after each `leadStepRecords` records, as far as it is beyond `slowestMs`. */
@@ -79,6 +81,7 @@ export class InputClock implements Clock {
 
   hear(verdict: Verdict): void {
     this.slowestMs = verdict.slowestMs;
+    this.idleEndOffset = verdict.isIdle ? verdict.endOffset : Infinity;
     this.congestedTopic = verdict.congestedTopic;
     this.isAwaited = verdict.isAwaited;
     // The time of a repartition topic goes back when an idle writer wakes up with old records. No reader is behind then.

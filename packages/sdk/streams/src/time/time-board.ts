@@ -33,11 +33,18 @@ interface Column {
   readonly upstream?: Clock & { readonly reachedMs: number };
 }
 
+/** Since when a partition of an input topic has had this end. */
+interface Quiet {
+  readonly endOffset: number;
+  readonly sinceMs: number;
+  /** Whether the end of a pause has moved `sinceMs`. */
+  readonly isExtended: boolean;
+}
+
 export class TimeBoard {
   readonly #times: TimePlan;
   readonly #idleMs: number;
-  /** For the partitions of input topics: since when they have had this end. */
-  readonly #quiet = new Map<Source, { readonly endOffset: number; readonly sinceMs: number }[]>();
+  #quiet = new Map<Source, readonly Quiet[]>();
   /** For repartition topics: earlier ends of their partitions. They are renewed when all readers have passed them. */
   readonly #goals = new Map<Source, readonly number[]>();
   readonly #lagMax: number;
@@ -95,6 +102,8 @@ export class TimeBoard {
 
   #columnsOf(snapshot: Snapshot, nowMs: number): Map<Source, Column> {
     const columns = new Map<Source, Column>();
+    const inputs = [...snapshot.keys()].filter(({ topic }) => !topic.isInternal);
+    this.#quiet = new Map(inputs.map((source) => [source, this.#quietOf(source, snapshot, nowMs)]));
     // The operators have no cycle, even if stages have one, as in a join by a foreign key.
     const columnOf = (source: Source): Column => {
       const all = snapshot.get(source) ?? [];
@@ -108,18 +117,34 @@ export class TimeBoard {
     return columns;
   }
 
+  /**
+   * When a quiet topic gets records, its other partitions probably get some too, so each has the full time again. The same holds for
+   * the inputs of a join after an outage of them all.
+   */
+  #quietOf(source: Source, snapshot: Snapshot, nowMs: number): Quiet[] {
+    const knownOf = (input: Source): readonly Quiet[] => this.#quiet.get(input) ?? [];
+    const hasMoved = (input: Source): boolean =>
+      (snapshot.get(input) ?? []).some(
+        ({ endOffset }, partition) => knownOf(input)[partition]?.endOffset !== endOffset,
+      );
+    const pauseOf = (inputs: readonly Source[]): number =>
+      inputs.flatMap(knownOf).reduce((leastMs, { sinceMs }) => Math.min(leastMs, nowMs - sinceMs), Infinity);
+    const peers = this.#times.peersOf(source).map((peer) => peer.source);
+    const outageMs = peers.some((peer) => peer !== source && hasMoved(peer)) ? pauseOf(peers) : 0;
+    const hasWoken = Math.max(outageMs, hasMoved(source) ? pauseOf([source]) : 0) >= this.#idleMs;
+    return (snapshot.get(source) ?? []).map(({ endOffset }, partition) => {
+      const known = knownOf(source)[partition];
+      if (known?.endOffset !== endOffset) return { endOffset, sinceMs: nowMs, isExtended: false };
+      // After an outage of 4 s, a partition would have only 1 s of its 5 s left. It gets more only once, or an input with a record
+      // every 4 s would wait for a silent one for ever.
+      const needsMore = outageMs >= this.#idleMs / 2 && !known.isExtended && nowMs - known.sinceMs < this.#idleMs;
+      return hasWoken || needsMore ? { endOffset, sinceMs: nowMs, isExtended: true } : known;
+    });
+  }
+
   /** A partition is idle if it is processed to its end, and has had no record for a while. A backlog is never idleness. */
   #external(source: Source, all: readonly PartitionProgress[], nowMs: number): Column {
-    const known = this.#quiet.get(source) ?? [];
-    const hasMoved = ({ endOffset }: PartitionProgress, partition: number): boolean =>
-      known[partition]?.endOffset !== endOffset;
-    // When a quiet topic gets records, its other partitions probably get some too, so each has the full time again.
-    const hasWoken = known.every(({ sinceMs }) => nowMs - sinceMs >= this.#idleMs) && all.some(hasMoved);
-    const quiet = all.map((one, partition) => ({
-      endOffset: one.endOffset,
-      sinceMs: hasWoken || hasMoved(one, partition) ? nowMs : (known[partition]?.sinceMs ?? nowMs),
-    }));
-    this.#quiet.set(source, quiet);
+    const quiet = this.#quiet.get(source) ?? [];
     const isQuiet = (partition: number): boolean => nowMs - (quiet[partition]?.sinceMs ?? nowMs) >= this.#idleMs;
     return { rows: all.map((one, partition) => rowOf(one, () => isQuiet(partition))) };
   }

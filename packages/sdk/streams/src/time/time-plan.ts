@@ -13,6 +13,8 @@ export class TimePlan {
   readonly taskCounts: readonly number[];
   /** The sources before an operator that gets the records of several partitions. Their tasks commit their times. */
   readonly tracked: ReadonlySet<Source>;
+  /** The input topics before an operator with an idle timeout. Their tasks commit their times too. */
+  readonly watched: ReadonlySet<Source>;
   readonly #graph: Graph;
   readonly #parents = new Map<Node, Node[]>();
   readonly #peers = new Map<Source, Peer[]>();
@@ -35,6 +37,8 @@ export class TimePlan {
     }
     for (const source of tracked) if (source.topic.isInternal) this.#peers.set(source, [{ source, isLocal: false }]);
     this.tracked = tracked;
+    const withTimeouts = [...graph.stores.values()].filter(({ idleTimeoutMs }) => idleTimeoutMs !== undefined);
+    this.watched = new Set(withTimeouts.flatMap((spec) => this.inputsOf(spec)));
   }
 
   /** Whether the passing of event time alone can emit results or remove rows. */
@@ -42,6 +46,22 @@ export class TimePlan {
     const isDue = ({ time, shape }: StoreSpec): boolean =>
       time === 'delays' || (time === 'follows' && /expiry|timers/.test(shape));
     return this.tracked.size > 0 && [...this.#graph.stores.values()].some(isDue);
+  }
+
+  /** The input topics whose records reach a store, also through repartition topics. */
+  inputsOf(spec: StoreSpec): Source[] {
+    return this.#sourcesIn(this.#before(this.nodesOf(spec), true)).filter(({ topic }) => !topic.isInternal);
+  }
+
+  commitsTimeOf(source: Source): boolean {
+    return this.tracked.has(source) || this.watched.has(source);
+  }
+
+  /** Undefined if the store has none. Results of an earlier operator may be waiting for a partition to become idle. */
+  idleTimeoutOf(spec: StoreSpec, partitionIdleMs: number): number | undefined {
+    const timeoutMs = this.plan.idleTimeoutOf(spec);
+    if (timeoutMs === undefined) return undefined;
+    return timeoutMs + (this.isBehindDelay(spec) && Math.max(...this.taskCounts) > 1 ? partitionIdleMs : 0);
   }
 
   parentsOf(node: Node): readonly Node[] {
