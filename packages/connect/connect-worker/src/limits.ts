@@ -14,6 +14,18 @@ export const queuedItemBytes = 128;
 export const deadLetterBytesMax: number = 32 * 1024 * 1024;
 /** Bytes that a sink task fetches ahead. Above: it stops fetching. */
 export const sinkPrefetchBytes: number = 8 * 1024 * 1024;
+/** Bytes of records that wait in a sink task for earlier ones of other partitions. Above: no further topic with several partitions is read. */
+export const mergedBytesMax: number = 64 * 1024 * 1024;
+/** Milliseconds after which such a task asks again for the partitions of a topic and their ends. */
+export const mergeEndsAgeMsMax = 1_000;
+/** Milliseconds for which it waits for the response. Then it goes on with its other topics. */
+export const mergeEndsWaitMsMax = 200;
+/** Milliseconds of the longest pause of a topic that a sink cannot write. Then the sink tries again. */
+export const postponedMsMax = 15_000;
+/** Milliseconds for which a sink warns of records that were deleted before it had read them. Then the warning ends. */
+export const missedWarningMs: number = 7 * 86_400_000;
+/** Milliseconds between two looks for new topics, if whole topics of a pattern are shared among tasks. */
+export const topicListMs = 5_000;
 /** Milliseconds from one transaction of a source to the next, unless its queue is full. */
 export const transactionGapMs = 25;
 /** Milliseconds for which a transaction stays open for batches that continue. Then it is committed, before its timeout. */

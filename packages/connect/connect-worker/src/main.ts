@@ -48,3 +48,5 @@ export class Spill {
 export function digestOf(text: string): string {
   return text.length < 22 ? text : createHash('sha256').update(text).digest('base64').slice(0, 22);
 }
+
+export { crc32 } from 'node:zlib';

@@ -5,6 +5,7 @@ export interface ConnectMetrics {
   readonly records: Counter<'connector'>;
   readonly bytes: Counter<'connector'>;
   readonly skipped: Counter<'connector'>;
+  readonly missed: Counter<'connector'>;
   readonly failures: Counter<'connector'>;
   /** The tasks of this process. Each adds and removes itself. */
   readonly tasks: Set<{ readonly connector: string; readonly status: { readonly state: string } }>;
@@ -26,6 +27,7 @@ export function connectMetrics(metrics: Metrics): ConnectMetrics {
     records: counter('records', 'Records that a source has committed, or that a sink has been given.'),
     bytes: counter('bytes', 'Bytes of the keys and values of these records.'),
     skipped: counter('skipped_records', 'Bad records that were skipped or sent to the dead-letter topic.'),
+    missed: counter('missed_records', 'Offsets that were deleted from their topic before a sink had read them.'),
     failures: counter('task_failures', 'Failures of tasks. Each is followed by a restart.'),
     tasks,
   };

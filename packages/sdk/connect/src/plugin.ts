@@ -214,6 +214,13 @@ export interface SinkContext extends TaskContext, OffsetScope {
 export interface SinkTask {
   /** The most records in one `put`. Default: 2,000. */
   readonly batchRecordsMax?: number;
+  /**
+   * Set it if the last record of a key wins. The worker then merges the partitions of each topic by timestamp, so that a key keeps its order
+   * when it moves to another partition.
+   */
+  readonly needsKeyOrder?: boolean;
+  /** Whether one task must have all partitions of a topic, whatever `tasks.assignment` says. */
+  readonly needsWholeTopics?: boolean;
   /** Partitions were assigned. A sink that stores offsets returns them; other partitions start at the group's offsets. */
   open?(partitions: readonly TopicPartition[]): Awaitable<readonly PartitionOffset[] | void>;
   /** Writes or buffers records, which are in order within each partition. No more are read than fit into a few batches. */
@@ -224,6 +231,11 @@ export interface SinkTask {
    * Without this method, records count as stored when `put` resolves.
    */
   flush?(offsets: readonly PartitionOffset[], closing: boolean): Awaitable<readonly PartitionOffset[] | void>;
+  /**
+   * For a sink that goes on while it cannot write one topic, and drops the records of that topic. Called after each `flush`; returns the first
+   * dropped offset of each partition since the last call. The worker pauses those topics, and then reads them again from there.
+   */
+  takePostponed?(): readonly PartitionOffset[];
   /** Partitions were revoked or lost. Drop their buffered records; the next owner reads them again. */
   close?(partitions: readonly TopicPartition[]): Awaitable<void>;
   /** Releases everything and writes nothing. It is called once, after `signal` aborted. */

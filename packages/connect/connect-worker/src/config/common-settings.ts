@@ -80,6 +80,12 @@ const settings = {
   },
   topics: { type: 'list', doc: 'The topics that a sink reads.' },
   'topics.regex': { type: 'string', doc: 'Instead of `topics`: a pattern for their whole names.' },
+  'tasks.assignment': {
+    type: 'enum',
+    allowed: ['partitions', 'topics'],
+    default: 'partitions',
+    doc: 'What the tasks of a sink share. With `topics`, one task has all partitions of a topic, so a key keeps its order when partitions are added.',
+  },
   'consumer.override.group.id': {
     type: 'string',
     doc: 'The consumer group of a sink. Default: the group of the workers, a dash, and the name.',
@@ -136,7 +142,7 @@ export const common: Configurable<typeof settings> = {
 
 const prefixes =
   /^((key|value|header)\.converter|transforms|predicates|errors\.(tolerance|log|retry|deadletterqueue)|topic\.creation|(producer|consumer|admin)\.override|transaction\.boundary)(\.|$)/;
-const sinkKeys = /^(topics(\.regex)?$|consumer\.override\.|offset\.flush\.)/;
+const sinkKeys = /^(topics(\.regex)?$|tasks\.assignment$|consumer\.override\.|offset\.flush\.)/;
 
 /** Whether the worker reads this key. A source may have its own `topics`. */
 export function isCommonKey(key: string, kind: 'source' | 'sink'): boolean {

@@ -7,9 +7,11 @@ import {
   type PluginContext,
   type SourcePosition,
 } from '@ottla/connect';
+import type { OffsetToCommit } from '@ottla/consumer';
 import type { Pipeline } from '../config/pipeline.ts';
 import { checkMsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
+import { historyOf, missedWarningOf } from './missed-records.ts';
 import { Positions } from './positions.ts';
 import { traceOf, unlessAborted } from './task-run.ts';
 import { consumerGroupOf, offsetScopeOf } from './topics.ts';
@@ -52,12 +54,15 @@ export async function checkConverters(runtime: Runtime, pipeline: Pipeline): Pro
   return [...findings.values()];
 }
 
-/** The warnings that a source has stored with its positions. */
+/** The warnings that a connector has stored with its positions or offsets. */
 export async function storedWarnings(runtime: Runtime, pipeline: Pipeline): Promise<Finding[]> {
-  const positions =
-    pipeline.plugin.kind === 'source' && pipeline.plugin.takesSnapshots === true
-      ? await readOffsets(runtime, pipeline)
-      : [];
+  if (pipeline.plugin.kind === 'sink') {
+    const wallMs = createPluginContext().clock.wallMs();
+    return (await groupOffsetsOf(runtime, pipeline))
+      .flatMap((one) => missedWarningOf(one, historyOf(one.metadata), wallMs) ?? [])
+      .map((message) => ({ level: 'warning', message: pipeline.scrubber.text(message) }));
+  }
+  const positions = pipeline.plugin.takesSnapshots === true ? await readOffsets(runtime, pipeline) : [];
   return positions.flatMap(({ offset }) =>
     typeof offset?.['warning'] === 'string'
       ? { level: 'warning', message: pipeline.scrubber.text(offset['warning']) }
@@ -68,15 +73,17 @@ export async function storedWarnings(runtime: Runtime, pipeline: Pipeline): Prom
 /** In the form of Kafka Connect's REST API. */
 export async function readOffsets(runtime: Runtime, pipeline: Pipeline): Promise<SourcePosition[]> {
   if (pipeline.plugin.kind === 'source') return new Positions(runtime, pipeline.name).read();
+  return (await groupOffsetsOf(runtime, pipeline)).map(({ topic, partition, offset }) => ({
+    partition: { kafka_partition: partition, kafka_topic: topic },
+    offset: { kafka_offset: offset },
+  }));
+}
+
+async function groupOffsetsOf(runtime: Runtime, pipeline: Pipeline): Promise<OffsetToCommit[]> {
   const groups = await runtime.admin
     .describeGroups([consumerGroupOf(runtime.group, pipeline)], { lag: false })
     .catch(unlessMissing);
-  return (groups?.[0]?.offsets ?? [])
-    .filter(({ offset }) => offset >= 0)
-    .map(({ topic, partition, offset }) => ({
-      partition: { kafka_partition: partition, kafka_topic: topic },
-      offset: { kafka_offset: offset },
-    }));
+  return (groups?.[0]?.offsets ?? []).filter(({ offset }) => offset >= 0);
 }
 
 /** Changes offsets of a connector that does not run; without `changes`, deletes all. A refusal is a `ConnectConfigError`. */

@@ -10,11 +10,15 @@ import {
   type SinkTask,
   sinkBatchRecordsDefault,
   type TopicPartition,
+  warn,
 } from '@ottla/connect';
-import { Consumer, partitionKey } from '@ottla/consumer';
+import { Consumer, type MissedOffsets, partitionKey, type RebalanceListener } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
 import { deadLetterBytesMax, sinkCallMsMax, sinkPrefetchBytes } from '../limits.ts';
 import { BadRecords } from './bad-records.ts';
+import { historyOf, metadataOf, missedWarningOf, type ReadHistory, withGap } from './missed-records.ts';
+import { SinkInput } from './sink-input.ts';
+import { SinkTopics } from './sink-topics.ts';
 import { type Bytes, type Encoded, Origin, type Stage, Stages, type StoredRecord } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
 import { consumerGroupOf, ensureDeadLetterTopic, offsetScopeOf } from './topics.ts';
@@ -46,13 +50,15 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
     },
   });
   run.defer(() => sink.stop?.());
-  const consumer = new Consumer({
+  const recordsMax = common['consumer.override.max.poll.records'] ?? sink.batchRecordsMax ?? sinkBatchRecordsDefault;
+  const consumer: Consumer = new Consumer({
     ...runtime.client,
     groupId: consumerGroupOf(runtime.group, pipeline),
     enableAutoCommit: false,
     autoOffsetReset: common['consumer.override.auto.offset.reset'],
     isolationLevel: common['consumer.override.isolation.level'],
-    maxPollRecords: common['consumer.override.max.poll.records'] ?? sink.batchRecordsMax ?? sinkBatchRecordsDefault,
+    onMissed: (gap) => flow.missed(gap),
+    maxPollRecords: recordsMax,
     prefetchBytes: sinkPrefetchBytes,
     fetchMaxBytes: sinkPrefetchBytes,
     maxPartitionFetchBytes: sinkPrefetchBytes / 4,
@@ -60,8 +66,16 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
     maxPollIntervalMs: sinkCallMsMax,
   });
   consumers.push(consumer);
+  const topics = new SinkTopics(run, sink.needsWholeTopics === true);
+  const { hasWholeTopics } = topics;
+  const input = new SinkInput(run, consumer, {
+    recordsMax,
+    hasWholeTopics,
+    needsKeyOrder: sink.needsKeyOrder === true,
+  });
+  const flow = new SinkFlow({ run, stages, letters, sink, consumer, topics, input });
   run.started();
-  await new SinkFlow({ run, stages, letters, sink, consumer }).run();
+  await flow.run();
   return false;
 }
 
@@ -103,12 +117,21 @@ interface FlowParts {
   readonly letters: DeadLetters;
   readonly sink: SinkTask;
   readonly consumer: Consumer;
+  readonly topics: SinkTopics;
+  readonly input: SinkInput;
 }
 
 interface Owned extends TopicPartition {
   /** Behind the records that the sink has been given. */
   offset: number | undefined;
   committed: number | undefined;
+  /** The offset of the group at the assignment. */
+  readonly startOffset: number;
+  /** The number of the last postponement that has rewound it. */
+  lastRewind?: number;
+  history: ReadHistory;
+  /** About the loss in `history`. */
+  warning?: { readonly message: string; readonly end: () => void } | undefined;
 }
 
 class SinkFlow {
@@ -117,33 +140,44 @@ class SinkFlow {
   /** The last call of the sink. After a failure it stays rejected, so that no further call is made. */
   #turn: Promise<void> = Promise.resolve();
   #isOver = false;
+  #rewinds = 0;
 
   constructor(parts: FlowParts) {
     this.#parts = parts;
   }
 
   async run(): Promise<void> {
-    const { run, consumer } = this.#parts;
+    const { run, consumer, topics, input } = this.#parts;
     const { pipeline, stopping } = run.spec;
-    const { topics, 'topics.regex': regex = '', 'offset.flush.interval.ms': intervalMs } = pipeline.common;
+    const intervalMs = pipeline.common['offset.flush.interval.ms'];
     const { clock, signal } = run.context;
     // The loop below reports a failure of these calls.
     const listen = (call: () => Promise<void>): Promise<void> =>
       unlessAborted(this.#inTurn(call), signal).catch(() => undefined);
-    consumer.subscribe(regex === '' ? topics : new RegExp(regex), {
+    const listener: RebalanceListener = {
       assigned: (partitions) => listen(() => this.#open(partitions)),
       revoked: (partitions) => listen(() => this.#flush(true).then(() => this.#close(partitions))),
       lost: (partitions) => listen(() => this.#close(partitions)),
-    });
+    };
     let dueMs = clock.monotonicMs() + intervalMs;
     while (!stopping.aborted && !signal.aborted) {
-      const records = await consumer.poll(Math.min(intervalMs, 200));
-      const reached = consumer
-        .assignment()
-        .map((place) => [this.#owned.get(partitionKey(place)), consumer.positionNow(place)] as const);
+      const subscription = await topics.changed();
+      if (subscription !== undefined) consumer.subscribe(subscription, listener);
+      const waitMs = input.mayHaveMore ? 0 : Math.min(intervalMs, 200);
+      const polled = topics.isSubscribed ? await consumer.poll(waitMs) : await run.context.sleep(waitMs).then(() => []);
+      const reached = consumer.assignment().flatMap(({ topic, partition }) => {
+        const owned = this.#owned.get(partitionKey({ topic, partition }));
+        const offset = consumer.positionNow({ topic, partition });
+        return owned === undefined || offset === undefined ? [] : { topic, partition, offset, owned };
+      });
+      const rewinds = this.#rewinds;
       await this.#inTurn(async () => {
-        await this.#put(records);
-        for (const [owned, offset] of reached) if (owned !== undefined) owned.offset = offset ?? owned.offset;
+        // The flush of a rebalance may have rewound partitions since the poll.
+        const isCurrent = (one: TopicPartition): boolean =>
+          rewinds === this.#rewinds || (this.#owned.get(partitionKey(one))?.lastRewind ?? 0) <= rewinds;
+        const positions = reached.filter(isCurrent);
+        await this.#put(await input.take(rewinds === this.#rewinds ? polled : polled.filter(isCurrent), positions));
+        for (const { owned, offset } of positions) owned.offset = input.waitingAt(owned) ?? offset;
         if (clock.monotonicMs() < dueMs) return;
         await this.#flush(false);
         dueMs = clock.monotonicMs() + intervalMs;
@@ -156,6 +190,26 @@ class SinkFlow {
     });
   }
 
+  /** The consumer has skipped offsets that the log does not have any more. */
+  missed(gap: MissedOffsets): void {
+    const { context, spec } = this.#parts.run;
+    const owned = this.#owned.get(partitionKey(gap));
+    if (owned === undefined) return;
+    const before = owned.history.missedCount;
+    owned.history = withGap(owned.history, gap, owned.startOffset, context.clock.wallMs());
+    owned.committed = undefined;
+    spec.runtime.metrics.missed.add(owned.history.missedCount - before, { connector: context.connector });
+    this.#showLoss(owned);
+  }
+
+  #showLoss(owned: Owned): void {
+    const { context } = this.#parts.run;
+    const message = missedWarningOf(owned, owned.history, context.clock.wallMs());
+    if (message === owned.warning?.message) return;
+    owned.warning?.end();
+    owned.warning = message === undefined ? undefined : { message, end: warn(context, message) };
+  }
+
   #inTurn(call: () => Promise<void>): Promise<void> {
     this.#turn = this.#turn.then(() => (this.#isOver || this.#parts.run.context.signal.aborted ? undefined : call()));
     return this.#turn;
@@ -166,21 +220,29 @@ class SinkFlow {
     if (partitions.some(({ topic }) => topic === letters.topic))
       throw new ConnectConfigError('topics.regex matches the dead-letter topic. Change one of them.');
     const stored = (await run.retrying(() => sink.open?.(partitions))) ?? [];
+    const committed = partitions.length === 0 ? [] : await consumer.committed(partitions);
     const assigned = new Set(consumer.assignment().map(partitionKey));
     for (const one of stored) if (assigned.has(partitionKey(one))) consumer.seek(one, one.offset);
-    for (const { topic, partition } of partitions) {
+    for (const [index, { topic, partition }] of partitions.entries()) {
+      this.#parts.input.assign({ topic, partition });
       this.#owned.set(partitionKey({ topic, partition }), {
         topic,
         partition,
         offset: undefined,
         committed: undefined,
+        startOffset: committed[index]?.offset ?? 0,
+        history: historyOf(committed[index]?.metadata),
       });
       run.spec.events.usesTopic(run.spec.pipeline.scrubber.text(topic));
     }
   }
 
   async #close(partitions: readonly TopicPartition[]): Promise<void> {
-    for (const place of partitions) this.#owned.delete(partitionKey(place));
+    for (const place of partitions) {
+      this.#owned.get(partitionKey(place))?.warning?.end();
+      this.#owned.delete(partitionKey(place));
+      this.#parts.input.revoke(place);
+    }
     if (partitions.length > 0) await this.#parts.sink.close?.(partitions);
   }
 
@@ -209,8 +271,37 @@ class SinkFlow {
     }
     await letters.send();
     if (records.length > 0) await run.retrying(() => sink.put(records));
+    this.#notePut(records);
     run.spec.events.moved(records.length, bytes);
     if (failure !== undefined) await this.#stopAt(polled.slice(0, polled.indexOf(failure.stored)), failure.error);
+  }
+
+  #notePut(records: readonly SinkRecord[]): void {
+    let index = 0;
+    for (const { origin } of records) {
+      const next = records[++index]?.origin;
+      if (next?.partition === origin.partition && next.topic === origin.topic) continue;
+      const owned = this.#owned.get(partitionKey(origin));
+      if (owned !== undefined) owned.history = { ...owned.history, putOffset: origin.offset + 1 };
+    }
+  }
+
+  /** Rewinds the partitions whose records the sink has postponed. Returns the offsets, none beyond such a record. */
+  #rewind(offsets: readonly PartitionOffset[]): readonly PartitionOffset[] {
+    const postponed = this.#parts.sink.takePostponed?.() ?? [];
+    if (postponed.length === 0) return offsets;
+    this.#rewinds += 1;
+    this.#parts.input.postpone(postponed);
+    for (const one of postponed) {
+      const owned = this.#owned.get(partitionKey(one));
+      if (owned === undefined) continue;
+      owned.offset = one.offset;
+      owned.lastRewind = this.#rewinds;
+    }
+    return offsets.map((one) => ({
+      ...one,
+      offset: Math.min(one.offset, this.#owned.get(partitionKey(one))?.offset ?? Infinity),
+    }));
   }
 
   #skip(stored: StoredRecord, cause: unknown): { readonly error: unknown; readonly stored: StoredRecord } | undefined {
@@ -237,11 +328,15 @@ class SinkFlow {
     const offsets = [...this.#owned.values()].flatMap(({ topic, partition, offset }) =>
       offset === undefined ? [] : [{ topic, partition, offset }],
     );
-    const allowed: readonly PartitionOffset[] = (await run.retrying(() => sink.flush?.(offsets, closing))) ?? offsets;
+    const allowed = this.#rewind((await run.retrying(() => sink.flush?.(offsets, closing))) ?? offsets);
     await letters.send();
-    const changed = allowed.filter(
-      (one) => (this.#owned.get(partitionKey(one)) ?? { committed: one.offset }).committed !== one.offset,
-    );
+    for (const owned of this.#owned.values()) this.#showLoss(owned);
+    const changed = allowed.flatMap((one) => {
+      const owned = this.#owned.get(partitionKey(one));
+      return owned === undefined || owned.committed === one.offset
+        ? []
+        : { ...one, metadata: metadataOf(owned.history) };
+    });
     if (changed.length === 0 || run.context.signal.aborted) return;
     try {
       await consumer.commit(changed);

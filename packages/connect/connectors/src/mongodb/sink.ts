@@ -26,6 +26,7 @@ export async function startSink(config: SinkConfig, context: SinkContext): Promi
   const writes = new Writes(connection.driver, config);
   const database = connection.client.db(config.database, { writeConcern: { w: 'majority' } });
   return {
+    needsKeyOrder: true,
     batchRecordsMax: config['max.batch.size'] || sinkSettings['max.batch.size'].default,
     put: async (records) => {
       const byCollection = new Map<string, Write[]>();

@@ -16,6 +16,8 @@ interface Log extends TopicPartition {
 
 export class SinkHarness {
   readonly rejected: { readonly record: SinkRecord; readonly error: unknown }[] = [];
+  /** The current warnings of the task. */
+  warnings: readonly string[] = [];
   readonly #logs = new Map<string, Log>();
   readonly #connector: SinkConnector;
   readonly #raw: RawConfig;
@@ -46,7 +48,12 @@ export class SinkHarness {
 
   async start(): Promise<void> {
     const abort = new AbortController();
-    const context = createPluginContext({ ...this.#options, signal: abort.signal });
+    const warned = (warnings: readonly string[]): void => {
+      this.warnings = warnings;
+      this.#options.warned?.(warnings);
+    };
+    this.warnings = [];
+    const context = createPluginContext({ ...this.#options, signal: abort.signal, warned });
     const task = await this.#connector.start(configOf(this.#connector, this.#raw, context), {
       ...context,
       task: 0,
@@ -79,6 +86,11 @@ export class SinkHarness {
     const offsets = this.#assigned().map((log) => ({ ...partitionOf(log), offset: log.position ?? 0 }));
     const allowed = (await this.#task().flush?.(offsets, closing)) ?? offsets;
     if (commit) for (const one of allowed) this.#logOf(one).committed = one.offset;
+    for (const one of this.#task().takePostponed?.() ?? []) {
+      const log = this.#logOf(one);
+      log.position = one.offset;
+      log.committed = Math.min(log.committed, one.offset);
+    }
   }
 
   /** Flushes, commits and revokes all partitions. The next `deliver` assigns them again. */

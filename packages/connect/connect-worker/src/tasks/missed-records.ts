@@ -1,0 +1,51 @@
+/** Records that were deleted before a sink had read them. The loss is kept in the metadata of the group's offset, so that its warning outlives the task. */
+import { counted } from '@ottla/base';
+import type { TopicPartition } from '@ottla/connect';
+import { missedWarningMs } from '../limits.ts';
+
+/** What a sink's commit says about a partition, beside the offset. */
+export interface ReadHistory {
+  /** Behind the last record that the sink was given. From there to the committed offset, it needs nothing. */
+  readonly putOffset: number;
+  /** The number of deleted offsets, the offset behind the last of them, and when that was noticed. */
+  readonly missedCount: number;
+  readonly missedEndOffset: number;
+  readonly missedAtMs: number;
+}
+
+/** Metadata of another program, or none, gives zeros. */
+export function historyOf(metadata = ''): ReadHistory {
+  const numbers = /^put=(\d+)(?: missed=(\d+),(\d+),(\d+))?$/.exec(metadata);
+  const at = (group: number): number => Number(numbers?.[group] ?? 0);
+  return { putOffset: at(1), missedCount: at(2), missedEndOffset: at(3), missedAtMs: at(4) };
+}
+
+export function metadataOf({ putOffset, missedCount, missedEndOffset, missedAtMs }: ReadHistory): string {
+  return `put=${putOffset}${missedCount === 0 ? '' : ` missed=${missedCount},${missedEndOffset},${missedAtMs}`}`;
+}
+
+/**
+ * The history after the consumer has skipped from `offset` to `continuesAt`. A sink that stores offsets resumes behind its last record,
+ * say at 10, while the group has committed 11, behind a transaction's marker. If the log then begins at 11, nothing is lost.
+ */
+export function withGap(
+  history: ReadHistory,
+  { offset, continuesAt }: { readonly offset: number; readonly continuesAt: number },
+  committedOffset: number,
+  wallMs: number,
+): ReadHistory {
+  const readOffset = offset >= history.putOffset ? Math.max(offset, committedOffset) : offset;
+  const count = continuesAt - Math.max(readOffset, history.missedEndOffset);
+  if (count <= 0) return history;
+  return { ...history, missedCount: history.missedCount + count, missedEndOffset: continuesAt, missedAtMs: wallMs };
+}
+
+/** Undefined if there is no recent loss. */
+export function missedWarningOf(
+  { topic, partition }: TopicPartition,
+  history: ReadHistory,
+  wallMs: number,
+): string | undefined {
+  if (history.missedCount === 0 || wallMs - history.missedAtMs >= missedWarningMs) return undefined;
+  return `The sink lacks up to ${counted(history.missedCount, 'record')} of ${topic}, partition ${partition}, before offset ${history.missedEndOffset}. They were deleted before it had read them. Raise the retention of the topic, and publish them again, as with ottla connect snapshot at the source.`;
+}

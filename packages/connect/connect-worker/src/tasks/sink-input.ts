@@ -1,0 +1,214 @@
+/** The records between the consumer and a sink. It merges partitions for a sink that needs the order of keys, and pauses postponed topics. */
+import { messageOf, partitionOfKey } from '@ottla/base';
+import { type PartitionOffset, type TopicPartition, warn } from '@ottla/connect';
+import type { Consumer } from '@ottla/consumer';
+import { mergedBytesMax, mergeEndsAgeMsMax, mergeEndsWaitMsMax, postponedMsMax } from '../limits.ts';
+import { crc32 } from '../main.ts';
+import { PartitionMerge } from './partition-merge.ts';
+import type { StoredRecord } from './stages.ts';
+import { backoffMs, type TaskRun } from './task-run.ts';
+
+interface InputOptions {
+  readonly recordsMax: number;
+  readonly needsKeyOrder: boolean;
+  /** Whether no other task should have partitions of the same topics. */
+  readonly hasWholeTopics: boolean;
+}
+
+/** All times are on the monotonic clock. */
+class TopicInput {
+  readonly merge = new PartitionMerge();
+  /** In the cluster; 0 until the ends were asked for. */
+  partitionCount = 0;
+  /** Until then, the merge waits for partitions that the task does not have. */
+  completeByMs = 0;
+  isAsking = false;
+  askedAtMs = -Infinity;
+  endWarning: (() => void) | undefined;
+  postponements = 0;
+  pausedUntilMs = 0;
+
+  get isShared(): boolean {
+    return this.merge.partitions.length < this.partitionCount;
+  }
+}
+
+export class SinkInput {
+  /** Whether `take` may have more records without a poll. */
+  mayHaveMore = false;
+  readonly #run: TaskRun;
+  readonly #consumer: Consumer;
+  readonly #options: InputOptions;
+  readonly #topics = new Map<string, TopicInput>();
+  #turn = 0;
+
+  constructor(run: TaskRun, consumer: Consumer, options: InputOptions) {
+    this.#run = run;
+    this.#consumer = consumer;
+    this.#options = options;
+  }
+
+  assign({ topic, partition }: TopicPartition): void {
+    const input = this.#topics.get(topic) ?? new TopicInput();
+    this.#topics.set(topic, input);
+    input.merge.assign(partition);
+  }
+
+  revoke({ topic, partition }: TopicPartition): void {
+    const input = this.#topics.get(topic);
+    input?.merge.revoke(partition);
+    if (input?.merge.partitions.length !== 0) return;
+    input.endWarning?.();
+    this.#topics.delete(topic);
+  }
+
+  /** The offset of the first record that was polled and not taken. */
+  waitingAt({ topic, partition }: TopicPartition): number | undefined {
+    return this.#topics.get(topic)?.merge.waitingAt(partition);
+  }
+
+  /** Reads these partitions again from these offsets, after a pause of their whole topics. */
+  postpone(offsets: readonly PartitionOffset[]): void {
+    const assigned = this.#consumer.assignment();
+    for (const one of offsets) {
+      const input = this.#topics.get(one.topic);
+      if (
+        input === undefined ||
+        !assigned.some(({ topic, partition }) => topic === one.topic && partition === one.partition)
+      )
+        continue;
+      input.merge.assign(one.partition);
+      this.#consumer.seek(one, one.offset);
+      if (input.pausedUntilMs <= this.#nowMs)
+        input.pausedUntilMs = this.#nowMs + backoffMs(input.postponements++, postponedMsMax);
+    }
+    this.#regulate();
+  }
+
+  /** The next batch. `positions` are those of the consumer behind the polled records. */
+  async take(polled: readonly StoredRecord[], positions: readonly PartitionOffset[]): Promise<readonly StoredRecord[]> {
+    let batch = this.#options.needsKeyOrder ? this.#withoutMerged(polled) : polled;
+    for (const { topic, partition, offset } of positions) this.#topics.get(topic)?.merge.setPosition(partition, offset);
+    const waiting = [...this.#topics].filter(
+      ([, input]) => input.merge.bytes > 0 && input.pausedUntilMs <= this.#nowMs,
+    );
+    await this.#refreshEnds(waiting);
+    // A topic with a backlog must not fill every batch.
+    waiting.push(...waiting.splice(0, this.#turn++ % (waiting.length || 1)));
+    for (const [topic, input] of waiting) {
+      if (input.isShared && this.#nowMs < input.completeByMs) continue;
+      const records = input.merge.take(this.#options.recordsMax - batch.length);
+      if (input.isShared && records.some((record) => hasMoved(record, input.partitionCount)))
+        this.#warnOfSharing(topic);
+      batch = batch.concat(records);
+    }
+    this.mayHaveMore = batch.length > 0 && waiting.length > 0;
+    this.#regulate();
+    return batch;
+  }
+
+  get #nowMs(): number {
+    return this.#run.context.clock.monotonicMs();
+  }
+
+  /** Returns the records that need no merge: those of a topic with one partition, and those without a key that overtake no other. */
+  #withoutMerged(polled: readonly StoredRecord[]): StoredRecord[] {
+    let topic: string | undefined;
+    let merge: PartitionMerge | undefined;
+    let isSingle = false;
+    return polled.filter((record) => {
+      if (record.topic !== topic) {
+        topic = record.topic;
+        merge = this.#topics.get(topic)?.merge;
+        isSingle = this.#options.hasWholeTopics && merge?.partitions.every((partition) => partition === 0) === true;
+      }
+      if (merge === undefined || (merge.bytes === 0 && (isSingle || record.key === null))) return true;
+      merge.add(record);
+      return false;
+    });
+  }
+
+  /** A leader that does not respond delays only its own topics. */
+  async #refreshEnds(waiting: readonly (readonly [string, TopicInput])[]): Promise<void> {
+    const requests = waiting
+      .filter(
+        ([, { isAsking, merge, askedAtMs }]) =>
+          !isAsking && (merge.needsEnds || this.#nowMs - askedAtMs > mergeEndsAgeMsMax),
+      )
+      .map(([topic, input]) => this.#askForEnds(topic, input));
+    if (requests.length === 0) return;
+    await new Promise<void>((resolve) => {
+      const timer = this.#run.context.timers.after(mergeEndsWaitMsMax, resolve);
+      void Promise.all(requests)
+        .then(() => timer.cancel())
+        .then(resolve);
+    });
+  }
+
+  async #askForEnds(topic: string, input: TopicInput): Promise<void> {
+    const { context, spec } = this.#run;
+    input.isAsking = true;
+    input.askedAtMs = this.#nowMs;
+    const read = input.merge.partitions.map((partition) => ({
+      topic,
+      partition,
+      offset: input.merge.positionOf(partition),
+    }));
+    try {
+      const [ends, [described]] = await Promise.all([
+        this.#consumer.endOffsets(read),
+        spec.runtime.admin.describeTopics([topic], { sizes: false }),
+      ]);
+      const count = described?.partitions.length ?? 0;
+      const { hasWholeTopics } = this.#options;
+      // After a crash, the group assigns new partitions at once, and the old ones only when the session of their last owner has ended.
+      if (count > input.partitionCount && hasWholeTopics)
+        input.completeByMs = this.#nowMs + 2 * spec.runtime.sessionTimeoutMs;
+      if (count > input.partitionCount && input.partitionCount > 0 && !hasWholeTopics) this.#warnOfSharing(topic);
+      input.partitionCount = count;
+      // The log may have become shorter than the waiting records, as in an unclean election.
+      input.merge.setEnds(
+        read.map((one, index) => ({ ...one, offset: Math.max(one.offset, ends[index]?.offset ?? 0) })),
+      );
+      input.endWarning?.();
+    } catch (error) {
+      if (context.signal.aborted || this.#topics.get(topic) !== input) return;
+      input.endWarning?.();
+      input.endWarning = warn(
+        context,
+        `The records of ${topic} wait until all its partitions can be read: ${messageOf(error)}`,
+      );
+    } finally {
+      input.isAsking = false;
+    }
+  }
+
+  #warnOfSharing(topic: string): void {
+    warn(
+      this.#run.context,
+      `Keys of ${topic} seem to have moved to other partitions, as when partitions are added. Several tasks share the topic, so an old record may replace a newer one. Set tasks.assignment to topics, and reset the offsets of the sink.`,
+    );
+  }
+
+  /** A partition is polled only when its waiting records are taken. */
+  #regulate(): void {
+    const nowMs = this.#nowMs;
+    let bytes = 0;
+    for (const { merge, pausedUntilMs } of this.#topics.values()) if (pausedUntilMs <= nowMs) bytes += merge.bytes;
+    const mustWait = ({ topic, partition }: TopicPartition): boolean => {
+      const input = this.#topics.get(topic);
+      if (input === undefined) return false;
+      if (input.pausedUntilMs > nowMs || input.merge.waitingAt(partition) !== undefined) return true;
+      return bytes > mergedBytesMax && input.merge.bytes === 0 && input.merge.partitions.length > 1;
+    };
+    const resumed = this.#consumer.paused().filter((one) => !mustWait(one));
+    const paused = this.#consumer.assignment().filter(mustWait);
+    if (resumed.length > 0) this.#consumer.resume(resumed);
+    if (paused.length > 0) this.#consumer.pause(paused);
+  }
+}
+
+/** Whether neither Java's partitioner, which is also ours, nor that of librdkafka would now choose the partition of this record. */
+function hasMoved({ key, partition }: StoredRecord, partitionCount: number): boolean {
+  return key !== null && partitionOfKey(key, partitionCount) !== partition && crc32(key) % partitionCount !== partition;
+}

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { missedWarningMs } from '../src/limits.ts';
+import { historyOf, metadataOf, missedWarningOf, withGap } from '../src/tasks/missed-records.ts';
+
+test.each([
+  ['unread records', 'put=10', 11, 30, 19],
+  ['only the marker behind the last record', 'put=10', 10, 11, 0],
+  ['that marker, after a commit without metadata', '', 10, 11, 0],
+  ['records that a restored database has lost', 'put=10', 4, 11, 7],
+  ['the same records after a restart', 'put=10 missed=19,30,0', 10, 30, 19],
+  ['further records', 'put=10 missed=19,30,0', 35, 40, 24],
+])('the group is at 11, and retention has deleted %s', (_name, metadata, offset, continuesAt, count) => {
+  expect(withGap(historyOf(metadata), { offset, continuesAt }, 11, 0).missedCount).toBe(count);
+});
+
+test('the warning outlives a commit, and ends after its time', () => {
+  const place = { topic: 't', partition: 2 };
+
+  const history = historyOf(metadataOf(withGap(historyOf('foreign'), { offset: 0, continuesAt: 5 }, 0, 100)));
+
+  expect(missedWarningOf(place, history, 99 + missedWarningMs)).toMatch('up to 5 records of t, partition 2');
+  expect(missedWarningOf(place, history, 100 + missedWarningMs)).toBeUndefined();
+});

@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import { PartitionMerge } from '../src/tasks/partition-merge.ts';
+import type { StoredRecord } from '../src/tasks/stages.ts';
+
+const recordAt = (partition: number, offset: number, timestamp: number): StoredRecord => ({
+  topic: 't',
+  partition,
+  offset,
+  timestamp,
+  key: null,
+  value: null,
+  headers: [],
+});
+
+test('records come in the order in which they were written, however the partitions are fetched', () => {
+  let state = 1;
+  const below = (bound: number): number => (state = (state * 48_271) % 2_147_483_647) % bound;
+  const logs = [0, 1, 2, 3].map((partition) => ({ partition, offset: 0, unfetched: [] as StoredRecord[] }));
+  const merge = new PartitionMerge();
+  for (const { partition } of logs) merge.assign(partition);
+  const taken: number[] = [];
+
+  for (let time = 0; time < 3_000; time++) {
+    const written = logs[below(time < 300 ? 2 : 4)]!;
+    if (time < 1_000) written.unfetched.push(recordAt(written.partition, written.offset, time));
+    // The markers of transactions leave gaps.
+    written.offset += 1 + below(2);
+    const { partition, offset, unfetched } = logs[below(4)]!;
+    for (const record of unfetched.splice(0, below(4))) merge.add(record);
+    merge.setPosition(partition, unfetched[0]?.offset ?? offset);
+    if (merge.needsEnds || below(50) === 0) merge.setEnds(logs);
+    taken.push(...merge.take(below(8)).map(({ timestamp }) => timestamp));
+  }
+
+  expect(taken).toEqual(Array.from({ length: 1_000 }, (_, time) => time));
+  expect(merge.bytes).toBe(0);
+});
+
+test('a new partition stops the merge until its end is known, and a revoked one leaves nothing', () => {
+  const merge = new PartitionMerge();
+  merge.assign(1);
+  merge.add(recordAt(1, 0, 5));
+  merge.setPosition(1, 1);
+
+  merge.assign(0);
+  merge.setEnds([{ partition: 1, offset: 1 }]);
+
+  expect([merge.take(9), merge.waitingAt(1), merge.needsEnds]).toEqual([[], 0, true]);
+  merge.revoke(1);
+  expect(merge.bytes).toBe(0);
+});
