@@ -53,6 +53,8 @@ export interface Column {
   readonly isGenerated: boolean;
   /** In the catalog, for a date or a timestamp: the milliseconds between two of its values, at least 1. */
   readonly tickMs?: number;
+  /** In the catalog, for a time, a timestamp or an interval: the decimals of its seconds. */
+  readonly secondDigits?: number | undefined;
   /** For text with a limit, the most characters. */
   readonly length?: number | undefined;
 }

@@ -44,6 +44,8 @@ export const cachedShapesMax = 2_000;
 export const recentShapesMax = 4;
 /** After a `COPY` met an existing key, this many writes to that table use `INSERT … ON CONFLICT` at once. */
 export const writesWithoutCopy = 20;
+/** A sink with `auto.migrate` waits this long for the lock of a table that it alters. Then the records of that table wait. */
+export const alterLockSecondsMax = 1;
 /** A write to MySQL is split into statements of at most this many rows. */
 export const statementRowsMax = 512;
 /** A statement has fewer rows if it would have more parameters than this. The server allows 65,535. */

@@ -315,13 +315,18 @@ export const sinkSettings = {
     type: 'enum',
     default: 'enforce',
     allowed: ['enforce', 'ignore'],
-    doc: "Topics keep no order between tables, so a row may come before the one it refers to. `ignore` turns the checks and actions of foreign keys off for the sink's connection, in PostgreSQL also triggers.",
+    doc: "Topics keep no order between tables, so a row may come before the one it refers to. `ignore` turns the checks and actions of foreign keys off for the sink's own writes, in PostgreSQL also triggers.",
   },
   'auto.create': { type: 'boolean', default: true, doc: 'Whether a missing table is created.' },
   'auto.evolve': {
     type: 'boolean',
     default: true,
     doc: 'Whether a missing column is added. No column is changed or dropped.',
+  },
+  'auto.migrate': {
+    type: 'boolean',
+    default: false,
+    doc: 'Whether the sink widens columns and changes primary keys to follow its records. A table that cannot be written then waits with a warning, while the others go on. One task has all partitions of a topic.',
   },
   'schema.evolution': {
     type: 'enum',

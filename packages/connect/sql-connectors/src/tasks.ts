@@ -188,7 +188,7 @@ function hashOf(name: string): number {
 
 function openPostgres(config: PostgresConfig, context: PluginContext, isReplication = false): Promise<Postgres> {
   const address = addressOf('postgres', config, config['database.dbname']);
-  return Postgres.open(address, modesOf('postgres', config), context, isReplication);
+  return Postgres.open(address, modesOf('postgres', config), context, isReplication ? 'replication' : 'session');
 }
 
 function openMySql(config: MySqlConfig, context: PluginContext): Promise<MySql> {
@@ -208,11 +208,10 @@ function openUrl(config: UrlConfig, types: TypeConfig | undefined, context: Plug
     password: config['connection.password'] ?? given.password,
   };
   const modes = types === undefined ? anyModes : modesOf(given.system, types);
-  return (given.system === 'postgres' ? Postgres : MySql).open(
-    { ...given, ...login, ...filesOf(config) },
-    modes,
-    context,
-  );
+  const address = { ...given, ...login, ...filesOf(config) };
+  return given.system === 'postgres'
+    ? Postgres.open(address, modes, context, 'pooled')
+    : MySql.open(address, modes, context);
 }
 
 function addressOf(system: Address['system'], config: LogConfig, database: string): Address {

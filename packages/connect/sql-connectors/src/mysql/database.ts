@@ -194,6 +194,7 @@ export class MySql implements Database {
         sqlType,
         type: columnType(sqlType, this.modes),
         length: Number(/^(?:var)?char\((\d+)/.exec(sqlType)?.[1]) || undefined,
+        secondDigits: /^(date)?time/.test(sqlType) ? Number(/\((\d)/.exec(sqlType)?.[1] ?? 0) : undefined,
         ...flags,
         ...tickOf(sqlType, Number(/\d/.exec(sqlType) ?? 0)),
       };

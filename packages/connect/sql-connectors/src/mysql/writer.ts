@@ -1,9 +1,9 @@
 /** Writes rows to MySQL or MariaDB with prepared statements of many rows. */
 import type { Schema } from '@ottla/connect';
-import { bytesOf, type Column, type Encode, type Raw } from '../database.ts';
-import { statementBytesMax, statementParametersMax, statementRowsMax } from '../limits.ts';
+import { bytesOf, type Column, type Encode, quoteTable, type Raw, type TableName } from '../database.ts';
+import { alterLockSecondsMax, statementBytesMax, statementParametersMax, statementRowsMax } from '../limits.ts';
 import { encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
-import type { Action, Target, Writer } from '../sink/writer.ts';
+import type { Action, KeyColumn, Target, Writer } from '../sink/writer.ts';
 import { formatTimestamp, parseTimestamp } from '../values/times.ts';
 import { exactParameter, type MySql, patientWait } from './database.ts';
 import { baseOf } from './types.ts';
@@ -39,15 +39,24 @@ const dataErrors = [1265, 1364, 1366, 3819];
 
 export class MySqlWriter implements Writer {
   readonly database: MySql;
-  readonly begin: readonly string[];
-  readonly commit: readonly string[] = ['commit', `set ${patientWait}`];
   readonly keepExisting = 'on duplicate key update reader = reader';
+  readonly #idleMs: number;
 
   constructor(database: MySql, idleMs: number) {
     this.database = database;
+    this.#idleMs = idleMs;
+  }
+
+  async begin(): Promise<void> {
     // MySQL has no timeout for idle transactions, only for idle connections.
-    const timeout = `set wait_timeout = ${Math.ceil(idleMs / 1_000)}`;
-    this.begin = [timeout, 'set transaction isolation level read committed', 'begin'];
+    await this.database.query(`set wait_timeout = ${Math.ceil(this.#idleMs / 1_000)}`);
+    await this.database.query('set transaction isolation level read committed');
+    await this.database.query('begin');
+  }
+
+  async end(how: 'commit' | 'rollback'): Promise<void> {
+    await this.database.query(how);
+    await this.database.query(`set ${patientWait}`);
   }
 
   offsetsDefinition(table: string): string {
@@ -89,6 +98,42 @@ export class MySqlWriter implements Writer {
       return `varchar(255) collate ${this.database.isMariaDb ? 'utf8mb4_nopad_bin' : 'utf8mb4_0900_bin'}`;
     if (isKey && (kind === 'bytes' || kind === 'number')) return kind === 'bytes' ? 'varbinary(255)' : types.int64;
     return types[kind];
+  }
+
+  /** `MODIFY` drops each attribute that it does not repeat, such as the default. */
+  async columnChange(table: TableName, column: Column, type: string | undefined): Promise<string> {
+    const name = this.database.quote(column.name);
+    const [[, created] = []] = await this.database.query(`show create table ${quoteTable(this.database, table)}`);
+    const start = `  ${name} ${column.sqlType}`;
+    const line = String(created)
+      .split('\n')
+      .find((one) => one.startsWith(start));
+    if (line === undefined) throw new Error(`SHOW CREATE TABLE lacks the column ${name} ${column.sqlType}.`);
+    const attributes = line.slice(start.length).replace(/,$/, '');
+    if (type === undefined)
+      return `modify ${name} ${column.sqlType}${attributes.replace(/ NOT NULL( AUTO_INCREMENT)?/, ' NULL')}`;
+    // Longer text keeps its collation.
+    if (column.length !== undefined) return `modify ${name} ${type.split(' ')[0] ?? ''}${attributes}`;
+    const others = attributes.replace(/^( CHARACTER SET \w+)?( COLLATE \w+)?/, '').replace(/^ DEFAULT NULL/, '');
+    return `modify ${name} ${type}${others}`;
+  }
+
+  async keyColumns(table: TableName): Promise<KeyColumn[]> {
+    const rows = await this.database.query(`show index from ${quoteTable(this.database, table)} where non_unique = 0`);
+    return rows.map(([, , key, , column]) => ({
+      key: String(key),
+      isPrimary: key === 'PRIMARY',
+      column: String(column),
+    }));
+  }
+
+  keyRemoval(name: string): string {
+    return `drop index ${this.database.quote(name)}`;
+  }
+
+  async alter(statement: string): Promise<void> {
+    await this.database.query(`set lock_wait_timeout = ${alterLockSecondsMax}`);
+    await this.database.query(statement).finally(() => this.database.query('set lock_wait_timeout = default'));
   }
 
   isSameName(field: string, column: string): boolean {

@@ -43,6 +43,14 @@ const typeQuery = `select typname, typtype, typbasetype, typtypmod, format_type(
   (select string_agg(enumlabel, ',' order by enumsortorder) from pg_enum where enumtypid = t.oid)
   from pg_type t where oid = $1`;
 
+/**
+ * A pooler may give each transaction of a `pooled` connection another session, and that session to other clients afterwards. So each
+ * statement runs in a transaction that makes its own settings.
+ */
+type Use = 'session' | 'replication' | 'pooled';
+
+type FoundType = Pick<Column, 'sqlType' | 'length' | 'secondDigits'> & { readonly type: ColumnType };
+
 export class Postgres implements Database {
   readonly address: Address;
   readonly client: pg.Client;
@@ -52,6 +60,9 @@ export class Postgres implements Database {
   readonly modes: TypeModes;
   readonly #types = new Map<number, Raw[]>();
   #failure: Error | undefined;
+  /** The statements at the start of each transaction. Empty unless the connection is pooled. */
+  #localSettings = '';
+  #isInTransaction = false;
 
   private constructor(client: pg.Client, address: Address, modes: TypeModes, context: PluginContext) {
     this.client = client;
@@ -65,7 +76,7 @@ export class Postgres implements Database {
   }
 
   /** The connection closes when the signal of the context aborts. */
-  static open(address: Address, modes: TypeModes, context: PluginContext, isReplication = false): Promise<Postgres> {
+  static open(address: Address, modes: TypeModes, context: PluginContext, use: Use): Promise<Postgres> {
     return connect(address, async (tls) => {
       context.signal.throwIfAborted();
       const { host, port, user, database } = address;
@@ -75,14 +86,17 @@ export class Postgres implements Database {
         password: () => address.password,
         ssl: tls === undefined ? false : { ...tls, ...(!tls.checksName && { checkServerIdentity: () => undefined }) },
         ...{ connectionTimeoutMillis: connectMsMax, keepAlive: true, keepAliveInitialDelayMillis: keepAliveMs },
-        ...(isReplication && { replication: 'database' }),
+        ...(use === 'replication' && { replication: 'database' }),
       });
       const opened = new Postgres(client, address, modes, context);
       try {
         await client.connect();
-        await client.query(sessionSettings);
+        const isLocal = use === 'pooled';
+        const settings = sessionSettings.map((setting) => `set ${isLocal ? 'local ' : ''}${setting}`);
         if (address.searchPath !== undefined)
-          await client.query("select set_config('search_path', $1, false)", [address.searchPath]);
+          settings.push(`select set_config('search_path', ${client.escapeLiteral(address.searchPath)}, ${isLocal})`);
+        if (isLocal) opened.#localSettings = settings.join(';');
+        else await client.query(settings.join(';'));
         const [[version, schema] = []] = await opened.query("select current_setting('server_version'), current_schema");
         opened.product = `PostgreSQL ${String(version).split(' ')[0] ?? ''}`;
         opened.defaultSchema = String(schema ?? address.searchPath ?? 'public');
@@ -106,18 +120,61 @@ export class Postgres implements Database {
 
   async query(text: string, values: readonly (Raw | readonly Raw[])[] = []): Promise<Raw[][]> {
     if (this.#failure !== undefined) throw this.#failure;
-    const result = await this.client.query<Raw[]>({ text, values: [...values], rowMode: 'array' });
+    const result = await this.#withSettings(() =>
+      this.client.query<Raw[]>({ text, values: [...values], rowMode: 'array' }),
+    );
     // Several statements have a list of results.
     return Array.isArray(result) ? [] : result.rows;
+  }
+
+  /** For all further transactions of a pooled connection. Throws if the server refuses it. */
+  async addSetting(setting: string): Promise<void> {
+    await this.query(`set local ${setting}`);
+    this.#localSettings += `;set local ${setting}`;
+  }
+
+  /** Begins a transaction of a pooled connection, with these first statements. */
+  async begin(statements: string): Promise<void> {
+    this.#isInTransaction = true;
+    await this.query(`begin isolation level read committed;${this.#localSettings};${statements}`);
+  }
+
+  async end(how: 'commit' | 'rollback'): Promise<void> {
+    await this.query(how).finally(() => {
+      this.#isInTransaction = false;
+    });
+  }
+
+  async #withSettings<Result>(work: () => Promise<Result>): Promise<Result> {
+    if (this.#localSettings === '' || this.#isInTransaction) return work();
+    try {
+      // Under back-pressure, the last rows of a scan wait in the socket while the server is idle.
+      await this.begin('set local idle_in_transaction_session_timeout = 0');
+      const result = await work();
+      await this.end('commit');
+      return result;
+    } catch (error) {
+      // If the connection is lost, the first error says more.
+      await this.client.query('rollback').catch(() => undefined);
+      this.#isInTransaction = false;
+      throw error;
+    }
   }
 
   scan({ text, values }: Statement, rowsMax: number): Inbox<Raw[]> {
     const inbox = new Inbox<Raw[]>(this.client.connection.stream, this.#context.timers, rowsMax);
     const query = new pg.Query<Raw[]>({ text, values: [...values], rowMode: 'array', types: asText } as pg.QueryConfig);
     query.on('row', (row) => inbox.push(row, 1, bytesOf(row)));
-    query.on('error', (error) => inbox.fail(error));
-    query.on('end', () => inbox.end());
-    this.client.query(query);
+    const run = (): Promise<unknown> =>
+      new Promise((resolve, reject) => {
+        query.on('end', resolve);
+        query.on('error', reject);
+        this.client.query(query);
+      });
+    this.#withSettings(run).then(
+      () => inbox.end(),
+      (error: unknown) => inbox.fail(error),
+    );
     return inbox;
   }
 
@@ -126,13 +183,17 @@ export class Postgres implements Database {
     return rows.map(([schema, name]) => ({ schema: String(schema), name: String(name) }));
   }
 
-  async describe({ schema, name }: TableName): Promise<CatalogTable | undefined> {
+  describe(name: TableName): Promise<CatalogTable | undefined> {
+    return this.#withSettings(() => this.#describe(name));
+  }
+
+  async #describe({ schema, name }: TableName): Promise<CatalogTable | undefined> {
     const [[id, kind, identity] = []] = await this.query(tableQuery, [schema, name]);
     if (id === undefined) return undefined;
     const columns: Column[] = [];
     for (const [column, oid, modifier, required, generated, dimensions] of await this.query(columnsQuery, [id])) {
-      const { type, sqlType, length } = await this.typeOf(Number(oid), Number(modifier));
-      const flags = { isOptional: required === 'f', isGenerated: generated === 't', length };
+      const { type, sqlType, length, secondDigits } = await this.typeOf(Number(oid), Number(modifier));
+      const flags = { isOptional: required === 'f', isGenerated: generated === 't', length, secondDigits };
       columns.push({
         name: String(column),
         type: Number(dimensions) > 1 ? textType() : type,
@@ -154,8 +215,8 @@ export class Postgres implements Database {
 
   async columnsOf(query: string): Promise<Column[]> {
     const columns: Column[] = [];
-    for (const { name, dataTypeID, dataTypeModifier: modifier } of (await this.client.query(`${query} limit 0`))
-      .fields) {
+    const { fields } = await this.#withSettings(() => this.client.query(`${query} limit 0`));
+    for (const { name, dataTypeID, dataTypeModifier: modifier } of fields) {
       const { type, sqlType } = await this.typeOf(dataTypeID, modifier);
       columns.push({
         name,
@@ -170,19 +231,24 @@ export class Postgres implements Database {
   }
 
   /** A domain counts as its base type. A type that was dropped meanwhile counts as text. */
-  async typeOf(oid: number, modifier: number): Promise<{ type: ColumnType; sqlType: string; length?: number }> {
+  async typeOf(oid: number, modifier: number): Promise<FoundType> {
     const row = this.#types.get(oid) ?? (await this.query(typeQuery, [oid]))[0] ?? [];
     this.#types.set(oid, row);
     const [name, kind, base, baseModifier, written = 'text', item = null, labels] = row;
     if (kind === 'd') return this.typeOf(Number(base), Number(baseModifier));
     const sqlType = String(written);
     if (kind === 'e') return { type: textType(named('string', 'data.Enum', { allowed: String(labels) })), sqlType };
-    if (item !== null) return { type: arrayType((await this.typeOf(Number(item), modifier)).type), sqlType };
+    if (item !== null) {
+      const { type: itemType, secondDigits } = await this.typeOf(Number(item), modifier);
+      return { type: arrayType(itemType), sqlType, secondDigits };
+    }
     const type = builtInType(kind === 'b' ? String(name) : 'text', modifier, this.modes);
     return {
       type,
       sqlType,
       ...((name === 'varchar' || name === 'bpchar') && modifier >= 0 && { length: modifier - 4 }),
+      // The upper half of an interval's modifier has its fields.
+      ...(/^(time(stamp)?(tz)?|interval)$/.test(String(name)) && { secondDigits: Math.min(6, modifier & 0xffff) }),
     };
   }
 

@@ -13,7 +13,7 @@ import {
 } from '../values/column-types.ts';
 import { formatTimeMicros, isoOfTimestamp, parseTimeMicros } from '../values/times.ts';
 
-export const sessionSettings: string = [
+export const sessionSettings: readonly string[] = [
   "datestyle = 'ISO, YMD'",
   "timezone = 'UTC'",
   "intervalstyle = 'iso_8601'",
@@ -21,9 +21,7 @@ export const sessionSettings: string = [
   'extra_float_digits = 3',
   "lc_monetary = 'C'",
   "client_encoding = 'UTF8'",
-]
-  .map((setting) => `set ${setting}`)
-  .join(';');
+];
 
 const unboundedBits = 2 ** 31 - 1;
 const dayMicros = 86_400_000_000;

@@ -2,11 +2,11 @@
 import { finished } from 'node:stream/promises';
 import { ConnectConfigError, type Schema } from '@ottla/connect';
 import copyStreams from 'pg-copy-streams';
-import { type Column, codeOf, type Encode, type Raw } from '../database.ts';
-import { writesWithoutCopy } from '../limits.ts';
+import { type Column, codeOf, type Encode, quoteTable, type Raw, type TableName } from '../database.ts';
+import { alterLockSecondsMax, writesWithoutCopy } from '../limits.ts';
 import { encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
 import { unknownSchema } from '../sink/shapes.ts';
-import type { Action, Target, Writer } from '../sink/writer.ts';
+import type { Action, KeyColumn, Target, Writer } from '../sink/writer.ts';
 import { timestampOfIso } from '../values/times.ts';
 import { copyTextOf, textOf } from './copy-text.ts';
 import type { Postgres } from './database.ts';
@@ -31,18 +31,25 @@ const dataErrors = /^(22|23|44|21000|54000|P0001)/;
 
 export class PostgresWriter implements Writer {
   readonly database: Postgres;
-  readonly begin: readonly string[];
-  readonly commit: readonly string[] = ['commit'];
   readonly keepExisting = 'on conflict do nothing';
   /** By table. */
   readonly #writesWithoutCopy = new Map<string, number>();
+  readonly #idleMs: number;
 
   constructor(database: Postgres, idleMs: number) {
     this.database = database;
-    // With a deferred constraint, the commit would fail without naming a row.
-    this.begin = [
-      `begin isolation level read committed; set local idle_in_transaction_session_timeout = ${idleMs}; set constraints all immediate`,
-    ];
+    this.#idleMs = idleMs;
+  }
+
+  /** With a deferred constraint, the commit would fail without naming a row. */
+  begin(): Promise<void> {
+    return this.database.begin(
+      `set local idle_in_transaction_session_timeout = ${this.#idleMs}; set constraints all immediate`,
+    );
+  }
+
+  end(how: 'commit' | 'rollback'): Promise<void> {
+    return this.database.end(how);
   }
 
   offsetsDefinition(table: string): string {
@@ -61,7 +68,7 @@ export class PostgresWriter implements Writer {
 
   async ignoreForeignKeys(): Promise<void> {
     const { database } = this;
-    await database.query('set session_replication_role = replica').catch((cause: unknown) => {
+    await database.addSetting('session_replication_role = replica').catch((cause: unknown) => {
       if (codeOf(cause) !== '42501') throw cause;
       const grant = `GRANT SET ON PARAMETER session_replication_role TO ${database.quote(database.address.user)}`;
       throw new ConnectConfigError(
@@ -87,6 +94,27 @@ export class PostgresWriter implements Writer {
     if (kind !== 'array') return types[kind];
     const isFlat = schema.type === 'array' && schema.items !== unknownSchema && schema.items.type !== 'array';
     return isFlat ? `${this.typeOf(schema.items)}[]` : types.json;
+  }
+
+  columnChange(_table: TableName, column: Column, type: string | undefined): Promise<string> {
+    return Promise.resolve(
+      `alter ${this.database.quote(column.name)} ${type === undefined ? 'drop not null' : `type ${type}`}`,
+    );
+  }
+
+  async keyColumns(table: TableName): Promise<KeyColumn[]> {
+    const query = `select conname, contype, attname from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any(conkey)
+      where conrelid = $1::regclass and contype in ('p', 'u') order by array_position(conkey, attnum)`;
+    const rows = await this.database.query(query, [quoteTable(this.database, table)]);
+    return rows.map(([key, kind, column]) => ({ key: String(key), isPrimary: kind === 'p', column: String(column) }));
+  }
+
+  keyRemoval(name: string): string {
+    return `drop constraint ${this.database.quote(name)}`;
+  }
+
+  async alter(statement: string): Promise<void> {
+    await this.database.query(`set local lock_timeout = '${alterLockSecondsMax}s'; ${statement}`);
   }
 
   isSameName(field: string, column: string): boolean {

@@ -11,7 +11,8 @@ import { type CatalogTable, type Column, fullName, quoteTable, type Raw } from '
 import type { SinkConfig } from '../settings.ts';
 import { TableScan } from '../source/table-scan.ts';
 import { kindOf } from './kinds.ts';
-import { Rows } from './rows.ts';
+import { OtherKeyError } from './plans.ts';
+import { type Row, Rows } from './rows.ts';
 import type { Writer } from './writer.ts';
 
 export class TableComparison implements SinkComparison {
@@ -20,6 +21,8 @@ export class TableComparison implements SinkComparison {
   readonly #rowsMax: number;
   /** By their quoted names. `key` is that of the records. */
   readonly #tables = new Map<string, { readonly table: CatalogTable; key: readonly string[] }>();
+  /** By topic: its latest record, with the error if the table has another key than that record. */
+  readonly #latest = new Map<string, { readonly timestamp: number; readonly error: Error | undefined }>();
 
   constructor(config: SinkConfig, writer: Writer, context: PluginContext) {
     this.#writer = writer;
@@ -33,7 +36,7 @@ export class TableComparison implements SinkComparison {
   }
 
   async rowOf(record: SinkRecord): Promise<ComparedRow | undefined> {
-    const row = await this.#rows.of(record);
+    const row = await this.#unlessOtherKey(record);
     if (row === undefined) return undefined;
     const { action, target, values } = row;
     const known = this.#tables.get(target.table) ?? (await this.#find(target.table));
@@ -53,6 +56,7 @@ export class TableComparison implements SinkComparison {
 
   async *scan(): AsyncGenerator<ComparedRow[]> {
     const { database } = this.#writer;
+    for (const { error } of this.#latest.values()) if (error !== undefined) throw error;
     for (const { table, key } of this.#tables.values()) {
       if (key.length === 0) continue;
       const scan = new TableScan(database, table, {
@@ -72,6 +76,22 @@ export class TableComparison implements SinkComparison {
 
   close(): Promise<void> {
     return this.#writer.database.close();
+  }
+
+  /** Records from before a change of the key are left out, because the source has copied their rows again. */
+  async #unlessOtherKey(record: SinkRecord): Promise<Row | undefined> {
+    const { topic, timestamp = 0 } = record;
+    let row: Row | undefined;
+    let error: Error | undefined;
+    try {
+      row = await this.#rows.of(record);
+    } catch (thrown) {
+      if (!(thrown instanceof OtherKeyError)) throw thrown;
+      error = thrown;
+    }
+    if ((row ?? error) !== undefined && timestamp >= (this.#latest.get(topic)?.timestamp ?? 0))
+      this.#latest.set(topic, { timestamp, error });
+    return row;
   }
 
   #readerOf(column: Column): (raw: Raw) => readonly [string, string | null] {

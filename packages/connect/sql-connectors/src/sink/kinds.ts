@@ -54,6 +54,15 @@ export function kindOf({ name, type }: Schema): Kind {
   return times.get(name)?.[0] ?? others.get(name) ?? (type === 'struct' || type === 'map' ? 'json' : type);
 }
 
+export function isInteger(kind: Kind): boolean {
+  return /^int\d/.test(kind);
+}
+
+/** The schema of the innermost items of an array. Any other schema stays. */
+export function itemOf(schema: Schema): Schema {
+  return schema.type === 'array' ? itemOf(schema.items) : schema;
+}
+
 /** `zone` follows a timestamp, which is in UTC. Nested values become JSON. */
 export function encoderOf(schema: Schema, zone: string): Encode {
   const [kind, unit = 1] = times.get(schema.name) ?? [];

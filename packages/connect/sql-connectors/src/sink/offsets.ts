@@ -15,6 +15,8 @@ export function offsetsTableOf(setting: string, { database }: Writer): TableName
   return { schema: parts.at(-2) ?? database.defaultSchema, name: parts.at(-1) ?? '' };
 }
 
+export class TakenOverError extends Error {}
+
 export class Offsets {
   readonly #writer: Writer;
   readonly #target: Target;
@@ -79,15 +81,24 @@ export class Offsets {
 
   /** Begins a transaction that stores these offsets. Throws if another task has taken one of the partitions over. */
   async begin(offsets: readonly PartitionOffset[]): Promise<void> {
-    for (const statement of this.#writer.begin) await this.#writer.database.query(statement);
+    await this.#writer.begin();
+    await this.checkOwner(offsets);
+    await this.#store(offsets);
+  }
+
+  async commit(offsets: readonly PartitionOffset[]): Promise<void> {
+    await this.#writer.end('commit');
+    for (const one of offsets) this.#expected.set(keyOf(one), one.offset);
+  }
+
+  /** Throws if another task has written one of the partitions. */
+  async checkOwner(offsets: readonly TopicPartition[]): Promise<void> {
     const stored = new Map((await this.#lock(offsets)).map((one) => [keyOf(one), one.offset]));
     const taken = offsets.find((one) => stored.get(keyOf(one)) !== this.#expected.get(keyOf(one)));
     if (taken !== undefined)
-      throw new Error(
+      throw new TakenOverError(
         `Another task has written partition ${taken.partition} of ${taken.topic}. This one continues behind it.`,
       );
-    await this.#store(offsets);
-    for (const one of offsets) this.#expected.set(keyOf(one), one.offset);
   }
 
   /** A null offset lets the group's offset count. */

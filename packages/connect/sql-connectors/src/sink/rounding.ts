@@ -1,34 +1,65 @@
 /** Databases round a value to the type of its column without an error. That would hide a source column that has become wider. */
 import type { Schema } from '@ottla/connect';
-import { type Column, type Encode } from '../database.ts';
-import { kindOf } from './kinds.ts';
+import type { Column } from '../database.ts';
+import { isInteger, itemOf, type Kind, kindOf } from './kinds.ts';
 
-/** An encoder that throws if the column would round the value. */
-export function withoutRounding(encode: Encode, schema: Schema, { name, sqlType, type }: Column): Encode {
-  const isRounded = type && testOf(schema, type.schema);
-  if (isRounded === undefined) return encode;
-  const takesIntegers = kindOf(schema) === 'number';
-  return (value) => {
-    const raw = encode(value);
-    if (takesIntegers && Number.isInteger(value)) return raw;
-    if (typeof raw === 'object' || !isRounded(String(raw))) return raw;
-    throw new RangeError(`The column ${name} (${sqlType}) would round it. Widen the column, and restart the task.`);
-  };
+export interface Rounding {
+  /** Gets a value as it is sent to the server. */
+  readonly rounds: (text: string) => boolean;
+  /**
+   * Otherwise the value is written, with a warning. Text and floats declare no precision, and 0.30000000000000004 in a column of cents
+   * is rarely a mistake.
+   */
+  readonly isRefused: boolean;
 }
 
 /** Undefined if the column rounds no value of the field. */
-function testOf(field: Schema, column: Schema): ((text: string) => boolean) | undefined {
-  const [from, to] = [kindOf(field), kindOf(column)];
-  if (to === 'date' && (from === 'timestamp' || from === 'zonedTimestamp'))
-    return (text) => /\d[ T][0:.]*[1-9]/.test(text);
-  if (to === 'float32' && from === 'float64') return (text) => !fitsFloat(Number(text));
-  if (to.startsWith('int') && to !== 'interval' && /^(number|float\d+|decimal)$/.test(from))
-    return (text) => /\.0*[1-9]\d*$|e-/.test(text);
-  const scale = Number(column.parameters?.['scale']);
-  if (to !== 'decimal' || from !== 'decimal' || !(scale >= 0) || Number(field.parameters?.['scale']) <= scale)
-    return undefined;
-  const pattern = new RegExp(`\\.\\d{${scale}}0*[1-9]`);
-  return (text) => pattern.test(text);
+export function roundingOf(field: Schema, column: Column): Rounding | undefined {
+  if (column.type === undefined) return undefined;
+  const rounding = roundingOfItem(itemOf(field), itemOf(column.type.schema), column);
+  if (rounding === undefined || field.type !== 'array') return rounding;
+  return { ...rounding, rounds: (text) => text.split('"').some(rounding.rounds) };
+}
+
+function roundingOfItem(field: Schema, stored: Schema, { sqlType, secondDigits }: Column): Rounding | undefined {
+  const from = kindOf(field);
+  const to = kindOf(stored);
+  if (to === 'date')
+    return from === 'date'
+      ? undefined
+      : { rounds: (text) => /\d[ T][0:.]*[1-9]/.test(text), isRefused: from !== 'string' };
+  if (secondDigits !== undefined) {
+    const pattern = new RegExp(`\\.\\d{${secondDigits}}0*[1-9]`);
+    // No column has more than microseconds, so a refusal could not be mended.
+    return { rounds: (text) => pattern.test(text), isRefused: from !== 'string' && secondDigits < 6 };
+  }
+  // MySQL has floats with a fixed number of decimals.
+  const scale = isInteger(to)
+    ? 0
+    : Number(stored.parameters?.['scale'] ?? /^(?:float|double)\(\d+,(\d+)/.exec(sqlType)?.[1]);
+  if (Number.isNaN(scale)) return roundingOfFloat(from, to);
+  if ((isInteger(from) ? 0 : Number(field.parameters?.['scale'])) <= scale) return undefined;
+  return {
+    rounds: (text) => hasMoreDecimals(text, scale),
+    isRefused: isInteger(to) ? from !== 'string' : from === 'decimal' && to === 'decimal',
+  };
+}
+
+function roundingOfFloat(from: Kind, to: Kind): Rounding | undefined {
+  if (to === 'float32' && from !== 'float32')
+    return { rounds: (text) => !fitsFloat(Number(text)), isRefused: from === 'float64' };
+  if (to !== 'float64' || !['int64', 'decimal', 'string'].includes(from)) return undefined;
+  return { rounds: (text) => text.length > 15 && digitsOf(text) !== digitsOf(String(Number(text))), isRefused: false };
+}
+
+/** Zeros at the end do not count. A negative scale rounds to tens or hundreds. */
+function hasMoreDecimals(text: string, scale: number): boolean {
+  const [, whole = '', fraction = '', exponent = '0'] = /^[+-]?(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i.exec(text) ?? [];
+  return /[1-9]/.test((whole + fraction).slice(Math.max(0, whole.length + Number(exponent) + scale)));
+}
+
+function digitsOf(text: string): string {
+  return /[1-9](\d*[1-9])?/.exec(text.replace(/e.*|\./gi, ''))?.[0] ?? '';
 }
 
 /** 0.1 fits, because the column gives it back so. */

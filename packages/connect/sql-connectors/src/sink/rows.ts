@@ -1,26 +1,23 @@
-/** Turns records into rows. The work for a shape of record is done once, and kept as a plan. */
+/** Turns records into rows. */
 
 import { messageOf } from '@ottla/base';
 import {
   ConnectConfigError,
   DataError,
-  type Field,
   getField,
   type SinkRecord,
   type Struct,
   type StructSchema,
 } from '@ottla/connect';
-import { type Encode, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
+import { quoteTable, type Raw } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
 import type { SinkConfig } from '../settings.ts';
 import { unavailable } from '../values/column-types.ts';
-import { formerKeyHeader, isStruct } from '../values/structs.ts';
-import { Zone } from '../values/zones.ts';
-import { kindOf } from './kinds.ts';
-import { withoutRounding } from './rounding.ts';
-import { type Content, contentOf, schemaOf, singleKeySchema, unknownSchema } from './shapes.ts';
-import { type NamingTask, TableNames } from './table-names.ts';
-import { Tables } from './tables.ts';
+import { isStruct } from '../values/structs.ts';
+import { NarrowColumn } from './encoders.ts';
+import { type Plan, type PlanningTask, Plans, type Shape } from './plans.ts';
+import { type Content, contentOf, formerKeyOf, schemaOf, singleKeySchema } from './shapes.ts';
+import { TableNames } from './table-names.ts';
 import type { Action, Target, Writer } from './writer.ts';
 
 export interface Row {
@@ -30,43 +27,20 @@ export interface Row {
   readonly values: readonly Raw[];
 }
 
-interface Plan {
-  readonly target: Target;
-  /** One for each column of the target. */
-  readonly fields: readonly { readonly name: string; readonly isInherited: boolean; readonly encode: Encode }[];
-  /** The targets without some columns, by the places of those. */
-  readonly partial: Map<string, Target>;
-}
-
-interface Shape {
-  readonly table: TableName;
-  readonly keySchema: StructSchema | undefined;
-  /** Undefined for a delete. */
-  readonly schema: StructSchema | undefined;
-}
-
-interface Task extends NamingTask {
-  /** Resolves when the connection has no open transaction. */
-  untilIdle(): Promise<void>;
-}
-
 const unavailableBytes = Buffer.from(unavailable);
 
 export class Rows {
   readonly #config: SinkConfig;
   readonly #writer: Writer;
-  readonly #tables: Tables;
-  readonly #task: Task;
+  readonly #task: PlanningTask;
   readonly #names: TableNames;
-  /** By table, by the schema of the row, and by that of the key. */
-  readonly #plans = new Map<TableName, Map<unknown, Map<unknown, Plan>>>();
-  #planCount = 0;
+  readonly #plans: Plans;
 
-  constructor(config: SinkConfig, writer: Writer, task: Task) {
+  constructor(config: SinkConfig, writer: Writer, task: PlanningTask) {
     this.#task = task;
     this.#config = config;
     this.#writer = writer;
-    this.#tables = new Tables(config, writer);
+    this.#plans = new Plans(config, writer, task);
     this.#names = new TableNames(config, writer, task);
   }
 
@@ -81,7 +55,7 @@ export class Rows {
       return undefined;
     }
     const isDelete = content.op === 'd';
-    if (isDelete && record.headers?.some(({ name }) => name === formerKeyHeader) === true) return undefined;
+    if (isDelete && formerKeyOf(record) !== undefined) return this.#ofFormerKey(record, content);
     // Debezium's tombstone follows its delete event, which names the table.
     if (isDelete && (!this.#config['delete.enabled'] || (this.#names.usesSource && record.value === null)))
       return undefined;
@@ -100,11 +74,51 @@ export class Rows {
       keySchema,
       schema: isDelete ? undefined : content.schema,
     };
-    const plan = this.#plans.get(shape.table)?.get(shape.schema)?.get(keySchema);
-    if (plan !== undefined) return this.#row(plan, record, key ?? {}, content);
-    return this.#plan(shape, content.op !== '' && record.valueSchema === undefined).then(
-      (made) => made && this.#row(made, record, key ?? {}, content),
-    );
+    const plan = this.#plans.get(shape);
+    const completesKey = content.op === 'r' && this.#task.migrations?.hasPendingKey(shape.table) === true;
+    try {
+      if (plan !== undefined && !completesKey) return this.#row(plan, record, key ?? {}, content);
+    } catch (error) {
+      if (!(error instanceof NarrowColumn)) throw error;
+    }
+    return this.#afterChanges(shape, record, key ?? {}, content);
+  }
+
+  /** Call it when a table may have changed. */
+  forgetTables(): void {
+    this.#plans.clear();
+  }
+
+  /** Each round widens a column, and a column has only a few wider types. */
+  async #afterChanges(shape: Shape, record: SinkRecord, key: Struct, content: Content): Promise<Row | undefined> {
+    const isOfCopy = content.op === 'r' || formerKeyOf(record) !== undefined;
+    while (true) {
+      const plan = this.#plans.get(shape) ?? (await this.#plans.make(shape, record));
+      if (isOfCopy && this.#task.migrations?.hasPendingKey(shape.table) === true)
+        await this.#plans.completeKey(shape.table, record);
+      if (plan === undefined) return undefined;
+      try {
+        return this.#row(plan, record, key, content);
+      } catch (error) {
+        if (!(error instanceof NarrowColumn)) throw error;
+        await this.#plans.widen(plan, error, record);
+      }
+    }
+  }
+
+  /**
+   * The row of such a tombstone still exists, and usually the sink's row has its new key too. If it has not, nothing else would ever
+   * delete it, and the copy that follows brings it back.
+   */
+  #ofFormerKey(record: SinkRecord, content: Content): Promise<Row | undefined> | undefined {
+    const config = this.#config;
+    if (this.#task.migrations === undefined || formerKeyOf(record) !== 'unmapped') return undefined;
+    if (!config['delete.enabled'] || config['insert.mode'] !== 'upsert' || config['primary.key.fields'].length > 0)
+      return undefined;
+    const [key, keySchema] = this.#keyOf(record, content) ?? [];
+    const table = this.#names.ofTombstone(record);
+    if (key === undefined || table === undefined) return undefined;
+    return this.#afterChanges({ table, keySchema, schema: undefined }, record, key, content);
   }
 
   #row(plan: Plan, record: SinkRecord, key: Struct, { op, row }: Content): Row {
@@ -122,6 +136,7 @@ export class Rows {
       try {
         values[index++] = value === null || isUnchanged ? null : encode(value);
       } catch (cause) {
+        if (cause instanceof NarrowColumn) throw cause;
         throw new DataError(`The field ${name} cannot be written: ${messageOf(cause)}`, { cause });
       }
     }
@@ -162,76 +177,6 @@ export class Rows {
     if ((await database.describe(name)) === undefined) return undefined;
     const target = { table: quoteTable(database, name), columns: [], keyLength: 0 };
     return { record, action: 'truncate', target, values: [] };
-  }
-
-  /** Undefined for a delete in a table that does not exist. */
-  async #plan(shape: Shape, hidesTypes: boolean): Promise<Plan | undefined> {
-    const { database } = this.#writer;
-    const name = shape.table;
-    const [key, others] = this.#fieldsOf(shape, name);
-    await this.#task.untilIdle();
-    if (shape.schema === undefined && (await database.describe(name)) === undefined) return undefined;
-    const table = await this.#tables.withFields(name, key, others, hidesTypes);
-    const written = [...key, ...others].flatMap((field) => {
-      const column = this.#tables.columnOf(table, field.name);
-      if (column === undefined || (column.isGenerated && !key.includes(field))) return [];
-      const inUtc = this.#writer.encoderOf(field.schema, column);
-      const zone =
-        kindOf(field.schema) === 'timestamp' && Zone.concerns(column)
-          ? Zone.of(this.#config['db.timezone'])
-          : undefined;
-      const encode = withoutRounding(
-        zone ? (value) => zone.toLocal(String(inUtc(value))) : inUtc,
-        field.schema,
-        column,
-      );
-      return { name: field.name, isInherited: field.name in Object.prototype, column, encode };
-    });
-    const columns = written.map(({ column }) => column);
-    if (new Set(columns).size < columns.length)
-      throw new DataError(`Two fields mean the same column of ${fullName(name)}.`);
-    const keyNames = columns.slice(0, key.length).map((column) => column.name);
-    const isUnique = table.uniqueKeys.some(
-      (one) => one.length === key.length && one.every((part) => keyNames.includes(part)),
-    );
-    if (key.length > 0 && !isUnique && this.#config['insert.mode'] === 'upsert')
-      throw new ConnectConfigError(
-        `An upsert needs a primary key or unique index on (${keyNames.join(', ')}) of ${fullName(name)}.`,
-      );
-    const plan = {
-      target: { table: quoteTable(database, name), columns, keyLength: key.length },
-      fields: written,
-      partial: new Map(),
-    };
-    if (++this.#planCount % cachedShapesMax === 0) this.#plans.clear();
-    const bySchema = this.#plans.get(shape.table) ?? new Map<unknown, Map<unknown, Plan>>();
-    const byKey = bySchema.get(shape.schema) ?? new Map<unknown, Plan>();
-    this.#plans.set(shape.table, bySchema.set(shape.schema, byKey.set(shape.keySchema, plan)));
-    return plan;
-  }
-
-  /** The fields of the key, and the others. */
-  #fieldsOf({ keySchema, schema }: Shape, table: TableName): [Field[], Field[]] {
-    const [names, included] = [this.#config['primary.key.fields'], this.#config['field.include.list']];
-    const key = (
-      keySchema === undefined ? [] : names.length > 0 ? names : keySchema.fields.map(({ name }) => name)
-    ).map((name) => {
-      const field = keySchema?.fields.find((one) => one.name === name);
-      if (field === undefined) throw new DataError(`The record has no field ${name}, which primary.key.fields names.`);
-      return field;
-    });
-    const isOther = ({ name }: Field): boolean =>
-      !key.some((one) => one.name === name) && (included.length === 0 || included.includes(name));
-    const others = schema?.fields.filter(isOther) ?? [];
-    if (key.length === 0 && others.every((field) => field.schema === unknownSchema))
-      throw new DataError('The record has no field to write.');
-    try {
-      for (const { name } of [...key, ...others, ...(this.#names.usesSource ? [table] : [])])
-        this.#writer.database.quote(name);
-    } catch (cause) {
-      throw new DataError(messageOf(cause), { cause });
-    }
-    return [key, others];
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { DataError, type Field, type Schema, type SinkRecord, type Struct, type StructSchema } from '@ottla/connect';
 import { cachedShapesMax, recentShapesMax } from '../limits.ts';
-import { isStruct } from '../values/structs.ts';
+import { formerKeyHeader, isStruct } from '../values/structs.ts';
 import { numberSchema } from './kinds.ts';
 
 /** Stands for a null without a schema. It says nothing about the type of a new column. */
@@ -45,6 +45,11 @@ export function contentOf({ value, valueSchema }: SinkRecord): Content {
   const declared =
     valueSchema?.type === 'struct' ? valueSchema.fields.find(({ name }) => name === part)?.schema : undefined;
   return { op, row, schema: schemaOf(row, declared), source };
+}
+
+/** The value of `formerKeyHeader`, if the record has it. */
+export function formerKeyOf({ headers }: SinkRecord): unknown {
+  return headers?.find(({ name }) => name === formerKeyHeader)?.value;
 }
 
 /** Rows without a schema get the same object if they have the same names and types. */

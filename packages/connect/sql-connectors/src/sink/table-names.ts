@@ -63,6 +63,13 @@ export class TableNames {
     return name;
   }
 
+  /** A tombstone has no `source`, so it gets the table of the earlier records of its topic. Undefined unless those have had exactly one. */
+  ofTombstone(record: SinkRecord): TableName | undefined {
+    if (!this.usesSource) return this.of(record, undefined);
+    const tables = [...this.#known].filter(([key]) => key.startsWith(`${record.topic}\0`));
+    return tables.length === 1 ? tables[0]?.[1] : undefined;
+  }
+
   /** Two topics may get one table by accident, as `a.b` and `a_b` do. With `${source.table}` that may be meant, as for shards. */
   #claim(table: string, routed: Routed): void {
     const owner = this.#topics.get(table) ?? this.#earlierOwner(routed) ?? routed;

@@ -13,7 +13,9 @@ import {
 } from '@ottla/connect';
 import { fullName } from '../database.ts';
 import type { SinkConfig } from '../settings.ts';
-import { type Offsets, offsetsTableOf } from './offsets.ts';
+import { Migrations } from './migrations.ts';
+import { type Offsets, offsetsTableOf, TakenOverError } from './offsets.ts';
+import { Postponed } from './postponed.ts';
 import { type Row, Rows } from './rows.ts';
 import { contentOf } from './shapes.ts';
 import { type Step, stepsOf } from './steps.ts';
@@ -21,13 +23,28 @@ import type { Writer } from './writer.ts';
 
 const foreignKeyAdvice = 'Topics keep no order between tables. Set foreign.keys to ignore.';
 
+/** Records that were rejected or change nothing have no row, but their offsets are stored too. */
+interface Batch {
+  readonly records: SinkRecord[];
+  readonly rows: Row[];
+}
+
 export class TableSink implements SinkTask {
   readonly batchRecordsMax: number;
+  readonly needsKeyOrder: boolean;
+  /** Another task would write rows of the old form after this one has changed the table. */
+  readonly needsWholeTopics: boolean;
   readonly #writer: Writer;
   readonly #offsets: Offsets;
   readonly #context: SinkContext;
   readonly #rows: Rows;
   readonly #truncates: boolean;
+  /** Undefined if an error fails the task. */
+  readonly #postponed: Postponed | undefined;
+  /** The part of the current `put` that is not sent. */
+  #batch: Batch = { records: [], rows: [] };
+  /** The table of the last statement in the open transaction. */
+  #lastTable: string | undefined;
   /** The topics that had stored offsets at an assignment. */
   readonly #resumed = new Set<string>();
   /** The transaction of the last batch. The server works on it while the next batch is decoded. */
@@ -35,6 +52,10 @@ export class TableSink implements SinkTask {
 
   constructor(config: SinkConfig, writer: Writer, offsets: Offsets, context: SinkContext) {
     this.batchRecordsMax = config['batch.size'];
+    const migrates = config['auto.migrate'];
+    this.needsKeyOrder = config['primary.key.mode'] !== 'none';
+    this.needsWholeTopics = migrates;
+    this.#postponed = migrates ? new Postponed((message) => warn(context, message)) : undefined;
     this.#truncates = config['truncate.enabled'];
     this.#writer = writer;
     this.#offsets = offsets;
@@ -43,6 +64,12 @@ export class TableSink implements SinkTask {
       untilIdle: () => this.#writing,
       warn: (message) => warn(context, message),
       written: this.#resumed,
+      migrations: migrates ? new Migrations(writer, context) : undefined,
+      beforeMigration: async ({ origin }) => {
+        await this.#drain();
+        if (this.#postponed?.drops(origin) === true) throw new Error('Earlier records of the topic wait.');
+        await offsets.checkOwner([origin]);
+      },
     });
   }
 
@@ -59,44 +86,95 @@ export class TableSink implements SinkTask {
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
-    const rows: Row[] = [];
-    for (const record of records)
+    this.#batch = { records: [], rows: [] };
+    for (const record of records) {
+      if (this.#postponed?.drops(record.origin) === true) continue;
       try {
         const made = this.#rows.of(record);
         const row = made instanceof Promise ? await made : made;
-        if (row !== undefined) rows.push(row);
+        if (row !== undefined) this.#batch.rows.push(row);
       } catch (error) {
-        await this.#writing;
-        if (!(error instanceof DataError)) throw error;
-        await this.#context.reject(record, error);
+        await this.#rejectOrPostpone(record, error);
       }
-    const steps = stepsOf(rows);
-    await this.#writing;
-    if (records.length === 0) return;
-    await new Promise<void>((sent) => {
-      this.#writing = this.#commit(rows, steps, endsOf(records), sent);
-      // The next call reports an error.
-      this.#writing.then(sent, () => sent());
-    });
+      this.#batch.records.push(record);
+    }
+    await this.#send();
   }
 
   flush(): Promise<void> {
     return this.#writing;
   }
 
+  /** Someone may mend the table before the records come again. */
+  takePostponed(): PartitionOffset[] {
+    if (this.#postponed?.isEmpty !== false) return [];
+    this.#rows.forgetTables();
+    return this.#postponed.take();
+  }
+
+  async close(partitions: readonly TopicPartition[]): Promise<void> {
+    if (this.#postponed === undefined) return;
+    await this.#writing;
+    this.#postponed.resolve(partitions);
+  }
+
   stop(): Promise<void> {
     return this.#writer.database.close();
   }
 
-  async #commit(
-    rows: readonly Row[],
-    steps: readonly Step[],
-    ends: readonly PartitionOffset[],
-    sent: () => void,
-  ): Promise<void> {
+  async #rejectOrPostpone(record: SinkRecord, cause: unknown): Promise<void> {
+    await this.#writing;
+    try {
+      if (!(cause instanceof DataError)) throw cause;
+      await this.#context.reject(record, cause);
+    } catch (error) {
+      if (this.#postponed === undefined || error instanceof TakenOverError) throw error;
+      await this.#drain();
+      // A lost connection concerns all tables, and only a restart mends it.
+      await this.#writer.database.query('select 1');
+      this.#postponed.add(record.origin.topic, messageOf(error));
+    }
+  }
+
+  async #drain(): Promise<void> {
+    await this.#send();
+    await this.#writing;
+  }
+
+  /** Resolves when only the server has work left. The next call reports an error. */
+  async #send(): Promise<void> {
+    const batch = this.#batch;
+    this.#batch = { records: [], rows: [] };
+    const steps = stepsOf(batch.rows);
+    await this.#writing;
+    await new Promise<void>((sent) => {
+      this.#writing = this.#commit(batch, steps, sent);
+      this.#writing.then(sent, () => sent());
+    });
+  }
+
+  /** If a table fails, its topics are postponed, and the transaction is repeated without them. */
+  async #commit(batch: Batch, steps: readonly Step[], sent: () => void): Promise<void> {
+    const postponed = this.#postponed;
+    let { records, rows } = batch;
+    if (postponed?.isEmpty === false) {
+      records = records.filter(({ origin }) => !postponed.drops(origin));
+      rows = rows.filter(({ record }) => !postponed.drops(record.origin));
+    }
+    if (records.length === 0) return;
+    const ends = endsOf(records);
     await this.#offsets.begin(ends);
-    await this.#write(rows, steps, sent);
-    for (const statement of this.#writer.commit) await this.#writer.database.query(statement);
+    try {
+      await this.#write(rows, rows === batch.rows ? steps : stepsOf(rows), sent);
+    } catch (error) {
+      const failed = rows.filter(({ target }) => target.table === this.#lastTable);
+      if (postponed === undefined || failed.length === 0) throw error;
+      await this.#writer.end('rollback');
+      for (const { record } of failed) postponed.add(record.origin.topic, messageOf(error));
+      return this.#commit(batch, steps, sent);
+    }
+    await this.#offsets.commit(ends);
+    postponed?.resolve(ends);
   }
 
   /** If the server refuses a value, each half is tried in turn, until only the bad rows are left. */
@@ -108,9 +186,11 @@ export class TableSink implements SinkTask {
     let refusal: unknown;
     try {
       // TRUNCATE would commit MySQL's transaction.
-      for (const step of steps)
+      for (const step of steps) {
+        this.#lastTable = step.target.table;
         if (step.action === 'truncate') await database.query(`delete from ${step.target.table}`);
         else await this.#writer.write(step.action, step.target, step.rows, step === steps.at(-1) ? sent : undefined);
+      }
     } catch (error) {
       if (!this.#writer.isDataError(error)) throw error;
       refusal = error;
@@ -151,7 +231,7 @@ export async function checkSink(config: SinkConfig, writer: Writer): Promise<Fin
   ];
 }
 
-/** Turns foreign keys off for the connection, or returns a warning about those that there are. */
+/** Turns foreign keys off for the sink's writes, or returns a warning about those that there are. */
 export async function applyForeignKeys(config: SinkConfig, writer: Writer): Promise<string[]> {
   if (config['foreign.keys'] === 'ignore') return writer.ignoreForeignKeys().then(() => []);
   const parts = config['table.name.format'].replace(/\$\{[^}]*\}/g, '*').split('.');

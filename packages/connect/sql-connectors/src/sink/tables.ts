@@ -5,6 +5,14 @@ import type { SinkConfig } from '../settings.ts';
 import { unknownSchema } from './shapes.ts';
 import type { Writer } from './writer.ts';
 
+interface Wanted {
+  readonly key: readonly Field[];
+  readonly others: readonly Field[];
+  /** Whether the fields are those of a change event without a schema. */
+  readonly hidesTypes: boolean;
+  readonly mayChangeKey: boolean;
+}
+
 export class Tables {
   readonly #config: SinkConfig;
   readonly #writer: Writer;
@@ -17,15 +25,14 @@ export class Tables {
   /** Must not run in a transaction, which MySQL would commit. New columns allow null, unless they are in the key. */
   async withFields(
     name: TableName,
-    key: readonly Field[],
-    others: readonly Field[],
-    hidesTypes: boolean,
+    existing: CatalogTable | undefined,
+    { key, others, hidesTypes, mayChangeKey }: Wanted,
   ): Promise<CatalogTable> {
     const { database } = this.#writer;
     const fields = [...key, ...others.filter(({ schema }) => schema !== unknownSchema)];
     const missingIn = (table: CatalogTable): Field[] =>
       fields.filter((field) => this.columnOf(table, field.name) === undefined);
-    let table = await database.describe(name);
+    let table = existing;
     if (hidesTypes && (table === undefined || missingIn(table).length > 0))
       throw new ConnectConfigError(
         `${fullName(name)} or one of its columns is missing, and change events without schemas do not tell dates from numbers or decimals from text. Set value.converter.schemas.enable to true in the source and the sink, or create it.`,
@@ -38,11 +45,11 @@ export class Tables {
       table = await this.#change(name, `create table ${quoteTable(database, name)} (${parts.join()})`, () => true);
     }
     for (const field of missingIn(table)) {
-      if (!this.#mayChange('auto.evolve') || key.includes(field)) {
+      if (!this.#mayChange('auto.evolve') || (key.includes(field) && !mayChangeKey)) {
         const advice = key.includes(field) ? 'Add it, or set primary.key.fields' : 'Add it, or set auto.evolve to true';
         throw new ConnectConfigError(`The table ${fullName(name)} has no column ${field.name}. ${advice}.`);
       }
-      const statement = `alter table ${quoteTable(database, name)} add column ${this.#definition(field, false)}`;
+      const statement = `alter table ${quoteTable(database, name)} add column ${this.#definition(field, key.includes(field))}`;
       table = await this.#change(name, statement, (changed) => !missingIn(changed).includes(field));
     }
     return table;
@@ -64,7 +71,9 @@ export class Tables {
   /** Another task may make the same change at the same time. */
   async #change(name: TableName, statement: string, isDone: (table: CatalogTable) => boolean): Promise<CatalogTable> {
     const { database } = this.#writer;
-    const failure = await database.query(statement).then(
+    // Only a sink that can postpone a table gives up on its lock.
+    const changing = this.#config['auto.migrate'] ? this.#writer.alter(statement) : database.query(statement);
+    const failure = await changing.then(
       () => undefined,
       (error: unknown) => ({ error }),
     );

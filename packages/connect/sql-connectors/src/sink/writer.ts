@@ -1,6 +1,6 @@
 /** What the sink needs of a database, beyond queries. */
 import type { Schema } from '@ottla/connect';
-import { type Column, type Database, type Encode, type Raw } from '../database.ts';
+import { type Column, type Database, type Encode, type Raw, type TableName } from '../database.ts';
 
 /** The columns that some rows have, in one table. The same object serves all rows of that shape. */
 export interface Target {
@@ -14,24 +14,39 @@ export interface Target {
 /** `create` is an `upsert` of rows that are probably new. The rows of a `delete` have only the key, and a `truncate` has no columns. */
 export type Action = 'insert' | 'create' | 'upsert' | 'update' | 'delete' | 'truncate';
 
+export interface KeyColumn {
+  /** The name of the constraint. */
+  readonly key: string;
+  readonly isPrimary: boolean;
+  readonly column: string;
+}
+
 export interface Writer {
   readonly database: Database;
-  /** The statements that begin and commit a transaction. The server ends it if the worker is silent for too long. */
-  readonly begin: readonly string[];
-  readonly commit: readonly string[];
+  /** The server ends the transaction if the worker is silent for too long. */
+  begin(): Promise<void>;
+  end(how: 'commit' | 'rollback'): Promise<void>;
   /** The statement that creates the table of offsets with this quoted name. */
   offsetsDefinition(table: string): string;
   /** The end of an `INSERT` that leaves existing rows alone. */
   readonly keepExisting: string;
   /** Why the user cannot write in this schema, or create a table there. Changes nothing. */
   problemOf(schema: string, mustCreate: boolean): Promise<string | undefined>;
-  /** For the rest of the connection. Throws a `ConnectConfigError` if the user may not. */
+  /** For all further writes. Throws a `ConnectConfigError` if the user may not. */
   ignoreForeignKeys(): Promise<void>;
   /** The tables of a schema that refer to other rows. */
   referringTables(schema: string): Promise<string[]>;
   isForeignKeyError(error: unknown): boolean;
   /** The type of a new column. */
   typeOf(schema: Schema, isKey: boolean): string;
+  /** The clause of `ALTER TABLE` that gives a column this type or, without one, lets it be null. */
+  columnChange(table: TableName, column: Column, type: string | undefined): Promise<string>;
+  /** The columns of the primary key and of the unique constraints, each in their order. */
+  keyColumns(table: TableName): Promise<KeyColumn[]>;
+  /** The clause that drops one of those. */
+  keyRemoval(name: string): string;
+  /** Fails if the table stays locked, because all its readers would wait behind the statement. */
+  alter(statement: string): Promise<void>;
   /** Whether the name of a field means this column. */
   isSameName(field: string, column: string): boolean;
   encoderOf(schema: Schema, column: Column): Encode;

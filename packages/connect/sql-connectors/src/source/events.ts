@@ -117,8 +117,12 @@ export class Events {
   }
 
   /** The tombstone for a key of a former form. Its header tells a sink that the row has not been deleted. */
-  retire(record: Pick<ConnectRecord, 'topic' | 'key' | 'keySchema'>): void {
-    this.#records.push({ ...record, value: null, headers: [{ name: formerKeyHeader, value: 'true' }] });
+  retire(record: Pick<ConnectRecord, 'topic' | 'key' | 'keySchema'>, isMapped: boolean): void {
+    this.#records.push({
+      ...record,
+      value: null,
+      headers: [{ name: formerKeyHeader, value: isMapped ? 'true' : 'unmapped' }],
+    });
   }
 
   keyOf(table: Table, values: Values): Struct {

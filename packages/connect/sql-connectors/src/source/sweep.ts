@@ -162,7 +162,8 @@ export class Sweep {
       if (++count > sweptKeysMax) break;
       this.#former.delete(id);
       this.formerCount++;
-      if (this.#parts.isDry !== true) this.#parts.events.retire({ topic: this.#sample.topic, key, keySchema });
+      if (this.#parts.isDry !== true)
+        this.#parts.events.retire({ topic: this.#sample.topic, key, keySchema }, present !== undefined);
       if (present !== undefined && this.#inherited.delete(this.#idOf(present)))
         this.#unchecked.push([this.#idOf(present), present]);
     }

@@ -18,5 +18,8 @@ export function comparableOf(value: unknown): string | null {
   return JSON.stringify(Object.values(value).map(comparableOf));
 }
 
-/** The header of a tombstone that removes a key of a former form from a topic. Its row still exists, under another key. */
+/**
+ * The header of a tombstone that removes a key of a former form from a topic. Its row still exists, under another key. The value is
+ * `unmapped` if the old record lacks a column of that key, and otherwise `true`.
+ */
 export const formerKeyHeader = '__ottla.formerkey';

@@ -1,9 +1,9 @@
 import type { SinkRecord } from '@ottla/connect';
 import { expect, test } from 'vitest';
-import type { Column, Raw } from '../src/database.ts';
-import type { Row } from '../src/sink/rows.ts';
-import { stepsOf } from '../src/sink/steps.ts';
-import type { Action, Target } from '../src/sink/writer.ts';
+import type { Column, Raw } from '../../src/database.ts';
+import type { Row } from '../../src/sink/rows.ts';
+import { stepsOf } from '../../src/sink/steps.ts';
+import type { Action, Target } from '../../src/sink/writer.ts';
 
 type Table = Map<Raw, Record<string, Raw>>;
 

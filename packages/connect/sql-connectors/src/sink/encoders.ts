@@ -1,0 +1,67 @@
+/** The encoder of a field for its column. It lets no value change on the way in silence. */
+import type { Schema } from '@ottla/connect';
+import type { Column, Encode } from '../database.ts';
+import { Zone } from '../values/zones.ts';
+import { isInteger, kindOf } from './kinds.ts';
+import { roundingOf } from './rounding.ts';
+import type { Widening } from './widening.ts';
+import type { Writer } from './writer.ts';
+
+/** The value can be written when its column has been widened. */
+export class NarrowColumn extends Error {
+  readonly column: Column;
+  readonly wider: Schema;
+
+  constructor(column: Column, wider: Schema) {
+    super(`The column ${column.name} (${column.sqlType}) is too narrow.`);
+    this.column = column;
+    this.wider = wider;
+  }
+}
+
+interface EncoderParts {
+  readonly writer: Pick<Writer, 'encoderOf'>;
+  readonly timeZone: string;
+  readonly widenings: readonly Widening[];
+  /** Called for the first value that is rounded and written. */
+  readonly rounded: () => void;
+}
+
+/** It throws a `NarrowColumn`, or a `RangeError` for a value that must not be rounded. */
+export function checkedEncoderOf(schema: Schema, column: Column, parts: EncoderParts): Encode {
+  const { widenings } = parts;
+  const inUtc = parts.writer.encoderOf(schema, column);
+  const zone = kindOf(schema) === 'timestamp' && Zone.concerns(column) ? Zone.of(parts.timeZone) : undefined;
+  const encode: Encode = zone === undefined ? inUtc : (value) => zone.toLocal(String(inUtc(value)));
+  const rounding = roundingOf(schema, column);
+  const hasNanos = schema.name?.startsWith('io.debezium.time.Nano') === true;
+  if (rounding === undefined && widenings.length === 0 && !hasNanos) return encode;
+  const factor = widenings.length === 0 && kindOf(schema) === 'number' ? unitsPerOneOf(column) : Number.NaN;
+  let hasRounded = false;
+  return (value) => {
+    // Most numbers of JSON need no look at their digits.
+    if (typeof value === 'number' && Math.round(value * factor) / factor === value) return `${value}`;
+    const raw = encode(value);
+    if (typeof raw === 'object') return raw;
+    const text = String(raw);
+    for (const { schema: wider, isNeededBy } of widenings)
+      if (isNeededBy?.(text) ?? true) throw new NarrowColumn(column, wider);
+    const isRounded = rounding?.rounds(text) === true;
+    if (isRounded && rounding.isRefused)
+      throw new RangeError(
+        `The column ${column.name} (${column.sqlType}) would round it. Widen the column and restart the task, or set auto.migrate to true.`,
+      );
+    if (hasRounded) return raw;
+    hasRounded = isRounded || (hasNanos && BigInt(value as bigint | number) % 1_000n !== 0n);
+    if (hasRounded) parts.rounded();
+    return raw;
+  };
+}
+
+/** 100 for a column of cents. NaN unless the column has integers or decimals. MySQL reads the text "0" as the year 2000. */
+function unitsPerOneOf({ type }: Column): number {
+  if (type === undefined) return Number.NaN;
+  return isInteger(kindOf(type.schema)) && type.schema.name === undefined
+    ? 1
+    : 10 ** Number(type.schema.parameters?.['scale']);
+}

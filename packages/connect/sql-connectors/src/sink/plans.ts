@@ -1,0 +1,217 @@
+/** The work for a shape of record is done once, and kept as a plan. Making a plan brings the table into the form that the shape needs. */
+import { messageOf } from '@ottla/base';
+import { ConnectConfigError, DataError, type Field, type SinkRecord, type StructSchema } from '@ottla/connect';
+import { type CatalogTable, type Encode, fullName, quoteTable, type TableName } from '../database.ts';
+import { cachedShapesMax } from '../limits.ts';
+import type { SinkConfig } from '../settings.ts';
+import { checkedEncoderOf, type NarrowColumn } from './encoders.ts';
+import type { Migrations } from './migrations.ts';
+import { contentOf, formerKeyOf, unknownSchema } from './shapes.ts';
+import type { NamingTask } from './table-names.ts';
+import { Tables } from './tables.ts';
+import { wideningsOf } from './widening.ts';
+import type { Target, Writer } from './writer.ts';
+
+export interface Plan {
+  readonly table: CatalogTable;
+  readonly target: Target;
+  /** One for each column of the target. */
+  readonly fields: readonly { readonly name: string; readonly isInherited: boolean; readonly encode: Encode }[];
+  /** The targets without some columns, by the places of those. */
+  readonly partial: Map<string, Target>;
+}
+
+export interface Shape {
+  readonly table: TableName;
+  readonly keySchema: StructSchema | undefined;
+  /** Undefined for a delete. */
+  readonly schema: StructSchema | undefined;
+}
+
+export interface PlanningTask extends NamingTask {
+  /** Resolves when the connection has no open transaction. */
+  untilIdle(): Promise<void>;
+  /** Set with `auto.migrate`. */
+  readonly migrations?: Migrations | undefined;
+  /** Commits the records before this one, whose rows were made for the table as it is. Throws if the task may not change the table. */
+  beforeMigration?(record: SinkRecord): Promise<void>;
+}
+
+/** The table has no unique index on the key of the records. */
+export class OtherKeyError extends ConnectConfigError {
+  constructor(table: TableName, key: readonly Field[]) {
+    super(
+      `An upsert needs a primary key or unique index on (${key.map(({ name }) => name).join(', ')}) of ${fullName(table)}.`,
+    );
+  }
+}
+
+export class Plans {
+  readonly #config: SinkConfig;
+  readonly #writer: Writer;
+  readonly #tables: Tables;
+  readonly #task: PlanningTask;
+  /** By table, by the schema of the row, and by that of the key. */
+  readonly #plans = new Map<TableName, Map<unknown, Map<unknown, Plan>>>();
+  /** By table, the first topic that was written to it. Two topics with different keys would change its key back and forth. */
+  readonly #keyOwners = new Map<string, string>();
+  /** By table, a key that it does not have. A topic may have millions of records with it, from before a change of the key. */
+  readonly #otherKeys = new Map<TableName, unknown>();
+  #count = 0;
+
+  constructor(config: SinkConfig, writer: Writer, task: PlanningTask) {
+    this.#config = config;
+    this.#writer = writer;
+    this.#task = task;
+    this.#tables = new Tables(config, writer);
+  }
+
+  get({ table, schema, keySchema }: Shape): Plan | undefined {
+    return this.#plans.get(table)?.get(schema)?.get(keySchema);
+  }
+
+  /** Call it when a table may have changed. */
+  clear(): void {
+    this.#plans.clear();
+    this.#otherKeys.clear();
+  }
+
+  /** Undefined for a delete that can concern no row. */
+  async make(shape: Shape, record: SinkRecord): Promise<Plan | undefined> {
+    const { database } = this.#writer;
+    const isFormer = formerKeyOf(record) !== undefined;
+    const isKnownMisfit = this.#otherKeys.has(shape.table) && this.#otherKeys.get(shape.table) === shape.keySchema;
+    if (isKnownMisfit && isFormer) return undefined;
+    const [key, others] = this.#fieldsOf(shape);
+    if (isKnownMisfit && this.#task.migrations === undefined) throw new OtherKeyError(shape.table, key);
+    const isEvent = contentOf(record).op !== '';
+    await this.#task.untilIdle();
+    const existing = await database.describe(shape.table);
+    if (existing === undefined && shape.schema === undefined) return undefined;
+    if (existing !== undefined) await this.#task.migrations?.review(existing);
+    if (
+      existing !== undefined &&
+      key.length > 0 &&
+      this.#config['insert.mode'] === 'upsert' &&
+      !this.#hasKey(existing, key)
+    ) {
+      this.#otherKeys.set(shape.table, shape.keySchema);
+      if (isFormer) return undefined;
+    }
+    const mayChangeKey = this.#mayChangeKey(shape.table, record);
+    const hidesTypes = isEvent && (record.value === null ? record.keySchema : record.valueSchema) === undefined;
+    let table = await this.#tables.withFields(shape.table, existing, { key, others, hidesTypes, mayChangeKey });
+    if (key.length > 0 && this.#config['insert.mode'] === 'upsert' && !this.#hasKey(table, key)) {
+      if (!mayChangeKey) throw new OtherKeyError(table, key);
+      table = await this.#withKey(table, key, record);
+    }
+    const plan = this.#planOf(table, key, others, isEvent && !hidesTypes && record.value !== null);
+    if (++this.#count % cachedShapesMax === 0) this.clear();
+    const bySchema = this.#plans.get(shape.table) ?? new Map<unknown, Map<unknown, Plan>>();
+    const byKey = bySchema.get(shape.schema) ?? new Map<unknown, Plan>();
+    this.#plans.set(shape.table, bySchema.set(shape.schema, byKey.set(shape.keySchema, plan)));
+    return plan;
+  }
+
+  /** Someone may have changed the column since the plan was made. Then only the plan is outdated. */
+  async widen({ table }: Plan, { column, wider }: NarrowColumn, record: SinkRecord): Promise<void> {
+    await this.#task.beforeMigration?.(record);
+    this.clear();
+    const isUnchanged = async (): Promise<boolean> => {
+      const current = await this.#writer.database.describe(table);
+      return JSON.stringify(current && this.#tables.columnOf(current, column.name)) === JSON.stringify(column);
+    };
+    if (!(await isUnchanged())) return;
+    await this.#task.migrations?.widen(table, column, wider);
+    if (await isUnchanged())
+      throw new ConnectConfigError(`${fullName(table)}.${column.name} has no wider type. Change it yourself.`);
+  }
+
+  async completeKey(table: TableName, record: SinkRecord): Promise<void> {
+    await this.#task.beforeMigration?.(record);
+    this.clear();
+    await this.#task.migrations?.completeKey(table);
+  }
+
+  async #withKey(table: CatalogTable, key: readonly Field[], record: SinkRecord): Promise<CatalogTable> {
+    await this.#task.beforeMigration?.(record);
+    this.clear();
+    const parts = key.flatMap((field) => {
+      const column = this.#tables.columnOf(table, field.name);
+      return column === undefined ? [] : { ...field, column };
+    });
+    await this.#task.migrations?.changeKey(table, parts);
+    const changed = (await this.#writer.database.describe(table)) ?? table;
+    await this.#task.migrations?.review(changed);
+    return changed;
+  }
+
+  /** A key without a schema may be that of a stray record. */
+  #mayChangeKey(table: TableName, { topic, keySchema }: SinkRecord): boolean {
+    const config = this.#config;
+    if (this.#task.migrations === undefined) return false;
+    const owner = this.#keyOwners.get(fullName(table)) ?? topic;
+    if (this.#keyOwners.size < cachedShapesMax) this.#keyOwners.set(fullName(table), owner);
+    return (
+      owner === topic &&
+      keySchema !== undefined &&
+      config['primary.key.fields'].length === 0 &&
+      config['insert.mode'] === 'upsert'
+    );
+  }
+
+  #hasKey(table: CatalogTable, key: readonly Field[]): boolean {
+    const names = key.map(({ name }) => this.#tables.columnOf(table, name)?.name);
+    return table.uniqueKeys.some((one) => one.length === key.length && one.every((part) => names.includes(part)));
+  }
+
+  #planOf(table: CatalogTable, key: readonly Field[], others: readonly Field[], isOfTable: boolean): Plan {
+    const fields = [...key, ...others].flatMap((field) => {
+      const column = this.#tables.columnOf(table, field.name);
+      if (column === undefined || (column.isGenerated && !key.includes(field))) return [];
+      const encode = checkedEncoderOf(field.schema, column, {
+        writer: this.#writer,
+        timeZone: this.#config['db.timezone'],
+        widenings: this.#task.migrations === undefined ? [] : wideningsOf(field.schema, column, isOfTable),
+        rounded: () =>
+          this.#task.warn(
+            `${fullName(table)}.${column.name} (${column.sqlType}) has rounded values. To keep all their digits, give it a wider type or text.`,
+          ),
+      });
+      return { name: field.name, isInherited: field.name in Object.prototype, column, encode };
+    });
+    const columns = fields.map(({ column }) => column);
+    if (new Set(columns).size < columns.length)
+      throw new DataError(`Two fields mean the same column of ${fullName(table)}.`);
+    const target = { table: quoteTable(this.#writer.database, table), columns, keyLength: key.length };
+    return { table, target, fields, partial: new Map() };
+  }
+
+  /** The fields of the key, and the others. */
+  #fieldsOf({ keySchema, schema, table }: Shape): [Field[], Field[]] {
+    const [names, included] = [this.#config['primary.key.fields'], this.#config['field.include.list']];
+    const key = (
+      keySchema === undefined ? [] : names.length > 0 ? names : keySchema.fields.map(({ name }) => name)
+    ).map((name) => {
+      const field = keySchema?.fields.find((one) => one.name === name);
+      if (field === undefined) throw new DataError(`The record has no field ${name}, which primary.key.fields names.`);
+      return field;
+    });
+    const isOther = ({ name }: Field): boolean =>
+      !key.some((one) => one.name === name) && (included.length === 0 || included.includes(name));
+    const others = schema?.fields.filter(isOther) ?? [];
+    if (key.length === 0 && others.every((field) => field.schema === unknownSchema))
+      throw new DataError('The record has no field to write.');
+    try {
+      for (const { name } of [
+        ...key,
+        ...others,
+        ...(this.#config['table.name.format'].includes('${source.') ? [table] : []),
+      ])
+        this.#writer.database.quote(name);
+    } catch (cause) {
+      throw new DataError(messageOf(cause), { cause });
+    }
+    return [key, others];
+  }
+}
