@@ -49,12 +49,13 @@ export const connectScenario: Scenario = {
   name: 'connect',
   about: 'the PostgreSQL source beside Debezium, and the sink beside COPY',
   run: async ({ options, progress }) => {
-    const jars = await findDebezium(progress);
-    if ('missing' in jars) return { ...nothing, skipped: [jars.missing] };
+    const jars = process.env['OTTLA_BENCH_CONNECT_ONLY'] === 'sink' ? undefined : await findDebezium(progress);
+    if (jars !== undefined && 'missing' in jars) return { ...nothing, skipped: [jars.missing] };
     const rows = options.quick ? 20_000 : Number(process.env['OTTLA_BENCH_CONNECT_ROWS'] ?? 300_000);
     const folder = makeFolder('connect');
     const measure = async (server: Server, node: BenchNode): Promise<Measure[]> => {
       const setup = { server, node, place: { node: node.process, folder } };
+      if (jars === undefined) return measureSink(setup, rows);
       const ours = (name: string): Engine => startOurs(debeziumConfig(server, name, name, setup.place), setup.place);
       const java = ['java', ...javaFlags, '-cp', jars.found];
       const theirs = (name: string): Engine =>
@@ -67,16 +68,13 @@ export const connectScenario: Scenario = {
       progress('Debezium');
       const debezium = await runSource(setup, 'debezium', rows, theirs);
       progress('COPY and the sink');
-      const [copy, sink] = [await runCopy(setup, rows), await runSink(setup, rows)];
       return [
         ...beside('snapshot', 'rows/s', [large.snapshot, debezium.snapshot], '>= 1.5'),
         ...beside('changes', 'rows/s', [large.changes, debezium.changes], '>= 1.5'),
         ...beside('peak memory', 'MiB', [large.peakMiB, debezium.peakMiB], '<= 0.3'),
         ...beside('processor time', 's', [large.cpuSeconds, debezium.cpuSeconds]),
         measureOf('peak memory: against a tenth of the rows', 'times', large.peakMiB / small.peakMiB, '<= 1.2'),
-        measureOf('inserts: sink', 'rows/s', sink),
-        measureOf('inserts: COPY', 'rows/s', copy),
-        measureOf('inserts: ratio', 'times', sink / copy, '>= 0.5'),
+        ...(await measureSink(setup, rows)),
       ];
     };
     try {
@@ -163,6 +161,27 @@ class Orders {
   readonly #count = (): Promise<number> => this.#setup.node.recordsIn(this.topic, 1);
 }
 
+/** Three pairs, each with a new process of the sink. */
+async function measureSink(setup: Setup, rows: number): Promise<Measure[]> {
+  const pairs: { copy: number; sink: number }[] = [];
+  for (let pair = 0; pair < 3; pair++) {
+    await setup.server.run('drop table if exists copied, written, ottla_connect_offsets');
+    const copy = await runCopy(setup, rows);
+    if (pair === 0) await publishCopied(setup, rows);
+    pairs.push({ copy, sink: await runSink(setup, `sink${pair}`, rows) });
+  }
+  return [
+    { name: 'inserts: sink', unit: 'rows/s', value: spreadOf(pairs.map(({ sink }) => sink)) },
+    { name: 'inserts: COPY', unit: 'rows/s', value: spreadOf(pairs.map(({ copy }) => copy)) },
+    {
+      name: 'inserts: ratio',
+      unit: 'times',
+      value: spreadOf(pairs.map(({ sink, copy }) => sink / copy)),
+      wanted: '>= 0.5',
+    },
+  ];
+}
+
 /** The server reads a file of its own, so no client takes part. */
 async function runCopy({ server }: Setup, rows: number): Promise<number> {
   const [{ file } = {}] = await server.run("select current_setting('data_directory') || '/rows.txt' as file");
@@ -176,7 +195,7 @@ async function runCopy({ server }: Setup, rows: number): Promise<number> {
 }
 
 /** The same rows as plain JSON. */
-async function runSink({ server, node, place }: Setup, rows: number): Promise<number> {
+async function publishCopied({ server, node }: Setup, rows: number): Promise<void> {
   await node.admin.createTopics([{ name: 'written', partitions: 1 }]);
   await using producer = new Producer({ bootstrapServers: `127.0.0.1:${node.process.ports.grpc}` });
   for (let first = 1; first <= rows; first += 10_000) {
@@ -185,8 +204,11 @@ async function runSink({ server, node, place }: Setup, rows: number): Promise<nu
     );
     await producer.sendMany(some.map(({ json }) => ({ topic: 'written', value: String(json) })));
   }
+}
+
+async function runSink({ server, place }: Setup, name: string, rows: number): Promise<number> {
   await server.run(`create table written (${columns}); checkpoint`);
-  const config = { name: 'sink', 'connector.class': 'sql-sink', topics: 'written', ...server.url('public') };
+  const config = { name, 'connector.class': 'sql-sink', topics: 'written', ...server.url('public') };
   // One connection, because a new one for each question would take processor time from the sink.
   const client = new pg.Client({ host: '127.0.0.1', port: server.process.port, user: 'postgres' });
   await client.connect();

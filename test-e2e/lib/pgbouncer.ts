@@ -12,19 +12,29 @@ import { waitUntil } from './processes.ts';
 import { type Found, orFail } from './requirements.ts';
 
 export interface Pooler extends AsyncDisposable {
-  readonly port: number;
+  readonly url: string;
+  /** The settings that earlier clients have left in the session. */
+  leftSettings(): Promise<Record<string, unknown>[]>;
   /** The rows of a statement of another client. */
   query(text: string): Promise<Record<string, unknown>[]>;
 }
 
-export function findPgBouncer(): Found<string> {
+/** Prints a sentence instead if PgBouncer is not installed. */
+export async function poolerOf(serverPort: number): Promise<Pooler | undefined> {
+  const program = findPgBouncer();
+  if ('found' in program) return startPgBouncer(program.found, serverPort);
+  console.log(`SKIPPED ${program.missing}`);
+  return undefined;
+}
+
+function findPgBouncer(): Found<string> {
   const folders = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin'];
   const found = folders.map((folder) => join(folder, 'pgbouncer')).find((path) => existsSync(path));
   return orFail(found === undefined ? { missing: 'PgBouncer is not installed (Debian package pgbouncer)' } : { found });
 }
 
 /** All clients share one connection to the server, so each sees what another has left in the session. */
-export async function startPgBouncer(program: string, serverPort: number): Promise<Pooler> {
+async function startPgBouncer(program: string, serverPort: number): Promise<Pooler> {
   const port = await freePort();
   const folder = mkdtempSync(join(tmpdir(), 'ottla-pgbouncer-'));
   const lines = [
@@ -55,5 +65,9 @@ export async function startPgBouncer(program: string, serverPort: number): Promi
   const close = async (): Promise<void> => {
     if (child.kill('SIGKILL')) await once(child, 'close');
   };
-  return { port, query, [Symbol.asyncDispose]: close };
+  const leftSettings: Pooler['leftSettings'] = () =>
+    query(
+      "select name, setting from pg_settings where source = 'session' and setting <> reset_val and name <> 'application_name'",
+    );
+  return { url: `postgresql://postgres@127.0.0.1:${port}/postgres`, leftSettings, query, [Symbol.asyncDispose]: close };
 }

@@ -6,11 +6,11 @@ import { deepStrictEqual } from 'node:assert';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Logger, silentLogger } from '@ottla/base';
-import { checkConnector, verifyConnector } from '@ottla/connect-worker';
+import { checkConnector, startWorker, verifyConnector } from '@ottla/connect-worker';
 import { startCluster } from '@ottla/node';
+import { callRest } from '../lib/connect-worker.ts';
 import type { Postgres } from '../lib/postgres.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
-import { whileRunning } from './running.ts';
 import { type Config, Server } from './servers.ts';
 import type { Cases, Trial } from './trial.ts';
 
@@ -44,11 +44,10 @@ export const replayCases: Cases =
   folder === undefined
     ? {}
     : {
-        'replay: the topics of an application end equal to its tables': (trial) => replay(trial, folder, false),
-        'replay: the copy of an application ends equal to its tables': (trial) => replay(trial, folder, true),
+        'replay: the copy of an application ends equal to its tables': (trial) => replay(trial, folder),
       };
 
-async function replay(trial: Trial, migrations: string, hasSink: boolean): Promise<void> {
+async function replay(trial: Trial, migrations: string): Promise<void> {
   const files = readdirSync(migrations, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.sql'))
     .sort();
@@ -57,18 +56,23 @@ async function replay(trial: Trial, migrations: string, hasSink: boolean): Promi
   await using session = await new Server('postgres', postgres).session();
   await using cluster = await startCluster();
   const { server } = session;
-  const source = sourceOf(server);
-  const configs = hasSink ? [source, sinkOf(server)] : [source];
+  const configs = [sourceOf(server), sinkOf(server)];
   const options = { client: { bootstrapServers: cluster.grpcBootstrap }, signal: new AbortController().signal };
   const counts: Record<string, number> = {};
   const count = (event: string, fields?: object): void => {
     counts[event] = (counts[event] ?? 0) + 1;
-    if (event === 'connect.task.failed') console.log(fields);
+    if (event === 'connect.task.failed' || event === 'connect.table.altered') console.log(fields);
   };
   const logger: Logger = { ...silentLogger, info: count, warn: count, child: () => logger };
-  const warningsOf = async (config: Config): Promise<string[]> =>
-    (await checkConnector(config, options)).flatMap(({ level, message }) => (level === 'ok' ? [] : message));
+  const worker = await startWorker({ client: options.client, port: 0, logger });
+  const warningsOf = async (config: Config): Promise<string[]> => [
+    ...(await checkConnector(config, options)).flatMap(({ level, message }) => (level === 'ok' ? [] : message)),
+    ...((await callRest(`${worker.url}/connectors/${config['name']}/tasks/0/status`, { method: 'GET' })).body
+      .warnings ?? []),
+  ];
   const work = async (): Promise<void> => {
+    for (const body of configs)
+      await callRest(`${worker.url}/connectors/${body['name']}/config`, { method: 'PUT', body });
     for (const [step, file] of files.entries()) {
       await untilRead(server, step);
       const text = readFileSync(join(migrations, file), 'utf8');
@@ -87,9 +91,10 @@ async function replay(trial: Trial, migrations: string, hasSink: boolean): Promi
       deepStrictEqual([await warningsOf(config), notes, differences], [[], [], []]);
     };
     for (const config of configs) await verify(config);
+    await compareTables(server);
   };
   await server.run(writer);
-  await whileRunning(configs, cluster.grpcBootstrap, work, logger);
+  await work().finally(() => worker.close());
   deepStrictEqual(counts['connect.task.failed'], undefined);
 }
 
@@ -101,7 +106,25 @@ function sourceOf(server: Server): Config {
 
 function sinkOf(server: Server): Config {
   const tables = { 'topics.regex': 'db\\..*', 'table.name.format': 'copied.${source.table}' };
-  return { name: 'sink', 'connector.class': 'sql-sink', ...server.url(''), ...tables };
+  return { name: 'sink', 'connector.class': 'sql-sink', ...server.url(''), ...tables, 'offsets.table': 'copied.offsets', 'auto.migrate': 'true' };
+}
+
+/** Independent of `verify`. The copy keeps dropped columns and has no enums, so its rows are read as those of the application's table. */
+async function compareTables(server: Server): Promise<void> {
+  const tables =
+    await server.run(`select quote_ident(tablename) as name, to_regclass(format('copied.%I', tablename)) as copy
+    from pg_tables where schemaname = 'public'`);
+  for (const { name, copy } of tables) {
+    const rowsOf = (table: unknown): Promise<unknown[]> =>
+      server.run(
+        `select to_jsonb(jsonb_populate_record(null::public.${name}, to_jsonb(t)))::text from ${table} t order by 1`,
+      );
+    deepStrictEqual(
+      { name, rows: copy === null ? [] : await rowsOf(copy) },
+      { name, rows: await rowsOf(`public.${name}`) },
+    );
+  }
+  console.log(`  ${tables.length} tables equal their copies`);
 }
 
 async function untilRead(server: Server, step: number): Promise<void> {

@@ -125,7 +125,16 @@ export class Trial {
     for (const record of source.records.slice(this.#delivered.get(source))) {
       const key = await copied({ schema: record.keySchema, value: record.key });
       const { schema, value } = await copied({ schema: record.valueSchema, value: record.value });
-      sink.append([{ topic: record.topic, key: key.value, keySchema: key.schema, value, valueSchema: schema }]);
+      sink.append([
+        {
+          topic: record.topic,
+          headers: record.headers,
+          key: key.value,
+          keySchema: key.schema,
+          value,
+          valueSchema: schema,
+        },
+      ]);
     }
     this.#delivered.set(source, source.records.length);
     await sink.deliver();

@@ -12,6 +12,8 @@ import { lossCases } from '../sql/loss-cases.ts';
 import { repairCases } from '../sql/repair-cases.ts';
 import { replayCases } from '../sql/replay-cases.ts';
 import { chosenSystems, type Server, withServer } from '../sql/servers.ts';
+import { poolerCases, sinkCases } from '../sql/sink-cases.ts';
+import { sinkWorkerCases } from '../sql/sink-worker-cases.ts';
 import { mysqlCases, postgresCases } from '../sql/system-cases.ts';
 import { Trial } from '../sql/trial.ts';
 
@@ -29,6 +31,8 @@ async function runCases(server: Server): Promise<string[]> {
     ...healingCases,
     ...(server.isPostgres && postgresHealingCases),
     ...repairCases,
+    ...sinkCases,
+    ...(server.isPostgres && { ...poolerCases, ...sinkWorkerCases }),
     ...(server.isPostgres
       ? { ...postgresCases, ...postgresFaultCases, ...postgresAdviceCases, ...guideCases, ...replayCases }
       : { ...mysqlCases, ...mysqlFaultCases, ...mysqlAdviceCases }),
@@ -40,9 +44,8 @@ async function runCases(server: Server): Promise<string[]> {
     },
   }));
   const problems: string[] = [];
-  const byNameOnly = generatedCase(server, true);
-  for (const { name, run } of [...contractCases(server), ...own, generatedCase(server, false), byNameOnly]) {
-    if (!isChosen(name, name !== byNameOnly.name)) continue;
+  for (const { name, run } of [...contractCases(server), ...own, generatedCase(server)]) {
+    if (!isChosen(name)) continue;
     const startMs = performance.now();
     const problem = await run().then(
       () => '',

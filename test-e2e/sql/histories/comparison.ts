@@ -7,7 +7,7 @@ import { deepStrictEqual, match, ok } from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
 import type { ConnectRecord, SinkHarness, SourceHarness } from '@ottla/connect';
 import { startCluster } from '@ottla/node';
-import { findPgBouncer, type Pooler, startPgBouncer } from '../../lib/pgbouncer.ts';
+import { type Pooler, poolerOf } from '../../lib/pgbouncer.ts';
 import { sleep } from '../../lib/processes.ts';
 import { firstSeed, sized } from '../../lib/settings.ts';
 import type { Row, Server } from '../servers.ts';
@@ -19,8 +19,7 @@ import { Wire } from './wire.ts';
 
 const formats = ['json', 'avro', 'protobuf', 'json-schema'];
 
-/** With `drawsSink`, the set-ups also have poolers and topics that grow. */
-export function generatedCase(server: Server, drawsSink: boolean): { name: string; run(): Promise<void> } {
+export function generatedCase(server: Server): { name: string; run(): Promise<void> } {
   const first = firstSeed;
   const last = first + sized(10) - 1;
   const run = async (): Promise<void> => {
@@ -31,9 +30,9 @@ export function generatedCase(server: Server, drawsSink: boolean): { name: strin
       const trial = await Trial.begun(session.server);
       const format = formats[seed % formats.length] ?? '';
       const history = new History(trial.server, seed);
-      const setup = await drawSetup(trial, history, drawsSink);
+      const setup = await drawSetup(trial, history);
       const wire = new Wire(format, `http://127.0.0.1:${cluster.nodes[0]?.ports.http}`);
-      await using pooler = setup.isPooled ? await poolerOf(server) : undefined;
+      await using pooler = setup.isPooled ? await poolerOf(server.process.port) : undefined;
       const run = new Run({ trial, history, setup, wire, counts, pooler, bootstrapServers: cluster.grpcBootstrap });
       await run.perform().catch((error: unknown) => {
         failed.push(seed);
@@ -52,14 +51,7 @@ export function generatedCase(server: Server, drawsSink: boolean): { name: strin
     deepStrictEqual(failed, []);
     ok((counts['statements'] ?? 0) > (counts['refused by the server'] ?? 0), 'the server has taken most statements');
   };
-  return { name: `generated ${drawsSink ? 'set-ups of the sink' : 'histories'} leave no difference unnamed`, run };
-}
-
-async function poolerOf(server: Server): Promise<Pooler | undefined> {
-  const program = findPgBouncer();
-  if ('found' in program) return startPgBouncer(program.found, server.process.port);
-  console.log(`SKIPPED ${program.missing}`);
-  return undefined;
+  return { name: 'generated histories leave no difference unnamed', run };
 }
 
 interface RunParts {
@@ -103,10 +95,10 @@ class Run {
     for (let count = 0; count < 3; count++) await this.#attempt(history.transaction());
     // The sink may refuse only the updates and deletes of a table without a key.
     const pooled = pooler && {
-      'connection.url': `postgresql://postgres@127.0.0.1:${pooler.port}/postgres`,
+      'connection.url': pooler.url,
       'foreign.keys': 'ignore',
     };
-    const sink = await trial.sink({ ...trial.sinkConfig(), ...pooled }, true);
+    const sink = await trial.sink({ ...trial.sinkConfig(), ...pooled, 'auto.migrate': String(setup.migrates) }, true);
     await this.#restart();
     for (let step = 0; step < 14; step++) {
       const choice = history.below(14);
@@ -135,9 +127,7 @@ class Run {
     }
     this.#count('followed advice of converters', this.#wire.followed);
     if (pooler === undefined) return;
-    const left = await pooler.query(
-      "select name, setting from pg_settings where source = 'session' and setting <> reset_val and name <> 'application_name'",
-    );
+    const left = await pooler.leftSettings();
     deepStrictEqual(left, [], `other clients of the pooler have got ${JSON.stringify(left)}`);
     this.#count('pooled', 1);
   }
@@ -294,6 +284,7 @@ class Run {
     for (const record of await this.#newRecords()) sink.append([await this.#wire.carry(record)]);
     await sink.deliver();
     await sink.flush();
+    ok(!/ wait, |rounded/.test(sink.warnings.join()), sink.warnings.join());
     if (this.#history.below(4) === 0) await sink.crash().then(() => sink.start());
   }
 

@@ -43,8 +43,9 @@ export async function writeThroughGrowth(
     'connector.class': 'sql-sink',
     topics: topics.join(),
     'offsets.table': offsets,
+    'offset.flush.interval.ms': '50',
   };
-  const written = `select 1 from ${offsets} having sum(next_offset) = ${all.length}`;
+  const written = `select 1 from ${offsets} where next_offset > 0 having sum(next_offset) = ${all.length}`;
   await whileRunning([sink], bootstrapServers, () =>
     waitUntil(
       'the sink has written all records',

@@ -14,11 +14,13 @@ export interface Setup {
   readonly policy: string | undefined;
   /** Whether the sink connects through PgBouncer. */
   readonly isPooled: boolean;
+  /** Whether the sink may change its tables. They fit already, so it must do them no harm. */
+  readonly migrates: boolean;
   /** The partitions of the topics before and after they grow while the sink is behind. */
   readonly partitions: readonly [before: number, after: number] | undefined;
 }
 
-export async function drawSetup({ server }: Trial, history: History, drawsSink: boolean): Promise<Setup> {
+export async function drawSetup({ server }: Trial, history: History): Promise<Setup> {
   const { isPostgres } = server;
   const isOld =
     isPostgres && (await server.run("select where current_setting('server_version_num')::int < 150000")).length > 0;
@@ -29,8 +31,9 @@ export async function drawSetup({ server }: Trial, history: History, drawsSink: 
     hasLeastRights,
     publication: isPostgres ? history.pick(['filtered', 'all tables', isOld ? 'listed' : 'schema', 'listed']) : 'none',
     policy: isPostgres && hasLeastRights ? history.pick([undefined, 'false', "ctid < '(0,3)'"]) : undefined,
-    isPooled: drawsSink && isPostgres && history.below(2) === 0,
-    partitions: drawsSink && history.below(2) === 0 ? [before, before + 1 + history.below(3)] : undefined,
+    isPooled: isPostgres && history.below(2) === 0,
+    partitions: history.below(2) === 0 ? [before, before + 1 + history.below(3)] : undefined,
+    migrates: history.below(2) === 0,
   };
 }
 
