@@ -106,7 +106,14 @@ function sourceOf(server: Server): Config {
 
 function sinkOf(server: Server): Config {
   const tables = { 'topics.regex': 'db\\..*', 'table.name.format': 'copied.${source.table}' };
-  return { name: 'sink', 'connector.class': 'sql-sink', ...server.url(''), ...tables, 'offsets.table': 'copied.offsets', 'auto.migrate': 'true' };
+  return {
+    name: 'sink',
+    'connector.class': 'sql-sink',
+    ...server.url(''),
+    ...tables,
+    'offsets.table': 'copied.offsets',
+    'auto.migrate': 'true',
+  };
 }
 
 /** Independent of `verify`. The copy keeps dropped columns and has no enums, so its rows are read as those of the application's table. */

@@ -49,7 +49,7 @@ export async function writeThroughGrowth(
   await whileRunning([sink], bootstrapServers, () =>
     waitUntil(
       'the sink has written all records',
-      60_000,
+      30_000,
       async () => (await trial.run(written).catch(() => [])).length > 0,
     ),
   );

@@ -122,7 +122,7 @@ export interface SourceContext extends TaskContext {
 
 /** A record that a source reads back from its topic. */
 export interface PublishedRecord extends Pick<ConnectRecord, 'key' | 'keySchema' | 'value'> {
-  /** Whether the key has other fields than that of the sample, or a number where that has text. */
+  /** Whether the key has other fields than that of the sample, or a number or bytes where that has text. */
   readonly hasFormerKey?: boolean;
 }
 

@@ -66,9 +66,10 @@ export function sourcePartitionKey(partition: JsonObject): string {
 export function isFormerKey(key: unknown, present: Schema | undefined): boolean {
   if (typeof key !== 'object' || key === null || ArrayBuffer.isView(key) || present?.type !== 'struct') return false;
   const parts = new Map<string, unknown>(Object.entries(key));
-  const isNumber = (name: string): boolean => ['number', 'bigint'].includes(typeof parts.get(name));
+  const isNoText = (name: string): boolean =>
+    ['number', 'bigint'].includes(typeof parts.get(name)) || ArrayBuffer.isView(parts.get(name));
   return (
     parts.size !== present.fields.length ||
-    present.fields.some(({ name, schema }) => !parts.has(name) || (schema.type === 'string' && isNumber(name)))
+    present.fields.some(({ name, schema }) => !parts.has(name) || (schema.type === 'string' && isNoText(name)))
   );
 }

@@ -11,8 +11,9 @@ export function presentKeyOf(
   const row = isStruct(value) && isStruct(value['source']) ? (value['after'] ?? value['before']) : value;
   const known = { ...(isStruct(row) && row), ...(isStruct(key) && key) };
   const entries = columns.map(({ name, type }) => {
-    const part = getField(known, name);
+    const part = withUuidText(getField(known, name), type?.schema);
     const isNumber = typeof part === 'number' || typeof part === 'bigint';
+    if (part instanceof Uint8Array && type?.schema.type === 'string') return [name, null] as const;
     return [name, isNumber && type?.schema.type === 'string' ? String(part) : part] as const;
   });
   return entries.length === 0 || entries.some(([, part]) => part === null) ? undefined : Object.fromEntries(entries);
@@ -26,9 +27,18 @@ export function inPresentUnits(
 ): Struct {
   let result = key;
   for (const field of schema?.type === 'struct' ? schema.fields : []) {
-    if (field.schema.name !== 'io.debezium.time.Timestamp') continue;
-    if (columns.find(({ name }) => name === field.name)?.type?.schema.name === 'io.debezium.time.MicroTimestamp')
+    const present = columns.find(({ name }) => name === field.name)?.type?.schema;
+    if (field.schema.type === 'bytes') result = { ...result, [field.name]: withUuidText(key[field.name], present) };
+    if (field.schema.name === 'io.debezium.time.Timestamp' && present?.name === 'io.debezium.time.MicroTimestamp')
       result = { ...result, [field.name]: BigInt(key[field.name] as number | bigint) * 1_000n };
   }
   return result;
+}
+
+/** MariaDB logs a `uuid` as bytes. They are published so if the catalog lacks the table at that moment, as between two renames. */
+function withUuidText(value: unknown, present: Schema | undefined): unknown {
+  if (!(value instanceof Uint8Array) || present?.name !== 'io.debezium.data.Uuid') return value;
+  return Buffer.from(value)
+    .toString('hex')
+    .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
