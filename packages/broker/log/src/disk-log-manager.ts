@@ -34,7 +34,6 @@ import { Journal } from './journal/journal.ts';
 import { withJournal } from './journal/journaled-files.ts';
 import { replayJournal } from './journal/replay.ts';
 import {
-  BORROWED_SHARE,
   CLEAN_STOP_LINE_BYTES_MAX,
   CLOSE_PARALLEL_MAX,
   COMPACTION_KEYS_MAX,
@@ -110,7 +109,7 @@ class DiskLogManager implements LogManager {
     this.#shared = {
       ports,
       writeFiles: new WriteFiles(ports, options.writeFilesMax ?? shareOf(files, WRITE_FILES_SHARE, WRITE_FILES_MAX)),
-      borrowed: new BorrowedBuffers(BORROWED_SHARE * Math.max(journal?.heldBytesMax ?? 0, tailBytesMax)),
+      borrowed: new BorrowedBuffers((journal?.heldBytesMax ?? 0) + tailBytesMax),
       commitLoop: new CommitLoop(ports, this.#journal),
       filePool: new FilePool(files, options.openFilesMax ?? shareOf(files, OPEN_FILES_SHARE, OPEN_FILES_MAX)),
       indexCache: new IndexCache(options.indexCacheBytesMax ?? INDEX_CACHE_BYTES_MAX),

@@ -72,12 +72,6 @@ export const HELD_WAVE_SEGMENTS_MAX = 32;
 /** The share of the memory for such bytes from which all segments are written. The rest takes the appends meanwhile. */
 export const HELD_WRITE_SHARE = 0.75;
 
-/**
- * The buffers of requests that small batches may keep alive, as a multiple of that memory or that of the tail caches, whichever is larger.
- * A full buffer of the pool is at most a quarter larger than its batches. Further batches are copied.
- */
-export const BORROWED_SHARE = 1.25;
-
 /** What the objects of one waiting append count, in addition to its buffer. */
 export const HELD_CHUNK_OVERHEAD_BYTES = 512;
 

@@ -12,7 +12,7 @@ async function unread(): Promise<Story> {
   const story = await Story.begin({
     partitions: 2,
     journal: { bytes: 65_536, heldBytesMax: 2 * requestBytes },
-    manager: { tailCacheBytesMax: requestBytes },
+    manager: { tailCacheBytesMax: requestBytes / 2 },
   });
   await story.store([0, 1], TAIL_UNREAD_BYTES);
   return story;

@@ -157,7 +157,7 @@ export class TailCache {
    */
   add(appended: AppendedBytes, committedEnd: number): void {
     const { bytes, bufferRef, startOffset, endOffset } = appended;
-    if (this.#isUnread) {
+    if (this.#isUnread()) {
       if (this.#bytes > 0) this.clear();
       bufferRef?.release();
       return;
@@ -230,7 +230,7 @@ export class TailCache {
   }
 
   /** Whether `add` keeps nothing. */
-  get #isUnread(): boolean {
+  #isUnread(): boolean {
     return (
       this.#bytesSinceRead >= TAIL_UNREAD_BYTES && this.#budget.upkeeps - this.#readAtUpkeep >= TAIL_UNREAD_UPKEEPS
     );
