@@ -167,8 +167,11 @@ export const CLEAN_STOP_PRODUCERS_MAX = 8;
  */
 export const CLEAN_STOP_BYTES_MAX: number = 64 * 1024 * 1024;
 
-/** Logs that are maintained at the same time. The others wait. */
-export const UPKEEP_PARALLEL_MAX = 4;
+/**
+ * Logs that are maintained at the same time. The others wait. Their syncs must leave one of Node's four threads free, or each write
+ * with policy `os` would wait for the sync of another log.
+ */
+export const UPKEEP_PARALLEL_MAX = 3;
 
 /**
  * The maximum size of one read from a file, unless a single batch is larger. The reader continues with the next read.

@@ -3,8 +3,9 @@ import type { Timers } from '@ottla/base';
 import { VirtualTime } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { CommitLoop } from '../src/commit/commit-loop.ts';
-import { TURN_BYTES_MAX, TURN_LOG_BYTES_MAX } from '../src/limits.ts';
+import { CHECKPOINT_BYTES_MIN, SYNC_INTERVAL_OS_MS, TURN_BYTES_MAX, TURN_LOG_BYTES_MAX } from '../src/limits.ts';
 import { isJournal, isSegment, Story } from './journaled.ts';
+import { batch } from './rig.ts';
 
 /** Lets each of these logs append, and returns how many writers have begun before and after the end of the turn. */
 function begun(logs: number, bytesOfEach: number): readonly [number, number] {
@@ -96,4 +97,24 @@ test('a shutdown stores a waiting append', async () => {
   await story.rig.run(Promise.all([story.manager.close(), stored]));
 
   expect(await story.afterPowerLoss()).toEqual(story.contents);
+});
+
+test('the periodic syncs of policy os leave one of four threads to the writes', async () => {
+  let isSlow = false;
+  let syncs = 0;
+  const delayMs = (operation: string): number => {
+    if (!isSlow || operation !== 'sync') return 0;
+    syncs += 1;
+    return 10 * SYNC_INTERVAL_OS_MS;
+  };
+  const settings = { flushPolicy: 'os', maxMessageBytes: 2 * CHECKPOINT_BYTES_MIN } as const;
+  const story = await Story.begin({ partitions: 4, settings, delayMs });
+  const values = ['x'.repeat(CHECKPOINT_BYTES_MIN)];
+  for (const partition of [0, 1, 2, 3])
+    story.rig.append(story.log(partition), batch({ values, timestampMs: story.rig.nowMs }));
+
+  isSlow = true;
+  await story.rig.time.advance(2 * SYNC_INTERVAL_OS_MS);
+
+  expect(syncs).toBe(3);
 });
