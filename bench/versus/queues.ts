@@ -1,13 +1,11 @@
 /** `ottla/queue` beside BullMQ on Redis: jobs of 200 bytes and empty handlers, with client and server on one machine. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
 import { Queue } from '@ottla/queue';
 import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
+import { bullmqVersion, loadBullMq } from '../../test-e2e/lib/bullmq.ts';
 import { gatherOutput } from '../../test-e2e/lib/node-process.ts';
-import { hasProgram, root, runToEnd, waitUntil } from '../../test-e2e/lib/processes.ts';
+import { hasProgram, waitUntil } from '../../test-e2e/lib/processes.ts';
 import { endWithUs, makeFolder, removeFolder } from '../lib/cleanup.ts';
 import { withNode } from '../lib/nodes.ts';
 import { sleep } from '../lib/pace.ts';
@@ -15,8 +13,6 @@ import { ratiosOf, spreadOf } from '../lib/statistics.ts';
 import { type Measure, nothing } from '../report/result.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 
-const bullmqVersion = '6.9.0';
-const folder = join(root, '.cache', 'bench-bullmq');
 const data = { text: 'x'.repeat(200 - '{"text":""}'.length) };
 const jobsPerBulk = 1_000;
 const concurrency = 100;
@@ -74,7 +70,7 @@ export const queuesScenario: Scenario = {
   peer: `BullMQ ${bullmqVersion}`,
   run: async ({ options, progress }) => {
     if (!hasProgram('redis-server')) return { ...nothing, skipped: ['there is no redis-server on the path'] };
-    const bullmq = await loadBullMq();
+    const bullmq: BullMq = await loadBullMq();
     const jobs = options.quick ? 2_000 : 20_000;
     const runs: Runs = { Ottla: [], Redis: [], 'synced Redis': [] };
     const lateMs: number[] = [];
@@ -228,26 +224,6 @@ function bullQueue({ Queue: BullQueue, Worker }: BullMq, port: number): Contende
     work: (handler) => new Worker('jobs', () => Promise.resolve().then(handler), { connection, concurrency }),
     close: () => queue.obliterate().then(() => queue.close()),
   };
-}
-
-async function loadBullMq(): Promise<BullMq> {
-  if (!existsSync(join(folder, 'node_modules', 'bullmq'))) {
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true }));
-    const command = [
-      'npm',
-      'install',
-      `bullmq@${bullmqVersion}`,
-      'ioredis',
-      '--prefix',
-      folder,
-      '--no-audit',
-      '--no-fund',
-    ];
-    const { code, stderr } = await runToEnd(command, { timeoutMs: 600_000 });
-    if (code !== 0) throw new Error(`BullMQ cannot be installed: ${stderr}`);
-  }
-  return createRequire(join(folder, 'package.json'))('bullmq') as BullMq;
 }
 
 async function withRedis(flags: readonly string[], use: (port: number) => Promise<void>): Promise<void> {
