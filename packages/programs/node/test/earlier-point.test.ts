@@ -1,12 +1,20 @@
 /** A take-over at an earlier point gives up what was written after it. Each test gets a copy of the old cluster and its bucket. */
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Admin } from '@ottla/admin';
+import { encodeRecords } from '@ottla/metadata-core';
 import { Producer } from '@ottla/producer';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { listBackupPoints, type RestoredBackup, restoreBackup, startNode } from '../src/index.ts';
+import {
+  listBackupPoints,
+  type RestoredBackup,
+  restoreBackup,
+  restoreSnapshot,
+  snapshotWriter,
+  startNode,
+} from '../src/index.ts';
 
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 const root = mkdtempSync(join(tmpdir(), 'ottla-earlier-'));
@@ -53,8 +61,18 @@ function objects(part: string): string[] {
   return paths.filter((path) => path.includes(part) && /-[0-9a-f]{13}$/.test(path));
 }
 
+/** The rules do not depend on the feature level, so the old cluster has the lowest one with a backup. */
+async function foundAtLevel9(dataDir: string): Promise<void> {
+  const file = join(root, 'empty.snapshot');
+  const writer = snapshotWriter({ clusterId: 'old', position: 1, savedAtMs: 0 });
+  const records = encodeRecords([{ kind: 'clusterInitialised', clusterId: 'old', metadataLevel: 9 }]);
+  writeFileSync(file, Buffer.concat([writer.head, writer.part(records, 1), writer.end()]));
+  await restoreSnapshot({ file, dataDir, nodeId: 1 });
+}
+
 beforeAll(async () => {
   mkdirSync(bucket, { recursive: true });
+  await foundAtLevel9(join(stage, 'old'));
   const history = async (admin: Admin, write: Write): Promise<void> => {
     await admin.createTopics([{ name: 'tiered', configs: { 'remote.storage.enable': 'true' } }, { name: 'plain' }]);
     await Promise.all([write('tiered', 10), write('plain', 10)]);

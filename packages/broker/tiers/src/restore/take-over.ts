@@ -1,6 +1,6 @@
 /** Makes a restored cluster the owner of the bucket. That locks the old cluster out, and gives up what it has uploaded after the point. */
 import { counted, ObjectStoreError, randomHex } from '@ottla/base';
-import { type BucketState, hasCapability } from '@ottla/metadata-core';
+import type { BucketState } from '@ottla/metadata-core';
 import type { Bucket } from '../bucket/bucket.ts';
 import { newestClaim, type Point, pointsInClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
 import type { StoragePorts } from '../context.ts';
@@ -32,7 +32,7 @@ export async function mustBeSafeToTakeOver({ bucket, ports, open, isForced }: Ta
     ports.clock.wallMs() - Math.max(claim?.writtenAtMs ?? 0, (later.points.at(-1) ?? open.point).takenAtMs);
   if (silentMs < signOfLifeMs)
     reasons.unshift(
-      `the old cluster has written to the bucket ${Math.max(0, Math.round(silentMs / 1000))} s ago, so it may still run; stop all of its nodes`,
+      `the old cluster has written to the bucket ${Math.max(0, Math.round(silentMs / 1000))} s ago, so it may still run; stop all of its nodes, and wait until it has been silent for ${signOfLifeMs / 1000} s`,
     );
   if (reasons.length === 0) return later;
   throw new ObjectStoreError(
@@ -58,7 +58,8 @@ export async function takeOver(taking: Taking): Promise<TakenOver> {
   const state = {
     ...found,
     points: inheritedPoints(found.points, image.bucket).filter(({ id, name }) => id <= point.id || name !== undefined),
-    restored: hasCapability(image, 'finalTakeOvers') ? restoreAt(point.id, image.bucket, found.era) : undefined,
+    // Also below level 10, because the level of a point cannot be raised before its restore. Version 0.4.0 skips the field.
+    restored: restoreAt(point.id, image.bucket, found.era),
   };
   await writeClaim(bucket, {
     number: state.claim,

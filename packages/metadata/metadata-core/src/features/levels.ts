@@ -43,7 +43,6 @@ const capabilities = {
   backupProofs: { level: 10, words: 'Names and proofs of backup points' },
   peerChecks: { level: 10, words: 'Checks of the peer port for readiness' },
   journalDirectory: { level: 10, words: 'Journals in a directory of their own' },
-  finalTakeOvers: { level: 10, words: 'Take-overs that remember their point' },
   topicRestores: { level: 10, words: 'Restores of single topics' },
   jobOptions: { level: 10, words: 'Priorities, ids, results and limits of jobs' },
 } as const;
