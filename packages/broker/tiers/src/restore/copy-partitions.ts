@@ -81,6 +81,12 @@ export async function copyPartitions(source: Source, manager: LogManager, choice
   };
   await forEachPart(copies, copyOne, failure);
   if (logs.size < copies.length) throw lossError(copies.filter((copy) => !logs.has(copy)));
+  await forEachPart(logs, async ([copy, log]) => {
+    for (const loss of await copy.lossesInBucket(log))
+      noticed?.(
+        `${titleOf(copy.part)} has a lost object: ${loss}. Readers will stop there until you put it back, or delete the records up to its end`,
+      );
+  });
   return { logs, bytes };
 }
 

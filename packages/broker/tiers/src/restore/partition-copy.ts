@@ -1,8 +1,9 @@
 import { assert, type Clock, messageOf, type Offset } from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
 import { Archive, type ArchivePlace } from '../archive/archive.ts';
+import { ArchiveCheck } from '../archive/check.ts';
 import { continueDownload } from '../archive/download.ts';
-import type { Span } from '../archive/manifest.ts';
+import { objectBytesOf, type Span } from '../archive/manifest.ts';
 import { type Bucket, isLost } from '../bucket/bucket.ts';
 import { partitionFolder } from '../bucket/layout.ts';
 import type { Part } from './open-point.ts';
@@ -71,12 +72,8 @@ export class PartitionCopy {
     const { endOffset } = this.part;
     // The earlier restore has appended the markers of open transactions, which this one must count again.
     if (log.endOffset > endOffset) await log.truncateTo(endOffset as Offset);
-    // It has also skipped a lost object, if its log begins late.
-    if (this.#options.skipsLost && !this.#staysTiered && hasRecords(log))
-      await lossOf(async () => {
-        const { firstOffset } = (await this.#whole()).manifest;
-        if (log.startOffset > Math.max(firstOffset, this.#startOffset)) this.#startOffset = log.startOffset;
-      });
+    if (this.#options.skipsLost && !this.#staysTiered && (await this.#beginsAfterLoss(log)))
+      this.#startOffset = log.startOffset;
     for (;;) {
       const lostEnd = await this.#attempt(log);
       if (lostEnd === undefined) return true;
@@ -85,6 +82,37 @@ export class PartitionCopy {
       if (!this.#staysTiered) await this.#findLaterLosses();
       if (!this.#options.skipsLost) return false;
     }
+  }
+
+  /**
+   * Sentences about the missing and short segments that stay in the bucket. They do not fail a take-over: it does not need them, and
+   * skipping them would also give up all earlier records.
+   */
+  async lossesInBucket(log: PartitionLog): Promise<string[]> {
+    if (!this.#staysTiered) return [];
+    const { bucket, folder } = this.#place;
+    const sizes = new Map<string, number>();
+    for await (const { key, bytes } of bucket.objects(`${folder}segments/`)) sizes.set(key, bytes);
+    const archive = await this.archive();
+    const sentences: string[] = [];
+    const lostPage = await lossOf(async () => {
+      for await (const segment of archive.segments(0, ({ startOffset }) => startOffset < log.startOffset)) {
+        const key = archive.keyOf('segments', segment.name);
+        if ((sizes.get(key) ?? 0) < objectBytesOf(segment))
+          sentences.push(
+            `${bucket.url}/${key} with offsets ${segment.startOffset} to ${segment.endOffset - 1} is missing or cut off`,
+          );
+      }
+    });
+    return lostPage === undefined ? sentences : [...sentences, lostPage];
+  }
+
+  /** The late start of a log alone proves no loss: the earlier restore may have been a take-over, or the object is back. */
+  async #beginsAfterLoss(log: PartitionLog): Promise<boolean> {
+    if (!hasRecords(log) || log.startOffset <= this.#startOffset) return false;
+    const before = { startOffset: log.startOffset - 1, endOffset: log.startOffset };
+    const losses = await new ArchiveCheck(this.#place, {}).losses(this.part.manifest, before);
+    return losses.some(({ part, endOffset }) => part !== 'producers' && endOffset === log.startOffset);
   }
 
   /** Resolves with the end of the lost object at which it has stopped; undefined if the log is complete. */

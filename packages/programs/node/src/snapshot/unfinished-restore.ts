@@ -27,7 +27,10 @@ export async function beginRestore(
   await files.syncDirectory(directory);
   await files.removeDirectory(`${folder}/metadata`);
   const path = `${folder}/${sourceName}`;
-  const earlier = (await files.stat(path)) && new TextDecoder().decode(await files.readFile(path));
+  const earlier =
+    (await hasLogs(files, folder)) && (await files.stat(path)) !== undefined
+      ? new TextDecoder().decode(await files.readFile(path))
+      : undefined;
   // A running cluster has a newer point every few minutes, so a long copy that followed it would never end. A take-over must follow it,
   // because it gives up everything after its point.
   const keepsPoint = earlier !== undefined && wanted.point === undefined && wanted.takeOver !== true;
@@ -50,6 +53,12 @@ export async function beginRestore(
   await files.syncDirectory(folder);
   await writeFileAtomically(files, folder, sourceName, new TextEncoder().encode(sourceOf(open.point)));
   return open;
+}
+
+/** A restore that was refused before its first download has left nothing to continue. */
+async function hasLogs(files: FileSystem, folder: string): Promise<boolean> {
+  const entries = (await files.stat(`${folder}/logs`)) && (await files.list(`${folder}/logs`));
+  return entries?.some(({ kind }) => kind === 'directory') === true;
 }
 
 /** The name of a snapshot has a random part, so it also tells apart the points of two buckets. */

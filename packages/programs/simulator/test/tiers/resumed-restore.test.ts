@@ -132,6 +132,25 @@ test('a restore names each lost object, and continues when they are skipped or p
   expect((await restore(objects, disk.killProcess()))[0]).toEqual(whole);
 });
 
+test('a repeated restore that may skip lost objects gives up no records whose objects are whole', async () => {
+  const [whole] = await restore(objects, new VirtualDisk());
+  const disk = new VirtualDisk();
+  // Both logs begin late: the tiered one because of the take-over, and the other after an object that is then put back.
+  await restore(without(objects, keysOf('plain', 'segments')[1]), disk, { takesOver: true, skipsLost: true });
+
+  expect((await restore(objects, disk.killProcess(), { skipsLost: true }))[0]).toEqual(whole);
+});
+
+test('a take-over names a missing or short segment that it leaves in the bucket', async () => {
+  const key = [...objects.keys()].find((one) => keysOf('tiered', 'segments').includes(one)) ?? '';
+  const notices: string[] = [];
+
+  for (const stored of [objects, without(objects, key), without(objects).set(key, new Uint8Array(0))])
+    await restore(stored, new VirtualDisk(), { takesOver: true, noticed: (sentence) => notices.push(sentence) });
+
+  expect(notices).toEqual([expect.stringContaining(key), expect.stringContaining(key)]);
+});
+
 test('a lost page costs only the records up to its end', { timeout: 60_000 }, async () => {
   const world = await backUp(async (world) => {
     await world.create('long', tiered);
