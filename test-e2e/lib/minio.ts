@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { CreateBucketCommand, PutBucketVersioningCommand, S3Client } from '@aws-sdk/client-s3';
 import type { ObjectStore } from '@ottla/base';
 import { openObjectStore } from '@ottla/object-stores';
-import { nodeCrc32c } from '@ottla/platform-node';
+import { nodeObjectStoreTools } from '@ottla/platform-node';
 import {
   createAuthority,
   issueCertificate,
@@ -85,7 +85,7 @@ export class Minio {
   }
 
   open(url: string): Promise<ObjectStore> {
-    return openObjectStore({ url, ...credentials, crc32c: nodeCrc32c });
+    return openObjectStore({ url, ...credentials, ...nodeObjectStoreTools });
   }
 
   async close(): Promise<void> {

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import type { ObjectStore } from '@ottla/base';
 import { openObjectStore } from '@ottla/object-stores';
-import { nodeCrc32c } from '@ottla/platform-node';
+import { nodeObjectStoreTools } from '@ottla/platform-node';
 import { root } from '../lib/processes.ts';
 import type { SeaweedFs } from '../lib/seaweedfs.ts';
 
@@ -46,7 +46,7 @@ export class DistantBucket {
   open(prefix: string): Promise<ObjectStore> {
     const { OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID: accessKeyId, OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY: secretAccessKey } =
       this.keys;
-    return openObjectStore({ url: this.url(prefix), accessKeyId, secretAccessKey, crc32c: nodeCrc32c });
+    return openObjectStore({ url: this.url(prefix), accessKeyId, secretAccessKey, ...nodeObjectStoreTools });
   }
 
   /** From now on, the proxy receives and confirms the uploads into this folder, and does not store them. */

@@ -1,24 +1,22 @@
 /** Opens the object store that a URL names. */
-import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import {
-  type Crc32c,
   messageOf,
   type ObjectStore,
   ObjectStoreError,
+  type ObjectStoreTools,
   s3ClientToInstall,
   systemCodeOf,
 } from '@ottla/base';
 import { DirectoryStore } from './directory-store.ts';
 import type { S3Parameters } from './s3-store.ts';
 
-export interface StoreOptions {
+export interface StoreOptions extends ObjectStoreTools {
   /** `file:///directory`, or `s3://bucket/prefix` with any of `parameterNames`. */
   readonly url: string;
   /** Empty: the AWS SDK looks for keys in its usual places. */
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
-  readonly crc32c: Crc32c;
 }
 
 const parameterNames = ['region', 'endpoint', 'ca-file', 'kms-key', 'conditional-writes'];
@@ -39,7 +37,7 @@ export async function openObjectStore(options: StoreOptions): Promise<ObjectStor
   if (url?.protocol !== 's3:' || url.hostname === '' || url.port + url.hash !== '')
     throw invalid(`the URL of the bucket has a wrong form; ${forms}`);
   if (url.username !== '') throw invalid('the URL of the bucket must contain no keys, because it appears in logs');
-  const parameters = await parametersOf(url);
+  const parameters = await parametersOf(url, options);
   if (!/^[\w./=-]*$/.test(url.pathname))
     throw invalid('the prefix in the URL of the bucket may have only letters, digits and the characters . - _ = /');
   if ((options.accessKeyId === '') !== (options.secretAccessKey === ''))
@@ -53,7 +51,7 @@ export async function openObjectStore(options: StoreOptions): Promise<ObjectStor
   return new S3Store({ ...options, ...parameters, bucket: url.hostname, prefix });
 }
 
-async function parametersOf({ searchParams }: URL): Promise<S3Parameters> {
+async function parametersOf({ searchParams }: URL, tools: ObjectStoreTools): Promise<S3Parameters> {
   for (const [name, value] of searchParams) {
     if (!parameterNames.includes(name))
       throw invalid(
@@ -74,12 +72,12 @@ async function parametersOf({ searchParams }: URL): Promise<S3Parameters> {
     throw invalid('conditional-writes in the URL of the bucket must be true or false');
   if (caFile !== undefined && endpoint?.startsWith('http:') === true)
     throw invalid('the URL of the bucket has ca-file, but its endpoint has no TLS; write https://');
-  const ca = caFile === undefined ? undefined : await readCertificates(caFile);
+  const ca = caFile === undefined ? undefined : await readCertificates(caFile, tools);
   return { region, endpoint, ca, kmsKey, hasConditionalWrites: conditional === 'true' };
 }
 
-async function readCertificates(path: string): Promise<string> {
-  const text = await readFile(path, 'utf8').catch((error: unknown) => {
+async function readCertificates(path: string, { readText }: ObjectStoreTools): Promise<string> {
+  const text = await readText(path).catch((error: unknown) => {
     throw invalid(`the ca-file in the URL of the bucket cannot be read: ${messageOf(error)}`);
   });
   if (text.includes('-----BEGIN CERTIFICATE-----')) return text;

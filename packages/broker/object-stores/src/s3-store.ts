@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import {
@@ -15,6 +14,7 @@ import {
   type ObjectRange,
   type ObjectStore,
   ObjectStoreError,
+  type ObjectStoreTools,
 } from '@ottla/base';
 import { listedKeysMax, s3RequestsMax } from './limits.ts';
 import { piecesOf, RequestQueue, type Watch } from './request-queue.ts';
@@ -31,13 +31,12 @@ export interface S3Parameters {
   readonly hasConditionalWrites: boolean;
 }
 
-interface S3Options extends S3Parameters {
+interface S3Options extends S3Parameters, ObjectStoreTools {
   readonly bucket: string;
   /** Empty, or ends with `/`. */
   readonly prefix: string;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
-  readonly crc32c: Crc32c;
 }
 
 type Checksum = 'crc32c' | 'md5';
@@ -165,14 +164,14 @@ export class S3Store implements ObjectStore {
    * MD5, but it takes far more processor time than CRC-32C.
    */
   #write(key: string, parts: readonly Uint8Array[], IfNoneMatch: string | undefined, watch: Watch): Promise<void> {
-    const { kmsKey, crc32c } = this.#options;
+    const { kmsKey, crc32c, md5 } = this.#options;
     return this.#request('write', key, watch, async (object, moved) => {
       const send = async (checksum: Checksum): Promise<void> => {
         const command = new PutObjectCommand({
           ...object,
           Body: Readable.from(piecesOf(parts, moved), { highWaterMark: 1 }),
           ContentLength: parts.reduce((sum, { length }) => sum + length, 0),
-          ...(checksum === 'md5' ? { ContentMD5: md5Of(parts) } : { ChecksumCRC32C: crcOf(parts, crc32c) }),
+          ...(checksum === 'md5' ? { ContentMD5: md5(parts) } : { ChecksumCRC32C: crcOf(parts, crc32c) }),
           ...(kmsKey !== undefined && { ServerSideEncryption: 'aws:kms', SSEKMSKeyId: kmsKey }),
           IfNoneMatch,
         });
@@ -212,10 +211,6 @@ function closeConnectionAfter(command: PutObjectCommand): void {
     },
     { step: 'build' },
   );
-}
-
-function md5Of(parts: readonly Uint8Array[]): string {
-  return parts.reduce((hash, part) => hash.update(part), createHash('md5')).digest('base64');
 }
 
 function crcOf(parts: readonly Uint8Array[], crc32c: Crc32c): string {

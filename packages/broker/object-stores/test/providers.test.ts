@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type ObjectStore, StoreThrottledError } from '@ottla/base';
-import { nodeCrc32c } from '@ottla/platform-node';
+import { nodeObjectStoreTools } from '@ottla/platform-node';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openObjectStore } from '../src/index.ts';
 import { RequestQueue } from '../src/request-queue.ts';
@@ -16,7 +16,7 @@ async function storeWith(respond: Respond, parameters = ''): Promise<ObjectStore
   const server = createServer((request, response) => request.resume().on('end', () => respond(response, request)));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `s3://bucket?endpoint=http://127.0.0.1:${(server.address() as AddressInfo).port}${parameters}`;
-  const store = await openObjectStore({ url, accessKeyId: 'key', secretAccessKey: 'secret', crc32c: nodeCrc32c });
+  const store = await openObjectStore({ url, accessKeyId: 'key', secretAccessKey: 'secret', ...nodeObjectStoreTools });
   onTestFinished(() => {
     store.close();
     server.close();

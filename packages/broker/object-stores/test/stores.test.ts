@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ObjectStore } from '@ottla/base';
-import { nodeCrc32c, nodeTimers } from '@ottla/platform-node';
+import { nodeObjectStoreTools, nodeTimers } from '@ottla/platform-node';
 import { objectStoreContract, VirtualObjectStore } from '@ottla/testing';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { openObjectStore } from '../src/index.ts';
@@ -15,7 +15,7 @@ vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true');
 
 const root = mkdtempSync(join(tmpdir(), 'ottla-stores-'));
 const open = (url: string): Promise<ObjectStore> =>
-  openObjectStore({ url, accessKeyId: '', secretAccessKey: '', crc32c: nodeCrc32c });
+  openObjectStore({ url, accessKeyId: '', secretAccessKey: '', ...nodeObjectStoreTools });
 afterAll(() => rmSync(root, { recursive: true }));
 
 describe('a directory', () => objectStoreContract(() => open(pathToFileURL(mkdtempSync(join(root, 'store-'))).href)));
@@ -66,7 +66,7 @@ test('a download from S3 that stalls in its body closes its connection at its si
     ([socket]) => new Promise((done) => (socket as Socket).on('close', done)),
   );
   const url = `s3://bucket?endpoint=http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const store = await openObjectStore({ url, accessKeyId: 'key', secretAccessKey: 'secret', crc32c: nodeCrc32c });
+  const store = await openObjectStore({ url, accessKeyId: 'key', secretAccessKey: 'secret', ...nodeObjectStoreTools });
 
   await expect(store.get('a', undefined, late.signal)).rejects.toMatchObject({ code: 'unavailable' });
 

@@ -40,3 +40,12 @@ export interface ObjectRange {
   /** At least 1. */
   readonly length: number;
 }
+
+/** What a client of S3 needs from the platform. */
+export interface ObjectStoreTools {
+  readonly crc32c: (bytes: Uint8Array, previous?: number) => number;
+  /** Of the joined parts, in base64. */
+  readonly md5: (parts: readonly Uint8Array[]) => string;
+  /** Reads a file of the operator, such as the certificate of a CA. */
+  readonly readText: (path: string) => Promise<string>;
+}

@@ -2,22 +2,20 @@
 import { type ObjectStore, ObjectStoreError, type Platform, type ResolvedSettings, settingValue } from '@ottla/base';
 import type { BrokerOptions } from '@ottla/broker';
 import { type MetadataImage, resourceOfKey, storageConfigs, topicConfigDeclarations } from '@ottla/metadata-core';
+import { nodeObjectStoreTools } from '@ottla/platform-node';
 import { NodeError } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { securityOfNode } from '../settings/protections.ts';
 import { storageSettings } from '../settings/storage-settings.ts';
 
 /** Sends no request. Throws an `ObjectStoreError` if the settings are invalid. */
-export async function openStore(
-  resolved: ResolvedSettings,
-  { crc32c }: Pick<Platform, 'crc32c'>,
-): Promise<ObjectStore> {
+export async function openStore(resolved: ResolvedSettings): Promise<ObjectStore> {
   const { openObjectStore } = await import('@ottla/object-stores');
   return openObjectStore({
     url: settingValue(resolved, storageSettings.url),
     accessKeyId: settingValue(resolved, storageSettings.accessKeyId),
     secretAccessKey: settingValue(resolved, storageSettings.secretAccessKey),
-    crc32c,
+    ...nodeObjectStoreTools,
   });
 }
 
@@ -30,7 +28,7 @@ export async function remoteStorageOf(
     if (!settingValue(resolved, storageConfigs.backupEnable)) return undefined;
     throw new NodeError('invalidSettings', 'backup.enable needs a bucket; set remote.storage.url too');
   }
-  const [store, { NodeStorage }] = await Promise.all([openStore(resolved, platform), import('@ottla/tiers')]);
+  const [store, { NodeStorage }] = await Promise.all([openStore(resolved), import('@ottla/tiers')]);
   const cacheBytes = settingValue(resolved, storageSettings.cacheBytes);
   const requestTimeoutMs = settingValue(resolved, storageSettings.requestTimeoutMs);
   const security = securityOfNode(settings);

@@ -36,9 +36,10 @@ const advices: Partial<Record<ObjectStoreError['code'], string>> = {
   unavailable: '; check the URL and the server, and repeat the command. A restore continues where it has stopped',
 };
 
-/** Throws a `NodeError`. */
+/** Throws a `NodeError`, whose message begins with `failure`. */
 export async function withBackup<Result>(
   location: BackupLocation,
+  failure: string,
   work: (backup: Backup, platform: Platform) => Promise<Result>,
 ): Promise<Result> {
   const platform = createNodePlatform({ rpc: createGrpcNetwork, logger: silentLogger });
@@ -49,7 +50,7 @@ export async function withBackup<Result>(
   try {
     const tiers = await import('@ottla/tiers');
     backup = new tiers.Backup(
-      await openStore(resolved, platform),
+      await openStore(resolved),
       platform,
       settingValue(resolved, storageSettings.requestTimeoutMs),
       { onRetry: location.onRetry },
@@ -58,7 +59,7 @@ export async function withBackup<Result>(
   } catch (error) {
     if (error instanceof NodeError) throw error;
     const advice = error instanceof ObjectStoreError ? (advices[error.code] ?? '') : '';
-    throw new NodeError('snapshot', `the backup cannot be restored: ${messageOf(error)}${advice}`, { cause: error });
+    throw new NodeError('snapshot', `${failure}: ${messageOf(error)}${advice}`, { cause: error });
   } finally {
     clearInterval(alive);
     backup?.close();

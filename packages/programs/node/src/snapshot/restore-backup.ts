@@ -89,7 +89,7 @@ export interface RestoredOffsets {
 
 /** The complete points, the newest first. Throws a `NodeError`. */
 export function listBackupPoints(location: BackupLocation): Promise<ListedBackupPoint[]> {
-  return withBackup(location, async (backup) =>
+  return withBackup(location, 'the points cannot be listed', async (backup) =>
     (await backup.points())
       .map(({ id, takenAtMs, clusterId, keptUntilMs, name }) => ({ id, takenAtMs, clusterId, keptUntilMs, name }))
       .reverse(),
@@ -98,7 +98,7 @@ export function listBackupPoints(location: BackupLocation): Promise<ListedBackup
 
 /** The node has the old cluster id. Throws a `NodeError`. A restore that has failed or was interrupted continues when it is repeated. */
 export function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
-  return withBackup(options, async (backup, platform) => {
+  return withBackup(options, 'the backup cannot be restored', async (backup, platform) => {
     const directory = resolve(options.dataDir);
     const lock = await takeDataDirectory(platform.files, directory);
     try {

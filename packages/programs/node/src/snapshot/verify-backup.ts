@@ -32,7 +32,7 @@ export interface VerifiedBackup {
 
 /** Downloads a whole point, and compares it with its checksums. Throws a `NodeError` if the bucket or the point's metadata cannot be read. */
 export function verifyBackup(options: VerifyBackupOptions): Promise<VerifiedBackup> {
-  return withBackup(options, async (backup) => {
+  return withBackup(options, 'the point is not verified', async (backup) => {
     const open = await backup.open(options.point);
     const { id, takenAtMs, clusterId } = open.point;
     const { bytes, lost } = await backup.verify(open, options.onProgress);
