@@ -63,7 +63,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Tiered storage and backup': {
     'broker/tiers':
-      'requestAttemptsMax throttledMsMax restoreOutageMsMax cachedDocumentBytesMax chunkBytesMax chunksAheadMax uploadedSegmentsMax uploadingPartitionsMax holdMsMax deletionDelayMsMax olderPointsMax namedPointsMax provedChunkBytesMin',
+      'requestAttemptsMax throttledMsMax restoreOutageMsMax cachedDocumentBytesMax chunkBytesMax chunksAheadMax uploadedSegmentsMax uploadingPartitionsMax holdMsMax deletionDelayMsMax olderPointsMax namedPointsMax provedChunkBytesMin restoreChecksMax',
   },
   'Queues and schedules': {
     'broker/services':

@@ -57,7 +57,9 @@ export async function checkDeletedTopic(bucket: DistantBucket): Promise<void> {
     const { leaderId, highWatermark } = (await admin.describeTopics([topic]))[0]!.partitions[0]!;
     await cluster.kill(cluster.members.find((member) => member.id === leaderId)!);
     console.log(`killed the command, and leader ${leaderId} at offset ${highWatermark} of ${records}`);
-    console.log(await cluster.mustCli(...command));
+    // The restore may end before the command has started.
+    const { stdout, stderr } = await cluster.cli(...command);
+    match(stdout + stderr, /restored orders from point/);
     await checkGroup(clients);
     const keys = await cluster.mustCli('consume', topic, '--from-beginning', '--exit-at-end', '--format', '%p %o %k\n');
     deepEqual(

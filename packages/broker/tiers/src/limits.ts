@@ -90,7 +90,7 @@ export const deletionDelayMsMax = 2000;
 /** How long a partition keeps records for a backup point about which nobody asks, or whose uploads fail. Then the point is given up. */
 export const pinMsMax = 30_000;
 
-/** The backup points that are kept over `backup.retention.ms`, besides the two newest. */
+/** The backup points that are kept over `backup.retention.ms`, besides the two newest. As many again are kept because a topic was deleted after them. */
 export const olderPointsMax = 24;
 
 /** Backup points that are kept under a name. A further one is refused. */
@@ -137,3 +137,15 @@ export const fillWaitMsMax = 20_000;
 
 /** How long a restored topic stays closed after members were removed from a group. With default heartbeats, they have noticed by then. */
 export const removedMembersWaitMs = 6000;
+
+/** Requests to restore a topic whose points one node checks at a time. A further one is refused. */
+export const restoreChecksMax = 16;
+
+/** How long such a request waits for its check. Then it responds with the progress, and the client repeats it. */
+export const restoreCheckWaitMs = 1000;
+
+/** A check ends if no client has asked for it for this time, or if the bucket has been unavailable for as long. */
+export const restoreCheckIdleMsMax = 60_000;
+
+/** How long a check keeps its point from expiring. It renews that after half of the time. */
+export const pointHoldMs: number = 30 * 60_000;

@@ -20,13 +20,14 @@ import { Bucket } from './bucket/bucket.ts';
 import { Coordinator, coordinatorOf } from './cluster/coordinator.ts';
 import { keepPoint, releasePoint } from './cluster/named-points.ts';
 import { Ownership } from './cluster/ownership.ts';
+import { whyNoProofs } from './cluster/proof.ts';
 import type { StorageConfig, StorageContext, StoragePorts } from './context.ts';
 import { holdMsMax, ownerCheckMs, uploadedSegmentsMax, uploadingPartitionsMax } from './limits.ts';
 import { declareReadings } from './metrics.ts';
 import { TieredPartition } from './partition/tiered-partition.ts';
 import { ChunkCache } from './reading/chunk-cache.ts';
 import { type TierRules, tierRules } from './rules.ts';
-import { beginRestore } from './topic-restore/begin-restore.ts';
+import { RestoreRequests } from './topic-restore/restore-requests.ts';
 import { TopicRestores } from './topic-restore/topic-restores.ts';
 
 export interface NodeStorageOptions {
@@ -46,6 +47,7 @@ export class NodeStorage implements RemoteStorage {
   readonly #ownership: Ownership;
   readonly #coordinator: Coordinator;
   readonly #restores: TopicRestores;
+  readonly #restoreRequests: RestoreRequests;
   /** By `archiveKey`. */
   readonly #partitions = new Map<string, TieredPartition>();
   #config: { readonly of: MetadataImage['configs']; readonly values: StorageConfig } | undefined;
@@ -77,6 +79,7 @@ export class NodeStorage implements RemoteStorage {
     };
     this.#ownership = new Ownership(this.#context);
     this.#coordinator = new Coordinator(this.#context, this.#ownership);
+    this.#restoreRequests = new RestoreRequests(this.#context);
     this.#restores = new TopicRestores(
       this.#context,
       (id, index) => this.#partitions.get(archiveKey(id, index))?.partition,
@@ -131,13 +134,15 @@ export class NodeStorage implements RemoteStorage {
           };
         }),
     );
-    const { backupEnable, backupIntervalMs } = this.#currentConfig();
+    const { backupEnable, backupIntervalMs, verifyIntervalMs } = this.#currentConfig();
     const complete = metadata.image().bucket.points.filter(({ isComplete }) => isComplete);
     const silent = 'it does not answer, or has no remote.storage.url';
     return {
       ...{ url: bucket.url, backupEnabled: backupEnable, backupIntervalMs, timeMs: clock.wallMs() },
       backupProblem: reports.map(({ own }) => own?.backupProblem ?? '').join(''),
       backupDamage: reports.map(({ own }) => own?.damage ?? '').join(''),
+      proofIntervalMs: verifyIntervalMs,
+      whyNoProofs: whyNoProofs(this.#context) ?? '',
       points: complete
         .map(({ id, takenAtMs, name = '', provedAtMs = 0, readSinceMs = 0, damage = '' }) => ({
           id,
@@ -183,7 +188,7 @@ export class NodeStorage implements RemoteStorage {
   }
 
   restoreTopic(request: RestoreTopicRequest): Promise<Submitted<RestoreTopicResponse>> {
-    return beginRestore(this.#context, request);
+    return this.#restoreRequests.handle(request);
   }
 
   #tick(): void {

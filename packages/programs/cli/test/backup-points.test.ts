@@ -64,8 +64,11 @@ test('a kept point is proved, and verify, status and doctor name its damage', as
   expect(await run('backup', 'keep', 'audit')).toMatchObject({ code: 0 });
   await expect.poll(async () => (await run('backup', 'status')).out, slowly).toMatch(/audit +\d{4}-/);
   expect(await run('backup', 'verify')).toMatchObject({ code: 0, out: expect.stringContaining('can be restored') });
-  expect((await ottla('restore', url, '--list')).out).toContain('"audit" is released');
+  expect((await ottla('restore', url, '--list')).out).toContain('you release "audit"');
+  const points = readdirSync(join(root, 'bucket/points'));
   expect(await run('backup', 'keep', 'audit')).toMatchObject({ code: 1, err: expect.stringContaining('already kept') });
+  expect(await run('backup', 'keep', 'last good')).toMatchObject({ code: 1 });
+  expect(points, 'a refusal takes no point').toEqual(expect.arrayContaining(readdirSync(join(root, 'bucket/points'))));
 
   truncateSync(filesWith('two apples', join(root, 'bucket/topics'))[0] ?? '');
 
@@ -80,19 +83,38 @@ test('a kept point is proved, and verify, status and doctor name its damage', as
   ).toMatchObject({ code: 0 });
   await expect.poll(async () => (await run('backup', 'status')).err, slowly).toContain('point audit lacks');
   expect(await run('doctor')).toMatchObject({ code: 1, out: expect.stringContaining('ottla backup verify') });
-  expect(JSON.parse((await run('backup', 'verify', '--json')).out)).toMatchObject({ restorable: true, lost: [] });
+  // The damage may be reported before the new point is complete.
+  await expect
+    .poll(async () => JSON.parse((await run('backup', 'verify', '--json')).out), slowly)
+    .toMatchObject({ restorable: true, lost: [] });
   expect([(await run('backup', 'release', 'audit')).code, (await run('backup', 'release', 'audit')).code]).toEqual([
     0, 1,
   ]);
   expect(await run('backup', 'status')).toMatchObject({ code: 0 });
 });
 
-test('a value leaves a stream store, a queue, its dead letters and their backup by the steps of the page on erasure', async () => {
+test('a second return to the same point fails, until the command says that it is meant', async () => {
+  const { producer, run } = await started();
+  const rollBack = ['topic', 'restore', 'orders', '--point', 'good', '--replace'];
+  const values = async (): Promise<string> => (await run('consume', 'orders', '--from-beginning', '--exit-at-end')).out;
+  await producer.send({ topic: 'orders', partition: 0, value: 'good' });
+  await run('backup', 'keep', 'good');
+  expect(await run(...rollBack)).toMatchObject({ code: 0 });
+  await producer.send({ topic: 'orders', partition: 0, value: 'bad' });
+
+  expect(await run(...rollBack)).toMatchObject({ code: 1, out: '', err: expect.stringContaining('--again') });
+  expect(await values()).toBe('good\nbad\n');
+  expect(await run(...rollBack, '--again')).toMatchObject({ code: 0 });
+  expect(await values()).toBe('good\n');
+});
+
+test('a key and its value leave a stream store, a queue, its dead letters and their backup by the steps of the page on erasure', async () => {
   const { root, bootstrapServers, producer, run } = await started({
     'backup.interval.ms': 1000,
     'backup.retention.ms': 2000,
     'log.segment.delete.delay.ms': 0,
     'log.journal.bytes': 0,
+    'log.cleaner.delete.retention.ms': 0,
     'offsets.topic.num.partitions': 1,
     'transaction.state.log.num.partitions': 1,
   });
@@ -110,7 +132,7 @@ test('a value leaves a stream store, a queue, its dead letters and their backup 
   };
   await run('topic', 'create', 'users', '--partitions', '1', '--config', 'cleanup.policy=compact');
   await run('topic', 'create', 'mails', '--partitions', '1');
-  await storeAfter('ann', '"secret address"');
+  await storeAfter('secret-name', '"secret address"');
   const queue = new Queue<string>('mails', { bootstrapServers, attempts: 1 });
   await queue.add('secret text', { key: 'secret key' });
   queue.work(() => Promise.reject(new Error('secret error')), { onError: () => undefined });
@@ -122,7 +144,10 @@ test('a value leaves a stream store, a queue, its dead letters and their backup 
   expect(await run('config', 'set', 'broker', 'all', 'log.cleaner.max.compaction.lag.ms=1s')).toMatchObject({
     code: 0,
   });
-  await storeAfter('ann', null);
+  expect(await run('config', 'set', 'topic', 'shop-profiles-changelog', 'delete.retention.ms=0')).toMatchObject({
+    code: 0,
+  });
+  await storeAfter('secret-name', null);
   const admin = new Admin({ bootstrapServers });
   for (const topic of ['mails', 'dlq.mails']) await admin.deleteRecords({ topic, partition: 0 }, -1);
   await admin.close();
@@ -130,5 +155,5 @@ test('a value leaves a stream store, a queue, its dead letters and their backup 
   rmSync(stateDirectory, { recursive: true });
 
   expect(await storeAfter('bob', '"stays"')).toEqual([['bob', 'stays']]);
-  await expect.poll(() => filesWith('secret ', root), slowly).toEqual([]);
+  await expect.poll(() => ['secret ', 'secret-name'].flatMap((text) => filesWith(text, root)), slowly).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** The part of the admin client about tiered storage and the backup. */
 
 import type { Timers } from '@ottla/base';
-import { TimedOutError, wait } from '@ottla/client-core';
+import { integerArgument, TimedOutError, wait } from '@ottla/client-core';
 import { type StoredBackupPoint, storageService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import { backupPollMs, backupProblemMsMax } from './limits.ts';
@@ -59,6 +59,10 @@ export interface StorageDescription {
     readonly problem: string | undefined;
     /** The records that new points lack too, because their objects are lost. */
     readonly damage: string | undefined;
+    /** The time after which a node reads the whole backup again, to prove its points. */
+    readonly proofIntervalMs?: number | undefined;
+    /** Why no node does so. */
+    readonly whyNoProofs?: string | undefined;
     /** The complete points, the newest first. */
     readonly points: readonly BackupPoint[];
   };
@@ -97,6 +101,8 @@ export class StorageAdmin {
         ageMs: newest && Math.max(0, found.timeMs - newest.takenAtMs),
         problem: found.backupProblem || undefined,
         damage: found.backupDamage || undefined,
+        proofIntervalMs: found.proofIntervalMs || undefined,
+        whyNoProofs: found.whyNoProofs || undefined,
         points: found.points.map(pointOf),
       },
       nodes: found.nodes.map(({ id, problem }) => ({ id, problem: problem || undefined })),
@@ -132,7 +138,15 @@ export class StorageAdmin {
 
   /** Keeps a complete point under a name until it is released, whatever `backup.retention.ms` says. A restore takes the name for the id. */
   async keepPoint(id: number, name: string): Promise<void> {
-    await this.#call(storageService.keepBackupPoint, { id, name }, `keep point ${id}`);
+    await this.#call(storageService.keepBackupPoint, { id: integerArgument('id', id, 1), name }, `keep point ${id}`);
+  }
+
+  /** Takes a point and keeps it. A refused name takes none, because each new point lets an earlier one expire. */
+  async keepNewPoint(name: string, options: BackUpOptions = {}): Promise<BackupPoint> {
+    await this.#call(storageService.keepBackupPoint, { id: 0, name }, 'keep a new point');
+    const point = await this.backUp(options);
+    await this.keepPoint(point.id, name);
+    return { ...point, name };
   }
 
   /** Lets a kept point expire like any other. Resolves with its id, or with undefined if no point has this name. */

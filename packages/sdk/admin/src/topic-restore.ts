@@ -1,7 +1,7 @@
 /** Restores one topic from a backup point. The cluster does the work; this client only begins it and waits. */
 import type { Timers } from '@ottla/base';
 import { flagOption, integerArgument, TimedOutError, textArgument, wait } from '@ottla/client-core';
-import { type RestoredTopic, type RestoreTopicRequest, storageService } from '@ottla/rpc';
+import { type RestoredTopic, type RestoreTopicRequest, type RestoreTopicResponse, storageService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import { restorePollMs, restoreProblemMsMax, restoreUnseenMsMax } from './limits.ts';
 
@@ -14,12 +14,18 @@ export interface RestoreTopicOptions {
   readonly groups?: boolean | undefined;
   /** Whether an existing topic of the new name is deleted, with all its records. Default: false. */
   readonly replace?: boolean | undefined;
+  /** Whether `replace` also deletes a topic that was restored from the same point. Default: false, so a repeated call changes nothing. */
+  readonly again?: boolean | undefined;
+  /** Whether a partition with lost objects begins after the last of them. Default: false. */
+  readonly skipLost?: boolean | undefined;
   /** Default: as in the point. */
   readonly replicationFactor?: number | undefined;
   /** They replace those in the point, for example `retention.ms` if the records have expired since. */
   readonly configs?: Readonly<Record<string, string | number | boolean>> | undefined;
-  /** Ends the wait, but not the restore. */
+  /** Ends the wait, but not a restore that has begun. */
   readonly signal?: AbortSignal | undefined;
+  /** With `replace` or `skipLost`, a node reads all records before the restore begins. This gets its bytes so far, and an estimate of all. */
+  readonly onCheck?: ((bytes: number, allBytes: number) => void) | undefined;
   readonly onProgress?: ((restore: TopicRestore) => void) | undefined;
 }
 
@@ -35,6 +41,13 @@ export interface TopicRestore {
   /** The sum of the offset ranges of its partitions. A compacted topic has fewer records. */
   readonly offsets: number;
   readonly copiedOffsets: number;
+  /** The offsets that `skipLost` has given up. Those of internal topics had positions of groups, or decisions about transactions. */
+  readonly skipped: readonly {
+    readonly topic: string;
+    readonly partition: number;
+    readonly startOffset: number;
+    readonly endOffset: number;
+  }[];
   /** The markers that were added for transactions which were open at the point: one for each partition of each. */
   readonly markers: number;
   /** The groups that have got their positions. */
@@ -48,6 +61,8 @@ export interface TopicRestore {
 export interface RestoreTopicResult extends TopicRestore {
   /** False: an earlier request has begun this restore, and the options of that one count. */
   readonly begun: boolean;
+  /** At least this many offsets are older than `retention.ms`, and may be deleted soon. Only the request that begins the restore counts them. */
+  readonly expiredOffsets: number;
 }
 
 export function topicRestoreOf({ pointId, takenAtMs, problem, ...restore }: RestoredTopic): TopicRestore {
@@ -63,8 +78,11 @@ export async function restoreTopic(
   const { signal, onProgress } = options;
   const request = requestOf(topic, options);
   const { name } = request;
-  signal?.throwIfAborted();
-  const { topicId, begun } = await call(storageService.restoreTopic, request, `restore topic ${topic}`);
+  const again = flagOption('again', options.again ?? false);
+  const first = await begin(call, request, options);
+  // With the id, this request can be repeated too.
+  const { topicId, begun, expiredOffsets } =
+    again && !first.begun ? await begin(call, { ...request, againTopicId: first.topicId }, options) : first;
   let copiedOffsets = 0;
   let unseenMs = 0;
   let failingMs = 0;
@@ -77,7 +95,7 @@ export async function restoreTopic(
     if (unseenMs > restoreUnseenMsMax)
       throw new TimedOutError(`topic ${name} was deleted or replaced during its restore`);
     if (restore === undefined) continue;
-    if (restore.finished) return { ...restore, begun };
+    if (restore.finished) return { ...restore, begun, expiredOffsets };
     onProgress?.(restore);
     failingMs = restore.problem === undefined || restore.copiedOffsets > copiedOffsets ? 0 : failingMs + restorePollMs;
     copiedOffsets = restore.copiedOffsets;
@@ -88,14 +106,38 @@ export async function restoreTopic(
   }
 }
 
+/** The node waits before it responds that it is still checking, so the loop needs no pause. */
+async function begin(
+  call: Call,
+  request: RestoreTopicRequest,
+  { signal, onCheck }: RestoreTopicOptions,
+): Promise<RestoreTopicResponse> {
+  for (;;) {
+    signal?.throwIfAborted();
+    const response = await call(storageService.restoreTopic, request, `restore topic ${request.topic}`);
+    if (!response.checking) return response;
+    onCheck?.(response.checkedBytes, response.allBytes);
+  }
+}
+
 function requestOf(topic: string, options: RestoreTopicOptions): RestoreTopicRequest {
-  const { as = topic, point, groups = false, replace = false, replicationFactor, configs = {} } = options;
+  const {
+    as = topic,
+    point,
+    groups = false,
+    replace = false,
+    skipLost = false,
+    replicationFactor,
+    configs = {},
+  } = options;
   return {
     topic: textArgument('topic', topic),
     name: textArgument('as', as),
     point: point === undefined ? '' : textArgument('point', String(point)),
     groups: flagOption('groups', groups),
     replace: flagOption('replace', replace),
+    againTopicId: '',
+    skipLost: flagOption('skipLost', skipLost),
     replicationFactor: replicationFactor === undefined ? 0 : integerArgument('replicationFactor', replicationFactor, 1),
     configs: Object.entries(configs).map(([name, value]) => ({ name, value: String(value) })),
   };

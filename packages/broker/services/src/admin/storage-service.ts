@@ -31,6 +31,8 @@ const withoutBucket: DescribeStorageResponse = {
   backupIntervalMs: 0,
   backupProblem: '',
   backupDamage: '',
+  proofIntervalMs: 0,
+  whyNoProofs: '',
   timeMs: 0,
   points: [],
   nodes: [],
@@ -56,11 +58,14 @@ export class StorageService {
   }
 
   keepPoint(caller: Caller, id: number, name: string): Promise<Submitted<void>> {
-    return this.#change(caller, 'backup.keep', (storage) => storage.keepPoint(id, name), { point: id, name });
+    return this.#change(caller, 'backup.keep', (storage) => storage.keepPoint(id, name), {
+      fields: { point: id, name },
+      isPending: () => id === 0,
+    });
   }
 
   releasePoint(caller: Caller, name: string): Promise<Submitted<number>> {
-    return this.#change(caller, 'backup.release', (storage) => storage.releasePoint(name), { name });
+    return this.#change(caller, 'backup.release', (storage) => storage.releasePoint(name), { fields: { name } });
   }
 
   takeOver(caller: Caller): Promise<Submitted<boolean>> {
@@ -70,7 +75,7 @@ export class StorageService {
   /** Without the right to read the old topic, a caller could read it under a new name. */
   async restoreTopic(caller: Caller, request: RestoreTopicRequest): Promise<Submitted<RestoreTopicResponse>> {
     const { admission } = this.#context;
-    const { topic, point, replace, groups } = request;
+    const { topic, point, replace, groups, skipLost } = request;
     const name = request.name || topic;
     const ofNewTopic = (operation: 'create' | 'delete'): ProtocolOutcome | undefined =>
       admission.permits(caller, operation, clusterResource)
@@ -81,15 +86,18 @@ export class StorageService {
       ofNewTopic('create') ??
       (replace ? ofNewTopic('delete') : undefined);
     if (refusal !== undefined) return { ok: false, outcome: refusal };
-    const fields = { topic: name, source: topic, point, replace, groups };
-    return this.#change(caller, 'topic.restore', (storage) => storage.restoreTopic({ ...request, name }), fields);
+    const fields = { topic: name, source: topic, point, replace, groups, skipLost };
+    return this.#change(caller, 'topic.restore', (storage) => storage.restoreTopic({ ...request, name }), {
+      fields,
+      isPending: ({ checking }) => checking,
+    });
   }
 
   async #change<Reply>(
     caller: Caller,
     action: string,
     change: (storage: StorageAdministration) => Promise<Submitted<Reply>>,
-    fields: AuditFields = {},
+    { fields = {}, isPending }: { readonly fields?: AuditFields; readonly isPending?: (reply: Reply) => boolean } = {},
   ): Promise<Submitted<Reply>> {
     const refusal = this.#denial(caller, 'alter');
     if (refusal !== undefined) return refusal;
@@ -99,6 +107,7 @@ export class StorageService {
       return { ok: false, outcome: outcome(ErrorCode.INVALID_REQUEST, sentence) };
     }
     const result = await change(storage);
+    if (result.ok && isPending?.(result.reply) === true) return result;
     audited(this.#context, caller, { action, fields, outcome: result.ok ? success : result.outcome });
     return result;
   }

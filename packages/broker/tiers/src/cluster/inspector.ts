@@ -4,7 +4,7 @@ import type { StorageContext } from '../context.ts';
 import { failurePauseMsMax } from '../limits.ts';
 import { assessDamage } from './damage.ts';
 import type { Ownership } from './ownership.ts';
-import { ProofCycle } from './proof.ts';
+import { ProofCycle, whyNoProofs } from './proof.ts';
 import { Suspects } from './suspects.ts';
 import { sweep } from './sweep.ts';
 
@@ -36,6 +36,11 @@ export class Inspector {
   constructor(context: StorageContext, parts: InspectorParts) {
     this.#context = context;
     this.#parts = parts;
+    // Without this, each restart would download the whole backup, whatever `backup.verify.interval.ms` says.
+    const { points } = context.metadata.image().bucket;
+    const beganAtMs = Math.max(...points.map(({ readSinceMs = 0 }) => readSinceMs));
+    const last = points.findLast(({ readSinceMs }) => readSinceMs === beganAtMs);
+    this.#proof = last && { cycle: new ProofCycle(context, () => this.#proves(), last), lastId: last.id };
   }
 
   get problem(): string | undefined {
@@ -101,7 +106,7 @@ export class Inspector {
   }
 
   #proves(): boolean {
-    return this.#parts.isCurrent() && this.#storesFindings && this.#context.config().verifyBytesPerSecond > 0;
+    return this.#parts.isCurrent() && whyNoProofs(this.#context) === undefined;
   }
 
   async #prove(cycle: ProofCycle, point: KeptPoint): Promise<void> {

@@ -11,12 +11,21 @@ class NamingRefused extends Error {
   override readonly name = 'NamingRefused';
 }
 
-export function keepPoint(context: StorageContext, ownership: Ownership, id: number, name: string): Promise<void> {
-  return changeNames(context, ownership, (points) => {
+/** With the id 0, it only throws if a new point could not get this name. */
+export async function keepPoint(
+  context: StorageContext,
+  ownership: Ownership,
+  id: number,
+  name: string,
+): Promise<void> {
+  const named = (points: readonly KeptPoint[]): readonly KeptPoint[] => {
     const problem = levelProblem(context.metadata.image(), 'backupProofs')?.message ?? namingProblem(points, id, name);
     if (problem !== undefined) throw new NamingRefused(problem);
     return points.map((point) => (point.id === id ? { ...point, name } : point));
-  });
+  };
+  if (id !== 0) return changeNames(context, ownership, named);
+  await context.metadata.caughtUp();
+  named(context.metadata.image().bucket.points);
 }
 
 /** Resolves with the id of the point, or with 0 if none has this name. */

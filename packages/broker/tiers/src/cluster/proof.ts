@@ -2,13 +2,19 @@
  * Reads the backup points in the background, the oldest first. Points share most of their objects, and one cycle reads each object once.
  * So a new point costs only what was uploaded for it, until the next cycle begins.
  */
-import type { KeptPoint } from '@ottla/metadata-core';
+import { type KeptPoint, levelProblem } from '@ottla/metadata-core';
 import { ArchiveCheck } from '../archive/check.ts';
 import { type PointPartition, readPoint, readPointContent, readPointRecords, unlessLost } from '../bucket/catalog.ts';
 import { nonceOf, partitionFolder, type Stamp, stampOf } from '../bucket/layout.ts';
 import type { StorageContext } from '../context.ts';
 import { provedChunkBytesMin } from '../limits.ts';
 import { pointsFolder, Suspects } from './suspects.ts';
+
+/** Why no node reads the points; undefined if one does. */
+export function whyNoProofs(context: StorageContext): string | undefined {
+  if (context.config().verifyBytesPerSecond === 0) return 'backup.verify.bytes.per.second is 0';
+  return levelProblem(context.metadata.image(), 'backupProofs')?.message;
+}
 
 export class ProofCycle {
   /** Wall time. Each object of a point that this cycle has proved was read after it. */
@@ -22,11 +28,15 @@ export class ProofCycle {
   /** The caller takes them out. They outlast a failed reading, which is not repeated for the partitions that it has finished. */
   readonly suspects: Suspects = new Suspects();
 
-  constructor(context: StorageContext, isWanted: () => boolean) {
+  /** The last point of a cycle that this one continues, until its manifests are in `#checked`. */
+  #continued: KeptPoint | undefined;
+
+  constructor(context: StorageContext, isWanted: () => boolean, continued?: KeptPoint) {
     this.#context = context;
     this.#isWanted = isWanted;
-    this.beganAtMs = context.clock.wallMs();
-    this.#beganMonotonicMs = context.clock.monotonicMs();
+    this.#continued = continued;
+    this.beganAtMs = continued?.readSinceMs ?? context.clock.wallMs();
+    this.#beganMonotonicMs = context.clock.monotonicMs() - Math.abs(context.clock.wallMs() - this.beganAtMs);
   }
 
   get isOver(): boolean {
@@ -36,6 +46,7 @@ export class ProofCycle {
   /** Ends early if the point expires meanwhile. */
   async read({ id, snapshot }: KeptPoint): Promise<void> {
     const { bucket, metadata } = this.#context;
+    await this.#skipProved();
     const records = await unlessLost(readPoint(bucket, id).then((point) => readPointRecords(bucket, point)));
     const content = records && (await unlessLost(readPointContent(bucket, snapshot)));
     if (content === undefined) this.suspects.add(pointsFolder, [id]);
@@ -44,6 +55,14 @@ export class ProofCycle {
       if (!metadata.image().bucket.points.some((point) => point.id === id)) return;
       if (part.manifest !== '') await this.#readPartition(part);
     }
+  }
+
+  async #skipProved(): Promise<void> {
+    const content =
+      this.#continued && (await unlessLost(readPointContent(this.#context.bucket, this.#continued.snapshot)));
+    for (const { topicId, partition, manifest } of content?.partitions ?? [])
+      if (manifest !== '') this.#checked.set(partitionFolder(topicId, partition), stampOf(manifest));
+    this.#continued = undefined;
   }
 
   /** Within an era, a manifest has only objects that the one before it had, and objects with its own version. */

@@ -14,9 +14,11 @@ import {
   effectiveBrokerConfig,
   effectiveConfigOf,
   encodeRecords,
+  hasCapability,
   isActive,
   isRestoring,
   joinEncodedRecords,
+  type KeptPoint,
   type MetadataImage,
   type MetadataRecord,
   replayAll,
@@ -25,7 +27,8 @@ import {
   topicConfigSynonyms,
 } from '@ottla/metadata-core';
 import { type PartitionCut, peerBackupService } from '@ottla/rpc';
-import type { Point, PointContent, PointPartition } from '../bucket/catalog.ts';
+import { isLost } from '../bucket/bucket.ts';
+import { type Point, type PointContent, type PointPartition, readPointContent } from '../bucket/catalog.ts';
 import { numbered } from '../bucket/layout.ts';
 import type { StorageContext } from '../context.ts';
 import { beginsPart, keptPoints } from '../core/points.ts';
@@ -75,12 +78,13 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   const records = await encoded(context, image);
   await bucket.put(`snapshots/${snapshot}.metadata`, [records]);
   await bucket.put(`snapshots/${snapshot}.partitions`, [bucket.encode(content)]);
+  const earlier = await withDeletionMarked(context, before.points, image);
   await ownership.confirm();
   const kept = { id, takenAtMs, snapshot, isComplete: false };
   const begun = {
     ...before,
     version: before.version + 1,
-    points: [...keptPoints(before.points, expiryMs(clock), context.config()), kept],
+    points: [...keptPoints(earlier, expiryMs(clock), context.config()), kept],
   };
   await changeBucket(context, before, begun);
   const { clusterId } = image.cluster;
@@ -99,6 +103,22 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
     points: begun.points.with(-1, { ...kept, isComplete: true }),
   });
   return point;
+}
+
+/** Marks the newest complete point if it may have a topic that the image of the next one lacks. */
+async function withDeletionMarked(
+  { bucket }: StorageContext,
+  points: readonly KeptPoint[],
+  image: MetadataImage,
+): Promise<readonly KeptPoint[]> {
+  const last = points.findLast(({ isComplete }) => isComplete);
+  if (last === undefined || !hasCapability(image, 'topicRestores')) return points;
+  // An old object that cannot be read, such as an archived one, must not stop new points.
+  const content = await readPointContent(bucket, last.snapshot).catch((error: unknown) =>
+    isLost(error) ? { partitions: [] } : undefined,
+  );
+  if (content?.partitions.every(({ topicId }) => image.topics.has(topicId as TopicId)) === true) return points;
+  return points.map((point) => (point === last ? { ...point, precedesDeletion: true } : point));
 }
 
 async function chooseMoment(context: StorageContext, attempt: string): Promise<Moment> {

@@ -9,7 +9,7 @@ export interface PointRetention {
 }
 
 /**
- * The named points, the two newest complete ones, and the first one in each part of the retention time. A point that may be listed
+ * The named and the held points, the two newest complete ones, and the first one in each part of the retention time. A point that may be listed
  * although its completion was not committed stays until a later one is complete. `expiryMs` is -Infinity while the clock is in doubt.
  */
 export function keptPoints(
@@ -17,7 +17,7 @@ export function keptPoints(
   expiryMs: number,
   { backupEnable, backupRetentionMs }: PointRetention,
 ): readonly KeptPoint[] {
-  const named = points.filter(({ name }) => name !== undefined);
+  const named = points.filter(({ name, heldUntilMs = -Infinity }) => name !== undefined || expiryMs < heldUntilMs);
   if (!backupEnable && backupRetentionMs === 0) return named;
   const complete = points.filter(({ isComplete }) => isComplete);
   const newest = complete.slice(backupEnable ? -2 : -1);
@@ -25,8 +25,18 @@ export function keptPoints(
     (point, index) =>
       expiryMs - point.takenAtMs < backupRetentionMs && beginsPart(point, complete[index - 1], backupRetentionMs),
   );
+  // Otherwise a deletion that is noticed after ten minutes would cost up to an hour of records, or all of a new topic.
+  const beforeDeletions = complete.filter(
+    ({ precedesDeletion, takenAtMs }) => precedesDeletion === true && expiryMs - takenAtMs < backupRetentionMs,
+  );
   const open = points.filter(({ id }) => id > (newest.at(-1)?.id ?? 0));
-  const kept = new Set([...named, ...newest, ...spread.slice(-2 * olderPointsMax), ...open.slice(-olderPointsMax)]);
+  const kept = new Set([
+    ...named,
+    ...newest,
+    ...spread.slice(-2 * olderPointsMax),
+    ...beforeDeletions.slice(-olderPointsMax),
+    ...open.slice(-olderPointsMax),
+  ]);
   assert(
     complete.slice(-1).every((point) => kept.has(point)),
     'the newest complete point stays',
@@ -40,7 +50,7 @@ export function beginsPart(point: KeptPoint, previous: KeptPoint | undefined, re
   return retentionMs > 0 && (previous === undefined || partOf(point) !== partOf(previous));
 }
 
-/** Why a point cannot be kept under this name; undefined if it can, or is already. */
+/** Why a point cannot be kept under this name; undefined if it can, or is already. The id 0 stands for a point that is yet to be taken. */
 export function namingProblem(points: readonly KeptPoint[], id: number, name: string): string | undefined {
   // `--point` takes an id or a name, so a name is never a number.
   if (!/^[a-z][\w.-]{0,63}$/i.test(name))
@@ -50,8 +60,8 @@ export function namingProblem(points: readonly KeptPoint[], id: number, name: st
   if (other?.id === id && other.name === name) return undefined;
   if (other !== undefined) return `point ${other.id} is already kept as "${other.name}"`;
   const point = points.find((one) => one.id === id && one.isComplete);
-  if (point === undefined) return `the backup has no point ${id}; "ottla backup status" lists its points`;
-  if (point.damage !== undefined) return `point ${id} is damaged, so choose another one: ${point.damage}`;
+  if (point === undefined && id !== 0) return `the backup has no point ${id}; "ottla backup status" lists its points`;
+  if (point?.damage !== undefined) return `point ${id} is damaged, so choose another one: ${point.damage}`;
   if (named.length >= namedPointsMax)
     return `${namedPointsMax} points are kept already; release one with "ottla backup release NAME"`;
   return undefined;

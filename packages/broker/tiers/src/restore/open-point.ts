@@ -66,12 +66,11 @@ export async function openPoint(bucket: Bucket, wanted?: number | string): Promi
     );
   }
   try {
-    const point = await readPoint(bucket, id);
-    const image = replayAll(emptyImage, decodeRecords(await readPointRecords(bucket, point)));
-    return { point, image, ...(await readPointContent(bucket, point.snapshot)) };
+    return await readOpenPoint(bucket, id);
   } catch (error) {
     if (!isLost(error)) throw error;
-    const other = ids.findLast((one) => one < id) ?? ids.find((one) => one > id);
+    const usable = ids.filter((one) => !isGivenUpPoint(one, restored));
+    const other = usable.findLast((one) => one < id) ?? usable.find((one) => one > id);
     const advice =
       other === undefined
         ? 'the bucket has no other point'
@@ -80,6 +79,13 @@ export async function openPoint(bucket: Bucket, wanted?: number | string): Promi
       cause: error,
     });
   }
+}
+
+/** For a caller that knows the points. It reads three objects, while `openPoint` reads one of each point too. */
+export async function readOpenPoint(bucket: Bucket, id: number): Promise<OpenPoint> {
+  const point = await readPoint(bucket, id);
+  const image = replayAll(emptyImage, decodeRecords(await readPointRecords(bucket, point)));
+  return { point, image, ...(await readPointContent(bucket, point.snapshot)) };
 }
 
 export function partsOf({ image, partitions }: OpenPoint): Part[] {

@@ -1,28 +1,36 @@
-/** Chooses the point from which a topic is restored, checks the request, and creates the new topic. */
+/** Chooses the point from which a topic is restored, checks it and the request, and builds the command that creates the new topic. */
 
-import { counted, ErrorCode, forEachParallel, messageOf, outcome, succeeded } from '@ottla/base';
+import { counted, messageOf } from '@ottla/base';
 import {
   type BeginTopicRestore,
   ConfigResourceType,
   configOf,
+  effectiveConfigOf,
   isInternalTopic,
   isRestoring,
-  levelProblem,
   type MetadataImage,
   replicaCountOf,
   type TopicState,
   throttledReplicas,
   topicByName,
 } from '@ottla/metadata-core';
-import type { Submitted } from '@ottla/partitions';
-import type { RestoreTopicRequest, RestoreTopicResponse } from '@ottla/rpc';
-import { offsetsTopicName } from '@ottla/services';
-import { Archive } from '../archive/archive.ts';
-import { partitionFolder } from '../bucket/layout.ts';
+import type { RestoreTopicRequest } from '@ottla/rpc';
+import { offsetsTopicName, transactionTopicName } from '@ottla/services';
+import { isLost } from '../bucket/bucket.ts';
 import type { StorageContext } from '../context.ts';
 import { isGivenUpPoint } from '../core/given-up.ts';
-import { restoredPartitionsMax } from '../limits.ts';
-import { type OpenPoint, openPoint } from '../restore/open-point.ts';
+import { namedLossesMax } from '../limits.ts';
+import { type OpenPoint, openPoint, type Part, partsOf, readOpenPoint } from '../restore/open-point.ts';
+import { withoutSkipped } from './point-reader.ts';
+import type { LostOffsets, SourceCheck } from './source-check.ts';
+
+export interface PreparedRestore {
+  readonly command: Omit<BeginTopicRestore, 'replacedId'>;
+  /** At least this many offsets are older than the retention of the new topic. */
+  readonly expiredOffsets: number;
+}
+
+type NewTopic = Omit<BeginTopicRestore['topic'], 'configs'> & { readonly configs: ReadonlyMap<string, string> };
 
 /** A point, and the requested topic as it was then. */
 interface Source {
@@ -30,76 +38,109 @@ interface Source {
   readonly topic: TopicState;
 }
 
-/** A repeated request finds the topic of the first one, and changes nothing. Never rejects. */
-export async function beginRestore(
-  context: StorageContext,
-  request: RestoreTopicRequest,
-): Promise<Submitted<RestoreTopicResponse>> {
-  const { metadata } = context;
-  const problem = (await metadata.caughtUp())
-    ? levelProblem(metadata.image(), 'topicRestores')
-    : outcome(ErrorCode.REQUEST_TIMED_OUT, 'The metadata has no leader.');
-  if (problem !== undefined) return { ok: false, outcome: problem };
-  let command: BeginTopicRestore | undefined;
-  try {
-    command = await commandFor(context, request);
-  } catch (error) {
-    return { ok: false, outcome: outcome(ErrorCode.INVALID_REQUEST, messageOf(error)) };
-  }
-  if (command !== undefined) {
-    const result = await metadata.submit(command);
-    const verdict = result.kind === 'committed' ? result.reply.outcome : result.outcome;
-    if (!succeeded(verdict)) return { ok: false, outcome: verdict };
-  }
-  return {
-    ok: true,
-    reply: { topicId: metadata.image().topicIds.get(request.name) ?? '', begun: command !== undefined },
-  };
-}
-
 /** Undefined if the restore was begun before. Throws with the reason against the request. */
-async function commandFor(
+export async function prepareRestore(
   context: StorageContext,
   request: RestoreTopicRequest,
-): Promise<BeginTopicRestore | undefined> {
+  check: SourceCheck,
+): Promise<PreparedRestore | undefined> {
   const { metadata } = context;
-  const { name, point, replace } = request;
+  const { name, replace, skipLost, groups } = request;
   if (isInternalTopic(request.topic) || isInternalTopic(name))
     throw new Error(
       'An internal topic cannot be restored alone. To get the positions of groups back, restore their topic with --groups.',
     );
   const known = topicByName(metadata.image(), name);
-  const isImplied = point === '' && (isRestoring(known) || !replace);
-  if (isRepeated(known, request, isImplied ? known?.restore?.source.pointId : Number(point))) return undefined;
-  const source = await (point === '' ? newestSource(context, request.topic) : sourceAt(context, request));
-  await mustHaveManifests(context, source);
-  const image = metadata.image();
-  const existing = topicByName(image, name);
-  if (isRepeated(existing, request, source.open.point.id)) return undefined;
-  if (existing !== undefined && !replace) {
-    const origin =
-      existing.id === source.topic.id || name !== request.topic
-        ? ''
-        : '; it was created again after the point, perhaps by a client';
-    throw new Error(
-      `Topic ${name} exists${origin}. Restore under another name with --as, or delete it and all its records with --replace.`,
-    );
-  }
-  const { id: pointId, takenAtMs } = source.open.point;
-  return {
-    kind: 'beginTopicRestore',
-    topic: newTopic(source, request),
-    replacedId: existing?.id,
-    source: {
-      pointId,
-      takenAtMs,
-      topicId: source.topic.id,
-      name: request.topic,
-      offsets: offsetsOf(source),
-      withGroups: request.groups,
-    },
-    coordinators: request.groups ? coordinatorsOf(source.open, image) : [],
+  const earlierId = known?.restore?.source.pointId;
+  const isImplied = request.point === '' && (isRestoring(known) || !replace) && isRepeated(known, request, earlierId);
+  const point = isImplied ? String(earlierId) : request.point;
+  const isDone = (pointId: number): boolean => isRepeated(known, request, pointId) && !maySkipMore(known, request);
+  if (isDone(Number(point))) return undefined;
+  const found = await (point === ''
+    ? newestSource(context, request.topic, check)
+    : sourceAt(context, { ...request, point }));
+  const { id: pointId, takenAtMs } = found.open.point;
+  if (isDone(pointId)) return undefined;
+  mustBeReplaceable(known, request, found.topic.id);
+  const coordinators = groups ? coordinatorsOf(found.open, metadata.image()) : [];
+  check.pointId = pointId;
+  const needed = [request.topic, transactionTopicName, ...(groups ? [offsetsTopicName] : [])];
+  const parts = partsOf(found.open).filter(({ topic }) => needed.includes(topic));
+  const losses = await check.losses(parts, replace || skipLost);
+  if (losses.length > 0 && !skipLost) throw lossError(pointId, losses);
+  const skipped = losses.map(({ reason: _, ...range }) => range);
+  const own = withoutSkipped(parts, skipped).filter(({ topic }) => topic === request.topic);
+  const topic = newTopic(found, request);
+  const source = {
+    pointId,
+    takenAtMs,
+    topicId: found.topic.id,
+    name: request.topic,
+    offsets: offsetsIn(own),
+    withGroups: groups,
+    skipped,
   };
+  return {
+    command: { kind: 'beginTopicRestore', topic, source, coordinators },
+    expiredOffsets: await check.offsetsBefore(own, retainedSinceMs(context, topic)),
+  };
+}
+
+/** The command for the metadata after the check; undefined if another request has begun this restore. */
+export function commandNow(
+  image: MetadataImage,
+  request: RestoreTopicRequest,
+  { command }: PreparedRestore,
+): BeginTopicRestore | undefined {
+  const { pointId, topicId, skipped } = command.source;
+  const existing = topicByName(image, request.name);
+  const skipsMore =
+    maySkipMore(existing, request) && offsetsIn(skipped) > offsetsIn(existing?.restore?.source.skipped ?? []);
+  if (isRepeated(existing, request, pointId) && !skipsMore) return undefined;
+  mustBeReplaceable(existing, request, topicId);
+  return { ...command, replacedId: existing?.id };
+}
+
+/** A restore that has stopped at a lost object may begin again after it. No client has written to its topic. */
+function maySkipMore(existing: TopicState | undefined, { replace, skipLost }: RestoreTopicRequest): boolean {
+  return replace && skipLost && isRestoring(existing);
+}
+
+function mustBeReplaceable(
+  existing: TopicState | undefined,
+  { topic, name, replace }: RestoreTopicRequest,
+  sourceId: string,
+): void {
+  if (existing === undefined || replace) return;
+  const restored = existing.restore?.source;
+  let origin = '';
+  if (restored !== undefined)
+    origin = `; it was restored from point ${restored.pointId}${restored.withGroups ? '' : ' without --groups'}`;
+  else if (existing.id !== sourceId && name === topic)
+    origin = '; it was created again after the point, perhaps by a client';
+  throw new Error(
+    `Topic ${name} exists${origin}. Restore under another name with --as, or delete it and all its records with --replace.`,
+  );
+}
+
+function lossError(pointId: number, losses: readonly LostOffsets[]): Error {
+  const sentences = losses
+    .slice(0, namedLossesMax)
+    .map(
+      ({ topic, partition, startOffset, endOffset, reason }) =>
+        `partition ${partition} of ${topic} would lose offsets ${startOffset} to ${endOffset - 1} (${reason})`,
+    );
+  return new Error(
+    `Point ${pointId} has lost objects in ${counted(losses.length, 'partition')}: ${sentences.join('; ')}. No topic was changed. Put the objects back, try another --point, or add --skip-lost to give these offsets up.`,
+  );
+}
+
+/** The time of the oldest record that the new topic keeps. */
+function retainedSinceMs({ metadata, defaults, clock }: StorageContext, { configs }: NewTopic): number {
+  const effective = effectiveConfigOf(metadata.image(), configs, defaults);
+  const retentionMs = Number(effective.get('retention.ms')?.text);
+  const deletes = effective.get('cleanup.policy')?.text.includes('delete') === true && retentionMs >= 0;
+  return deletes ? clock.wallMs() - retentionMs : -Infinity;
 }
 
 /** A repetition with `replace` must not delete the records that clients have written since the first request. */
@@ -108,6 +149,7 @@ function isRepeated(
   request: RestoreTopicRequest,
   pointId: number | undefined,
 ): boolean {
+  if (existing?.id === request.againTopicId && !isRestoring(existing)) return false;
   const source = existing?.restore?.source;
   return source?.name === request.topic && source.pointId === pointId && (source.withGroups || !request.groups);
 }
@@ -121,46 +163,42 @@ async function sourceAt({ bucket }: StorageContext, { topic: name, point }: Rest
 }
 
 /** If a client has created the name again, the newest point has that nearly empty topic. Only the operator knows which one is meant. */
-async function newestSource({ bucket, metadata }: StorageContext, name: string): Promise<Source> {
+async function newestSource({ bucket, metadata }: StorageContext, name: string, check: SourceCheck): Promise<Source> {
   const { points: kept, restored } = metadata.image().bucket;
   const points = kept.filter(({ id, isComplete }) => isComplete && !isGivenUpPoint(id, restored));
   const choices = new Map<string, string>();
+  const lost: string[] = [];
   let newest: Source | undefined;
   for (const { id, takenAtMs } of points.toReversed()) {
-    const open = await openPoint(bucket, id).catch((error: unknown) => {
+    const open = await readOpenPoint(bucket, id).catch((error: unknown) => {
+      if (!isLost(error)) throw error;
       // It may have expired during the search.
-      if (metadata.image().bucket.points.some((point) => point.id === id)) throw error;
+      if (metadata.image().bucket.points.some((point) => point.id === id))
+        lost.push(`Point ${id} is lost (${messageOf(error)}).`);
       return undefined;
     });
     const topic = open && topicByName(open.image, name);
     if (open === undefined || topic === undefined || choices.has(topic.id)) continue;
     newest ??= { open, topic };
-    choices.set(
-      topic.id,
-      `--point ${id} (${new Date(takenAtMs).toISOString()}, ${counted(offsetsOf({ open, topic }), 'offset')})`,
-    );
+    check.pointId ??= id;
+    const offsets = offsetsIn(open.partitions.filter(({ topicId }) => topicId === topic.id));
+    choices.set(topic.id, `--point ${id} (${new Date(takenAtMs).toISOString()}, ${counted(offsets, 'offset')})`);
   }
   if (newest === undefined)
-    throw new Error(`No backup point has a topic ${name}. Check the name, and "ottla backup status".`);
-  if (choices.size === 1) return newest;
-  throw new Error(
-    `Topic ${name} was deleted and created again, so the backup has ${choices.size} topics of this name. Choose one: ${[...choices.values()].join(' or ')}.`,
-  );
+    throw new Error(
+      [`No backup point has a topic ${name}. Check the name, and "ottla backup status".`, ...lost.slice(0, 1)].join(
+        ' ',
+      ),
+    );
+  if (choices.size === 1 && lost.length === 0) return newest;
+  const reason =
+    choices.size === 1
+      ? `${lost[0]} It may have had other records under this name.`
+      : `Topic ${name} was deleted and created again, so the backup has ${choices.size} topics of this name.`;
+  throw new Error(`${reason} Choose a point: ${[...choices.values()].join(' or ')}.`);
 }
 
-function mustHaveManifests({ bucket }: StorageContext, { open, topic }: Source): Promise<unknown> {
-  const parts = open.partitions.filter(({ topicId }) => topicId === topic.id);
-  return forEachParallel(parts, restoredPartitionsMax, async (part) => {
-    await Archive.open({ bucket, folder: partitionFolder(topic.id, part.partition) }, part).catch((cause: unknown) => {
-      throw new Error(
-        `Partition ${part.partition} cannot be read in point ${open.point.id}: ${messageOf(cause)}. Try another --point.`,
-        { cause },
-      );
-    });
-  });
-}
-
-function newTopic({ open, topic }: Source, request: RestoreTopicRequest): BeginTopicRestore['topic'] {
+function newTopic({ open, topic }: Source, request: RestoreTopicRequest): NewTopic {
   const configs = new Map(configOf(open.image, { type: ConfigResourceType.topic, name: topic.name }));
   // They belong to a move that was running at the point.
   for (const { name } of Object.values(throttledReplicas)) configs.delete(name);
@@ -169,11 +207,8 @@ function newTopic({ open, topic }: Source, request: RestoreTopicRequest): BeginT
   return { name: request.name, partitions: topic.partitions.length, replicationFactor, assignments: [], configs };
 }
 
-function offsetsOf({ open, topic }: Source): number {
-  return open.partitions.reduce(
-    (sum, one) => (one.topicId === topic.id ? sum + one.endOffset - one.startOffset : sum),
-    0,
-  );
+function offsetsIn(ranges: readonly Pick<Part, 'startOffset' | 'endOffset'>[]): number {
+  return ranges.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0);
 }
 
 /** The partitions of `__consumer_offsets` that had records. A group must still belong to the same one. */

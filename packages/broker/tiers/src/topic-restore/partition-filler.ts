@@ -1,6 +1,15 @@
-import type { LeaderEpoch, Offset } from '@ottla/base';
+import { type LeaderEpoch, messageOf, type Offset } from '@ottla/base';
 import { archiveOf, noRestoreCounts, type RestoreCounts } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
+import {
+  BatchAction,
+  batchBaseOffset,
+  batchSizeBytes,
+  compactBatchesTask,
+  DECOMPRESSION_LIMITS,
+  storedBatchRules,
+  validateBatch,
+} from '@ottla/record-batch';
 import type { StorageContext } from '../context.ts';
 import { markerAt, restoredBatches, retiredId } from '../core/restored-batches.ts';
 import { filledChunksMax, fillPollMs, fillWaitMsMax, segmentsPerCommitMax } from '../limits.ts';
@@ -34,7 +43,7 @@ export class PartitionFiller {
     const uncommitted: number[] = [];
     for await (const batches of reader.batches(part, this.#endOffset)) {
       await this.#waitFor('the uploads of the new topic', () => !this.#isAheadOfUploads);
-      this.#append(batches);
+      this.#append(await this.#withoutDeleted(batches, startOffset));
       progressed(this.#endOffset - startOffset);
       if (uncommitted.push(this.#endOffset) === filledChunksMax) await this.#committed(uncommitted.shift() ?? 0);
     }
@@ -64,7 +73,34 @@ export class PartitionFiller {
       this.#appendMarker(this.#endOffset, committing.has(producer.producerId) ? 'commit' : 'abort', producer);
   }
 
-  /** The first batch may have records that were deleted before the point. */
+  /** The first batch may have records that were deleted before the point. Operators replace a topic to erase their bytes. */
+  async #withoutDeleted(batches: Uint8Array, startOffset: number): Promise<Uint8Array> {
+    if (batchBaseOffset(batches, 0) >= startOffset) return batches;
+    const { workerPool, crc32c, logger } = this.#context;
+    const size = batchSizeBytes(batches, 0);
+    try {
+      // The new checksum must not hide damage.
+      const fault = validateBatch(batches, 0, size, storedBatchRules(crc32c, { batchBytesMax: size }));
+      if (fault !== undefined) throw new Error(fault.text);
+      const first = await workerPool.run(compactBatchesTask, {
+        batches: new Uint8Array(batches.subarray(0, size)),
+        actions: [BatchAction.filterOrEmpty],
+        superseded: new Uint8Array(0),
+        startOffset,
+        endOffset: 0,
+        nowMs: 0,
+        horizonMs: 0,
+        ...DECOMPRESSION_LIMITS,
+      });
+      return Buffer.concat([first.batches, batches.subarray(size)]);
+    } catch (error) {
+      // A producer may have sent records that cannot be decoded, and they must not stop the restore.
+      const { topicName: topic, index: partition } = this.#partition;
+      logger.warn('topic.restore.deleted_records_kept', { topic, partition, reason: messageOf(error) });
+      return batches;
+    }
+  }
+
   async #deleteBefore(startOffset: Offset): Promise<void> {
     const partition = this.#partition;
     if (startOffset === 0) return;

@@ -7,7 +7,7 @@ import { partitionFolder } from '../bucket/layout.ts';
 import type { StorageContext } from '../context.ts';
 import { batchesWithin } from '../core/restored-batches.ts';
 import { filledChunksMax } from '../limits.ts';
-import { openPoint, type Part, partsOf } from '../restore/open-point.ts';
+import { type Part, partsOf, readOpenPoint } from '../restore/open-point.ts';
 import { TransactionOutcomes } from '../restore/transaction-outcomes.ts';
 
 /** Reads one topic of a backup point, with its groups and transactions. The steps of a restore on one node share it. */
@@ -62,9 +62,8 @@ export class PointReader {
 
   async #readParts(): Promise<Part[]> {
     const needed = [this.source.name, offsetsTopicName, transactionTopicName];
-    return partsOf(await openPoint(this.#context.bucket, this.source.pointId)).filter(({ topic }) =>
-      needed.includes(topic),
-    );
+    const parts = partsOf(await readOpenPoint(this.#context.bucket, this.source.pointId));
+    return withoutSkipped(parts, this.source.skipped).filter(({ topic }) => needed.includes(topic));
   }
 
   async #readOutcomes(): Promise<TransactionOutcomes> {
@@ -73,6 +72,15 @@ export class PointReader {
       for await (const batches of this.batches(part)) forEachBatch(batches, (at) => outcomes.replay(batches, at));
     return outcomes;
   }
+}
+
+/** Each part begins after its skipped offsets. */
+export function withoutSkipped(parts: readonly Part[], skipped: RestoreSource['skipped']): Part[] {
+  const starts = new Map(skipped.map(({ topic, partition, endOffset }) => [`${topic}/${partition}`, endOffset]));
+  return parts.map((part) => ({
+    ...part,
+    startOffset: starts.get(`${part.topic}/${part.partition}`) ?? part.startOffset,
+  }));
 }
 
 /** All callers share one result. After a failure, the next call loads again. */

@@ -137,7 +137,9 @@ export class TopicRestores {
       });
       if (result.kind !== 'committed') throw new Error(result.outcome.message);
     } catch (error) {
-      const advice = isLost(error) ? `; put the object back, or restore another --point with --replace` : '';
+      const advice = isLost(error)
+        ? '; put the object back, restore another --point with --replace, or give the lost offsets up with --replace --skip-lost'
+        : '';
       attempts.problem = `${nameOf(step)}: ${messageOf(error)}${advice}`;
       attempts.failures += 1;
       if (attempts.failures > 1 && !context.bucket.isClosed)
@@ -174,6 +176,7 @@ export class TopicRestores {
       finished: !isRestoring(topic),
       offsets: source.offsets,
       copiedOffsets: reports.reduce((sum, { copiedOffsets }) => sum + copiedOffsets, counts.offsets),
+      skipped: source.skipped,
       markers: counts.markers,
       groups: counts.groups,
       skippedGroups: counts.skippedGroups,

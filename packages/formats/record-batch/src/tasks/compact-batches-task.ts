@@ -36,7 +36,9 @@ export interface CompactBatchesInput {
   readonly actions: readonly number[];
   /** The offsets of records whose key has a newer record: ascending words of 32 bits, relative to the first batch. */
   readonly superseded: Uint8Array;
-  /** Records from this offset on stay. */
+  /** Records below it are removed, whatever their keys are. Default: 0. */
+  readonly startOffset?: number;
+  /** Other records from this offset on stay. */
   readonly endOffset: number;
   /** Tombstones whose delete horizon is at or before this time are removed. */
   readonly nowMs: number;
@@ -124,6 +126,7 @@ class RecordFilter {
     const isExpired = hasHorizon && view.batchBaseTimestamp(batch, 0) <= this.#input.nowMs;
     const found = { hasTombstone: false };
     const kept = readRecords(batch, records, (offset, { hasKey, hasValue }) => {
+      if (offset < (this.#input.startOffset ?? 0)) return false;
       if (offset < this.#input.endOffset) {
         if (!this.#isNeeded(offset, hasKey)) return false;
         if (!hasValue && isExpired) {

@@ -486,6 +486,7 @@ export {
   RestoreTopicResponse,
   RestoredConfig,
   RestoredTopic,
+  SkippedOffsets,
   StoredBackupPoint,
   StoredPartition,
   TakeOverBucketRequest,

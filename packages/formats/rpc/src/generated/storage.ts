@@ -41,6 +41,10 @@ export interface DescribeStorageResponse {
   readonly partitions: readonly StoredPartition[];
   /** The records that new points lack too, because their objects are lost. Empty if the last sweep has found none. */
   readonly backupDamage: string;
+  /** The time after which the whole backup is read again. */
+  readonly proofIntervalMs: number;
+  /** Empty if a node proves the points in the background. */
+  readonly whyNoProofs: string;
   /** The topics that come from a point, finished or not. */
   readonly restoredTopics: readonly RestoredTopic[];
 }
@@ -57,6 +61,14 @@ export function writeDescribeStorageResponse(writer: ProtoWriter, message: Descr
     writeRestoredTopic(writer, message.restoredTopics[index] as RestoredTopic);
     writer.lengthSince(mark20);
     writer.tag(162);
+  }
+  if (message.whyNoProofs !== '') {
+    writer.string(message.whyNoProofs);
+    writer.tag(90);
+  }
+  if (message.proofIntervalMs !== 0) {
+    writer.int64(message.proofIntervalMs);
+    writer.tag(80);
   }
   if (message.backupDamage !== '') {
     writer.string(message.backupDamage);
@@ -112,6 +124,8 @@ export function readDescribeStorageResponse(reader: ProtoReader): DescribeStorag
   const nodes: BucketUser[] = [];
   const partitions: StoredPartition[] = [];
   let backupDamage: string = '';
+  let proofIntervalMs: number = 0;
+  let whyNoProofs: string = '';
   const restoredTopics: RestoredTopic[] = [];
   while (reader.more()) {
     const tag = reader.tag();
@@ -155,6 +169,12 @@ export function readDescribeStorageResponse(reader: ProtoReader): DescribeStorag
       case 74:
         backupDamage = reader.string();
         break;
+      case 80:
+        proofIntervalMs = reader.int64();
+        break;
+      case 90:
+        whyNoProofs = reader.string();
+        break;
       case 162: {
         const outer = reader.enter();
         reader.element();
@@ -166,7 +186,7 @@ export function readDescribeStorageResponse(reader: ProtoReader): DescribeStorag
         reader.skip(tag);
     }
   }
-  return { url, backupEnabled, backupIntervalMs, backupProblem, timeMs, points, nodes, partitions, backupDamage, restoredTopics };
+  return { url, backupEnabled, backupIntervalMs, backupProblem, timeMs, points, nodes, partitions, backupDamage, proofIntervalMs, whyNoProofs, restoredTopics };
 }
 
 /** The message StoredBackupPoint. */
@@ -486,6 +506,7 @@ export function readRequestBackupPointResponse(reader: ProtoReader): RequestBack
 
 /** The message KeepBackupPointRequest. */
 export interface KeepBackupPointRequest {
+  /** 0: the call only fails if a new point could not get the name. */
   readonly id: number;
   readonly name: string;
 }
@@ -685,6 +706,10 @@ export interface RestoreTopicRequest {
   readonly replicationFactor: number;
   /** They replace those in the point. */
   readonly configs: readonly RestoredConfig[];
+  /** Whether a partition with lost objects begins after the last of them. */
+  readonly skipLost: boolean;
+  /** The id of a topic that the same request has restored before, and that `replace` may delete all the same. */
+  readonly againTopicId: string;
 }
 
 /** Encodes and decodes {@link RestoreTopicRequest}. */
@@ -694,6 +719,14 @@ export const RestoreTopicRequest: MessageCodec<RestoreTopicRequest> = {
 };
 
 export function writeRestoreTopicRequest(writer: ProtoWriter, message: RestoreTopicRequest): void {
+  if (message.againTopicId !== '') {
+    writer.string(message.againTopicId);
+    writer.tag(74);
+  }
+  if (message.skipLost) {
+    writer.bool(message.skipLost);
+    writer.tag(64);
+  }
   for (let index = message.configs.length - 1; index >= 0; index -= 1) {
     const mark7 = writer.written;
     writeRestoredConfig(writer, message.configs[index] as RestoredConfig);
@@ -734,6 +767,8 @@ export function readRestoreTopicRequest(reader: ProtoReader): RestoreTopicReques
   let replace: boolean = false;
   let replicationFactor: number = 0;
   const configs: RestoredConfig[] = [];
+  let skipLost: boolean = false;
+  let againTopicId: string = '';
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -762,11 +797,17 @@ export function readRestoreTopicRequest(reader: ProtoReader): RestoreTopicReques
         reader.leave(outer);
         break;
       }
+      case 64:
+        skipLost = reader.bool();
+        break;
+      case 74:
+        againTopicId = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { topic, name, point, groups, replace, replicationFactor, configs };
+  return { topic, name, point, groups, replace, replicationFactor, configs, skipLost, againTopicId };
 }
 
 /** The message RestoredConfig. */
@@ -816,6 +857,13 @@ export interface RestoreTopicResponse {
   readonly topicId: string;
   /** False: an earlier request has begun this restore. */
   readonly begun: boolean;
+  /** True: the node still reads the point, and no topic was changed. Repeat the request to this node within a minute. */
+  readonly checking: boolean;
+  readonly checkedBytes: number;
+  /** An estimate of all bytes that the check reads. */
+  readonly allBytes: number;
+  /** At least this many offsets are older than the retention of the new topic. */
+  readonly expiredOffsets: number;
 }
 
 /** Encodes and decodes {@link RestoreTopicResponse}. */
@@ -825,6 +873,22 @@ export const RestoreTopicResponse: MessageCodec<RestoreTopicResponse> = {
 };
 
 export function writeRestoreTopicResponse(writer: ProtoWriter, message: RestoreTopicResponse): void {
+  if (message.expiredOffsets !== 0) {
+    writer.int64(message.expiredOffsets);
+    writer.tag(48);
+  }
+  if (message.allBytes !== 0) {
+    writer.int64(message.allBytes);
+    writer.tag(40);
+  }
+  if (message.checkedBytes !== 0) {
+    writer.int64(message.checkedBytes);
+    writer.tag(32);
+  }
+  if (message.checking) {
+    writer.bool(message.checking);
+    writer.tag(24);
+  }
   if (message.begun) {
     writer.bool(message.begun);
     writer.tag(16);
@@ -838,6 +902,10 @@ export function writeRestoreTopicResponse(writer: ProtoWriter, message: RestoreT
 export function readRestoreTopicResponse(reader: ProtoReader): RestoreTopicResponse {
   let topicId: string = '';
   let begun: boolean = false;
+  let checking: boolean = false;
+  let checkedBytes: number = 0;
+  let allBytes: number = 0;
+  let expiredOffsets: number = 0;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -847,11 +915,84 @@ export function readRestoreTopicResponse(reader: ProtoReader): RestoreTopicRespo
       case 16:
         begun = reader.bool();
         break;
+      case 24:
+        checking = reader.bool();
+        break;
+      case 32:
+        checkedBytes = reader.int64();
+        break;
+      case 40:
+        allBytes = reader.int64();
+        break;
+      case 48:
+        expiredOffsets = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { topicId, begun };
+  return { topicId, begun, checking, checkedBytes, allBytes, expiredOffsets };
+}
+
+/** The message SkippedOffsets. */
+export interface SkippedOffsets {
+  /** The name in the point. */
+  readonly topic: string;
+  readonly partition: number;
+  readonly startOffset: number;
+  readonly endOffset: number;
+}
+
+/** Encodes and decodes {@link SkippedOffsets}. */
+export const SkippedOffsets: MessageCodec<SkippedOffsets> = {
+  encode: (message) => encodeWith(message, writeSkippedOffsets, 0),
+  decode: (bytes) => readSkippedOffsets(new ProtoReader(bytes)),
+};
+
+export function writeSkippedOffsets(writer: ProtoWriter, message: SkippedOffsets): void {
+  if (message.endOffset !== 0) {
+    writer.int64(message.endOffset);
+    writer.tag(32);
+  }
+  if (message.startOffset !== 0) {
+    writer.int64(message.startOffset);
+    writer.tag(24);
+  }
+  if (message.partition !== 0) {
+    writer.int32(message.partition);
+    writer.tag(16);
+  }
+  if (message.topic !== '') {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
+}
+
+export function readSkippedOffsets(reader: ProtoReader): SkippedOffsets {
+  let topic: string = '';
+  let partition: number = 0;
+  let startOffset: number = 0;
+  let endOffset: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      case 16:
+        partition = reader.int32();
+        break;
+      case 24:
+        startOffset = reader.int64();
+        break;
+      case 32:
+        endOffset = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topic, partition, startOffset, endOffset };
 }
 
 /** The message RestoredTopic. */
@@ -873,6 +1014,8 @@ export interface RestoredTopic {
   readonly skippedGroups: number;
   /** Why a step fails. Empty if none does. */
   readonly problem: string;
+  /** The offsets that `skip_lost` has given up. */
+  readonly skipped: readonly SkippedOffsets[];
 }
 
 /** Encodes and decodes {@link RestoredTopic}. */
@@ -882,6 +1025,12 @@ export const RestoredTopic: MessageCodec<RestoredTopic> = {
 };
 
 export function writeRestoredTopic(writer: ProtoWriter, message: RestoredTopic): void {
+  for (let index = message.skipped.length - 1; index >= 0; index -= 1) {
+    const mark13 = writer.written;
+    writeSkippedOffsets(writer, message.skipped[index] as SkippedOffsets);
+    writer.lengthSince(mark13);
+    writer.tag(106);
+  }
   if (message.problem !== '') {
     writer.string(message.problem);
     writer.tag(98);
@@ -945,6 +1094,7 @@ export function readRestoredTopic(reader: ProtoReader): RestoredTopic {
   let groups: number = 0;
   let skippedGroups: number = 0;
   let problem: string = '';
+  const skipped: SkippedOffsets[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -984,11 +1134,18 @@ export function readRestoredTopic(reader: ProtoReader): RestoredTopic {
       case 98:
         problem = reader.string();
         break;
+      case 106: {
+        const outer = reader.enter();
+        reader.element();
+        skipped.push(readSkippedOffsets(reader));
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { topic, topicId, sourceTopic, pointId, takenAtMs, finished, offsets, copiedOffsets, markers, groups, skippedGroups, problem };
+  return { topic, topicId, sourceTopic, pointId, takenAtMs, finished, offsets, copiedOffsets, markers, groups, skippedGroups, problem, skipped };
 }
 
 /** Any node answers. */
@@ -1007,7 +1164,7 @@ export const storageService: {
   readonly takeOverBucket: RpcMethod<TakeOverBucketRequest, TakeOverBucketResponse>;
   /**
    * Creates a topic from a backup point, and does not wait for its records; `DescribeStorage` has the progress. A repeated request
-   * changes nothing. Deleting the topic cancels the restore.
+   * changes nothing. Deleting the topic cancels the restore. With `replace` or `skip_lost`, the node first reads all records.
    */
   readonly restoreTopic: RpcMethod<RestoreTopicRequest, RestoreTopicResponse>;
 } = {

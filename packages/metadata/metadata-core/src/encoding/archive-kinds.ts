@@ -41,13 +41,27 @@ export const archiveFormats: RecordFormats<'archiveSet' | 'bucketSet'> = {
     number: 51,
     write({ bucket }, fields) {
       fields.number(1, bucket.version).text(2, bucket.owner).number(3, bucket.claim).number(4, bucket.era);
-      for (const { id, takenAtMs, snapshot, isComplete, name, provedAtMs, readSinceMs, damage } of bucket.points) {
+      for (const kept of bucket.points) {
+        const {
+          id,
+          takenAtMs,
+          snapshot,
+          isComplete,
+          name,
+          provedAtMs,
+          readSinceMs,
+          damage,
+          heldUntilMs,
+          precedesDeletion,
+        } = kept;
         const point = new FieldWriter().number(1, id).number(2, takenAtMs).text(3, snapshot).flag(4, isComplete);
         point
           .optionalText(5, name)
           .number(6, provedAtMs ?? 0)
           .number(7, readSinceMs ?? 0)
-          .optionalText(8, damage);
+          .optionalText(8, damage)
+          .number(9, heldUntilMs ?? 0)
+          .flag(10, precedesDeletion === true);
         fields.nested(5, point);
       }
       const { restored } = bucket;
@@ -76,6 +90,8 @@ export const archiveFormats: RecordFormats<'archiveSet' | 'bucketSet'> = {
           provedAtMs: point.number(6) || undefined,
           readSinceMs: point.number(7) || undefined,
           damage: point.optionalText(8),
+          heldUntilMs: point.number(9) || undefined,
+          precedesDeletion: point.flag(10) || undefined,
         })),
       },
     }),

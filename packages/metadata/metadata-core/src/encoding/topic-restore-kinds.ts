@@ -1,7 +1,7 @@
 /** The formats of the records about the restore of a topic. The rules are in record-kinds.ts. */
 import type { TopicId } from '@ottla/base';
 import type { RestoreCounts } from '../state/topic.ts';
-import type { FieldReader, FieldWriter } from './fields.ts';
+import { type FieldReader, FieldWriter } from './fields.ts';
 import type { RecordFormats } from './record-format.ts';
 
 export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestoreAdvanced'> = {
@@ -11,6 +11,11 @@ export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestor
       writeCounts(counts, fields).text(5, topicId).numbers(6, coordinators).numbers(7, partitions);
       fields.number(8, source.pointId).number(9, source.takenAtMs).text(10, source.topicId).text(11, source.name);
       fields.number(12, source.offsets).flag(13, source.withGroups);
+      for (const { topic, partition, startOffset, endOffset } of source.skipped)
+        fields.nested(
+          14,
+          new FieldWriter().text(1, topic).number(2, partition).number(3, startOffset).number(4, endOffset),
+        );
     },
     read: (fields) => ({
       kind: 'topicRestoreSet',
@@ -26,6 +31,12 @@ export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestor
           name: fields.text(11),
           offsets: fields.number(12),
           withGroups: fields.flag(13),
+          skipped: fields.nested(14).map((one) => ({
+            topic: one.text(1),
+            partition: one.number(2),
+            startOffset: one.number(3),
+            endOffset: one.number(4),
+          })),
         },
       },
     }),

@@ -63,6 +63,10 @@ export interface KeptPoint {
   readonly isComplete: boolean;
   /** A point with a name does not expire. */
   readonly name?: string | undefined;
+  /** Whether it is the last point with a topic that was then deleted. */
+  readonly precedesDeletion?: boolean | undefined;
+  /** It does not expire before this time, because a node checks it for the restore of a topic. */
+  readonly heldUntilMs?: number | undefined;
   /** When a node last finished reading it, and found it whole. */
   readonly provedAtMs?: number | undefined;
   /** That proof has read each object after this time. Those that earlier points have too were read for them. */

@@ -19,6 +19,13 @@ export interface RestoreSource {
   /** The sum of the offset ranges of its partitions. */
   readonly offsets: number;
   readonly withGroups: boolean;
+  /** The beginnings of partitions that are given up because of lost objects, also of internal topics. */
+  readonly skipped: readonly {
+    readonly topic: string;
+    readonly partition: number;
+    readonly startOffset: number;
+    readonly endOffset: number;
+  }[];
 }
 
 /** The results of finished steps of a restore. */

@@ -235,6 +235,7 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
       name: text,
       offsets: int,
       withGroups: fc.boolean(),
+      skipped: fc.array(fc.record({ topic: fc.string(), partition: int, startOffset: int, endOffset: int })),
     }),
     coordinators: list(int),
   }),

@@ -74,15 +74,15 @@ function lossText({ offsets, reason, stopsRestore }: LostBackupObject): string {
 
 function adviceFor({ id, lost }: VerifiedBackup): string {
   return lost.some(({ offsets, stopsRestore }) => stopsRestore && offsets !== undefined)
-    ? `a restore of point ${id} would fail; put the objects back, choose another --point, or restore with --skip-lost`
+    ? `a restore of point ${id} would fail; put the objects back, choose another --point, or restore with --skip-lost. A running cluster uploads the records again when it finds the loss; unless "ottla backup status" shows it, run "ottla config set broker all backup.verify.interval.ms=10s", and set the old value again when it does`
     : `point ${id} has all its records, but a restore with --take-over needs --force; a running cluster replaces its claim within two minutes`;
 }
 
 async function keep(name: string, flags: ClientFlags & { readonly point?: number }): Promise<void> {
   const id = await withAdmin(flags, async ({ storage }) => {
-    const chosen = flags.point ?? (await storage.backUp({ onProblem: noticeDelay })).id;
-    await storage.keepPoint(chosen, name);
-    return chosen;
+    if (flags.point === undefined) return (await storage.keepNewPoint(name, { onProblem: noticeDelay })).id;
+    await storage.keepPoint(flags.point, name);
+    return flags.point;
   });
   say(flags, `point ${id} is kept with all its records until "ottla backup release ${name}"`, { id, name });
 }

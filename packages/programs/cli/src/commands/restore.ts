@@ -112,7 +112,7 @@ async function list(location: BackupLocation, json: boolean): Promise<void> {
       point: ({ id }) => String(id),
       taken: ({ takenAtMs }) => new Date(takenAtMs).toISOString(),
       'kept until': ({ keptUntilMs, name }) => {
-        if (name !== undefined) return `"${name}" is released`;
+        if (name !== undefined) return `you release "${name}"`;
         return keptUntilMs === 0 ? 'soon' : new Date(keptUntilMs).toISOString();
       },
       cluster: ({ clusterId }) => clusterId,

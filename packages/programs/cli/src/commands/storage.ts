@@ -93,7 +93,8 @@ async function takeOver(flags: ClientFlags & { readonly execute?: boolean }): Pr
 }
 
 async function backupStatus(flags: ClientFlags): Promise<void> {
-  const { url, backup, nodes } = await describe(flags);
+  const storage = await describe(flags);
+  const { url, backup, nodes } = storage;
   const { enabled, ageMs, intervalMs, points, problem, damage } = backup;
   if (flags.json === true) printJson({ url, ...backup });
   else {
@@ -110,6 +111,7 @@ async function backupStatus(flags: ClientFlags): Promise<void> {
         proved: (point) => (point.damage === undefined ? (point.provedAt?.toISOString() ?? 'not yet') : 'DAMAGED'),
         'all read since': ({ readSince }) => readSince?.toISOString() ?? '-',
       });
+    if (points.length > 0) printLines(proofText(storage));
     for (const node of nodes) if (node.problem !== undefined) printLines(`PROBLEM on node ${node.id}: ${node.problem}`);
   }
   if (!enabled)
@@ -125,6 +127,13 @@ async function backupStatus(flags: ClientFlags): Promise<void> {
       `point ${needed.name ?? needed.id} lacks ${needed.damage}; put the object back, or ${needed.name === undefined ? 'wait for the next point' : 'release the point'}`,
     );
   if (problem !== undefined) notice(`the next point is delayed: ${problem}`);
+}
+
+function proofText({ backup: { proofIntervalMs, whyNoProofs }, partitions }: StorageDescription): string {
+  if (whyNoProofs !== undefined || proofIntervalMs === undefined)
+    return `no node proves the points, so run "ottla backup verify" yourself: ${whyNoProofs ?? 'the cluster has an earlier version'}`;
+  const bytes = partitions.reduce((sum, { remoteBytes }) => sum + remoteBytes, 0);
+  return `proofs download each new object, and about ${sizeText(bytes)} again after each ${durationText(proofIntervalMs)} (backup.verify.interval.ms)`;
 }
 
 async function backUp(flags: ClientFlags): Promise<void> {

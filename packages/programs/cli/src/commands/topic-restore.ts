@@ -1,10 +1,11 @@
 /** `ottla topic restore`: brings one topic back from the backup, into the running cluster. */
 
-import type { RestoreTopicResult, TopicRestore } from '@ottla/admin';
+import type { RestoreTopicOptions, RestoreTopicResult } from '@ottla/admin';
 import type { Command } from 'commander';
 import { configsFrom } from '../input/typed-configs.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { notice, noticeInterruption, progressOutput } from '../output/print.ts';
+import { sizeText } from '../output/size-text.ts';
 import { type ClientFlags, clientCommand, counted, repeated, say, withAdmin } from './client-options.ts';
 
 interface RestoreFlags extends ClientFlags {
@@ -12,6 +13,8 @@ interface RestoreFlags extends ClientFlags {
   readonly point?: string;
   readonly groups?: boolean;
   readonly replace?: boolean;
+  readonly again?: boolean;
+  readonly skipLost?: boolean;
   readonly replicationFactor?: number;
   readonly config: readonly string[];
 }
@@ -23,7 +26,9 @@ export function addTopicRestore(topic: Command): void {
     .option('--as <name>', 'the name of the new topic (default: the old one)')
     .option('--point <id>', 'the id or the name of a backup point (default: the newest that has the topic)')
     .option('--groups', 'give consumer groups and queues their positions from the point')
-    .option('--replace', 'if a topic has the new name, delete it with all its records')
+    .option('--replace', 'if a topic has the new name, delete it with all its records, after a check of the point')
+    .option('--again', 'with --replace: also if that topic was restored from the same point')
+    .option('--skip-lost', 'if objects of a partition are lost, give up its records up to the last of them')
     .option('--replication-factor <count>', 'replicas of each partition (default: as in the point)', wholeNumber(1))
     .option('--config <name=value>', 'a setting that replaces the one in the point; may be repeated', repeated, [])
     .action(restore);
@@ -31,27 +36,49 @@ export function addTopicRestore(topic: Command): void {
 
 async function restore(name: string, flags: RestoreFlags): Promise<void> {
   const configs = Object.fromEntries(await configsFrom('--config', 'topic', flags.config));
-  const options = { ...flags, configs, onProgress: progressPrinter() };
+  const { onCheck, onProgress } = progressPrinters();
+  const seen = { isUnfinished: false };
+  const options: RestoreTopicOptions = {
+    ...flags,
+    configs,
+    onCheck,
+    onProgress: (progress) => {
+      seen.isUnfinished = true;
+      onProgress?.(progress);
+    },
+  };
   process.once('SIGINT', () => {
-    noticeInterruption('a restore that has begun goes on in the cluster; repeat the command to wait for it');
+    noticeInterruption(
+      'a check of the point ends, but a restore that has begun goes on in the cluster; repeat the command to continue',
+    );
     process.exit(130);
   });
   const result = await withAdmin(flags, (admin) => admin.storage.restoreTopic(name, options));
+  // A script that rolls a topic back a second time must not take this for a success.
+  if (!result.begun && !seen.isUnfinished)
+    throw new Error(
+      `nothing was changed: an earlier command has completely restored ${result.topic} from point ${result.point.id}, and clients may have used it since. To return to that point once more, add --replace --again`,
+    );
   say(flags, report(result, flags), result);
 }
 
-function progressPrinter(): (restore: TopicRestore) => void {
+function progressPrinters(): Pick<RestoreTopicOptions, 'onCheck' | 'onProgress'> {
   const output = progressOutput();
   let shownMs = -Infinity;
   let reported: string | undefined;
-  return ({ point, copiedOffsets, offsets, problem }) => {
-    if (problem !== undefined && problem !== reported) notice(`the restore is delayed: ${problem}`);
-    reported = problem ?? reported;
+  const show = (line: string): void => {
     if (!output.isTerminal && performance.now() - shownMs < 10_000) return;
     shownMs = performance.now();
-    output.write(
-      `copied ${copiedOffsets} of ${offsets} offsets from point ${point.id}${output.isTerminal ? '   \r' : '\n'}`,
-    );
+    output.write(output.isTerminal ? `${line.padEnd(60)}\r` : `${line}\n`);
+  };
+  return {
+    onCheck: (bytes, allBytes) =>
+      show(`checking the point${allBytes === 0 ? '' : `: ${sizeText(bytes)} of ${sizeText(allBytes)} read`}`),
+    onProgress: ({ point, copiedOffsets, offsets, problem }) => {
+      if (problem !== undefined && problem !== reported) notice(`the restore is delayed: ${problem}`);
+      reported = problem ?? reported;
+      show(`copied ${copiedOffsets} of ${offsets} offsets from point ${point.id}`);
+    },
   };
 }
 
@@ -61,9 +88,14 @@ function report(result: RestoreTopicResult, flags: RestoreFlags): string[] {
   const lines = [
     `restored ${name} from point ${point.id} of ${point.takenAt.toISOString()}: ${counted(offsets, 'offset')}`,
   ];
-  if (!begun)
+  if (!begun) lines.push('an earlier command has begun this restore, and its flags count');
+  for (const one of result.skipped)
     lines.push(
-      `an earlier command has begun this restore, and this one has changed nothing; to restore again, delete ${topic} first`,
+      `LOST: offsets ${one.startOffset} to ${one.endOffset - 1} of partition ${one.partition} of ${one.topic}`,
+    );
+  if (result.expiredOffsets > 0)
+    lines.push(
+      `EXPIRED: retention may soon delete ${counted(result.expiredOffsets, 'offset')} or more; to keep them, repeat the command with --point ${point.id} --config retention.ms=-1 --replace --again`,
     );
   if (markers > 0) lines.push(`transactions that were open at the point were ended with ${counted(markers, 'marker')}`);
   if (flags.groups === true || groups > 0) lines.push(`restored the positions of ${counted(groups, 'group')}`);

@@ -31,6 +31,8 @@ const describeStorage: Operation<{ readonly topic?: string }> = {
       'ageMs?': integer('Of the newest complete point.'),
       'problem?': text('Why the last attempt at a point has failed, or what it waits for.'),
       'damage?': text('The records that new points lack too, because their objects are lost.'),
+      'proofIntervalMs?': integer('After this time a node reads the whole backup again.'),
+      'whyNoProofs?': text('Why no node proves the points.'),
       points: list(point, 'The complete points, the newest first.'),
     }),
     nodes: list(members({ id: integer(), 'problem?': text('Why it cannot use the bucket.') })),

@@ -78,10 +78,11 @@ test('a value leaves the logs and then the bucket after its tombstone, and the k
   await world.pass(bucketMs);
   expect(await placesOf(world, 'secret-value')).toEqual([]);
 
-  await put(world, 't', 'other', 'is new');
+  expect(await placesOf(world, 'secret-key')).toEqual(['bucket', 'log']);
+  await put(world, 't', 'unused', null);
   await world.pass(logMs + bucketMs);
   expect(await placesOf(world, 'secret')).toEqual([]);
-  expect((await new AbandonedBucket(world.store.objects).restore()).values['t']).toEqual(['is new']);
+  expect((await new AbandonedBucket(world.store.objects).restore()).values['t']).toEqual(['stays', '']);
 });
 
 test('a kept point has the value until it is released, and an idle topic is not uploaded again and again', async () => {
@@ -118,6 +119,41 @@ test('expired records, deleted records and deleted topics leave no bytes, also i
 
   expect(await placesOf(world, 'secret')).toEqual([]);
 });
+
+test.each([{}, { 'remote.storage.enable': 'true' }])(
+  'deleted records in one batch with live ones go when a topic with %o is replaced',
+  async (configs) => {
+    const world = await withSecret();
+    await world.create('mixed', configs);
+    const builder = new RecordBatchBuilder({ batchBytesMax: 1000 });
+    const timestampMs = world.control.time.clock.wallMs();
+    for (const value of ['0 private', '1', '2'])
+      builder.tryAppend({ key: null, value: Buffer.from(value), timestampMs, headers: [] });
+    world.append(world.leader('mixed'), builder.build(tools.compression, tools.crc32c), 'client');
+    await world.write('mixed', 1);
+    await world.deleteBefore('mixed', 1);
+    const point = String(await judgedPoint(world));
+    expect(await placesOf(world, 'private')).toEqual(['bucket', 'log']);
+
+    const request = {
+      topic: 'mixed',
+      name: '',
+      point,
+      groups: true,
+      replace: true,
+      skipLost: false,
+      againTopicId: '',
+      replicationFactor: 0,
+      configs: [],
+    };
+    await world.settle(storageOf(world).restoreTopic(nodeCaller, request));
+    await world.pass(deleteDelayMs + checksMs + pointsMs);
+
+    expect(await placesOf(world, 'private')).toEqual([]);
+    const { values } = await new AbandonedBucket(world.store.objects).restore();
+    expect(values['mixed']?.map((value) => value[0])).toEqual(['1', '2', '3']);
+  },
+);
 
 test('a value leaves the journal of an idle node', async () => {
   const world = await withSecret({

@@ -183,15 +183,17 @@ test('a take-over keeps a named point, also if the newest claim is damaged', asy
   expect(names).toEqual(['before']);
 });
 
-test('a new point costs only the reading of its new segments', async () => {
+test('a new point costs only the reading of its new segments, also after a restart', async () => {
   const { world } = await backedUp({});
-  const old = world.keys('/segments/');
+  // The next upload continues the producer states in the last segment.
+  const old = world.keys('/segments/').slice(0, -1);
   const read = new Set<string>();
   world.store.fate = ({ kind, key }) => {
     if (kind === 'get' && key.includes('/segments/')) read.add(key);
     return {};
   };
 
+  await restart(world, () => undefined);
   await world.write('t', 20);
   await judgedPoint(world);
 

@@ -8,6 +8,7 @@ import { buildEndTransactionBatch, setBatchBaseOffset, setBatchLeaderEpoch } fro
 import { createSeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { clientLife } from '../../src/cluster/cluster.ts';
+import { harm } from './damaged-bucket.ts';
 import { range, TieredCluster, tiered, tools } from './tiered-cluster.ts';
 
 const texts = { keyDeserializer: serdes.string, valueDeserializer: serdes.string };
@@ -248,6 +249,121 @@ test('a refused restore deletes nothing, and one with a lost object stays closed
 
   await world.restore('t', { as: 'u' });
   expect(await world.content('u')).toEqual(before);
+});
+
+/** The topic `t` has 60 records and a group in the point, and 5 later ones. No node looks for damage. */
+async function withPoint(settings: Record<string, string> = {}): Promise<{ world: World; point: number }> {
+  const world = await World.started({
+    'remote.sweep.interval.ms': '3600000',
+    'backup.verify.bytes.per.second': '0',
+    ...settings,
+  });
+  await world.create('t', {});
+  await world.write('t', 60);
+  await world.settle(world.admin.setGroupOffsets('readers', [{ topic: 't', partition: 0, offset: 50 }]));
+  const point = await world.point();
+  await world.write('t', 5);
+  return { world, point };
+}
+
+function objectOf(world: World, topic: string, kind: string, index: number): string {
+  return (
+    world
+      .keys(`/${world.image.topicIds.get(topic)}/`)
+      .filter((key) => key.includes(kind))
+      .at(index) ?? ''
+  );
+}
+
+test.each([
+  ['t', 'segments', 1],
+  ['t', 'manifests', -1],
+  ['__consumer_offsets', 'segments', -1],
+])('a changed byte in %s (%s) is found before a topic is replaced, and can be skipped', async (topic, kind, index) => {
+  const { world, point } = await withPoint();
+  const key = objectOf(world, topic, kind, index);
+  harm(world.store.objects, key, 'change', 70);
+  const options = { point, groups: true, replace: true };
+
+  await expect(world.restore('t', options)).rejects.toThrow(new RegExp(`${key}.*--skip-lost`));
+  expect(await world.readAll('t')).toEqual(range(0, 65));
+  const { skipped, groups } = await world.restore('t', { ...options, skipLost: true });
+
+  expect([skipped, groups]).toMatchObject([[{ topic, startOffset: 0 }], topic === 't' ? 1 : 0]);
+  await world.write('t', 1);
+  expect(await world.restore('t', { ...options, skipLost: true })).toMatchObject({ begun: false, skipped });
+  expect(await world.readAll('t')).toEqual(range(topic === 't' ? skipped[0]!.endOffset : 0, 61));
+});
+
+test('a restore that has stopped at a lost object continues by its advice', async () => {
+  const { world } = await withPoint();
+  harm(world.store.objects, objectOf(world, 't', 'segments', 1), 'remove');
+  const onProgress: RestoreTopicOptions['onProgress'] = ({ problem }) => {
+    if (problem !== undefined) throw new Error(problem);
+  };
+  await expect(world.restore('t', { as: 'u', onProgress })).rejects.toThrow('--replace --skip-lost');
+
+  const { skipped } = await world.restore('t', { as: 'u', replace: true, skipLost: true });
+
+  expect(await world.readAll('u')).toEqual(range(skipped[0]!.endOffset, 60));
+});
+
+test('an interrupted check replaces nothing, and a slow one outlasts an outage and the retention of its point', async () => {
+  const { world, point } = await withPoint({ 'backup.retention.ms': '0', 'remote.sweep.interval.ms': '3000' });
+  let failures = 7;
+  world.store.fate = ({ kind, key }) =>
+    kind === 'get' && key.includes('/segments/') ? { delayMs: 800, fault: failures-- > 0 ? 'fails' : undefined } : {};
+  const command = new AbortController();
+  const options = { point, replace: true };
+
+  await expect(
+    world.restore('t', { ...options, signal: command.signal, onCheck: () => command.abort() }),
+  ).rejects.toThrow('abort');
+  await world.point();
+  await world.point();
+  await world.pass(15_000);
+  expect(await world.readAll('t')).toEqual(range(0, 65));
+
+  await world.restore('t', options);
+  expect(await world.readAll('t')).toEqual(range(0, 60));
+});
+
+test('the search for a topic reads each point once, and a lost old point does not hide the newest', async () => {
+  const { world, point } = await withPoint();
+  await world.settle(world.admin.storage.keepPoint(point, 'old'));
+  const newest = await world.point();
+  const read: string[] = [];
+  world.store.fate = ({ kind, key }) => {
+    if (kind === 'get' && key.startsWith('points/')) read.push(key);
+    return {};
+  };
+  await expect(world.restore('other')).rejects.toThrow('No backup point');
+  expect(read.sort()).toEqual(world.keys('points/'));
+
+  harm(world.store.objects, world.keys('.metadata').at(-2), 'cut');
+
+  await expect(world.restore('t', { as: 'u' })).rejects.toThrow(new RegExp(`--point ${newest} .*65 offsets`));
+});
+
+test('the last point before a deletion outlasts later points', async () => {
+  const { world } = await withPoint();
+  await world.point();
+  await world.settle(world.admin.deleteTopics(['t']));
+  for (let count = 0; count < 4; count += 1) await world.point();
+
+  await world.restore('t');
+
+  expect(await world.readAll('t')).toEqual(range(0, 65));
+});
+
+test('a restore says that retention will delete its records', async () => {
+  const { world } = await withPoint();
+  await world.pass(2000);
+
+  expect(await world.restore('t', { as: 'u' })).toMatchObject({ expiredOffsets: 0 });
+  expect(await world.restore('t', { as: 'v', configs: { 'retention.ms': 1000 } })).toMatchObject({
+    expiredOffsets: 60,
+  });
 });
 
 test.each(range(1, 3))(

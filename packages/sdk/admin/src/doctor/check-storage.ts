@@ -13,8 +13,19 @@ export function checkStorage(storage: StorageDescription): readonly Finding[] {
 function checkBucket({ url, nodes }: StorageDescription): Finding[] {
   const remedy =
     'while a node cannot use the bucket, tiered topics keep their new records on the disks, and the backup grows old';
+  const afterLoss = 'put the objects back, or wait until the points that need them expire; release those that are kept';
   const findings = nodes.flatMap(({ id, problem }): Finding[] =>
-    problem === undefined ? [] : [{ level: 'problem', check: 'bucket', node: id, found: problem, remedy }],
+    problem === undefined
+      ? []
+      : [
+          {
+            level: 'problem',
+            check: 'bucket',
+            node: id,
+            found: problem,
+            remedy: problem.startsWith('objects of ') ? afterLoss : remedy,
+          },
+        ],
   );
   return findings.length > 0 ? findings : [fine('bucket', undefined, `${url} is usable`)];
 }

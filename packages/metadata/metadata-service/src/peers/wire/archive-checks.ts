@@ -62,6 +62,8 @@ export const changeBucket: Check<ChangeBucket> = fields<ChangeBucket>({
         provedAtMs: maybe(integer),
         readSinceMs: maybe(integer),
         damage: maybe(text),
+        heldUntilMs: maybe(integer),
+        precedesDeletion: maybe(flag),
       }),
     ),
   }),
@@ -74,6 +76,14 @@ export const restoreSource: Check<RestoreSource> = fields<RestoreSource>({
   name: text,
   offsets: integer,
   withGroups: flag,
+  skipped: list(
+    fields<RestoreSource['skipped'][number]>({
+      topic: text,
+      partition: integer,
+      startOffset: integer,
+      endOffset: integer,
+    }),
+  ),
 });
 
 export const advanceTopicRestore: Check<AdvanceTopicRestore> = fields<AdvanceTopicRestore>({
