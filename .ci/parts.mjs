@@ -129,7 +129,7 @@ export const furtherParts = [
   suites('streams', 'stream-operators stream-crashes', { needs: 'kafka-streams' }),
   suites('connect', 'connect connect-files'),
   suites('tiers', 'tiers', { needs: 'seaweedfs kcat kafka' }),
-  suites('restore', 'restore', { needs: 'minio' }),
+  suites('restore', 'restore', { needs: 'minio kcat' }),
   suites('connect-s3', 'connect-s3', { needs: 'python seaweedfs' }),
   suites('mongodb', 'mongodb', { needs: 'mongodb' }),
   suites('sql-connectors', 'sql-connectors postgres-offsets', { needs: 'databases new-postgres' }),

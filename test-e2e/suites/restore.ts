@@ -3,12 +3,16 @@ import { findMinio, Minio } from '../lib/minio.ts';
 import { isChosen, sized } from '../lib/settings.ts';
 import { checkKills, checkSlowLink } from '../restore/bad-link.ts';
 import { FaultyProxy } from '../restore/faulty-proxy.ts';
+import { checkKafkaClient, checkLevel9, checkProofs } from '../restore/points.ts';
 import { checkContract, checkLosses, checkOptions } from '../restore/provider.ts';
 
 const cases: Readonly<Record<string, (minio: Minio, proxy: FaultyProxy) => Promise<void>>> = {
   contract: checkContract,
   options: checkOptions,
   losses: checkLosses,
+  proofs: checkProofs,
+  kcat: checkKafkaClient,
+  'level-9': checkLevel9,
   'slow-link': (minio, proxy) => checkSlowLink(minio, proxy, sized(195, 32)),
   kills: (minio, proxy) => checkKills(minio, proxy, sized(2048, 192)),
 };
