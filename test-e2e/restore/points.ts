@@ -75,7 +75,10 @@ export async function checkKafkaClient(minio: Minio): Promise<void> {
 /** Points, claims, `node.json` and the state of the bucket have new fields also at level 9. Version 0.4.0 must open them all. */
 export async function checkLevel9(minio: Minio): Promise<void> {
   const version = await findVersion(releases.find(({ level }) => level === 9)!.commit);
-  if ('missing' in version) return console.log(`SKIPPED ${version.missing}`);
+  if ('missing' in version) {
+    console.log(`SKIPPED ${version.missing}`);
+    return;
+  }
   const earlier = new Site(minio, 'level-9', version.found);
   const site = new Site(minio, 'level-9');
   await earlier.withNode('old', async (clients) => {

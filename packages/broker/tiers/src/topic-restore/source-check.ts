@@ -95,7 +95,7 @@ export class SourceCheck {
   /** Failures count as one outage unless the work has run for a while between them. */
   async #throughOutages<Result>(work: () => Promise<Result>): Promise<Result> {
     const { clock, bucket } = this.#context;
-    for (let outageAtMs = clock.monotonicMs(); ; await bucket.pause(restoreCheckWaitMs)) {
+    for (let outageAtMs = clock.monotonicMs(); ; ) {
       const { checkedBytes } = this;
       const beganMs = clock.monotonicMs();
       try {
@@ -106,6 +106,7 @@ export class SourceCheck {
         const isOutage = error instanceof ObjectStoreError && error.code === 'unavailable';
         if (!isOutage || this.isAbandoned || nowMs - outageAtMs > restoreCheckIdleMsMax) throw error;
       }
+      await bucket.pause(restoreCheckWaitMs);
     }
   }
 
