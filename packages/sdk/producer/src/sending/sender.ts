@@ -273,7 +273,9 @@ export class Sender {
     this.#accumulator.release(queue, batch);
     // After a failed attempt, its request may still be in the socket's queue: then the garbage collector frees the memory.
     if (batch.attempts === 0) batch.builder.release();
-    batch.stored({ ...place(batch), baseOffset: result.baseOffset, logAppendTimeMs: result.logAppendTimeMs });
+    // On Node 20, a spread with further fields is slow, and this runs for each batch.
+    const { topic, partition } = batch;
+    batch.stored({ topic, partition, baseOffset: result.baseOffset, logAppendTimeMs: result.logAppendTimeMs });
   }
 
   #retryOrFail({ queue, batch }: Sent, failure: Failure, reason: string, result?: ProducePartitionResult): void {
