@@ -91,7 +91,10 @@ export const furtherParts = [
     { needs: 'newest-node kubectl', uses: computing },
   ),
   // Shows that the scenarios of the bench run and count right. No figure fails them.
-  part('bench', 'npm run -s bench -- --quick', { needs: 'kcat python kafka browser node-rdkafka', uses: computing }),
+  part('bench', 'npm run -s bench -- --quick', {
+    needs: 'kcat python kafka browser node-rdkafka redis',
+    uses: computing,
+  }),
   part('bench-commit', 'npm run -s bench -- --quick --vs-commit HEAD', { needs: 'kcat', uses: computing }),
   chaos('chaos-nodes', 'none,kill,pause,majority,restart-storm'),
   suites('clients', 'clients', { needs: 'kcat python go' }),
