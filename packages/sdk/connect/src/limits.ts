@@ -10,3 +10,5 @@ export const sinkBatchRecordsDefault = 2_000;
 export const harnessWaitMsMax = 60_000;
 /** A task keeps this many warnings. Further ones are only logged, and a last one says so. */
 export const warningsMax = 1_000;
+/** This many further warnings wait for room in that list. Then they are forgotten, and the note about them stays until a restart. */
+export const surplusWarningsMax = 20_000;

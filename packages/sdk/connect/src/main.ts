@@ -3,7 +3,7 @@ import { lstatSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { type Logger, printable, silentLogger } from '@ottla/base';
 import { ConnectConfigError } from './errors.ts';
-import { timerMsMax, warningsMax } from './limits.ts';
+import { surplusWarningsMax, timerMsMax, warningsMax } from './limits.ts';
 import type { PluginContext } from './plugin.ts';
 
 export interface ContextOptions {
@@ -58,22 +58,29 @@ export function warn(context: PluginContext, message: string): () => void {
 
 function warningsIn(logger: Logger, warned: ContextOptions['warned']): Warn {
   const warnings = new Set<string>();
-  /** Recent ones beyond the limit, so that the log does not get one for each row. */
+  /** Those beyond the limit, the oldest first. One moves up when a shown one ends. */
   const surplus = new Set<string>();
+  let hasForgotten = false;
+  const show = (): void => {
+    const hasMore = surplus.size > 0 || hasForgotten;
+    warned?.(hasMore ? [...warnings, 'There are more warnings, which only the log has.'] : [...warnings]);
+  };
   return (message) => {
     if (!warnings.has(message) && !surplus.has(message)) {
       logger.warn('connect.task.warning', { reason: message });
-      if (surplus.size >= warningsMax) surplus.clear();
-      const isFull = warnings.size >= warningsMax;
-      if (isFull) surplus.add(message);
-      const shown = isFull ? 'There are more warnings, which only the log has.' : message;
-      if (!warnings.has(shown)) {
-        warnings.add(shown);
-        warned?.([...warnings]);
+      if (surplus.size >= surplusWarningsMax) {
+        surplus.clear();
+        hasForgotten = true;
       }
+      (warnings.size < warningsMax ? warnings : surplus).add(message);
+      if (surplus.size <= 1) show();
     }
     return () => {
-      if (warnings.delete(message)) warned?.([...warnings]);
+      if (surplus.delete(message) && surplus.size === 0) show();
+      if (!warnings.delete(message)) return;
+      const [next] = surplus;
+      if (next !== undefined && surplus.delete(next)) warnings.add(next);
+      show();
     };
   };
 }

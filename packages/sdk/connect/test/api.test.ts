@@ -168,3 +168,17 @@ test('the last warning of a full list says that the log has more', () => {
 
   expect(shown.slice(999)).toEqual(['row 999', 'There are more warnings, which only the log has.']);
 });
+
+test('warnings beyond the list move up when others end, and the note about them ends too', () => {
+  let shown: readonly string[] = [];
+  const context = createPluginContext({
+    warned: (warnings) => {
+      shown = warnings;
+    },
+  });
+  const retractions = Array.from({ length: 3_000 }, (_, table) => warn(context, `table ${table}`));
+
+  for (const retract of [...retractions.slice(1_501), ...retractions.slice(0, 1_500)]) retract();
+
+  expect(shown).toEqual(['table 1500']);
+});
