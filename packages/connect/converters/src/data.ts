@@ -18,6 +18,11 @@ export class ExactNumber {
   toString(): string {
     return this.#digits;
   }
+
+  /** For the transforms and converters of users, whose `JSON.stringify` would write `{}`. */
+  toJSON(): string {
+    return this.#digits;
+  }
 }
 
 /** A struct, or an object without a schema. */

@@ -63,6 +63,14 @@ test.each([
   expect(writeData(transform(eventOf('c', { ...row, payload }))?.value)).toBe(payload);
 });
 
+test('a plug-in that stringifies the payload of an outbox gets a long decimal as text', async () => {
+  const transform = await transformOf('outbox', { 'table.expand.json.payload': 'true' });
+
+  const record = transform(eventOf('c', { ...row, payload: '[12345678901234567.89]' }));
+
+  expect(JSON.stringify(record?.value)).toBe('["12345678901234567.89"]');
+});
+
 test('columns of an outbox stand beside the payload, and an update is named', async () => {
   const warnings: string[] = [];
   const config = { 'table.fields.additional.placement': 'type:envelope:kind', 'route.topic.replacement': '$1.events' };
