@@ -6,15 +6,15 @@ import { expectNamed, findingsOf, itemsOf } from './advice.ts';
 import type { Config } from './servers.ts';
 import { type Cases, healing, type Trial } from './trial.ts';
 
-function items({ server }: Trial, rows: number, name = 'FROM.items'): string {
+export function items({ server }: Trial, rows: number, name = 'FROM.items'): string {
   return `create table ${name} (id int primary key, n int); insert into ${name} select n, n from ${server.numbers(1, rows)}`;
 }
 
-function untilWarned(source: SourceHarness, warning: RegExp): Promise<unknown> {
+export function untilWarned(source: SourceHarness, warning: RegExp): Promise<unknown> {
   return source.readUntil(() => warning.test(source.warnings.join('\n')));
 }
 
-async function expectHealed(trial: Trial, source: SourceHarness): Promise<void> {
+export async function expectHealed(trial: Trial, source: SourceHarness): Promise<void> {
   await trial.settle(source);
   await source.readUntil(() => source.warnings.length === 0);
   await trial.deliver(source, await trial.sink());
@@ -116,7 +116,7 @@ export const healingCases: Cases = {
 };
 
 /** A user who owns nothing, and reads a publication of others. */
-async function readerOf(trial: Trial): Promise<Config> {
+export async function readerOf(trial: Trial): Promise<Config> {
   await trial.run(`create role FROM login replication; grant usage on schema FROM to FROM;
     alter default privileges in schema FROM grant select on tables to FROM; create publication FROM for all tables`);
   return { 'database.user': trial.from, 'publication.name': trial.from, 'publication.autocreate.mode': 'disabled' };

@@ -4,6 +4,7 @@ import { isChosen } from '../lib/settings.ts';
 import { adviceCases, mysqlAdviceCases, postgresAdviceCases } from '../sql/advice-cases.ts';
 import { commonCases } from '../sql/common-cases.ts';
 import { contractCases } from '../sql/contract-cases.ts';
+import { copyCases, mysqlCopyCases, postgresCopyCases } from '../sql/copy-cases.ts';
 import { faultCases, mysqlFaultCases, postgresFaultCases } from '../sql/fault-cases.ts';
 import { guideCases } from '../sql/guide-cases.ts';
 import { healingCases, postgresHealingCases } from '../sql/healing-cases.ts';
@@ -27,6 +28,8 @@ async function runCases(server: Server): Promise<string[]> {
     ...commonCases,
     ...lossCases,
     ...faultCases,
+    ...copyCases,
+    ...(server.isPostgres ? postgresCopyCases : mysqlCopyCases),
     ...adviceCases,
     ...healingCases,
     ...(server.isPostgres && postgresHealingCases),

@@ -20,6 +20,8 @@ export const lockWaitSecondsMax = 10;
 export const tableLookMsMin = 1_000;
 /** A running source waits this long for a lock while it looks at the catalog, or extends its publication. Then it tries again later. */
 export const catalogLockMsMax = 200;
+/** A copy waits this long for a locked table of MySQL, and the changes of the others with it. Then it tries again later. */
+export const tableLockMsMax = 50;
 /** After this many failed looks at the catalog in a row, the task fails. */
 export const catalogFailuresMax = 5;
 /** After a look at the catalog, the next one waits this many times as long as it took. */
@@ -38,6 +40,8 @@ export const silentWriterWaitMsMax = 10_000;
 export const copyRestFactor = 10;
 /** A copy deletes this many keys without asking, however small its table is. */
 export const unaskedDeletesMax = 10;
+/** A copy that finds too many vanished keys counts them until two counts agree, or this many times. Then it asks. */
+export const vanishedCountsMax = 4;
 /** A cache of table shapes or plans is emptied at this size. */
 export const cachedShapesMax = 2_000;
 /** A row without a schema is compared with this many recent shapes. Then its shape is looked up. */

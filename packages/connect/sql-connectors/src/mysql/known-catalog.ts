@@ -3,6 +3,7 @@ import { type CatalogTable, columnsNamed, fullName } from '../database.ts';
 import { verifyAdvice } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';
 import { type MySql, systemDatabases, tableKinds } from './database.ts';
+import { MySqlAccess } from './table-access.ts';
 
 const knownEngines = ['InnoDB', 'MyISAM', 'Aria'];
 const tablesQuery = 'select table_schema, table_name, table_type, engine from information_schema.tables order by 1, 2';
@@ -10,6 +11,7 @@ const tablesQuery = 'select table_schema, table_name, table_type, engine from in
 /** Unless the source `follows` the log, only a snapshot's limits count. */
 export async function unknownInCatalog(database: MySql, filter: Filter, follows: boolean): Promise<string[]> {
   const warnings: string[] = [];
+  const access = new MySqlAccess(database);
   for (const [schema, name, kind = null, engine] of await database.query(tablesQuery)) {
     const table = { schema: String(schema), name: String(name) };
     if (systemDatabases.includes(table.schema) || !filter.hasTable(table)) continue;
@@ -24,6 +26,10 @@ export async function unknownInCatalog(database: MySql, filter: Filter, follows:
     }
     if (follows && !knownEngines.includes(String(engine)))
       warnings.push(`${shown} has the engine ${String(engine)}, whose changes the log may lack. ${verifyAdvice}`);
+    if (await access.hidesColumns(table))
+      warnings.push(
+        `The user may read only some columns of ${shown}. Snapshots lack the others, while the log has all. Grant it SELECT on the table, and leave columns out with column.exclude.list.`,
+      );
     const described = await database.describe(table);
     if (described !== undefined) warnings.push(...warningsOf(described, filter, follows));
     if (described !== undefined && follows && /^MariaDB (?!10\.)/.test(database.product))

@@ -48,10 +48,10 @@ export class Shapes {
   /** Returns a reason if a column that the statement has dropped is in the catalog again. */
   async altered(table: TableName, dropped: readonly string[]): Promise<string | undefined> {
     this.touch(table);
-    const names = dropped.length === 0 ? [] : ((await this.#shapeOf(table, undefined))?.columns ?? []);
+    const names = dropped.length === 0 ? [] : ((await this.#database.describe(table))?.columns ?? []);
     return returnedColumn(
       dropped,
-      names.map(([name]) => name),
+      names.map(({ name }) => name.toLowerCase()),
     );
   }
 
@@ -65,17 +65,17 @@ export class Shapes {
       if (!isNew && this.#reviewed.has(nameKeyOf(table)) && !this.#altered.has(nameKeyOf(table).toLowerCase()))
         continue;
       this.#reviewed.add(nameKeyOf(table));
-      const shape = await this.#shapeOf(table, old);
+      const current = await this.#database.describe(table);
+      const shape = current && shapeOf(current, old);
       if (JSON.stringify(known) !== JSON.stringify(shape))
-        reviews.push({ table, shape, reason: old && shape && reasonOf(old, shape) });
+        reviews.push({
+          table,
+          shape,
+          reason: old && current && shape && (reasonOf(old, shape) ?? filledTimestamp(old, current)),
+        });
     }
     this.#altered.clear();
     return reviews;
-  }
-
-  async #shapeOf(name: TableName, known: Shape | undefined): Promise<Shape | undefined> {
-    const table = await this.#database.describe(name);
-    return table && shapeOf(table, known);
   }
 }
 
@@ -105,4 +105,14 @@ function reasonOf(old: Shape, now: Shape): string | undefined {
     old.dropped,
     now.columns.map(([name]) => name),
   );
+}
+
+/** Without `explicit_defaults_for_timestamp`, a new `TIMESTAMP` is required and has a default, although its statement says neither. */
+function filledTimestamp(old: Shape, { columns }: Table): string | undefined {
+  const known = new Map(old.columns);
+  const filled = columns.find(
+    ({ name, sqlType, isOptional, isGenerated }) =>
+      sqlType.startsWith('timestamp') && !isOptional && !isGenerated && !known.has(name.toLowerCase()),
+  );
+  return filled && `has got the column ${filled.name} with a value for its existing rows`;
 }

@@ -21,16 +21,20 @@ export interface Meaning {
   readonly grants?: boolean;
 }
 
+const unloggedWrite = 'may have been changed by a statement without row events';
+
 /** The clauses of `ALTER TABLE` that change rows, as words in lower case. */
 const alterations: readonly (readonly [RegExp, string])[] = [
   [
     /^(truncate|drop|exchange|import|discard|convert) (partition|table)\b/,
     'has lost or gained the rows of a partition',
   ],
+  // REORGANIZE PARTITION deletes the rows whose values the new lists lack. Its commas split it into several clauses.
+  [/ into partition \S+ values in /, 'may have lost the rows of a partition'],
   [/^(import|discard) tablespace/, 'has got other rows with its tablespace'],
   [/^(add|drop) (constraint (\S+ )?)?primary key|^add .* primary key/, 'has got another key'],
   [
-    /^add (?!(constraint|check|index|key|unique|fulltext|spatial|foreign|partition|system|period)\b).*\b(not null|default (?!null\b)|as\b|auto_increment|serial)/,
+    /^add (?!(constraint|check|index|key|unique|fulltext|spatial|foreign|partition|system versioning|period for)\b).*\b(not null|default (?!null\b)|as\b|auto_increment|serial)/,
     'has got a column with a value for its existing rows',
   ],
   [/^(change|rename column)\b/, 'has a renamed or changed column'],
@@ -38,6 +42,7 @@ const alterations: readonly (readonly [RegExp, string])[] = [
     /^(convert to|modify .*) (character set|charset) (?!utf8mb4\b)/,
     'has text that was converted to another character set',
   ],
+  [/^modify .* as /, 'has a generated column that may have got other values'],
   // The usual migration, a longer text, leaves the values as they are. `Shapes` notices if it was no text before.
   [/^modify (?!(column )?(if exists )?\S+ (varchar|\w*text)\b)/, 'has a column whose values may have been converted'],
 ];
@@ -64,21 +69,32 @@ export function meaningOf(text: string, schema: string): Meaning {
   if (/^(drop|create or replace) (database|schema)/.test(head))
     return { changed: [{ schema: nameAt(start).name, name: '' }], reason: 'was dropped' };
   if (head.startsWith('drop table')) return { changed: listed(), reason: 'was dropped' };
+  // With row events, the server logs this statement without its query.
+  if (/^create (or replace )?table/.test(head) && lower.includes('select'))
+    return {
+      altered: nameAt(start),
+      changed: [nameAt(start)],
+      reason: unloggedWrite,
+      isUnlogged: true,
+      bringsRows: true,
+    };
   if (head.startsWith('create or replace table')) return { changed: [nameAt(start)], reason: 'was replaced' };
   if (head.startsWith('create table')) return { altered: nameAt(start) };
   if (head === 'grant') return { grants: true };
   if (head.startsWith('rename table'))
     return { renamed: behind(/^to$/), changed: [...listed(), ...behind(/^to$/)], reason: 'was renamed or replaced' };
-  if (/^(insert|update|delete|replace|load|with)\b/.test(head))
-    return {
-      changed: words.map((_, index) => nameAt(index)),
-      reason: 'may have been changed by a statement without row events',
-      isUnlogged: true,
-      bringsRows: true,
-    };
+  if (/^(insert|update|delete|replace|load|with)\b/.test(head)) {
+    // An insert writes one table. pt-table-checksum reads all others in such statements, which must not copy them again.
+    const [insert] =
+      /^(insert|replace)( (low_priority|delayed|high_priority|ignore|into)(?= ))*/.exec(lower.join(' ')) ?? [];
+    const changed = insert === undefined ? words.map((_, index) => nameAt(index)) : [nameAt(insert.split(' ').length)];
+    return { changed, reason: unloggedWrite, isUnlogged: true, bringsRows: true };
+  }
   if (/^(create unique|drop) index /.test(lower.join(' '))) return { altered: nameAt(lower.indexOf('on') + 1) };
   if (!/^alter .*table/.test(head)) return {};
-  const clauses = clausesOf(lower, start + (words[start + 1] === '.' ? 3 : 1));
+  const nameEnd = start + (words[start + 1] === '.' ? 3 : 1);
+  const [wait = ''] = /^(nowait|wait \d+( \. \d+)?) /.exec(lower.slice(nameEnd).join(' ')) ?? [];
+  const clauses = clausesOf(lower, nameEnd + wait.split(' ').length - 1);
   const renaming = clauses.find(({ text: clause }) => /^rename (?!(column|index|key)\b)/.test(clause));
   if (renaming !== undefined) {
     const name = nameAt(renaming.start + (/^rename (to|as) /.test(renaming.text) ? 2 : 1));
@@ -88,7 +104,7 @@ export function meaningOf(text: string, schema: string): Meaning {
   const reason = head.includes('ignore') ? 'may have lost rows with equal keys' : found?.[1];
   const dropped = clauses.flatMap((clause) => {
     const [before] =
-      /^drop (?!(index|key|primary|foreign|partition|check|constraint|system|period) )(column )?(if exists )?/.exec(
+      /^drop (?!(index|key|primary|foreign|partition|check|constraint|system versioning|period (if exists )?for) )(column )?(if exists )?/.exec(
         clause.text,
       ) ?? [];
     return before === undefined ? [] : unquoted(words[clause.start + before.split(' ').length - 1] ?? '').toLowerCase();

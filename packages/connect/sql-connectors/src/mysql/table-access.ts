@@ -1,9 +1,10 @@
 /** Reads tables beside the binary log. */
 import { bytesOf, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
+import { tableLockMsMax } from '../limits.ts';
 import type { TableAccess } from '../source/change-log.ts';
 import type { MySql } from './database.ts';
 
-const locked = [1205, 1213, 3572];
+const locked = [1205, 1213, 3024, 3572];
 /** The database, the column or the table is gone, or the table has another definition. */
 const migrated = [1049, 1054, 1146, 1412];
 const denied = [1044, 1142, 1143];
@@ -17,14 +18,13 @@ export class MySqlAccess implements TableAccess {
 
   /** The catalog hides a table that the user may not read, so it would count as dropped. The log has its changes all the same. */
   async obstacleOf(table: TableName): Promise<string | undefined> {
-    const quoted = quoteTable(this.#database, table);
-    try {
-      await unless(migrated, this.#database.query(`select 1 from ${quoted} limit 0`));
-      return undefined;
-    } catch (error) {
-      if (!hasNumber(error, denied)) throw error;
-      return `The user may not read ${fullName(table)}. Grant it SELECT on ${quoted}, or add the table to table.exclude.list.`;
-    }
+    if ((await this.#probe(table, '1')) !== 'denied') return undefined;
+    return `The user may not read ${fullName(table)}. Grant it SELECT on ${quoteTable(this.#database, table)}, or add the table to table.exclude.list.`;
+  }
+
+  /** The catalog hides the columns that the user may not read, so only a query for all of them tells. */
+  async hidesColumns(table: TableName): Promise<boolean> {
+    return (await this.#probe(table, '*')) === 'denied' && (await this.#probe(table, '1')) === 'free';
   }
 
   /** A transaction holds its locks until others can see it. The read waits for no lock, so it cannot cause a deadlock. */
@@ -36,8 +36,24 @@ export class MySqlAccess implements TableAccess {
   }
 
   /** A migration between two queries of the work makes the second one fail. */
-  unlessLocked<Result>(_table: TableName, work: () => Promise<Result>): Promise<Result | undefined> {
-    return unless(migrated, work());
+  async unlessLocked<Result>(table: TableName, work: () => Promise<Result>): Promise<Result | undefined> {
+    return (await this.#probe(table, '1')) === 'locked' ? undefined : unless(migrated, work());
+  }
+
+  /** `LOCK TABLES`, as in the restore of a dump, would hold an ordinary query up for hours. MySQL's own timeout for that is at least a second. */
+  async #probe(table: TableName, columns: '1' | '*'): Promise<'free' | 'locked' | 'denied'> {
+    const database = this.#database;
+    const select = database.isMariaDb
+      ? 'set statement lock_wait_timeout = 0 for select'
+      : `select /*+ MAX_EXECUTION_TIME(${tableLockMsMax}) */`;
+    try {
+      await unless(migrated, database.query(`${select} ${columns} from ${quoteTable(database, table)} limit 0`));
+      return 'free';
+    } catch (error) {
+      if (hasNumber(error, locked)) return 'locked';
+      if (hasNumber(error, denied)) return 'denied';
+      throw error;
+    }
   }
 }
 

@@ -41,9 +41,12 @@ export async function loggedTableOf(database: Postgres, relation: Relation): Pro
   }
   const identity = relation.columns.filter(({ isIdentity }) => isIdentity).map(({ name }) => name);
   const ownKey = own?.key ?? [];
-  const key = 'di'.includes(relation.identity)
-    ? identity.sort((one, other) => ownKey.indexOf(one) - ownKey.indexOf(other))
-    : ownKey;
+  const lacksKey =
+    identity.length === 0 && ownKey.length > 0 && ownKey.every((part) => columns.some(({ name }) => name === part));
+  const key =
+    'di'.includes(relation.identity) && !(lacksKey && (await hasDeferrableKey(database, relation.id)))
+      ? identity.sort((one, other) => ownKey.indexOf(one) - ownKey.indexOf(other))
+      : ownKey;
   const table = { schema: relation.schema, name: relation.name, id: relation.id, columns, key };
   return { table, relation, current, unknownArrays, hasChanges: false };
 }
@@ -57,6 +60,12 @@ export function fitArrays(logged: LoggedTable, row: Values | undefined): void {
   );
   logged.table = { ...logged.table, columns };
   logged.unknownArrays = logged.unknownArrays.filter((index) => !nested.includes(index));
+}
+
+/** Such a key is no replica identity, so the log does not mark its columns. The rows of a snapshot have it all the same. */
+async function hasDeferrableKey(database: Postgres, id: number): Promise<boolean> {
+  const query = 'select from pg_index where indrelid = $1 and indisprimary and not indimmediate';
+  return (await database.query(query, [id])).length > 0;
 }
 
 async function describeById(database: Postgres, id: number): Promise<CatalogTable | undefined> {

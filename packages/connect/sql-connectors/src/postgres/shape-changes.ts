@@ -7,6 +7,8 @@ export type Shape = {
   readonly columns: Readonly<Record<string, readonly [name: string, version: string, isFilled: boolean]>>;
   /** By the numbers of the columns: the ids of their types, and their lengths or precisions. */
   readonly types?: Readonly<Record<string, readonly [id: number, modifier: number]>>;
+  /** The numbers of the generated columns, which `columns` lacks. After `DROP EXPRESSION`, such a column keeps its values. */
+  readonly generated?: readonly number[];
   /** How many columns were ever dropped. */
   readonly drops?: number;
   /** By the ids of the partitions, or of the table itself: their files. */
@@ -64,7 +66,8 @@ export function changeOfValues(old: Shape, now: Shape): string | undefined {
     ...Object.entries(now.columns).map(([number, [name, , isFilled]]) => {
       const [earlier] = old.columns[number] ?? [];
       if (earlier !== undefined) return earlier !== name && `has the renamed column ${name}`;
-      if (isFilled || names.includes(name)) return `has got the column ${name} with a value for its existing rows`;
+      if (isFilled || names.includes(name) || old.generated?.includes(Number(number)) === true)
+        return `has got the column ${name} with a value for its existing rows`;
       return hadOthers && `has the column ${name}, which may have been dropped and added again`;
     }),
   ].find((one) => typeof one === 'string');

@@ -24,6 +24,7 @@ const shapesQuery = (hasSchemas: boolean): string => `select json_build_object('
       select from pg_attribute part where part.attrelid = any(parts) and part.attname = a.attname and part.atthasmissing)) order by attnum), '{}')
     from ${ownColumns}),
   'types', (select coalesce(json_object_agg(attnum, json_build_array(atttypid::int8, atttypmod) order by attnum), '{}') from ${ownColumns}),
+  'generated', array(select attnum from pg_attribute where attrelid = c.oid and attnum > 0 and attgenerated <> '' order by attnum),
   'drops', (select count(*) from pg_attribute where attrelid = c.oid and attnum > 0 and attisdropped),
   'files', (select coalesce(json_object_agg(oid, relfilenode::text order by oid), '{}') from pg_class where relkind = 'r' and oid = any(parts || c.oid)),
   'toast', c.reltoastrelid::int8,

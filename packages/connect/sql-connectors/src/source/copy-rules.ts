@@ -25,6 +25,15 @@ export function rowsNeededToDelete(keys: number, percentMax: number): number {
   return Math.ceil((keys * (100 - percentMax)) / percentMax);
 }
 
+/**
+ * The rows that a table must have, so that a copy may retire this many keys of a former form without asking. Old records may not tell
+ * the present keys of their rows, so only the numbers can be compared. With 25 percent, 100 keys need 75 rows.
+ */
+export function rowsNeededToRetire(keys: number, percentMax: number): number {
+  if (percentMax === 0) return keys === 0 ? 0 : Infinity;
+  return Math.max(0, keys - Math.max(unaskedDeletesMax, Math.floor((keys * percentMax) / 100)));
+}
+
 /** The pause before the next automatic copy of a table. It grows with the table, so that frequent migrations cause no constant load. */
 export function restMsAfter(copyMs: number, intervalMs: number): number {
   return intervalMs === 0 ? 0 : Math.max(intervalMs, copyRestFactor * copyMs);

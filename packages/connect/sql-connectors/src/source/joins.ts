@@ -2,9 +2,10 @@
  * The first copy of a table that a running source begins to capture. The changes of the table are skipped until that copy, which has them.
  *
  * A small table gets a snapshot, which publishes each row once and holds the log up for a moment. So does a table whose rows have no
- * order. A large one is copied in chunks between the changes, so a row that changes meanwhile is published twice.
+ * order, and an outbox, whose rows are messages. Another large one is copied in chunks between the changes, so a row that changes
+ * meanwhile is published twice.
  */
-import { type CatalogTable, fullName, nameKeyOf, type TableName } from '../database.ts';
+import { type CatalogTable, codeOf, fullName, nameKeyOf, type TableName } from '../database.ts';
 import { joinSnapshotRowsMax } from '../limits.ts';
 import { CopyGate } from './copy-gate.ts';
 import type { Parts } from './parts.ts';
@@ -71,20 +72,37 @@ export class Joins {
       const catalog = await log.database.describe(table);
       const isPublished = log.scopeOf === undefined || log.scopeOf(table) !== undefined;
       if (catalog === undefined || catalog.id !== table.id || !isPublished) return 'gone';
-      return (await this.#needsChunks(catalog)) ? 'chunks' : 'snapshot';
+      return (await this.#needsChunks(catalog)) ? { chunksOf: catalog } : 'snapshot';
     });
-    if (way === 'chunks') {
+    if (typeof way === 'object') {
+      const mayBeShared = await this.#hasUnknownRecords(way.chunksOf);
       offsets.set(table, { at: 0n }, { copied: true });
-      await this.#recopies.add(table);
+      await this.#recopies.add(table, mayBeShared);
     }
     if (way !== 'snapshot') return way !== undefined;
     const point = await log.tryBeginSnapshot(table);
     return point !== undefined && new Snapshot(this.#parts, [table], point);
   }
 
+  /** Whether the topic has records, although this source remembers no earlier table with that name. */
+  async #hasUnknownRecords(table: CatalogTable): Promise<boolean> {
+    const { log, watch, offsets, events, context } = this.#parts;
+    if (offsets.hasName(table) || watch.isDue(table) || this.#recopies.isCopying(table)) return false;
+    const batches = context.published?.(events.sampleOf(table, log.snapshotSource(table)))[Symbol.asyncIterator]();
+    try {
+      return batches !== undefined && (await batches.next()).done !== true;
+    } catch (error) {
+      // The sweep of the copy meets this record too, and warns of it.
+      if (codeOf(error) === 'CONNECT_DATA') return true;
+      throw error;
+    } finally {
+      await batches?.return?.();
+    }
+  }
+
   async #needsChunks(table: CatalogTable): Promise<boolean> {
-    const { log, watch } = this.#parts;
-    if (!hasOrderedKey(log.database, table)) return false;
+    const { log, watch, context } = this.#parts;
+    if (context.isOutbox === true || !hasOrderedKey(log.database, table)) return false;
     if (log.isSnapshotCostly || watch.isDue(table) || this.#recopies.isCopying(table)) return true;
     return hasMoreRows(log, table, joinSnapshotRowsMax);
   }

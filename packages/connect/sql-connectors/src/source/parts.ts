@@ -11,8 +11,6 @@ export interface Parts extends RecopyParts {
   readonly offsets: TableOffsets;
   /** Adds a position to the current batch. */
   readonly store: (position: SourcePosition) => void;
-  /** The result tells whether the current batch is committed. The topics then have all keys that were published so far. */
-  readonly awaitCommit: () => () => boolean;
   /** Asks for a review of the catalog. The result tells whether one that began after this call has been applied. */
   readonly awaitReview: () => () => boolean;
 }

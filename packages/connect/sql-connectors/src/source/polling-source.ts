@@ -58,10 +58,17 @@ export class PollingSource implements SourceTask {
         this.#context.reject(format.rejected(row), error);
       }
     if (scan.isDone) this.#reading = undefined;
-    const isSame = JSON.stringify(scan.offset) === JSON.stringify(this.#offsetOf(scan.table) ?? {});
+    const { warning: stored, ...earlier } = this.#offsetOf(scan.table) ?? {};
+    const isSame = JSON.stringify(scan.offset) === JSON.stringify(earlier);
     if (isSame || !(isUnique || scan.isDone)) return { records };
-    this.#offsets.set(fullName(scan.table), scan.offset);
-    return { records, positions: [{ partition: { table: fullName(scan.table) }, offset: scan.offset }] };
+    const name = fullName(scan.table);
+    // Hidden rows before the position are not read when they become visible, so the warning lasts as long as the position.
+    const warning = this.#hidden.has(name)
+      ? `${name} was read under row security, so its topic may lack rows. When the user sees them all, delete the connector's offsets to read it again.`
+      : stored;
+    const offset = warning === undefined ? scan.offset : { ...scan.offset, warning };
+    this.#offsets.set(name, offset);
+    return { records, positions: [{ partition: { table: name }, offset }] };
   }
 
   stop(): Promise<void> {
@@ -108,6 +115,8 @@ export class PollingSource implements SourceTask {
 
   /** A policy may be meant to choose the rows, so the visible ones are read. */
   #showHidden(table: TableName, warning: string | undefined): void {
+    const stored = this.#offsetOf(table)?.['warning'];
+    if (typeof stored === 'string') warn(this.#context, stored);
     if (warning !== undefined) this.#hidden.set(fullName(table), warn(this.#context, warning));
     else {
       this.#hidden.get(fullName(table))?.();

@@ -8,7 +8,7 @@ import { chunkPauseMs } from '../limits.ts';
 import { CopyGate } from './copy-gate.ts';
 import { restMsAfter } from './copy-rules.ts';
 import type { Parts } from './parts.ts';
-import { type Progress, Recopy } from './recopy.ts';
+import { type Progress, publicationObstacleOf, Recopy } from './recopy.ts';
 
 interface Job {
   readonly table: TableName;
@@ -57,10 +57,11 @@ export class Recopies {
     return this.#running !== undefined && nameKeyOf(this.#running.job.table) === nameKeyOf(table);
   }
 
-  /** Queues the first copy of a table. */
-  async add(table: TableName): Promise<void> {
+  /** Queues the first copy of a table. `mayBeShared`: its topic has records that this source does not know as its own. */
+  async add(table: TableName, mayBeShared: boolean): Promise<void> {
     if (this.isCopying(table) && this.#running?.job.request === undefined) await this.close();
-    this.#store({ table, progress: fresh }, fresh);
+    const progress = { ...fresh, mayBeShared };
+    this.#store({ table, progress }, progress);
     this.#parts.watch.setWarning(table, copyingWarning(table));
   }
 
@@ -128,8 +129,8 @@ export class Recopies {
       progress = { ...progress, hasBegun: true, earlier: watch.alertOf(table) };
       watch.setWarning(table, copyingWarning(table));
     }
-    const mayDelete =
-      request !== undefined || config['snapshot.vanished.keys'] === 'delete' || (heals && !watch.isShared(table));
+    const isShared = watch.isShared(table) || progress['mayBeShared'] === true;
+    const mayDelete = request !== undefined || config['snapshot.vanished.keys'] === 'delete' || (heals && !isShared);
     const recopy = new Recopy(this.#parts, table, progress, {
       percentMax: request?.force === true ? 100 : mayDelete ? config['snapshot.delete.max.percent'] : 0,
       refuses: request !== undefined,
@@ -140,11 +141,10 @@ export class Recopies {
     this.#store(job, progress);
   }
 
-  /** A copy of a table whose changes the log lacks would end its warning, and be out of date at once. */
   async #obstacleOf(table: TableName): Promise<string | undefined> {
-    const { log, watch } = this.#parts;
-    if (log.scopeOf !== undefined && watch.isGone(table) && (await log.database.describe(table)) !== undefined)
-      return 'It is not in the publication. Publish it again, or exclude it.';
+    const { log } = this.#parts;
+    const obstacle = publicationObstacleOf(log, table);
+    if (obstacle !== undefined && (await log.database.describe(table)) !== undefined) return obstacle;
     return log.access.obstacleOf(table);
   }
 
@@ -167,7 +167,8 @@ export class Recopies {
       watch.setGone(table, true);
       context.logger.warn('a table is gone, and its topic stays as it is', { table: fullName(table) });
     } else if (state === 'done') context.logger.info('table copied', { table: fullName(table), copied, deleted });
-    if (request !== undefined && state === 'done') watch.ownsTopic(table);
+    if (request !== undefined && state === 'done') watch.setShared(table, false);
+    if (job.progress['mayBeShared'] === true && problem !== undefined) watch.setShared(table, true);
     if (request === undefined) {
       const nowMs = context.clock.monotonicMs();
       this.#restEndsMs.set(nameKeyOf(table), nowMs + restMsAfter(nowMs - startMs, config['snapshot.auto.interval.ms']));

@@ -14,9 +14,9 @@ import {
   type Table,
   type TableName,
 } from '../database.ts';
-import { batchBytesMax, firstChunkRows } from '../limits.ts';
+import { batchBytesMax, firstChunkRows, vanishedCountsMax } from '../limits.ts';
 import type { ChangeLog } from './change-log.ts';
-import { rowsNeededToDelete } from './copy-rules.ts';
+import { rowsNeededToDelete, rowsNeededToRetire } from './copy-rules.ts';
 import type { Filter } from './filter.ts';
 import { Sweep, type SweepParts } from './sweep.ts';
 import { type ScanOptions, Selection } from './table-scan.ts';
@@ -26,6 +26,8 @@ export interface RecopyParts extends Omit<SweepParts, 'query'> {
   readonly rowsMax: number;
   /** Whether delete events are published. */
   readonly deletes: boolean;
+  /** The result tells whether the current batch is committed. The topics then have all keys that were published so far. */
+  readonly awaitCommit: () => () => boolean;
 }
 
 /** The stored answer to a request. The worker shows `state`, `message`, `copied` and `deleted`. */
@@ -56,6 +58,12 @@ export async function hasMoreRows(log: ChangeLog, table: CatalogTable, rows: num
   return (await log.database.query(`select 1 from ${table.from} where ${condition} limit 1 offset ${rows}`)).length > 0;
 }
 
+/** A copy of a table outside the publication would be out of date at once, and have the rows and columns that the publication hid. */
+export function publicationObstacleOf(log: ChangeLog, table: TableName): string | undefined {
+  if (log.scopeOf === undefined || log.scopeOf(table) !== undefined) return undefined;
+  return `${fullName(table)} is not in the publication. Publish it again, or exclude it.`;
+}
+
 interface DeleteLimit {
   /** Of the keys in the topic. */
   readonly percentMax: number;
@@ -70,7 +78,7 @@ export class Recopy {
   progress: Progress;
   /** Rows and keys that the database was asked for. */
   rowsRead = 0;
-  /** Why it was refused, if a further right of the user would help. */
+  /** Why it was refused, if a further right of the user or a change of the publication would help. */
   obstacle: string | undefined;
   isGone = false;
   readonly #parts: RecopyParts;
@@ -78,6 +86,10 @@ export class Recopy {
   #sweep: Sweep | undefined;
   /** The keys that the limit has allowed to delete. Undefined while they are counted. */
   #allowedKeys: number | undefined;
+  /** The counts that were above the limit. */
+  readonly #excessCounts: number[] = [];
+  /** The next count waits until the topic has the log up to this end. */
+  #backlog: { readonly logEnd: bigint; isCommitted?: () => boolean } | undefined;
   /** Converters cache by the identity of a schema, so the table stays the same object while it has the same columns. */
   #table: Table | undefined;
   #rowsMax: number;
@@ -91,8 +103,9 @@ export class Recopy {
     this.#rowsMax = Math.min(firstChunkRows, parts.rowsMax);
   }
 
-  /** Returns false if the table or its rows were locked, so that nothing was read. */
+  /** Returns false if nothing was read, because of a lock or a wait for the log. */
   async step(): Promise<boolean> {
+    if (!this.#hasCaughtUp()) return false;
     // Reading the topic may take long, and a lock on the table would hold up the application's migrations meanwhile.
     if (this.#sweep?.readsTopic === true) return this.#sweep.step().then(() => true);
     return (await this.#parts.log.access.unlessLocked(this.name, () => this.#readTable())) ?? false;
@@ -101,6 +114,13 @@ export class Recopy {
   async close(): Promise<void> {
     await this.#sweep?.close();
     this.#sweep = undefined;
+  }
+
+  #hasCaughtUp(): boolean {
+    const backlog = this.#backlog;
+    if (backlog === undefined) return true;
+    if (this.#parts.log.hasReached(backlog.logEnd)) backlog.isCommitted ??= this.#parts.awaitCommit();
+    return backlog.isCommitted?.() === true;
   }
 
   async #readTable(): Promise<boolean> {
@@ -112,6 +132,8 @@ export class Recopy {
     this.isGone = catalog === undefined;
     if (catalog === undefined)
       return this.#set({ state: 'done', message: `${shown} does not exist. Its topic stays as it is.` });
+    this.obstacle = publicationObstacleOf(log, this.name);
+    if (this.obstacle !== undefined) return this.#set({ state: 'refused', message: this.obstacle });
     if (!hasOrderedKey(log.database, catalog))
       return this.#set({
         state: 'refused',
@@ -154,20 +176,30 @@ export class Recopy {
     if (!isDone) return true;
     await this.close();
     if (allowed === undefined && sweep.count + sweep.formerCount > 0)
-      return this.#decide(catalog, this.#limit.percentMax === 0 ? sweep.count || sweep.formerCount : sweep.count);
+      return this.#decide(catalog, sweep.count, sweep.formerCount);
     return this.#set({ state: 'copying', message: sweep.problem ?? null });
   }
 
-  async #decide(catalog: CatalogTable, keys: number): Promise<true> {
+  async #decide(catalog: CatalogTable, keys: number, formerKeys = 0): Promise<true> {
     const { percentMax, refuses, advice } = this.#limit;
-    const rows = rowsNeededToDelete(keys, percentMax);
+    const rows = Math.max(rowsNeededToDelete(keys, percentMax), rowsNeededToRetire(formerKeys, percentMax));
     if (rows === 0 || (rows < Infinity && (await hasMoreRows(this.#parts.log, catalog, rows - 1)))) {
       this.#allowedKeys = keys;
       return true;
     }
     await this.close();
+    // The rows of an ordinary DELETE look vanished until its events are in the topic.
+    if (this.#excessCounts.at(-1) !== keys && this.#excessCounts.push(keys) < vanishedCountsMax) {
+      this.#allowedKeys = undefined;
+      this.#backlog = { logEnd: await this.#parts.log.end() };
+      return true;
+    }
     const share = percentMax === 0 ? '' : `, which is more than ${percentMax}% of the copy`;
-    const message = `${fullName(this.name)} lacks ${counted(keys, 'key')} of its topic${share}. ${advice}`;
+    const found =
+      formerKeys > keys && percentMax > 0
+        ? `has got another key, and has too few rows for the ${counted(formerKeys, 'old key')} of its topic`
+        : `lacks ${counted(keys || formerKeys, 'key')} of its topic${share}`;
+    const message = `${fullName(this.name)} ${found}. ${advice}`;
     return this.#set({ state: refuses ? 'refused' : 'copying', message });
   }
 

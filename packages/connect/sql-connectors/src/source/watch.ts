@@ -143,7 +143,7 @@ export class Watch {
 
   hasSurplus(table: TableName, keys: number): void {
     const found = `${fullName(table)} lacks ${counted(keys, 'key')} that its topic had before the snapshot.`;
-    this.#set(table, { isShared: true });
+    this.setShared(table, true);
     this.#advise(table, `${found} If nobody else writes that topic, they should be deleted.`, false);
   }
 
@@ -151,8 +151,8 @@ export class Watch {
     return this.#stored(table).isShared === true;
   }
 
-  ownsTopic(table: TableName): void {
-    this.#set(table, { isShared: undefined });
+  setShared(table: TableName, isShared: boolean): void {
+    this.#set(table, { isShared: isShared || undefined });
   }
 
   warningOf(table: TableName): string | undefined {

@@ -34,3 +34,27 @@ test.each([
 ])('%s can fill an empty table: %s', (text, bringsRows) => {
   expect(meaningOf(text, 's').bringsRows).toBe(bringsRows);
 });
+
+test.each([
+  'ALTER TABLE t NOWAIT ADD c int DEFAULT 1',
+  'ALTER TABLE s.t WAIT 5 DROP PARTITION p',
+  'ALTER TABLE t WAIT 0.5 CHANGE a b int',
+  'ALTER TABLE t ADD period int NOT NULL',
+  'ALTER TABLE t REORGANIZE PARTITION p, q INTO (PARTITION r VALUES IN (1, 2))',
+  'ALTER TABLE t MODIFY c varchar(9) GENERATED ALWAYS AS (upper(d)) STORED',
+  'CREATE TABLE t AS SELECT * FROM u',
+  'INSERT LOW_PRIORITY IGNORE t SET u = 1',
+  'REPLACE INTO `s`.`t` (db, crc) SELECT 1, COUNT(*) FROM `s`.`u` /*checksum table*/',
+])('%s changes the rows of t alone', (text) => {
+  expect(new Set(meaningOf(text, 's').changed?.map(({ schema, name }) => `${schema}.${name}`))).toEqual(
+    new Set(['s.t']),
+  );
+});
+
+test.each([
+  'ALTER TABLE t NOWAIT ADD c int',
+  'ALTER TABLE t DROP PERIOD FOR p',
+  'ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION q VALUES LESS THAN (9), PARTITION p VALUES LESS THAN MAXVALUE)',
+])('%s changes no row', (text) => {
+  expect(meaningOf(text, 's')).toEqual({ altered: table, dropped: [] });
+});

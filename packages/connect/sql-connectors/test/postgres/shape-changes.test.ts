@@ -51,6 +51,7 @@ test.each<[string, Partial<Shape>, Partial<Shape>]>([
   ['renamed value', {}, { labels: { 5: 'b' } }],
   ['renamed column m', {}, { columns: { 1: id, 2: ['m', '701', false] } }],
   ['value for its existing rows', {}, withColumn(true)],
+  ['value for its existing rows', { generated: [4] }, withColumn(false)],
   ['was dropped and added again', { dropped: ['new'] }, withColumn(false)],
   ['may have been dropped and added again', {}, { ...withColumn(false), drops: 1 }],
 ])('a reason says "%s"', (words, before, change) => {

@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest';
-import { heals, healsByDefault, restMsAfter, rowsNeededToDelete } from '../../src/source/copy-rules.ts';
+import {
+  heals,
+  healsByDefault,
+  restMsAfter,
+  rowsNeededToDelete,
+  rowsNeededToRetire,
+} from '../../src/source/copy-rules.ts';
 import { eased } from '../../src/source/refusals.ts';
 
 const unset = { 'snapshot.auto': undefined, 'snapshot.mode': 'initial' } as const;
@@ -27,6 +33,17 @@ test.each([
   [1, 0, Infinity],
 ])('deleting %i keys under a limit of %i percent needs %d remaining rows', (keys, percent, rows) => {
   expect(rowsNeededToDelete(keys, percent)).toBe(rows);
+});
+
+test.each([
+  [10, 25, 0],
+  [20, 25, 10],
+  [100, 25, 75],
+  [100, 100, 0],
+  [0, 0, 0],
+  [1, 0, Infinity],
+])('retiring %i keys under a limit of %i percent needs %d rows', (keys, percent, rows) => {
+  expect(rowsNeededToRetire(keys, percent)).toBe(rows);
 });
 
 test('the rest after a copy is the interval, or ten times a long copy', () => {
