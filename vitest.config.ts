@@ -59,12 +59,14 @@ const searches = [
   'packages/programs/simulator/test/checkers/linearizability/property.test.ts',
   'packages/programs/node/test/cluster/replicated-histories.test.ts',
   'packages/programs/cli/test/{backup-points,embedding,embedded-clusters}.test.ts',
+  'packages/programs/cli/test/commands/apply.test.ts',
   'packages/sdk/streams/test/recovery.test.ts',
   'examples/streams/secured.test.ts',
 ];
 
 /** Tests that run a simulated cluster, and those of the simulator itself. They run with the fixed seeds of `npm run verify`. */
 const simulations = [
+  'packages/programs/apply/test/cluster.test.ts',
   'packages/programs/simulator/test/**/*.test.ts',
   'packages/metadata/metadata-service/test/quorum/{forwarding,quorum-log}.test.ts',
 ];

@@ -164,6 +164,11 @@ export const layers = [
       'http-guards',
     ],
   },
+  {
+    path: 'programs/apply',
+    pure: false,
+    imports: ['base', 'schema-formats', 'metadata-core', 'services', 'client-core', 'admin', 'queue', 'schemas'],
+  },
   { path: 'programs/console', pure: false, imports: [] },
   {
     path: 'programs/node',
@@ -185,6 +190,7 @@ export const layers = [
       'http-guards',
       'object-stores',
       'tiers',
+      'apply',
     ],
   },
   {
@@ -202,6 +208,7 @@ export const layers = [
       'queue',
       'streams',
       'connect-worker',
+      'apply',
     ],
   },
   {

@@ -20,8 +20,9 @@ interface Sample {
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const copies = join(root, '.cache', `samples-${process.pid}`);
-/** The guide to HTTP is the last one, because its schema would change the ids that the others print. */
-const guides = [...readdirSync(join(root, 'docs/guides')).filter((name) => name !== 'http.md'), 'http.md'];
+/** These guides come last, because their schemas and queues would change the ids and lists that the others print. */
+const lastGuides = ['http.md', 'apply.md'];
+const guides = [...readdirSync(join(root, 'docs/guides')).filter((name) => !lastGuides.includes(name)), ...lastGuides];
 const pages = ['README.md', ...guides.map((name) => `docs/guides/${name}`)];
 const runMsMax = 60_000;
 

@@ -22,6 +22,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'formats/schema-formats':
       'schemaLengthMax referencedLengthMax referencesMax nestingDepthMax protobufDepthMax walkDepthMax walkStepsMax nameLengthMax',
   },
+  'Cluster files': { 'programs/apply': 'clusterFileBytesMax clusterFileValuesMax applyRetryMsMax' },
   Requests: {
     'broker/kafka-listener': 'plainRequestBytesMax fetchSessionPartitionsMax',
     'broker/services': 'produceWaitMsMax fetchWaitMsMax adminWaitMsMax deletionWaitMsMax autoCreateTopicsPerRequestMax',

@@ -54,7 +54,7 @@ export { isUnreadable } from './queues/queue-session.ts';
 export { Queues } from './queues/queues.ts';
 export type { RemoteStorage, RemoteStorageParts } from './remote-storage.ts';
 export { Scheduler } from './schedules/scheduler.ts';
-export { SchedulesService } from './schedules/schedules-service.ts';
+export { SchedulesService, scheduleProblem } from './schedules/schedules-service.ts';
 export { ProducersService } from './transactions/producers-service.ts';
 export { transactionTopicName } from './transactions/transaction-coordinators.ts';
 export { transactionSettingDeclarations } from './transactions/transaction-settings.ts';

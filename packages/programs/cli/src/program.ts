@@ -22,6 +22,8 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
   ['streams', async () => (await import('./commands/streams.ts')).addStreamsCommands],
   ['connect', async () => (await import('./commands/connect.ts')).addConnectCommands],
   ['config', async () => (await import('./commands/config.ts')).addConfigCommands],
+  ['apply', async () => (await import('./commands/apply.ts')).addApplyCommand],
+  ['export', async () => (await import('./commands/apply.ts')).addExportCommand],
   ['acl', async () => (await import('./commands/acl.ts')).addAclCommands],
   ['quota', async () => (await import('./commands/quota.ts')).addQuotaCommands],
   ['user', async () => (await import('./commands/user.ts')).addUserCommands],

@@ -6,6 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatSetting, hostAndPort, type SettingSource, silentLogger } from '@ottla/base';
 import { createNodeRandomness } from '@ottla/platform-node';
+import { startAndApply } from './apply-option.ts';
 import { type ClusterSize, type StartClusterOptions, sizeOf } from './cluster/cluster-options.ts';
 import { withFreePorts } from './cluster/free-ports.ts';
 import { type Cluster, startMembers } from './embedded/cluster.ts';
@@ -32,6 +33,14 @@ import { resolveNodeSettings } from './settings/resolve.ts';
  */
 export async function startCluster(options: StartClusterOptions = {}): Promise<Cluster> {
   const size = sizeOf(options);
+  return await startAndApply(
+    options,
+    () => startNodes(options, size),
+    ({ nodes }) => nodes.slice(0, size.brokers),
+  );
+}
+
+async function startNodes(options: StartClusterOptions, size: ClusterSize): Promise<Cluster> {
   if (options.clock === 'virtual') return await startVirtual(options, size);
   if (options.security !== true) return await startReal(options, size, []);
   return await withTestSecurity({ ...options, nodeIds: idsOf(size) }, (defaults) => startReal(options, size, defaults));

@@ -29,6 +29,7 @@ import {
   type PrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
+import { startAndApply } from './apply-option.ts';
 import { type HttpListener, type HttpListenerSource, openHttpListener } from './http/http-listener.ts';
 import { HttpSecurity } from './http/http-security.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
@@ -63,6 +64,8 @@ export interface StartNodeOptions {
   readonly settings?: Readonly<Record<string, SettingValue>>;
   /** Requires TLS and a login, with a new CA and the super user `admin`. `Node.security` has what clients need. */
   readonly security?: boolean;
+  /** A file of `ottla apply`. Its topics, queues and other objects exist when the start resolves. */
+  readonly apply?: string | URL;
   /** The logger of the node. Default: none. */
   readonly logger?: Logger;
 }
@@ -110,8 +113,9 @@ export async function startNode(options: StartNodeOptions): Promise<Node> {
       memory: options.memory === true,
       logger: options.logger ?? silentLogger,
     });
-  if (options.security !== true) return start([]);
-  return withTestSecurity({ ...options, nodeIds: [Number(options.settings?.['node.id'] ?? 1)] }, start);
+  const startSecured = (): Promise<Node> =>
+    withTestSecurity({ ...options, nodeIds: [Number(options.settings?.['node.id'] ?? 1)] }, start);
+  return startAndApply(options, options.security === true ? startSecured : () => start([]), (node) => [node]);
 }
 
 /** A disk in memory. A node that is restarted on it finds its data. */
@@ -360,7 +364,7 @@ function platformFor(
   return { ...createNodePlatform(common), ...(memory === true ? createMemoryDisk() : memory) };
 }
 
-const optionNames = ['dataDir', 'memory', 'ports', 'host', 'settings', 'security', 'logger'];
+const optionNames = ['dataDir', 'memory', 'ports', 'host', 'settings', 'security', 'logger', 'apply'];
 
 function checkOptions(options: StartNodeOptions): void {
   const unknown = Object.keys(options).find((name) => !optionNames.includes(name));

@@ -45,6 +45,7 @@ import { StorageAdmin } from './storage-admin.ts';
 import { TopicAdmin } from './topic-admin.ts';
 import { TransactionAdmin } from './transaction-admin.ts';
 import type {
+  AlterOptions,
   ClusterDescription,
   ClusterHealth,
   ConfigChange,
@@ -155,10 +156,7 @@ export class Admin {
   }
 
   /** Creates topics. Resolves when they accept writes. With `validateOnly` nothing is created. */
-  createTopics(
-    topics: readonly NewTopic[],
-    options: { readonly validateOnly?: boolean } = {},
-  ): Promise<readonly CreatedTopic[]> {
+  createTopics(topics: readonly NewTopic[], options: AlterOptions = {}): Promise<readonly CreatedTopic[]> {
     return this.#topics.create(topics, options.validateOnly ?? false);
   }
 
@@ -185,8 +183,8 @@ export class Admin {
   }
 
   /** Adds partitions to a topic. `totalCount` is the number afterwards. */
-  createPartitions(topic: string, totalCount: number): Promise<void> {
-    return this.#topics.grow(topic, totalCount);
+  createPartitions(topic: string, totalCount: number, options: AlterOptions = {}): Promise<void> {
+    return this.#topics.grow(topic, totalCount, options.validateOnly ?? false);
   }
 
   /** The effective configs of a resource: all, or those with the given names. */
@@ -195,8 +193,8 @@ export class Admin {
   }
 
   /** Changes single configs and keeps the others. Either all changes are made or none. */
-  alterConfigs(resource: ConfigResource, changes: readonly ConfigChange[]): Promise<void> {
-    return this.#configs.alter(resource, changes);
+  alterConfigs(resource: ConfigResource, changes: readonly ConfigChange[], options: AlterOptions = {}): Promise<void> {
+    return this.#configs.alter(resource, changes, options.validateOnly ?? false);
   }
 
   /** All quotas of users and client ids. */
@@ -205,8 +203,8 @@ export class Admin {
   }
 
   /** Sets and removes limits of an entity, and keeps the others. Either all changes are made or none. */
-  alterQuota(entity: QuotaEntity, changes: readonly QuotaChange[]): Promise<void> {
-    return this.#quotas.alter(entity, changes);
+  alterQuota(entity: QuotaEntity, changes: readonly QuotaChange[], options: AlterOptions = {}): Promise<void> {
+    return this.#quotas.alter(entity, changes, options.validateOnly ?? false);
   }
 
   /** Looks up offsets by position or timestamp at the partitions' leaders. Rejects if one lookup fails. */

@@ -52,9 +52,9 @@ export class ConfigAdmin {
     }));
   }
 
-  async alter(resource: ConfigResource, changes: readonly ConfigChange[]): Promise<void> {
+  async alter(resource: ConfigResource, changes: readonly ConfigChange[], validateOnly = false): Promise<void> {
     const wireChanges = listArgument('changes', changes).map(wireChange);
-    const request = { resources: [{ resource: wireResource(resource), changes: wireChanges }], validateOnly: false };
+    const request = { resources: [{ resource: wireResource(resource), changes: wireChanges }], validateOnly };
     const about = `alter the configs of ${nameOf(resource)}`;
     const { results } = await this.#call(this.#methods.alterConfigs, request, about, (answer) =>
       isNotHere(answer.results),

@@ -1,6 +1,7 @@
 export type { SaslOptions, TokenProvider } from '@ottla/client-core';
 export type { AbortOptions } from './abortable.ts';
 export type { AclAdmin } from './acl-admin.ts';
+export { aclRights } from './acl-rights.ts';
 export type * from './acl-types.ts';
 export * from './admin.ts';
 export type * from './balancer-admin.ts';

@@ -24,7 +24,7 @@ export class QuotaAdmin {
     }));
   }
 
-  async alter(entity: QuotaEntity, changes: readonly QuotaChange[]): Promise<void> {
+  async alter(entity: QuotaEntity, changes: readonly QuotaChange[], validateOnly: boolean): Promise<void> {
     checkQuota(entity, changes);
     const limits = changes.flatMap(({ name, value }) => (value === undefined ? [] : [{ name, value }]));
     const removals = changes.flatMap(({ name, value }) => (value === undefined ? [name] : []));
@@ -32,7 +32,7 @@ export class QuotaAdmin {
       { entity: { user: wireName(entity.user), clientId: wireName(entity.clientId) }, limits, removals },
     ];
     const about = `alter the quotas of ${nameOf(entity)}`;
-    const { results } = await this.#call(this.#methods.alterQuotas, { entries, validateOnly: false }, about, (answer) =>
+    const { results } = await this.#call(this.#methods.alterQuotas, { entries, validateOnly }, about, (answer) =>
       isNotHere(answer.results),
     );
     for (const { error } of results) if (error !== undefined) throw errorOfItem(error, about);

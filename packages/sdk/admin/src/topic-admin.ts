@@ -81,9 +81,9 @@ export class TopicAdmin {
     return withSizes ? this.#sizes.complete(topics) : topics;
   }
 
-  async grow(topic: string, totalCount: number): Promise<void> {
+  async grow(topic: string, totalCount: number, validateOnly: boolean): Promise<void> {
     const grown = { topic: textArgument('topic', topic), totalCount: integerOption('totalCount', totalCount, 1) };
-    const request = { topics: [{ ...grown, assignments: [] }], timeoutMs: 0, validateOnly: false };
+    const request = { topics: [{ ...grown, assignments: [] }], timeoutMs: 0, validateOnly };
     const answer = await this.#call(this.#methods.createPartitions, request, `grow topic ${topic}`, ({ topics }) =>
       isNotHere(topics),
     );

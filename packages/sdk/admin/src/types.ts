@@ -12,6 +12,12 @@ export interface NewTopic {
   readonly configs?: Readonly<Record<string, string>>;
 }
 
+/** The options of a change. */
+export interface AlterOptions {
+  /** The cluster checks the change and the right to it, and does not make it. Default: false. */
+  readonly validateOnly?: boolean;
+}
+
 /** A topic that was created. */
 export interface CreatedTopic {
   readonly name: string;

@@ -12,6 +12,7 @@ export type {
 export { OttlaClientError, serdes } from '@ottla/client-core';
 export type { Duration } from './duration.ts';
 export type { QueueEvent, QueueListener } from './event-feed.ts';
+export { groupConfigsOf } from './group-configs.ts';
 export { type Job, JobFailedError, type JobHandler, RejectJobError, RetryLaterError } from './job.ts';
 export type { JobInfo, QueueTopic } from './job-codec.ts';
 export type {

@@ -59,7 +59,7 @@ export class SchedulesService {
     if (tooNew !== undefined) return refused(tooNew);
     const { name, cron, timeZone, everyMs } = schedule;
     const plan = await planOf(schedule, clock.wallMs()).catch(messageOf);
-    if (typeof plan === 'string') return refused(invalid(`The cron expression "${cron}" is invalid: ${plan}`));
+    if (typeof plan === 'string') return refused(invalid(cronProblem(cron, plan)));
     const image = metadata.image();
     const path = schedulePath(topic.id, name);
     const key = keyAt(image, path);
@@ -135,6 +135,16 @@ export class SchedulesService {
     );
   }
 }
+
+/** The reason why every cluster would refuse the schedule. */
+export async function scheduleProblem(schedule: Schedule, nowMs: number): Promise<string | undefined> {
+  const problem = problemOf(schedule);
+  if (problem !== undefined) return problem;
+  const plan = await planOf(schedule, nowMs).catch(messageOf);
+  return typeof plan === 'string' ? cronProblem(schedule.cron, plan) : undefined;
+}
+
+const cronProblem = (cron: string, reason: string): string => `The cron expression "${cron}" is invalid: ${reason}`;
 
 function storedOptions({ options }: Schedule): StoredSchedule['options'] {
   if (options === undefined) return undefined;

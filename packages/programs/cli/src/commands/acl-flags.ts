@@ -1,6 +1,6 @@
 /** The flags of `ottla acl` that select resources and operations, and the rights that they stand for. */
 import { isIP } from 'node:net';
-import type { Acl, AclOperation, AclResourceType } from '@ottla/admin';
+import { type Acl, type AclOperation, type AclResourceType, aclRights } from '@ottla/admin';
 import { spellingAdvice } from '@ottla/base';
 import { type Command, InvalidArgumentError } from 'commander';
 import { UsageError } from '../usage-error.ts';
@@ -23,34 +23,8 @@ export interface AclFlags
 export type Target = Pick<Acl, 'resourceType' | 'resourceName' | 'pattern'>;
 export type Right = Target & Pick<Acl, 'operation'>;
 
-const configs = ['describeConfigs', 'alterConfigs'] as const;
-
-/** The operations that have an effect on each type of resource. */
-const operationsOf: Readonly<Record<AclResourceType, readonly AclOperation[]>> = {
-  topic: ['read', 'write', 'create', 'delete', 'alter', 'describe', ...configs],
-  group: ['read', 'delete', 'describe', ...configs],
-  transactionalId: ['write', 'describe'],
-  cluster: ['create', 'delete', 'alter', 'describe', ...configs, 'clusterAction', 'idempotentWrite'],
-  key: ['read', 'write', 'delete', 'describe'],
-  lock: ['write', 'describe'],
-  election: ['write', 'describe'],
-  subject: ['read', 'write', 'delete', 'describe', ...configs],
-  delegationToken: [],
-  user: [],
-};
+const { operationsOf, roles, subjectsOf } = aclRights;
 const operations: readonly AclOperation[] = ['all', ...new Set(Object.values(operationsOf).flat())];
-
-type Role = Readonly<Partial<Record<AclResourceType, readonly AclOperation[]>>>;
-
-/** The operations on topics, groups and transactional ids are those that `kafka-acls` grants. */
-const roles: Readonly<Record<'producer' | 'consumer', Role>> = {
-  producer: {
-    topic: ['write', 'describe', 'create'],
-    transactionalId: ['write', 'describe'],
-    subject: ['read', 'write'],
-  },
-  consumer: { topic: ['read', 'describe'], group: ['read'], subject: ['read'] },
-};
 
 /** Adds the flags that name resources. Each may be repeated. */
 export function resourceOptions(command: Command): Command {
@@ -155,13 +129,6 @@ export function rightsOf(flags: AclFlags): readonly Right[] {
 export function singleRights(right: Right): readonly Right[] {
   if (right.operation !== 'all') return [right];
   return operationsOf[right.resourceType].map((operation) => ({ ...right, operation }));
-}
-
-/** The subjects under which serializers register the schemas of a topic. */
-function subjectsOf({ resourceType, resourceName, pattern }: Target): readonly Target[] {
-  if (resourceType !== 'topic') return [];
-  const suffixes = pattern === 'prefixed' || resourceName === '*' ? [''] : ['-key', '-value'];
-  return suffixes.map((suffix) => ({ resourceType: 'subject', resourceName: resourceName + suffix, pattern }));
 }
 
 /** `describeConfigs` as it is typed: `describe-configs`. */

@@ -26,6 +26,8 @@ export interface StartClusterOptions {
   readonly settings?: Readonly<Record<string, SettingValue>>;
   /** Requires TLS and a login, with a new CA and the super user `admin`. `Cluster.security` has what clients need. */
   readonly security?: boolean;
+  /** A file of `ottla apply`. Its topics, queues and other objects exist when the start resolves. */
+  readonly apply?: string | URL;
   /** The logger of all nodes. Default: none. */
   readonly logger?: Logger;
 }
@@ -47,6 +49,7 @@ const optionNames = [
   'settings',
   'security',
   'logger',
+  'apply',
 ];
 
 /** Throws a `NodeError` (`invalidSettings`). */

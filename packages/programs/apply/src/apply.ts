@@ -1,0 +1,119 @@
+/** One run of `apply`: read, plan, validate, change, and compare again. It keeps no state, so the next run continues a broken one. */
+import { messageOf } from '@ottla/base';
+import { ApplyError, type Problem } from './apply-error.ts';
+import { type Clients, collect, retrying } from './cluster/clients.ts';
+import { readState } from './cluster/read-state.ts';
+import { performStep, validateStep } from './cluster/steps.ts';
+import type { ClusterFile } from './model.ts';
+import type { Change, ChangeDescription, Step } from './plan/change.ts';
+import { type Plan, planChanges } from './plan/plan.ts';
+
+export interface ApplyOptions {
+  /** Validates and reports the changes, and makes none. */
+  readonly planOnly?: boolean | undefined;
+  /** The prefixes within which objects are deleted if the file lacks them. `*` stands for all names. */
+  readonly prune?: readonly string[] | undefined;
+  /** Lets `prune` delete topics too. */
+  readonly deleteTopics?: boolean | undefined;
+  /** Called after each change that was made. */
+  readonly onChange?: (change: ChangeDescription) => void;
+}
+
+export interface ApplyResult {
+  readonly changes: readonly ChangeDescription[];
+  readonly notes: readonly string[];
+}
+
+/** Rejects with an `ApplyError`, or with the error of an SDK if the cluster cannot be read before the first change. */
+export async function applyFile(clients: Clients, file: ClusterFile, options: ApplyOptions = {}): Promise<ApplyResult> {
+  const { changes, notes, problems } = await readAndPlan(clients, file, options);
+  const refusals = await collect(changes, (change) => attempt(clients, change, stepsToValidate(change), validateStep));
+  if (problems.length + refusals.size > 0)
+    throw new ApplyError('refused', file.path, [...problems, ...refusals.values()]);
+  const result = { changes: changes.map(describe), notes };
+  if (options.planOnly === true || changes.length === 0) return result;
+  for (const batch of batchesOf(changes)) {
+    const failure = await attempt(clients, batch[0], stepsOf(batch), performStep);
+    if (failure !== undefined) throw new ApplyError('incomplete', file.path, [failure]);
+    for (const change of batch) options.onChange?.(describe(change));
+  }
+  return { ...result, notes: [...notes, ...(await compareAgain(clients, file))] };
+}
+
+async function readAndPlan(
+  clients: Clients,
+  file: ClusterFile,
+  { prune = [], deleteTopics = false }: ApplyOptions,
+): Promise<Plan> {
+  const state = await retrying(clients, () => readState(clients, file, prune.length > 0));
+  return planChanges(file, state, { prefixes: prune, deletesTopics: deleteTopics });
+}
+
+/** The further steps of a new topic need that topic. */
+function stepsToValidate({ steps }: Change): readonly Step[] {
+  return steps[0]?.kind === 'createTopic' ? steps.slice(0, 1) : steps;
+}
+
+async function attempt(
+  clients: Clients,
+  { kind, name, line }: Change,
+  steps: readonly Step[],
+  call: (clients: Clients, step: Step) => Promise<unknown>,
+): Promise<Problem | undefined> {
+  try {
+    for (const step of steps) await retrying(clients, () => call(clients, step));
+    return undefined;
+  } catch (error) {
+    const reason = messageOf(error);
+    return { line, message: reason.includes(`${kind} ${name}`) ? reason : `${kind} ${name}: ${reason}` };
+  }
+}
+
+const describe = ({ action, kind, name, fields, line }: Change): ChangeDescription => ({
+  action,
+  kind,
+  name,
+  fields,
+  line,
+});
+
+type Batch = [Change, ...Change[]];
+
+/** ACLs go into one call. One by one, an allowing rule would be in effect before the denying rule that limits it. */
+function batchesOf(changes: readonly Change[]): Batch[] {
+  const batches: Batch[] = [];
+  for (const change of changes) {
+    const last = batches.at(-1);
+    if (change.kind === 'acl' && last?.[0].kind === 'acl' && last[0].action === change.action) last.push(change);
+    else batches.push([change]);
+  }
+  return batches;
+}
+
+function stepsOf(batch: Batch): readonly Step[] {
+  const [{ kind, action, steps }] = batch;
+  if (kind !== 'acl') return steps;
+  const acls = batch.flatMap((change) => change.steps).flatMap((step) => ('acls' in step ? step.acls : []));
+  // The SDK splits a long list, so denying rules are created first and deleted last.
+  acls.sort((left, right) => left.permission.localeCompare(right.permission));
+  return [action === 'create' ? { kind: 'createAcls', acls: acls.reverse() } : { kind: 'deleteAcls', acls }];
+}
+
+/** Rejects if an object of the file still differs. Resolves with notes. */
+async function compareAgain(clients: Clients, file: ClusterFile): Promise<string[]> {
+  const plan = await readAndPlan(clients, file, {}).catch(messageOf);
+  // The new ACLs may have taken the user's right to read.
+  if (typeof plan === 'string') return [`all changes were made, but could not be read back: ${plan}`];
+  // The configs of a broker come from that broker, which may not have the latest metadata yet.
+  const remaining = plan.changes
+    .filter(({ kind, name }) => kind !== 'broker' || name === 'all')
+    .map(({ kind, name, line }) => {
+      const hidden = kind === 'schedule' ? 'the user may lack the right to read its topic, or ' : '';
+      return {
+        line,
+        message: `${kind} ${name} still differs from the file; ${hidden}another client may have changed it`,
+      };
+    });
+  if (remaining.length + plan.problems.length === 0) return [];
+  throw new ApplyError('incomplete', file.path, [...remaining, ...plan.problems]);
+}

@@ -1,0 +1,57 @@
+/** The SDK clients through which a cluster is read and changed, and the rules for calling them. */
+import type { Admin } from '@ottla/admin';
+import { type ClientPlatform, ConnectionFailedError, OttlaClientError, platformOf, wait } from '@ottla/client-core';
+import type { SchemaRegistry } from '@ottla/schemas';
+import { applyRetryMsMax, callsInFlightMax } from '../limits.ts';
+
+export interface Clients {
+  readonly admin: Admin;
+  /** Called only for schemas, so other files need no HTTP port. */
+  readonly registry: () => Promise<SchemaRegistry>;
+  readonly platform?: ClientPlatform;
+}
+
+/** Repeats a call during elections. The SDK has already tried all nodes if the connection failed. */
+export async function retrying<Result>(
+  clients: Pick<Clients, 'platform'>,
+  call: () => Promise<Result>,
+): Promise<Result> {
+  const { clock, timers } = clients.platform ?? (realPlatform ??= platformOf({}));
+  const untilMs = clock.monotonicMs() + applyRetryMsMax;
+  for (let pauseMs = 50; ; pauseMs = Math.min(2 * pauseMs, 1_000)) {
+    try {
+      return await call();
+    } catch (error) {
+      const isTransient =
+        error instanceof OttlaClientError && error.retriable && !(error instanceof ConnectionFailedError);
+      if (!isTransient || clock.monotonicMs() >= untilMs) throw error;
+    }
+    await wait(timers, pauseMs);
+  }
+}
+
+let realPlatform: ClientPlatform | undefined;
+
+/** For `catch`: undefined after exactly this error of Kafka's protocol. "Denied" must never pass for "missing". */
+export function ignoring(kafkaError: string): (error: unknown) => undefined {
+  return (error) => {
+    if (error instanceof OttlaClientError && error.kafkaError === kafkaError) return undefined;
+    throw error;
+  };
+}
+
+/** The results by their distinct keys, in the order of the keys. Undefined results are left out. */
+export async function collect<Key, Result>(
+  keys: Iterable<Key>,
+  call: (key: Key) => Promise<Result | undefined>,
+): Promise<Map<Key, Result>> {
+  const results = new Map<Key, Result>();
+  const distinct = [...new Set(keys)];
+  for (let start = 0; start < distinct.length; start += callsInFlightMax) {
+    const calls = distinct
+      .slice(start, start + callsInFlightMax)
+      .map(async (key) => ({ key, result: await call(key) }));
+    for (const { key, result } of await Promise.all(calls)) if (result !== undefined) results.set(key, result);
+  }
+  return results;
+}

@@ -1,0 +1,131 @@
+/** Reads the objects that have configs: brokers, topics, groups and queues. */
+import { formatSetting, messageOf, parseTypedSetting } from '@ottla/base';
+import {
+  ConfigResourceType,
+  groupNameProblem,
+  isInternalTopic,
+  partitionsPerTopicMax,
+  replicasPerPartitionMax,
+  topicNameProblem,
+  unknownConfigAdvice,
+} from '@ottla/metadata-core';
+import { groupConfigsOf, type QueueOptions } from '@ottla/queue';
+import { type ConfigOwner, deadLetterConfig, declarations } from '../configs.ts';
+import type { Values, WantedQueue, WantedResource, WantedTopic, WantedValues } from '../model.ts';
+import type { Field } from './field.ts';
+
+export function readBroker(field: Field): WantedResource {
+  if (!/^(all|0|[1-9]\d*)$/.test(field.name))
+    field.refuse(`"${field.name}" is no broker; write "all" or the id of a node, and "configs" below it`);
+  return readResource('broker', field);
+}
+
+export function readGroup(field: Field): WantedResource {
+  field.refuse(groupNameProblem(field.name)?.message);
+  return readResource('group', field);
+}
+
+function readResource(owner: ConfigOwner, field: Field): WantedResource {
+  const { configs } = field.fields(`a ${owner}`, ['configs']);
+  return { name: field.name, line: field.line, configs: readConfigs(owner, configs) };
+}
+
+export function readTopic(field: Field): WantedTopic {
+  const name = checkedTopic(field, field.name);
+  const { partitions, replicationFactor, configs } = field.fields('a topic', [
+    'partitions',
+    'replicationFactor',
+    'configs',
+  ]);
+  return {
+    name,
+    line: field.line,
+    partitions: partitions?.count(partitionsPerTopicMax),
+    replicationFactor: replicationFactor?.count(replicasPerPartitionMax),
+    configs: readConfigs('topic', configs),
+  };
+}
+
+export function checkedTopic(field: Field, name: string = field.text()): string {
+  field.refuse(
+    isInternalTopic(name) ? `the cluster manages ${name} itself; remove it from the file` : topicNameProblem(name),
+  );
+  return name;
+}
+
+const queueOptions = [
+  'attempts',
+  'backoff',
+  'lockDuration',
+  'orderByKey',
+  'deadLetterTopic',
+  'rateLimit',
+  'keyRateLimit',
+  'keyConcurrency',
+  'keepResults',
+] as const satisfies readonly (keyof QueueOptions)[];
+
+export function readQueue(field: Field): WantedQueue {
+  const { name, line } = field;
+  field.refuse(groupNameProblem(name)?.message);
+  const { topic, partitions, configs, ...options } = field.fields('a queue', [
+    'topic',
+    'partitions',
+    'configs',
+    ...queueOptions,
+  ]);
+  partitions?.refuse('partitions belong to the topic of the queue; add that under "topics"');
+  // Each option is first checked alone, so that a problem has its line.
+  const valid = Object.values(options).filter((option) => configsOfOptions(option, [option]) !== undefined);
+  const chosen = configsOfOptions(field, valid) ?? {};
+  const own = readConfigs('group', configs);
+  const repeated = Object.keys(own).find((config) => config in chosen);
+  if (repeated !== undefined) configs?.refuse(`an option of this queue already sets ${repeated}; keep one of them`);
+  const all = { ...chosen, ...own };
+  const deadLetterTopic = all[deadLetterConfig] ?? '';
+  if (deadLetterTopic !== '') checkedTopic(options.deadLetterTopic ?? field, deadLetterTopic);
+  const topics = topic?.oneOrMore().map((item) => checkedTopic(item)) ?? [checkedTopic(field, name)];
+  return { name, line, topics: [...new Set(topics)], configs: all, defaults: groupConfigsOf(name).defaults };
+}
+
+function configsOfOptions(owner: Field, options: readonly Field[]): Values | undefined {
+  try {
+    const values = options.map((option): [string, unknown] => [option.name, JSON.parse(option.json())]);
+    return groupConfigsOf(owner.name, Object.fromEntries(values)).chosen;
+  } catch (error) {
+    owner.refuse(messageOf(error));
+    return undefined;
+  }
+}
+
+function readConfigs(owner: ConfigOwner, configs: Field | undefined): WantedValues {
+  return Object.fromEntries(configs?.entries().map((field) => [field.name, readConfig(owner, field)]) ?? []);
+}
+
+function readConfig(owner: ConfigOwner, field: Field): string | null {
+  const { name } = field;
+  const declaration = declarations[owner].get(name);
+  if (declaration === undefined) {
+    const limit = owner === 'broker' ? ' that can be changed while the nodes run' : '';
+    field.refuse(
+      `there is no ${owner} config "${name}"${limit}. ${unknownConfigAdvice(ConfigResourceType[owner], name)}`,
+    );
+  }
+  if (declaration === undefined || field.isNull) return null;
+  const isList = field.kind === 'list' && declaration.kind === 'list';
+  const text = isList
+    ? field
+        .items()
+        .map((item) => item.text())
+        .join()
+    : field.anyText().trim();
+  // "retention.ms: 30" would delete all records. 0 and 1 are in use for "at once".
+  if (name.endsWith('retention.ms') && /^\d{1,3}$/.test(text) && Number(text) > 1)
+    field.refuse(
+      `${name}: ${text} means ${text} milliseconds; write ${text}d for days, or ${text}ms if this is intended`,
+    );
+  const parsed = parseTypedSetting(declaration, text);
+  if (parsed.ok) return formatSetting(parsed.value);
+  field.refuse(parsed.problem.sentence);
+  return null;
+}

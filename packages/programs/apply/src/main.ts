@@ -1,0 +1,59 @@
+/** Reads a cluster file and its schema files from the real disk, as editors save them. */
+import { isUtf8 } from 'node:buffer';
+import { createReadStream } from 'node:fs';
+import { isIP } from 'node:net';
+import { dirname, resolve } from 'node:path';
+import { fileSystemError, messageOf, wideEncodingOf } from '@ottla/base';
+import { ApplyError } from './apply-error.ts';
+import { parseClusterFile } from './file/cluster-file.ts';
+import { clusterFileBytesMax } from './limits.ts';
+import type { ClusterFile } from './model.ts';
+
+/** `-` is standard input. Rejects with an `ApplyError` that has all problems which show without a cluster. */
+export async function readClusterFile(path: string): Promise<ClusterFile> {
+  const name = path === '-' ? 'standard input' : path;
+  const text = await (path === '-' ? readText(name, process.stdin) : readText(resolve(path))).catch(
+    (error: unknown) => {
+      throw new ApplyError('invalidFile', name, [{ line: undefined, message: messageOf(error) }]);
+    },
+  );
+  return parseClusterFile(name, text, {
+    nowMs: Date.now(),
+    isAddress: (host) => isIP(host) !== 0,
+    // A file that was written on Windows works everywhere.
+    readText: (other) => readText(resolve(dirname(path), other.replaceAll('\\', '/'))),
+  });
+}
+
+async function readText(path: string, stream: AsyncIterable<Buffer> = createReadStream(path)): Promise<string> {
+  const chunks: Buffer[] = [];
+  let length = 0;
+  try {
+    for await (const chunk of stream) {
+      chunks.push(chunk);
+      length += chunk.length;
+      if (length > clusterFileBytesMax) break;
+    }
+  } catch (error) {
+    throw fileSystemError('read', path, error);
+  }
+  if (length > clusterFileBytesMax) throw new Error(`${path} has more than ${clusterFileBytesMax} bytes; split it`);
+  // A checkout with other line ends must not look like a change.
+  return decode(path, Buffer.concat(chunks)).replace(/\r\n?/g, '\n');
+}
+
+/** Drops a byte-order mark. */
+function decode(path: string, bytes: Buffer): string {
+  const wide = wideEncodingOf(bytes);
+  if (wide === 'UTF-16' && bytes.length % 2 === 0)
+    return new TextDecoder(bytes[0] === 0xfe || bytes[0] === 0 ? 'utf-16be' : 'utf-16le').decode(bytes);
+  if (wide !== undefined)
+    throw new Error(`${path} is ${wide === 'UTF-16' ? 'damaged ' : ''}${wide} text; save it as UTF-8`);
+  if (isUtf8(bytes)) return new TextDecoder().decode(bytes);
+  const line =
+    bytes
+      .toString()
+      .split('\n')
+      .findIndex((text) => text.includes('\ufffd')) + 1;
+  throw new Error(`line ${line} of ${path} is not UTF-8 text (it may be in Windows-1252); save the file as UTF-8`);
+}

@@ -1,0 +1,211 @@
+/** Plans the objects that have configs: brokers, topics, groups and queues. */
+import type { ConfigChange } from '@ottla/admin';
+import {
+  type ConfigOwner,
+  configText,
+  deadLetterConfig,
+  deadLetterTopicConfigs,
+  isTemporary,
+  queueTopicConfigs,
+  takesDeadLettersConfig,
+} from '../configs.ts';
+import type {
+  ClusterFile,
+  ClusterState,
+  TopicState,
+  Values,
+  WantedQueue,
+  WantedResource,
+  WantedTopic,
+  WantedValues,
+} from '../model.ts';
+import { type Change, differences, formatted, omissionNote, type PlanItem, type Step, valuesOf } from './change.ts';
+
+type Groups = Pick<ClusterState, 'groups' | 'queues'>;
+
+export function* planResources(file: ClusterFile, state: ClusterState): Generator<PlanItem> {
+  const topics = topicsOf(file, state);
+  const afterBrokers: PlanItem[] = [];
+  // If a file lowers the default retention and gives a topic its own, the topic must not have the low one in between.
+  // A topic that is new, or returns to the default, waits for the new default.
+  for (const topic of topics.values()) {
+    const present = state.topics.get(topic.name);
+    if (present === undefined) afterBrokers.push(newTopic(topic));
+    else if (returnsToDefaultRetention(topic, present)) afterBrokers.push(...planTopic(topic, present));
+    else yield* planTopic(topic, present);
+  }
+  for (const broker of file.brokers) yield* planConfigs('broker', broker, state.brokers.get(broker.name));
+  yield* afterBrokers;
+  for (const group of file.groups) yield* planConfigs('group', group, state.groups.get(group.name));
+  for (const queue of file.queues) {
+    yield* planQueue(queue, state);
+    yield* checkDeadLetters(queue, topics, state);
+  }
+}
+
+function returnsToDefaultRetention({ configs }: WantedTopic, present: TopicState): boolean {
+  return differences(present.configs, configs).some(
+    ({ name, to }) => to === null && /^(retention|cleanup)\./.test(name),
+  );
+}
+
+interface NeededTopic extends WantedTopic {
+  /** Applied only when the topic is created. */
+  readonly initial: { readonly partitions?: number; readonly configs: Values };
+}
+
+/** The topics of the file, and those that its queues need. */
+export function topicsOf(file: ClusterFile, state: Groups): ReadonlyMap<string, NeededTopic> {
+  const topics = new Map<string, NeededTopic>(
+    file.topics.map((topic) => [topic.name, { ...topic, initial: { configs: {} } }]),
+  );
+  const need = (name: string, line: number, initial: NeededTopic['initial']): void => {
+    const known = topics.get(name);
+    const configs = { ...known?.initial.configs, ...initial.configs };
+    topics.set(name, { name, line, configs: {}, ...known, initial: { ...known?.initial, ...initial, configs } });
+  };
+  for (const queue of file.queues) {
+    for (const topic of queue.topics) need(topic, queue.line, { configs: queueTopicConfigs });
+    const name = deadLetterTopicOf(queue, state);
+    // The export of a queue whose topic for dead letters was deleted must not bring that back.
+    if (name !== '' && (topics.has(name) || getsDeadLetterTopic(queue, state)))
+      need(name, queue.line, { partitions: 1, configs: deadLetterTopicConfigs });
+  }
+  return topics;
+}
+
+/** After the plan. Empty if there is none. */
+export function deadLetterTopicOf(queue: WantedQueue, state: Groups): string {
+  return configsAfter(queue, state)[deadLetterConfig] ?? '';
+}
+
+function getsDeadLetterTopic(queue: WantedQueue, state: Groups): boolean {
+  return isNew(queue, state) || deadLetterTopicOf(queue, state) !== state.groups.get(queue.name)?.[deadLetterConfig];
+}
+
+/** An existing group gets no defaults: they would change the order and the retries of its running members. */
+function configsAfter(queue: WantedQueue, state: Groups): WantedValues {
+  return { ...(isNew(queue, state) && queue.defaults), ...state.groups.get(queue.name), ...queue.configs };
+}
+
+const isNew = ({ name }: WantedQueue, { queues }: Groups): boolean => !queues.some(({ group }) => group === name);
+
+function* planConfigs(
+  kind: ConfigOwner,
+  { name, line, configs }: WantedResource,
+  present: Values = {},
+): Generator<PlanItem> {
+  const change = configChange(kind, name, present, configs);
+  if (change.steps.length > 0) yield { action: 'update', kind, name, line, ...change };
+  yield* omissionNote(`${kind} ${name}`, lastingNames(present), configs);
+}
+
+const lastingNames = (configs: Values): string[] => Object.keys(configs).filter((name) => !isTemporary(name));
+
+function configChange(
+  type: ConfigOwner,
+  owner: string,
+  present: Values,
+  wanted: WantedValues,
+): Pick<Change, 'fields' | 'steps'> {
+  const found = differences(present, wanted);
+  const changes = found.map(
+    ({ name, to }): ConfigChange =>
+      to === null ? { name, operation: 'delete' } : { name, operation: 'set', value: to },
+  );
+  const resource = { type, name: type === 'broker' && owner === 'all' ? '' : owner };
+  return {
+    fields: formatted(found, (name, value) => configText(type, name, value)),
+    steps: found.length === 0 ? [] : [{ kind: 'alterConfigs', resource, changes }],
+  };
+}
+
+function newTopic(topic: NeededTopic): Change {
+  const { name, line, initial, partitions = initial.partitions, replicationFactor } = topic;
+  const size = {
+    ...(partitions !== undefined && { partitions }),
+    ...(replicationFactor !== undefined && { replicationFactor }),
+  };
+  const entries = Object.entries({ ...initial.configs, ...topic.configs });
+  const configs = Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== null));
+  const unwanted = Object.entries(topic.configs).filter(([, value]) => value === null);
+  const removal = configChange('topic', name, automaticConfigs, Object.fromEntries(unwanted));
+  const fields = [...differences({}, valuesOf(size)), ...configChange('topic', name, {}, configs).fields];
+  return {
+    action: 'create',
+    kind: 'topic',
+    name,
+    line,
+    fields,
+    steps: [{ kind: 'createTopic', topic: { name, ...size, configs } }, ...removal.steps],
+  };
+}
+
+function* planTopic(topic: NeededTopic, present: TopicState): Generator<PlanItem> {
+  const { name, line, configs, partitions = present.partitions, replicationFactor = present.replicationFactor } = topic;
+  if (partitions < present.partitions)
+    yield {
+      line,
+      message: `topic ${name} has ${present.partitions} partitions, and none can be removed; write that number, or omit it`,
+    };
+  if (replicationFactor !== present.replicationFactor)
+    yield {
+      line,
+      message: `topic ${name} has replication factor ${present.replicationFactor}, and a change moves its data; run "ottla topic alter ${name} --replication-factor ${replicationFactor}" first`,
+    };
+  let { fields, steps } = configChange('topic', name, present.configs, configs);
+  if (partitions > present.partitions) {
+    fields = [{ name: 'partitions', from: String(present.partitions), to: String(partitions) }, ...fields];
+    steps = [...steps, { kind: 'addPartitions', topic: name, totalCount: partitions }];
+    yield {
+      note: `with more partitions in ${name}, new records of a key may go to another partition than its old ones`,
+    };
+  }
+  if (steps.length > 0) yield { action: 'update', kind: 'topic', name, line, fields, steps };
+  const chosen = lastingNames(present.configs).filter((config) => present.configs[config] !== initialConfigs[config]);
+  yield* omissionNote(`topic ${name}`, chosen, configs);
+}
+
+/** A cluster of three or more brokers stores this with a topic that names no replication factor. */
+const automaticConfigs: Values = { 'min.insync.replicas': '2' };
+const initialConfigs: Values = { ...automaticConfigs, ...queueTopicConfigs, ...deadLetterTopicConfigs };
+
+/** Each worker sets it if the group has no value. */
+const locksConfig = 'share.partition.max.record.locks';
+
+function* planQueue(queue: WantedQueue, state: Groups): Generator<PlanItem> {
+  const { name, line, configs, defaults } = queue;
+  const present = state.groups.get(name) ?? {};
+  const topics = state.queues.filter(({ group }) => group === name).map(({ topic }) => topic);
+  const added = queue.topics.filter((topic) => !topics.includes(topic));
+  // The configs come first, because they decide at which offset the group starts.
+  const steps = [
+    ...configChange('group', name, present, configsAfter(queue, state)).steps,
+    ...added.map((topic): Step => ({ kind: 'createQueue', group: name, topic })),
+  ];
+  const fields = [
+    ...added.map((to) => ({ name: 'topic', from: null, to })),
+    ...configChange('group', name, present, configs).fields,
+  ];
+  if (steps.length > 0)
+    yield { action: topics.length === 0 ? 'create' : 'update', kind: 'queue', name, line, fields, steps };
+  for (const topic of topics)
+    if (!queue.topics.includes(topic)) yield { note: `queue ${name} also reads topic ${topic}, which the file omits` };
+  const chosen = lastingNames(present).filter(
+    (config) => config !== locksConfig && present[config] !== defaults[config],
+  );
+  yield* omissionNote(`queue ${name}`, chosen, configs);
+}
+
+function* checkDeadLetters(
+  queue: WantedQueue,
+  topics: ReadonlyMap<string, NeededTopic>,
+  state: ClusterState,
+): Generator<PlanItem> {
+  const name = deadLetterTopicOf(queue, state);
+  const topic = topics.get(name);
+  const configs = { ...(state.topics.get(name) ?? topic?.initial)?.configs, ...topic?.configs };
+  if (name === '' || configs[takesDeadLettersConfig] === 'true') return;
+  const message = `queue ${queue.name} cannot write dead letters; add ${name} under "topics", with the config ${takesDeadLettersConfig}: true`;
+  yield getsDeadLetterTopic(queue, state) ? { line: queue.line, message } : { note: message };
+}

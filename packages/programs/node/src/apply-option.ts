@@ -1,0 +1,67 @@
+/** The option `apply` of `startNode` and `startCluster`. Its code and the SDKs are loaded only if it is given. */
+import { fileURLToPath } from 'node:url';
+import type { StartedCluster } from '@ottla/apply';
+import { type Logger, messageOf } from '@ottla/base';
+import { NodeError } from './node-error.ts';
+import type { TestSecurity } from './security/test-security.ts';
+
+interface ApplyOptions {
+  readonly apply?: string | URL;
+  readonly clock?: 'real' | 'virtual';
+  readonly logger?: Logger;
+}
+
+/** A `Node` or a `Cluster`. */
+interface Running {
+  readonly security?: TestSecurity;
+  readonly clientPlatform?: StartedCluster['clientOptions']['platform'];
+  readonly clock?: { settle<Result>(work: Promise<Result>): Promise<Result> };
+  stop(): Promise<void>;
+}
+
+interface Broker {
+  readonly nodeId: number;
+  readonly grpcBootstrap: string;
+  readonly ports: { readonly http: number };
+}
+
+/** Reads the file before the start, and applies it afterwards. After a failure, no node is left running. */
+export async function startAndApply<Started extends Running>(
+  options: ApplyOptions,
+  start: () => Promise<Started>,
+  brokersOf: (started: Started) => readonly Broker[],
+): Promise<Started> {
+  if (options.apply === undefined) return start();
+  const { applyAtStart, readClusterFile } = await import('@ottla/apply');
+  const file = await readClusterFile(pathOf(options.apply)).catch(refuse);
+  const started = await start();
+  const fail = async (cause: unknown): Promise<never> => {
+    await started.stop();
+    return refuse(cause);
+  };
+  const { security, clientPlatform: platform, clock } = started;
+  const brokers = brokersOf(started);
+  const first = brokers[0] ?? (await fail('the option apply needs a broker'));
+  const applying = applyAtStart(file, {
+    brokers: new Map(brokers.map(({ nodeId, grpcBootstrap }) => [nodeId, grpcBootstrap])),
+    registryAddress:
+      options.clock === 'virtual' ? undefined : first.grpcBootstrap.replace(/\d+$/, String(first.ports.http)),
+    clientOptions: { ...security?.clientOptions, ...(platform && { platform }) },
+  });
+  for (const reason of await (clock?.settle(applying) ?? applying).catch(fail)) {
+    if (options.logger === undefined) process.emitWarning(`${file.path}: ${reason}`);
+    else options.logger.warn('apply.adapted', { file: file.path, reason });
+  }
+  return started;
+}
+
+function refuse(cause: unknown): never {
+  throw new NodeError('invalidSettings', messageOf(cause), { cause });
+}
+
+function pathOf(file: unknown): string {
+  const text = String(file);
+  if (text.startsWith('file:')) return fileURLToPath(text);
+  if (typeof file === 'string' && /^.+$/.test(file)) return file;
+  throw new NodeError('invalidSettings', 'apply must be the path of a YAML or JSON file, or a file: URL');
+}
