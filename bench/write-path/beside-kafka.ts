@@ -26,7 +26,7 @@ import {
 const unit = 'of Kafka';
 /** Runs of each load until Java has compiled Kafka's code. */
 const warmRuns = 3;
-const firstRecords = { usual: 100_000, quick: 2000 };
+const firstRecords = { usual: 300_000, quick: 2000 };
 /** The Java producer takes a count. It gets that of the last run's rate, with this reserve, so that it runs long enough. */
 const reserve = 1.2;
 
@@ -37,12 +37,13 @@ export const manyPartitionsScenario: Scenario = besideKafka(
 
 async function compare(match: Match, options: BenchOptions, classPath: string): Promise<ScenarioResult> {
   const results: ScenarioResult[] = [];
-  if (match.isChosen('Java producer'))
-    results.push(await withJavaClient(classPath, 'PerformanceTools', (java) => javaProducer(match, java, options)));
+  // The cheap writers come first: they send several times the requests of the Java producer, which warms both servers for it.
   if (match.isChosen('cheap writers'))
     results.push(
       await withProgram('loads/write-topic.ts', (writer) => cheapWriters(match, writer, secondsOf(options))),
     );
+  if (match.isChosen('Java producer'))
+    results.push(await withJavaClient(classPath, 'PerformanceTools', (java) => javaProducer(match, java, options)));
   const value = spreadOf([sumOf(match.ottla.pids, peakBytesOf) / sumOf(match.kafka.pids, peakBytesOf)]);
   return merged([
     ...results,
