@@ -166,6 +166,8 @@ class DiskLogManager implements LogManager {
     const { files } = ports;
     await files.makeDirectory(directory);
     await this.#waitingForFiles(() => files.syncDirectory(parentOf(directory)));
+    // A mistake in `log.journal.dir` must not use up the clean stop, or the next start would count as one after a crash.
+    await this.#journal?.checkDirectory();
     const cleanStop = await this.#waitingForFiles(() => takeCleanStop(ports, directory));
     this.#isComplete = cleanStop.isComplete;
     const found = await this.#waitingForFiles(() => this.#directories.find());

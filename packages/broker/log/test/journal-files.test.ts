@@ -110,6 +110,18 @@ describe('a journal in a directory of its own', () => {
     expect(await story.recover(story.disk)).toEqual(story.contents);
   });
 
+  it('refuses an unusable directory, and the next start still knows of the clean stop', async () => {
+    const story = await written();
+    story.manager.noteLossReported();
+    await story.rig.run(story.manager.close());
+    const otherNode = await story.rig.run(story.disk.lock(path));
+
+    await expect(story.after(story.disk).open()).rejects.toThrow('cannot be used');
+
+    await story.rig.run(otherNode.release());
+    expect((await story.after(story.disk).open()).isComplete).toBe(true);
+  });
+
   it('is not taken from a running node by a start on a copy of its data', async () => {
     const story = await written();
 

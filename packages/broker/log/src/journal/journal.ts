@@ -26,7 +26,7 @@ import type { JournalOptions } from '../settings.ts';
 import { type JournalEntry, RecordEncoder } from './format.ts';
 import type { Group } from './held-bytes.ts';
 import { JournalCore } from './journal-core.ts';
-import { JournalFile, type JournalPlace } from './journal-file.ts';
+import { JournalFile, type JournalPlace, journalPaths } from './journal-file.ts';
 import { lockJournalDirectory } from './journal-link.ts';
 import type { Admission, Failure, JournalEffect, JournalInput, JournalTask } from './journal-steps.ts';
 import type { SegmentHandle, SegmentJournal } from './segment-handle.ts';
@@ -79,6 +79,18 @@ export class Journal implements SegmentJournal {
   async open(): Promise<void> {
     const { files, ownDirectory } = this.#parts;
     if (ownDirectory !== undefined) this.#lock = await lockJournalDirectory(files, ownDirectory.path);
+  }
+
+  /**
+   * Throws like `open`, but keeps no lock. If a crash has left a journal, it checks nothing, because the replay has the better message
+   * for a volume that is not mounted.
+   */
+  async checkDirectory(): Promise<void> {
+    const { files, directory, ownDirectory } = this.#parts;
+    if (ownDirectory === undefined) return;
+    for (const path of journalPaths(directory)) if ((await files.stat(path)) !== undefined) return;
+    const lock = await lockJournalDirectory(files, ownDirectory.path);
+    await lock.release();
   }
 
   /** `notify` is called whenever a group that had to wait may get another response. */
