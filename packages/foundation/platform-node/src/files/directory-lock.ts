@@ -46,6 +46,8 @@ async function takePlace(directory: string, place: string): Promise<DirectoryLoc
     release: () => {
       released ??= fs
         .rm(holderFile, { force: true })
+        // A volume that has failed or become read-only keeps the file. The next holder overwrites it.
+        .catch(() => undefined)
         .then(() => store.close())
         .then(() => void heldHere.delete(place));
       return released;

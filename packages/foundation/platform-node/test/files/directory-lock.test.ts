@@ -1,7 +1,7 @@
 /** Only one process can use a directory, for any end of the previous one (FAULT-83). */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, rm, symlink, truncate, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, symlink, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -93,4 +93,13 @@ test('a second holder in the same process is refused under any path, and does no
   expect((await contender()).said).toContain('is using it');
   await lock.release();
   expect((await contender()).said).toBe('locked');
+});
+
+test('a lock is released also if the file that names its holder cannot be removed', async () => {
+  await mkdir(join(root, 'lock/holder.json'), { recursive: true });
+  const lock = await files.lock(root);
+
+  await expect(lock.release()).resolves.toBeUndefined();
+
+  await (await files.lock(root)).release();
 });
