@@ -20,9 +20,10 @@ const mebibyte = 1024 * 1024;
 const heldBytes = 8 * mebibyte;
 /** With room for all requests that the writers have in flight. */
 const arenaBytes = heldBytes + 16 * mebibyte;
-/** A half of the journal takes this many arenas of about 10 MiB, like a file of the real one. */
-const arenasPerHalf = 3;
-const halfBytes = arenasPerHalf * arenaBytes;
+/** The size of a file of the real journal. With less, the floor would sync its partitions more often than a node does. */
+const halfBytesMin = 32 * mebibyte;
+/** A half of the journal ends with a whole arena. */
+const halfBytes = halfBytesMin + arenaBytes;
 const blockBytes = 4096;
 const lanes = 2;
 
@@ -36,7 +37,7 @@ export class PartitionFiles {
   #filled = 0;
   #journaled = 0;
   #journalPosition = 0;
-  #fullArenas = 0;
+  #halfStart = 0;
   #writing: Promise<unknown> = Promise.resolve();
   #syncing: Promise<unknown> = Promise.resolve();
 
@@ -59,14 +60,14 @@ export class PartitionFiles {
   async room(): Promise<void> {
     if (this.#filled < heldBytes) return;
     await this.#writing;
-    if ((this.#fullArenas + 1) % arenasPerHalf === 0) await this.#syncing;
+    if (this.#isHalfFull()) await this.#syncing;
   }
 
   /** Resolves when the added batches may be acknowledged. */
   commit(): Promise<unknown> {
     if (this.#journal === undefined)
       return Promise.all(this.#switchArenas().map(({ descriptor, chunks }) => writev(descriptor, chunks)));
-    const bytes = Math.ceil((this.#filled - this.#journaled) / blockBytes) * blockBytes;
+    const bytes = this.#nextRecordBytes();
     const stored = write(this.#journal, this.#arena, this.#journaled, bytes, this.#journalPosition);
     const isFull = this.#filled >= heldBytes;
     this.#journalPosition += bytes;
@@ -76,13 +77,21 @@ export class PartitionFiles {
     return stored;
   }
 
+  #nextRecordBytes(): number {
+    return Math.ceil((this.#filled - this.#journaled) / blockBytes) * blockBytes;
+  }
+
+  #isHalfFull(): boolean {
+    return this.#journalPosition + this.#nextRecordBytes() >= this.#halfStart + halfBytesMin;
+  }
+
   #emptyArena(): void {
     this.#writing = forEachParallel(this.#switchArenas(), lanes, async ({ descriptor, chunks }) => {
       await writev(descriptor, chunks);
     });
-    this.#fullArenas += 1;
-    if (this.#fullArenas % arenasPerHalf !== 0) return;
-    this.#journalPosition = ((this.#fullArenas / arenasPerHalf) % 2) * halfBytes;
+    if (!this.#isHalfFull()) return;
+    this.#halfStart = halfBytes - this.#halfStart;
+    this.#journalPosition = this.#halfStart;
     this.#syncing = this.#writing.then(() =>
       forEachParallel(Object.values(this.#files), lanes, ({ descriptor }) => fdatasync(descriptor)),
     );

@@ -58,6 +58,7 @@ function compare(writer: Program, isSynced: boolean, options: BenchOptions): Pro
       const floor = oneNode('the bare server', port, server.pid);
       const leaders = [{ port, partitions: Array.from({ length: partitions }, (_, index) => index) }];
       const runOttla = await cheapRuns(writer, oneNode('Ottla', ports.kafka, pid), isSynced);
+      await writeCheaply(writer, { topic: 'floor', leaders, seconds: warmRuns * seconds });
       await runOttla(warmRuns * seconds);
       return inTurn(
         options.pairs,
