@@ -14,6 +14,7 @@ import { repairCases } from '../sql/repair-cases.ts';
 import { replayCases } from '../sql/replay-cases.ts';
 import { chosenSystems, type Server, withServer } from '../sql/servers.ts';
 import { poolerCases, sinkCases } from '../sql/sink-cases.ts';
+import { postgresSinkKeyCases, sinkKeyCases } from '../sql/sink-key-cases.ts';
 import { sinkWorkerCases } from '../sql/sink-worker-cases.ts';
 import { mysqlCases, postgresCases } from '../sql/system-cases.ts';
 import { Trial } from '../sql/trial.ts';
@@ -35,7 +36,8 @@ async function runCases(server: Server): Promise<string[]> {
     ...(server.isPostgres && postgresHealingCases),
     ...repairCases,
     ...sinkCases,
-    ...(server.isPostgres && { ...poolerCases, ...sinkWorkerCases }),
+    ...sinkKeyCases,
+    ...(server.isPostgres && { ...poolerCases, ...postgresSinkKeyCases, ...sinkWorkerCases }),
     ...(server.isPostgres
       ? { ...postgresCases, ...postgresFaultCases, ...postgresAdviceCases, ...guideCases, ...replayCases }
       : { ...mysqlCases, ...mysqlFaultCases, ...mysqlAdviceCases }),

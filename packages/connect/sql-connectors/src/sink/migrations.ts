@@ -21,10 +21,13 @@ interface KeyConstraint {
 export class Migrations {
   readonly #writer: Writer;
   readonly #context: PluginContext;
+  /** Without `delete.enabled`, the table has rows that no copy brings back. */
+  readonly #mayDelete: boolean;
   /** By table: the function that ends the warning about its pending key. */
   readonly #pending = new Map<string, () => void>();
 
-  constructor(writer: Writer, context: PluginContext) {
+  constructor(writer: Writer, context: PluginContext, mayDelete: boolean) {
+    this.#mayDelete = mayDelete;
     this.#writer = writer;
     this.#context = context;
   }
@@ -63,13 +66,17 @@ export class Migrations {
   async review(table: CatalogTable): Promise<void> {
     const name = fullName(table);
     if (table.key.length === 0 && (await this.#keyOf(table)) !== undefined) {
-      const message = `${name} has got a key that its older rows lack, so it may have them twice. They are replaced when the source copies the table again, as with ottla connect snapshot.`;
+      const remedy = this.#mayDelete
+        ? 'They are replaced when the source copies the table again, as with ottla connect snapshot.'
+        : 'They stay, because delete.enabled is false. Fill in their key or delete them, add the primary key, and restart the task.';
+      const message = `${name} has got a key that its older rows lack, so it may have them twice. ${remedy}`;
       this.#pending.set(name, warn(this.#context, message));
     } else this.#endWarning(name);
   }
 
-  hasPendingKey(table: TableName): boolean {
-    return this.#pending.size > 0 && this.#pending.has(fullName(table));
+  /** Whether the table has a pending key that the next copy completes. */
+  awaitsCopy(table: TableName): boolean {
+    return this.#mayDelete && this.#pending.size > 0 && this.#pending.has(fullName(table));
   }
 
   /** Call it when the source has begun to copy the table again. That copy has each row under its new key. */

@@ -98,13 +98,15 @@ export class Plans {
       this.#otherKeys.set(shape.table, shape.keySchema);
       if (isFormer) return undefined;
     }
-    const mayChangeKey = this.#mayChangeKey(shape.table, record);
+    const mayChangeKey = this.#mayChangeKey(existing, key, record);
     const hidesTypes = isEvent && (record.value === null ? record.keySchema : record.valueSchema) === undefined;
     let table = await this.#tables.withFields(shape.table, existing, { key, others, hidesTypes, mayChangeKey });
     if (key.length > 0 && this.#config['insert.mode'] === 'upsert' && !this.#hasKey(table, key)) {
       if (!mayChangeKey) throw new OtherKeyError(table, key);
       table = await this.#withKey(table, key, record);
     }
+    if (!this.#keyOwners.has(fullName(table)) && this.#keyOwners.size < cachedShapesMax)
+      this.#keyOwners.set(fullName(table), record.topic);
     const plan = this.#planOf(table, key, others, isEvent && !hidesTypes && record.value !== null);
     if (++this.#count % cachedShapesMax === 0) this.clear();
     const bySchema = this.#plans.get(shape.table) ?? new Map<unknown, Map<unknown, Plan>>();
@@ -147,13 +149,21 @@ export class Plans {
   }
 
   /** A key without a schema may be that of a stray record. */
-  #mayChangeKey(table: TableName, { topic, keySchema }: SinkRecord): boolean {
+  #mayChangeKey(
+    table: CatalogTable | undefined,
+    key: readonly Field[],
+    { topic, origin, keySchema }: SinkRecord,
+  ): boolean {
     const config = this.#config;
-    if (this.#task.migrations === undefined) return false;
-    const owner = this.#keyOwners.get(fullName(table)) ?? topic;
-    if (this.#keyOwners.size < cachedShapesMax) this.#keyOwners.set(fullName(table), owner);
+    if (this.#task.migrations === undefined || table === undefined) return false;
+    const owner = this.#keyOwners.get(fullName(table));
+    // After a restart, a refused topic comes before the idle owner, and its copy would delete all rows of that one. A topic that is
+    // read again from its start has no offsets either, but the table still has the columns of its old key.
+    const mayOwn =
+      this.#task.written?.has(origin.topic) === true ||
+      key.every(({ name }) => this.#tables.columnOf(table, name) !== undefined);
     return (
-      owner === topic &&
+      (owner === undefined ? mayOwn : owner === topic) &&
       keySchema !== undefined &&
       config['primary.key.fields'].length === 0 &&
       config['insert.mode'] === 'upsert'

@@ -67,7 +67,7 @@ export class Rows {
     const mode = this.#config['insert.mode'];
     if (key === undefined && (isDelete || mode === 'update' || (content.op === 'u' && mode === 'upsert')))
       throw new DataError(
-        'An update or delete needs a key. Give the table a primary key, or set primary.key.mode to record_value.',
+        'An update or delete needs a key. Set primary.key.mode to record_value, and primary.key.fields. Or give the table of the source a primary key, skip the records from before it, and copy the table again.',
       );
     const shape = {
       table: this.#names.of(record, content.source),
@@ -75,7 +75,7 @@ export class Rows {
       schema: isDelete ? undefined : content.schema,
     };
     const plan = this.#plans.get(shape);
-    const completesKey = content.op === 'r' && this.#task.migrations?.hasPendingKey(shape.table) === true;
+    const completesKey = content.op === 'r' && this.#task.migrations?.awaitsCopy(shape.table) === true;
     try {
       if (plan !== undefined && !completesKey) return this.#row(plan, record, key ?? {}, content);
     } catch (error) {
@@ -94,9 +94,9 @@ export class Rows {
     const isOfCopy = content.op === 'r' || formerKeyOf(record) !== undefined;
     while (true) {
       const plan = this.#plans.get(shape) ?? (await this.#plans.make(shape, record));
-      if (isOfCopy && this.#task.migrations?.hasPendingKey(shape.table) === true)
+      if (isOfCopy && this.#task.migrations?.awaitsCopy(shape.table) === true)
         await this.#plans.completeKey(shape.table, record);
-      if (plan === undefined) return undefined;
+      if (plan === undefined || (formerKeyOf(record) !== undefined && hasNumberForUuid(plan, key))) return undefined;
       try {
         return this.#row(plan, record, key, content);
       } catch (error) {
@@ -178,6 +178,13 @@ export class Rows {
     const target = { table: quoteTable(database, name), columns: [], keyLength: 0 };
     return { record, action: 'truncate', target, values: [] };
   }
+}
+
+/** Someone has converted the sink's column too, so no row has this former key, and the server would refuse it. */
+function hasNumberForUuid({ fields, target }: Plan, key: Struct): boolean {
+  return fields.some(
+    ({ name }, index) => target.columns[index]?.sqlType === 'uuid' && ['number', 'bigint'].includes(typeof key[name]),
+  );
 }
 
 function isUnavailable(value: unknown): boolean {

@@ -5,6 +5,7 @@ import { cachedShapesMax } from '../limits.ts';
 import type { SinkConfig } from '../settings.ts';
 import { matcherOf } from '../source/filter.ts';
 import { topicNameOf } from '../source/row-format.ts';
+import { sourceHeaderPrefix } from '../values/structs.ts';
 import { offsetsTableOf } from './offsets.ts';
 import type { Writer } from './writer.ts';
 
@@ -63,9 +64,12 @@ export class TableNames {
     return name;
   }
 
-  /** A tombstone has no `source`, so it gets the table of the earlier records of its topic. Undefined unless those have had exactly one. */
+  /** A tombstone has no `source`, so its headers name the table, or else the earlier records of its topic if those have had exactly one. */
   ofTombstone(record: SinkRecord): TableName | undefined {
-    if (!this.usesSource) return this.of(record, undefined);
+    const entries = this.#fields.map(
+      (field) => [field, record.headers?.find(({ name }) => name === sourceHeaderPrefix + field)?.value] as const,
+    );
+    if (entries.every(([, value]) => typeof value === 'string')) return this.of(record, Object.fromEntries(entries));
     const tables = [...this.#known].filter(([key]) => key.startsWith(`${record.topic}\0`));
     return tables.length === 1 ? tables[0]?.[1] : undefined;
   }

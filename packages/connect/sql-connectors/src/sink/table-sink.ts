@@ -64,7 +64,7 @@ export class TableSink implements SinkTask {
       untilIdle: () => this.#writing,
       warn: (message) => warn(context, message),
       written: this.#resumed,
-      migrations: migrates ? new Migrations(writer, context) : undefined,
+      migrations: migrates ? new Migrations(writer, context, config['delete.enabled']) : undefined,
       beforeMigration: async ({ origin }) => {
         await this.#drain();
         if (this.#postponed?.drops(origin) === true) throw new Error('Earlier records of the topic wait.');

@@ -37,6 +37,8 @@ export function wideningsOf(field: Schema, column: Column, isOfTable: boolean): 
   const { length } = column;
   if (length !== undefined)
     return [{ schema: text, isNeededBy: (one) => one.length > length && Array.from(one).length > length }];
+  // Text holds both the old numbers and the new values.
+  if (kindOf(field) === 'uuid' && isInteger(to)) return [{ schema: text, isNeededBy: undefined }];
   const wider = [...ofRange(field, column, stored), ...ofPrecision(field, column, stored)];
   if (kindOf(field) !== 'string' || !isOfTable || ['string', 'json', 'array'].includes(to)) return wider;
   const form = textForms[to];
@@ -71,7 +73,9 @@ function ofPrecision(field: Schema, column: Column, stored: Schema): Widening[] 
   if (isNeededBy === undefined) return [];
   if (to === 'date') return /imestamp$/.test(kindOf(field)) ? [{ schema: field, isNeededBy: undefined }] : [];
   if (column.secondDigits !== undefined) return column.secondDigits < 6 ? [{ schema: stored, isNeededBy }] : [];
-  if (to === 'float32') return [{ schema: { type: 'float64' }, isNeededBy }];
+  // A real prints 0.1 exactly, but a later widening would turn it into 0.10000000149011612.
+  if (to === 'float32')
+    return [{ schema: { type: 'float64' }, isNeededBy: kindOf(field) === 'float64' ? undefined : isNeededBy }];
   return to === 'float64' ? [] : [{ schema: decimalFor(field, stored), isNeededBy }];
 }
 

@@ -14,7 +14,7 @@ import {
 } from '@ottla/connect';
 import type { Table, TableName } from '../database.ts';
 import type { ChangeConfig } from '../settings.ts';
-import { formerKeyHeader } from '../values/structs.ts';
+import { formerKeyHeader, sourceHeaderPrefix } from '../values/structs.ts';
 import type { Change, ChangeLog, Values } from './change-log.ts';
 import type { Filter } from './filter.ts';
 import { clashesOf, renamingAdvice } from './names-check.ts';
@@ -117,11 +117,15 @@ export class Events {
   }
 
   /** The tombstone for a key of a former form. Its header tells a sink that the row has not been deleted. */
-  retire(record: Pick<ConnectRecord, 'topic' | 'key' | 'keySchema'>, isMapped: boolean): void {
+  retire(record: Pick<ConnectRecord, 'topic' | 'key' | 'keySchema'>, isMapped: boolean, source: Struct): void {
+    const names = ['name', 'db', 'schema', 'table'].filter((field) => !isMapped && typeof source[field] === 'string');
     this.#records.push({
       ...record,
       value: null,
-      headers: [{ name: formerKeyHeader, value: isMapped ? 'true' : 'unmapped' }],
+      headers: [
+        { name: formerKeyHeader, value: isMapped ? 'true' : 'unmapped' },
+        ...names.map((field) => ({ name: sourceHeaderPrefix + field, value: source[field] })),
+      ],
     });
   }
 

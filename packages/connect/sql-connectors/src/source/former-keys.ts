@@ -13,6 +13,8 @@ export function presentKeyOf(
   const entries = columns.map(({ name, type }) => {
     const part = withUuidText(getField(known, name), type?.schema);
     const isNumber = typeof part === 'number' || typeof part === 'bigint';
+    // Only the migration knows which uuid a number has become.
+    if (isNumber && type?.schema.name === 'io.debezium.data.Uuid') return [name, null] as const;
     if (part instanceof Uint8Array && type?.schema.type === 'string') return [name, null] as const;
     return [name, isNumber && type?.schema.type === 'string' ? String(part) : part] as const;
   });

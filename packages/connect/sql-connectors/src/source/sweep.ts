@@ -157,13 +157,14 @@ export class Sweep {
   /** A sink ignores the tombstones, and knows the rows by their present keys. So those are checked like the keys of the topic. */
   #retire(): void {
     this.#isFinal = false;
+    const source = this.#parts.log.snapshotSource(this.#table);
     let count = 0;
     for (const [id, { key, keySchema, present }] of this.#former) {
       if (++count > sweptKeysMax) break;
       this.#former.delete(id);
       this.formerCount++;
       if (this.#parts.isDry !== true)
-        this.#parts.events.retire({ topic: this.#sample.topic, key, keySchema }, present !== undefined);
+        this.#parts.events.retire({ topic: this.#sample.topic, key, keySchema }, present !== undefined, source);
       if (present !== undefined && this.#inherited.delete(this.#idOf(present)))
         this.#unchecked.push([this.#idOf(present), present]);
     }

@@ -23,3 +23,5 @@ export function comparableOf(value: unknown): string | null {
  * `unmapped` if the old record lacks a column of that key, and otherwise `true`.
  */
 export const formerKeyHeader = '__ottla.formerkey';
+/** The tombstone of an unmapped key has no `source`, so headers with this prefix have the fields that name its table. */
+export const sourceHeaderPrefix = '__ottla.source.';

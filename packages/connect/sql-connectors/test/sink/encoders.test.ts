@@ -78,7 +78,7 @@ test.each<[keyof typeof fields, unknown, string, string, string]>([
   ['number', 0.1 + 0.2, 'decimal(8,2)', 'named', 'decimal30'],
   ['number', 1e-7, 'int', 'refused', 'decimal30'],
   ['number', 2 ** 31, 'int', 'exact', 'int64'],
-  ['float64', 0.1, 'float', 'exact', 'exact'],
+  ['float64', 0.1, 'float', 'exact', 'float64'],
   ['float64', 0.123456789012, 'float', 'refused', 'float64'],
   ['float64', 0.125, 'double(7,2)', 'named', 'named'],
   ['int64', 2n ** 53n + 1n, 'double', 'named', 'named'],
