@@ -1,7 +1,7 @@
 /** The decorators. They store their arguments by prototype, so subclasses inherit them and other decorators may replace a method. */
 import { Inject, Injectable, type ScopeOptions } from '@nestjs/common';
 import { REQUEST } from '@nestjs/core';
-import { textArgument, wordArgument } from '@ottla/client-core';
+import { InvalidOptionError, textArgument, wordArgument } from '@ottla/client-core';
 import type { QueueEvent, WorkOptions } from '@ottla/queue';
 
 const workerEvents = ['active', 'completed', 'failed', 'error'] as const;
@@ -44,6 +44,11 @@ export function Processor(
   options: ProcessorOptions = {},
 ): ClassDecorator {
   const { name, ...scope } = typeof queue === 'object' ? queue : { name: queue };
+  const misplaced = Object.keys(scope).find((option) => option !== 'scope' && option !== 'durable');
+  if (misplaced !== undefined)
+    throw new InvalidOptionError(
+      `@Processor has no option "${misplaced}" beside the name; give concurrency and timeout in the second argument, and options of the queue to registerQueue`,
+    );
   const processor = { queue: textArgument('the queue of @Processor', name), options };
   return (target) => {
     // Without a scope, that of an `@Injectable` on the same class stays.

@@ -4,7 +4,7 @@ import { flagOption, InvalidOptionError, integerOption, objectArgument } from '@
 import { Queue, type QueueOptions, type QueueTopic } from '@ottla/queue';
 
 /** The options of `new Queue` in it are defaults for all queues. */
-export interface QueueModuleOptions extends QueueOptions {
+export interface QueueModuleOptions extends Omit<QueueOptions, 'group'> {
   /** False for a process that only adds jobs: its processors get no workers. Default: true. */
   readonly workers?: boolean;
   /** How long a shutdown waits for active jobs. Then they go to other workers, without using an attempt. Default: 30 000. */
@@ -29,6 +29,10 @@ export class QueueRegistry implements OnApplicationShutdown {
 
   constructor(options: QueueModuleOptions = {}) {
     const { workers = true, closeTimeoutMs = 30_000, ...defaults } = objectArgument('options', options, 'an object');
+    if ((defaults as QueueOptions).group !== undefined)
+      throw new InvalidOptionError(
+        'forRoot has no option "group", because queues of one group share their attempts, limits and pause; give each queue its own in registerQueue',
+      );
     this.hasWorkers = flagOption('workers', workers);
     this.closeTimeoutMs = integerOption('closeTimeoutMs', closeTimeoutMs, 0, 86_400_000);
     this.defaults = defaults;
@@ -36,7 +40,9 @@ export class QueueRegistry implements OnApplicationShutdown {
 
   /** With two sets of options for one name, the order of the modules would decide which one the worker gets. */
   register(options: RegisterQueueOptions): AnyQueue {
-    const { name, topic = name, ...own } = options;
+    const { name, topic = name, ...rest } = options;
+    // With `bootstrapServers: process.env.UNSET`, the queue would otherwise connect to localhost instead of the cluster of `forRoot`.
+    const own = Object.fromEntries(Object.entries<unknown>(rest).filter(([, value]) => value !== undefined));
     const entry = this.#queues.get(name) ?? { options, queue: new Queue(topic, { ...this.defaults, ...own }) };
     if (!isDeepStrictEqual(entry.options, options))
       throw new InvalidOptionError(

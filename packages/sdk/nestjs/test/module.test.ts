@@ -197,5 +197,16 @@ test('mistakes fail the start, with advice', async () => {
   await expect(boot([Listener])).rejects.toThrow('keepResults');
   await expect(boot([], {}, twice)).rejects.toThrow('registered twice');
   await expect(boot([], {}, [QueueModule.forRoot()])).rejects.toThrow('imported twice');
+  await expect(boot([], { group: 'app' } as never)).rejects.toThrow('give each queue its own');
+  expect(() => Processor({ name: 'jobs', concurrency: 5 } as never)).toThrow('in the second argument');
   expect(() => OnWorkerEvent('stalled' as never)).toThrow(/active.*completed/);
+});
+
+test('an undefined option of a queue leaves the default of forRoot', async () => {
+  const unset = QueueModule.registerQueue({ name: 'jobs', attempts: undefined as never });
+  const queue = await boot([], { attempts: 2 }, [unset]);
+
+  const id = await settle(queue.add('a'));
+
+  expect(await settle(queue.getJob(id))).toMatchObject({ attemptsMax: 2 });
 });
