@@ -54,8 +54,8 @@ export class History {
     return this.#noteOf.get(offset);
   }
 
-  endOf(offset: number): JobEvent | undefined {
-    return this.#endOf.get(offset);
+  endOf(offsetOrId: number | string): JobEvent | undefined {
+    return this.#endOf.get(offsetOrId);
   }
 
   /** The last finished or dead record with this id. */

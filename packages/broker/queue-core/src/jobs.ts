@@ -118,7 +118,8 @@ export class Jobs {
 
   /**
    * Cancels some of the ready and blocked records in the range, and the delayed ones if asked. It stops at the first unread
-   * one. They get no events, because a backlog would push all results out of the history.
+   * one. They get no events, because a backlog would push all results out of the history. The exception is a record
+   * whose id has the outcome of an earlier one, which a lookup by that id would otherwise return.
    */
   drain(
     startOffset: number,
@@ -137,6 +138,8 @@ export class Jobs {
     let count = 0;
     let offset = table.first(startOffset, isDrained, untilOffset);
     for (; offset < untilOffset && count < recordsPerStepMax && this.isRead(offset); count += 1) {
+      const id = records.ids.idOf(offset);
+      if (id !== undefined && records.history.endOf(id) !== undefined) records.addEvent(offset, { kind: 'cancelled' });
       records.finish(offset);
       offset = table.first(offset + 1, isDrained, untilOffset);
     }

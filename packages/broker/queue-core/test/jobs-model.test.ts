@@ -147,6 +147,7 @@ function play(seed: number): void {
   rig.skewMs = 100_000;
   const model = new Model(rig);
   const pick = (jobs: readonly Job[]): Job | undefined => jobs[draw(jobs.length + 1)];
+  const redriven: Job[] = [];
   let holders = 0;
 
   const append = (): void => {
@@ -251,7 +252,10 @@ function play(seed: number): void {
       count: drained.length,
       nextOffset: rig.log.length,
     });
-    for (const job of drained) job.state = 'finished';
+    const ended = [...model.in('completed', 'failed', 'cancelled', 'dying', 'dead'), ...redriven];
+    const endedIds = new Set(ended.map(({ customId }) => customId));
+    for (const job of drained)
+      job.state = job.customId !== undefined && endedIds.has(job.customId) ? 'cancelled' : 'finished';
   };
   const retain = (): void => {
     const startOffset = Math.min(draw(rig.log.length + 1), ...model.in('active', 'dying').map(({ offset }) => offset));
@@ -270,6 +274,7 @@ function play(seed: number): void {
     const job = pick(model.in('dead'));
     if (job === undefined) return;
     strictEqual(rig.queue.redrive(job.offset, job.offset + 1).count, 1);
+    redriven.push(job);
     model.jobs = [...model.jobs.filter((other) => other !== job), Object.assign(job, { state: 'open', attempts: 0 })];
     readAgain();
   };

@@ -39,6 +39,8 @@ interface JobName {
   readonly customId?: string;
 }
 
+const unfinishedStates: readonly string[] = ['ready', 'active', 'delayed', 'blocked'];
+
 /** `admin.queues.jobs(group, topic)`. The `id` of a job is its partition and offset, such as "0-42", or its `customId`. */
 export class JobAdmin {
   readonly #access: LeaderAccess;
@@ -51,7 +53,7 @@ export class JobAdmin {
     this.#topic = textArgument('topic', topic);
   }
 
-  /** Undefined if there is no such job. With `record: false` the log is not read, and the fields from the record are missing. */
+  /** Undefined if there is no such job. With `record: false` the fields from the record may be missing, which saves a read of the log. */
   async get(id: string, { record = true }: { readonly record?: boolean } = {}): Promise<JobDescription | undefined> {
     const found = await Promise.all(
       (await this.#namesOf(id)).map(async ({ partition, ...name }) => {
@@ -64,7 +66,12 @@ export class JobAdmin {
         return job === undefined ? [] : [describedJob(partition, job)];
       }),
     );
-    return found.flat().find(({ finishedAt }) => finishedAt === undefined) ?? found.flat()[0];
+    const jobs = found.flat();
+    const unfinished = jobs.filter(({ state }) => unfinishedStates.includes(state));
+    const candidates = unfinished.length > 0 ? unfinished : jobs;
+    // An id is in several partitions after a change of its key or of their number. Only the records tell which job is the newest.
+    if (candidates.length > 1 && !record) return this.get(id);
+    return candidates.sort((one, other) => addedMsOf(other) - addedMsOf(one))[0];
   }
 
   /** A page of the jobs in one state, with why and until when they wait. */
@@ -202,6 +209,11 @@ export class JobAdmin {
     });
     return response as Promise<Response>;
   }
+}
+
+/** The end of a job stands in for that time if retention has deleted its record. */
+function addedMsOf({ addedAt, finishedAt }: JobDescription): number {
+  return (addedAt ?? finishedAt)?.getTime() ?? 0;
 }
 
 /** A listing cuts the value of a job, but its key and headers can have a megabyte. */

@@ -109,7 +109,7 @@ export class QueueAdmin {
     const one = jobId === undefined ? {} : positionOf(jobId);
     if (one === undefined)
       throw new InvalidOptionError(
-        `the id of the job is ${shown(jobId)}; it must be partition and offset, such as 0-42`,
+        `the id of the job is ${shown(jobId)}; it must be partition and offset, such as 0-42. For a customId, look the job up and use its id`,
       );
     const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic), ...one };
     return (await this.#call(queuesService.redrive, request, `redrive queue ${group}`)).records;

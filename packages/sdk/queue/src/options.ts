@@ -150,12 +150,14 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
     keepResults: true,
   },
   renamed: { ...clientOptionNames.renamed, connection: 'bootstrapServers', groupId: 'group', limiter: 'rateLimit' },
+  advice: { defaultJobOptions: 'give attempts and backoff to the queue itself, and the other options to add' },
 };
 
 export const workOptionNames: KnownOptions<WorkOptions> = {
   event,
   of: 'work',
   names: { concurrency: true, timeout: true, onError: true },
+  outer: queueOptionNames,
 };
 
 export const jobOptionNames: readonly string[] = ['name', 'priority', 'attempts', 'backoff', 'timeout'];
@@ -190,6 +192,11 @@ export function checkNames(
     if (known.includes(name) || (options as Record<string, unknown>)[name] === undefined) continue;
     throw new InvalidOptionError(`${of} has no option "${name}"; ${adviceOf?.(name) ?? `it has ${known.join(', ')}`}`);
   }
+}
+
+/** From JavaScript, BullMQ's `add('mail', {}, { delay })` would store 'mail' as the data, and run at once. */
+export function checkNoSurplus(surplusCount: number, message: string): void {
+  if (surplusCount > 0) throw new InvalidOptionError(message);
 }
 
 const adviceForJob = (name: string): string =>

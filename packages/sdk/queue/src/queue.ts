@@ -32,6 +32,7 @@ import { addMsDefault, closeMs, timeoutMsMax } from './limits.ts';
 import {
   type AddOptions,
   checkNames,
+  checkNoSurplus,
   chosenConfigs,
   jobOptionNames,
   type NewJob,
@@ -119,6 +120,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
 
   /** Adds a job. Resolves with its id when it is replicated and on disk. */
   async add(data: Data, options: AddOptions<Key> = {}): Promise<string> {
+    // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
+    checkNoSurplus(arguments.length - 2, 'add has no third argument; the call is add(data, { name, delay, … })');
     objectArgument('options', options, "an object, for example { delay: '5m' }");
     const { partition, offset } = await this.#sender.send([{ ...options, data }], ([record]) =>
       (options.transaction ?? this.#sender.producer).send(record as JobRecord),
@@ -222,6 +225,11 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
    * name, so a program can call it at each start. Resolves with the time of the next run.
    */
   async schedule(name: string, times: ScheduleTimes<Key>, data: Data): Promise<Date> {
+    // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
+    checkNoSurplus(
+      arguments.length - 3,
+      'schedule has no fourth argument; give the options of its jobs beside cron or every',
+    );
     const { cron, timeZone, every, key, skipIfUnfinished } = objectArgument(
       'times',
       times,

@@ -279,3 +279,43 @@ test('a schedule continues after the clock was 30 days ahead for a moment', asyn
 
   expect(seen).toEqual(['run#1']);
 });
+
+test('a drained job does not get the result of an earlier job with its id', async () => {
+  await start();
+  const queue = queueOf({ keepResults: '1h' });
+  collect(queue, ({ data }) => data);
+  await settle(queue.result(await settle(queue.add('old', { customId: 'report' }))));
+  await settle(queue.add('new', { customId: 'report', delay: '1h' }));
+
+  await settle(queue.drain({ delayed: true }));
+
+  await expect(settle(queue.result('report'))).rejects.toThrow('job 0-1 was cancelled');
+});
+
+test('an id that was used in several partitions means its newest job', async () => {
+  await start();
+  const queue = queueOf({ keepResults: '1h', partitions: 3 });
+  collect(queue, ({ data }) => (data === 'a' || data === 'e' ? Promise.reject(new RejectJobError(data)) : data));
+  const outcome = (): Promise<unknown> => settle(queue.result('report')).catch(({ message }: Error) => message);
+  const outcomes: unknown[] = [];
+
+  for (const key of 'abcdef') {
+    await settle(queue.add(key, { customId: 'report', key, delay: 200 }));
+    outcomes.push(await outcome(), await outcome());
+  }
+
+  expect(outcomes.join('')).toBe('aabbccddeeff');
+});
+
+test("BullMQ's forms of add and schedule are refused, and misplaced options get advice", async () => {
+  await start();
+  const warnings: unknown[] = [];
+  const queue = queueOf({ logger: { ...connection().logger, warn: (_, facts) => warnings.push(facts?.['advice']) } });
+  const untyped = queue as unknown as Record<'add' | 'schedule' | 'work', (...values: unknown[]) => Promise<unknown>>;
+
+  await expect(settle(untyped.add('mail', {}, { delay: 5_000 }))).rejects.toThrow('add(data, { name');
+  await expect(settle(untyped.schedule('s', { every: '1h' }, '', { attempts: 1 }))).rejects.toThrow('beside cron');
+  void untyped.work(() => undefined, { limiter: { max: 1, duration: 1_000 } });
+
+  expect(warnings).toEqual(['work ignores this option; use the option rateLimit of new Queue']);
+});

@@ -110,7 +110,9 @@ async function redrive(
   flags: ClientFlags & { readonly topic?: string; readonly job?: string },
 ): Promise<void> {
   if (flags.job !== undefined && !/^\d+-\d+$/.test(flags.job))
-    throw new UsageError('--job is a partition and an offset, such as 0-42');
+    throw new UsageError(
+      `--job is a partition and an offset, such as 0-42; "ottla queue job ${group} ID" shows them for a customId`,
+    );
   const records = await withAdmin(flags, async (admin) => {
     const topics =
       flags.topic === undefined ? (await admin.queues.describe(group)).map(({ topic }) => topic) : [flags.topic];
