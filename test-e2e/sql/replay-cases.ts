@@ -121,8 +121,8 @@ async function compareTables(server: Server): Promise<void> {
   const tables =
     await server.run(`select quote_ident(tablename) as name, to_regclass(format('copied.%I', tablename)) as copy
     from pg_tables where schemaname = 'public'`);
-  for (const { name, copy } of tables) {
-    const rowsOf = (table: unknown): Promise<unknown[]> =>
+  for (const { name, copy } of tables as { name: string; copy: string | null }[]) {
+    const rowsOf = (table: string): Promise<unknown[]> =>
       server.run(
         `select to_jsonb(jsonb_populate_record(null::public.${name}, to_jsonb(t)))::text from ${table} t order by 1`,
       );
