@@ -64,6 +64,9 @@ export const restorePollMs = 500;
 /** How long `storage.restoreTopic` waits while a step fails and nothing is copied. Then it throws with the reason. */
 export const restoreProblemMsMax = 60_000;
 
+/** How often, and after which pause, a running `storage.restoreTopic` repeats a request that has failed. Then it throws that error. */
+export const restoreRetries = { max: 20, pauseMs: 3000 } as const;
+
 /** How long `storage.restoreTopic` waits for a node to learn of the new topic. Then the topic counts as deleted. */
 export const restoreUnseenMsMax = 10_000;
 /** Jobs in one page of a listing. Above: `InvalidOptionError`. */

@@ -1,9 +1,9 @@
 /** Restores one topic from a backup point. The cluster does the work; this client only begins it and waits. */
 import type { Timers } from '@ottla/base';
-import { flagOption, integerArgument, TimedOutError, textArgument, wait } from '@ottla/client-core';
+import { flagOption, integerArgument, OttlaClientError, TimedOutError, textArgument, wait } from '@ottla/client-core';
 import { type RestoredTopic, type RestoreTopicRequest, type RestoreTopicResponse, storageService } from '@ottla/rpc';
 import type { Call } from './call.ts';
-import { restorePollMs, restoreProblemMsMax, restoreUnseenMsMax } from './limits.ts';
+import { restorePollMs, restoreProblemMsMax, restoreRetries, restoreUnseenMsMax } from './limits.ts';
 
 export interface RestoreTopicOptions {
   /** The name of the new topic. Default: the old one. */
@@ -70,12 +70,13 @@ export function topicRestoreOf({ pointId, takenAtMs, problem, ...restore }: Rest
 }
 
 export async function restoreTopic(
-  call: Call,
+  callOnce: Call,
   timers: Timers,
   topic: string,
   options: RestoreTopicOptions,
 ): Promise<RestoreTopicResult> {
   const { signal, onProgress } = options;
+  const call = throughOutages(callOnce, timers, signal);
   const request = requestOf(topic, options);
   const { name } = request;
   const again = flagOption('again', options.again ?? false);
@@ -104,6 +105,27 @@ export async function restoreTopic(
         `the restore makes no progress: ${restore.problem}. The cluster keeps trying until you delete topic ${name}`,
       );
   }
+}
+
+/**
+ * A restore may take hours, and one election of the metadata leader must not end it. Its requests can be repeated. The first one is not,
+ * so that a wrong address fails at once.
+ */
+function throughOutages(call: Call, timers: Timers, signal: RestoreTopicOptions['signal']): Call {
+  let retriesMax = 0;
+  return async (method, request, about) => {
+    for (let retries = 0; ; retries += 1) {
+      try {
+        const response = await call(method, request, about);
+        retriesMax = restoreRetries.max;
+        return response;
+      } catch (error) {
+        if (retries >= retriesMax || !(error instanceof OttlaClientError && error.retriable)) throw error;
+      }
+      await wait(timers, restoreRetries.pauseMs);
+      signal?.throwIfAborted();
+    }
+  };
 }
 
 /** The node waits before it responds that it is still checking, so the loop needs no pause. */

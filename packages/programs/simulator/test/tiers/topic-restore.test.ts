@@ -328,6 +328,20 @@ test('an interrupted check replaces nothing, and a slow one outlasts an outage a
   expect(await world.readAll('t')).toEqual(range(0, 60));
 });
 
+test('the command outlasts a time without a metadata leader during its check', async () => {
+  const { world, point } = await withPoint();
+  world.store.fate = ({ kind, key }) => (kind === 'get' && key.includes('/segments/') ? { delayMs: 800 } : {});
+  const result = world.admin.storage.restoreTopic('t', { point, replace: true }).catch((error: unknown) => error);
+  await world.pass(1500);
+
+  for (const id of [2, 3]) world.machine(id).kill();
+  await world.pass(15_000);
+  await world.restart(() => undefined);
+
+  expect(await world.settle(result)).toMatchObject({ finished: true, begun: true });
+  expect(await world.readAll('t')).toEqual(range(0, 60));
+});
+
 test('the search for a topic reads each point once, and a lost old point does not hide the newest', async () => {
   const { world, point } = await withPoint();
   await world.settle(world.admin.storage.keepPoint(point, 'old'));
