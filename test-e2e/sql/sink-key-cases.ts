@@ -51,6 +51,19 @@ export const postgresSinkKeyCases: Cases = {
     await trial.expectEqual('twice');
   },
 
+  'sink keys: old keys that the server refuses give a warning, and the source goes on': async (trial) => {
+    const source = await trial.withMarks(
+      "create table FROM.items (id int primary key, code text); insert into FROM.items select n, 'c' || n from generate_series(1, 30) n",
+      healing,
+    );
+
+    await trial.run('alter table FROM.items drop id, alter code type uuid using md5(code)::uuid');
+    await trial.run('alter table FROM.items add primary key (code)');
+    await trial.settle(source);
+
+    match(source.warnings.join(), /may still be in its topic: invalid input syntax for type uuid/);
+  },
+
   'sink keys: a double that a real can print is not stored as one': async (trial) => {
     const source = await trial.withMarks(
       `create table FROM.items (id int primary key, share float8); create table TO.items (id int primary key, share real);

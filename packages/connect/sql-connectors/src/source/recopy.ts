@@ -175,7 +175,7 @@ export class Recopy {
     if (allowed !== undefined) this.#set({ deleted: this.progress.deleted + sweep.count - before });
     if (!isDone) return true;
     await this.close();
-    if (allowed === undefined && sweep.count + sweep.formerCount > 0)
+    if (allowed === undefined && !sweep.hasFailedQuery && sweep.count + sweep.formerCount > 0)
       return this.#decide(catalog, sweep.count, sweep.formerCount);
     return this.#set({ state: 'copying', message: sweep.problem ?? null });
   }

@@ -46,6 +46,8 @@ export class Sweep {
   formerCount = 0;
   /** Why keys may have stayed. */
   problem: string | undefined;
+  /** Whether the server has refused a key. PostgreSQL then accepts no further query in that transaction. */
+  hasFailedQuery = false;
   readonly #parts: SweepParts;
   readonly #catalog: CatalogTable;
   readonly #table: Table;
@@ -106,6 +108,7 @@ export class Sweep {
     } catch (error) {
       // An old key may be no value of the column's new type.
       if (!(error instanceof DataError) && !/^(22|CONNECT_DATA)/.test(codeOf(error))) throw error;
+      this.hasFailedQuery = codeOf(error).startsWith('22');
       this.problem = `Rows that have left ${fullName(this.#table)} may still be in its topic: ${messageOf(error)}`;
       this.#isDone = true;
       await this.close();
