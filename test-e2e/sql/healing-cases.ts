@@ -33,6 +33,19 @@ export const healingCases: Cases = {
     strictEqual(itemsOf(source).length, 400);
   },
 
+  'heals: a uuid key stays text while its table has another name': async (trial) => {
+    if (trial.server.system !== 'mariadb') return;
+    const id = '123e4567-e89b-12d3-a456-426655440000';
+    const source = await trial.withMarks('create table FROM.items (id uuid primary key)');
+    await source.stop();
+
+    await trial.run(`insert into FROM.items values ('${id}'); rename table FROM.items to FROM.away`);
+    await source.start();
+    await trial.catchUp(source);
+
+    deepStrictEqual(source.records.find(({ topic }) => topic.endsWith('.items'))?.key, { id });
+  },
+
   'heals: a second copy waits for its interval, and a request does not': async (trial) => {
     const source = await trial.withMarks(items(trial, 2), { ...healing, 'snapshot.auto.interval.ms': '1h' });
     await trial.run('alter table FROM.items add a int not null default 1');

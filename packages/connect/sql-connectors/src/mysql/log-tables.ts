@@ -6,8 +6,9 @@ import type { Change } from '../source/change-log.ts';
 import type { MySql } from './database.ts';
 import { type RowsEntry, written } from './log-events.ts';
 import { formOf, type Read, readImages, type Text } from './row-images.ts';
+import type { Shapes } from './shapes.ts';
 import { binaryCollation, codes, type LoggedColumn, type LoggedTable } from './table-map.ts';
-import { columnType, textOfBytes } from './types.ts';
+import { columnType, isLoggedAsBytes, textOfBytes } from './types.ts';
 
 /** Undefined for a row of a system-versioned table's history. */
 export type LoggedRow = Pick<Change, 'op' | 'before' | 'after'> | undefined;
@@ -37,11 +38,13 @@ interface Charset {
 
 export class LogTables {
   readonly #database: MySql;
+  readonly #shapes: Shapes;
   readonly #formats = new WeakMap<LoggedTable, Format>();
   readonly #charsets = new Map<number, Charset>([[binaryCollation, { name: 'utf8mb4', decode: String }]]);
 
-  constructor(database: MySql) {
+  constructor(database: MySql, shapes: Shapes) {
     this.#database = database;
+    this.#shapes = shapes;
   }
 
   async decode({ op, table: logged, images: bytes, absent }: RowsEntry): Promise<Decoded> {
@@ -89,9 +92,10 @@ export class LogTables {
       });
       const declared = current?.columns.find((one) => one.name === name);
       refuseOldFraction(logged, column, declared);
-      const isAddress = /^(uuid|inet\d)$/.test(declared?.sqlType ?? '') && loggedType.startsWith('binary');
-      const isVector = declared?.sqlType.startsWith('vector') === true && loggedType === 'blob';
-      const sqlType = declared !== undefined && (isAddress || isVector) ? declared.sqlType : loggedType;
+      const knownType = declared?.sqlType ?? this.#shapes.unloggedTypeOf(logged, name) ?? '';
+      const isAddress = isLoggedAsBytes(knownType) && loggedType.startsWith('binary');
+      const isVector = knownType.startsWith('vector') && loggedType === 'blob';
+      const sqlType = isAddress || isVector ? knownType : loggedType;
       // MariaDB logs the hidden columns of long unique indexes and of system versioning.
       const hidden = rowEnd === undefined ? /^DB_ROW_HASH_\d+$/ : /^(DB_ROW_HASH_\d+|row_start|row_end)$/;
       const type = declared === undefined && hidden.test(name) ? undefined : columnType(sqlType, this.#database.modes);

@@ -72,8 +72,8 @@ export class MySqlLog implements ChangeLog {
     this.connector = database.isMariaDb ? 'mariadb' : 'mysql';
     this.#options = options;
     this.#context = context;
-    this.#tables = new LogTables(database);
     this.catalog = new MySqlCatalog(database, options.filter, options.follows);
+    this.#tables = new LogTables(database, this.catalog.shapes);
     this.access = new MySqlAccess(database);
     this.isSnapshotCostly = !database.isMariaDb;
   }

@@ -4,6 +4,7 @@ import { nameKeyOf, type Table, type TableName } from '../database.ts';
 import type { Review } from '../source/change-log.ts';
 import { droppedColumns, returnedColumn } from '../source/dropped-columns.ts';
 import type { MySql } from './database.ts';
+import { isLoggedAsBytes } from './types.ts';
 
 type Shape = {
   /** The name in lower case, and the type. */
@@ -21,6 +22,8 @@ export class Shapes {
   readonly #seen = new Set<string>();
   /** The first form in the log of each table since its last review. It stands in for the shape of a table that is new. */
   readonly #logged = new Map<string, Table>();
+  /** By table and column, the types that the log has as bytes. They stay when the table leaves the catalog. */
+  readonly #unloggedTypes = new Map<string, string>();
 
   constructor(database: MySql) {
     this.#database = database;
@@ -33,11 +36,19 @@ export class Shapes {
   /** Returns whether these are the first rows of a table that no review has had. */
   saw(table: Table): boolean {
     const key = nameKeyOf(table);
-    if (!this.#logged.has(key)) this.#logged.set(key, table);
+    if (!this.#logged.has(key)) {
+      this.#logged.set(key, table);
+      this.#rememberTypes(table, shapeOf(table, undefined));
+    }
     if (this.#reviewed.has(key) || this.#seen.has(key)) return false;
     this.#seen.add(key);
     this.touch(table);
     return true;
+  }
+
+  /** For a change that is read after its table or column was renamed. Its `uuid` key would otherwise become bytes, and so another key. */
+  unloggedTypeOf(table: TableName, column: string): string | undefined {
+    return this.#unloggedTypes.get(columnKeyOf(table, column));
   }
 
   /** The next review looks at this table. */
@@ -67,6 +78,8 @@ export class Shapes {
       this.#reviewed.add(nameKeyOf(table));
       const current = await this.#database.describe(table);
       const shape = current && shapeOf(current, old);
+      this.#rememberTypes(table, known);
+      this.#rememberTypes(table, shape);
       if (JSON.stringify(known) !== JSON.stringify(shape))
         reviews.push({
           table,
@@ -77,6 +90,17 @@ export class Shapes {
     this.#altered.clear();
     return reviews;
   }
+
+  #rememberTypes(table: TableName, shape: Shape | undefined): void {
+    for (const [column, type] of shape?.columns ?? []) {
+      if (isLoggedAsBytes(type)) this.#unloggedTypes.set(columnKeyOf(table, column), type);
+      else this.#unloggedTypes.delete(columnKeyOf(table, column));
+    }
+  }
+}
+
+function columnKeyOf(table: TableName, column: string): string {
+  return `${nameKeyOf(table)}\0${column.toLowerCase()}`;
 }
 
 function shapeOf(table: Table, known: Shape | undefined): Shape {

@@ -101,6 +101,11 @@ export function sqlTypeOfField({
   return other ?? (characterSet === 63 ? 'varbinary' : 'varchar');
 }
 
+/** MariaDB's log has these types as `binary`. */
+export function isLoggedAsBytes(sqlType: string): boolean {
+  return /^(uuid|inet\d)$/.test(sqlType);
+}
+
 /** The text of MariaDB's `uuid`, `inet4` and `inet6`, which its log has as bytes. */
 export function textOfBytes(sqlType: string, bytes: Uint8Array): string {
   const hex = Buffer.from(bytes).toString('hex');

@@ -6,7 +6,7 @@ import { encoderOf, type Kind, kindOf } from '../sink/kinds.ts';
 import type { Action, KeyColumn, Target, Writer } from '../sink/writer.ts';
 import { formatTimestamp, parseTimestamp } from '../values/times.ts';
 import { exactParameter, type MySql, patientWait } from './database.ts';
-import { baseOf } from './types.ts';
+import { baseOf, isLoggedAsBytes, textOfBytes } from './types.ts';
 
 const types: Record<Kind, string> = {
   ...{
@@ -149,6 +149,12 @@ export class MySqlWriter implements Writer {
     // The shortest text of the largest float is above it as a double.
     if (kind === 'float32' && base === 'float') return (value) => String(Math.fround(value as number));
     if (base === 'year') return Number;
+    // A source publishes bytes if it has never seen the type. The server would insert them, but find no row by them.
+    if (kind === 'bytes' && isLoggedAsBytes(base))
+      return (value) => {
+        const bytes = Buffer.from(value as Uint8Array);
+        return bytes.length === (base === 'inet4' ? 4 : 16) ? textOfBytes(base, bytes) : bytes;
+      };
     const encode = encoderOf(schema, '');
     // The driver takes other bytes than a Buffer for an object.
     return kind === 'bytes' || kind === 'bits' ? (value) => Buffer.from(value as Uint8Array) : encode;

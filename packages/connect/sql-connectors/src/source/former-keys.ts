@@ -37,7 +37,7 @@ export function inPresentUnits(
   return result;
 }
 
-/** MariaDB logs a `uuid` as bytes. They are published so if the catalog lacks the table at that moment, as between two renames. */
+/** MariaDB logs a `uuid` as bytes. They are published so if the table is renamed before the source has seen it in the catalog. */
 function withUuidText(value: unknown, present: Schema | undefined): unknown {
   if (!(value instanceof Uint8Array) || present?.name !== 'io.debezium.data.Uuid') return value;
   return Buffer.from(value)
