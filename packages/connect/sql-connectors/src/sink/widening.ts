@@ -50,7 +50,7 @@ function ofRange(field: Schema, { sqlType }: Column, stored: Schema): Widening[]
   const from = kindOf(field);
   const digits = Number(stored.parameters?.['connect.decimal.precision']) - Number(stored.parameters?.['scale']);
   if (!Number.isNaN(digits))
-    return [{ schema: decimalFor(field, stored), isNeededBy: (one) => Math.abs(Number(one)) >= 10 ** digits }];
+    return [{ schema: decimalFor(field, stored), isNeededBy: (one) => hasMoreWholeDigits(one, digits) }];
   const size = /^(tiny|small|medium|big|)int(eger)?\b/.exec(sqlType)?.[1];
   if (size === undefined) return [];
   const bits = integerBits[size] ?? 32;
@@ -64,6 +64,12 @@ function ofRange(field: Schema, { sqlType }: Column, stored: Schema): Widening[]
   if (isInteger(from) && Number(from.slice(3)) > Number(stored.type.slice(3)))
     return [{ schema: { type: field.type } as Schema, isNeededBy: undefined }];
   return [{ schema: bits === 64 ? decimalFor(field, stored) : { type: 'int64' }, isNeededBy: isOutside }];
+}
+
+/** The digits are counted, because a double rounds twenty nines up to 10^20. */
+function hasMoreWholeDigits(number: string, digits: number): boolean {
+  const whole = /^-?(\d+)(\.\d*)?$/.exec(number)?.[1]?.replace(/^0+/, '');
+  return whole === undefined || digits < 0 ? Math.abs(Number(number)) >= 10 ** digits : whole.length > digits;
 }
 
 /** For values that would be rounded. */

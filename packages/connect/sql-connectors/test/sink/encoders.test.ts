@@ -72,6 +72,7 @@ test.each<[keyof typeof fields, unknown, string, string, string]>([
   ['decimal', '1.2500', 'decimal(8,2)', 'exact', 'exact'],
   ['decimal', '1.2501', 'decimal(8,2)', 'refused', 'decimal4'],
   ['decimal', '1000.0000', 'decimal(9,6)', 'exact', 'decimal6'],
+  ['decimal', '99999999999999999999.9999', 'decimal(24,4)', 'exact', 'exact'],
   ['decimal', '1234567890123456.7891', 'double', 'named', 'named'],
   ['decimal', '1.5000', 'int', 'refused', 'decimal4'],
   ['number', 1.25, 'decimal(8,2)', 'exact', 'exact'],
