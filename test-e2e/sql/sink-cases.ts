@@ -84,6 +84,17 @@ export const sinkCases: Cases = {
 };
 
 export const poolerCases: Cases = {
+  'a change source refuses a pooler, and leaves no setting in it': async (trial) => {
+    await using pooler = await poolerOf(trial.server.process.port);
+    if (pooler === undefined) return;
+    const config = { 'database.port': new URL(pooler.url).port };
+
+    await rejects(trial.check(config), /it is a pooler/);
+    await rejects(trial.source({ ...config, 'snapshot.mode': 'initial_only' }).start(), /it is a pooler/);
+
+    deepStrictEqual(await pooler.leftSettings(), []);
+  },
+
   'sink: behind a pooler, settings hold in its own transactions and in no other': async (trial) => {
     await using pooler = await poolerOf(trial.server.process.port);
     if (pooler === undefined) return;

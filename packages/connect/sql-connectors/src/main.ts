@@ -42,7 +42,8 @@ export async function connect<Connection>(
     });
   } catch (cause) {
     const message = `Cannot connect to the database at ${host}:${port} as ${user}: ${messageOf(cause) || codeOf(cause)}`;
-    throw refusals.includes(codeOf(cause)) ? new ConnectConfigError(message, { cause }) : new Error(message, { cause });
+    const isRefusal = cause instanceof ConnectConfigError || refusals.includes(codeOf(cause));
+    throw isRefusal ? new ConnectConfigError(message, { cause }) : new Error(message, { cause });
   }
 }
 

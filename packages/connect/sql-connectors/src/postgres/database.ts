@@ -91,6 +91,7 @@ export class Postgres implements Database {
       const opened = new Postgres(client, address, modes, context);
       try {
         await client.connect();
+        if (use === 'session') await opened.#refusePooler();
         const isLocal = use === 'pooled';
         const settings = sessionSettings.map((setting) => `set ${isLocal ? 'local ' : ''}${setting}`);
         if (address.searchPath !== undefined)
@@ -106,6 +107,22 @@ export class Postgres implements Database {
         throw error;
       }
     });
+  }
+
+  /**
+   * Behind a pooler in transaction mode, our settings would reach other clients, and our own queries might lack them. A pooler gives its
+   * clients invented process ids, but so may a harmless proxy. Only a session that changes or serves two clients is proof.
+   */
+  async #refusePooler(): Promise<void> {
+    const processOf = async (database: Postgres): Promise<number> =>
+      Number((await database.query('select pg_backend_pid()'))[0]?.[0]);
+    const own = await processOf(this);
+    if ('processID' in this.client && own === this.client.processID) return;
+    const other = await Postgres.open(this.address, this.modes, this.#context, 'pooled');
+    if ((await processOf(other).finally(() => other.close())) === own || (await processOf(this)) !== own)
+      throw new ConnectConfigError(
+        'it is a pooler that shares sessions between clients, such as PgBouncer. Set database.hostname and database.port to the server itself.',
+      );
   }
 
   quote(name: string): string {
