@@ -33,6 +33,28 @@ export const sinkWorkerCases: Cases = {
     deepStrictEqual(sink.warnings, []);
   },
 
+  'sink: a backlog above the memory of the merge arrives whole and in order': async (trial) => {
+    await using sink = new SinkOnCluster(trial, await startCluster());
+    await sink.admin.createTopics([{ name: 'items', partitions: 40 }]);
+    await using producer = new Producer({ ...sink.client, compressionType: 'gzip' });
+    const headers = [['padding', new Uint8Array(250_000)]] as const;
+    const startMs = Date.now();
+    // Each row has two versions, and the later one is in a lower partition.
+    const records = Array.from({ length: 400 }, (_, n) => ({
+      topic: 'items',
+      partition: 39 - (n % 40),
+      timestamp: startMs + n,
+      key: `{"id":${n >> 1}}`,
+      value: `{"n":${n % 2}}`,
+      headers,
+    }));
+    while (records.length > 0) await producer.sendMany(records.splice(0, 40));
+
+    await sink.run({ 'batch.size': '10' }, () => sink.untilWritten(400));
+
+    deepStrictEqual(await trial.run('select n::int, count(*)::int from TO.items group by 1'), [{ n: 1, count: 200 }]);
+  },
+
   'sink: tasks that share a topic warn when its keys move': async (trial) => {
     await using sink = new SinkOnCluster(trial, await startCluster());
     await sink.admin.createTopics([{ name: 'items', partitions: 2 }]);

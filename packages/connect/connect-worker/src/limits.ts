@@ -14,7 +14,9 @@ export const queuedItemBytes = 128;
 export const deadLetterBytesMax: number = 32 * 1024 * 1024;
 /** Bytes that a sink task fetches ahead. Above: it stops fetching. */
 export const sinkPrefetchBytes: number = 8 * 1024 * 1024;
-/** Bytes of records that wait in a sink task for earlier ones of other partitions. Above: no further topic with several partitions is read. */
+/** Records that a sink task decodes in a row. Then the event loop gets a turn, so that the writes of the last batch go on meanwhile. */
+export const decodedRecordsPerTurn = 200;
+/** Bytes of records that wait in a sink task for earlier ones of other partitions. Above: each partition keeps its share or one record, and the rest is fetched again. */
 export const mergedBytesMax: number = 64 * 1024 * 1024;
 /** Milliseconds after which such a task asks again for the partitions of a topic and their ends. */
 export const mergeEndsAgeMsMax = 1_000;
@@ -28,6 +30,8 @@ export const missedWarningMs: number = 7 * 86_400_000;
 export const topicListMs = 5_000;
 /** Milliseconds from one transaction of a source to the next, unless its queue is full. */
 export const transactionGapMs = 25;
+/** Milliseconds that a source waits before keys with a new schema, so that they get a later timestamp. A timer may fire one early. */
+export const keyChangePauseMs = 2;
 /** Milliseconds for which a transaction stays open for batches that continue. Then it is committed, before its timeout. */
 export const transactionOpenMsMax = 45_000;
 /** Milliseconds between two polls of a source that has nothing new. */

@@ -1,3 +1,4 @@
+import { partitionOfKey } from '@ottla/base';
 import { expect, test } from 'vitest';
 import { PartitionMerge } from '../src/tasks/partition-merge.ts';
 import type { StoredRecord } from '../src/tasks/stages.ts';
@@ -48,4 +49,39 @@ test('a new partition stops the merge until its end is known, and a revoked one 
   expect([merge.take(9), merge.waitingAt(1), merge.needsEnds]).toEqual([[], 0, true]);
   merge.revoke(1);
   expect(merge.bytes).toBe(0);
+});
+
+test('a trimmed partition keeps its first record, and the others wait until the rest is fetched again', () => {
+  const merge = new PartitionMerge();
+  const headers = [{ key: 'large', value: new Uint8Array(10_000) }];
+  for (const partition of [0, 1]) {
+    merge.assign(partition);
+    for (const offset of [0, 2, 4]) merge.add({ ...recordAt(partition, offset, offset + partition), headers });
+    merge.setPosition(partition, 5);
+  }
+  merge.setEnds([0, 1].map((partition) => ({ partition, offset: 5 })));
+
+  expect([merge.trim(0, 25_000), merge.trim(1, 1), merge.trim(1, 1)]).toEqual([4, 2, undefined]);
+
+  expect(merge.bytes).toBeLessThan(31_000);
+  expect([...merge.take(9), ...merge.take(9)].map(({ timestamp }) => timestamp)).toEqual([0, 1]);
+});
+
+test('the last version of each key wins if a topic grows within one millisecond', () => {
+  const merge = new PartitionMerge();
+  const ends = [0, 1, 2, 3, 4].map((partition) => ({ partition, offset: 0 }));
+  for (const { partition } of ends) merge.assign(partition);
+  for (const count of [3, 5])
+    for (let id = 0; id < 100; id++) {
+      const key = Uint8Array.of(id);
+      const end = ends[partitionOfKey(key, count)]!;
+      merge.add({ ...recordAt(end.partition, end.offset++, 7), key, value: Uint8Array.of(count) });
+      merge.setPosition(end.partition, end.offset);
+    }
+  merge.partitionCount = 5;
+  merge.setEnds(ends);
+
+  const rows = new Map(merge.take(200).map(({ key, value }) => [key?.[0], value?.[0]]));
+
+  expect([...rows.values()]).toEqual(Array.from({ length: 100 }, () => 5));
 });

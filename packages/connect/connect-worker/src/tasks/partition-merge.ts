@@ -4,16 +4,22 @@
  *
  * The merge works up to known end offsets. Only those tell a partition without further records from one whose records are not fetched yet.
  */
-import { assert } from '@ottla/base';
+import { assert, partitionOfKey } from '@ottla/base';
 import type { PartitionOffset } from '@ottla/connect';
 import { queuedItemBytes } from '../limits.ts';
-import type { StoredRecord } from './stages.ts';
+import type { Bytes, StoredRecord } from './stages.ts';
 
 interface Queue {
   readonly partition: number;
   /** Those from `next` on wait. */
   records: StoredRecord[];
   next: number;
+  /** Of all `records`, because the taken ones stay in memory until the last one is taken. */
+  bytes: number;
+  /** The records from `next` to this index have the same timestamp. It is outdated unless `next < tieEnd`. */
+  tieEnd: number;
+  /** The index behind the last of those whose key has moved to another partition. */
+  movedEnd: number;
   /** The consumer has returned all records below this offset. */
   position: number;
   /** Records from this offset on wait for later ends. */
@@ -23,6 +29,8 @@ interface Queue {
 export class PartitionMerge {
   /** The size of the waiting records. It is 0 only if there are none. */
   bytes = 0;
+  /** In the cluster; 0 until it is known. */
+  partitionCount = 0;
   readonly #queues = new Map<number, Queue>();
 
   get partitions(): number[] {
@@ -41,13 +49,21 @@ export class PartitionMerge {
   /** The new partition may have earlier records than the others, so all wait for new ends. */
   assign(partition: number): void {
     this.revoke(partition);
-    this.#queues.set(partition, { partition, records: [], next: 0, position: 0, endOffset: 0 });
+    this.#queues.set(partition, {
+      partition,
+      records: [],
+      next: 0,
+      bytes: 0,
+      tieEnd: 0,
+      movedEnd: 0,
+      position: 0,
+      endOffset: 0,
+    });
     for (const queue of this.#queues.values()) queue.endOffset = 0;
   }
 
   revoke(partition: number): void {
-    const queue = this.#queues.get(partition);
-    for (const record of queue?.records.slice(queue.next) ?? []) this.bytes -= sizeOf(record);
+    this.bytes -= this.#queues.get(partition)?.bytes ?? 0;
     this.#queues.delete(partition);
   }
 
@@ -55,7 +71,27 @@ export class PartitionMerge {
     const queue = this.#queues.get(record.partition);
     if (queue === undefined) return;
     queue.records.push(record);
-    this.bytes += sizeOf(record);
+    const bytes = sizeOf(record);
+    queue.bytes += bytes;
+    queue.tieEnd = 0;
+    this.bytes += bytes;
+  }
+
+  /**
+   * Drops the last waiting records of a partition that has more bytes than that. The first one stays, because the merge needs its time.
+   * Returns the offset from which the partition must then be fetched again.
+   */
+  trim(partition: number, bytesMax: number): number | undefined {
+    const queue = this.#queues.get(partition);
+    if (queue === undefined || queue.bytes <= bytesMax || queue.records.length === 1) return undefined;
+    const waiting = queue.records.slice(queue.next);
+    this.#clear(queue);
+    for (const record of waiting) {
+      if (queue.bytes > 0 && queue.bytes + sizeOf(record) > bytesMax) break;
+      this.add(copyOf(record));
+    }
+    queue.position = waiting[queue.records.length]?.offset ?? queue.position;
+    return queue.position;
   }
 
   setPosition(partition: number, position: number): void {
@@ -80,35 +116,59 @@ export class PartitionMerge {
   take(recordsMax: number): StoredRecord[] {
     const open = [...this.#queues.values()].filter((queue) => offsetOf(queue) < queue.endOffset);
     if (open.some(isEmpty)) return [];
-    open.sort((one, other) => compare(other, one));
+    open.sort((one, other) => compare(other, one, this.partitionCount));
     const taken: StoredRecord[] = [];
     for (let queue = open.pop(); queue !== undefined && taken.length < recordsMax; queue = open.pop()) {
       const record = queue.records[queue.next++];
       assert(record !== undefined, 'each open partition has a waiting record');
       taken.push(record);
-      this.bytes -= sizeOf(record);
-      if (isEmpty(queue)) {
-        queue.records = [];
-        queue.next = 0;
-      }
+      if (isEmpty(queue)) this.#clear(queue);
       if (offsetOf(queue) >= queue.endOffset) continue;
       if (isEmpty(queue)) break;
-      insert(open, queue);
+      insert(open, queue, this.partitionCount);
     }
     return taken;
+  }
+
+  #clear(queue: Queue): void {
+    this.bytes -= queue.bytes;
+    queue.bytes = 0;
+    queue.records = [];
+    queue.next = 0;
   }
 }
 
 /** The earliest queue stays last. */
-function insert(open: Queue[], queue: Queue): void {
+function insert(open: Queue[], queue: Queue, partitionCount: number): void {
   let index = open.length;
-  for (; index > 0 && compare(open[index - 1] as Queue, queue) < 0; index--) open[index] = open[index - 1] as Queue;
+  for (; index > 0 && compare(open[index - 1] as Queue, queue, partitionCount) < 0; index--)
+    open[index] = open[index - 1] as Queue;
   open[index] = queue;
 }
 
-/** At equal times the lower partition goes first, because it is the older one. */
-function compare(one: Queue, other: Queue): number {
-  return timeOf(one) - timeOf(other) || one.partition - other.partition;
+/**
+ * When a topic grows from 2 to 3 partitions, a key may move from partition 1 to 0 within a millisecond. So at equal times, records from
+ * before the growth go first. Without a sign of that, the lower partition does, because it is the older one.
+ */
+function compare(one: Queue, other: Queue, partitionCount: number): number {
+  return (
+    timeOf(one) - timeOf(other) ||
+    Number(precedesGrowth(other, partitionCount)) - Number(precedesGrowth(one, partitionCount)) ||
+    one.partition - other.partition
+  );
+}
+
+/** Whether the next record, or a later one with the same time, has a key that our partitioner now puts elsewhere. */
+function precedesGrowth(queue: Queue, partitionCount: number): boolean {
+  if (queue.next >= queue.tieEnd && partitionCount > 0) {
+    queue.movedEnd = 0;
+    queue.tieEnd = queue.next;
+    while (queue.records[queue.tieEnd]?.timestamp === timeOf(queue)) {
+      const { key } = queue.records[queue.tieEnd++] as StoredRecord;
+      if (key !== null && partitionOfKey(key, partitionCount) !== queue.partition) queue.movedEnd = queue.tieEnd;
+    }
+  }
+  return queue.next < queue.movedEnd;
 }
 
 function timeOf({ records, next }: Queue): number {
@@ -123,6 +183,15 @@ function isEmpty({ records, next }: Queue): boolean {
   return next === records.length;
 }
 
-function sizeOf({ key, value }: StoredRecord): number {
-  return queuedItemBytes + (key?.length ?? 0) + (value?.length ?? 0);
+function sizeOf({ key, value, headers }: StoredRecord): number {
+  let bytes = queuedItemBytes + (key?.length ?? 0) + (value?.length ?? 0);
+  for (const header of headers) bytes += queuedItemBytes + header.key.length + (header.value?.length ?? 0);
+  return bytes;
+}
+
+/** A fetched record keeps its whole response in memory. */
+function copyOf(record: StoredRecord): StoredRecord {
+  const copy = (bytes: Bytes): Bytes => bytes && Buffer.from(bytes);
+  const headers = record.headers.map(({ key, value }) => ({ key, value: copy(value) }));
+  return { ...record, key: copy(record.key), value: copy(record.value), headers };
 }

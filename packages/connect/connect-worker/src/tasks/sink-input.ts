@@ -18,8 +18,6 @@ interface InputOptions {
 /** All times are on the monotonic clock. */
 class TopicInput {
   readonly merge = new PartitionMerge();
-  /** In the cluster; 0 until the ends were asked for. */
-  partitionCount = 0;
   /** Until then, the merge waits for partitions that the task does not have. */
   completeByMs = 0;
   isAsking = false;
@@ -29,7 +27,7 @@ class TopicInput {
   pausedUntilMs = 0;
 
   get isShared(): boolean {
-    return this.merge.partitions.length < this.partitionCount;
+    return this.merge.partitions.length < this.merge.partitionCount;
   }
 }
 
@@ -98,11 +96,12 @@ export class SinkInput {
     for (const [topic, input] of waiting) {
       if (input.isShared && this.#nowMs < input.completeByMs) continue;
       const records = input.merge.take(this.#options.recordsMax - batch.length);
-      if (input.isShared && records.some((record) => hasMoved(record, input.partitionCount)))
+      if (input.isShared && records.some((record) => hasMoved(record, input.merge.partitionCount)))
         this.#warnOfSharing(topic);
       batch = batch.concat(records);
     }
     this.mayHaveMore = batch.length > 0 && waiting.length > 0;
+    this.#trim();
     this.#regulate();
     return batch;
   }
@@ -162,10 +161,11 @@ export class SinkInput {
       const count = described?.partitions.length ?? 0;
       const { hasWholeTopics } = this.#options;
       // After a crash, the group assigns new partitions at once, and the old ones only when the session of their last owner has ended.
-      if (count > input.partitionCount && hasWholeTopics)
+      if (count > input.merge.partitionCount && hasWholeTopics)
         input.completeByMs = this.#nowMs + 2 * spec.runtime.sessionTimeoutMs;
-      if (count > input.partitionCount && input.partitionCount > 0 && !hasWholeTopics) this.#warnOfSharing(topic);
-      input.partitionCount = count;
+      if (count > input.merge.partitionCount && input.merge.partitionCount > 0 && !hasWholeTopics)
+        this.#warnOfSharing(topic);
+      input.merge.partitionCount = count;
       // The log may have become shorter than the waiting records, as in an unclean election.
       input.merge.setEnds(
         read.map((one, index) => ({ ...one, offset: Math.max(one.offset, ends[index]?.offset ?? 0) })),
@@ -190,7 +190,21 @@ export class SinkInput {
     );
   }
 
-  /** A partition is polled only when its waiting records are taken. */
+  /** A merge needs a record of each partition, so pausing alone cannot bound a topic with hundreds of them. Postponed topics count too. */
+  #trim(): void {
+    const merges = [...this.#topics.values()].flatMap(({ merge }) => (merge.bytes > 0 ? merge : []));
+    if (merges.reduce((sum, { bytes }) => sum + bytes, 0) <= mergedBytesMax) return;
+    const shareBytes = mergedBytesMax / 2 / merges.reduce((sum, { partitions }) => sum + partitions.length, 0);
+    for (const one of this.#consumer.assignment()) {
+      const merge = this.#topics.get(one.topic)?.merge;
+      // A partition that was lost and assigned again since the poll has another position.
+      if (merge === undefined || this.#consumer.positionNow(one) !== merge.positionOf(one.partition)) continue;
+      const offset = merge.trim(one.partition, shareBytes);
+      if (offset !== undefined) this.#consumer.seek(one, offset);
+    }
+  }
+
+  /** A partition is polled only when its waiting records are taken. Further merges wait above half the limit, so that `#trim` is rare. */
   #regulate(): void {
     const nowMs = this.#nowMs;
     let bytes = 0;
@@ -199,7 +213,7 @@ export class SinkInput {
       const input = this.#topics.get(topic);
       if (input === undefined) return false;
       if (input.pausedUntilMs > nowMs || input.merge.waitingAt(partition) !== undefined) return true;
-      return bytes > mergedBytesMax && input.merge.bytes === 0 && input.merge.partitions.length > 1;
+      return bytes > mergedBytesMax / 2 && input.merge.bytes === 0 && input.merge.partitions.length > 1;
     };
     const resumed = this.#consumer.paused().filter((one) => !mustWait(one));
     const paused = this.#consumer.assignment().filter(mustWait);

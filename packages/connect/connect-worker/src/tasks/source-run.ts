@@ -17,12 +17,14 @@ import { isTopicName, topicSettingsOf } from '../config/pipeline.ts';
 import {
   deadLetterBytesMax,
   idlePauseMs,
+  keyChangePauseMs,
   queuedItemBytes,
   sourceQueueBytesMax,
   transactionGapMs,
   transactionOpenMsMax,
 } from '../limits.ts';
 import { BadRecords, sizeOf } from './bad-records.ts';
+import { KeyChanges } from './key-changes.ts';
 import { Positions } from './positions.ts';
 import { followRequests, publishedLike } from './snapshots.ts';
 import { type Bytes, type Encoded, type Stage, Stages } from './stages.ts';
@@ -62,7 +64,8 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
   await producer.initTransactions();
   const requestsOf = connector.takesSnapshots === true ? await followRequests(run) : undefined;
   const known = await positions.read(run.context.signal);
-  const flow = new SourceFlow({ run, stages, bad, positions, producer }, known);
+  const keyChanges = connector.takesSnapshots === true ? new KeyChanges() : undefined;
+  const flow = new SourceFlow({ run, stages, bad, positions, producer, keyChanges }, known);
   const offsets = new Map(known.map(({ partition, offset }) => [sourcePartitionKey(partition), offset]));
   run.context.signal.throwIfAborted();
   const source = await connector.start(pipeline.config, {
@@ -85,6 +88,8 @@ interface FlowParts {
   readonly bad: BadRecords;
   readonly positions: Positions;
   readonly producer: Producer<Bytes, Bytes>;
+  /** Only for a source of tables. Another one may change its schema with each record. */
+  readonly keyChanges: KeyChanges | undefined;
 }
 
 class SourceFlow {
@@ -146,7 +151,7 @@ class SourceFlow {
   }
 
   async #convert(records: readonly ConnectRecord[]): Promise<Encoded[]> {
-    const { run, stages } = this.#parts;
+    const { run, stages, keyChanges } = this.#parts;
     const converted: Encoded[] = [];
     for (const record of records) {
       let encoded: Encoded | null;
@@ -165,6 +170,7 @@ class SourceFlow {
         continue;
       }
       if (!this.#topics.has(encoded.topic)) await this.#addTopic(encoded.topic);
+      keyChanges?.add(record, encoded);
       converted.push(encoded);
     }
     return converted;
@@ -255,7 +261,7 @@ class SourceFlow {
       this.#queue = new Queue();
       this.#changed();
       for (const position of queue.positions.values()) queue.records.push(positions.recordOf(position));
-      if (queue.records.length > 0) await open.sendMany(queue.records.splice(0));
+      if (queue.records.length > 0) await this.#sendRecords(open, queue.records.splice(0));
       run.spec.events.moved(count, queue.payloadBytes);
       for (const acknowledge of queue.acknowledgements) acknowledgements.push(acknowledge);
       if (!continues || run.context.clock.monotonicMs() > endMs) return acknowledgements;
@@ -263,6 +269,15 @@ class SourceFlow {
       const timer = run.context.timers.after(endMs - run.context.clock.monotonicMs(), () => this.#changed());
       await this.#change();
       timer.cancel();
+    }
+  }
+
+  async #sendRecords(open: Transaction<Bytes, Bytes>, records: Encoded[]): Promise<void> {
+    const { run, keyChanges } = this.#parts;
+    for (const [index, part] of (keyChanges?.split(records) ?? [records]).entries()) {
+      if (index > 0) await run.context.sleep(keyChangePauseMs);
+      // The producer copies the records, so they need not stay in memory until the response.
+      if (part.length > 0) await open.sendMany(part.splice(0));
     }
   }
 
