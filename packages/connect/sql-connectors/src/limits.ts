@@ -46,6 +46,8 @@ export const vanishedCountsMax = 4;
 export const cachedShapesMax = 2_000;
 /** A row without a schema is compared with this many recent shapes. Then its shape is looked up. */
 export const recentShapesMax = 4;
+/** A sink encodes this many rows. Then the event loop gets a turn, in which the transaction of the last batch sends its next statement. */
+export const encodedRowsPerTurn = 500;
 /** After a `COPY` met an existing key, this many writes to that table use `INSERT … ON CONFLICT` at once. */
 export const writesWithoutCopy = 20;
 /** A sink with `auto.migrate` waits this long for the lock of a table that it alters. Then the records of that table wait. */

@@ -14,7 +14,7 @@ import {
 } from '@ottla/connect';
 import { Consumer, type MissedOffsets, partitionKey, type RebalanceListener } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
-import { deadLetterBytesMax, sinkCallMsMax, sinkPrefetchBytes } from '../limits.ts';
+import { deadLetterBytesMax, decodedRecordsPerTurn, sinkCallMsMax, sinkPrefetchBytes } from '../limits.ts';
 import { BadRecords } from './bad-records.ts';
 import { historyOf, metadataOf, missedWarningOf, type ReadHistory, withGap } from './missed-records.ts';
 import { SinkInput } from './sink-input.ts';
@@ -251,7 +251,9 @@ class SinkFlow {
     const records: SinkRecord[] = [];
     let bytes = 0;
     let failure: { readonly error: unknown; readonly stored: StoredRecord } | undefined;
+    let count = 0;
     for (const stored of polled) {
+      if (++count % decodedRecordsPerTurn === 0) await new Promise<void>((resolve) => run.context.timers.soon(resolve));
       try {
         let record: SinkRecord | null;
         try {

@@ -9,7 +9,7 @@ import {
   type SchemaAndValue,
 } from '@ottla/connect';
 import { bufferOf, bySchema, isStruct, remember } from '../data.ts';
-import { parseData, parseMarked, textOf } from './parse.ts';
+import { parseData, parseMarked, parsePlain, textOf } from './parse.ts';
 import { type Read, readerOf } from './read.ts';
 import { schemaOfJson, schemaText } from './schema.ts';
 import { type JsonOptions, writeData, writerOf } from './write.ts';
@@ -114,14 +114,15 @@ function decoderOf(
     const usual = envelopes.openUsual(topic, bytes);
     if (usual !== undefined) return usual;
     const text = textOf(bytes);
-    const json = parseMarked(text);
+    const isMarked = hasLongNumber(text);
+    const json = isMarked ? parseMarked(text) : parsePlain(text);
     if (isStruct(json) && 'schema' in json && 'payload' in json && Object.keys(json).length === 2) {
       const { schema, payload } = json;
       if (schema === null) return { value: unmarkedJson(payload) };
       if (hasEnvelope === true || (isStruct(schema) && 'type' in schema))
         return applied(envelopes.readingOf(JSON.stringify(schema)), payload);
     }
-    if (hasEnvelope === undefined) return { value: hasLongNumber(text) ? unmarkedJson(json) : json };
+    if (hasEnvelope === undefined) return { value: isMarked ? unmarkedJson(json) : json };
     throw new DataError(
       'the JSON is no envelope with exactly the fields schema and payload; for plain JSON, set schemas.enable to false',
     );

@@ -7,6 +7,9 @@ import { ExactNumber } from '../data.ts';
 /** Long numbers in the result must be read with `markedDigits`. */
 export const parseMarked = (text: string): unknown => parsed(text, parseMarkedJson);
 
+/** For a text that is known to have no long number. */
+export const parsePlain = (text: string): unknown => parsed(text, JSON.parse);
+
 /** Like `parseMarked`, for all numbers that pass the test. */
 export const parseMarking = (text: string, isMarked: (digits: string) => boolean): unknown =>
   parsed(text, () => parseJsonMarking(text, isMarked));

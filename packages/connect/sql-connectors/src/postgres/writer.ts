@@ -144,16 +144,13 @@ export class PostgresWriter implements Writer {
     return encoderOf(schema, '+00');
   }
 
-  async write(action: Action, target: Target, rows: Values, sent?: () => void): Promise<void> {
-    if (action === 'insert' || action === 'create') if (await this.#tryCopy(target, rows, sent)) return;
+  async write(action: Action, target: Target, rows: Values): Promise<void> {
+    if (action === 'insert' || action === 'create') if (await this.#tryCopy(target, rows)) return;
     const arrays = target.columns.map((_, index) =>
       rows.map((row) => (row[index] === null ? null : textOf(row[index] ?? ''))),
     );
     const text = this.#statementOf(action, target);
-    if (text === undefined) return;
-    const written = this.database.query(text, arrays);
-    sent?.();
-    await written;
+    if (text !== undefined) await this.database.query(text, arrays);
   }
 
   isDataError(error: unknown): boolean {
@@ -161,7 +158,7 @@ export class PostgresWriter implements Writer {
   }
 
   /** False if a key exists, or if the table allows no `COPY`. */
-  async #tryCopy({ table, columns }: Target, rows: Values, sent?: () => void): Promise<boolean> {
+  async #tryCopy({ table, columns }: Target, rows: Values): Promise<boolean> {
     const pause = this.#writesWithoutCopy.get(table) ?? 0;
     if (pause > 1) this.#writesWithoutCopy.set(table, pause - 1);
     else this.#writesWithoutCopy.delete(table);
@@ -174,8 +171,7 @@ export class PostgresWriter implements Writer {
     try {
       const names = columns.map(({ name }) => this.database.quote(name)).join();
       const stream = client.query(copyStreams.from(`copy ${table} (${names}) from stdin`));
-      stream.write(text, sent);
-      await finished(stream.end());
+      await finished(stream.end(text));
     } catch (error) {
       if (!['23505', '0A000', '42809'].includes(codeOf(error))) throw error;
       await client.query('rollback to savepoint copying; release savepoint copying');

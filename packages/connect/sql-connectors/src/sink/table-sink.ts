@@ -12,6 +12,7 @@ import {
   warn,
 } from '@ottla/connect';
 import { fullName } from '../database.ts';
+import { encodedRowsPerTurn } from '../limits.ts';
 import type { SinkConfig } from '../settings.ts';
 import { Migrations } from './migrations.ts';
 import { type Offsets, offsetsTableOf, TakenOverError } from './offsets.ts';
@@ -47,7 +48,7 @@ export class TableSink implements SinkTask {
   #lastTable: string | undefined;
   /** The topics that had stored offsets at an assignment. */
   readonly #resumed = new Set<string>();
-  /** The transaction of the last batch. The server works on it while the next batch is decoded. */
+  /** The transaction of the last batch. It runs while the next batch is decoded. */
   #writing: Promise<void> = Promise.resolve();
 
   constructor(config: SinkConfig, writer: Writer, offsets: Offsets, context: SinkContext) {
@@ -96,7 +97,8 @@ export class TableSink implements SinkTask {
       } catch (error) {
         await this.#rejectOrPostpone(record, error);
       }
-      this.#batch.records.push(record);
+      if (this.#batch.records.push(record) % encodedRowsPerTurn === 0)
+        await new Promise<void>((resolve) => this.#context.timers.soon(resolve));
     }
     await this.#send();
   }
@@ -141,20 +143,19 @@ export class TableSink implements SinkTask {
     await this.#writing;
   }
 
-  /** Resolves when only the server has work left. The next call reports an error. */
+  /** Resolves when the transaction of the batch before has ended. */
   async #send(): Promise<void> {
     const batch = this.#batch;
     this.#batch = { records: [], rows: [] };
     const steps = stepsOf(batch.rows);
     await this.#writing;
-    await new Promise<void>((sent) => {
-      this.#writing = this.#commit(batch, steps, sent);
-      this.#writing.then(sent, () => sent());
-    });
+    this.#writing = this.#commit(batch, steps);
+    // The next call reports the error.
+    this.#writing.catch(() => undefined);
   }
 
   /** If a table fails, its topics are postponed, and the transaction is repeated without them. */
-  async #commit(batch: Batch, steps: readonly Step[], sent: () => void): Promise<void> {
+  async #commit(batch: Batch, steps: readonly Step[]): Promise<void> {
     const postponed = this.#postponed;
     let { records, rows } = batch;
     if (postponed?.isEmpty === false) {
@@ -165,20 +166,20 @@ export class TableSink implements SinkTask {
     const ends = endsOf(records);
     await this.#offsets.begin(ends);
     try {
-      await this.#write(rows, rows === batch.rows ? steps : stepsOf(rows), sent);
+      await this.#write(rows, rows === batch.rows ? steps : stepsOf(rows));
     } catch (error) {
       const failed = rows.filter(({ target }) => target.table === this.#lastTable);
       if (postponed === undefined || failed.length === 0) throw error;
       await this.#writer.end('rollback');
       for (const { record } of failed) postponed.add(record.origin.topic, messageOf(error));
-      return this.#commit(batch, steps, sent);
+      return this.#commit(batch, steps);
     }
     await this.#offsets.commit(ends);
     postponed?.resolve(ends);
   }
 
   /** If the server refuses a value, each half is tried in turn, until only the bad rows are left. */
-  async #write(rows: readonly Row[], steps: readonly Step[] = stepsOf(rows), sent?: () => void): Promise<void> {
+  async #write(rows: readonly Row[], steps: readonly Step[] = stepsOf(rows)): Promise<void> {
     const { database } = this.#writer;
     const [first] = rows;
     if (first === undefined) return;
@@ -189,7 +190,7 @@ export class TableSink implements SinkTask {
       for (const step of steps) {
         this.#lastTable = step.target.table;
         if (step.action === 'truncate') await database.query(`delete from ${step.target.table}`);
-        else await this.#writer.write(step.action, step.target, step.rows, step === steps.at(-1) ? sent : undefined);
+        else await this.#writer.write(step.action, step.target, step.rows);
       }
     } catch (error) {
       if (!this.#writer.isDataError(error)) throw error;

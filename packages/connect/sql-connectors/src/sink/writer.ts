@@ -50,8 +50,8 @@ export interface Writer {
   /** Whether the name of a field means this column. */
   isSameName(field: string, column: string): boolean;
   encoderOf(schema: Schema, column: Column): Encode;
-  /** Runs in a transaction. Unless the action is `insert`, no two rows have the same key. `sent` may be called when only the server has work left. */
-  write(action: Action, target: Target, rows: readonly (readonly Raw[])[], sent?: () => void): Promise<void>;
+  /** Runs in a transaction. Unless the action is `insert`, no two rows have the same key. */
+  write(action: Action, target: Target, rows: readonly (readonly Raw[])[]): Promise<void>;
   /** Whether the values of a row caused the error, rather than the table, the login or the connection. */
   isDataError(error: unknown): boolean;
 }
