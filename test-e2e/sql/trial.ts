@@ -151,10 +151,15 @@ export class Trial {
     if (eventsOf(source.records.slice(start).filter(isMark))[0]?.op === 'r') await this.catchUp(source);
   }
 
-  /** Reads until the source has reviewed the catalog, which precedes each snapshot. The mark ends its wait for changes. */
-  async review(source: SourceHarness): Promise<void> {
+  /** Reads until the source has reviewed the catalog, which precedes each snapshot. */
+  review(source: SourceHarness): Promise<void> {
+    return this.snapshot(source, `${this.from}.marks`);
+  }
+
+  /** The mark ends the source's wait for changes, so that it sees the request at once. */
+  async snapshot(source: SourceHarness, table: string): Promise<void> {
     await this.run(`insert into FROM.marks values (${++this.#marks})`);
-    await source.snapshot(`${this.from}.marks`);
+    await source.snapshot(table);
   }
 
   /** Reads until the source has reviewed the catalog, and has ended its automatic copies. */

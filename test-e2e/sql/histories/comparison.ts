@@ -37,7 +37,7 @@ export function generatedCase(server: Server): { name: string; run(): Promise<vo
       await run.perform().catch((error: unknown) => {
         failed.push(seed);
         console.log(
-          `${server.system}, seed ${seed}, ${format}, ${JSON.stringify(setup)}: ${String(error).slice(0, 900)}`,
+          `${server.system}, seed ${seed}, ${format}, ${JSON.stringify(setup)}: ${String(error).slice(0, 900)}\n${run.warnings.join('\n')}`,
         );
         if (first === last) console.log(run.statements.join(';\n'));
       });
@@ -85,6 +85,10 @@ class Run {
     this.#history = history;
     this.#wire = wire;
     this.#source = trial.source({ ...sourceConfigOf(trial, setup), 'max.batch.size': history.pick(['2', '1000']) });
+  }
+
+  get warnings(): readonly string[] {
+    return this.#source.warnings;
   }
 
   async perform(): Promise<void> {
@@ -156,7 +160,7 @@ class Run {
     await this.#run(
       `alter table ${table} enable row level security, force row level security; create policy few on ${table} using (${condition})`,
     );
-    await this.#source.snapshot(`${from}.${name}`);
+    await this.#trial.snapshot(this.#source, `${from}.${name}`);
     await this.#run(
       this.#history.pick([
         'alter role FROM bypassrls',
@@ -253,7 +257,7 @@ class Run {
     // The log has no trace of a cascade, so no source can know when to copy again.
     const needsHelp = !this.#parts.setup.heals || own.some((one) => one.includes('CASCADE'));
     if (advisesSnapshot && mayMend && needsHelp) {
-      await source.snapshot(name);
+      await trial.snapshot(source, name);
       await this.#deliver(sink);
     }
     deepStrictEqual(await rowsOf(trial.to), await rowsOf(trial.from));
