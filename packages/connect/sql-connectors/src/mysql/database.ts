@@ -60,6 +60,10 @@ export class MySql implements Database {
   readonly #context: PluginContext;
   readonly #waiting = new Set<(error: Error) => void>();
   #failure: Error | undefined;
+  /** By table, its columns and their types at the last `describe`. */
+  readonly #columnTypes = new Map<string, string>();
+  /** Grows when those change. */
+  #catalogVersion = 0;
 
   private constructor(connection: Connection, from: Pick<MySql, 'address' | 'modes'>, context: PluginContext) {
     this.address = from.address;
@@ -125,7 +129,7 @@ export class MySql implements Database {
         else reject(error);
       };
       if (values === undefined) this.#connection.query({ sql: text, rowsAsArray: true }, done);
-      else this.#connection.execute({ sql: text, rowsAsArray: true }, values as Raw[], done);
+      else this.#connection.execute({ sql: this.#versioned(text), rowsAsArray: true }, values as Raw[], done);
     });
   }
 
@@ -134,7 +138,7 @@ export class MySql implements Database {
     const inbox = new Inbox<Raw[]>(this.flow, this.#context.timers, rowsMax);
     const fail = (error: Error): void => inbox.fail(error);
     this.#waiting.add(fail);
-    const query = this.#connection.execute({ sql: text, rowsAsArray: true }, values as Raw[]);
+    const query = this.#connection.execute({ sql: this.#versioned(text), rowsAsArray: true }, values as Raw[]);
     query.on('result', (row: unknown) => inbox.push(row as Raw[], 1, bytesOf(row as Raw[])));
     query.on('error', fail);
     query.on('end', () => {
@@ -142,6 +146,20 @@ export class MySql implements Database {
       inbox.end();
     });
     return inbox;
+  }
+
+  /**
+   * MySQL keeps the types of a prepared statement's parameters over `ALTER TABLE`. After `int` has become text, it would store '007' as
+   * '7'. With another comment, the driver prepares the statement anew.
+   */
+  #versioned(text: string): string {
+    return this.#catalogVersion === 0 ? text : `${text} /* ${this.#catalogVersion} */`;
+  }
+
+  #noteTypes(table: string, columns: readonly Column[]): void {
+    const types = columns.map(({ name, sqlType }) => `${name} ${sqlType}`).join();
+    if ((this.#columnTypes.get(table) ?? types) !== types) this.#catalogVersion++;
+    this.#columnTypes.set(table, types);
   }
 
   /** Sends a command whose response has no end. `receive` gets each packet behind its first byte, in memory that is reused. */
@@ -201,6 +219,7 @@ export class MySql implements Database {
     });
     if (columns.length === 0) return undefined;
     const from = quoteTable(this, { schema, name });
+    this.#noteTypes(from, columns);
     const isVersioned = this.isMariaDb && (await this.query(kindQuery, [schema, name]))[0]?.[0] === 'SYSTEM VERSIONED';
     const rowEnd = isVersioned ? String(described.find((one) => one[3] === 'ROW END')?.[0] ?? 'row_end') : undefined;
     const indexes = new Map<string, string[]>();
