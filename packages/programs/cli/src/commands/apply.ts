@@ -14,7 +14,8 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { replaceFile } from '../files/replace-file.ts';
 import { homePath } from '../input/home-path.ts';
 import { plainMessage } from '../output/plain-message.ts';
-import { jsonText, notice, noticeInterruption, printJson, printLines } from '../output/print.ts';
+import { notice, noticeInterruption, noticeJson, printJson, printLines } from '../output/print.ts';
+import { writeOut } from '../output/standard-streams.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, counted, say, withAdmin } from './client-options.ts';
 import { type RegistryFlags, registryOf, withRegistryFlag } from './registry-flags.ts';
@@ -96,7 +97,7 @@ async function apply(path: string, flags: ApplyFlags): Promise<void> {
     if (!(error instanceof ApplyError)) throw error;
     const { code, message, problems } = error;
     const [first = '', ...more] = error.lines.map(plainMessage);
-    if (json) process.stderr.write(`${jsonText({ error: { code, message, problems }, changes: made })}\n`);
+    if (json) noticeJson({ error: { code, message, problems }, changes: made });
     else notice(first, ...more);
     process.exitCode = code === 'invalidFile' ? 2 : 1;
   } finally {
@@ -128,7 +129,7 @@ async function exportTo(path: string | undefined, flags: ExportFlags): Promise<v
   if (Object.keys(content).length === 0) notice('no object matches, so the export is empty');
   if (path === undefined || path === '-') {
     if (flags.json === true) printJson(content);
-    else process.stdout.write(yamlOf(content));
+    else await writeOut(yamlOf(content));
     return;
   }
   const text = /\.json$/i.test(path) ? `${JSON.stringify(content, undefined, 2)}\n` : yamlOf(content);

@@ -35,6 +35,11 @@ export function noticeInterruption(sentence: string): void {
   notice(`interrupted; ${sentence}`);
 }
 
+/** Writes a value to standard error as one line of JSON. */
+export function noticeJson(value: unknown): void {
+  process.stderr.write(`${jsonText(value)}\n`);
+}
+
 /** Standard error for a progress line, which escapes its own label. */
 export function progressOutput(): { readonly isTerminal: boolean; write(text: string): void } {
   return { isTerminal: process.stderr.isTTY, write: (text) => void process.stderr.write(text) };
