@@ -24,8 +24,8 @@ beforeAll(async () => {
   await admin.setGroupOffsets('billing', [{ topic: 'orders', partition: 0, offset: 1 }]);
   await producer.close();
   await admin.close();
-  // The disk of node 2, as a power loss of the idle cluster leaves it.
-  const filter = (path: string): boolean => basename(path) !== 'lock';
+  // The disk of node 2, as a power loss of the idle cluster leaves it. Temporary files may be renamed during the copy.
+  const filter = (path: string): boolean => basename(path) !== 'lock' && !path.endsWith('.tmp');
   await cp(join(root, 'node-2'), dataDir, { recursive: true, filter });
   await cluster.stop();
 }, 240_000);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Admin } from '@ottla/admin';
 import { nodeCrc32c } from '@ottla/platform-node';
+import { Producer } from '@ottla/producer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { restoreBackup, startNode } from '../src/index.ts';
 
@@ -16,7 +17,12 @@ beforeAll(async () => {
   mkdirSync(join(root, 'bucket'));
   const settings = { 'remote.storage.url': url, 'backup.enable': true, 'remote.upload.interval.ms': 100 };
   const node = await startNode({ dataDir: join(root, 'old'), security: true, settings });
-  const admin = new Admin({ bootstrapServers: node.grpcBootstrap, ...node.security?.clientOptions });
+  const client = { bootstrapServers: node.grpcBootstrap, ...node.security?.clientOptions };
+  const admin = new Admin(client);
+  const producer = new Producer(client);
+  await admin.createTopics([{ name: 'pay' }]);
+  await producer.send({ topic: 'pay', value: 'a record' });
+  await producer.close();
   await admin.acls.create([
     { principal: 'User:alice', permission: 'allow', operation: 'read', resourceType: 'topic', resourceName: 'pay' },
   ]);
@@ -71,8 +77,8 @@ test('the listeners and ACLs in a point of version 0.4.0 show that it was secure
 
 test.each([false, true])('an unfinished restore keeps its older point unless takeOver is set: %s', async (takeOver) => {
   const options = { url, dataDir: join(root, `interrupted-${takeOver}`), takeOver, force: true };
-  const onProgress = (): never => {
-    throw new Error('interrupted');
+  const onProgress = (bytes: number): void => {
+    if (bytes > 0) throw new Error('interrupted');
   };
   await expect(restoreBackup({ ...options, point: pointIds[0], onProgress })).rejects.toThrow('interrupted');
   const notices: string[] = [];

@@ -66,8 +66,8 @@ test('the advertised versions are those of the handlers, in the whole range of t
 
   const served = [
     0, 1, 2, 3, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33,
-    34, 35, 36, 37, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 55, 60, 61, 64, 65, 66, 68, 69, 74, 75, 76, 77, 78, 79, 90,
-    91, 92,
+    34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 55, 60, 61, 64, 65, 66, 68, 69, 74, 75, 76,
+    77, 78, 79, 90, 91, 92,
   ];
   expect(apiKeys.map(({ apiKey }) => apiKey).sort((a, b) => a - b)).toEqual(served);
   for (const { apiKey, minVersion, maxVersion } of apiKeys) {

@@ -86,7 +86,7 @@ export const findingSeeds: ReadonlyMap<string, number> = new Map([
   ['min-isr-ignored', 2],
   ['deposed-leader-acknowledges', 1],
   ['new-leader-commits-everything', 1],
-  ['no-hand-over', 2],
+  ['no-hand-over', 6],
   ['no-hand-over-at-stop', 1],
   ['acknowledgement-in-hand-over', 1],
   ['hung-disk-ignored', 1],
