@@ -199,7 +199,7 @@ const tour = {
   'coordination/locks': 'invoice-numbers',
   'nodes/1': 'Writes stop below',
   balancer: 'Planned moves',
-  storage: 'This cluster has no bucket',
+  storage: 'Age of the backup',
   access: 'No users',
   overview: /checks passed/,
 };

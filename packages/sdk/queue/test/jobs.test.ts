@@ -296,7 +296,8 @@ test('an id that was used in several partitions means its newest job', async () 
   await start();
   const queue = queueOf({ keepResults: '1h', partitions: 3 });
   collect(queue, ({ data }) => (data === 'a' || data === 'e' ? Promise.reject(new RejectJobError(data)) : data));
-  const outcome = (): Promise<unknown> => settle(queue.result('report')).catch(({ message }: Error) => message);
+  const outcome = (): Promise<unknown> =>
+    settle(queue.result('report')).catch((error: unknown) => (error as Error).message);
   const outcomes: unknown[] = [];
 
   for (const key of 'abcdef') {
