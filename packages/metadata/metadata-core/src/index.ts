@@ -75,6 +75,7 @@ export * from './state/acl.ts';
 export * from './state/acl-index.ts';
 export * from './state/archive.ts';
 export * from './state/broker.ts';
+export { hostCountOf, hostOf, siblingAmong, witnessesFor } from './state/broker-hosts.ts';
 export * from './state/candidate.ts';
 export * from './state/config-resource.ts';
 export * from './state/coordination-state.ts';

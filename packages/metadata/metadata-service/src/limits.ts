@@ -104,6 +104,8 @@ export const memberSilenceMsMax = 2_000;
 export const newMemberProbeMsMax = 5_000;
 /** Milliseconds for the answer to one probe of a member. Above: the probe of a new member is repeated. */
 export const newMemberAnswerMsMax = 2_000;
+/** Members below feature level 10. Above: the change is refused, because a leader of version 0.4.0 could not change them again. */
+export const membersWithoutHostsMax = 100;
 /** Milliseconds between two probes of a new member. */
 export const newMemberRetryMs = 200;
 /** Bytes of a message in which a node identifies itself. Above: the call ends. */

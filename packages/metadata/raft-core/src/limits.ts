@@ -57,10 +57,11 @@ export const retainedEntries = 5_000;
  */
 export const retainedBytesMax: number = 16 * 1024 * 1024;
 /**
- * Members, including learners. Above: the change is refused as `invalid`. The leader sends each entry and each heartbeat to
+ * Members, including learners, so each broker counts. Below feature level 10: 100.
+ * Above: the change is refused as `invalid`. The leader sends each entry and each heartbeat to
  * all of them.
  */
-export const membersMax = 100;
+export const membersMax = 1_000;
 /** Characters of a member's label. Above: the change is refused as `invalid`. */
 export const labelCharsMax = 1_024;
 /** Bytes that an entry counts in addition to its payload. */

@@ -60,8 +60,8 @@ export const linkBytesPerMsMin = 1_024;
 export const peerMessageBytesMax: number = 48 * 1024 * 1024;
 /** Streams of one connection from another node. Only the calls for its HTTP clients use more than one. */
 export const peerStreamsPerConnectionMax = 100;
-/** Connections at the peer port. Above: new ones are closed at once. */
-export const peerConnectionsMax = 256;
+/** Connections at the peer port: five for each member of the largest cluster. Above: new ones are closed at once. */
+export const peerConnectionsMax = 5_000;
 /**
  * Addresses that a node remembers from received messages. Above: it can answer only nodes whose address the membership
  * contains.

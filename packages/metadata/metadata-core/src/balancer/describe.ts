@@ -3,7 +3,7 @@ import { counted } from '@ottla/base';
 import { manualTopicsNamedMax, obstaclesShownMax } from '../limits.ts';
 import type { BalancedBroker, BalancerMove, BalancerStatus } from './balancer-access.ts';
 import type { Draft, Move } from './draft.ts';
-import { type Host, type Layout, reportedBytes, type Steps } from './layout.ts';
+import { type BrokerLoad, type Layout, reportedBytes, type Steps } from './layout.ts';
 import type { Halt } from './restraints.ts';
 import type { RunningMove } from './running-moves.ts';
 import { diskPercentOf, obstacleText, timeText, whyText } from './texts.ts';
@@ -20,8 +20,8 @@ export function* describe(outline: Outline): Steps<BalancerStatus> {
   const { draft, running, halt } = outline;
   const { layout, obstacles } = draft;
   const { settings, leaderId } = layout.input;
-  const { hosts } = layout;
-  const lostReplicas = sum(hosts.map(({ state, presentCount }) => (state === 'lost' ? presentCount : 0)));
+  const { brokers } = layout;
+  const lostReplicas = sum(brokers.map(({ state, presentCount }) => (state === 'lost' ? presentCount : 0)));
   const replacing = running.filter(({ from, stalledBy }) => from.state === 'lost' && stalledBy === undefined).length;
   const blocked = sum(obstacles.map(({ reason, count }) => (reason === 'repair' ? count : 0)));
   const whileHalted = halt?.state === 'off' ? 0 : lostReplicas - replacing;
@@ -40,7 +40,7 @@ export function* describe(outline: Outline): Steps<BalancerStatus> {
     ],
     morePlanned: draft.isFull,
     obstacles: urgentFirst.slice(0, obstaclesShownMax).map((obstacle) => obstacleText(layout, obstacle)),
-    brokers: hosts.map(brokerOf),
+    brokers: brokers.map(brokerOf),
     lostReplicas,
     blockedRepairs: halt === undefined ? blocked : whileHalted,
     ...(yield* manualPlacement(layout)),
@@ -60,7 +60,7 @@ function activityOf({ draft, running, delay }: Outline): Pick<BalancerStatus, 's
   if (first !== undefined && !isDelayed) return { state: 'moving', summary: `it begins ${planned}` };
   const [obstacle] = obstacles;
   if (obstacle !== undefined) return { state: 'blocked', summary: obstacleText(layout, obstacle).found };
-  const away = layout.hosts.find(({ state, presentCount }) => state === 'away' && presentCount > 0);
+  const away = layout.brokers.find(({ state, presentCount }) => state === 'away' && presentCount > 0);
   if (away !== undefined) {
     const left = timeText(layout.input.settings.awayMs - (away.awayMs ?? 0));
     const summary = `node ${away.id} is out of service; its replicas are replaced in ${left} unless it returns`;
@@ -91,8 +91,8 @@ function shown(layout: Layout, move: Move, state: BalancerMove['state']): Balanc
   };
 }
 
-function brokerOf(host: Host): BalancedBroker {
-  const { id, state, rack, presentCount: replicas, disk, awayMs } = host;
+function brokerOf(broker: BrokerLoad): BalancedBroker {
+  const { id, state, rack, presentCount: replicas, disk, awayMs } = broker;
   const wholeMs = awayMs === undefined ? undefined : Math.floor(awayMs);
   return {
     id,
@@ -100,7 +100,7 @@ function brokerOf(host: Host): BalancedBroker {
     rack,
     replicas,
     logBytes: disk?.logBytes ?? 0,
-    diskPercent: diskPercentOf(host),
+    diskPercent: diskPercentOf(broker),
     awayMs: wholeMs,
   };
 }

@@ -2,13 +2,13 @@
 import { obstaclePartitionsNamedMax, plannedMovesMax } from '../limits.ts';
 import type { PartitionName } from '../partitions/election-commands.ts';
 import type { MoveReason } from '../state/partition.ts';
-import type { Host, Layout, Placed } from './layout.ts';
+import type { BrokerLoad, Layout, Placed } from './layout.ts';
 
 /** One replica goes to another broker. */
 export interface Move {
   readonly placed: Placed;
-  readonly from: Host;
-  readonly to: Host;
+  readonly from: BrokerLoad;
+  readonly to: BrokerLoad;
   readonly reason: MoveReason;
 }
 
@@ -27,7 +27,7 @@ export type Cause =
 export interface Obstacle {
   readonly cause: Cause;
   readonly reason: MoveReason;
-  readonly host: Host;
+  readonly broker: BrokerLoad;
   count: number;
   readonly named: PartitionName[];
 }
@@ -58,11 +58,11 @@ export class Draft {
     if (!this.isFull) this.groups.push(group);
   }
 
-  block(given: Cause, { reason, host }: Pick<Obstacle, 'reason' | 'host'>, placed?: Placed): void {
+  block(given: Cause, { reason, broker }: Pick<Obstacle, 'reason' | 'broker'>, placed?: Placed): void {
     const isOfTarget = given === 'noRoom' && (reason === 'rack' || reason === 'topic');
-    const cause = isOfTarget && host.isSuspect ? 'suspect' : given;
-    const key = `${cause} ${reason} ${host.id}`;
-    const obstacle = this.#obstacles.get(key) ?? { cause, reason, host, count: 0, named: [] };
+    const cause = isOfTarget && broker.isSuspect ? 'suspect' : given;
+    const key = `${cause} ${reason} ${broker.id}`;
+    const obstacle = this.#obstacles.get(key) ?? { cause, reason, broker, count: 0, named: [] };
     this.#obstacles.set(key, obstacle);
     if (placed === undefined) return;
     obstacle.count += 1;

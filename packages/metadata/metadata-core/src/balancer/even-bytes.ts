@@ -4,12 +4,12 @@
  */
 import { loadGapShareMax, loadGapShareMoved, swapGapShareMin } from '../limits.ts';
 import type { Draft, Move } from './draft.ts';
-import { countIn, type Host, type Layout, type Placed, type Spread, type Steps } from './layout.ts';
+import { type BrokerLoad, countIn, type Layout, type Placed, type Spread, type Steps } from './layout.ts';
 import { cheapestInSteps, hasRoom, isAtRest, keepsRacks } from './rules.ts';
 
 interface Pair {
-  readonly heavy: Host;
-  readonly light: Host;
+  readonly heavy: BrokerLoad;
+  readonly light: BrokerLoad;
   readonly gap: number;
 }
 
@@ -37,7 +37,7 @@ function widestPair({ receivers }: Layout, failed: ReadonlySet<string>): Pair | 
   return undefined;
 }
 
-function mayMove(layout: Layout, placed: Placed, from: Host, to: Host): boolean {
+function mayMove(layout: Layout, placed: Placed, from: BrokerLoad, to: BrokerLoad): boolean {
   return keepsRacks(placed, from, to) && isAtRest(layout, placed) && hasRoom(layout, to, placed);
 }
 
@@ -50,7 +50,7 @@ function* singleMove(layout: Layout, { heavy, light, gap }: Pair): Steps<readonl
     if (weight < weightMin || weight > gap * loadGapShareMoved) return undefined;
     if (countIn(one.spread, heavy) <= countIn(one.spread, light) || !mayMove(layout, one, heavy, light))
       return undefined;
-    return [Math.abs(weight - gap / 2), Number((one.hosts[0] === heavy) !== isLeaderWanted)];
+    return [Math.abs(weight - gap / 2), Number((one.brokers[0] === heavy) !== isLeaderWanted)];
   });
   return placed === undefined ? undefined : [{ placed, from: heavy, to: light, reason: 'bytes' }];
 }
@@ -59,8 +59,8 @@ function* singleMove(layout: Layout, { heavy, light, gap }: Pair): Steps<readonl
 function* swap(layout: Layout, { heavy, light, gap }: Pair): Steps<readonly Move[] | undefined> {
   if (layout.input.settings.movesMax < 3) return undefined;
   const smallest = { leaders: new Map<Spread, Placed>(), followers: new Map<Spread, Placed>() };
-  const alike = ({ hosts }: Placed, host: Host): Map<Spread, Placed> =>
-    hosts[0] === host ? smallest.leaders : smallest.followers;
+  const alike = ({ brokers }: Placed, broker: BrokerLoad): Map<Spread, Placed> =>
+    brokers[0] === broker ? smallest.leaders : smallest.followers;
   for (const one of light.partitions) {
     const known = alike(one, light).get(one.spread);
     if ((known === undefined || one.usualBytes < known.usualBytes) && mayMove(layout, one, light, heavy))

@@ -49,7 +49,7 @@ export function* planRound(input: BalancerInput): Steps<Round> {
   const begun = beginning(outline).map((move) =>
     changeOf(
       move,
-      move.placed.hosts.map(({ id }) => id),
+      move.placed.brokers.map(({ id }) => id),
     ),
   );
   const changes = outline.halt === undefined ? [...cancelled, ...begun] : [];

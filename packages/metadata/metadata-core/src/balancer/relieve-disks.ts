@@ -1,56 +1,72 @@
 /** The second goal: no volume is fuller than its limit. It takes as few replicas as possible. */
+import { assert } from '@ottla/base';
 import { reliefVolumeShareMin } from '../limits.ts';
 import type { Draft, Move } from './draft.ts';
-import { bytesOn, type Host, type Layout, type Placed, type Steps } from './layout.ts';
+import { type BrokerLoad, bytesOn, type Layout, type Placed, type Steps } from './layout.ts';
 import { cheapest, cheapestInSteps, hasRoom, isMovable, keepsRacks, successorCost } from './rules.ts';
+import type { Volume } from './volumes.ts';
 
 export function* relieveDisks(draft: Draft): Steps {
   const { layout } = draft;
-  const full = layout.hosts.filter((host) => excessBytesOf(layout, host) > 0);
+  const full = [...new Set(layout.brokers.map(({ volume }) => volume))].filter(
+    (volume) => excessBytesOf(layout, volume) > 0,
+  );
   full.sort((one, other) => other.usedBytes / other.capacityBytes - one.usedBytes / one.capacityBytes);
-  for (const from of full) yield* relieve(draft, from);
+  for (const volume of full) yield* relieve(draft, volume);
 }
 
-function excessBytesOf({ input }: Layout, { usedBytes, capacityBytes }: Host): number {
+function excessBytesOf({ input }: Layout, { usedBytes, capacityBytes }: Volume): number {
   if (capacityBytes === Number.POSITIVE_INFINITY) return 0;
   return usedBytes - (capacityBytes * input.settings.diskPercentMax) / 100;
 }
 
-function* relieve(draft: Draft, from: Host): Steps {
+type Replica = Pick<Move, 'placed' | 'from'>;
+
+function* relieve(draft: Draft, volume: Volume): Steps {
   const { layout } = draft;
-  const movable = from.partitions.filter((placed) => isMovable(layout, placed) && bytesOn(from, placed) > 0);
-  let movableBytes = movable.reduce((sum, placed) => sum + bytesOn(from, placed), 0);
-  yield from.partitions.length;
-  while (!draft.isFull && excessBytesOf(layout, from) > 0) {
+  const brokers = layout.brokers.filter((broker) => broker.volume === volume);
+  const [first] = brokers;
+  assert(first !== undefined, 'a volume has a broker');
+  const movable: Replica[] = [];
+  for (const from of brokers) {
+    for (const placed of from.partitions)
+      if (isMovable(layout, placed) && bytesOn(from, placed) > 0) movable.push({ placed, from });
+    yield from.partitions.length;
+  }
+  let movableBytes = movable.reduce((sum, { placed, from }) => sum + bytesOn(from, placed), 0);
+  while (!draft.isFull && excessBytesOf(layout, volume) > 0) {
+    const excessBytes = excessBytesOf(layout, volume);
     // If other files fill the volume, moving all replicas would not help.
-    const isWorthIt = movableBytes >= Math.min(excessBytesOf(layout, from), from.capacityBytes * reliefVolumeShareMin);
-    const move = isWorthIt ? yield* bestMove(layout, from, movable) : undefined;
+    const isWorthIt = movableBytes >= Math.min(excessBytes, volume.capacityBytes * reliefVolumeShareMin);
+    const move = isWorthIt ? yield* bestMove(layout, excessBytes, movable) : undefined;
     if (move === undefined) {
-      const hasBroker = movable.some(
-        ({ isFree, hosts }) => isFree && layout.receivers.some((to) => !hosts.includes(to)),
-      );
+      const hasBroker = movable.some(({ placed }) => layout.receivers.some((to) => relieves(placed, to)));
       const withoutTarget = hasBroker ? 'noRoom' : 'noBroker';
-      draft.block(isWorthIt ? withoutTarget : 'nothingToMove', { reason: 'disk', host: from });
+      draft.block(isWorthIt ? withoutTarget : 'nothingToMove', { reason: 'disk', broker: first });
       return;
     }
-    movableBytes -= bytesOn(from, move.placed);
+    movableBytes -= bytesOn(move.from, move.placed);
     draft.add(move);
   }
 }
 
+/** A move within the host would leave the replica on its volume. */
+function relieves({ isFree, brokers }: Placed, to: BrokerLoad): boolean {
+  return isFree && brokers.every(({ hostId }) => hostId !== to.hostId);
+}
+
 /** The smallest replica that ends the excess, or else the largest one. A partition loses a rack only if nothing else helps. */
-function* bestMove(layout: Layout, from: Host, movable: readonly Placed[]): Steps<Move | undefined> {
-  const excessBytes = excessBytesOf(layout, from);
-  const costOf = (placed: Placed, to: Host): readonly number[] => {
+function* bestMove(layout: Layout, excessBytes: number, movable: readonly Replica[]): Steps<Move | undefined> {
+  const costOf = ({ placed, from }: Replica, to: BrokerLoad): readonly number[] => {
     const bytes = bytesOn(from, placed);
     return [Number(!keepsRacks(placed, from, to)), Number(bytes < excessBytes), Math.abs(bytes - excessBytes)];
   };
   const moves: Move[] = [];
   for (const to of layout.receivers) {
-    const placed = yield* cheapestInSteps(movable, (one) =>
-      one.isFree && !one.hosts.includes(to) && hasRoom(layout, to, one) ? costOf(one, to) : undefined,
+    const replica = yield* cheapestInSteps(movable, (one) =>
+      relieves(one.placed, to) && hasRoom(layout, to, one.placed) ? costOf(one, to) : undefined,
     );
-    if (placed !== undefined) moves.push({ placed, from, to, reason: 'disk' });
+    if (replica !== undefined) moves.push({ ...replica, to, reason: 'disk' });
   }
-  return cheapest(moves, ({ placed, to }) => [...costOf(placed, to), ...successorCost(placed, from, to)]);
+  return cheapest(moves, (move) => [...costOf(move, move.to), ...successorCost(move.placed, move.from, move.to)]);
 }

@@ -1,25 +1,25 @@
 /** The conditions that the goals share: which partitions may move, and which brokers can take them. */
 import { diskMarginPercent, replicasComparedAtOnceMax, reservesKept } from '../limits.ts';
-import { countIn, type Host, type Layout, leadersIn, type Placed, type Steps } from './layout.ts';
+import { type BrokerLoad, countIn, type Layout, leadersIn, type Placed, type Steps } from './layout.ts';
 
-export function isInService({ awayMs }: Host): boolean {
+export function isInService({ awayMs }: BrokerLoad): boolean {
   return awayMs === undefined;
 }
 
 /** Undefined if nothing can be copied, because no replica in service has all records. */
-export function leaderOf(layout: Layout, { state }: Placed): Host | undefined {
-  const leader = state.leader < 0 ? undefined : layout.host(state.leader);
+export function leaderOf(layout: Layout, { state }: Placed): BrokerLoad | undefined {
+  const leader = state.leader < 0 ? undefined : layout.broker(state.leader);
   return leader !== undefined && isInService(leader) ? leader : undefined;
 }
 
-export function isDamagedOn({ disk }: Host, { spread, index }: Placed): boolean {
+export function isDamagedOn({ disk }: BrokerLoad, { spread, index }: Placed): boolean {
   return disk?.damaged.get(spread.topic.id)?.includes(index) === true;
 }
 
 /** For all goals but the replacement of lost replicas. A move would delete damaged files that may have the only copy of a batch. */
 export function isMovable(layout: Layout, placed: Placed): boolean {
   if (!placed.isFree || placed.state.placedByHand === true || leaderOf(layout, placed) === undefined) return false;
-  return !placed.hosts.some((host) => isDamagedOn(host, placed));
+  return !placed.brokers.some((broker) => isDamagedOn(broker, placed));
 }
 
 /** A move that is not urgent also waits for followers that catch up, because it would compete with them. */
@@ -28,11 +28,9 @@ export function isAtRest(layout: Layout, placed: Placed): boolean {
 }
 
 /** Whether the volume stays within this share, and clients can still write. True if the volume is unknown. */
-export function fits({ peakBytes, capacityBytes, disk }: Host, bytes: number, percent: number): boolean {
-  const limitBytes = Math.min(
-    (capacityBytes * percent) / 100,
-    capacityBytes - reservesKept * (disk?.reserveBytes ?? 0),
-  );
+export function fits({ volume }: BrokerLoad, bytes: number, percent: number): boolean {
+  const { peakBytes, capacityBytes, reserveBytes } = volume;
+  const limitBytes = Math.min((capacityBytes * percent) / 100, capacityBytes - reservesKept * reserveBytes);
   return peakBytes + bytes <= limitBytes;
 }
 
@@ -41,24 +39,31 @@ export function fillPercentOf({ input }: Layout): number {
   return input.settings.diskPercentMax - diskMarginPercent;
 }
 
-/** With a margin below the limit of disks, so that the replica need not move on soon. */
-export function hasRoom(layout: Layout, host: Host, { bytes }: Placed): boolean {
-  return host.disk !== undefined && !host.isSuspect && fits(host, bytes, fillPercentOf(layout));
+/** With a margin below the limit of disks, so that the replica need not move on soon. A move within a host frees its room again. */
+export function hasRoom(layout: Layout, broker: BrokerLoad, { bytes, brokers }: Placed): boolean {
+  const isWithinHost = brokers.some(({ hostId }) => hostId === broker.hostId);
+  const percent = isWithinHost ? layout.input.settings.diskPercentMax : fillPercentOf(layout);
+  return broker.disk !== undefined && !broker.isSuspect && fits(broker, bytes, percent);
 }
 
-/** Whether another replica than that on `from` is on the rack of `host`. A broker without a rack shares none. */
-export function sharesRack({ hosts }: Placed, from: Host, { rack }: Host): boolean {
-  return rack !== undefined && hosts.some((other) => other !== from && other.rack === rack);
+/** Whether another replica than that on `from` is on the rack of `broker`. A broker without a rack shares none. */
+export function sharesRack({ brokers }: Placed, from: BrokerLoad, { rack }: BrokerLoad): boolean {
+  return rack !== undefined && brokers.some((other) => other !== from && other.rack === rack);
 }
 
-/** Whether `to` has no replica yet, and the partition would be on as many racks as before. */
-export function keepsRacks(placed: Placed, from: Host, to: Host): boolean {
-  return !placed.hosts.includes(to) && (!sharesRack(placed, from, to) || sharesRack(placed, from, from));
+/** Whether `to` has no replica yet, and its host has none but that on `from` (INV-HOST-1). No goal overrides this. */
+export function mayReplace({ brokers }: Placed, from: BrokerLoad, to: BrokerLoad): boolean {
+  return to !== from && brokers.every((other) => other === from || other.hostId !== to.hostId);
+}
+
+/** Whether `to` may replace `from`, and the partition would be on as many racks as before. */
+export function keepsRacks(placed: Placed, from: BrokerLoad, to: BrokerLoad): boolean {
+  return mayReplace(placed, from, to) && (!sharesRack(placed, from, to) || sharesRack(placed, from, from));
 }
 
 /** How well a broker suits as the successor of `from`. It avoids the moves that later goals would make. */
-export function successorCost(placed: Placed, from: Host, to: Host): readonly number[] {
-  const leaders = placed.hosts[0] === from ? leadersIn(placed.spread, to) : 0;
+export function successorCost(placed: Placed, from: BrokerLoad, to: BrokerLoad): readonly number[] {
+  const leaders = placed.brokers[0] === from ? leadersIn(placed.spread, to) : 0;
   return [Number(sharesRack(placed, from, to)), countIn(placed.spread, to), leaders, to.load];
 }
 
@@ -76,11 +81,11 @@ export function cheapest<Item>(
 }
 
 /** Like `cheapest`, for all partitions of a broker. */
-export function* cheapestInSteps(
-  partitions: readonly Placed[],
-  costOf: (placed: Placed) => readonly number[] | undefined,
-): Steps<Placed | undefined> {
-  let best: Placed | undefined;
+export function* cheapestInSteps<Item>(
+  partitions: readonly Item[],
+  costOf: (item: Item) => readonly number[] | undefined,
+): Steps<Item | undefined> {
+  let best: Item | undefined;
   for (let at = 0; at < partitions.length; at += replicasComparedAtOnceMax) {
     const some = partitions.slice(at, at + replicasComparedAtOnceMax);
     best = cheapest(best === undefined ? some : [best, ...some], costOf);

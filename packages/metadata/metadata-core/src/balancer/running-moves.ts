@@ -2,7 +2,7 @@
 import type { MoveReason } from '../state/partition.ts';
 import type { Cause, Draft, Move } from './draft.ts';
 import type { Layout, Placed, Steps } from './layout.ts';
-import { isDamagedOn, isInService, leaderOf } from './rules.ts';
+import { isDamagedOn, isInService, leaderOf, mayReplace } from './rules.ts';
 
 export interface RunningMove extends Move {
   /** Undefined if it is copying. */
@@ -18,7 +18,7 @@ export function* runningMoves(draft: Draft): Steps<readonly RunningMove[]> {
     const reason = placed.state.reassignment?.origin;
     if (reason === undefined || reason === 'hand') noteBlockingMove(draft, placed);
     else moves.push(...judged(draft, placed, reason));
-    yield placed.hosts.length;
+    yield placed.brokers.length;
   }
   return moves;
 }
@@ -26,21 +26,21 @@ export function* runningMoves(draft: Draft): Steps<readonly RunningMove[]> {
 /** An operator's move that waits for a lost broker keeps the partition from being repaired. */
 function noteBlockingMove(draft: Draft, placed: Placed): void {
   const { adding = [], removing = [] } = placed.state.reassignment ?? {};
-  const awaited = placed.hosts.filter(({ id }) => adding.includes(id) || adding.length < removing.length);
-  const host = awaited.find((one) => one.state === 'lost');
-  if (host !== undefined) draft.block('operatorMove', { reason: 'repair', host }, placed);
+  const awaited = placed.brokers.filter(({ id }) => adding.includes(id) || adding.length < removing.length);
+  const broker = awaited.find((one) => one.state === 'lost');
+  if (broker !== undefined) draft.block('operatorMove', { reason: 'repair', broker }, placed);
 }
 
 function judged(draft: Draft, placed: Placed, reason: MoveReason): readonly RunningMove[] {
   const { layout } = draft;
   const [[toId], [fromId]] = [placed.state.reassignment?.adding ?? [], placed.state.reassignment?.removing ?? []];
   if (toId === undefined || fromId === undefined) return [];
-  const move = { placed, from: layout.host(fromId), to: layout.host(toId), reason };
+  const move = { placed, from: layout.broker(fromId), to: layout.broker(toId), reason };
   const { to, from } = move;
-  const isFull = to.disk !== undefined && to.disk.freeBytes >= 0 && to.disk.freeBytes < to.disk.reserveBytes;
+  const isFull = to.disk !== undefined && to.disk.freeBytes >= 0 && to.disk.freeBytes < to.volume.reserveBytes;
   const cause = causeOfStall(layout, move);
   const hasOtherTarget = layout.receivers.some(
-    (host) => !host.isSuspect && host !== from && !placed.hosts.includes(host),
+    (broker) => !broker.isSuspect && broker !== from && mayReplace(placed, to, broker),
   );
   const isGivenUp = cause === 'stuck' && (reason !== 'repair' || hasOtherTarget);
   const isUnwanted = to.state === 'lost' || to.state === 'cordoned' || isFull || isGivenUp;
@@ -48,9 +48,9 @@ function judged(draft: Draft, placed: Placed, reason: MoveReason): readonly Runn
   const isFutile = isUnwanted && leaderOf(layout, placed) !== undefined;
   const stalledBy = isFutile && !isGivenUp ? undefined : cause;
   // Any move keeps its partition from being repaired.
-  const delaysRepair = [from, ...placed.hosts].some((host) => host !== to && host.state === 'lost');
-  const host = stalledBy === 'targetAway' || stalledBy === 'stuck' ? to : from;
-  if (stalledBy !== undefined) draft.block(stalledBy, { reason: delaysRepair ? 'repair' : reason, host }, placed);
+  const delaysRepair = [from, ...placed.brokers].some((broker) => broker !== to && broker.state === 'lost');
+  const broker = stalledBy === 'targetAway' || stalledBy === 'stuck' ? to : from;
+  if (stalledBy !== undefined) draft.block(stalledBy, { reason: delaysRepair ? 'repair' : reason, broker }, placed);
   return [{ ...move, stalledBy, isFutile }];
 }
 

@@ -1,7 +1,7 @@
 /** The third goal: no two replicas of a partition share a rack while another rack has none. */
 import type { Draft } from './draft.ts';
 import { countIn, type Placed, type Steps } from './layout.ts';
-import { cheapest, hasRoom, isAtRest, sharesRack, successorCost } from './rules.ts';
+import { cheapest, hasRoom, isAtRest, mayReplace, sharesRack, successorCost } from './rules.ts';
 
 export function* spreadRacks(draft: Draft): Steps {
   const { receivers, spreads } = draft.layout;
@@ -17,17 +17,20 @@ export function* spreadRacks(draft: Draft): Steps {
 
 function spread(draft: Draft, placed: Placed): void {
   const { layout } = draft;
-  const from = cheapest(placed.hosts, (host) =>
-    sharesRack(placed, host, host) ? [-countIn(placed.spread, host), -host.load] : undefined,
+  const from = cheapest(placed.brokers, (broker) =>
+    sharesRack(placed, broker, broker) ? [-countIn(placed.spread, broker), -broker.load] : undefined,
   );
   if (from === undefined || !isAtRest(layout, placed)) return;
   const elsewhere = layout.receivers.filter(
-    ({ rack }) => rack !== undefined && placed.hosts.every((host) => host.rack !== rack),
+    (broker) =>
+      broker.rack !== undefined &&
+      placed.brokers.every(({ rack }) => rack !== broker.rack) &&
+      mayReplace(placed, from, broker),
   );
-  const to = cheapest(elsewhere, (host) =>
-    hasRoom(layout, host, placed) ? successorCost(placed, from, host) : undefined,
+  const to = cheapest(elsewhere, (broker) =>
+    hasRoom(layout, broker, placed) ? successorCost(placed, from, broker) : undefined,
   );
   const full = elsewhere.find(({ disk }) => disk !== undefined);
   if (to !== undefined) draft.add({ placed, from, to, reason: 'rack' });
-  else if (full !== undefined) draft.block('noRoom', { reason: 'rack', host: full }, placed);
+  else if (full !== undefined) draft.block('noRoom', { reason: 'rack', broker: full }, placed);
 }

@@ -2,7 +2,7 @@
 import { placesText } from '@ottla/base';
 import type { BalancerObstacle } from './balancer-access.ts';
 import type { Move, Obstacle } from './draft.ts';
-import type { Host, Layout } from './layout.ts';
+import type { BrokerLoad, Layout } from './layout.ts';
 import { fillPercentOf } from './rules.ts';
 
 export function whyText({ input }: Layout, { reason, from, to }: Move): string {
@@ -21,24 +21,27 @@ export function whyText({ input }: Layout, { reason, from, to }: Move): string {
 }
 
 export function obstacleText(layout: Layout, obstacle: Obstacle): BalancerObstacle {
-  const { reason, host, count } = obstacle;
+  const { reason, broker, count } = obstacle;
   const [cause, remedy] = causeTexts(layout, obstacle);
-  return { reason, nodeId: host.id, partitions: count, found: `${subjectOf(obstacle)}, because ${cause}`, remedy };
+  return { reason, nodeId: broker.id, partitions: count, found: `${subjectOf(obstacle)}, because ${cause}`, remedy };
 }
 
-function subjectOf({ cause, reason, host, count, named }: Obstacle): string {
+function subjectOf({ cause, reason, broker, count, named }: Obstacle): string {
   const partitions = `${placesText(named)}${count > named.length ? ` and ${count - named.length} more` : ''}`;
-  if (cause === 'targetAway' || cause === 'stuck') return `${partitions} cannot be copied to node ${host.id}`;
-  if (reason === 'repair') return `the replicas of ${partitions} on node ${host.id} cannot be replaced`;
-  if (cause === 'noSource' || cause === 'damagedSource') return `${partitions} cannot be moved from node ${host.id}`;
-  if (reason === 'disk') return `the volume of node ${host.id} is ${diskPercentOf(host)} % full and cannot be relieved`;
-  if (reason === 'rack') return `${partitions} cannot get a replica on rack ${host.rack}`;
-  return `node ${host.id} cannot get its share of the replicas`;
+  if (cause === 'targetAway' || cause === 'stuck') return `${partitions} cannot be copied to node ${broker.id}`;
+  if (reason === 'repair') return `the replicas of ${partitions} on node ${broker.id} cannot be replaced`;
+  if (cause === 'noSource' || cause === 'damagedSource') return `${partitions} cannot be moved from node ${broker.id}`;
+  if (reason === 'disk')
+    return `the volume of node ${broker.id} is ${diskPercentOf(broker)} % full and cannot be relieved`;
+  if (reason === 'rack') return `${partitions} cannot get a replica on rack ${broker.rack}`;
+  return `node ${broker.id} cannot get its share of the replicas`;
 }
 
 const runbook = (section: string): string => `see "${section}" in docs/operations/runbook.md`;
 
-function causeTexts(layout: Layout, { cause, reason, host }: Obstacle): readonly [cause: string, remedy: string] {
+function causeTexts(layout: Layout, { cause, reason, broker }: Obstacle): readonly [cause: string, remedy: string] {
+  // A further broker on a host brings neither room nor a place for another replica.
+  const unit = layout.brokers.some(({ id, hostId }) => id !== hostId) ? 'host' : 'broker';
   switch (cause) {
     case 'noSource':
       return [
@@ -49,15 +52,15 @@ function causeTexts(layout: Layout, { cause, reason, host }: Obstacle): readonly
       return ['the replica of the leader is damaged', runbook('A damaged partition')];
     case 'noBroker':
       return [
-        'each other broker has a replica already, is cordoned or is out of service',
-        reason === 'repair' ? `start node ${host.id}, or add a broker` : 'add a broker, or enlarge the volume',
+        `each other ${unit} has a replica already, is cordoned or is out of service`,
+        reason === 'repair' ? `start node ${broker.id}, or add a ${unit}` : `add a ${unit}, or enlarge the volume`,
       ];
     case 'noRoom':
       return [
         reason === 'repair' || reason === 'disk'
-          ? 'no other broker has room'
-          : `the volume of node ${host.id} would be above ${fillPercentOf(layout)} %`,
-        'enlarge the volumes, shorten the retention, or add a broker',
+          ? `no other ${unit} has room`
+          : `the volume of node ${broker.id} would be above ${fillPercentOf(layout)} %`,
+        `enlarge the volumes, shorten the retention, or add a ${unit}`,
       ];
     case 'targetAway':
       return [
@@ -65,11 +68,14 @@ function causeTexts(layout: Layout, { cause, reason, host }: Obstacle): readonly
         `start it; after ${timeText(layout.input.settings.awayMs)} the balancer chooses another broker`,
       ];
     case 'stuck':
-      return ['the copy does not grow', `look for replica.stalled and partition.offline in the log of node ${host.id}`];
+      return [
+        'the copy does not grow',
+        `look for replica.stalled and partition.offline in the log of node ${broker.id}`,
+      ];
     case 'suspect':
       return [
-        `a copy to node ${host.id} has not grown, or its volume cannot be measured`,
-        `check the disk and the log of node ${host.id}, and restart it`,
+        `a copy to node ${broker.id} has not grown, or its volume cannot be measured`,
+        `check the disk and the log of node ${broker.id}, and restart it`,
       ];
     case 'operatorMove':
       return ['a move of a command waits for that node', 'cancel it with "ottla cluster moves --cancel"'];
@@ -82,7 +88,7 @@ function causeTexts(layout: Layout, { cause, reason, host }: Obstacle): readonly
 }
 
 /** As `df` shows it. Undefined without a report. */
-export function diskPercentOf({ disk }: Host): number | undefined {
+export function diskPercentOf({ disk }: BrokerLoad): number | undefined {
   if (disk === undefined || disk.freeBytes < 0) return undefined;
   return Math.ceil((100 * disk.usedBytes) / Math.max(1, disk.usedBytes + disk.freeBytes));
 }

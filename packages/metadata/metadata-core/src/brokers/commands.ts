@@ -16,6 +16,8 @@ export interface RegisterBroker {
   readonly incarnationId: string;
   readonly endpoints: readonly BrokerEndpoint[];
   readonly rack: string | undefined;
+  /** The first node of its host. Default: this broker. */
+  readonly hostId?: BrokerId;
   /** A broker that must recover its logs registers as fenced, and is unfenced later with `setBrokerState`. */
   readonly fenced: boolean;
   /** The session of the registration. Without a session, the liveness of the broker is not checked. */

@@ -29,7 +29,7 @@ export function planRegisterBroker(
 ): Plan<RegisterBrokerReply> {
   const problem = registrationProblem(image, command);
   if (problem !== undefined) return { records: [], reply: { outcome: problem, brokerEpoch: -1 as BrokerEpoch } };
-  const { sessionId, features = provenFeatures(image) } = command;
+  const { sessionId, hostId = command.brokerId, features = provenFeatures(image) } = command;
   const before = image.brokers.get(command.brokerId);
   const again = before?.incarnationId === command.incarnationId && before.sessionId === sessionId;
   const broker: BrokerRegistration = {
@@ -38,6 +38,7 @@ export function planRegisterBroker(
     incarnationId: command.incarnationId,
     endpoints: command.endpoints,
     rack: command.rack,
+    ...(hostId === command.brokerId ? {} : { hostId }),
     fenced: command.fenced,
     shuttingDown: false,
     sessionId,

@@ -2,6 +2,7 @@
  * The reasons to refuse a registration: invalid fields, an ended session, another live incarnation, or an unsupported
  * feature level.
  */
+
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import { supportedFeatures, supportsLevel } from '../features/feature.ts';
 import { levelProblem, metadataFeature } from '../features/levels.ts';
@@ -9,12 +10,13 @@ import type { MetadataImage } from '../image.ts';
 import { brokerTextCharsMax, endpointsPerBrokerMax, featuresPerBrokerMax } from '../limits.ts';
 import { sessionGone } from '../state/session.ts';
 import type { RegisterBroker } from './commands.ts';
+import { hostProblem } from './host-problem.ts';
 
 /** The reason to refuse the registration, or undefined. */
 export function registrationProblem(image: MetadataImage, command: RegisterBroker): ProtocolOutcome | undefined {
   const sentence = textProblem(command) ?? featuresProblem(command);
   if (sentence !== undefined) return outcome(ErrorCode.INVALID_REGISTRATION, sentence);
-  return sessionProblem(image, command) ?? ageProblem(image, command);
+  return sessionProblem(image, command) ?? ageProblem(image, command) ?? hostProblem(image, command);
 }
 
 function sessionProblem(image: MetadataImage, command: RegisterBroker): ProtocolOutcome | undefined {

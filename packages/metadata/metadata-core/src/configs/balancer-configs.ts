@@ -56,7 +56,7 @@ export const balancerConfigs: BalancerConfigs = {
     kind: 'int',
     name: 'balancer.brokers.away.max.percent',
     documentation:
-      'The balancer stops if more than this share of the brokers is out of service, and at least two. So many have probably not lost their disks.',
+      'The balancer stops if more than this share of the hosts is out of service, and at least two. So many have probably not lost their disks.',
     default: 40,
     min: 0,
     max: 100,

@@ -79,7 +79,7 @@ export const clusterConfigDeclarations: ClusterConfigDeclarations = {
     kind: 'int',
     name: 'default.replication.factor',
     documentation:
-      'The replication factor of a new topic, if the request does not set it. If this setting is not set either, and three or more brokers are registered and not cordoned, the topic gets three replicas and min.insync.replicas=2.',
+      'The replication factor of a new topic, if the request does not set it. If this setting is not set either, and brokers on three or more hosts are registered and not cordoned, the topic gets three replicas and min.insync.replicas=2.',
     default: 1,
     min: 1,
     max: 100,

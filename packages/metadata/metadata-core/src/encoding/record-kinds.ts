@@ -49,6 +49,7 @@ export const recordFormats: RecordFormats<RecordKind> = {
       for (const endpoint of broker.endpoints) fields.nested(7, endpointFields(endpoint));
       fields.number(8, broker.sessionId ?? 0);
       for (const feature of broker.features) fields.nested(9, featureFields(feature));
+      if (broker.hostId !== undefined) fields.orNone(10, broker.hostId);
     },
     read: (fields) => ({
       kind: 'brokerRegistered',
@@ -62,6 +63,7 @@ export const recordFormats: RecordFormats<RecordKind> = {
         endpoints: fields.nested(7).map(readEndpoint),
         sessionId: readSession(fields, 8),
         features: fields.nested(9).map(readFeature),
+        ...(fields.orNone(10) < 0 ? {} : { hostId: fields.orNone(10) as BrokerId }),
       },
     }),
   },

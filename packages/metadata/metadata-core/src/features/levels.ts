@@ -39,6 +39,7 @@ const capabilities = {
   diskComparisons: { level: 10, words: 'Withdrawals of brokers with a hung disk' },
   handOvers: { level: 10, words: 'Elections that wait for records with acks=1' },
   voterReplacement: { level: 10, words: 'Automatic replacements of dead voters' },
+  hosts: { level: 10, words: 'Several brokers on a host' },
   clockChecks: { level: 10, words: 'Comparisons of clocks' },
   backupProofs: { level: 10, words: 'Names and proofs of backup points' },
   peerChecks: { level: 10, words: 'Checks of the peer port for readiness' },

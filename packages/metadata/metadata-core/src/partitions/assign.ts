@@ -2,12 +2,14 @@
  * Assigns replicas to new partitions, from a replication factor or from lists in the request. Returns an error if that
  * is impossible.
  */
-import { type BrokerId, ErrorCode, type LeaderEpoch, outcome, type ProtocolOutcome } from '@ottla/base';
+
+import { type BrokerId, counted, ErrorCode, type LeaderEpoch, outcome, type ProtocolOutcome } from '@ottla/base';
 import { hasCapability, levelOf, metadataFeature } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { replicasPerPartitionMax } from '../limits.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { isActive, noBroker } from '../state/broker.ts';
+import { hostOfBroker, onePerHost, sharedHostProblem } from '../state/broker-hosts.ts';
 import type { PartitionState } from '../state/partition.ts';
 import { placeReplicas } from './place.ts';
 import { replicaBrokers } from './replica-brokers.ts';
@@ -37,18 +39,25 @@ export function assignByPlacement(image: MetadataImage, request: PlacementReques
     );
   const problem = replicationProblem(image, replicationFactor);
   if (problem !== undefined) return problem;
+  const hostCount = onePerHost(registered).length;
+  if (replicationFactor > hostCount && hostCount < registered.length)
+    return refused(
+      ErrorCode.INVALID_REPLICATION_FACTOR,
+      `The replication factor is ${replicationFactor}, but the ${registered.length} brokers that are available for replicas are on ${counted(hostCount, 'host')}. Each replica needs a host of its own; lower the factor, or add hosts.`,
+    );
   if (replicationFactor > registered.length || brokers.length === 0)
     return refused(
       ErrorCode.INVALID_REPLICATION_FACTOR,
       `The replication factor is ${replicationFactor}, but only ${brokers.length === 1 ? '1 broker is' : `${brokers.length} brokers are`} available for replicas.`,
     );
-  const present = Math.min(replicationFactor, brokers.length);
+  const activeHosts = new Set(brokers.map(hostOfBroker));
+  const present = Math.min(replicationFactor, activeHosts.size);
   const placed = placeReplicas({ ...request, replicationFactor: present, brokers, start: context.placementStart() });
-  const away = registered.filter((broker) => !isActive(broker)).map(({ id }) => id);
+  const away = registered.filter((broker) => !activeHosts.has(hostOfBroker(broker)));
   const partitions = placed.map((isr, index) => {
     const turn = index % Math.max(1, away.length);
-    const missing = [...away.slice(turn), ...away.slice(0, turn)].slice(0, replicationFactor - present);
-    return newPartition([...isr, ...missing], isr);
+    const missing = onePerHost([...away.slice(turn), ...away.slice(0, turn)]).slice(0, replicationFactor - present);
+    return newPartition([...isr, ...missing.map(({ id }) => id)], isr);
   });
   return { ok: true, partitions };
 }
@@ -89,7 +98,7 @@ function replicasProblem(
   if (unknown !== undefined) return `Broker ${unknown} is not registered.`;
   if (!replicas.some((id) => isActive(image.brokers.get(id))))
     return `None of the brokers ${replicas.join(', ')} is active, so the partition would have no leader.`;
-  return undefined;
+  return sharedHostProblem(image, replicas);
 }
 
 /**

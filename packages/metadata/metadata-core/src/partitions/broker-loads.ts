@@ -10,14 +10,19 @@ interface Load {
 /** The numbers of replicas and of preferred leaders on each broker that can get replicas. */
 export class BrokerLoads {
   readonly #loads = new Map<BrokerId, Load>();
+  readonly #hostOf: (id: BrokerId) => BrokerId;
 
-  constructor(brokers: readonly BrokerRegistration[]) {
+  /** `hostOf` also knows the brokers that cannot get replicas. */
+  constructor(brokers: readonly BrokerRegistration[], hostOf: (id: BrokerId) => BrokerId) {
+    this.#hostOf = hostOf;
     for (const { id, rack } of [...brokers].sort((one, other) => one.id - other.id))
       this.#loads.set(id, { rack, replicas: 0, leaders: 0 });
   }
 
-  get size(): number {
-    return this.#loads.size;
+  /** The most replicas that a partition can get, and the word for what limits them. */
+  get capacity(): { readonly count: number; readonly unit: 'broker' | 'host' } {
+    const count = new Set([...this.#loads.keys()].map(this.#hostOf)).size;
+    return { count, unit: count < this.#loads.size ? 'host' : 'broker' };
   }
 
   remove(id: BrokerId): void {
@@ -37,16 +42,22 @@ export class BrokerLoads {
   }
 
   /**
-   * The broker for another replica beside `others`: on a rack without one if possible, and then with the fewest
-   * replicas, or for the first replica with the fewest preferred leaders.
+   * The broker for another replica beside `others`, on a host without one. If possible it is on `preferredHost`, and on a rack without a
+   * replica. Among those it is the one with the fewest replicas, or for the first replica with the fewest preferred leaders.
    */
-  lightest(others: readonly BrokerId[], isFirst = false): BrokerId | undefined {
+  lightest(others: readonly BrokerId[], isFirst = false, preferredHost?: BrokerId): BrokerId | undefined {
     const racks = new Set(others.map((id) => this.#loads.get(id)?.rack).filter((rack) => rack !== undefined));
+    const hosts = others.map(this.#hostOf);
     let best: { readonly id: BrokerId; readonly cost: readonly number[] } | undefined;
     for (const [id, { rack, replicas, leaders }] of this.#loads) {
-      if (others.includes(id)) continue;
+      const host = this.#hostOf(id);
+      if (hosts.includes(host)) continue;
       const isOnUsedRack = rack !== undefined && racks.has(rack) ? 1 : 0;
-      const cost = isFirst ? [isOnUsedRack, leaders, replicas] : [isOnUsedRack, replicas, leaders];
+      const cost = [
+        Number(host !== preferredHost),
+        isOnUsedRack,
+        ...(isFirst ? [leaders, replicas] : [replicas, leaders]),
+      ];
       if (best === undefined || isLower(cost, best.cost)) best = { id, cost };
     }
     return best?.id;

@@ -158,5 +158,5 @@ function withoutHoldUps(state: PartitionState, topic: string, rules: ElectionRul
   if (rest.length === state.isr.length) return state;
   const ofTopic = rules.of(topic);
   const wanted = Math.max(inSyncMin, Math.min(ofTopic.minInsyncReplicas, replicaCountOf(state)));
-  return nextState(state, { isr: rest.length >= wanted ? rest : state.isr }, ofTopic);
+  return nextState(state, { isr: rules.hostCountOf(rest) >= wanted ? rest : state.isr }, ofTopic);
 }

@@ -1,4 +1,5 @@
 /** The configs of topics that decide which replicas can lead. */
+
 import type { BrokerId } from '@ottla/base';
 import { parseSetting } from '@ottla/base';
 import { topicConfigValue } from '../configs/effective-config.ts';
@@ -7,6 +8,7 @@ import { hasCapability } from '../features/levels.ts';
 import { configOf, type MetadataImage } from '../image.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { isActive } from '../state/broker.ts';
+import { hostCountOf } from '../state/broker-hosts.ts';
 import { allBrokers, ConfigResourceType } from '../state/config-resource.ts';
 import type { PartitionState } from '../state/partition.ts';
 import type { PartitionRules } from './next-state.ts';
@@ -35,6 +37,8 @@ export class ElectionRules {
 
   readonly isSilent = (id: BrokerId): boolean => this.#context.isSilent?.(id) === true;
 
+  readonly hostCountOf = (ids: readonly BrokerId[]): number => hostCountOf(this.#image, ids);
+
   /** Whether producers would wait for this member of the ISR, although its broker is active. */
   readonly holdsUp = (id: BrokerId, { leader }: PartitionState): boolean =>
     this.#context.leaving?.includes(id) === true || (id === leader && this.isSilent(id));
@@ -45,7 +49,13 @@ export class ElectionRules {
       const awaitsHandOvers = hasCapability(this.#image, 'handOvers');
       this.#last = {
         topic,
-        rules: { isActive: active, isSilent, minInsyncReplicas: this.#minOf(topic), awaitsHandOvers },
+        rules: {
+          isActive: active,
+          isSilent,
+          hostCountOf: this.hostCountOf,
+          minInsyncReplicas: this.#minOf(topic),
+          awaitsHandOvers,
+        },
       };
     }
     return this.#last.rules;

@@ -34,6 +34,8 @@ export interface PartitionRules {
   readonly isActive: (id: BrokerId) => boolean;
   /** Whether its node does not answer the metadata leader. Such a broker leads only if no other replica can. */
   readonly isSilent: (id: BrokerId) => boolean;
+  /** `minInsyncReplicas` counts hosts, here as on the leader (`canCommit`). */
+  readonly hostCountOf: (ids: readonly BrokerId[]) => number;
   readonly minInsyncReplicas: number;
   /** Whether all brokers are of a version that hands a partition over on request. */
   readonly awaitsHandOvers: boolean;
@@ -82,10 +84,11 @@ function withoutFinishedReassignment(placed: Placement): Placement {
 function eligibleAfter(
   before: PartitionState,
   placed: Placement,
-  { minInsyncReplicas, lost }: { readonly minInsyncReplicas: number; readonly lost: BrokerId | undefined },
+  { minInsyncReplicas, hostCountOf, lost }: PartitionRules & { readonly lost: BrokerId | undefined },
 ): readonly BrokerId[] {
   const { replicas, isr } = placed;
-  if (isr.length >= Math.min(minInsyncReplicas, replicaCountOf(placed))) return none;
+  const copies = placed.reassignment === undefined ? isr.length : hostCountOf(isr);
+  if (copies >= Math.min(minInsyncReplicas, replicaCountOf(placed))) return none;
   const wereComplete = [...before.isr, ...before.eligibleLeaders];
   return replicas.filter((id) => wereComplete.includes(id) && !isr.includes(id) && id !== lost);
 }

@@ -1,12 +1,14 @@
 /**
- * Places replicas round-robin on the brokers. The order of the brokers alternates between racks, and the replicas of a
- * partition are on as many racks as possible. The result depends only on the arguments.
+ * Places replicas round-robin on the brokers. The order of the brokers alternates between racks and between hosts. The replicas of a
+ * partition are on different hosts, and on as many racks as possible. The result depends only on the arguments.
  */
+
 import type { BrokerId } from '@ottla/base';
 import type { BrokerRegistration } from '../state/broker.ts';
+import { hostOfBroker } from '../state/broker-hosts.ts';
 
 export interface PlacementOptions {
-  /** The brokers that can get replicas, at least `replicationFactor`. */
+  /** The brokers that can get replicas, on at least `replicationFactor` hosts. */
   readonly brokers: readonly BrokerRegistration[];
   readonly replicationFactor: number;
   readonly count: number;
@@ -38,7 +40,7 @@ function rotated(ordered: readonly BrokerRegistration[], first: number, shift: n
   return [leader, ...rest.slice(by), ...rest.slice(0, by)];
 }
 
-/** Selects brokers in order. Prefers brokers on racks that are not used yet. */
+/** Selects brokers in order, at most one of each host. Prefers brokers on racks that are not used yet. */
 function pick(candidates: readonly BrokerRegistration[], count: number): BrokerId[] {
   const chosen: BrokerRegistration[] = [];
   let waiting = candidates;
@@ -46,7 +48,9 @@ function pick(candidates: readonly BrokerRegistration[], count: number): BrokerI
     const racks = new Set<string | undefined>();
     const passed: BrokerRegistration[] = [];
     for (const broker of waiting) {
-      if (chosen.length < count && (broker.rack === undefined || !racks.has(broker.rack))) {
+      if (chosen.length === count) break;
+      if (chosen.some((other) => hostOfBroker(other) === hostOfBroker(broker))) continue;
+      if (broker.rack === undefined || !racks.has(broker.rack)) {
         chosen.push(broker);
         racks.add(broker.rack);
       } else passed.push(broker);
@@ -58,13 +62,28 @@ function pick(candidates: readonly BrokerRegistration[], count: number): BrokerI
 
 function alternatingRacks(brokers: readonly BrokerRegistration[]): BrokerRegistration[] {
   const racks = new Map<string, BrokerRegistration[]>();
-  for (const broker of [...brokers].sort((a, b) => a.id - b.id)) {
+  for (const broker of alternatingHosts(brokers)) {
     const rack = broker.rack ?? '';
     racks.set(rack, [...(racks.get(rack) ?? []), broker]);
   }
   const rows = [...racks].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, members]) => members);
+  return interleaved(rows);
+}
+
+function alternatingHosts(brokers: readonly BrokerRegistration[]): BrokerRegistration[] {
+  const hosts = new Map<BrokerId, BrokerRegistration[]>();
+  for (const broker of [...brokers].sort((a, b) => a.id - b.id)) {
+    const host = hostOfBroker(broker);
+    hosts.set(host, [...(hosts.get(host) ?? []), broker]);
+  }
+  return interleaved([...hosts.values()]);
+}
+
+/** The first broker of each row, then the second one of each, and so on. */
+function interleaved(rows: readonly (readonly BrokerRegistration[])[]): BrokerRegistration[] {
   const ordered: BrokerRegistration[] = [];
-  for (let round = 0; ordered.length < brokers.length; round += 1)
+  const rounds = Math.max(...rows.map((row) => row.length));
+  for (let round = 0; round < rounds; round += 1)
     for (const row of rows) {
       const broker = row[round];
       if (broker !== undefined) ordered.push(broker);

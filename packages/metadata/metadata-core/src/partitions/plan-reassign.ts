@@ -2,6 +2,7 @@
  * Plans the begin and the cancellation of reassignments. Until all new replicas are in the ISR, the partition has the
  * old and the new replicas. `nextState` ends the reassignment.
  */
+
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { balancerSettings } from '../configs/balancer-settings.ts';
 import { hasCapability, levelProblem } from '../features/levels.ts';
@@ -10,6 +11,7 @@ import { itemsPerCommandMax, replicasPerPartitionMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { isActive, noBroker } from '../state/broker.ts';
+import { sharedHostProblem } from '../state/broker-hosts.ts';
 import type { PartitionState, Reassignment } from '../state/partition.ts';
 import type { TopicState } from '../state/topic.ts';
 import { ElectionRules } from './election-rules.ts';
@@ -165,5 +167,5 @@ function replicasProblem(
     return `A partition has from 1 to ${replicasPerPartitionMax} replicas, not ${replicas.length}.`;
   if (new Set(replicas).size < replicas.length) return `The replicas ${replicas.join(', ')} name a broker twice.`;
   const unknown = replicas.find((id) => !image.brokers.has(id) && !present.includes(id));
-  return unknown === undefined ? undefined : `Broker ${unknown} is not registered.`;
+  return unknown === undefined ? sharedHostProblem(image, replicas) : `Broker ${unknown} is not registered.`;
 }

@@ -2,9 +2,11 @@
  * Proposes reassignments for an aim of the operator, and changes nothing: another number of replicas, a broker without
  * replicas, or evenly distributed replicas. The result depends only on the arguments.
  */
+
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import { type MetadataImage, topicByName } from '../image.ts';
 import { isActive } from '../state/broker.ts';
+import { hostOf } from '../state/broker-hosts.ts';
 import type { PartitionState } from '../state/partition.ts';
 import { BrokerLoads } from './broker-loads.ts';
 import type { PartitionName } from './election-commands.ts';
@@ -14,8 +16,10 @@ import { replicaBrokers } from './replica-brokers.ts';
 /** The aim of the moves. */
 export type MoveAim =
   | { readonly kind: 'replicationFactor'; readonly topic: string; readonly replicationFactor: number }
-  /** Moves all replicas from this broker to others. */
+  /** Moves all replicas from this broker to others, if possible on its host, so that nothing crosses the network. */
   | { readonly kind: 'decommission'; readonly brokerId: BrokerId }
+  /** Moves all replicas from the host of this broker to other hosts. */
+  | { readonly kind: 'decommissionHost'; readonly brokerId: BrokerId }
   /** Distributes replicas and preferred leaders evenly on the active brokers, in each topic and in total. */
   | { readonly kind: 'rebalance' };
 
@@ -31,13 +35,14 @@ export type ProposedMoves =
 
 export function proposeMoves(image: MetadataImage, aim: MoveAim): ProposedMoves {
   if (aim.kind === 'rebalance') return { ok: true, moves: rebalanceMoves(image) };
-  const loads = new BrokerLoads(replicaBrokers(image).filter(isActive));
+  const loads = new BrokerLoads(replicaBrokers(image).filter(isActive), (id) => hostOf(image, id));
   for (const { partitions } of image.topics.values()) for (const state of partitions) loads.add(targetOf(state));
   switch (aim.kind) {
     case 'replicationFactor':
       return resize(image, loads, aim);
     case 'decommission':
-      return decommission(image, loads, aim.brokerId);
+    case 'decommissionHost':
+      return decommission(image, loads, aim);
   }
 }
 
@@ -53,10 +58,11 @@ function resize(
 ): ProposedMoves {
   const topic = topicByName(image, name);
   if (topic === undefined) return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}.`);
-  if (!(replicationFactor >= 1 && replicationFactor <= loads.size))
+  const { count, unit } = loads.capacity;
+  if (!(replicationFactor >= 1 && replicationFactor <= count))
     return refused(
       ErrorCode.INVALID_REPLICATION_FACTOR,
-      `The replication factor must be from 1 to ${loads.size}, the number of brokers that can get replicas, not ${replicationFactor}.`,
+      `The replication factor must be from 1 to ${count}, the number of ${unit}s that can get replicas, not ${replicationFactor}.`,
     );
   const moves: ProposedMove[] = [];
   for (const [partition, state] of topic.partitions.entries()) {
@@ -79,23 +85,32 @@ function withoutLeastUseful({ isr }: PartitionState, replicas: readonly BrokerId
   return replicas.filter((id) => id !== removed);
 }
 
-function decommission(image: MetadataImage, loads: BrokerLoads, brokerId: BrokerId): ProposedMoves {
-  loads.remove(brokerId);
+function decommission(
+  image: MetadataImage,
+  loads: BrokerLoads,
+  { kind, brokerId }: Extract<MoveAim, { brokerId: BrokerId }>,
+): ProposedMoves {
+  const host = hostOf(image, brokerId);
+  const isLeaving = (id: BrokerId): boolean => (kind === 'decommission' ? id === brokerId : hostOf(image, id) === host);
+  const subject = kind === 'decommission' ? `broker ${brokerId}` : `host ${host}`;
+  for (const id of image.brokers.keys()) if (isLeaving(id)) loads.remove(id);
+  const { count, unit } = loads.capacity;
   const moves: ProposedMove[] = [];
   for (const { name: topic, partitions } of image.topics.values()) {
     for (const [partition, state] of partitions.entries()) {
       const from = targetOf(state);
-      if (!from.includes(brokerId)) continue;
-      const others = from.filter((id) => id !== brokerId);
-      const added = from.length > loads.size ? undefined : loads.lightest(others, from[0] === brokerId);
-      if (added === undefined)
+      const leaver = from.find(isLeaving);
+      if (leaver === undefined) continue;
+      const others = from.filter((id) => id !== leaver);
+      const added = loads.lightest(others, from[0] === leaver, host);
+      if (added === undefined || (from.length > count && hostOf(image, added) !== host))
         return refused(
           ErrorCode.INVALID_REPLICATION_FACTOR,
-          `The topic ${topic} has ${from.length} replicas, and without broker ${brokerId} only ${loads.size} brokers can get replicas. Add a broker first, or reduce the replicas of the topic.`,
+          `The topic ${topic} has ${from.length} replicas, and without ${subject} only ${count} ${unit}s can get replicas. Add a ${unit} first, or reduce the replicas of the topic.`,
         );
       const to = loads.replace(
         from,
-        from.map((id) => (id === brokerId ? added : id)),
+        from.map((id) => (id === leaver ? added : id)),
       );
       moves.push({ topic, partition, from, to });
     }
@@ -117,6 +132,7 @@ function rebalanceMoves(image: MetadataImage): ProposedMove[] {
   const layouts = rebalance(present, {
     ids: ids.sort((one, other) => one - other),
     rackOf: (id) => image.brokers.get(id)?.rack,
+    hostOf: (id) => hostOf(image, id),
   });
   const moves = topics.flatMap(({ name: topic }, index) =>
     (present[index] ?? []).flatMap((from, partition) => {

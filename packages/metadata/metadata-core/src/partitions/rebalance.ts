@@ -1,8 +1,8 @@
 /**
  * Distributes replicas and preferred leaders evenly: first within each topic, because topics differ in their load, and
- * then in total. A later step never makes a topic less even, and no step leaves a partition on fewer racks.
+ * then in total. A later step never makes a topic less even, and no step leaves a partition on fewer racks or hosts.
  *
- * Without racks, the replicas of two brokers then differ by at most one, in each topic and in total, and so do the
+ * Without racks and hosts, the replicas of two brokers then differ by at most one, in each topic and in total, and so do the
  * leaders of each topic. The total of the leaders can differ by more if topics have different replication factors.
  */
 import type { BrokerId } from '@ottla/base';
@@ -12,6 +12,8 @@ import { findChain, type Link, levelCounts, linkOver, type Step } from './level-
 export interface RebalanceBrokers {
   readonly ids: readonly BrokerId[];
   readonly rackOf: (id: BrokerId) => string | undefined;
+  /** Default: each broker is a host of its own. */
+  readonly hostOf?: (id: BrokerId) => BrokerId;
 }
 
 /** The replica lists of one topic, by partition. */
@@ -80,10 +82,11 @@ function level(scope: Scope, unit: Unit, ids: readonly BrokerId[], link: Link<Pa
 }
 
 /** Copies a replica to another broker. */
-function replicaLink(scope: Scope, { rackOf }: RebalanceBrokers): Link<Partition> {
+function replicaLink(scope: Scope, { rackOf, hostOf = (id) => id }: RebalanceBrokers): Link<Partition> {
   return linkOver(scope.partitions, (partition, from, to) => {
     const { replicas, scopes } = partition;
     if (!replicas.includes(from) || replicas.includes(to)) return undefined;
+    if (replicas.some((other) => other !== from && hostOf(other) === hostOf(to))) return undefined;
     const narrower = scopes.slice(0, scopes.indexOf(scope));
     if (narrower.some((each) => countOf(each, 'replicas', from) <= countOf(each, 'replicas', to))) return undefined;
     const sharesRack = (id: BrokerId): boolean =>

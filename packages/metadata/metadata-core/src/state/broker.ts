@@ -21,6 +21,8 @@ export interface BrokerRegistration {
   readonly incarnationId: string;
   readonly endpoints: readonly BrokerEndpoint[];
   readonly rack: string | undefined;
+  /** The first node of its host. Missing if that is this broker. */
+  readonly hostId?: BrokerId;
   /** A fenced broker leads no partitions and gets no new replicas. */
   readonly fenced: boolean;
   /** The broker is in controlled shutdown: it keeps its replicas, but gets no new ones and no leadership. */

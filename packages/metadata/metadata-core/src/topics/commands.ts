@@ -12,7 +12,7 @@ export interface NewTopic {
   readonly name: string;
   /** -1: the value of `num.partitions`. */
   readonly partitions: number;
-  /** -1: the value of `default.replication.factor`, or 3 if that is not set and three or more brokers are registered. */
+  /** -1: the value of `default.replication.factor`, or 3 if that is not set and brokers on three or more hosts are registered. */
   readonly replicationFactor: number;
   /** Replicas that the request assigns, or empty. If present, `partitions` and `replicationFactor` must be -1. */
   readonly assignments: readonly ReplicaAssignment[];

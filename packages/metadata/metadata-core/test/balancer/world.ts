@@ -1,10 +1,11 @@
 /** A cluster for the planner: real metadata commands, brokers that report their disks, and copies that end on request. */
-import { type BrokerEpoch, type BrokerId, ErrorCode, type PartitionIndex } from '@ottla/base';
+import { type BrokerEpoch, type BrokerId, ErrorCode, type PartitionIndex, type ProtocolOutcome } from '@ottla/base';
 import {
   type BalancerStatus,
   balancerSettings,
   deltaBetween,
   emptyImage,
+  hostOf,
   isActive,
   type MetadataCommand,
   type MetadataImage,
@@ -27,7 +28,7 @@ export class World {
   observations: Observations = new Observations(0);
   /** By `topic-partition`. */
   readonly sizes = new Map<string, number>();
-  /** By broker. Default: 1,000 GB, no other files, this version. */
+  /** By host. Default: 1,000 GB, no other files, this version. */
   readonly disks = new Map<number, { capacity?: number; other?: number; version?: string; compression?: number }>();
   /** As `topic-partition@broker`. */
   readonly damaged = new Set<string>();
@@ -90,6 +91,12 @@ export class World {
     this.run({ kind: 'registerBroker', brokerId: id as BrokerId, incarnationId, endpoints: [], rack, fenced: false });
   }
 
+  joinHost(id: number, hostId: number): ProtocolOutcome {
+    const rack = this.image.brokers.get(hostId as BrokerId)?.rack;
+    const ids = { brokerId: id as BrokerId, hostId: hostId as BrokerId, incarnationId: incarnation(id) };
+    return this.run({ kind: 'registerBroker', ...ids, endpoints: [], rack, fenced: false }).outcome;
+  }
+
   fence(id: number, fenced = true): void {
     const brokerEpoch = this.image.brokers.get(id as BrokerId)?.epoch as BrokerEpoch;
     this.run({ kind: 'setBrokerState', brokerId: id as BrokerId, brokerEpoch, fenced, shuttingDown: false });
@@ -109,7 +116,7 @@ export class World {
   /** Time passes, and at its end all active brokers report. A replica that is being copied has half of its bytes. */
   pass(ms: number = minute): void {
     this.nowMs += ms;
-    for (const { id } of [...this.image.brokers.values()].filter(isActive)) {
+    const reports = [...this.image.brokers.values()].filter(isActive).map(({ id }) => {
       const topics = [...this.image.topics.values()].map(({ id: topicId, name, partitions: states }) => {
         const partitions = [...states.keys()].filter((index) => states[index]?.replicas.includes(id));
         const bytes = partitions.map((index) =>
@@ -122,8 +129,12 @@ export class World {
           damaged: partitions.filter((index) => this.damaged.has(`${name}-${index}@${id}`)),
         };
       });
-      const { capacity = 1000 * gigabyte, other = 0, version = 'this', compression = 1 } = this.disks.get(id) ?? {};
-      const usedBytes = topics.flatMap(({ bytes }) => bytes).reduce((sum, bytes) => sum + bytes / compression, other);
+      return { id, host: hostOf(this.image, id), topics };
+    });
+    for (const { id, host, topics } of reports) {
+      const onVolume = reports.flatMap((report) => (report.host === host ? report.topics : []));
+      const { capacity = 1000 * gigabyte, other = 0, version = 'this', compression = 1 } = this.disks.get(host) ?? {};
+      const usedBytes = onVolume.flatMap(({ bytes }) => bytes).reduce((sum, bytes) => sum + bytes / compression, other);
       const volume = { usedBytes, freeBytes: Math.max(0, capacity - usedBytes), reserveBytes: gigabyte };
       Array.from(this.observations.reported({ brokerId: id, version, ...volume, topics }, this.nowMs));
     }

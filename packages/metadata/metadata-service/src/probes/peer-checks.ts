@@ -14,7 +14,7 @@ import {
   type RpcRegistration,
   type Timer,
 } from '@ottla/base';
-import { hasCapability, type MetadataImage } from '@ottla/metadata-core';
+import { hasCapability, hostOf, type MetadataImage } from '@ottla/metadata-core';
 import { peerPlaceOf, unreachedText } from '@ottla/raft-node';
 import { introductionService, serveUnary } from '@ottla/rpc';
 import { introductionBytesMax, peerCheckFailuresMax, peerCheckMs, peerProbeMsMax } from '../limits.ts';
@@ -107,7 +107,9 @@ export class PeerChecks {
   async #askOthers(): Promise<readonly PeerProbe[]> {
     const { image, nodeId } = this.#options;
     if (!hasCapability(image(), 'peerChecks')) return [];
-    const peers = this.#peers();
+    // A connection within a host passes no firewall.
+    const own = hostOf(image(), nodeId as BrokerId);
+    const peers = this.#peers().filter((peer) => hostOf(image(), peer.nodeId as BrokerId) !== own);
     this.#checks += 1;
     const first = this.#failures === 0 ? peers[(nodeId + this.#checks) % peers.length] : undefined;
     const report = first && (await this.#ask(first));

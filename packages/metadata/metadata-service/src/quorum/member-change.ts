@@ -1,7 +1,7 @@
 /** Validates a change of members before it starts. Pure. */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { MemberChange } from '@ottla/metadata-core';
-import { type Membership, membersMax, membersOf, type NodeId, type RaftStatus } from '@ottla/raft-core';
+import { type Membership, membersOf, type NodeId, type RaftStatus } from '@ottla/raft-core';
 import { isPeerAddress, nodeIdMax, peerAddressCharsMax } from '@ottla/raft-node';
 import { memberSilenceMsMax } from '../limits.ts';
 
@@ -17,13 +17,14 @@ export interface PlannedMembers {
 export interface ChangingLeader {
   readonly status: RaftStatus;
   readonly tickMs: number;
+  readonly membersMax: number;
   /** The address of the leader. A node that was a cluster of its own may have none. */
   readonly address: string | undefined;
 }
 
 /** Returns the target, or the reason for a refusal. */
 export function planMembers(
-  { status, tickMs, address: own }: ChangingLeader,
+  { status, tickMs, membersMax, address: own }: ChangingLeader,
   change: MemberChange,
 ): PlannedMembers | ProtocolOutcome {
   const { membership } = status;
@@ -31,13 +32,14 @@ export function planMembers(
   if (problem !== undefined) return problem;
   const voters = votersAfter(change, membership, [status.id, own]);
   const leaving = change.remove as readonly NodeId[];
-  const refusal = unvotable(voters, membership, change) ?? nowhere(voters) ?? silent(voters, status, tickMs);
+  const refusal =
+    unvotable(voters, membership, change, membersMax) ?? nowhere(voters) ?? silent(voters, status, tickMs);
   return refusal ?? { voters, leaving, learners: new Map() };
 }
 
 /** The target when a node joins that never votes, or has another address. A voter becomes a learner. */
 export function planLearner(
-  { status, tickMs, address: own }: ChangingLeader,
+  { status, tickMs, membersMax, address: own }: ChangingLeader,
   learner: MemberChange['add'][number],
 ): PlannedMembers | ProtocolOutcome {
   const { membership } = status;
@@ -48,7 +50,7 @@ export function planLearner(
   const refusal =
     mistakeOf(change) ??
     addressTaken(change, membership) ??
-    unvotable(voters, membership, change) ??
+    unvotable(voters, membership, change, membersMax) ??
     silent(voters, status, tickMs);
   return refusal ?? { voters, leaving: [], learners: new Map([[id, learner.address]]) };
 }
@@ -122,6 +124,7 @@ function unvotable(
   voters: ReadonlyMap<NodeId, string>,
   membership: Membership,
   { add }: MemberChange,
+  membersMax: number,
 ): ProtocolOutcome | undefined {
   if (voters.size === 0) return invalid('The last voter of the quorum cannot be removed; add another node first.');
   const newMembers = add.filter(({ id }) => !membersOf(membership).includes(id as NodeId));

@@ -16,10 +16,10 @@ import {
   success,
   type Timers,
 } from '@ottla/base';
-import type { MemberChange } from '@ottla/metadata-core';
-import { emptyMembership, type NodeId } from '@ottla/raft-core';
+import { hasCapability, type MemberChange, type MetadataImage } from '@ottla/metadata-core';
+import { emptyMembership, membersMax, type NodeId } from '@ottla/raft-core';
 import { MembershipDriver } from '@ottla/raft-node';
-import { memberChangeMsMax } from '../limits.ts';
+import { memberChangeMsMax, membersWithoutHostsMax } from '../limits.ts';
 import type { LogMember } from '../log/replicated-log.ts';
 import { probeNewMembers } from '../probes/probe-new-members.ts';
 import type { NewMember } from '../probes/validate-new-member.ts';
@@ -31,6 +31,7 @@ export interface MemberChangesOptions {
   /** The connections to other nodes, and the own address. Undefined in a cluster of one node. */
   readonly peers: { readonly clusterId: string; readonly rpc: RpcNetwork; readonly address: string } | undefined;
   readonly platform: { readonly timers: Timers; readonly clock: Clock };
+  readonly image: () => MetadataImage;
   /** This node as a member, if it is the leader. */
   readonly leading: () => LogMember | undefined;
 }
@@ -129,7 +130,12 @@ export class MemberChanges {
   }
 
   #stateOf(member: LogMember): ChangingLeader {
-    return { status: member.status(), tickMs: member.tickMs, address: this.#options.peers?.address };
+    return {
+      status: member.status(),
+      tickMs: member.tickMs,
+      membersMax: hasCapability(this.#options.image(), 'hosts') ? membersMax : membersWithoutHostsMax,
+      address: this.#options.peers?.address,
+    };
   }
 
   /** Probes new members, and voters with a new address. */

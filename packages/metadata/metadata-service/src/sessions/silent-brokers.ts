@@ -46,9 +46,11 @@ export class SilentBrokers {
 
   check({ brokers }: MetadataImage, { followers, tickMs, nowMs }: Contacts): SilenceChanges {
     const silenceMs = new Map(followers.map((one) => [one.id as number, one.ticksSinceContact * tickMs]));
-    const answering = [...silenceMs.values()].filter((ms) => ms < brokerAnswersMs).length + 1;
+    // The first node stands for its host. Otherwise one dead machine with most of the brokers would look like a busy cluster.
+    const hosts = [...silenceMs].filter(([id]) => brokers.get(id as BrokerId)?.hostId === undefined);
+    const answering = hosts.filter(([, ms]) => ms < brokerAnswersMs).length + 1;
     // If most nodes are slow, the machines or the network are busy, and another leader would not be faster.
-    const mayBegin = answering > (followers.length + 1) / 2;
+    const mayBegin = answering > (hosts.length + 1) / 2;
     const began: BrokerId[] = [];
     const ended: BrokerId[] = [];
     for (const [id, sessionId] of this.#silent) {

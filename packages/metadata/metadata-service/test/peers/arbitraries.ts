@@ -90,6 +90,7 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
       }),
     ),
     rack: maybe(text),
+    hostId: maybe(int),
     fenced: fc.boolean(),
     sessionId: maybe(int),
     stoppedCleanly: maybe(fc.boolean()),

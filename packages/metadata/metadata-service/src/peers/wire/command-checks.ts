@@ -179,6 +179,7 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     incarnationId: text,
     endpoints: list(endpoint),
     rack: maybe(text),
+    hostId: maybe(integer<BrokerId>),
     fenced: flag,
     sessionId: maybe(integer<SessionId>),
     stoppedCleanly: maybe(flag),

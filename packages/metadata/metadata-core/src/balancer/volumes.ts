@@ -1,0 +1,55 @@
+/** The volumes of the hosts, from the reports of their brokers. */
+import type { BrokerId } from '@ottla/base';
+import type { MetadataImage } from '../image.ts';
+import { isActive } from '../state/broker.ts';
+import { hostOf } from '../state/broker-hosts.ts';
+import type { KnownDisk } from './observations.ts';
+
+/** The brokers of a host share one such object. It begins with the other files, and the layout adds the replicas. */
+export interface Volume {
+  /** In bytes of logs, so it is larger than the volume if that compresses them. Infinite if it is unknown. */
+  readonly capacityBytes: number;
+  /** The sum of the shares that its brokers report. */
+  readonly reserveBytes: number;
+  /** The use after the moves. */
+  usedBytes: number;
+  /** The same if all new replicas arrive before any old one is deleted. */
+  peakBytes: number;
+}
+
+export function unknownVolume(): Volume {
+  return { capacityBytes: Number.POSITIVE_INFINITY, reserveBytes: 0, usedBytes: 0, peakBytes: 0 };
+}
+
+/** For each broker in service that has measured its volume. The logs of the other brokers of its host count as other files. */
+export function measuredVolumes(
+  image: MetadataImage,
+  disks: ReadonlyMap<BrokerId, KnownDisk>,
+): ReadonlyMap<BrokerId, Volume> {
+  const byHost = new Map<BrokerId, KnownDisk[]>();
+  for (const [id, disk] of disks) {
+    const host = hostOf(image, id);
+    if (disk.freeBytes >= 0 && isActive(image.brokers.get(id))) byHost.set(host, [...(byHost.get(host) ?? []), disk]);
+  }
+  const volumes = new Map<BrokerId, Volume>();
+  for (const reports of byHost.values()) {
+    const volume = volumeOf(reports);
+    for (const { brokerId } of reports) volumes.set(brokerId, volume);
+  }
+  return volumes;
+}
+
+function volumeOf(reports: readonly KnownDisk[]): Volume {
+  const { usedBytes, freeBytes } = reports.reduce((newest, one) => (one.receivedMs > newest.receivedMs ? one : newest));
+  const logBytes = reports.reduce((sum, report) => sum + report.logBytes, 0);
+  const otherBytes = Math.max(0, usedBytes - logBytes);
+  // An older report may list a log that is deleted by now. Against the newest use, that would look like compression.
+  const mostUsedBytes = Math.max(...reports.map((report) => report.usedBytes));
+  const compression = logBytes > mostUsedBytes ? logBytes / mostUsedBytes : 1;
+  return {
+    capacityBytes: Math.max(1, usedBytes + freeBytes) * compression,
+    reserveBytes: reports.reduce((sum, report) => sum + report.reserveBytes, 0),
+    usedBytes: otherBytes,
+    peakBytes: otherBytes,
+  };
+}
