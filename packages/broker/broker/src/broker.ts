@@ -333,7 +333,7 @@ class AssembledBroker implements Broker {
     });
   }
 
-  #makeRegistration({ rack, sessionTimeoutMs, heartbeatIntervalMs }: BrokerSettings): Registration {
+  #makeRegistration({ rack, hostId, sessionTimeoutMs, heartbeatIntervalMs }: BrokerSettings): Registration {
     const { nodeId, directoryId, metadata, platform, logManager, settings } = this.#options;
     const flushPolicy = nodeDefaults(settings, nodeId).texts.get('log.flush.policy');
     return new Registration({
@@ -341,6 +341,7 @@ class AssembledBroker implements Broker {
       metadata,
       platform,
       rack,
+      hostId,
       sessionTimeoutMs,
       heartbeatIntervalMs,
       logsOpen: () => {

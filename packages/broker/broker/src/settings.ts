@@ -11,6 +11,7 @@ import { loginSettingDeclarations } from '@ottla/login';
 import { sessionTimeoutMsMax, sessionTimeoutMsMin } from '@ottla/metadata-core';
 import { heartbeatsPerTimeoutMin } from '@ottla/partitions';
 import { groupSettingDeclarations, transactionSettingDeclarations } from '@ottla/services';
+import { hostIdOf, hostIdSetting } from './host-setting.ts';
 import { queuedBytesMin } from './limits.ts';
 import { type MemoryShares, memoryShares } from './memory-shares.ts';
 import { scrubSettingDeclarations } from './scrub-settings.ts';
@@ -301,6 +302,7 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   quotaWindowNum,
   quotaWindowSizeSeconds,
   rack,
+  hostIdSetting,
   replicaSelector,
   sessionTimeoutMs,
   heartbeatIntervalMs,
@@ -338,6 +340,7 @@ export interface BrokerSettings {
   readonly quotaWindowNum: number;
   readonly quotaWindowSizeSeconds: number;
   readonly rack: string | undefined;
+  readonly hostId: number | undefined;
   /** Whether clients are sent to a replica on their rack. */
   readonly readsFromNearest: boolean;
   readonly sessionTimeoutMs: number;
@@ -374,6 +377,7 @@ export function brokerSettings(resolved: ResolvedSettings): BrokerSettings {
     quotaWindowNum: settingValue(resolved, quotaWindowNum),
     quotaWindowSizeSeconds: settingValue(resolved, quotaWindowSizeSeconds),
     rack: rackName === '' ? undefined : rackName,
+    hostId: hostIdOf(resolved),
     readsFromNearest: settingValue(resolved, replicaSelector) === rackAwareSelector,
     sessionTimeoutMs: settingValue(resolved, sessionTimeoutMs),
     heartbeatIntervalMs: settingValue(resolved, heartbeatIntervalMs),

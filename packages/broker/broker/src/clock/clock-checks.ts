@@ -1,5 +1,5 @@
 import type { BrokerId, Platform, Timer } from '@ottla/base';
-import { hasCapability, isActive, type MetadataAccess } from '@ottla/metadata-core';
+import { hasCapability, hostOf, type MetadataAccess, witnessesFor } from '@ottla/metadata-core';
 import { peerClocksService } from '@ottla/rpc';
 import type { PeerCallServer, PeerCalls } from '@ottla/services';
 import { clockCheckMs, clockComparisonMs, clockUncomparedMsMax, comparedClocksMax } from '../limits.ts';
@@ -68,15 +68,13 @@ export class ClockChecks {
     const isRecent = clock.state.others === 'agree' && clock.monotonicMs() - this.#comparedAtMs < clockComparisonMs;
     if (this.#timer === undefined || this.#round !== undefined || isRecent) return;
     const image = metadata.image();
-    const others = hasCapability(image, 'clockChecks')
-      ? [...image.brokers.values()].filter(({ id }) => id !== nodeId)
-      : [];
-    const ids = others
-      .filter(isActive)
-      .map(({ id }) => id)
-      .sort((left, right) => left - right);
+    // The brokers of a host read one clock, so they confirm nothing to each other.
+    const hasOthers =
+      hasCapability(image, 'clockChecks') &&
+      [...image.brokers.keys()].some((id) => hostOf(image, id) !== hostOf(image, nodeId));
+    const ids = hasOthers ? witnessesFor(image, nodeId).sort((left, right) => left - right) : [];
     const following = [...ids.filter((id) => id > nodeId), ...ids.filter((id) => id < nodeId)];
-    if (ids.length === 0) clock.step({ kind: 'alone', hasOthers: others.length > 0 });
+    if (ids.length === 0) clock.step({ kind: 'alone', hasOthers });
     else if (isRegistered()) void this.#compare(following.slice(0, comparedClocksMax));
   }
 

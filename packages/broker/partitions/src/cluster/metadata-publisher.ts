@@ -18,7 +18,7 @@ import type { TrafficMetrics } from '../partition/topic-traffic.ts';
 import { wasRemovedAfter } from './former-replica.ts';
 import { JobQueue } from './job-queue.ts';
 import { MissingReplicas } from './missing-replicas.ts';
-import { rememberedSettings, type TopicSettings } from './topic-settings.ts';
+import { rememberedSettings, replicaLogSettings, type TopicSettings } from './topic-settings.ts';
 
 /** The collaborators of the publisher. */
 export interface PublisherContext extends PartitionContext<Partition> {
@@ -206,7 +206,10 @@ export class MetadataPublisher {
     if (!after.replicas.includes(this.#context.nodeId)) {
       if (partition !== undefined) this.#leave(partition);
     } else if (partition !== undefined) {
-      partition.takeRole(after, this.#settings(image, topicName).minInsyncReplicas);
+      const settings = this.#settings(image, topicName);
+      const ofLog = replicaLogSettings(settings.log, image, after, this.#context.nodeId);
+      if (ofLog.flushPolicy !== partition.log.settings.flushPolicy) partition.log.configure(ofLog);
+      partition.takeRole(after, settings.minInsyncReplicas);
     } else if (!this.#missing.has(topicId, index)) {
       this.#open(topicId, topicName, index);
     }
@@ -272,7 +275,7 @@ export class MetadataPublisher {
       return;
     }
     const settings = this.#settings(image, topicName);
-    log.configure(settings.log);
+    log.configure(replicaLogSettings(settings.log, image, state, nodeId));
     const traffic = this.#context.traffic.of(topicName);
     const identity = { topicId: log.topicId, topicName, index: log.partition, log, traffic };
     const partition = new Partition(identity, state, this.#context);
@@ -328,7 +331,8 @@ export class MetadataPublisher {
   }
 
   #apply(partition: Partition, settings: TopicSettings): void {
-    partition.log.configure(settings.log);
+    const { metadata, nodeId } = this.#context;
+    partition.log.configure(replicaLogSettings(settings.log, metadata.image(), partition.state, nodeId));
     partition.schemaRule = settings.schemaRule;
     partition.requireReplicas(settings.minInsyncReplicas);
   }

@@ -1,6 +1,13 @@
-import { CodecId } from '@ottla/base';
+import { type BrokerId, CodecId } from '@ottla/base';
 import type { LogSettings } from '@ottla/log';
-import { type MetadataImage, type NodeDefaults, resolveTopicConfig, type TopicConfig } from '@ottla/metadata-core';
+import {
+  type MetadataImage,
+  type NodeDefaults,
+  type PartitionState,
+  resolveTopicConfig,
+  siblingAmong,
+  type TopicConfig,
+} from '@ottla/metadata-core';
 import { type SchemaRule, schemaRuleOf } from '../partition/schema-rule.ts';
 
 const storedCodecs = {
@@ -55,6 +62,20 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
     deleteRetentionMs: config.deleteRetentionMs,
   });
   return { log, minInsyncReplicas: config.minInsyncReplicas, schemaRule: schemaRuleOf(topic, config) };
+}
+
+/**
+ * The new replica of a move within a host syncs before it confirms, also with `flush.policy=os`. The end of the move deletes the old
+ * replica, so a power loss would otherwise take records that had been on this disk for days.
+ */
+export function replicaLogSettings(
+  log: LogSettings,
+  image: MetadataImage,
+  { replicas, reassignment }: PartitionState,
+  self: BrokerId,
+): LogSettings {
+  if (log.flushPolicy === 'group' || reassignment?.adding.includes(self) !== true) return log;
+  return siblingAmong(image, replicas, self) === undefined ? log : { ...log, flushPolicy: 'group' };
 }
 
 function tiersOf(config: TopicConfig): LogSettings['tiers'] {

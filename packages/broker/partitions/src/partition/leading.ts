@@ -1,6 +1,6 @@
 import { ErrorCode as Code, type Offset } from '@ottla/base';
 import type { AppendOutcome, PartitionLog } from '@ottla/log';
-import { type PartitionState, replicaCountOf } from '@ottla/metadata-core';
+import { hostCountOf, hostOf, type PartitionState, replicaCountOf } from '@ottla/metadata-core';
 import type { LeaderEffect, LeaderInput, LeaderState, ReplicationRules, WaitId } from '@ottla/replication';
 import type { Acks } from '../request-types.ts';
 import { AppendWaiters } from './append-waiters.ts';
@@ -9,7 +9,7 @@ import type { AppendWaiter, PartitionContext } from './partition-types.ts';
 import type { ReadWaiters } from './read-waiters.ts';
 import { isrOf, ReplicaTracker } from './replica-tracker.ts';
 
-type LeadingContext = Pick<PartitionContext<unknown>, 'nodeId' | 'nowMs'>;
+type LeadingContext = Pick<PartitionContext<unknown>, 'nodeId' | 'nowMs' | 'metadata'>;
 
 /** The leader's side of a partition: it runs the replication rules and applies their effects to the waiting requests. */
 export class Leading {
@@ -44,7 +44,12 @@ export class Leading {
 
   /** Begins or continues to lead. `isNew`: the partition epoch has changed. */
   lead(state: PartitionState, minInsyncReplicas: number, isNew: boolean, following: Following | undefined): void {
-    const committed = { isr: isrOf(state.isr), minInsyncReplicas, replicaCount: replicaCountOf(state) };
+    const committed = {
+      isr: isrOf(state.isr),
+      minInsyncReplicas,
+      replicaCount: replicaCountOf(state),
+      hosts: this.#sharedHosts(state),
+    };
     const leader = this.#leader;
     if (leader === undefined || leader.resigned) {
       this.#log.startEpoch(state.leaderEpoch);
@@ -68,6 +73,12 @@ export class Leading {
       this.#run(this.#rules.stepLeader(leader, { kind: 'isrCommitted', ...committed }));
       if (this.#replicas === undefined) this.#trackReplicas(leader, state);
     }
+  }
+
+  #sharedHosts({ replicas, reassignment }: PartitionState): LeaderState['hosts'] {
+    const image = reassignment && this.#context.metadata?.image();
+    if (image === undefined || hostCountOf(image, replicas) === replicas.length) return undefined;
+    return new Map(replicas.map((id) => [id, hostOf(image, id)]));
   }
 
   /** Rejects the waiting appends and ends the streams to the followers. */

@@ -1,5 +1,6 @@
 import type { BrokerId, ErrorCode, Offset, PartitionIndex, TopicId } from '@ottla/base';
 import type { AppendOptions, ArchiveFacts, PartitionLog } from '@ottla/log';
+import type { MetadataAccess } from '@ottla/metadata-core';
 import type { ReplicationRules } from '@ottla/replication';
 import type { TopicTraffic } from './topic-traffic.ts';
 
@@ -52,6 +53,8 @@ export interface PartitionTiers {
 /** The parts of the broker that a partition uses. */
 export interface PartitionContext<Partition> {
   readonly nodeId: BrokerId;
+  /** For the hosts of the replicas. Default: each broker is a host of its own. */
+  readonly metadata?: Pick<MetadataAccess, 'image'>;
   /** Monotonic time. */
   readonly nowMs: () => number;
   /** The partition follows another broker, leads in another epoch, or is closed. */

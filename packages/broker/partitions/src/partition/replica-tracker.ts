@@ -4,10 +4,12 @@ import {
   hasAcknowledged,
   type IsrCheck,
   type IsrState,
+  inSyncHostCount,
   type LeaderInput,
   type LeaderState,
   lagsOf,
   lowWatermark,
+  nearSibling,
   noteCaughtUp,
   noteChanged,
   noteLost,
@@ -106,9 +108,9 @@ export class ReplicaTracker {
 
   /** Whether no election among the members of the ISR, or else among these eligible leaders, would lose an acknowledged record. */
   mayBeReplaced(eligibleLeaders: readonly BrokerId[]): boolean {
-    const { isr, maximalFollowers, acknowledgedEnd, highWatermark } = this.#leader;
+    const { maximalFollowers, acknowledgedEnd, highWatermark } = this.#leader;
     // Acknowledgements do not wait for an eligible leader, so it must join the ISR first.
-    if (isr.size === 1 && eligibleLeaders.length > 0) return acknowledgedEnd <= highWatermark;
+    if (inSyncHostCount(this.#leader) === 1 && eligibleLeaders.length > 0) return acknowledgedEnd <= highWatermark;
     return maximalFollowers.every((id) => this.hasAcknowledged(id));
   }
 
@@ -149,6 +151,8 @@ export class ReplicaTracker {
 
   /** Records which followers are caught up. Called periodically. Returns how many of them certainly stay in the ISR. */
   noteCaughtUp(nowMs: number): number {
+    const follower = nearSibling(this.#leader, this.#isr);
+    if (follower !== this.#leader.joining) this.#step({ kind: 'joinAwaited', follower });
     return noteCaughtUp(this.#leader, this.#isr, nowMs);
   }
 

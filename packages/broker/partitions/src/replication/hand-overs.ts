@@ -7,7 +7,7 @@
  * 3. It lets the metadata elect: by a proposal with `isHandedOver`, or by the announcement of its shutdown.
  */
 import type { BrokerId, Logger, Timer } from '@ottla/base';
-import { awaitsHandOver, hasCapability, isActive, type MetadataAccess } from '@ottla/metadata-core';
+import { awaitsHandOver, hasCapability, hostCountOf, isActive, type MetadataAccess } from '@ottla/metadata-core';
 import { handOverCheckMs, stopAwaitsAllMsMax, stopAwaitsAnyMsMax, unreplicatedShownMax } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
@@ -58,16 +58,19 @@ export class HandOvers {
    */
   proposalFor({ replicas, state }: Partition, next: readonly BrokerId[] | undefined): IsrProposal | undefined {
     if (replicas === undefined) return undefined;
+    const image = this.#options.metadata.image();
     const isr = next ?? state.isr;
     const isRequested = awaitsHandOver(state, isr);
     replicas.setHandingOver(isRequested || this.#stopAwaits !== undefined);
     const complete = isr.filter((id) => replicas.hasAcknowledged(id));
     const isComplete = complete.length === isr.length;
-    if (this.#stopAwaits === 'any' && !isComplete && complete.length > 1) return { isr: complete };
+    // A successor on this host is not enough, because the whole host may be stopping.
+    if (this.#stopAwaits === 'any' && !isComplete && hostCountOf(image, complete) > 1) return { isr: complete };
     // Below that level the metadata does not wait for the leader, so the proposal that ends a move must wait.
-    if (isRequested && !hasCapability(this.#options.metadata.image(), 'handOvers'))
-      return isComplete ? { isr } : undefined;
+    if (isRequested && !hasCapability(image, 'handOvers')) return isComplete ? { isr } : undefined;
     if (isRequested && isComplete) return { isr, isHandedOver: true };
+    // A single replica keeps records with acks=1 through a power loss. Its copy on this host could be elected afterwards, so it joins only with all.
+    if (isRequested && state.isr.length === 1 && hostCountOf(image, isr) === 1) return undefined;
     return next !== undefined || state.recovering ? { isr } : undefined;
   }
 

@@ -134,6 +134,19 @@ export function mayJoin(leader: LeaderState, state: IsrState, follower: BrokerId
   );
 }
 
+/**
+ * The new replica of a move within the host of the leader, if it has all records of the last check. See `JoinAwaited`. Call this before
+ * `noteCaughtUp`. So a follower that hangs delays commits for at most two checks.
+ */
+export function nearSibling({ hosts, self, isr, followerDurable }: LeaderState, state: IsrState): BrokerId | undefined {
+  if (hosts === undefined) return undefined;
+  for (const [follower, { isSubscribed, lacksSpace }] of state.contacts) {
+    if (isr.has(follower) || hosts.get(follower) !== hosts.get(self) || !isSubscribed || lacksSpace) continue;
+    if ((followerDurable.get(follower) ?? -1) >= state.mark.endOffset) return follower;
+  }
+  return undefined;
+}
+
 /** The circumstances of a check. */
 export interface IsrCheck {
   readonly replicas: readonly BrokerId[];

@@ -37,6 +37,9 @@ export interface LeaderState {
   minInsyncReplicas: number;
   /** The number of replicas, without those that a reassignment adds. */
   replicaCount: number;
+  hosts: CommittedIsr['hosts'];
+  /** See `JoinAwaited`. Never a member of `isr`. */
+  joining: BrokerId | undefined;
   /** Requests with acks=all, in the order of their end offsets. */
   readonly waitsForAll: WaitQueue;
   /** Requests with acks=1, in the order of their end offsets. */
@@ -104,6 +107,8 @@ export function openLeader(options: LeaderOptions): LeaderState {
     maximalFollowers,
     minInsyncReplicas,
     replicaCount,
+    hosts: options.hosts,
+    joining: undefined,
     waitsForAll: new WaitQueue(),
     waitsForLeader: new WaitQueue(),
     acknowledgedEnd: ownDurable,
@@ -130,8 +135,13 @@ export function knowsCommitted(state: LeaderState): boolean {
  * before the append, with NOT_ENOUGH_REPLICAS. Only the committed ISR counts, not a proposed one. As in Kafka, a partition never needs
  * more replicas than it has.
  */
-export function canCommit({ isr, minInsyncReplicas, replicaCount }: CommittedIsr): boolean {
-  return isr.size >= Math.min(minInsyncReplicas, replicaCount);
+export function canCommit(committed: CommittedIsr): boolean {
+  return inSyncHostCount(committed) >= Math.min(committed.minInsyncReplicas, committed.replicaCount);
+}
+
+/** INV-HOST-2: the old and the new replica of a move within a host count as one copy, because one failure takes both. */
+export function inSyncHostCount({ isr, hosts }: CommittedIsr): number {
+  return hosts === undefined ? isr.size : new Set([...isr].map((id) => hosts.get(id) ?? id)).size;
 }
 
 /**

@@ -8,6 +8,7 @@ export type LeaderInput =
   | OwnDurable
   | RolledBack
   | FollowerDurable
+  | JoinAwaited
   | IsrProposed
   | IsrCommitted
   | { readonly kind: 'isrRefused' }
@@ -77,12 +78,24 @@ export interface IsrProposed {
   readonly isr: ReadonlySet<BrokerId>;
 }
 
+/**
+ * The high watermark waits for a follower that is about to join the ISR. Under constant writes, a leader without other followers commits
+ * the next record before this follower has confirmed the last one, so it would never reach the high watermark.
+ */
+interface JoinAwaited {
+  readonly kind: 'joinAwaited';
+  /** Undefined ends the wait, like any result of a proposal. */
+  readonly follower: BrokerId | undefined;
+}
+
 /** The ISR in the metadata, and the values that decide whether it is large enough. They change together. */
 export interface CommittedIsr {
   readonly isr: ReadonlySet<BrokerId>;
   readonly minInsyncReplicas: number;
   /** The number of replicas, without those that a reassignment adds. */
   readonly replicaCount: number;
+  /** The host of each replica. Undefined if no two of them share one. */
+  readonly hosts?: ReadonlyMap<BrokerId, BrokerId> | undefined;
 }
 
 /** The metadata log contains this ISR. */

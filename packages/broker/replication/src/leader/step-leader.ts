@@ -41,6 +41,9 @@ export function stepLeader(state: LeaderState, input: LeaderInput): readonly Lea
       return rolledBack(state, input);
     case 'followerDurable':
       return followerDurable(state, input);
+    case 'joinAwaited':
+      state.joining = input.follower;
+      return advanced(state);
     case 'isrProposed':
       return isrProposed(state, input.isr);
     case 'isrCommitted':
@@ -132,7 +135,9 @@ function rolledBack(state: LeaderState, input: RolledBack): readonly LeaderEffec
 function followerDurable(state: LeaderState, input: FollowerDurable): readonly LeaderEffect[] {
   if (input.leaderEpoch !== state.leaderEpoch || input.endOffset > state.logEnd) return nothing;
   noteFollowerDurable(state, input.follower, input.endOffset);
-  return state.maximalFollowers.includes(input.follower) ? advanced(state) : nothing;
+  return state.maximalFollowers.includes(input.follower) || input.follower === state.joining
+    ? advanced(state)
+    : nothing;
 }
 
 function isrProposed(state: LeaderState, isr: ReadonlySet<BrokerId>): readonly LeaderEffect[] {
@@ -146,12 +151,14 @@ function isrProposed(state: LeaderState, isr: ReadonlySet<BrokerId>): readonly L
 function isrCommitted(state: LeaderState, committed: CommittedIsr): readonly LeaderEffect[] {
   state.minInsyncReplicas = committed.minInsyncReplicas;
   state.replicaCount = committed.replicaCount;
+  state.hosts = committed.hosts;
   return isrSettled(state, committed.isr);
 }
 
 function isrSettled(state: LeaderState, isr: ReadonlySet<BrokerId>): readonly LeaderEffect[] {
   assert(isr.has(state.self), 'a leader is a member of the ISR');
   state.isr = isr;
+  state.joining = undefined;
   state.proposedIsr = undefined;
   state.maximalFollowers = followersOf(state.self, isr);
   return withRejections(state, advanced(state));
@@ -207,22 +214,23 @@ function advanced(state: LeaderState): readonly LeaderEffect[] {
   return completed(state, [{ kind: 'advanceHighWatermark', to: end }]);
 }
 
-/** The end of the records that all members of the maximal ISR have on their disks. */
+/** The end of the records that all members of the maximal ISR, and a joining follower, have on their disks. */
 function replicatedEnd(state: LeaderState): Offset {
   let end = state.ownDurable;
   for (const follower of state.maximalFollowers) {
     const durable = state.followerDurable.get(follower) ?? state.highWatermark;
     if (durable < end) end = durable;
   }
-  return end;
+  return state.joining === undefined ? end : (Math.min(end, state.followerDurable.get(state.joining) ?? end) as Offset);
 }
 
 /**
  * The end of the records that the next leader has. When all nodes stop at once, the last follower may leave the ISR during the hand-over. It
- * stays eligible, and leads if it starts first, so only the committed records are safe.
+ * stays eligible, and leads if it starts first, so only the committed records are safe. A follower on this host stops with the leader.
  */
 function handedOverEnd(state: LeaderState): Offset {
-  return state.maximalFollowers.length === 0 ? state.highWatermark : replicatedEnd(state);
+  const isAlone = state.maximalFollowers.length === 0 || (state.hosts !== undefined && !canCommit(state));
+  return isAlone ? state.highWatermark : replicatedEnd(state);
 }
 
 /** Adds an effect for each completed request. Copies the effects only if there is one. */

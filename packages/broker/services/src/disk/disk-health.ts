@@ -31,7 +31,7 @@ export type DiskInput =
   | { readonly kind: 'ticked'; readonly elapsedMs: number; readonly waitedMs: number }
   /** A call has returned. An error counts too, because the logs handle a disk that fails. */
   | { readonly kind: 'answered' }
-  /** `peak.waitMs` of each other active broker; undefined if it has not responded. */
+  /** `peak.waitMs` of one active broker of each other host; undefined if it has not responded. */
   | { readonly kind: 'compared'; readonly waitsMs: readonly (number | undefined)[] };
 
 export function openDiskHealth(timeoutMs: number): DiskHealth {

@@ -1,6 +1,6 @@
 /** Probes the disk of this node, compares a hung one with the disks of the other brokers, and reports what `stepDiskHealth` decides. */
 import type { BrokerId, Platform, Timer } from '@ottla/base';
-import { hasCapability, isActive, type MetadataAccess } from '@ottla/metadata-core';
+import { hasCapability, isActive, type MetadataAccess, witnessesFor } from '@ottla/metadata-core';
 import { peerDisksService } from '@ottla/rpc';
 import { diskHangTimeoutMsMin, diskProbeMsMax, diskProbesPerTimeoutMin, hungDiskShownMs } from '../limits.ts';
 import type { PeerCallServer } from '../peers/peer-call-server.ts';
@@ -121,7 +121,8 @@ export class DiskWatch {
     const others = [...image.brokers.values()].filter((broker) => broker.id !== nodeId && isActive(broker));
     const report = { nodeId, problem: this.problem ?? '' };
     const responses = await Promise.all(others.map(({ id }) => peers.call(id, peerDisksService.compareDisks, report)));
-    this.#step({ kind: 'compared', waitsMs: responses.map((response) => response?.waitMs) });
+    const waitsMs = new Map(others.map(({ id }, index) => [id, responses[index]?.waitMs]));
+    this.#step({ kind: 'compared', waitsMs: witnessesFor(image, nodeId).map((id) => waitsMs.get(id)) });
   }
 
   #step(input: DiskInput): void {

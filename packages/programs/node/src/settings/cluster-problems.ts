@@ -1,5 +1,7 @@
 /** Contradictions in the settings of a node that belongs to a cluster. */
+
 import { settingValue } from '@ottla/base';
+import { brokerSettings } from '@ottla/broker';
 import { isWildcard, peerHost } from './client-listeners.ts';
 import { type NodeSettings, nodeSettings } from './node-settings.ts';
 
@@ -8,6 +10,7 @@ export function clusterProblems(settings: NodeSettings): readonly string[] {
   return [
     ...roleProblems(settings),
     ...standbyProblems(settings),
+    ...hostProblems(settings),
     ...identityProblems(settings),
     ...addressProblems(settings),
     ...listenerProblems(settings),
@@ -41,6 +44,15 @@ function standbyProblems({ roles, initialVoters, nodeId, clusterId, resolved }: 
     return [];
   return [
     'metadata.standby is true, so this node joins a running cluster: set node.id and cluster.id, and name only other nodes in metadata.nodes.',
+  ];
+}
+
+/** INV-HOST-3: a host has at most one voter. Neither an operator nor the replacement of a lost voter can give a vote to a mere broker. */
+function hostProblems({ roles, nodeId, resolved }: NodeSettings): readonly string[] {
+  const { hostId = nodeId } = brokerSettings(resolved);
+  if (hostId === nodeId || !roles.includes('metadata')) return [];
+  return [
+    `broker.host.id is ${hostId}, and only the first node of a host may vote, because one failure would take several votes: start this node with --roles broker.`,
   ];
 }
 

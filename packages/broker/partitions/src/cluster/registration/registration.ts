@@ -3,10 +3,20 @@
  * registers again after the session has ended, and unregisters at shutdown. If no node answers, it retries with pauses;
  * the registration is not considered lost.
  */
-import { ErrorCode, outcome, type Platform, type ProtocolOutcome, succeeded, success, type Timer } from '@ottla/base';
+import {
+  type BrokerId,
+  ErrorCode,
+  outcome,
+  type Platform,
+  type ProtocolOutcome,
+  succeeded,
+  success,
+  type Timer,
+} from '@ottla/base';
 import {
   type BrokerEndpoint,
   bucketFeature,
+  levelProblem,
   type MetadataAccess,
   type MetadataCommand,
   type MetadataDelta,
@@ -31,6 +41,8 @@ export interface RegistrationOptions {
   readonly metadata: MetadataAccess;
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
   readonly rack: string | undefined;
+  /** `broker.host.id`. Default: this broker. */
+  readonly hostId?: number | undefined;
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
   /** Resolves when all logs in the current image are open or known to be offline. */
@@ -277,7 +289,10 @@ export class Registration {
   }
 
   #register(sessionId: SessionId | undefined): Promise<Done> {
-    const { self, rack, platform, stoppedCleanly, flushPolicy } = this.#options;
+    const { self, rack, platform, stoppedCleanly, flushPolicy, metadata, hostId = self.id } = this.#options;
+    // A metadata leader of an earlier version knows no hosts, and would put several replicas on this one.
+    const problem = hostId === self.id ? undefined : levelProblem(metadata.image(), 'hosts');
+    if (problem !== undefined) return Promise.resolve({ kind: 'refused', outcome: problem });
     const missingLogs = this.#options.missingLogs?.();
     const command = {
       kind: 'registerBroker',
@@ -292,6 +307,7 @@ export class Registration {
       fenced: true,
       stoppedCleanly,
       ...(sessionId === undefined ? {} : { sessionId }),
+      ...(hostId === self.id ? {} : { hostId: hostId as BrokerId }),
       ...(missingLogs === undefined ? {} : { missingLogs }),
       ...(flushPolicy === undefined ? {} : { flushPolicy }),
     } as const;
