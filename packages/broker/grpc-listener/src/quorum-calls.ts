@@ -107,6 +107,6 @@ function memberOf({ id, address, role, lastPosition, silentMs }: QuorumMember): 
   return { id, address: address ?? '', role: WireMemberRole[role], lastPosition, silentMs: silent };
 }
 
-function healthOf({ id, epoch, fenced, shuttingDown, rack }: BrokerRegistration): BrokerHealth {
-  return { id, epoch, fenced, shuttingDown, rack: rack ?? '' };
+function healthOf({ id, epoch, fenced, shuttingDown, rack, hostId }: BrokerRegistration): BrokerHealth {
+  return { id, epoch, fenced, shuttingDown, rack: rack ?? '', hostId };
 }

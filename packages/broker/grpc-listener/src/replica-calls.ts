@@ -58,6 +58,8 @@ function aimOf(aim: NonNullable<ProposeMovesRequest['aim']>): MoveAim {
       return { kind: 'replicationFactor', ...aim.value };
     case 'decommissionNodeId':
       return { kind: 'decommission', brokerId: aim.value as BrokerId };
+    case 'decommissionHostOf':
+      return { kind: 'decommissionHost', brokerId: aim.value as BrokerId };
     case 'rebalance':
       return { kind: 'rebalance' };
   }

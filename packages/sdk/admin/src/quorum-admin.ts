@@ -50,7 +50,11 @@ export class QuorumAdmin {
               members: quorum.members.map(memberOf),
             },
       noQuorumBecause: quorum === undefined ? (error?.message ?? 'the node gave no reason') : undefined,
-      brokers: brokers.map(({ rack, ...broker }) => ({ ...broker, rack: rack === '' ? undefined : rack })),
+      brokers: brokers.map(({ rack, hostId, ...broker }) => ({
+        ...broker,
+        rack: rack === '' ? undefined : rack,
+        ...(hostId === undefined ? {} : { hostId }),
+      })),
     };
   }
 

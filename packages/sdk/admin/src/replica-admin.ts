@@ -119,7 +119,10 @@ function wireAim(aim: MoveAim): ProposeMovesRequest['aim'] {
       return { kind: 'replicationFactor', value: { topic, replicationFactor } };
     }
     case 'decommission':
-      return { kind: 'decommissionNodeId', value: integerOption('nodeId', aim.nodeId, 0) };
+      return {
+        kind: aim.wholeHost === true ? 'decommissionHostOf' : 'decommissionNodeId',
+        value: integerOption('nodeId', aim.nodeId, 0),
+      };
     case 'rebalance':
       return { kind: 'rebalance' };
   }

@@ -6,7 +6,7 @@ export interface NewTopic {
   readonly name: string;
   /** Default: `num.partitions`. */
   readonly partitions?: number;
-  /** Default: `default.replication.factor`. If that is not set: 3 with three or more brokers, otherwise 1. */
+  /** Default: `default.replication.factor`. If that is not set: 3 with brokers on three or more hosts, otherwise 1. */
   readonly replicationFactor?: number;
   /** Kafka's names: `{ 'retention.ms': '60000' }`. */
   readonly configs?: Readonly<Record<string, string>>;
@@ -190,6 +190,8 @@ export interface BrokerHealth {
   readonly fenced: boolean;
   readonly shuttingDown: boolean;
   readonly rack: string | undefined;
+  /** The first node of its host, for a further broker of `ottla start --brokers`. So its host is `hostId ?? id`. */
+  readonly hostId?: number;
 }
 
 /** The quorum and the brokers. */
@@ -217,8 +219,8 @@ export interface ElectedPartition extends TopicPartition {
 /** The aim of moves of replicas. */
 export type MoveAim =
   | { readonly kind: 'replicationFactor'; readonly topic: string; readonly replicationFactor: number }
-  /** The node shall have no replicas. */
-  | { readonly kind: 'decommission'; readonly nodeId: number }
+  /** The node shall have no replicas. With `wholeHost`, no broker on its host shall have any. */
+  | { readonly kind: 'decommission'; readonly nodeId: number; readonly wholeHost?: boolean }
   /** Replicas and preferred leaders are distributed evenly. */
   | { readonly kind: 'rebalance' };
 

@@ -21,7 +21,11 @@ function topic(name: string, replicas: number, configs: Configs = {}): TopicDesc
 /** Each broker has the defaults with its changes. */
 function found(brokers: readonly Configs[], ...topics: readonly TopicDescription[]): readonly string[] {
   const configs = brokers.map((own, index) => [index + 1, new Map(Object.entries({ ...defaults, ...own }))] as const);
-  const findings = checkReplication(brokers.length, topics, new Map(configs));
+  const findings = checkReplication(
+    configs.map(([id]) => ({ id })),
+    topics,
+    new Map(configs),
+  );
   return findings.filter(({ level }) => level !== 'ok').map((finding) => `${finding.level}: ${finding.found}`);
 }
 
@@ -29,6 +33,17 @@ test('a topic with one replica is reported from three brokers on', () => {
   expect(found([{}], topic('a', 1))).toEqual([]);
   expect(found([{}, {}], topic('a', 1))).toEqual([]);
   expect(found([{}, {}, {}], topic('a', 1), topic('b', 3))).toEqual(['warning: only one for topic a']);
+});
+
+test('three brokers on one host cannot have three replicas', () => {
+  const configs = new Map([[1, new Map([['default.replication.factor', '3']])]]);
+
+  const findings = checkReplication([{ id: 1 }, { id: 2, hostId: 1 }, { id: 3, hostId: 1 }], [topic('a', 1)], configs);
+
+  expect(findings).toMatchObject([
+    { level: 'ok', found: 'only one for topic a, with 1 host' },
+    { level: 'problem', remedy: 'add hosts, or lower or unset default.replication.factor' },
+  ]);
 });
 
 test('a replication factor above the brokers that can get replicas is a problem', () => {

@@ -418,6 +418,8 @@ export interface BrokerHealth {
   readonly fenced: boolean;
   readonly shuttingDown: boolean;
   readonly rack: string;
+  /** The first node of its host. Missing if that is this broker. */
+  readonly hostId?: number | undefined;
 }
 
 /** Encodes and decodes {@link BrokerHealth}. */
@@ -427,6 +429,10 @@ export const BrokerHealth: MessageCodec<BrokerHealth> = {
 };
 
 export function writeBrokerHealth(writer: ProtoWriter, message: BrokerHealth): void {
+  if (message.hostId !== undefined) {
+    writer.int32(message.hostId);
+    writer.tag(48);
+  }
   if (message.rack !== '') {
     writer.string(message.rack);
     writer.tag(42);
@@ -455,6 +461,7 @@ export function readBrokerHealth(reader: ProtoReader): BrokerHealth {
   let fenced: boolean = false;
   let shuttingDown: boolean = false;
   let rack: string = '';
+  let hostId: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -473,11 +480,14 @@ export function readBrokerHealth(reader: ProtoReader): BrokerHealth {
       case 42:
         rack = reader.string();
         break;
+      case 48:
+        hostId = reader.int32();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { id, epoch, fenced, shuttingDown, rack };
+  return { id, epoch, fenced, shuttingDown, rack, hostId };
 }
 
 /** The message ChangeMembersRequest. */

@@ -222,6 +222,8 @@ export interface ProposeMovesRequest {
     | { readonly kind: 'decommissionNodeId'; readonly value: number }
     /** Replicas and preferred leaders are distributed evenly. */
     | { readonly kind: 'rebalance' }
+    /** The id of a node. The replicas of all brokers on its host are moved to other hosts. */
+    | { readonly kind: 'decommissionHostOf'; readonly value: number }
     | undefined;
 }
 
@@ -232,6 +234,10 @@ export const ProposeMovesRequest: MessageCodec<ProposeMovesRequest> = {
 };
 
 export function writeProposeMovesRequest(writer: ProtoWriter, message: ProposeMovesRequest): void {
+  if (message.aim?.kind === 'decommissionHostOf') {
+    writer.int32(message.aim.value);
+    writer.tag(32);
+  }
   if (message.aim?.kind === 'rebalance') {
     writer.int32(0);
     writer.tag(26);
@@ -269,6 +275,9 @@ export function readProposeMovesRequest(reader: ProtoReader): ProposeMovesReques
         reader.leave(outer);
         break;
       }
+      case 32:
+        aim = { kind: 'decommissionHostOf', value: reader.int32() };
+        break;
       default:
         reader.skip(tag);
     }

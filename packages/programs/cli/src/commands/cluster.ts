@@ -1,7 +1,7 @@
 /** `ottla cluster status | members | transfer-leader | decommission | rebalance | moves | balancer | remove | upgrade | snapshot`. */
 
 import type { BrokerHealth, ClusterDescription, ClusterHealth } from '@ottla/admin';
-import { hostAndPort } from '@ottla/base';
+import { hostAndPort, nodesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { distributionText } from '../output/distribution-text.ts';
@@ -10,7 +10,7 @@ import { addBalancerCommands } from './balancer.ts';
 import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
 import { addMemberCommands, printMembers } from './cluster-members.ts';
 import { addUpgradeCommand } from './cluster-upgrade.ts';
-import { addThrottle, type MoveFlags, planOrMove, showMoves, uncordonCommand } from './moves.ts';
+import { addThrottle, type HostFlags, type MoveFlags, planOrMove, showMoves, uncordonCommand } from './moves.ts';
 import { queryServers } from './query-servers.ts';
 import { addRemoveCommand } from './remove-node.ts';
 
@@ -32,7 +32,9 @@ export function addClusterCommands(program: Command): void {
   const execute = ['--execute', 'move them, and wait until they are copied'] as const;
   const decommissioning = clientCommand(
     cluster.command('decommission').description('show how to move all replicas from a node to others'),
-  ).argument('<id>', 'the node whose replicas are moved', wholeNumber(0));
+  )
+    .argument('<id>', 'the node whose replicas are moved', wholeNumber(0))
+    .option('--host', 'of all brokers on the host of this node');
   addThrottle(decommissioning.option(...execute)).action(decommission);
   const rebalancing = clientCommand(
     cluster.command('rebalance').description('show how to distribute replicas and leaders evenly'),
@@ -92,6 +94,7 @@ function printBrokers(
   const addresses = new Map(nodes.map(({ id, host, port }) => [id, hostAndPort(host, port)]));
   print(flags, brokers, {
     node: ({ id }) => id,
+    ...(brokers.some(({ hostId }) => hostId !== undefined) && { host: ({ id, hostId }: BrokerHealth) => hostId ?? id }),
     state: stateOf,
     grpc: ({ id }) => addresses.get(id) ?? '-',
     rack: ({ rack }) => rack ?? '-',
@@ -115,8 +118,14 @@ async function unregister(id: number, flags: ClientFlags): Promise<void> {
   say(flags, `removed the registration of broker ${id}`, { id, unregistered: true });
 }
 
-async function decommission(nodeId: number, flags: MoveFlags): Promise<void> {
-  await planOrMove(flags, { kind: 'decommission', nodeId }, () => Promise.resolve(`node ${nodeId} has no replicas`));
+async function decommission(nodeId: number, flags: HostFlags): Promise<void> {
+  const wholeHost = flags.host === true;
+  await planOrMove(flags, { kind: 'decommission', nodeId, wholeHost }, async ({ moves }) => {
+    if (wholeHost) return `the host of node ${nodeId} has no replicas`;
+    const others = (await moves.nodesOnHostOf(nodeId)).filter((id) => id !== nodeId);
+    const rest = others.length === 0 ? '' : `; its host also runs ${nodesText(others)}, and --host empties all of it`;
+    return `node ${nodeId} has no replicas${rest}`;
+  });
 }
 
 async function rebalance(flags: MoveFlags): Promise<void> {

@@ -23,6 +23,11 @@ export interface MoveFlags extends ClientFlags {
   readonly throttle?: number;
 }
 
+export interface HostFlags extends MoveFlags {
+  /** Whether the command concerns all brokers on the host of its node. */
+  readonly host?: boolean;
+}
+
 const throttleRemains =
   'the throttle remains until the command is repeated, or until "ottla cluster moves --cancel" cancels all moves';
 

@@ -1,10 +1,12 @@
 /**
- * `ottla cluster remove`: takes a node out of the cluster for good, whether it runs or not. Each step looks at what is left to do, so
+ * `ottla cluster remove`: takes a node, or all nodes of a host, out of the cluster for good, whether it runs or not. Each step looks at what is left to do, so
  * an interrupted command can be repeated.
  *
  *     cordon ─▶ move the replicas ─▶ remove from the quorum ─▶ wait until it is fenced ─▶ unregister
  */
+
 import type { Admin, ClusterHealth } from '@ottla/admin';
+import { nodesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { removalMsMax, removalPollMs } from '../limits.ts';
@@ -12,15 +14,17 @@ import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, counted, say, withAdmin } from './client-options.ts';
 import { changeUntilDone } from './member-change.ts';
-import { addThrottle, type MoveFlags, withProgress } from './moves.ts';
+import { addThrottle, type HostFlags, type MoveFlags, withProgress } from './moves.ts';
 import { queryServers, serversBut } from './query-servers.ts';
 
-/** What a node still is in its cluster. */
+/** What the leaving nodes still are in their cluster. */
 interface Ties {
+  /** The node of the command is the last one. So a repeated command still finds its host. */
+  readonly nodeIds: readonly number[];
   readonly partitions: number;
-  readonly isMember: boolean;
+  readonly memberIds: readonly number[];
   readonly isRegistered: boolean;
-  /** The voters without this node. */
+  /** The voters without these nodes. */
   readonly voters: readonly number[];
 }
 
@@ -30,17 +34,26 @@ export function addRemoveCommand(cluster: Command): void {
     cluster
       .command('remove')
       .description('show how to remove a node for good: its replicas, its vote and its registration'),
-  ).argument('<id>', 'a node that runs or is lost', wholeNumber(0));
+  )
+    .argument('<id>', 'a node that runs or is lost', wholeNumber(0))
+    .option('--host', 'with all brokers on its host');
   addThrottle(removing.option('--execute', 'remove it, and wait until its replicas are copied')).action(remove);
 }
 
-async function remove(nodeId: number, given: MoveFlags): Promise<void> {
-  const { server, health, result } = await queryServers(given, (admin) =>
-    Promise.all([admin.describeCluster(), admin.moves.replicasOn([nodeId])]),
+async function remove(nodeId: number, given: HostFlags): Promise<void> {
+  const { server, health, result } = await queryServers(given, async (admin) => {
+    const onHost = given.host === true ? await admin.moves.nodesOnHostOf(nodeId) : [];
+    const leaving = [...onHost.filter((id) => id !== nodeId), nodeId];
+    return [leaving, await admin.describeCluster(), await admin.moves.replicasOn(leaving)] as const;
+  });
+  const [nodeIds, cluster, held] = result;
+  if (given.host !== true) mustNotBeFirstOfHost(nodeId, health);
+  const ties = tiesOf(
+    nodeIds,
+    health,
+    held.reduce((sum, { partitions }) => sum + partitions, 0),
   );
-  const [cluster, [held]] = result;
-  const ties = tiesOf(nodeId, health, held?.partitions ?? 0);
-  if (!ties.isMember && !ties.isRegistered && ties.partitions === 0) {
+  if (ties.memberIds.length === 0 && !ties.isRegistered && ties.partitions === 0) {
     const members = health.quorum?.members.map(({ id }) => id).join(', ');
     say(given, `nothing was removed: node ${nodeId} is no part of this cluster, whose members are ${members}`, {
       nodeId,
@@ -49,48 +62,72 @@ async function remove(nodeId: number, given: MoveFlags): Promise<void> {
     return;
   }
   // A removed node does not learn what happens afterwards.
-  const others = [...(health.asked.nodeId === nodeId ? [] : [server]), ...serversBut([nodeId], cluster)];
-  if (others.length === 0) throw new UsageError(`name another node than ${nodeId} in --bootstrap-server`);
+  const others = [...(nodeIds.includes(health.asked.nodeId) ? [] : [server]), ...serversBut(nodeIds, cluster)];
+  if (others.length === 0) throw new UsageError(`name another node than ${nodeIds.join(', ')} in --bootstrap-server`);
   const flags = { ...given, bootstrapServer: [...new Set(others)].join(',') };
   await withAdmin(flags, (admin) => (flags.execute === true ? execute : preview)(admin, nodeId, ties, flags));
 }
 
-function tiesOf(nodeId: number, { quorum, noQuorumBecause, brokers }: ClusterHealth, partitions: number): Ties {
+/** The data directory of the first node contains those of the others, and this command ends with the advice to delete it. */
+function mustNotBeFirstOfHost(nodeId: number, { brokers }: ClusterHealth): void {
+  const further = brokers.filter(({ hostId }) => hostId === nodeId).map(({ id }) => id);
+  if (further.length > 0)
+    throw new Error(
+      `the host of node ${nodeId} also has ${nodesText(further)}; add --host to remove all of them. Nothing was changed`,
+    );
+}
+
+function tiesOf(
+  nodeIds: readonly number[],
+  { quorum, noQuorumBecause, brokers }: ClusterHealth,
+  partitions: number,
+): Ties {
   if (quorum === undefined) throw new Error(`no leader of the metadata: ${noQuorumBecause ?? ''}`);
-  const voters = quorum.members.filter(({ id, role }) => role === 'voter' && id !== nodeId).map(({ id }) => id);
+  const voters = quorum.members.filter(({ id, role }) => role === 'voter' && !nodeIds.includes(id)).map(({ id }) => id);
   if (voters.length === 0)
     throw new Error(
-      `node ${nodeId} is the last voter of the metadata quorum; add another one first. Nothing was changed`,
+      `node ${quorum.leaderId} is the last voter of the metadata quorum; add another one first. Nothing was changed`,
     );
-  const isMember = quorum.members.some(({ id }) => id === nodeId);
-  return { partitions, isMember, isRegistered: brokers.some(({ id }) => id === nodeId), voters };
+  const memberIds = quorum.members.map(({ id }) => id).filter((id) => nodeIds.includes(id));
+  return { nodeIds, partitions, memberIds, isRegistered: brokers.some(({ id }) => nodeIds.includes(id)), voters };
 }
 
 async function preview(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlags): Promise<void> {
-  const moves = await admin.moves.plan({ kind: 'decommission', nodeId });
+  const moves = await admin.moves.plan({ kind: 'decommission', nodeId, wholeHost: ties.nodeIds.length > 1 });
   const steps = [
     ...(ties.partitions > 0 ? [`copy its replicas of ${counted(ties.partitions, 'partition')} to other nodes`] : []),
-    ...(ties.isMember ? [`remove it from the metadata quorum, whose voters are then ${ties.voters.join(', ')}`] : []),
+    ...(ties.memberIds.length > 0
+      ? [`remove it from the metadata quorum, whose voters are then ${ties.voters.join(', ')}`]
+      : []),
     ...(ties.isRegistered ? ['remove it from the list of brokers'] : []),
   ];
-  const lines = [`to remove node ${nodeId}, --execute would`, ...steps.map((step) => `- ${step}`)];
+  const lines = [`to remove ${subjectOf(ties)}, --execute would`, ...steps.map((step) => `- ${step}`)];
   say(flags, [...lines, 'Its data directory cannot be used again afterwards.'], { nodeId, removed: false, moves });
   warnOfEvenVoters(ties, flags);
 }
 
 async function execute(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlags): Promise<void> {
   const isBroker = ties.isRegistered || ties.partitions > 0;
-  const aim = { kind: 'decommission', nodeId } as const;
+  const aim = { kind: 'decommission', nodeId, wholeHost: ties.nodeIds.length > 1 } as const;
   const { moved } = isBroker ? await withProgress(flags, (options) => admin.moves.run(aim, options)) : { moved: 0 };
-  if (ties.isMember)
-    await changeUntilDone(admin, { add: [], remove: [nodeId] }, { timeoutMs: removalMsMax, showsProgress: false });
-  if (await isRegisteredWhenFenced(admin, nodeId)) await admin.unregisterBroker(nodeId);
-  say(flags, `node ${nodeId} is removed; stop it if it runs, and delete its data directory`, {
+  if (ties.memberIds.length > 0)
+    await changeUntilDone(
+      admin,
+      { add: [], remove: ties.memberIds },
+      { timeoutMs: removalMsMax, showsProgress: false },
+    );
+  for (const id of ties.nodeIds) if (await isRegisteredWhenFenced(admin, id)) await admin.unregisterBroker(id);
+  say(flags, `${subjectOf(ties)} is removed; stop it if it runs, and delete its data directory`, {
     nodeId,
     removed: true,
     moved,
   });
   warnOfEvenVoters(ties, flags);
+}
+
+function subjectOf({ nodeIds }: Ties): string {
+  const nodes = nodesText(nodeIds.toSorted((one, other) => one - other));
+  return nodeIds.length === 1 ? nodes : `the host with ${nodes}`;
 }
 
 function warnOfEvenVoters({ voters: { length } }: Ties, flags: MoveFlags): void {

@@ -34,7 +34,7 @@ export function addTopicCommands(program: Command): void {
     .option('--partitions <count>', 'number of partitions (default: num.partitions)', wholeNumber(1))
     .option(
       '--replication-factor <count>',
-      'replicas of each partition (default: 3 with three or more nodes)',
+      'replicas of each partition (default: 3 with three or more hosts)',
       wholeNumber(1),
     )
     .option('--config <name=value>', 'a setting of the topic; may be repeated', repeated, [])

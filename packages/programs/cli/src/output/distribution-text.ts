@@ -15,7 +15,7 @@ export function distributionText({ even, brokers, unevenTopics, notPreferred, ou
       `not led by the first replica: ${counted(notPreferred, 'partition')}, which "ottla topic elect-leaders --all" changes when it is in sync`,
     );
   if (outOfServiceIds.length + notPreferred === 0)
-    parts.push('the cause is racks, replicas on cordoned nodes, or topics with different replication factors');
+    parts.push('the cause is racks, hosts, replicas on cordoned nodes, or topics with different replication factors');
   return parts.join('; ');
 }
 

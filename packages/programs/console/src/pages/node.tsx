@@ -101,6 +101,7 @@ function Summary({ node: { id, broker, member, address, examination } }: { reado
               Kafka: code(examination?.kafkaAddress),
               gRPC: code(address),
               Peers: code(member?.address),
+              Host: code(broker && String(broker.hostId ?? broker.id)),
               Rack: code(broker?.rack),
             }}
           />

@@ -27,6 +27,8 @@ export interface Broker {
   readonly fenced: boolean;
   readonly shuttingDown: boolean;
   readonly rack?: string;
+  /** The first node of its host, if that is another one. */
+  readonly hostId?: number;
 }
 
 export function useNodes(): { readonly cluster: Cluster | undefined; readonly health: Reading<Health> } {
@@ -86,6 +88,7 @@ function NodeTable({ health, cluster }: { readonly health: Health; readonly clus
               id === quorum?.leaderId ? <Badge tone="accent">leader</Badge> : (member?.role ?? unknown),
           ],
           ['gRPC address', ({ node }) => (node ? <code>{`${node.host}:${node.port}`}</code> : unknown)],
+          ['Host', ({ id, broker }) => broker?.hostId ?? id],
           ['Rack', ({ broker }) => broker?.rack ?? unknown],
           ['Metadata entries behind', ({ member }) => behind(member?.lastPosition), 'number'],
         ]}

@@ -41,7 +41,7 @@ const createTopic: Operation<Omit<NewTopic, 'configs'> & { readonly configs?: Re
   body: members({
     name: text(),
     'partitions?': integer('Default: `num.partitions`.', 1, 2 ** 31 - 1),
-    'replicationFactor?': integer('Default: 3 with three or more brokers, otherwise 1.', 1, 2 ** 15 - 1),
+    'replicationFactor?': integer('Default: 3 with brokers on three or more hosts, otherwise 1.', 1, 2 ** 15 - 1),
     'configs?': configValues,
   }),
   answer: members(summary),

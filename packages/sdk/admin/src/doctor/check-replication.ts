@@ -1,13 +1,13 @@
 /** Topics that one lost node would destroy, and settings that the cluster cannot fulfil. Pure. */
 import { counted, nodesText, topicsText } from '@ottla/base';
-import type { TopicDescription } from '../types.ts';
+import type { BrokerHealth, TopicDescription } from '../types.ts';
 import { type Finding, fine } from './finding.ts';
 
 /** The effective configs of each broker that has answered, by its id. */
 export type BrokerConfigs = ReadonlyMap<number, ReadonlyMap<string, string>>;
 
-/** With this many brokers, new topics get three replicas by default. */
-const replicatingBrokersMin = 3;
+/** With this many hosts, new topics get three replicas by default. */
+const replicatingHostsMin = 3;
 
 /** The settings that give a topic its replicas when it is created. -1 leaves the choice to the cluster. */
 const factorSettings: readonly { readonly name: string; readonly topic?: string; readonly effect: string }[] = [
@@ -20,40 +20,52 @@ const factorSettings: readonly { readonly name: string; readonly topic?: string;
   },
 ];
 
+/** The most replicas that a new partition can get, and the word for what limits them. */
+interface Capacity {
+  readonly usable: number;
+  readonly unit: 'broker' | 'host';
+  readonly cordoned: number;
+}
+
 /** `registered` includes the brokers that are out of service, because new topics are also placed on them. */
 export function checkReplication(
-  registered: number,
+  registered: readonly Pick<BrokerHealth, 'id' | 'hostId'>[],
   topics: readonly TopicDescription[],
   configs: BrokerConfigs,
 ): readonly Finding[] {
-  const cordoned = [...configs.values()].filter((own) => (own.get('cordoned.log.dirs') ?? '') !== '').length;
-  const brokers = { usable: registered - cordoned, cordoned };
+  const uncordoned = registered.filter(({ id }) => (configs.get(id)?.get('cordoned.log.dirs') ?? '') === '');
+  const usable = new Set(uncordoned.map(({ id, hostId }) => hostId ?? id)).size;
+  const brokers: Capacity = {
+    usable,
+    unit: usable < uncordoned.length ? 'host' : 'broker',
+    cordoned: registered.length - uncordoned.length,
+  };
   const settings = [
     ...checkFactors(brokers, topics, configs),
-    ...checkMinInsync(brokers.usable, topics, configs),
+    ...checkMinInsync(brokers, topics, configs),
     ...checkBatchSizes(topics, configs),
     ...checkLocalRetention(topics, configs),
   ];
   return [
-    checkSingleReplicas(brokers.usable, topics),
+    checkSingleReplicas(brokers, topics),
     ...(settings.length > 0
       ? settings
       : [fine('settings', undefined, configs.size > 0 ? 'fit the cluster' : 'unknown')]),
   ];
 }
 
-function checkSingleReplicas(usable: number, topics: readonly TopicDescription[]): Finding {
+function checkSingleReplicas({ usable, unit }: Capacity, topics: readonly TopicDescription[]): Finding {
   const check = 'replicas';
   const single = topics.filter((topic) => replicasOf(topic) === 1).map(({ name }) => name);
   if (single.length === 0) return fine(check, undefined, 'no topic has only one');
   const found = `only one for ${topicsText(single)}`;
-  if (usable < replicatingBrokersMin) return fine(check, undefined, `${found}, with ${counted(usable, 'broker')}`);
+  if (usable < replicatingHostsMin) return fine(check, undefined, `${found}, with ${counted(usable, unit)}`);
   const remedy = `one lost node loses their records; for each topic run "ottla topic alter ${single.length === 1 ? single.join() : 'TOPIC'} --replication-factor 3 --config min.insync.replicas=2"`;
   return { level: 'warning', check, node: undefined, found, remedy };
 }
 
 function checkFactors(
-  { usable, cordoned }: { readonly usable: number; readonly cordoned: number },
+  { usable, unit, cordoned }: Capacity,
   topics: readonly TopicDescription[],
   configs: BrokerConfigs,
 ): readonly Finding[] {
@@ -64,15 +76,19 @@ function checkFactors(
       valuesOf(name, configs)
         .filter(({ value }) => value > usable || value === 0)
         .map(({ value, where }) => {
-          const found = `${where}, with ${counted(usable, 'broker')} for replicas: ${effect}`;
-          const remedy = value === 0 ? `unset ${name}` : `add brokers${uncordon}, or lower or unset ${name}`;
+          const found = `${where}, with ${counted(usable, unit)} for replicas: ${effect}`;
+          const remedy = value === 0 ? `unset ${name}` : `add ${unit}s${uncordon}, or lower or unset ${name}`;
           return finding('problem', found, remedy);
         }),
     );
 }
 
 /** A partition commits with all its replicas if it has fewer than the config demands. */
-function checkMinInsync(usable: number, topics: readonly TopicDescription[], configs: BrokerConfigs): Finding[] {
+function checkMinInsync(
+  { usable, unit }: Capacity,
+  topics: readonly TopicDescription[],
+  configs: BrokerConfigs,
+): Finding[] {
   const name = 'min.insync.replicas';
   const effect = 'acks=all is acknowledged with fewer copies than that';
   const values = valuesOf(name, configs);
@@ -80,7 +96,7 @@ function checkMinInsync(usable: number, topics: readonly TopicDescription[], con
   const findings = values
     .filter(({ value }) => value > Math.max(1, usable))
     .map(({ where }) =>
-      finding('warning', `${where}, with ${counted(usable, 'broker')}: ${effect}`, `add brokers, or lower ${name}`),
+      finding('warning', `${where}, with ${counted(usable, unit)}: ${effect}`, `add ${unit}s, or lower ${name}`),
     );
   if (short.length === 0) return findings;
   const found = `${name} is above the replicas of ${topicsText(short.map((topic) => topic.name))}: ${effect}`;

@@ -1,4 +1,5 @@
 /** `admin.diagnose`: collects the state of the cluster and runs all checks. */
+
 import type { BalancerAdmin } from '../balancer-admin.ts';
 import type { QueueAdmin } from '../queue-admin.ts';
 import type { StorageAdmin } from '../storage-admin.ts';
@@ -8,6 +9,7 @@ import type { UserAdmin } from '../user-admin.ts';
 import { checkBalancer, replacedBrokers, withRepairs } from './check-balancer.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkDisks } from './check-disks.ts';
+import { checkHosts } from './check-hosts.ts';
 import { checkLeaders } from './check-leaders.ts';
 import { checkNode, type TryAddress } from './check-node.ts';
 import { checkPeers } from './check-peers.ts';
@@ -47,7 +49,7 @@ export async function diagnose(
     ({ id, examination }) => examination !== undefined || !disks.some(({ node }) => node === id),
   );
   const perNode = await Promise.all(checked.map((node) => checkNode(node, tryAddress)));
-  const replication = checkReplication(health.brokers.length, topics, await configsOf(admin, health, nodes));
+  const replication = checkReplication(health.brokers, topics, await configsOf(admin, health, nodes));
   const users = await admin.users.listUnpaired().then(checkUsers, () => []);
   const queues = await admin.queues.list().then(checkQueues, () => []);
   // A metadata leader of an earlier version has no balancer.
@@ -60,6 +62,7 @@ export async function diagnose(
   const findings = [
     ...disks,
     ...checkCluster(health, nodes, replacedBrokers(balancer)),
+    ...checkHosts(health.brokers),
     ...checkPeers(health, nodes),
     ...checkLeaders(health, topics),
     ...replication,

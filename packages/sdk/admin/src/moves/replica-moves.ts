@@ -48,11 +48,8 @@ export class ReplicaMoves {
   async run(aim: MoveAim, options: MoveOptions = {}): Promise<MovesDone> {
     checkOptions(options);
     const moves = await abortable(options.signal, () => this.plan(aim));
-    if (aim.kind === 'decommission') {
-      const outcome = await cordon(this.#parts, aim.nodeId);
-      options.onEvent?.({ kind: 'cordon', nodeId: aim.nodeId, outcome });
-    }
-    await runMoves(this.#parts, [aim], options);
+    const aims = aim.kind === 'decommission' ? await this.#cordon(aim, options) : [aim];
+    await runMoves(this.#parts, aims, options);
     if (aim.kind === 'rebalance') await this.#parts.replicas.elect('preferred', 'all');
     return { moved: moves.length };
   }
@@ -69,6 +66,16 @@ export class ReplicaMoves {
     const aims = held.map(({ nodeId }): MoveAim => ({ kind: 'decommission', nodeId }));
     await runMoves(this.#parts, aims, options);
     return held;
+  }
+
+  /** The nodes on the host of this node, in the order of their ids: itself, the first one, and all registered brokers. */
+  async nodesOnHostOf(nodeId: number): Promise<readonly number[]> {
+    integerArgument('nodeId', nodeId, 0);
+    const { brokers } = await this.#parts.quorum.describe();
+    const host = brokers.find(({ id }) => id === nodeId)?.hostId ?? nodeId;
+    return [host, ...brokers.flatMap(({ id, hostId }) => (hostId === host ? [id] : []))].sort(
+      (one, other) => one - other,
+    );
   }
 
   /** Those of the nodes that have replicas. */
@@ -117,6 +124,19 @@ export class ReplicaMoves {
     } finally {
       await throttle.close();
     }
+  }
+
+  /** Returns an aim for each node. All are cordoned before the first move, so no replica moves from one of them to another. */
+  async #cordon(
+    aim: Extract<MoveAim, { kind: 'decommission' }>,
+    { onEvent }: MoveOptions,
+  ): Promise<readonly MoveAim[]> {
+    const nodeIds = aim.wholeHost === true ? await this.nodesOnHostOf(aim.nodeId) : [aim.nodeId];
+    for (const nodeId of nodeIds) {
+      const outcome = await cordon(this.#parts, nodeId);
+      onEvent?.({ kind: 'cordon', nodeId, outcome });
+    }
+    return nodeIds.map((nodeId) => ({ ...aim, nodeId }));
   }
 
   async #cancel(partitions: readonly TopicPartition[] | undefined): Promise<number> {
