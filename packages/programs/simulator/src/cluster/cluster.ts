@@ -33,7 +33,10 @@ export interface ClusterOptions {
 /** A machine with its operator. */
 export interface Member {
   readonly id: number;
+  /** Its name in the network. */
   readonly host: string;
+  /** Members with the same value stand for the brokers of one host. Each keeps a virtual disk of its own. */
+  readonly hostId: number;
   /** For the metadata quorum. */
   readonly peerAddress: string;
   readonly machine: Machine;
@@ -185,7 +188,14 @@ export class Cluster {
       machine.disk.capacityBytes = Number.POSITIVE_INFINITY;
     };
     const supervisor = new Supervisor({ machine, pause, clearFaults });
-    const member: Member = { id, host, peerAddress: `${host}:${peerPort}`, machine, supervisor };
+    const member: Member = {
+      id,
+      host,
+      hostId: swarm.hostIds?.[id] ?? id,
+      peerAddress: `${host}:${peerPort}`,
+      machine,
+      supervisor,
+    };
     return member;
   }
 }
@@ -203,6 +213,7 @@ function settingsOf(id: number, swarm: ClusterSwarm): ReadonlyMap<string, string
     ['node.id', String(id)],
     ['roles', id <= foundersCount + Number(swarm.newcomer === 'voter') ? 'metadata,broker' : 'broker'],
     ['broker.rack', swarm.racks ? `rack-${id % swarm.racks}` : ''],
+    ['broker.host.id', String(swarm.hostIds?.[id] ?? -1)],
     // The runs move replicas themselves, and compare the replicas at their end.
     ['balancer.mode', 'off'],
     ['cluster.id', 'simulated-cluster'],

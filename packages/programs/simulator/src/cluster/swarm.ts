@@ -66,6 +66,8 @@ export interface ClusterSwarm extends WorkloadSwarm {
   readonly shrinks: boolean;
   /** Further nodes that are only brokers: some run from the start, and an extension may start the others. */
   readonly spares?: { readonly running: number; readonly later: number };
+  /** The first node of the host of each further broker, by its id. These must be spares. Default: each node is a host of its own. */
+  readonly hostIds?: Readonly<Record<number, number>>;
   /** The number of racks. Default: none. */
   readonly racks?: number;
   /** Further settings of all nodes. */

@@ -150,7 +150,7 @@ export class ScriptedCluster {
     await this.settle(producer.close());
   }
 
-  producer(options: { readonly acks: 1 }): Producer<string, string> {
+  producer(options: { readonly acks: 1 | 'all' }): Producer<string, string> {
     return new Producer<string, string>({ ...this.#clientOptions(), lingerMs: 0, ...options });
   }
 
