@@ -230,6 +230,8 @@ const table: Readonly<Record<string, Draw>> = {
   'DescribeTopicPartitions.cursor': (draws) =>
     draws.chance.chance(0.8) ? null : { topicName: draws.topic(), partitionIndex: draws.partition() },
 
+  'ApiVersions.clusterId': among(null, null, null, 'another-cluster'),
+  'ApiVersions.nodeId': among(-1, -1, -1, 1),
   'ApiVersions.clientSoftwareName': among('beside-kafka', 'beside-kafka', '', 'not a name!', '-x'),
   'ApiVersions.clientSoftwareVersion': among('1.0', '1.0', '', 'v 1'),
 };

@@ -52,13 +52,7 @@ type Definitions = ReadonlyMap<string, MessageDefinition>;
 const jars = ['kafka-clients', 'kafka-group-coordinator', 'kafka-transaction-coordinator'];
 
 /** The schema lacks the last version of these APIs, which Ottla does not serve. Their other versions are compared. */
-const withoutLastVersion = [
-  'ApiVersions',
-  'TxnOffsetCommit',
-  'DeleteGroups',
-  'StreamsGroupHeartbeat',
-  'StreamsGroupDescribe',
-];
+const withoutLastVersion = ['TxnOffsetCommit', 'DeleteGroups', 'StreamsGroupHeartbeat', 'StreamsGroupDescribe'];
 /** The schema lacks these APIs, which Ottla does not serve. */
 const missingApis = ['StreamsGroupTopologyDescriptionUpdate', 'UnregisterController'];
 /** Kafka has renamed these fields for such a last version. Names are not on the wire. */

@@ -1,5 +1,5 @@
 /**
- * ApiVersions (18), versions 0 to 4. The list is derived from the handler table, so it contains only supported APIs. A
+ * ApiVersions (18), versions 0 to 5. The list is derived from the handler table, so it contains only supported APIs. A
  * request in an unknown version gets a response in version 0 with UNSUPPORTED_VERSION and the list, so that the client
  * can choose another version. From version 3 on, the response contains feature levels. Ottla's features have names of
  * their own, because Kafka's tools interpret the levels of `metadata.version` as versions of Kafka. Only
@@ -19,12 +19,13 @@ import { type AnyApiHandler, type ApiHandler, type KafkaCall, type ServedApi, se
 const handler: ApiHandler<ApiVersionsRequest, ApiVersionsResponseInput> = {
   key: ApiKey.ApiVersions,
   minVersion: 0,
-  maxVersion: 4,
+  maxVersion: 5,
   decode: decodeApiVersionsRequest,
   encode: encodeApiVersionsResponse,
   handle(call, request, answer) {
-    if (call.version >= 3 && !isNamed(request)) {
-      answer({ errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] });
+    const errorCode = errorOf(call, request);
+    if (errorCode !== ErrorCode.NONE) {
+      answer({ errorCode, apiKeys: [] });
       return;
     }
     const versions = { errorCode: ErrorCode.NONE, apiKeys: call.listener.served() };
@@ -34,6 +35,19 @@ const handler: ApiHandler<ApiVersionsRequest, ApiVersionsResponseInput> = {
 
 /** ApiVersions. */
 export const apiVersionsHandler: AnyApiHandler = sealed(handler);
+
+/**
+ * From version 5 on, a client names the cluster and the node that it expects at this address, or neither (KIP-1242). So it notices when
+ * the address of a former broker leads here.
+ */
+function errorOf({ version, listener }: KafkaCall, request: ApiVersionsRequest): ErrorCode {
+  const { clusterId, nodeId } = request;
+  if (version >= 3 && !isNamed(request)) return ErrorCode.INVALID_REQUEST;
+  if ((clusterId === null) !== (nodeId === -1)) return ErrorCode.INVALID_REQUEST;
+  if (clusterId === null) return ErrorCode.NONE;
+  const isExpected = nodeId === listener.nodeId && clusterId === listener.services.cluster.describe('kafka').clusterId;
+  return isExpected ? ErrorCode.NONE : ErrorCode.REBOOTSTRAP_REQUIRED;
+}
 
 /**
  * Client names and versions consist of letters, digits, dots and hyphens, and begin and end with a letter or digit

@@ -111,7 +111,7 @@ export const apis: readonly Api[] = [
   { key: 15, name: 'DescribeGroups', minVersion: 0, maxVersion: 6, stableMaxVersion: 6, flexibleFrom: 5 },
   { key: 16, name: 'ListGroups', minVersion: 0, maxVersion: 5, stableMaxVersion: 5, flexibleFrom: 3 },
   { key: 17, name: 'SaslHandshake', minVersion: 0, maxVersion: 1, stableMaxVersion: 1, flexibleFrom: 2 },
-  { key: 18, name: 'ApiVersions', minVersion: 0, maxVersion: 4, stableMaxVersion: 4, flexibleFrom: 3 },
+  { key: 18, name: 'ApiVersions', minVersion: 0, maxVersion: 5, stableMaxVersion: 5, flexibleFrom: 3 },
   { key: 19, name: 'CreateTopics', minVersion: 2, maxVersion: 7, stableMaxVersion: 7, flexibleFrom: 5 },
   { key: 20, name: 'DeleteTopics', minVersion: 1, maxVersion: 6, stableMaxVersion: 6, flexibleFrom: 4 },
   { key: 21, name: 'DeleteRecords', minVersion: 0, maxVersion: 2, stableMaxVersion: 2, flexibleFrom: 2 },

@@ -75,19 +75,23 @@ function writeSaslHandshakeResponse(w: Writer, o: SaslHandshakeResponse, v: numb
   w.array(false, o.mechanisms, writeString, v);
 }
 
-/** ApiVersionsRequest, versions 0 to 4. */
+/** ApiVersionsRequest, versions 0 to 5. */
 export interface ApiVersionsRequest {
   readonly clientSoftwareName: string;
   readonly clientSoftwareVersion: string;
+  readonly clusterId: string | null;
+  readonly nodeId: number;
 }
 
 /** ApiVersionsRequest as it may be given to the encoder. */
 export interface ApiVersionsRequestInput {
   readonly clientSoftwareName?: string | undefined;
   readonly clientSoftwareVersion?: string | undefined;
+  readonly clusterId?: string | null | undefined;
+  readonly nodeId?: number | undefined;
 }
 
-const versionsOfApiVersionsRequest = [0, 4] as const;
+const versionsOfApiVersionsRequest = [0, 5] as const;
 
 /** Reads a ApiVersionsRequest of version `v`; throws ProtocolError. */
 export function decodeApiVersionsRequest(r: Reader, v: number): ApiVersionsRequest {
@@ -106,6 +110,8 @@ function readApiVersionsRequest(r: Reader, v: number): ApiVersionsRequest {
   const o: ApiVersionsRequest = {
     clientSoftwareName: v >= 3 ? r.string(true) : '',
     clientSoftwareVersion: v >= 3 ? r.string(true) : '',
+    clusterId: v >= 5 ? r.nullableString(true) : null,
+    nodeId: v >= 5 ? r.int32() : -1,
   };
   if (f) r.skipTags();
   return o;
@@ -115,10 +121,12 @@ function writeApiVersionsRequest(w: Writer, o: ApiVersionsRequestInput, v: numbe
   const f = v >= 3;
   if (v >= 3) w.string(true, o.clientSoftwareName ?? '');
   if (v >= 3) w.string(true, o.clientSoftwareVersion ?? '');
+  if (v >= 5) w.nullableString(true, o.clusterId ?? null);
+  if (v >= 5) w.int32(o.nodeId ?? -1);
   if (f) w.uvarint(0);
 }
 
-/** ApiVersionsResponse, versions 0 to 4. */
+/** ApiVersionsResponse, versions 0 to 5. */
 export interface ApiVersionsResponse {
   readonly errorCode: number;
   readonly apiKeys: readonly ApiVersionsResponseApiVersion[];
@@ -158,7 +166,7 @@ export interface ApiVersionsResponseApiVersion {
   readonly maxVersion: number;
 }
 
-const versionsOfApiVersionsResponse = [0, 4] as const;
+const versionsOfApiVersionsResponse = [0, 5] as const;
 
 /** Reads a ApiVersionsResponse of version `v`; throws ProtocolError. */
 export function decodeApiVersionsResponse(r: Reader, v: number): ApiVersionsResponse {

@@ -39,14 +39,14 @@ test('an ApiVersions request of version 0 has only a header', () => {
   const { header, body } = openRequest(hex('0012 0000 00000007 0003 616263'));
 
   expect(header).toEqual({ requestApiKey: 18, requestApiVersion: 0, correlationId: 7, clientId: 'abc' });
-  expect(decodeApiVersionsRequest(body, 0)).toEqual({ clientSoftwareName: '', clientSoftwareVersion: '' });
+  expect(decodeApiVersionsRequest(body, 0)).toMatchObject({ clientSoftwareName: '', clientSoftwareVersion: '' });
 });
 
 test('an ApiVersions request of version 3 has a flexible header whose client id is not compact', () => {
   const { header, body } = openRequest(hex('0012 0003 00000001 ffff 00 03 6b32 04 312e30 00'));
 
   expect(header.clientId).toBeNull();
-  expect(decodeApiVersionsRequest(body, 3)).toEqual({ clientSoftwareName: 'k2', clientSoftwareVersion: '1.0' });
+  expect(decodeApiVersionsRequest(body, 3)).toMatchObject({ clientSoftwareName: 'k2', clientSoftwareVersion: '1.0' });
 });
 
 test('FAULT-143 the header of an ApiVersions request newer than the schema is decoded, and its body is refused', () => {

@@ -26,7 +26,7 @@ test('the response to ApiVersions with an unknown version is UNSUPPORTED_VERSION
   expect(response.apiKeys.find(({ apiKey }) => apiKey === ApiKey.ApiVersions)).toEqual({
     apiKey: 18,
     minVersion: 0,
-    maxVersion: 4,
+    maxVersion: 5,
   });
   expect(client.isClosed).toBe(false);
   await node.stop();
@@ -75,5 +75,23 @@ test('the advertised versions are those of the handlers, in the whole range of t
     const newest = apiKey === ApiKey.InitProducerId ? 5 : known.maxVersion;
     expect([apiKey, minVersion, maxVersion]).toEqual([apiKey, apiKey === 0 ? 0 : known.minVersion, newest]);
   }
+  await node.stop();
+});
+
+test.each([
+  ['test-cluster', 1, 'NONE'],
+  [null, -1, 'NONE'],
+  ['former-cluster', 1, 'REBOOTSTRAP_REQUIRED'],
+  ['test-cluster', 2, 'REBOOTSTRAP_REQUIRED'],
+  ['test-cluster', -1, 'INVALID_REQUEST'],
+  [null, 1, 'INVALID_REQUEST'],
+] as const)('M20 a client that expects the cluster %s and the node %i gets %s', async (clusterId, nodeId, error) => {
+  const node = await startTestNode();
+  const client = await node.connect();
+  const request = { clientSoftwareName: 'x', clientSoftwareVersion: '1', clusterId, nodeId };
+
+  const response = await node.settle(client.send<ApiVersionsResponse>(ApiKey.ApiVersions, 5, request));
+
+  expect(response.errorCode).toBe(ErrorCode[error]);
   await node.stop();
 });

@@ -4,11 +4,13 @@ import type { ApiSchema } from '../notation.ts';
 export const apiVersions: ApiSchema = {
   key: 18,
   name: 'ApiVersions',
-  versions: '0-4',
+  versions: '0-5',
   flexible: '3+',
   request: `
     clientSoftwareName string 3+ ignorable
     clientSoftwareVersion string 3+ ignorable
+    clusterId string? 5+ = null ignorable
+    nodeId int32 5+ = -1 ignorable
   `,
   response: `
     errorCode int16 0+
