@@ -14,6 +14,7 @@ import {
   assembleNode,
   environmentNameOf,
   flagOf,
+  mirrorSettings,
   nodeSettings,
   resolveNodeSettings,
   storageSettings,
@@ -87,6 +88,8 @@ function settingsDocument(): string {
     table(['setting', 'environment', 'default', 'bound', 'meaning'], tlsSettingDeclarations.map(rowOf)),
     '## Bucket',
     table(['setting', 'environment', 'default', 'bound', 'meaning'], Object.values(storageSettings).map(rowOf)),
+    '## Mirroring',
+    table(['setting', 'environment', 'default', 'bound', 'meaning'], Object.values(mirrorSettings).map(rowOf)),
     '## Broker',
     table(['setting', 'environment', 'default', 'bound', 'meaning'], broker),
   );

@@ -17,6 +17,7 @@ export {
 export type { TestSecurity } from './security/test-security.ts';
 export { environmentWarnings } from './settings/environment-warnings.ts';
 export { hasDefaultMemory } from './settings/memory.ts';
+export { mirrorSettings } from './settings/mirror-settings.ts';
 export * from './settings/node-settings.ts';
 export * from './settings/resolve.ts';
 export * from './settings/sources.ts';

@@ -1,5 +1,5 @@
 import type { Sendable } from './page-cache.ts';
-import type { ConnectionSecurity, TlsServer } from './tls.ts';
+import type { ConnectionSecurity, TlsClient, TlsServer } from './tls.ts';
 
 /** Byte streams between two endpoints (TCP in production). */
 export interface ByteNetwork {
@@ -22,6 +22,8 @@ export interface ConnectOptions {
   readonly host: string;
   readonly port: number;
   readonly timeoutMs: number;
+  /** The handshake has a timeout of its own. Such a connection cannot send ranges of files. */
+  readonly tls?: TlsClient | undefined;
 }
 
 export interface NetworkAddress {

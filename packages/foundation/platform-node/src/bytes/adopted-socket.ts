@@ -33,12 +33,15 @@ export function adoptSocket(accepted: net.Socket): AdoptedSocket | undefined {
   const inside = accepted as unknown as Inside;
   const handle = inside._handle;
   if (handle === null || typeof handle.useUserBuffer !== 'function') return undefined;
+  inside._handle = null;
+  const options = { handle, allowHalfOpen: true, readable: true, writable: true };
+  return readingInPlace((reads) => new net.Socket({ ...options, ...reads }));
+}
+
+/** Creates a socket that reads into the shared buffer, or into the memory that its sink offers. */
+export function readingInPlace(create: (reads: { readonly onread: net.OnReadOpts }) => net.Socket): AdoptedSocket {
   let sink: ReadSink = { data: () => undefined };
-  const options = {
-    handle,
-    allowHalfOpen: true,
-    readable: true,
-    writable: true,
+  const socket = create({
     onread: {
       buffer: (): Uint8Array =>
         (survivesExceptions() ? undefined : sink.nextMemory?.()?.subarray(0, directReadBytesMax)) ?? shared,
@@ -47,9 +50,7 @@ export function adoptSocket(accepted: net.Socket): AdoptedSocket | undefined {
         return true;
       },
     },
-  };
-  inside._handle = null;
-  const socket = new net.Socket(options);
+  });
   return {
     socket,
     start: (hears) => {

@@ -11,7 +11,7 @@ import {
   NetworkError,
 } from '@ottla/base';
 import { acceptBacklog, keepAliveDelayMs } from '../limits.ts';
-import { adoptSocket, readSecuredInPlace } from './adopted-socket.ts';
+import { adoptSocket, readingInPlace, readSecuredInPlace } from './adopted-socket.ts';
 import { connectError, listenError } from './network-errors.ts';
 import { plainHost, SocketConnection } from './socket-connection.ts';
 
@@ -67,10 +67,9 @@ function listenerOf(server: net.Server, dropHandshakes: (() => void) | undefined
 }
 
 /** If the peer has already disconnected, the socket has no address and its events reach no handler. */
-function take(socket: net.Socket, accept: Accept): SocketConnection {
+function take(socket: net.Socket, accept: Accept): void {
   const connection = new SocketConnection(socket);
   connection.start(accept(connection));
-  return connection;
 }
 
 function takeAccepted(accepted: net.Socket, accept: Accept): void {
@@ -91,10 +90,25 @@ function takeSecured(socket: net.Socket, security: ConnectionSecurity | undefine
   connection.start(accept(connection));
 }
 
-function connect(options: ConnectOptions, handler: Accept): Promise<ByteConnection> {
-  const { host, port, timeoutMs } = options;
-  return new Promise((resolve, reject) => {
+async function connect(options: ConnectOptions, handler: Accept): Promise<ByteConnection> {
+  const { host, port, tls } = options;
+  let connection: SocketConnection;
+  if (tls === undefined) {
+    const { socket, start } = readingInPlace((reads) => net.connect({ host, port, ...socketOptions, ...reads }));
+    await connected(socket, options);
+    connection = new SocketConnection(socket, start);
+  } else {
     const socket = net.connect({ host, port, ...socketOptions });
+    await connected(socket, options);
+    const secured = (await tls.connect(socket, host)) as net.Socket;
+    connection = new SocketConnection(secured, readSecuredInPlace(secured));
+  }
+  connection.start(handler(connection));
+  return connection;
+}
+
+function connected(socket: net.Socket, { host, port, timeoutMs }: ConnectOptions): Promise<void> {
+  return new Promise((resolve, reject) => {
     const deadline = setTimeout(() => {
       socket.destroy(new NetworkError('timedOut', `cannot connect: ${host}:${port} did not answer in ${timeoutMs} ms`));
     }, timeoutMs);
@@ -105,8 +119,7 @@ function connect(options: ConnectOptions, handler: Accept): Promise<ByteConnecti
     socket.once('error', failed);
     socket.once('connect', () => {
       clearTimeout(deadline);
-      socket.off('error', failed);
-      resolve(take(socket, handler));
+      resolve();
     });
   });
 }

@@ -1,4 +1,4 @@
-/** TLS for the gRPC connections of clients and nodes. */
+/** TLS for the connections that clients and nodes open. */
 import { once } from 'node:events';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { checkServerIdentity, connect, type SecureContext, type TLSSocket } from 'node:tls';
@@ -19,6 +19,8 @@ export interface TlsClientOptions {
    * names of the verified certificate, or undefined for plain text. A result refuses the server.
    */
   readonly connected?: (names: readonly string[] | undefined) => string | undefined;
+  /** The protocols for ALPN. Default: HTTP/2, for gRPC. */
+  readonly protocols?: string[];
   /** Whether a server without TLS is reached in plain text. */
   readonly allowsPlaintext?: boolean;
 }
@@ -49,7 +51,7 @@ function handshake(
   socket: Socket,
   name: string,
   secureContext: SecureContext,
-  { connected }: TlsClientOptions,
+  { connected, protocols = ['h2'] }: TlsClientOptions,
 ): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
     if (socket.destroyed) {
@@ -61,7 +63,7 @@ function handshake(
       secureContext,
       // Not even NODE_TLS_REJECT_UNAUTHORIZED turns the check off.
       rejectUnauthorized: true,
-      ALPNProtocols: ['h2'],
+      ALPNProtocols: protocols,
       ...(isIP(name) === 0 ? { servername: name } : {}),
       checkServerIdentity: (_, certificate) => (connected ? undefined : checkServerIdentity(name, certificate)),
     });

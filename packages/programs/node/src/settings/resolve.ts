@@ -22,6 +22,7 @@ import {
 import { clusterProblems } from './cluster-problems.ts';
 import { type InitialVoters, parseInitialVoters } from './initial-voters.ts';
 import { translateKafkaSettings } from './kafka-settings.ts';
+import { mirrorSettingProblems, mirrorSettings } from './mirror-settings.ts';
 import { type NodeSettings, nodeSettings } from './node-settings.ts';
 import { portSecurity, securityProblems } from './security.ts';
 import { storageSettings } from './storage-settings.ts';
@@ -33,6 +34,7 @@ export const allSettings: readonly SettingDeclaration[] = [
   ...tlsSettingDeclarations,
   ...brokerSettingDeclarations,
   ...Object.values(storageSettings),
+  ...Object.values(mirrorSettings),
   ...brokerConfigsOfNodes,
 ];
 
@@ -56,7 +58,7 @@ export function resolveNodeSettings(
   if (sentences.length === 0) sentences.push(...problems);
   const client = clientListeners(resolved, unnamedListeners(resolved));
   if (sentences.length === 0) sentences.push(...client.problems);
-  if (sentences.length === 0) sentences.push(...loginSettingProblems(resolved));
+  if (sentences.length === 0) sentences.push(...loginSettingProblems(resolved), ...mirrorSettingProblems(resolved));
   sentences.push(...kafka.problems);
   const settings = { ...named(resolved, initialVoters, client.listeners), warnings: kafka.warnings };
   if (sentences.length === 0) sentences.push(...clusterProblems(settings), ...securityProblems(settings));

@@ -1,0 +1,52 @@
+/** The requests that a mirror sends. None of them changes the source. */
+import type * as kafka from '@ottla/kafka-protocol';
+
+interface Messages {
+  ApiVersions: [kafka.ApiVersionsRequestInput, kafka.ApiVersionsResponse];
+  SaslHandshake: [kafka.SaslHandshakeRequest, kafka.SaslHandshakeResponse];
+  SaslAuthenticate: [kafka.SaslAuthenticateRequest, kafka.SaslAuthenticateResponse];
+  Fetch: [kafka.FetchRequestInput, kafka.FetchResponse];
+  Metadata: [kafka.MetadataRequestInput, kafka.MetadataResponse];
+  ListOffsets: [kafka.ListOffsetsRequestInput, kafka.ListOffsetsResponse];
+  OffsetForLeaderEpoch: [kafka.OffsetForLeaderEpochRequestInput, kafka.OffsetForLeaderEpochResponse];
+  OffsetFetch: [kafka.OffsetFetchRequestInput, kafka.OffsetFetchResponse];
+  FindCoordinator: [kafka.FindCoordinatorRequestInput, kafka.FindCoordinatorResponse];
+  ListGroups: [kafka.ListGroupsRequestInput, kafka.ListGroupsResponse];
+  DescribeGroups: [kafka.DescribeGroupsRequestInput, kafka.DescribeGroupsResponse];
+  ConsumerGroupDescribe: [kafka.ConsumerGroupDescribeRequest, kafka.ConsumerGroupDescribeResponse];
+  DescribeConfigs: [kafka.DescribeConfigsRequestInput, kafka.DescribeConfigsResponse];
+  DescribeAcls: [kafka.DescribeAclsRequestInput, kafka.DescribeAclsResponse];
+  DescribeUserScramCredentials: [kafka.DescribeUserScramCredentialsRequest, kafka.DescribeUserScramCredentialsResponse];
+  DescribeClientQuotas: [kafka.DescribeClientQuotasRequest, kafka.DescribeClientQuotasResponse];
+  DescribeProducers: [kafka.DescribeProducersRequest, kafka.DescribeProducersResponse];
+  DescribeLogDirs: [kafka.DescribeLogDirsRequest, kafka.DescribeLogDirsResponse];
+}
+
+export type SourceApi = keyof Messages;
+export type SourceRequest<Api extends SourceApi> = Messages[Api][0];
+export type SourceResponse<Api extends SourceApi> = Messages[Api][1];
+
+/** Each range ends before a version that changes the shape of the message, such as OffsetFetch 8 with its list of groups. */
+export const usedVersions: Readonly<Record<SourceApi, readonly [min: number, max: number]>> = {
+  ApiVersions: [0, 0],
+  SaslHandshake: [1, 1],
+  SaslAuthenticate: [1, 2],
+  Fetch: [12, 13],
+  Metadata: [9, 12],
+  ListOffsets: [4, 6],
+  OffsetForLeaderEpoch: [3, 4],
+  OffsetFetch: [7, 7],
+  FindCoordinator: [1, 3],
+  ListGroups: [0, 4],
+  DescribeGroups: [0, 5],
+  ConsumerGroupDescribe: [0, 0],
+  DescribeConfigs: [1, 4],
+  DescribeAcls: [1, 3],
+  DescribeUserScramCredentials: [0, 0],
+  DescribeClientQuotas: [0, 1],
+  DescribeProducers: [0, 0],
+  DescribeLogDirs: [1, 4],
+};
+
+/** The last version of Fetch with the names of topics. Later ones have their ids. */
+export const fetchByNameVersion = 12;

@@ -1,0 +1,6 @@
+export type { SourceApi, SourceRequest, SourceResponse } from './apis.ts';
+export { inlineSourceFiles, type SourceConfig } from './config.ts';
+export type { SourcePorts, SourceSecurity, SourceTls, TokenProvider, TokenRequest } from './ports.ts';
+export { openSource, type StoredSource, sealSource } from './secrets.ts';
+export { SourceClient } from './source-client.ts';
+export { SourceError } from './source-error.ts';

@@ -1,0 +1,98 @@
+/**
+ * Encrypts the secret settings of a source for the metadata. The key is the node setting `mirror.secret.key`. Without it, a random key is
+ * stored with the link. That keeps secrets out of dumps and searches of the files, but not from a reader who has the whole metadata.
+ */
+import { randomHex } from '@ottla/base';
+import { type ConnectionSettings, connectionSettings, knownNames, type SourceConfig, secretNames } from './config.ts';
+import { configCharsMax } from './limits.ts';
+import { tokenProviderOf } from './login.ts';
+import type { SourcePorts, SourceSecurity } from './ports.ts';
+import { SourceError } from './source-error.ts';
+
+/** A `SourceConfig` as the metadata stores it. */
+export interface StoredSource {
+  /** The settings that may be shown. */
+  readonly settings: SourceConfig;
+  /** `1.KEY.VECTOR.ENCRYPTED`, with an empty KEY if the nodes have it. Empty without secrets. It must never be shown. */
+  readonly sealed: string;
+}
+
+const format = '1';
+const vectorBytes = 12;
+
+/** Checks the settings and encrypts the secret ones. `notes` are sentences for the user. Throws `invalidConfig`. */
+export function sealSource(
+  ports: Pick<SourcePorts, 'security' | 'randomness'>,
+  linkName: string,
+  config: SourceConfig,
+): { stored: StoredSource; notes: string[] } {
+  const { security, randomness } = ports;
+  const notes = notesOn(config, checked(security, config));
+  const known = Object.entries(config).filter(([name]) => knownNames.includes(name));
+  const settings = Object.fromEntries(known.filter((entry) => !isSecret(entry)));
+  const secrets = known.filter(isSecret);
+  if (secrets.length === 0) return { stored: { settings, sealed: '' }, notes };
+
+  const storedKey = security.secretKey === undefined ? randomHex(randomness) : '';
+  if (storedKey !== '')
+    notes.push(
+      'The key that encrypts the login to the source is stored in the metadata too. To keep it out of data directories and backups, set mirror.secret.key on all nodes, and then give the link its login again.',
+    );
+  const vector = Buffer.alloc(vectorBytes);
+  randomness.fill(vector);
+  const key = keyOf(security, security.secretKey ?? storedKey, linkName);
+  const encrypted = security.encrypt(key, vector, Buffer.from(JSON.stringify(Object.fromEntries(secrets))));
+  const sealed = [format, storedKey, vector.toString('base64'), Buffer.from(encrypted).toString('base64')].join('.');
+  return { stored: { settings, sealed }, notes };
+}
+
+/** The settings with their secrets. Throws `invalidConfig` if this node lacks the key. */
+export function openSource(
+  { security }: Pick<SourcePorts, 'security'>,
+  linkName: string,
+  { settings, sealed }: StoredSource,
+): SourceConfig {
+  if (sealed === '') return settings;
+  const [, storedKey, vector = '', encrypted = ''] = sealed.split('.');
+  const key = keyOf(security, storedKey || (security.secretKey ?? ''), linkName);
+  const plain = security.decrypt(key, Buffer.from(vector, 'base64'), Buffer.from(encrypted, 'base64'));
+  if (plain !== undefined) return { ...settings, ...(JSON.parse(Buffer.from(plain).toString()) as SourceConfig) };
+  throw new SourceError(
+    'invalidConfig',
+    `This node cannot decrypt the login of the link ${linkName}. Give all nodes the mirror.secret.key with which the link was made, or give the link its login again with \`ottla mirror update\`.`,
+  );
+}
+
+function checked(security: SourceSecurity, config: SourceConfig): ConnectionSettings {
+  if (JSON.stringify(config).length > configCharsMax)
+    throw new SourceError(
+      'invalidConfig',
+      `The settings of the source have more than ${configCharsMax} characters. Give only the CA of the source instead of a bundle.`,
+    );
+  const settings = connectionSettings(config);
+  const { tls, login } = settings;
+  if (tls !== undefined) security.tls(tls);
+  if (login?.mechanism === 'OAUTHBEARER') tokenProviderOf(security, login);
+  return settings;
+}
+
+function notesOn(config: SourceConfig, { tls, login }: ConnectionSettings): string[] {
+  const notes: string[] = [];
+  const ignored = Object.keys(config).filter((name) => !knownNames.includes(name));
+  if (ignored.length > 0) notes.push(`A link does not use these settings of the source: ${ignored.join(', ')}.`);
+  if (tls?.checksHost === false)
+    notes.push('ssl.endpoint.identification.algorithm turns off the check of host names in certificates.');
+  if (tls === undefined && (login?.mechanism === 'PLAIN' || login?.mechanism === 'OAUTHBEARER'))
+    notes.push(`${login.mechanism} without TLS sends its secret in plain text. Use TLS if the source has it.`);
+  return notes;
+}
+
+/** A file with a certificate often has the key too, and a URL can have a password. */
+function isSecret([name, value]: readonly [string, string]): boolean {
+  return secretNames.includes(name) || value.includes('PRIVATE KEY') || (name.endsWith('.url') && value.includes('@'));
+}
+
+/** Each link has a key of its own, so the secrets of one link do not open in another. */
+function keyOf({ hashing }: SourceSecurity, secret: string, linkName: string): Uint8Array {
+  return hashing.hmac('sha256', Buffer.from(secret), Buffer.from(linkName));
+}
