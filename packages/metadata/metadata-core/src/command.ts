@@ -23,6 +23,7 @@ import type { InitialiseCluster, InitialiseClusterReply } from './features/clust
 import type { UpdateFeatures, UpdateFeaturesReply } from './features/feature.ts';
 import type { BeginGeneration, BeginGenerationReply } from './generation/commands.ts';
 import type { Transact, TransactReply } from './keys/commands.ts';
+import type { ChangeMirror, ChangeMirrorReply } from './mirrors/commands.ts';
 import type {
   ChangePartition,
   ChangePartitionReply,
@@ -78,6 +79,7 @@ export type MetadataCommand =
   | ChangeBucket
   | BeginTopicRestore
   | AdvanceTopicRestore
+  | ChangeMirror
   | ChangeRegistry
   | BeginGeneration;
 
@@ -114,6 +116,7 @@ export interface RepliesByKind {
   readonly changeBucket: ArchiveReply;
   readonly beginTopicRestore: ArchiveReply;
   readonly advanceTopicRestore: ArchiveReply;
+  readonly changeMirror: ChangeMirrorReply;
   readonly changeRegistry: ChangeRegistryReply;
   readonly beginGeneration: BeginGenerationReply;
 }

@@ -15,6 +15,7 @@ import { type ConfigResource, configKey, type ResourceConfig, resourceOfKey } fr
 import type { ScramCredential } from './state/credential.ts';
 import type { DeletedTopics } from './state/deleted-topics.ts';
 import type { Generation } from './state/generation.ts';
+import type { MirrorLink } from './state/mirror.ts';
 import type { PartitionState } from './state/partition.ts';
 import type { ClientQuota } from './state/quota-entity.ts';
 import type { RegistryState } from './state/registry.ts';
@@ -62,6 +63,7 @@ export interface MetadataDelta {
   /** By `archiveKey`. */
   readonly archives: readonly MapChange<string, ArchivePointer>[];
   readonly bucket: BucketState | undefined;
+  readonly links: readonly MapChange<string, MirrorLink>[];
 }
 
 export interface BrokerChange {
@@ -125,6 +127,7 @@ export function deltaBetween(
     registry: before.registry === after.registry ? undefined : after.registry,
     archives: before.archives.changesTo(after.archives),
     bucket: before.bucket === after.bucket ? undefined : after.bucket,
+    links: before.links.changesTo(after.links),
   };
 }
 
@@ -167,6 +170,7 @@ export function applyDelta(image: MetadataImage, delta: MetadataDelta): Metadata
     registry: delta.registry ?? image.registry,
     archives: applied(image.archives, delta.archives, keyOf),
     bucket: delta.bucket ?? image.bucket,
+    links: applied(image.links, delta.links, keyOf),
   };
 }
 
@@ -183,6 +187,7 @@ export function isEmptyDelta(delta: MetadataDelta): boolean {
     delta.acls,
     delta.credentials,
     delta.archives,
+    delta.links,
   ];
   const { cluster, nextBrokerEpoch, nextProducerId, coordination, requests, generation } = delta;
   const single =

@@ -14,7 +14,8 @@ import {
 import type { PlanContext } from './plan-context.ts';
 import { weighSchemas } from './state/weights.ts';
 
-type Kind = 'partitions' | 'ACLs' | 'users' | 'configs' | 'quotas' | 'keys' | 'sessions' | 'locks' | 'schemas';
+type Kind =
+  'partitions' | 'ACLs' | 'users' | 'configs' | 'quotas' | 'keys' | 'sessions' | 'locks' | 'schemas' | 'links';
 
 /** The budget during one plan. It counts the items that the plan has accepted. */
 export class HeapBudget {
@@ -34,6 +35,7 @@ export class HeapBudget {
       sessions: coordination.sessions.weight,
       locks: coordination.candidates.weight,
       schemas: weighSchemas(image.registry.bytes),
+      links: image.links.weight,
     };
   }
 

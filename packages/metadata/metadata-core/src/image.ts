@@ -15,12 +15,13 @@ import { type CoordinationState, noCoordination } from './state/coordination-sta
 import type { ScramCredential } from './state/credential.ts';
 import { type DeletedTopics, noDeletedTopics } from './state/deleted-topics.ts';
 import { firstGeneration, type Generation } from './state/generation.ts';
+import type { MirrorLink } from './state/mirror.ts';
 import type { PartitionState } from './state/partition.ts';
 import type { ClientQuota } from './state/quota-entity.ts';
 import { emptyRegistry, type RegistryState } from './state/registry.ts';
 import { noRequests, type RequestNames } from './state/request-names.ts';
 import type { TopicState } from './state/topic.ts';
-import { weighAcl, weighConfig, weighCredential, weighQuota, weighTopic } from './state/weights.ts';
+import { weighAcl, weighConfig, weighCredential, weighLink, weighQuota, weighTopic } from './state/weights.ts';
 
 export interface MetadataImage {
   readonly cluster: ClusterState;
@@ -57,6 +58,8 @@ export interface MetadataImage {
   /** By `archiveKey`. A pointer stays as long as its topic. */
   readonly archives: PersistentMap<string, ArchivePointer>;
   readonly bucket: BucketState;
+  /** By name. */
+  readonly links: PersistentMap<string, MirrorLink>;
 }
 
 /** The image before the first record. */
@@ -82,6 +85,7 @@ export const emptyImage: MetadataImage = Object.freeze({
   registry: emptyRegistry,
   archives: PersistentMap.empty<string, ArchivePointer>(),
   bucket: noBucket,
+  links: PersistentMap.empty<string, MirrorLink>(weighLink),
 });
 
 /** The topic of this name. */

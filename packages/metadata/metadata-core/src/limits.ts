@@ -120,6 +120,10 @@ export const candidatesMax = 100_000;
 export const aclsMax = 100_000;
 /** Filters of one command that deletes ACLs, because each one is compared with every ACL. Above: POLICY_VIOLATION. */
 export const aclFiltersPerCommandMax = 100;
+/** Links to other clusters. A further one is refused. */
+export const linksMax = 32;
+/** The settings and secrets of one link, with its certificates. More are refused. */
+export const linkBytesMax: number = 512 * 1024;
 /** Characters of the resource name, principal or host of an ACL. Above: INVALID_REQUEST. */
 export const aclTextCharsMax = 1_024;
 /** Credentials, one per user and mechanism. Above: POLICY_VIOLATION. */

@@ -16,6 +16,7 @@ import { planCampaign, planResign } from './elections/plan.ts';
 import { planBeginGeneration } from './generation/plan.ts';
 import type { MetadataImage } from './image.ts';
 import { planTransact } from './keys/plan.ts';
+import { planChangeMirror } from './mirrors/plan.ts';
 import { planContinueElections } from './partitions/elect.ts';
 import { planChangePartition } from './partitions/plan-change.ts';
 import { planCreatePartitions } from './partitions/plan-create.ts';
@@ -84,6 +85,7 @@ const planners: Planners = {
   changeBucket: planChangeBucket,
   beginTopicRestore: planBeginTopicRestore,
   advanceTopicRestore: planAdvanceTopicRestore,
+  changeMirror: planChangeMirror,
   changeRegistry: planChangeRegistry,
   beginGeneration: planBeginGeneration,
 };

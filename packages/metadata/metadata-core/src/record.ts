@@ -9,6 +9,7 @@ import type { ArchiveSet, BucketSet, TopicRestoreAdvanced, TopicRestoreSet } fro
 import type { CoordinationRecord } from './records/coordination.ts';
 import type { CredentialDeleted, CredentialSet } from './records/credentials.ts';
 import type { GenerationBegun, GenerationReached } from './records/generation.ts';
+import type { MirrorRecord } from './records/mirrors.ts';
 import type { RegistryRecord } from './records/schemas.ts';
 import type { BrokerRegistration } from './state/broker.ts';
 import type { ConfigResource } from './state/config-resource.ts';
@@ -41,6 +42,7 @@ export type MetadataRecord =
   | BucketSet
   | TopicRestoreSet
   | TopicRestoreAdvanced
+  | MirrorRecord
   | RequestDone
   | GenerationBegun
   | GenerationReached;

@@ -19,6 +19,7 @@ import { replayConfigSet } from './replay/configs.ts';
 import { replayCoordination } from './replay/coordination.ts';
 import { replayCredentialDeleted, replayCredentialSet } from './replay/credentials.ts';
 import { replayGenerationBegun, replayGenerationReached } from './replay/generation.ts';
+import { replayMirror } from './replay/mirrors.ts';
 import { replayPartitionsSet } from './replay/partitions.ts';
 import { replayQuotaSet } from './replay/quotas.ts';
 import { replayRegistry } from './replay/schemas.ts';
@@ -71,6 +72,12 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
       return { ...image, archives: image.archives.set(archiveKey(record.topicId, record.partition), record.pointer) };
     case 'bucketSet':
       return { ...image, bucket: record.bucket };
+    case 'linkSet':
+    case 'linkDeleted':
+    case 'linkNoteSet':
+    case 'topicMirrorSet':
+    case 'mirrorEndSet':
+      return replayMirror(image, record);
     case 'requestDone':
       return { ...image, requests: replayRequestDone(image.requests, record) };
     case 'generationBegun':

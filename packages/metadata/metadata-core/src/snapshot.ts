@@ -7,6 +7,7 @@ import { encodeRecord } from './encoding/encode-records.ts';
 import type { MetadataImage } from './image.ts';
 import { partitionRecord } from './partitions/partition-records.ts';
 import type { MetadataRecord } from './record.ts';
+import { linkRecords, topicMirrorRecords } from './replay/mirrors.ts';
 import { registryRecords } from './replay/schemas.ts';
 import { archiveKey } from './state/archive.ts';
 import { configKey, resourceOfKey } from './state/config-resource.ts';
@@ -45,6 +46,7 @@ export function* snapshotRecords(image: MetadataImage): IterableIterator<Metadat
   for (const key of sorted(image.credentials.keys())) yield* credentialRecords(image, key);
   yield* registryRecords(image.registry);
   if (image.bucket.version > 0) yield { kind: 'bucketSet', bucket: image.bucket };
+  yield* linkRecords(image);
   yield* requestRecords(image.requests);
   const { number: generation, due } = image.generation;
   if (due > 0) yield { kind: 'generationReached', generation, due };
@@ -80,6 +82,7 @@ function* topicRecords(image: MetadataImage, topicId: TopicId): IterableIterator
   if (topic === undefined) return;
   yield { kind: 'topicCreated', topicId, name: topic.name };
   if (topic.restore !== undefined) yield { kind: 'topicRestoreSet', topicId, restore: topic.restore };
+  yield* topicMirrorRecords(topic);
   for (const [index, state] of topic.partitions.entries()) yield partitionRecord(topicId, index, state);
   for (const partition of image.archives.size === 0 ? [] : topic.partitions.keys()) {
     const pointer = image.archives.get(archiveKey(topicId, partition));

@@ -9,6 +9,7 @@ import type { QuotaEntity, QuotaPart } from '../state/quota-entity.ts';
 import { archiveFormats } from './archive-kinds.ts';
 import { coordinationFormats, readSession } from './coordination-kinds.ts';
 import { type FieldReader, FieldWriter } from './fields.ts';
+import { mirrorFormats } from './mirror-kinds.ts';
 import type { RecordFormats, RecordKind } from './record-format.ts';
 import { RecordFormatError } from './record-format-error.ts';
 import { registryFormats } from './registry-kinds.ts';
@@ -27,6 +28,7 @@ export const recordFormats: RecordFormats<RecordKind> = {
   ...registryFormats,
   ...archiveFormats,
   ...topicRestoreFormats,
+  ...mirrorFormats,
   clusterInitialised: {
     number: 1,
     write({ clusterId, metadataLevel, balancesByDefault = false, replacesVotersByDefault }, fields) {

@@ -44,6 +44,7 @@ const capabilities = {
   backupProofs: { level: 10, words: 'Names and proofs of backup points' },
   peerChecks: { level: 10, words: 'Checks of the peer port for readiness' },
   journalDirectory: { level: 10, words: 'Journals in a directory of their own' },
+  mirroring: { level: 10, words: 'Links and mirror topics' },
   topicRestores: { level: 10, words: 'Restores of single topics' },
   jobOptions: { level: 10, words: 'Priorities, ids, results and limits of jobs' },
 } as const;

@@ -5,6 +5,8 @@ import type { PartitionState } from '../state/partition.ts';
 export interface CreatePartitions {
   readonly kind: 'createPartitions';
   readonly topics: readonly PartitionGrowth[];
+  /** Set only by a link, which grows exactly the topics that it is copying. */
+  readonly link?: string | undefined;
   readonly validateOnly: boolean;
 }
 

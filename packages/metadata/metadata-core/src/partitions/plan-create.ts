@@ -5,6 +5,7 @@ import { itemsPerCommandMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
+import { whyReadOnly } from '../state/mirror.ts';
 import type { TopicState } from '../state/topic.ts';
 import { isInternalTopic, repeatedNames } from '../state/topic-name.ts';
 import { type Assigned, assignByHand, assignByPlacement } from './assign.ts';
@@ -22,7 +23,11 @@ export function planCreatePartitions(
   let working = image;
   for (const [index, growth] of command.topics.entries()) {
     const topic = topicByName(working, growth.name);
-    const grown = grow(working, { growth, topic, index, twice: repeated.has(growth.name) }, context);
+    const grown = grow(
+      working,
+      { growth, topic, index, twice: repeated.has(growth.name), link: command.link },
+      context,
+    );
     const tooMany = grown.ok
       ? clusterSizeProblem(working, {
           added: grown.partitions.length,
@@ -48,6 +53,7 @@ interface GrowthItem {
   readonly topic: TopicState | undefined;
   readonly index: number;
   readonly twice: boolean;
+  readonly link: string | undefined;
 }
 
 function grow(image: MetadataImage, item: GrowthItem, context: PlanContext): Assigned {
@@ -62,6 +68,8 @@ function grow(image: MetadataImage, item: GrowthItem, context: PlanContext): Ass
       ErrorCode.INVALID_PARTITIONS,
       `The topic ${topic.name} can get no more partitions: their number determines where the state of each group is stored.`,
     );
+  const notOwned = ownerProblem(topic, item.link);
+  if (notOwned !== undefined) return refused(ErrorCode.POLICY_VIOLATION, notOwned);
   const present = topic.partitions.length;
   const added = growth.count - present;
   if (!(added > 0))
@@ -80,6 +88,12 @@ function grow(image: MetadataImage, item: GrowthItem, context: PlanContext): Ass
       `Replicas are given for ${growth.assignments.length} new partitions, but there are ${added}.`,
     );
   return assignByHand(image, { lists: growth.assignments, replicationFactor });
+}
+
+function ownerProblem(topic: TopicState, link: string | undefined): string | undefined {
+  if (link === undefined) return whyReadOnly(topic);
+  const isCopied = topic.mirror?.link === link && topic.mirror.phase === 'copying';
+  return isCopied ? undefined : `Link ${link} does not copy the topic ${topic.name}.`;
 }
 
 /** The number of replicas of the first partition, without those that a reassignment removes. */

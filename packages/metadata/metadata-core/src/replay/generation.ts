@@ -3,6 +3,7 @@ import type { MetadataImage } from '../image.ts';
 import { leaderEpochsPerGeneration } from '../limits.ts';
 import type { GenerationBegun, GenerationReached } from '../records/generation.ts';
 import { atRevision, type CoordinationState, noCoordination, withKey } from '../state/coordination-state.ts';
+import { pausedLinks } from './mirrors.ts';
 
 /**
  * Keeps only keys without a session. Partition logs may be newer than the restored metadata. They refuse a leader epoch
@@ -21,6 +22,7 @@ export function replayGenerationBegun(image: MetadataImage, record: GenerationBe
     nextProducerId: Math.max(image.nextProducerId, revision) as ProducerId,
     // The bucket may have objects that this metadata does not know, so nothing may be deleted before a take-over.
     bucket: image.bucket.owner === '' ? image.bucket : { ...image.bucket, owner: '' },
+    links: pausedLinks(image),
     coordination: atRevision(coordination, revision),
     generation: { number: generation, due: Math.max(generation, image.generation.due) },
   };

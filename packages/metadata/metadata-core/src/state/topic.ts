@@ -1,4 +1,5 @@
 import type { TopicId } from '@ottla/base';
+import type { TopicMirror } from './mirror.ts';
 import type { PartitionState } from './partition.ts';
 
 /** A topic. The index of a partition is its position in the list. */
@@ -8,6 +9,8 @@ export interface TopicState {
   readonly partitions: readonly PartitionState[];
   /** Missing unless the topic was made from a backup point. It stays after the end, so that a repeated request finds the result. */
   readonly restore?: TopicRestore;
+  /** Missing unless a link has created the topic. It stays after a promotion, until the link is deleted. */
+  readonly mirror?: TopicMirror;
 }
 
 /** The topic in a backup point from which another one is filled. */

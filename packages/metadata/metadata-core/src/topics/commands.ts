@@ -18,6 +18,8 @@ export interface NewTopic {
   readonly assignments: readonly ReplicaAssignment[];
   /** The Kafka protocol allows a null value. It is refused with INVALID_CONFIG. */
   readonly configs: ReadonlyMap<string, string | null>;
+  /** Set only by a link. The topic is read-only from its first moment. */
+  readonly mirror?: { readonly link: string; readonly sourceTopicId: TopicId } | undefined;
 }
 
 export interface ReplicaAssignment {

@@ -18,6 +18,7 @@ import { schemaConfigProblem } from '../configs/schema-configs.ts';
 import { shareConfigProblem } from '../configs/share-configs.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax } from '../limits.ts';
+import { unknownLink } from '../mirrors/read.ts';
 import { type Assigned, assignByHand, assignByPlacement } from '../partitions/assign.ts';
 import { clusterSizeProblem, replicasOf, topicSizeProblem } from '../partitions/quantity.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
@@ -25,7 +26,7 @@ import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
 import { ConfigResourceType } from '../state/config-resource.ts';
 import type { PartitionState } from '../state/partition.ts';
-import { foldTopicName, repeatedNames, topicNameProblem } from '../state/topic-name.ts';
+import { foldTopicName, isInternalTopic, repeatedNames, topicNameProblem } from '../state/topic-name.ts';
 import { weighConfig, weighTopic } from '../state/weights.ts';
 import type { CreatedTopic, CreateTopics, CreateTopicsReply, NewTopic } from './commands.ts';
 import { withReplication } from './default-replication.ts';
@@ -85,6 +86,7 @@ function itemProblem(topic: NewTopic, index: number, repeated: ReadonlySet<strin
 function planTopic(image: MetadataImage, topic: NewTopic, context: PlanContext): Assigned {
   const problem =
     nameTaken(image, topic.name) ??
+    mirrorProblem(image, topic) ??
     configsProblem(topic.configs) ??
     storageConfigProblem(image, { type: ConfigResourceType.topic, name: topic.name }, topic.configs, context.node) ??
     schemaConfigProblem(image, topic.configs) ??
@@ -101,6 +103,13 @@ function nameTaken(image: MetadataImage, name: string): ProtocolOutcome | undefi
     ErrorCode.INVALID_TOPIC_EXCEPTION,
     `The topic ${name} differs from the topic ${other} only in "." and "_", which metrics do not distinguish.`,
   );
+}
+
+function mirrorProblem(image: MetadataImage, { name, mirror }: NewTopic): ProtocolOutcome | undefined {
+  if (mirror === undefined) return undefined;
+  if (isInternalTopic(name))
+    return outcome(ErrorCode.INVALID_TOPIC_EXCEPTION, `The internal topic ${name} cannot be a mirror.`);
+  return image.links.has(mirror.link) ? undefined : unknownLink(mirror.link);
 }
 
 function configsProblem(configs: NewTopic['configs']): ProtocolOutcome | undefined {
@@ -154,8 +163,13 @@ function recordsOf(topic: NewTopic, topicId: TopicId, partitions: readonly Parti
   const configs = [...topic.configs].flatMap(([name, value]): MetadataRecord[] =>
     value === null ? [] : [{ kind: 'configSet', resource, name, value: value.trim() }],
   );
+  const mirror: MetadataRecord[] =
+    topic.mirror === undefined
+      ? []
+      : [{ kind: 'topicMirrorSet', topicId, ...topic.mirror, phase: 'copying', reason: '' }];
   return [
     { kind: 'topicCreated', topicId, name: topic.name },
+    ...mirror,
     ...partitions.map(
       (state, index): MetadataRecord => ({ kind: 'partitionSet', topicId, index: index as PartitionIndex, state }),
     ),

@@ -325,6 +325,33 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
     partition: 5,
     counts: { offsets: 1, markers: 2, groups: 3, skippedGroups: 4 },
   })),
+  linkSet: [
+    {
+      kind: 'linkSet',
+      name: 'old',
+      version: 3,
+      definition: {
+        sourceClusterId: 'c',
+        isPaused: true,
+        bytesPerSecond: 5,
+        settings: new Map([['topics', '']]),
+        secrets: Uint8Array.of(1),
+      },
+    },
+  ],
+  linkDeleted: [{ kind: 'linkDeleted', name: 'old' }],
+  linkNoteSet: ['', undefined].map((value) => ({ kind: 'linkNoteSet', name: 'old', key: 'k', value })),
+  topicMirrorSet: [
+    { kind: 'topicMirrorSet', topicId, link: 'old', sourceTopicId: topicId, phase: 'stopped', reason: 'r' },
+  ],
+  mirrorEndSet: [
+    {
+      kind: 'mirrorEndSet',
+      topicId,
+      partition: 2,
+      end: { endOffset: 2 ** 40, sourceEndOffset: -1, abortedTransactions: 3, isSealed: true },
+    },
+  ],
   registryReached: [{ kind: 'registryReached', nextId: 8, revision: 6 }],
   generationBegun: [{ kind: 'generationBegun', generation: 2, revision: (2 ** 51) as Revision }],
   generationReached: [{ kind: 'generationReached', generation: 1, due: 2 }],

@@ -240,6 +240,17 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
     }),
     coordinators: list(int),
   }),
+  changeMirror: fc.record({
+    link: text,
+    change: fc.oneof(
+      fc.record({
+        kind: fc.constant('update'),
+        definition: fc.record({ isPaused: maybe(fc.boolean()), secrets: bytes }),
+      }),
+      fc.record({ kind: fc.constant('note'), notes: configs }),
+      fc.record({ kind: fc.constant('promote'), topicIds: list(text) }),
+    ),
+  }),
   advanceTopicRestore: fc.record({
     topicId: text,
     list: fc.constantFrom('coordinators', 'partitions'),
@@ -318,6 +329,7 @@ const replies: { readonly [Of in Kind]: Arbitrary<FieldsOf<RepliesByKind[Of]>> }
   raiseArchiveStart: fc.record({ outcome }),
   changeBucket: fc.record({ outcome }),
   beginTopicRestore: fc.record({ outcome }),
+  changeMirror: fc.record({ outcome }),
   advanceTopicRestore: fc.record({ outcome }),
 };
 

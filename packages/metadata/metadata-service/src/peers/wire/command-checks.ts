@@ -76,6 +76,7 @@ import {
   orNull,
   text,
 } from './check.ts';
+import { changeMirror } from './mirror-checks.ts';
 import { changeRegistry } from './registry-checks.ts';
 
 type CheckOf<Kind extends MetadataCommand['kind']> = Check<Extract<MetadataCommand, { readonly kind: Kind }>>;
@@ -94,6 +95,7 @@ const newTopic = fields<NewTopic>({
   partitions: integer,
   replicationFactor: integer,
   assignments: list(assignment),
+  mirror: maybe(fields<NonNullable<NewTopic['mirror']>>({ link: text, sourceTopicId: named })),
   configs: map(orNull(text)),
 });
 
@@ -200,6 +202,7 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
   createPartitions: fields<CreatePartitions>({
     kind: one('createPartitions'),
     topics: list(growth),
+    link: maybe(text),
     validateOnly: flag,
   }),
   changePartition: fields<ChangePartition>({
@@ -309,6 +312,7 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     coordinators: list(integer),
   }),
   advanceTopicRestore,
+  changeMirror,
   changeRegistry,
   beginGeneration: fields<BeginGeneration>({ kind: one('beginGeneration'), generation: integer, nowMs: integer }),
 };

@@ -1,0 +1,159 @@
+/** Plans the changes of links, and of the phases of their topics. */
+import { ErrorCode, outcome, type ProtocolOutcome, success, type TopicId, unreachable } from '@ottla/base';
+import { levelProblem } from '../features/levels.ts';
+import { HeapBudget } from '../heap-budget.ts';
+import type { MetadataImage } from '../image.ts';
+import { itemsPerCommandMax, linkBytesMax, linksMax } from '../limits.ts';
+import type { Plan, PlanContext } from '../plan-context.ts';
+import type { MirrorRecord } from '../records/mirrors.ts';
+import { replayAll } from '../replay.ts';
+import { isMirror, type LinkDefinition, type MirrorLink, type MirrorPhase } from '../state/mirror.ts';
+import { weighLinkNote } from '../state/weights.ts';
+import type { ChangeMirror, ChangeMirrorReply, MirrorEndReport } from './commands.ts';
+import { type LinkedTopic, topicsOfLink, unknownLink } from './read.ts';
+
+type Planned = MirrorRecord[] | ProtocolOutcome;
+
+export function planChangeMirror(
+  image: MetadataImage,
+  command: ChangeMirror,
+  context: PlanContext,
+): Plan<ChangeMirrorReply> {
+  const planned = levelProblem(image, 'mirroring') ?? planChange(image, command, context);
+  return Array.isArray(planned)
+    ? { records: planned, reply: { outcome: success } }
+    : { records: [], reply: { outcome: planned } };
+}
+
+function planChange(image: MetadataImage, { link: name, change }: ChangeMirror, context: PlanContext): Planned {
+  if (change.kind === 'create') return planCreate(image, name, change.definition);
+  const link = image.links.get(name);
+  if (link === undefined) return unknownLink(name);
+  switch (change.kind) {
+    case 'update':
+      return planUpdate(image, link, change.definition);
+    case 'delete':
+      return planDelete(image, name);
+    case 'note':
+      return planNotes(link, change.notes, new HeapBudget(image, context));
+    case 'stop': {
+      const topic = linkedTopic(image, name, change.topicId);
+      return topic?.mirror.phase === 'copying' ? [phaseRecord(topic, 'stopped', change.reason)] : [];
+    }
+    case 'promote':
+      return planPromote(image, name, change.topicIds);
+    case 'advance':
+      return planAdvance(image, name, change.reports);
+    default:
+      return unreachable(change);
+  }
+}
+
+function planCreate(image: MetadataImage, name: string, definition: LinkDefinition): Planned {
+  if (!/^[a-zA-Z0-9][\w.-]{0,63}$/.test(name))
+    return invalid(
+      'The name of a link has 1 to 64 letters, digits, ".", "_" and "-", and begins with a letter or digit.',
+    );
+  if (image.links.has(name)) return outcome(ErrorCode.DUPLICATE_RESOURCE, `Link ${name} already exists.`);
+  if (image.links.size >= linksMax)
+    return outcome(ErrorCode.POLICY_VIOLATION, `A cluster has at most ${linksMax} links; delete one first.`);
+  return definitionProblem(definition) ?? [{ kind: 'linkSet', name, version: 1, definition }];
+}
+
+function planUpdate(image: MetadataImage, link: MirrorLink, changed: Partial<LinkDefinition>): Planned {
+  const definition: LinkDefinition = {
+    sourceClusterId: link.sourceClusterId,
+    isPaused: changed.isPaused ?? link.isPaused,
+    bytesPerSecond: changed.bytesPerSecond ?? link.bytesPerSecond,
+    settings: changed.settings ?? link.settings,
+    secrets: changed.secrets ?? link.secrets,
+  };
+  const records: MirrorRecord[] = [{ kind: 'linkSet', name: link.name, version: link.version + 1, definition }];
+  for (const topic of changed.isPaused === false ? topicsOfLink(image, link.name) : [])
+    if (topic.mirror.phase === 'stopped') records.push(phaseRecord(topic, 'copying', ''));
+  return definitionProblem(definition) ?? records;
+}
+
+function definitionProblem({ bytesPerSecond, settings, secrets }: LinkDefinition): ProtocolOutcome | undefined {
+  if (!Number.isSafeInteger(bytesPerSecond) || bytesPerSecond < 0)
+    return invalid('The rate of a link is a whole number of bytes per second, or 0 for no limit.');
+  const bytes = [...settings].reduce((sum, [key, value]) => sum + key.length + value.length, secrets.length);
+  if (bytes <= linkBytesMax) return undefined;
+  return invalid(
+    `The settings of a link have at most ${linkBytesMax} bytes, these have ${bytes}; leave out unneeded certificates.`,
+  );
+}
+
+/** Without its link, a mirror topic could never become writable. */
+function planDelete(image: MetadataImage, name: string): Planned {
+  const [first, ...others] = topicsOfLink(image, name).filter(isMirror);
+  if (first === undefined) return [{ kind: 'linkDeleted', name }];
+  const topics = others.length === 0 ? first.name : `${first.name} and ${others.length} more`;
+  return outcome(
+    ErrorCode.POLICY_VIOLATION,
+    `Link ${name} still has mirror topics: ${topics}. Promote them, or pause the link and delete them.`,
+  );
+}
+
+function planNotes(link: MirrorLink, notes: ReadonlyMap<string, string | null>, budget: HeapBudget): Planned {
+  if (notes.size > itemsPerCommandMax) return invalid(`One command changes at most ${itemsPerCommandMax} notes.`);
+  const records: MirrorRecord[] = [];
+  let bytes = 0;
+  for (const [key, given] of notes) {
+    const value = given ?? undefined;
+    if (link.notes.get(key) === value) continue;
+    if (value !== undefined) bytes += weighLinkNote(key, value);
+    records.push({ kind: 'linkNoteSet', name: link.name, key, value });
+  }
+  return budget.take('links', bytes, `With more state of link ${link.name}`) ?? records;
+}
+
+function planPromote(image: MetadataImage, link: string, topicIds: readonly TopicId[]): Planned {
+  const records: MirrorRecord[] = [];
+  for (const topicId of new Set(topicIds)) {
+    const topic = linkedTopic(image, link, topicId);
+    if (topic === undefined) {
+      const name = image.topics.get(topicId)?.name ?? `with the id ${topicId}`;
+      return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Link ${link} has no topic ${name}; nothing was promoted.`);
+    }
+    const { phase, reason } = topic.mirror;
+    if (phase === 'copying' || phase === 'stopped') records.push(phaseRecord(topic, 'promoting', reason));
+  }
+  return records;
+}
+
+/** A topic becomes writable in the same commit that seals its last partition. */
+function planAdvance(image: MetadataImage, link: string, reports: readonly MirrorEndReport[]): Planned {
+  const records: MirrorRecord[] = [];
+  const advanced = new Set<TopicId>();
+  for (const { topicId, partition, leaderEpoch, end } of reports) {
+    const topic = linkedTopic(image, link, topicId);
+    if (topic?.mirror.phase !== 'promoting' || topic.partitions[partition]?.leaderEpoch !== leaderEpoch) continue;
+    if (Math.min(end.endOffset, end.sourceEndOffset + 1, end.abortedTransactions) < 0)
+      return invalid('The end of a mirror partition has a negative number.');
+    const stored = topic.mirror.ends.get(partition);
+    if (stored !== undefined && (stored.isSealed || !end.isSealed)) continue;
+    records.push({ kind: 'mirrorEndSet', topicId, partition, end: { ...(stored ?? end), isSealed: end.isSealed } });
+    advanced.add(topicId);
+  }
+  const next = replayAll(image, records);
+  for (const topicId of advanced) {
+    const topic = linkedTopic(next, link, topicId);
+    if (topic?.partitions.every((_, index) => topic.mirror.ends.get(index)?.isSealed === true) === true)
+      records.push(phaseRecord(topic, 'promoted', topic.mirror.reason));
+  }
+  return records;
+}
+
+function linkedTopic(image: MetadataImage, link: string, topicId: TopicId): LinkedTopic | undefined {
+  const topic = image.topics.get(topicId);
+  return topic?.mirror?.link === link ? (topic as LinkedTopic) : undefined;
+}
+
+function phaseRecord({ id: topicId, mirror }: LinkedTopic, phase: MirrorPhase, reason: string): MirrorRecord {
+  return { kind: 'topicMirrorSet', topicId, link: mirror.link, sourceTopicId: mirror.sourceTopicId, phase, reason };
+}
+
+function invalid(message: string): ProtocolOutcome {
+  return outcome(ErrorCode.INVALID_REQUEST, message);
+}

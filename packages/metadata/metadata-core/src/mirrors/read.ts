@@ -1,0 +1,26 @@
+import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, printable } from '@ottla/base';
+import type { MetadataImage } from '../image.ts';
+import { isActive } from '../state/broker.ts';
+import type { TopicMirror } from '../state/mirror.ts';
+import type { TopicState } from '../state/topic.ts';
+
+export type LinkedTopic = TopicState & { readonly mirror: TopicMirror };
+
+/** The topics of a link in all phases, sorted by name. */
+export function topicsOfLink(image: MetadataImage, link: string): LinkedTopic[] {
+  return [...image.topics.values()]
+    .filter((topic): topic is LinkedTopic => topic.mirror?.link === link)
+    .sort((one, other) => (one.name < other.name ? -1 : 1));
+}
+
+/** The broker that follows the topics, configs and ACLs of all sources. Brokers with different images may disagree for a moment. */
+export function linkCoordinator({ brokers }: MetadataImage): BrokerId | undefined {
+  return [...brokers.values()].filter(isActive).sort((one, other) => one.id - other.id)[0]?.id;
+}
+
+export function unknownLink(name: string): ProtocolOutcome {
+  return outcome(
+    ErrorCode.RESOURCE_NOT_FOUND,
+    `There is no link ${printable(name)}; "ottla mirror status" lists the links.`,
+  );
+}

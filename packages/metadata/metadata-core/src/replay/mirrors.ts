@@ -1,0 +1,78 @@
+/** Applies the records about links and mirror topics, and creates those of a snapshot. */
+import { unreachable } from '@ottla/base';
+import { PersistentMap } from '../collections/persistent-map.ts';
+import type { MetadataImage } from '../image.ts';
+import type { MirrorRecord } from '../records/mirrors.ts';
+import type { MirrorEnd, TopicMirror } from '../state/mirror.ts';
+import type { TopicState } from '../state/topic.ts';
+import { weighLinkNote } from '../state/weights.ts';
+
+export function replayMirror(image: MetadataImage, record: MirrorRecord): MetadataImage {
+  const { links, topics } = image;
+  switch (record.kind) {
+    case 'linkSet': {
+      const { name, version, definition } = record;
+      const notes = links.get(name)?.notes ?? PersistentMap.empty<string, string>(weighLinkNote);
+      return { ...image, links: links.set(name, { ...definition, name, version, notes }) };
+    }
+    case 'linkDeleted':
+      return withoutLink(image, record.name);
+    case 'linkNoteSet': {
+      const { name, key, value } = record;
+      const link = links.get(name);
+      if (link === undefined) return image;
+      const notes = value === undefined ? link.notes.delete(key) : link.notes.set(key, value);
+      return { ...image, links: links.set(name, { ...link, notes }) };
+    }
+    case 'topicMirrorSet': {
+      const { topicId, link, sourceTopicId, phase, reason } = record;
+      const topic = topics.get(topicId);
+      const ends = topic?.mirror?.ends ?? PersistentMap.empty<number, MirrorEnd>();
+      return topic === undefined ? image : withMirror(image, topic, { link, sourceTopicId, phase, reason, ends });
+    }
+    case 'mirrorEndSet': {
+      const topic = topics.get(record.topicId);
+      if (topic?.mirror === undefined) return image;
+      return withMirror(image, topic, { ...topic.mirror, ends: topic.mirror.ends.set(record.partition, record.end) });
+    }
+    default:
+      return unreachable(record);
+  }
+}
+
+function withMirror(image: MetadataImage, topic: TopicState, mirror: TopicMirror): MetadataImage {
+  return { ...image, topics: image.topics.set(topic.id, { ...topic, mirror }) };
+}
+
+function withoutLink(image: MetadataImage, name: string): MetadataImage {
+  let { topics } = image;
+  for (const { mirror, ...topic } of image.topics.values())
+    if (mirror?.link === name) topics = topics.set(topic.id, topic);
+  return { ...image, topics, links: image.links.delete(name) };
+}
+
+/**
+ * Restored metadata may be older than a promotion. A running link would then overwrite the offsets of groups that have moved here, and
+ * repeat the source's deletions.
+ */
+export function pausedLinks({ links }: MetadataImage): MetadataImage['links'] {
+  let paused = links;
+  for (const [name, link] of links) paused = paused.set(name, { ...link, isPaused: true, version: link.version + 1 });
+  return paused;
+}
+
+export function* linkRecords({ links }: MetadataImage): IterableIterator<MirrorRecord> {
+  const sorted = [...links.values()].sort((one, other) => (one.name < other.name ? -1 : 1));
+  for (const { name, version, notes, ...definition } of sorted) {
+    yield { kind: 'linkSet', name, version, definition };
+    for (const key of [...notes.keys()].sort()) yield { kind: 'linkNoteSet', name, key, value: notes.get(key) };
+  }
+}
+
+export function* topicMirrorRecords({ id: topicId, mirror }: TopicState): IterableIterator<MirrorRecord> {
+  if (mirror === undefined) return;
+  const { ends, ...fields } = mirror;
+  yield { kind: 'topicMirrorSet', topicId, ...fields };
+  for (const [partition, end] of [...ends].sort(([one], [other]) => one - other))
+    yield { kind: 'mirrorEndSet', topicId, partition, end };
+}

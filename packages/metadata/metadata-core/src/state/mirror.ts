@@ -1,0 +1,70 @@
+/** Links to other clusters, and the topics that they copy. */
+import type { TopicId } from '@ottla/base';
+import type { PersistentMap } from '../collections/persistent-map.ts';
+
+/** The part of a link that an administrator sets. */
+export interface LinkDefinition {
+  /** Nothing is copied from a cluster with another id, even if it has taken over the addresses. */
+  readonly sourceClusterId: string;
+  readonly isPaused: boolean;
+  /** For all brokers together; 0 means no limit. */
+  readonly bytesPerSecond: number;
+  /** Addresses, login and patterns. The package `mirror` defines the keys. No value is secret. */
+  readonly settings: ReadonlyMap<string, string>;
+  /** Encrypted with a key that is not in the metadata. */
+  readonly secrets: Uint8Array;
+}
+
+export interface MirrorLink extends LinkDefinition {
+  readonly name: string;
+  /** Grows with each change of the definition. */
+  readonly version: number;
+  /** Facts that must outlast the link's coordinator, such as the ACLs that it has created. */
+  readonly notes: PersistentMap<string, string>;
+}
+
+/**
+ *     copying ◀──▶ stopped
+ *        └──────┬─────┘
+ *           promoting ── all partitions are sealed ──▶ promoted
+ */
+export const mirrorPhases = ['copying', 'stopped', 'promoting', 'promoted'] as const;
+export type MirrorPhase = (typeof mirrorPhases)[number];
+
+export interface TopicMirror {
+  readonly link: string;
+  /** All zeros if the source has no topic ids. */
+  readonly sourceTopicId: TopicId;
+  readonly phase: MirrorPhase;
+  /** Why the copy has stopped; empty if it has not. It stays after a promotion. */
+  readonly reason: string;
+  /** By partition. The leaders add them during the promotion. */
+  readonly ends: PersistentMap<number, MirrorEnd>;
+}
+
+/** The end of the copied records of a partition. It is stored before the first own marker is appended, and never changes. */
+export interface MirrorEnd {
+  readonly endOffset: number;
+  /** The last end of the source that the leader has seen; -1 if it has seen none. */
+  readonly sourceEndOffset: number;
+  /** The transactions that were open at `endOffset`. */
+  readonly abortedTransactions: number;
+  /** Whether the markers are committed that abort them and reset the producer states. */
+  readonly isSealed: boolean;
+}
+
+/** Whether only a link may write to the topic. */
+export function isMirror(topic: { readonly mirror?: TopicMirror } | undefined): boolean {
+  return topic?.mirror !== undefined && topic.mirror.phase !== 'promoted';
+}
+
+/** The message that refuses a change of a mirror topic; undefined for any other topic. */
+export function whyReadOnly(
+  topic: { readonly name: string; readonly mirror?: TopicMirror } | undefined,
+): string | undefined {
+  if (topic?.mirror === undefined || !isMirror(topic)) return undefined;
+  const { link, phase } = topic.mirror;
+  if (phase === 'promoting')
+    return `Topic ${topic.name} is read-only until its promotion has finished; see "ottla mirror status ${link}".`;
+  return `Topic ${topic.name} is a read-only mirror; change it on the source of link ${link}, or make it writable with "ottla mirror promote".`;
+}
