@@ -10,6 +10,7 @@ import { allErrors, formatSetting, type MetricDeclaration, type SettingDeclarati
 import { brokerSettingDeclarations, servedApis } from '@ottla/broker';
 import { findApi } from '@ottla/kafka-protocol';
 import { brokerConfigsOfNodes, groupConfigsByName, topicConfigsByName } from '@ottla/metadata-core';
+import { declareMirrorMetrics } from '@ottla/mirror';
 import {
   assembleNode,
   environmentNameOf,
@@ -164,6 +165,8 @@ async function metricsDocument(): Promise<string> {
   const texts = new Map<string, string>([...anyPort, ['remote.storage.url', `file://${bucket}`]]);
   const settings = resolveNodeSettings([{ name: 'any ports and a bucket', texts }]);
   const node = await assembleNode(platform, { settings, directory: '/ottla', onFailure: () => undefined });
+  // A node declares these with its first link.
+  declareMirrorMetrics(metrics, () => []);
   const declared = metrics.declared().toSorted((left, right) => (left.name < right.name ? -1 : 1));
   await node.stop();
   rmSync(bucket, { recursive: true });

@@ -66,6 +66,10 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'broker/tiers':
       'requestAttemptsMax throttledMsMax restoreOutageMsMax cachedDocumentBytesMax chunkBytesMax chunksAheadMax uploadedSegmentsMax uploadingPartitionsMax holdMsMax deletionDelayMsMax olderPointsMax namedPointsMax provedChunkBytesMin restoreChecksMax',
   },
+  Mirroring: {
+    'metadata/metadata-core': 'linksMax linkBytesMax',
+    'broker/mirror': 'fetchBytesMax compactedLagMsMin',
+  },
   'Queues and schedules': {
     'broker/services':
       'queueHeapShare deliveryBytesMax delayMsMax deadLetterBytesMax queueStoreWaitMsMax queuesMeasuredMax schedulesMax scheduleRunsPerSecondMax schedulesOfTopicShare scheduleRecordBytesMax scheduleIntervalMsMin missedRunsCountedMax scheduleClockStepMsMax customIdBytesMax jobValueCharsMax',

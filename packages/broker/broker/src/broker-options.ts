@@ -11,6 +11,8 @@ import type {
   BrokerMetrics,
   BrokerServices,
   DiskWatchOptions,
+  Mirroring,
+  MirroringParts,
   PeerCallServer,
   RemoteStorage,
   RemoteStorageParts,
@@ -42,6 +44,8 @@ export interface BrokerOptions {
   readonly replicationRules?: ReplicationRules | undefined;
   /** Undefined if the node has no bucket. */
   readonly remoteStorage?: ((parts: RemoteStorageParts) => RemoteStorage) | undefined;
+  /** Called when the cluster has a link, or at the first call about one. */
+  readonly mirroring?: ((parts: MirroringParts) => Promise<Mirroring>) | undefined;
   readonly login: LoginOptions;
   /** Without them, the registry accepts no schemas. */
   readonly schemaWorkers?: SchemaWorkers | undefined;

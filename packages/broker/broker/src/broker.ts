@@ -24,6 +24,7 @@ import {
   type BrokerServices,
   type DiskWatch,
   type HostedCoordinator,
+  type LazyMirroring,
   type RemoteStorage,
 } from '@ottla/services';
 import { admissionOf } from './admission-of.ts';
@@ -35,6 +36,7 @@ import { leaveMsMax, partitionsClosedPerTurnMax, shutDownMsMax, stopGraceMsDefau
 import { GroupLagMetrics } from './measuring/group-lag.ts';
 import { declareReadings } from './measuring/readings.ts';
 import { nodeDefaults } from './node-defaults.ts';
+import { reportOrphans } from './orphaned-logs.ts';
 import { servicesOf } from './services-of.ts';
 import { type BrokerSettings, brokerSettings } from './settings.ts';
 
@@ -63,6 +65,7 @@ class AssembledBroker implements Broker {
   readonly #replication: Replication | undefined;
   readonly #coordinators: readonly HostedCoordinator[];
   readonly #storage: RemoteStorage | undefined;
+  readonly #mirroring: LazyMirroring;
   readonly #clockChecks: ClockChecks | undefined;
   #unsubscribe: (() => void) | undefined;
   #isSettled = false;
@@ -95,7 +98,7 @@ class AssembledBroker implements Broker {
     this.#replication = this.#makeReplication(settings);
     this.#publisher = this.#makePublisher(settings);
     this.#registration = this.#makeRegistration(settings);
-    const { services, coordinators, peers, server } = servicesOf(options, settings, {
+    const { services, coordinators, peers, server, mirroring } = servicesOf(options, settings, {
       partitions: this.#partitions,
       admission: this.admission,
       diskSpace: this.#diskSpace,
@@ -110,6 +113,7 @@ class AssembledBroker implements Broker {
     });
     this.services = services;
     this.#coordinators = coordinators;
+    this.#mirroring = mirroring;
     const { nodeId, metadata } = options;
     const defaults = nodeDefaults(options.settings, nodeId);
     const { clock } = options.platform;
@@ -202,32 +206,15 @@ class AssembledBroker implements Broker {
       this.#registration.follow(delta);
       this.#replication?.follow(delta);
       this.#diskReporter.follow(delta);
+      this.#mirroring.follow(delta);
       if (delta.brokers.length > 0) this.#clockChecks?.compareIfDue();
       for (const coordinator of this.#coordinators) coordinator.follow?.(delta);
     });
     await this.#publisher.settled();
     this.#publisher.removeFormerReplicas();
-    this.#reportOrphans();
+    reportOrphans(this.#options);
     this.#isSettled = true;
     this.#diskWatch.start();
-  }
-
-  /**
-   * Logs whose topics are not in the metadata are kept, because missing metadata is no reason to delete data. They are
-   * logged.
-   */
-  #reportOrphans(): void {
-    const { logManager, metadata, platform } = this.#options;
-    const { topics } = metadata.image();
-    for (const { topicId, partition, sizeBytes } of logManager.logs.values()) {
-      if (topics.get(topicId)?.partitions[partition] !== undefined) continue;
-      platform.logger.warn('log.orphaned', {
-        topicId,
-        partition,
-        sizeBytes,
-        hint: 'the partition is not in the metadata, and its records are kept; if the topic was not deleted, metadata was lost: stop this node, keep its data directory unchanged, and restore the metadata from a backup',
-      });
-    }
   }
 
   listenKafka(host: string, port: number, address?: KafkaListenerAddress): Promise<NetworkAddress> {
@@ -241,6 +228,7 @@ class AssembledBroker implements Broker {
   async prepareStop(): Promise<void> {
     this.#clockChecks?.close();
     this.services.history.close();
+    this.#mirroring.close();
     await this.#replication?.prepareStop();
     this.#waiting.endReads();
     for (const coordinator of this.#coordinators) coordinator.endWaits();
@@ -318,7 +306,10 @@ class AssembledBroker implements Broker {
       traffic: this.metrics.traffic,
       soon: (task) => platform.timers.soon(task),
       nowMs: () => platform.clock.monotonicMs(),
-      roleChanged: (partition) => this.#replication?.roleChanged(partition),
+      roleChanged: (partition) => {
+        this.#replication?.roleChanged(partition);
+        this.#mirroring.roleChanged(partition);
+      },
       isRegistered: () => this.#isRegistered,
       // A single node on a full volume cannot register, and only retention gives it space again.
       hasCurrentMetadata: () =>

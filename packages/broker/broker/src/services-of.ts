@@ -17,6 +17,7 @@ import {
   HistoryService,
   type HostedCoordinator,
   type HungDisk,
+  LazyMirroring,
   OffsetsService,
   offsetsTopicSettings,
   type PeerCallServer,
@@ -63,6 +64,7 @@ interface AssembledServices {
   /** The calls to other brokers, and those from them. */
   readonly peers: PeerCalls;
   readonly server: PeerCallServer;
+  readonly mirroring: LazyMirroring;
 }
 
 /** The services and coordinators of a broker with these settings. */
@@ -117,7 +119,12 @@ export function servicesOf(
   const queues = new Queues(queueOptions);
   // `ottla doctor` compares the clocks of the machines, which a node may have corrected for its own use.
   const machineClock = platform.clock instanceof NodeClock ? platform.clock.machine : platform.clock;
-  const services = Object.freeze({
+  const mirroring = new LazyMirroring(async () => {
+    if (options.mirroring === undefined) throw new Error('this broker was assembled without mirroring');
+    const { clock, nodeId, metadata, defaults, partitions, diskSpace } = context;
+    return options.mirroring({ clock, nodeId, metadata, defaults, partitions, diskSpace, services, peers, server });
+  }, platform.logger);
+  const services: BrokerServices = Object.freeze({
     groups,
     groupOffsets,
     produce,
@@ -143,5 +150,11 @@ export function servicesOf(
     quorum: new QuorumService(context),
     diagnosis: new DiagnosisService({ ...context, clock: machineClock, timers: platform.timers, cluster, repairs }),
   });
-  return { services, coordinators: [groups, transactions, queues, new Scheduler(queueOptions)], peers, server };
+  return {
+    services,
+    coordinators: [groups, transactions, queues, new Scheduler(queueOptions)],
+    peers,
+    server,
+    mirroring,
+  };
 }

@@ -10,6 +10,7 @@ export * from './outcomes/append-outcome.ts';
 export * from './outcomes/log-damage.ts';
 export * from './outcomes/read-outcome.ts';
 export * from './partition-log.ts';
+export { resetProducerId } from './producers/producer-states.ts';
 export { withoutEmptyBatches } from './reading/empty-batches.ts';
 export { findInBatch } from './reading/time-lookup.ts';
 export { largestTimestamp } from './segments/batch-facts.ts';

@@ -72,6 +72,10 @@ export interface LogDescription {
 
 /** The idempotent and transactional producers of a log. Of a batch, the header is sufficient. */
 export interface LogProducers {
+  /** Whether no batch of this log has ever had a producer id, and none is missing. */
+  readonly isBlank: boolean;
+  /** The first offset of the oldest transaction without a marker. */
+  readonly firstOpenTransaction: number | undefined;
   /** Wall time at which this replica appended the first batch of the oldest open transaction. It outlasts a restart. */
   readonly firstOpenTransactionMs: number | undefined;
   /** A client's batch was rejected before `append`. Later batches of the same producer are then refused until this one is sent again. */

@@ -43,6 +43,8 @@ export {
 export { BrokerMetrics } from './measuring/broker-metrics.ts';
 export { HistoryService } from './measuring/history-service.ts';
 export { type ApiMeter, RequestMetrics, RequestTiming } from './measuring/request-metrics.ts';
+export { LazyMirroring, type Mirroring } from './mirroring.ts';
+export type { MirroringParts } from './mirroring-parts.ts';
 export { OffsetsService } from './offsets/offsets-service.ts';
 export type { OffsetAnswer, OffsetQuestion, OffsetsPartition } from './offsets/offsets-types.ts';
 export { PeerCallServer } from './peers/peer-call-server.ts';

@@ -31,6 +31,12 @@ export interface TransactionMarker {
   readonly aborted: boolean;
 }
 
+/**
+ * A marker with this producer id ends the states of all producers before it. A mirror has the producer ids of another cluster. Without the
+ * reset, the first batch of our producer 7 would be dropped as a duplicate of a batch of their producer 7. No cluster allocates this id.
+ */
+export const resetProducerId: number = Number.MAX_SAFE_INTEGER;
+
 /** The batches of a producer by which duplicates are detected. */
 export interface LastBatches {
   readonly producerEpoch: number;
@@ -149,6 +155,8 @@ export class ProducerStates {
 
   /** Whether a transaction marker may be written. */
   checkMarker(marker: TransactionMarker): SequenceVerdict {
+    if (marker.producerId === resetProducerId)
+      return { kind: 'refused', errorCode: ErrorCode.INVALID_RECORD, message: 'this producer id is reserved' };
     const entry = this.#entries.get(marker.producerId);
     if (entry === undefined) return next;
     if (marker.producerEpoch < entry.epoch) return fenced(marker, entry.epoch);
@@ -186,6 +194,13 @@ export class ProducerStates {
 
   /** Updates the state with a marker. Returns the first offset of the transaction that it ends, or undefined. */
   noteMarker(marker: TransactionMarker, nowMs: number): number | undefined {
+    if (marker.producerId === resetProducerId) {
+      this.#entries = noEntries;
+      this.#open = noneOpen;
+      this.#refused = undefined;
+      this.#hasForgotten = true;
+      return undefined;
+    }
     const entry = this.#touch(marker.producerId, marker.producerEpoch, nowMs);
     entry.coordinatorEpoch = Math.max(entry.coordinatorEpoch, marker.coordinatorEpoch);
     const start = entry.transactionStart;

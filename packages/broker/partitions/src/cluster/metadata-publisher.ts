@@ -10,6 +10,7 @@ import {
   type PartitionChange,
   partitionOf,
   wasDeleted,
+  whyReadOnly,
 } from '@ottla/metadata-core';
 import { Partition } from '../partition/partition.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
@@ -73,6 +74,7 @@ export class MetadataPublisher {
     for (const change of delta.partitions) this.#takeUp(change, image);
     this.#configure(delta, image);
     this.#openRestored(delta);
+    this.#openPromoted(delta, image);
     for (const { id } of delta.topicsDeleted) this.#context.topicChanged(id);
     if (delta.quotas.length > 0) this.#context.quotasChanged(image.quotas);
   }
@@ -281,6 +283,7 @@ export class MetadataPublisher {
     const partition = new Partition(identity, state, this.#context);
     partition.isRestoring = isRestoring(image.topics.get(log.topicId));
     partition.schemaRule = settings.schemaRule;
+    partition.whyReadOnly = settings.whyReadOnly;
     partition.takeRole(state, settings.minInsyncReplicas);
     for (const header of partitions.earlyWrites.take(log.topicId, log.partition)) log.producers.noteRefused(header);
     partitions.addTopic(log.topicId, topicName).partitions[log.partition] = partition;
@@ -313,6 +316,15 @@ export class MetadataPublisher {
     }
   }
 
+  #openPromoted({ topicsChanged }: MetadataDelta, image: MetadataImage): void {
+    for (const topic of topicsChanged) {
+      const reason = whyReadOnly(topic);
+      for (const partition of this.#context.partitions.topicWithId(topic.id)?.partitions ?? [])
+        if (partition !== undefined && partition.whyReadOnly !== reason)
+          this.#apply(partition, this.#settings(image, topic.name));
+    }
+  }
+
   #configure(delta: MetadataDelta, image: MetadataImage): void {
     for (const { resource } of delta.configs) {
       if (resource.type === ConfigResourceType.broker) {
@@ -334,6 +346,7 @@ export class MetadataPublisher {
     const { metadata, nodeId } = this.#context;
     partition.log.configure(replicaLogSettings(settings.log, metadata.image(), partition.state, nodeId));
     partition.schemaRule = settings.schemaRule;
+    partition.whyReadOnly = settings.whyReadOnly;
     partition.requireReplicas(settings.minInsyncReplicas);
   }
 

@@ -7,6 +7,8 @@ import {
   resolveTopicConfig,
   siblingAmong,
   type TopicConfig,
+  topicByName,
+  whyReadOnly,
 } from '@ottla/metadata-core';
 import { type SchemaRule, schemaRuleOf } from '../partition/schema-rule.ts';
 
@@ -24,6 +26,7 @@ export interface TopicSettings {
   readonly log: LogSettings;
   readonly minInsyncReplicas: number;
   readonly schemaRule: SchemaRule | undefined;
+  readonly whyReadOnly: string | undefined;
 }
 
 /** The settings of a node that apply to all of its logs. */
@@ -34,14 +37,17 @@ interface NodeLogSettings extends Pick<LogSettings, 'producerIdExpirationMs' | '
 /** The effective settings of a topic on this node. */
 export function topicSettings(image: MetadataImage, topic: string, node: NodeLogSettings): TopicSettings {
   const config = resolveTopicConfig(image, topic, node.defaults);
+  const readOnly = whyReadOnly(topicByName(image, topic));
+  // A mirror follows the start of its source. Its segments end elsewhere, so the same limits would delete other records.
+  const expires = config.cleanupPolicy.includes('delete') && readOnly === undefined;
   const log: LogSettings = Object.freeze({
     segmentBytes: config.segmentBytes,
     segmentMs: config.segmentMs,
     segmentIndexBytes: config.segmentIndexBytes,
     indexIntervalBytes: config.indexIntervalBytes,
-    retentionMs: config.cleanupPolicy.includes('delete') ? config.retentionMs : -1,
+    retentionMs: expires ? config.retentionMs : -1,
     retentionCheckIntervalMs: node.retentionCheckIntervalMs,
-    retentionBytes: config.cleanupPolicy.includes('delete') ? config.retentionBytes : -1,
+    retentionBytes: expires ? config.retentionBytes : -1,
     keepsUnfinished: config.retentionKeepUnfinished,
     tiers: config.remoteStorageEnable ? tiersOf(config) : undefined,
     maxMessageBytes: config.maxMessageBytes,
@@ -61,7 +67,12 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
     maxCompactionLagMs: config.maxCompactionLagMs,
     deleteRetentionMs: config.deleteRetentionMs,
   });
-  return { log, minInsyncReplicas: config.minInsyncReplicas, schemaRule: schemaRuleOf(topic, config) };
+  return {
+    log,
+    minInsyncReplicas: config.minInsyncReplicas,
+    schemaRule: schemaRuleOf(topic, config),
+    whyReadOnly: readOnly,
+  };
 }
 
 /**

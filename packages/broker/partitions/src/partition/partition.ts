@@ -57,6 +57,8 @@ export class Partition implements LogListener, LogOwner {
   schemaRule: SchemaRule | undefined;
   /** While the topic is filled from a backup point, `findPartition` hides this partition from clients. Replication goes on. */
   isRestoring = false;
+  /** Set while the topic is a mirror. Only batches that have their offsets already are appended then. */
+  whyReadOnly: string | undefined;
   readonly #context: PartitionContext<Partition>;
   readonly #readers = new ReadWaiters();
   readonly #leading: Leading;
@@ -237,6 +239,8 @@ export class Partition implements LogListener, LogOwner {
    * After `duplicate` it calls `noteAppended` only if it waits.
    */
   append(batches: Uint8Array, nowMs: number, known: KnownOfBatch = {}): AppendOutcome {
+    if (this.whyReadOnly !== undefined && known.origin !== 'replica')
+      return { kind: 'refused', errorCode: Code.POLICY_VIOLATION, reason: 'invalid', message: this.whyReadOnly };
     const message = this.tiers?.whyNoAppends;
     if (message !== undefined)
       return { kind: 'refused', errorCode: Code.KAFKA_STORAGE_ERROR, reason: 'closed', message };

@@ -135,6 +135,7 @@ export class ProduceService {
     const error = this.#reasonAgainst(request, partition, item);
     const { batches } = item;
     if (batches === undefined) return failure(error);
+    if (partition.whyReadOnly !== undefined) return failure(ErrorCode.POLICY_VIOLATION, partition.whyReadOnly);
     const { refusal: noSpace } = this.#context.diskSpace;
     if (error !== ErrorCode.NONE || noSpace !== undefined) {
       partition.log.producers.noteRefused(batches);

@@ -43,9 +43,13 @@ function writeMarker(
   marked: MarkedPartition,
   waiter: AppendWaiter,
 ): ErrorCode {
-  // The transaction has written to the deleted topic of this name, and must not wait for the end of the restore.
+  // The transaction has no records in a mirror or in a topic that is being restored, and must not wait until that is writable.
   const local = context.partitions.topicNamed(marked.topic)?.partitions[marked.partition];
-  if (local?.isRestoring === true && local.checkEpoch(marked.leaderEpoch) === ErrorCode.NONE) return ErrorCode.NONE;
+  const isReadOnly = local !== undefined && (local.isRestoring || local.whyReadOnly !== undefined);
+  if (isReadOnly && local.checkEpoch(marked.leaderEpoch) === ErrorCode.NONE) {
+    waiter.acknowledged(0);
+    return ErrorCode.NONE;
+  }
   const { partition, error } = findPartition(context, topicNamed(marked.topic), marked.partition);
   if (partition === undefined) return error;
   const reason = reasonAgainst(partition, marker, marked);

@@ -2,7 +2,7 @@ import type { Admission } from '@ottla/admission';
 import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import type { Transaction } from '@ottla/coordinators';
 import { type Caller, clusterResource, type Resource } from '@ottla/login';
-import { levelProblem } from '@ottla/metadata-core';
+import { isMirror, levelProblem, topicByName } from '@ottla/metadata-core';
 import { findPartition, topicNamed } from '@ottla/partitions';
 import type { AbortOpenTransactionRequest, OpenTransaction, WriteMarkersRequest } from '@ottla/rpc';
 import type { GroupResult } from '../groups/groups-types.ts';
@@ -90,6 +90,9 @@ export class TransactionAdminService {
       producerId >= 0 && producerEpoch >= 0 && partitions.every(({ topic }) => topic !== transactionTopicName);
     const error = this.#markerRefusal(caller)?.code ?? (isValid ? undefined : ErrorCode.INVALID_REQUEST);
     if (error !== undefined) return partitions.map(() => error);
+    const image = this.#context.metadata.image();
+    if (partitions.some(({ topic }) => isMirror(topicByName(image, topic))))
+      return partitions.map(() => ErrorCode.POLICY_VIOLATION);
     const codes = await writeMarkers(this.#context, request);
     for (const { topic, partition } of partitions.filter((_, slot) => codes[slot] === ErrorCode.NONE))
       this.#context.admission.audit.changed(caller, 'transaction.marker', {

@@ -1,7 +1,7 @@
 import { type LeaderEpoch, type ProducerId, releaseAll } from '@ottla/base';
 import { readTransactionRecord, type Transaction } from '@ottla/coordinators';
 import type { LogManager, PartitionLog } from '@ottla/log';
-import { leaderEpochsPerGeneration, type MetadataImage } from '@ottla/metadata-core';
+import { isMirror, leaderEpochsPerGeneration, type MetadataImage } from '@ottla/metadata-core';
 import { buildEndTransactionBatch, forEachBatch, readRecords } from '@ottla/record-batch';
 import type { StoragePorts } from '../context.ts';
 
@@ -52,7 +52,9 @@ export class TransactionOutcomes {
       const topic = image.topics.get(log.topicId);
       const leaderEpoch = ((topic?.partitions[log.partition]?.leaderEpoch ?? 0) +
         leaderEpochsPerGeneration) as LeaderEpoch;
-      for (const { producerId, producerEpoch, coordinatorEpoch, transactionStartOffset } of log.producers.describe()) {
+      // The source ends the transactions of a mirror. A marker of ours would take the offset of its next record.
+      const producers = isMirror(topic) ? [] : log.producers.describe();
+      for (const { producerId, producerEpoch, coordinatorEpoch, transactionStartOffset } of producers) {
         if (transactionStartOffset < 0) continue;
         const commits = this.committingIn(topic?.name ?? '', log.partition).includes(producerId);
         const nowMs = clock.wallMs();

@@ -75,6 +75,12 @@ export {
   metadataPeersService,
 } from './metadata.ts';
 export {
+  DescribeOwnCopiesRequest,
+  DescribeOwnCopiesResponse,
+  OwnCopy,
+  peerMirrorService,
+} from './mirror.ts';
+export {
   DeliverRequest,
   DeliverResponse,
   RaftAppend,

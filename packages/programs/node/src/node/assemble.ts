@@ -50,6 +50,7 @@ import {
   removedReason,
   startMetadata,
 } from './metadata.ts';
+import { mirroringOf } from './mirroring.ts';
 import { explainedStorageError, mustNeedNoBucket, remoteStorageOf } from './remote-storage.ts';
 import { checkRestoredSecurity } from './restored-security.ts';
 import { StartWatch } from './start-watch.ts';
@@ -98,6 +99,8 @@ export interface AssembleOptions {
   readonly balancerPlanner?: BalancerPlanner | undefined;
   /** For simulations, in place of the bucket that the settings name. */
   readonly remoteStorage?: BrokerOptions['remoteStorage'];
+  /** For simulations, in which a lazy import would end at an unrepeatable moment. */
+  readonly mirroring?: BrokerOptions['mirroring'];
   /** The smallest read that is sent as a range of its file, in bytes. The batches of a simulation are small. */
   readonly rangeBytesMin?: number;
 }
@@ -205,6 +208,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     peerCallServer,
     replicationRules: options.replicationRules,
     remoteStorage,
+    mirroring: options.mirroring ?? mirroringOf(platform, settings),
     schemaWorkers: options.schemaWorkers,
     nodeId,
     registers: isBroker(settings),

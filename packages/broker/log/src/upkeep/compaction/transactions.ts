@@ -5,6 +5,7 @@
  */
 import { batchIsTransactional, batchLastOffset, batchProducerId } from '@ottla/record-batch';
 import type { AbortedTransaction } from '../../outcomes/read-outcome.ts';
+import { resetProducerId } from '../../producers/producer-states.ts';
 import { readTransactionMarker } from '../../producers/transaction-marker.ts';
 
 /** A marker, as far as compaction needs it. */
@@ -42,7 +43,8 @@ export class Transactions {
   noteMarker(bytes: Uint8Array, at: number): SeenMarker | undefined {
     this.#beginUpTo(batchLastOffset(bytes, at));
     const marker = readTransactionMarker(bytes, at);
-    if (marker === undefined) return undefined;
+    // A reset stays for ever, because a new replica builds its producer states from the batches on both sides of it.
+    if (marker === undefined || marker.producerId === resetProducerId) return undefined;
     const hasCommitted = this.#committed.delete(marker.producerId);
     if (!marker.aborted) return { isLone: !hasCommitted, aborted: undefined };
     const aborted = this.#aborted.get(marker.producerId);

@@ -1,0 +1,124 @@
+import { ThrottledLog, type Timer } from '@ottla/base';
+import { isMirror, type MetadataDelta, type MetadataImage, type MirrorLink, topicsOfLink } from '@ottla/metadata-core';
+import type { Partition } from '@ottla/partitions';
+import { peerMirrorService } from '@ottla/rpc';
+import type { MirrorContext } from '../context.ts';
+import { mirrorRules } from '../core/rules.ts';
+import { reconcileDelayMs, upkeepMs } from '../limits.ts';
+import { describeCopies, describeOwnCopies, type PartitionCopy } from './copy-status.ts';
+import { LinkFetcher } from './link-fetcher.ts';
+import { declareMirrorMetrics } from './metrics.ts';
+import { type CopyContext, PartitionCopier } from './partition-copier.ts';
+import { changePhases } from './phase-changes.ts';
+
+/** Copies the records of all mirror partitions that this broker leads, and seals them when they are promoted. */
+export class Copying {
+  readonly #context: CopyContext;
+  /** It may be behind the metadata for a moment, so a copier checks its role before each change. */
+  #copiers = new Map<Partition, PartitionCopier>();
+  /** By link. Only links with partitions to fetch have one, so a paused link has no connection. */
+  readonly #fetchers = new Map<string, LinkFetcher>();
+  /** No timer runs on a broker without mirror partitions. */
+  #timer: Timer | undefined;
+  #mustReconcile = false;
+  #isChangingPhases = false;
+
+  constructor(context: MirrorContext) {
+    this.#context = {
+      ...context,
+      rules: context.rules ?? mirrorRules,
+      problems: new ThrottledLog(context.logger, context.clock),
+      countersOf: declareMirrorMetrics(context.metrics, () => this.#copiers.values()),
+    };
+  }
+
+  start(): void {
+    this.#context.server.handle(peerMirrorService.describeOwnCopies, ({ link }) =>
+      Promise.resolve({ copies: describeOwnCopies(this.#context, link, this.#copiers) }),
+    );
+    this.#reconcileSoon();
+  }
+
+  follow({ links, topicsCreated, topicsChanged, topicsDeleted }: MetadataDelta): void {
+    const topics = [...topicsCreated, ...topicsChanged, ...topicsDeleted];
+    if (links.length > 0 || topics.some(({ mirror }) => mirror !== undefined)) this.#reconcileSoon();
+  }
+
+  roleChanged(partition: Partition): void {
+    if (partition.whyReadOnly !== undefined) this.#reconcileSoon();
+  }
+
+  /** Asks the leaders of all partitions of the link. Never rejects. */
+  describe(link: string): Promise<PartitionCopy[]> {
+    return describeCopies(this.#context, link);
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+    for (const fetcher of this.#fetchers.values()) fetcher.close();
+    this.#copiers.clear();
+  }
+
+  #reconcileSoon(): void {
+    if (this.#mustReconcile) return;
+    this.#mustReconcile = true;
+    this.#runAfter(reconcileDelayMs);
+  }
+
+  #runAfter(delayMs: number): void {
+    this.#timer?.cancel();
+    this.#timer = this.#context.timers.after(delayMs, () => this.#runDueWork());
+  }
+
+  #runDueWork(): void {
+    if (this.#mustReconcile) this.#reconcile();
+    if (this.#copiers.size === 0) return;
+    this.#runAfter(upkeepMs);
+    for (const fetcher of this.#fetchers.values()) fetcher.routeIfDue();
+    for (const copier of this.#copiers.values()) copier.followStart();
+    if (this.#isChangingPhases) return;
+    this.#isChangingPhases = true;
+    void changePhases(this.#context, this.#copiers.values()).finally(() => (this.#isChangingPhases = false));
+  }
+
+  #reconcile(): void {
+    this.#mustReconcile = false;
+    const image = this.#context.metadata.image();
+    const copiers = new Map<Partition, PartitionCopier>();
+    for (const partition of this.#context.partitions) {
+      const topic = image.topics.get(partition.topicId);
+      if (!partition.isLeader || topic?.mirror === undefined || !isMirror(topic)) continue;
+      copiers.set(
+        partition,
+        this.#copiers.get(partition) ?? new PartitionCopier(this.#context, partition, topic.mirror),
+      );
+    }
+    this.#copiers = copiers;
+    // A link that was deleted and created again may have the same version, but has other settings.
+    for (const [name, { link }] of this.#fetchers) {
+      const current = image.links.get(name);
+      if (current?.version !== link.version || current.settings !== link.settings) this.#closeFetcher(name);
+    }
+    for (const link of image.links.values()) this.#assign(image, link);
+  }
+
+  #assign(image: MetadataImage, link: MirrorLink): void {
+    const own = [...this.#copiers.values()].filter(
+      (copier) => copier.link === link.name && copier.mirror?.phase === 'copying',
+    );
+    if (own.length === 0 || link.isPaused) {
+      this.#closeFetcher(link.name);
+      return;
+    }
+    const copied = topicsOfLink(image, link.name).filter(({ mirror }) => mirror.phase === 'copying');
+    const leaders = new Set(copied.flatMap(({ partitions }) => partitions.map(({ leader }) => leader)));
+    const fetcher = this.#fetchers.get(link.name) ?? new LinkFetcher(this.#context, link);
+    this.#fetchers.set(link.name, fetcher);
+    fetcher.assign(new Set(own), leaders.size);
+  }
+
+  #closeFetcher(link: string): void {
+    this.#fetchers.get(link)?.close();
+    this.#fetchers.delete(link);
+  }
+}

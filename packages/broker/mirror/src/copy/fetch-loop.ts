@@ -1,0 +1,206 @@
+import { type BufferRef, describeError, ErrorCode, messageOf, type TopicId } from '@ottla/base';
+import type { FetchRequestInput, FetchResponse } from '@ottla/kafka-protocol';
+import type { SourceClient } from '@ottla/kafka-source';
+import type { RateLimit } from '../core/pacing.ts';
+import { fetchOffsetOf } from '../core/position.ts';
+import { busyWaitMs, fetchWaitMs, partitionsPerPauseMs, retryMsMin } from '../limits.ts';
+import type { CopyContext, Cursor, PartitionCopier } from './partition-copier.ts';
+
+/** The parts that the loops of one link share. */
+export interface LoopLink {
+  readonly client: SourceClient;
+  readonly rate: RateLimit;
+  /** The partition needs new metadata of the source before its next fetch. */
+  readonly lostRoute: (copier: PartitionCopier, problem: string) => void;
+}
+
+interface Requested {
+  readonly copier: PartitionCopier;
+  readonly cursor: Cursor;
+  readonly sourceLeaderEpoch: number;
+}
+
+/** By `keyOf`, in the order of the request. */
+type Request = Map<string, Requested>;
+
+const earliestTimestamp = -2;
+
+/**
+ * Fetches all partitions of a link that one broker of the source leads. The offsets of a request follow from the previous response, so
+ * one request is in flight. Meanwhile the disk and the followers work on up to two earlier responses.
+ */
+export class FetchLoop {
+  readonly #context: CopyContext;
+  readonly #link: LoopLink;
+  readonly #brokerId: number;
+  /** With their leader epochs in the source. A partition that gets records moves to the end, so each has its turn. */
+  readonly #copiers = new Map<PartitionCopier, number>();
+  #isRunning = false;
+  /** Resolves when the disk has the latest response. */
+  #written: Promise<unknown> | undefined;
+
+  constructor(context: CopyContext, link: LoopLink, brokerId: number) {
+    this.#context = context;
+    this.#link = link;
+    this.#brokerId = brokerId;
+  }
+
+  add(copier: PartitionCopier, sourceLeaderEpoch: number): void {
+    this.#copiers.set(copier, sourceLeaderEpoch);
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    this.#context.timers.soon(() => void this.#run());
+  }
+
+  /** The loop ends with its last partition. */
+  remove(copier: PartitionCopier): void {
+    this.#copiers.delete(copier);
+  }
+
+  async #run(): Promise<void> {
+    const { clock, timers } = this.#context;
+    while (this.#copiers.size > 0) {
+      const limitedMs = Math.min(this.#link.rate.waitMs(clock.monotonicMs()), fetchWaitMs);
+      const pauseMs = limitedMs > 0 ? limitedMs : await this.#round();
+      if (pauseMs > 0) await new Promise<void>((resolve) => void timers.after(Math.ceil(pauseMs), resolve));
+    }
+    this.#isRunning = false;
+  }
+
+  /** Resolves with the pause before the next round. */
+  async #round(): Promise<number> {
+    const request: Request = new Map();
+    let isBusy = false;
+    for (const [copier, sourceLeaderEpoch] of this.#copiers) {
+      const cursor = copier.next();
+      const { topicName, index } = copier.partition;
+      if (cursor === 'busy') isBusy = true;
+      else if (cursor !== 'idle') request.set(keyOf(topicName, index), { copier, cursor, sourceLeaderEpoch });
+    }
+    if (request.size === 0) return isBusy ? busyWaitMs : retryMsMin;
+    try {
+      const earlier = this.#written;
+      const body = this.#bodyOf(request, isBusy ? busyWaitMs : fetchWaitMs);
+      const { response, buffer } = await this.#link.client.fetch(this.#brokerId, body);
+      const { outOfRange, hasBacklog } = this.#take(request, response, buffer);
+      if (outOfRange.size > 0) await this.#findStarts(outOfRange);
+      await earlier;
+      return Math.max(response.throttleTimeMs, hasBacklog ? 0 : request.size / partitionsPerPauseMs);
+    } catch (error) {
+      for (const { copier } of request.values()) this.#lose(copier, messageOf(error));
+      return retryMsMin;
+    }
+  }
+
+  #bodyOf(request: Request, maxWaitMs: number): FetchRequestInput {
+    const maxBytes = this.#link.rate.requestBytesMax;
+    const topics = byTopic(
+      request,
+      ({ copier: { partition }, cursor: { position, endOffset }, sourceLeaderEpoch }) => ({
+        partition: partition.index,
+        currentLeaderEpoch: sourceLeaderEpoch,
+        fetchOffset: fetchOffsetOf(position, endOffset),
+        lastFetchedEpoch: position.kind === 'following' ? position.sourceEpoch : -1,
+        // One append goes into one segment.
+        partitionMaxBytes: Math.min(maxBytes, partition.log.settings.segmentBytes),
+      }),
+    );
+    // The default isolation includes open transactions. Our log finds its own last stable offset from their markers.
+    return { maxWaitMs, minBytes: 1, maxBytes, topics, forgottenTopicsData: [] };
+  }
+
+  /** Releases the buffer. */
+  #take(request: Request, response: FetchResponse, buffer: BufferRef): { outOfRange: Request; hasBacklog: boolean } {
+    const outOfRange: Request = new Map();
+    const writes: Promise<void>[] = [];
+    let hasBacklog = false;
+    try {
+      if (response.errorCode !== ErrorCode.NONE) throw new Error(refusalOf(response.errorCode));
+      for (const { topic, partitions } of response.responses)
+        for (const fetched of partitions) {
+          const key = keyOf(topic, fetched.partitionIndex);
+          const requested = request.get(key);
+          if (requested === undefined || !this.#copiers.has(requested.copier)) continue;
+          const { copier, cursor } = requested;
+          if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) outOfRange.set(key, requested);
+          else if (fetched.errorCode !== ErrorCode.NONE) this.#lose(copier, refusalOf(fetched.errorCode));
+          else {
+            this.#noteReceived(copier, fetched.records?.length ?? 0);
+            const written = copier.take(cursor, fetched, buffer);
+            if (written === undefined) continue;
+            writes.push(written);
+            hasBacklog ||= copier.partition.log.endOffset < fetched.highWatermark;
+          }
+        }
+    } finally {
+      buffer.release();
+    }
+    this.#written = Promise.all(writes);
+    return { outOfRange, hasBacklog };
+  }
+
+  #noteReceived(copier: PartitionCopier, bytes: number): void {
+    if (bytes === 0) return;
+    this.#link.rate.noteReceived(bytes, this.#context.clock.monotonicMs());
+    const sourceLeaderEpoch = this.#copiers.get(copier) ?? -1;
+    this.#copiers.delete(copier);
+    this.#copiers.set(copier, sourceLeaderEpoch);
+  }
+
+  /** A fetch with an error has no offsets, so the start needs a request of its own. */
+  async #findStarts(request: Request): Promise<void> {
+    const topics = byTopic(request, ({ copier, sourceLeaderEpoch }) => ({
+      partitionIndex: copier.partition.index,
+      currentLeaderEpoch: sourceLeaderEpoch,
+      timestamp: earliestTimestamp,
+    })).map(({ topic: name, partitions }) => ({ name, partitions }));
+    const response = await this.#link.client.request(this.#brokerId, 'ListOffsets', {
+      replicaId: -1,
+      isolationLevel: 0,
+      topics,
+    });
+    for (const { name, partitions } of response.topics)
+      for (const { partitionIndex, errorCode, offset } of partitions) {
+        const requested = request.get(keyOf(name, partitionIndex));
+        if (requested === undefined) continue;
+        if (errorCode === ErrorCode.NONE) requested.copier.outOfRange(requested.cursor, offset);
+        else this.#lose(requested.copier, refusalOf(errorCode));
+      }
+  }
+
+  #lose(copier: PartitionCopier, problem: string): void {
+    if (this.#copiers.has(copier)) this.#link.lostRoute(copier, problem);
+  }
+}
+
+/** The sentence for an error code of the source. */
+export function refusalOf(code: number): string {
+  if (code === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+    return 'The user of the link may not read this topic; allow it Read and Describe on the source.';
+  if (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || code === ErrorCode.UNKNOWN_TOPIC_ID)
+    return 'The source does not have this partition. If its topic was deleted, delete the mirror too, or keep it with "ottla mirror promote --force".';
+  const { name, sentence } = describeError(code as ErrorCode);
+  return `The source responds with ${name} (${code}): ${sentence}`;
+}
+
+function keyOf(topic: string, partition: number): string {
+  return `${partition} ${topic}`;
+}
+
+interface TopicItems<Item> {
+  readonly topic: string;
+  readonly topicId: TopicId;
+  readonly partitions: Item[];
+}
+
+/** Only successive partitions share an entry, because the source fills its response in this order. */
+function byTopic<Item>(request: Request, itemOf: (requested: Requested) => Item): TopicItems<Item>[] {
+  const topics: TopicItems<Item>[] = [];
+  for (const requested of request.values()) {
+    const { partition, sourceTopicId } = requested.copier;
+    const last = topics.at(-1);
+    if (last?.topic === partition.topicName) last.partitions.push(itemOf(requested));
+    else topics.push({ topic: partition.topicName, topicId: sourceTopicId, partitions: [itemOf(requested)] });
+  }
+  return topics;
+}

@@ -1,0 +1,68 @@
+/** Brings the stops and the steps of promotions from the leaders of partitions into the metadata. Whatever fails is repeated by the next call. */
+import { messageOf } from '@ottla/base';
+import type { MirrorEndReport } from '@ottla/metadata-core';
+import { reportsPerCommandMax } from '../limits.ts';
+import { appendAbort } from './mirror-log.ts';
+import type { CopyContext, PartitionCopier } from './partition-copier.ts';
+
+export async function changePhases(context: CopyContext, copiers: Iterable<PartitionCopier>): Promise<void> {
+  const reportsByLink = new Map<string, MirrorEndReport[]>();
+  const stopping: PartitionCopier[] = [];
+  for (const copier of copiers) {
+    if (copier.stopReason !== undefined) stopping.push(copier);
+    const report = seal(context, copier);
+    if (report === undefined) continue;
+    const reports = reportsByLink.get(copier.link) ?? [];
+    if (reports.length < reportsPerCommandMax) reports.push(report);
+    reportsByLink.set(copier.link, reports);
+  }
+  for (const [link, reports] of reportsByLink)
+    await context.metadata.submit({ kind: 'changeMirror', link, change: { kind: 'advance', reports } });
+  for (const copier of stopping) if (!(await storeStop(context, copier))) return;
+}
+
+/** Takes the next step of a partition that is being promoted. */
+function seal(context: CopyContext, copier: PartitionCopier): MirrorEndReport | undefined {
+  const { partition, mirror } = copier;
+  if (mirror?.phase !== 'promoting' || !partition.isLeader) return undefined;
+  const { log, topicId, index, leaderEpoch, highWatermark } = partition;
+  // A source that is gone no longer matters.
+  copier.clearFailure();
+  // The bucket may have copied records beyond the end of this log.
+  if (partition.tiers?.whyNoAppends !== undefined) return undefined;
+  if (log.state !== 'open') {
+    copier.fail('The log of the leader takes no writes; see "ottla doctor".');
+    return undefined;
+  }
+  const step = context.rules.decideSealing({
+    stored: mirror.ends.get(index),
+    endOffset: log.endOffset,
+    highWatermark,
+    sourceEndOffset: copier.lag.sourceEndOffset,
+    producers: log.producers.describe(),
+    hadProducers: !log.producers.isBlank,
+  });
+  if (step.kind === 'report') return { topicId, partition: index, leaderEpoch, end: step.end };
+  try {
+    if (step.kind === 'abort')
+      for (const producer of step.producers) appendAbort(context, partition, producer, log.endOffset);
+  } catch (error) {
+    copier.fail(`The markers of the promotion were not stored: ${messageOf(error)}.`);
+  }
+  return undefined;
+}
+
+/** Resolves with false if the metadata has not confirmed the stop. */
+async function storeStop({ metadata }: CopyContext, copier: PartitionCopier): Promise<boolean> {
+  const { link, partition, stopReason: reason = '' } = copier;
+  if (copier.mirror?.phase === 'copying') {
+    const result = await metadata.submit({
+      kind: 'changeMirror',
+      link,
+      change: { kind: 'stop', topicId: partition.topicId, reason },
+    });
+    if (result.kind !== 'committed') return false;
+  }
+  copier.stopWasStored();
+  return true;
+}

@@ -1,0 +1,155 @@
+/**
+ * Decides what the leader of a mirror partition fetches, and which batches of a response continue its log.
+ *
+ *     comparing ── the source has our last batch ──▶ following ◀──▶ skipping
+ *
+ * The log has our leader epochs, not those of the source. So a new leader fetches its own last batch again. If the two are equal, it
+ * learns the source's epoch there, and from then on the source checks each fetch for a truncation (KIP-320).
+ *
+ * INV-MIRROR-1: each record of a mirror has the offset that it has in the source.
+ */
+import { assert } from '@ottla/base';
+import {
+  BatchField,
+  batchBaseOffset,
+  batchBaseSequence,
+  batchCrc,
+  batchEndOffset,
+  batchHasDeleteHorizon,
+  batchIsControl,
+  batchLastOffsetDelta,
+  batchLeaderEpoch,
+  batchMagic,
+  batchMagic2,
+  batchProducerEpoch,
+  batchProducerId,
+  batchRecordCount,
+  batchSizeBytes,
+  forEachBatch,
+} from '@ottla/record-batch';
+
+export type Position =
+  | { readonly kind: 'comparing'; readonly lastHeader: Uint8Array }
+  /** `sourceEpoch` is that of the last copied batch; -1 if it is unknown. */
+  | { readonly kind: 'following'; readonly sourceEpoch: number }
+  /** The source has deleted the records between the end of the copy and `sourceStart`. */
+  | { readonly kind: 'skipping'; readonly sourceStart: number };
+
+export interface CopyFacts {
+  readonly position: Position;
+  /** The end of the local log. */
+  readonly endOffset: number;
+  readonly hasOpenTransactions: boolean;
+  /** Whether the copy is so far behind that the source's compaction may have removed tombstones or markers ahead of it. */
+  readonly mayMissTombstones: boolean;
+}
+
+/** The part of a response about one partition, without an error code. */
+export interface Fetched {
+  /** The last batch may be incomplete. */
+  readonly records: Uint8Array;
+  readonly highWatermark: number;
+  /** Where the epoch of the request ends in the source, if the request is beyond that; otherwise -1. */
+  readonly divergingOffset: number;
+}
+
+export type StopCause = 'diverged' | 'oldFormat' | 'tombstones';
+
+export type Decision =
+  /** First a reset of the producers at `resetOffset`, if that is set, and then the batches, which may be none. */
+  | {
+      readonly kind: 'append';
+      readonly resetOffset?: number;
+      readonly batches: Uint8Array;
+      readonly position: Position;
+    }
+  /** The response had no room for this partition. */
+  | { readonly kind: 'repeat' }
+  /** The source may only have a new leader that does not know its high watermark yet. */
+  | { readonly kind: 'sourceIsShorter' }
+  | { readonly kind: 'stop'; readonly cause: StopCause; readonly offset: number };
+
+export function fetchOffsetOf(position: Position, endOffset: number): number {
+  if (position.kind === 'skipping') return position.sourceStart;
+  return position.kind === 'comparing' ? endOffset - 1 : endOffset;
+}
+
+export function decideFetched(facts: CopyFacts, { records, highWatermark, divergingOffset }: Fetched): Decision {
+  const { position, endOffset } = facts;
+  if (divergingOffset >= 0) return { kind: 'stop', cause: 'diverged', offset: divergingOffset };
+  if (records.length > BatchField.magic && batchMagic(records, 0) < batchMagic2)
+    return { kind: 'stop', cause: 'oldFormat', offset: batchBaseOffset(records, 0) };
+  const { bytes, sourceEpoch, hasGaps } = scan(records, endOffset);
+  if (bytes === 0) return withoutBatches(facts, highWatermark);
+  const baseOffset = batchBaseOffset(records, 0);
+  const overlaps = baseOffset < endOffset;
+  if (overlaps && !(position.kind === 'comparing' && isSameBatch(position.lastHeader, records)))
+    return { kind: 'stop', cause: 'diverged', offset: baseOffset };
+  if (hasGaps && facts.mayMissTombstones && position.kind !== 'skipping')
+    return { kind: 'stop', cause: 'tombstones', offset: endOffset };
+  const batches = records.subarray(overlaps ? batchSizeBytes(records, 0) : 0, bytes);
+  const append = { kind: 'append', batches, position: { kind: 'following', sourceEpoch } } as const;
+  // The deleted batches may have had the markers of our open transactions, which would then block `read_committed` for ever.
+  if (position.kind === 'skipping' && facts.hasOpenTransactions && baseOffset > endOffset)
+    return { ...append, resetOffset: Math.min(position.sourceStart, baseOffset) - 1 };
+  return append;
+}
+
+/** The position after the source has refused an offset. Undefined if deletion does not explain that, so the source has lost its end. */
+export function positionAtStart(endOffset: number, sourceStart: number): Position | undefined {
+  if (sourceStart > endOffset) return { kind: 'skipping', sourceStart };
+  return sourceStart === endOffset ? { kind: 'following', sourceEpoch: -1 } : undefined;
+}
+
+/** The start that the copy gets now. It may lie inside a batch, as in the source. */
+export function startToFollow(sourceStart: number, highWatermark: number): number {
+  return Math.min(sourceStart, highWatermark);
+}
+
+const noBatches = new Uint8Array(0);
+
+function withoutBatches({ position, endOffset }: CopyFacts, highWatermark: number): Decision {
+  if (highWatermark < endOffset) return { kind: 'sourceIsShorter' };
+  if (position.kind === 'following') return { kind: 'append', batches: noBatches, position };
+  if (position.kind === 'comparing' || highWatermark !== position.sourceStart) return { kind: 'repeat' };
+  // The source has no records and ends at 500. Only a batch moves the end of all replicas, so a marker takes offset 499, and is deleted.
+  assert(position.sourceStart > endOffset, 'a skip has room for a marker');
+  const resetOffset = position.sourceStart - 1;
+  return { kind: 'append', resetOffset, batches: noBatches, position: { kind: 'following', sourceEpoch: -1 } };
+}
+
+/** Reads the headers of the complete batches. */
+function scan(records: Uint8Array, endOffset: number): { bytes: number; sourceEpoch: number; hasGaps: boolean } {
+  const found = { bytes: 0, sourceEpoch: -1, hasGaps: false };
+  let expected = endOffset;
+  forEachBatch(records, (at, size) => {
+    if (batchMagic(records, at) < batchMagic2) return false;
+    const baseOffset = batchBaseOffset(records, at);
+    found.bytes = at + size;
+    found.sourceEpoch = batchLeaderEpoch(records, at);
+    found.hasGaps ||= baseOffset > expected || (baseOffset === expected && lacksRecords(records, at));
+    expected = batchEndOffset(records, at);
+    return true;
+  });
+  return found;
+}
+
+/** Compaction on either side changes the records and the CRC of a batch, but not these fields. */
+const keptFields = [
+  batchBaseOffset,
+  batchEndOffset,
+  batchProducerId,
+  batchProducerEpoch,
+  batchBaseSequence,
+  batchIsControl,
+];
+
+function isSameBatch(one: Uint8Array, other: Uint8Array): boolean {
+  if (keptFields.some((field) => field(one, 0) !== field(other, 0))) return false;
+  const wasCompacted = [one, other].some((batch) => lacksRecords(batch, 0) || batchHasDeleteHorizon(batch, 0));
+  return wasCompacted || batchCrc(one, 0) === batchCrc(other, 0);
+}
+
+function lacksRecords(bytes: Uint8Array, at: number): boolean {
+  return batchRecordCount(bytes, at) <= batchLastOffsetDelta(bytes, at);
+}

@@ -1,0 +1,46 @@
+/**
+ * Decides the steps by which the leader of a partition ends its time as a mirror. They follow from the log and the metadata alone, so
+ * the next leader continues after a crash at any point.
+ *
+ *     commit the copied batches ─▶ store their end ─▶ append and commit the markers ─▶ report the partition as sealed
+ *
+ * INV-MIRROR-2: a partition takes its first write only when it has no open transaction and no state of a producer of the source.
+ */
+import { type ProducerDescription, resetProducerId } from '@ottla/log';
+import type { MirrorEnd } from '@ottla/metadata-core';
+
+export interface SealingFacts {
+  /** From the metadata. */
+  readonly stored: MirrorEnd | undefined;
+  readonly endOffset: number;
+  readonly highWatermark: number;
+  readonly sourceEndOffset: number;
+  readonly producers: readonly ProducerDescription[];
+  /** False if no batch can have had a producer id. Expired states count, because a new replica reads them from the batches again. */
+  readonly hadProducers: boolean;
+}
+
+/** The producer of an abort marker. */
+export type MarkedProducer = Pick<ProducerDescription, 'producerId' | 'producerEpoch'>;
+
+export type SealingStep =
+  | { readonly kind: 'wait' }
+  | { readonly kind: 'report'; readonly end: MirrorEnd }
+  | { readonly kind: 'abort'; readonly producers: readonly MarkedProducer[] };
+
+export const producerReset: MarkedProducer = Object.freeze({ producerId: resetProducerId, producerEpoch: 0 });
+
+export function decideSealing(facts: SealingFacts): SealingStep {
+  const { stored, endOffset, sourceEndOffset, producers, hadProducers } = facts;
+  if (stored?.isSealed === true || facts.highWatermark < endOffset) return { kind: 'wait' };
+  const open = producers.filter(({ transactionStartOffset }) => transactionStartOffset >= 0);
+  if (stored === undefined)
+    return {
+      kind: 'report',
+      end: { endOffset, sourceEndOffset, abortedTransactions: open.length, isSealed: !hadProducers },
+    };
+  const hasReset = producers.length === 0 && endOffset > stored.endOffset + stored.abortedTransactions;
+  return hasReset
+    ? { kind: 'report', end: { ...stored, isSealed: true } }
+    : { kind: 'abort', producers: [...open, producerReset] };
+}

@@ -1,0 +1,5 @@
+export { linkFieldsOf, type MirrorContext } from './context.ts';
+export type { PartitionCopy } from './copy/copy-status.ts';
+export { declareMirrorMetrics } from './copy/metrics.ts';
+export { type MirrorRules, mirrorRules } from './core/rules.ts';
+export { NodeMirroring } from './node-mirroring.ts';

@@ -1,0 +1,62 @@
+/** The boundary to the package `mirror`, which a node loads only when it is used. */
+import { type Logger, messageOf } from '@ottla/base';
+import type { MetadataDelta } from '@ottla/metadata-core';
+import type { Partition } from '@ottla/partitions';
+
+/** Mirroring on one node. It reads the current image and partitions when it starts, and gets the later changes. */
+export interface Mirroring {
+  start(): void;
+  follow(delta: MetadataDelta): void;
+  /** The partition has another leader or epoch, or is closed. */
+  roleChanged(partition: Partition): void;
+  close(): void;
+}
+
+/** Loads mirroring when the metadata has a link, or at the first call about one. */
+export class LazyMirroring {
+  readonly #create: () => Promise<Mirroring>;
+  readonly #logger: Logger;
+  #loading: Promise<Mirroring> | undefined;
+  #running: Mirroring | undefined;
+  #isClosed = false;
+
+  constructor(create: () => Promise<Mirroring>, logger: Logger) {
+    this.#create = create;
+    this.#logger = logger;
+  }
+
+  /** After a failure, the next call tries again. */
+  load(): Promise<Mirroring> {
+    this.#loading ??= this.#start().catch((error: unknown) => {
+      this.#loading = undefined;
+      throw error;
+    });
+    return this.#loading;
+  }
+
+  follow(delta: MetadataDelta): void {
+    if (this.#running !== undefined) this.#running.follow(delta);
+    else if (delta.links.length > 0)
+      this.load().catch((error: unknown) => this.#logger.error('mirror.load.failed', { reason: messageOf(error) }));
+  }
+
+  roleChanged(partition: Partition): void {
+    this.#running?.roleChanged(partition);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#running?.close();
+    this.#running = undefined;
+  }
+
+  async #start(): Promise<Mirroring> {
+    const mirroring = await this.#create();
+    if (this.#isClosed) mirroring.close();
+    else {
+      this.#running = mirroring;
+      mirroring.start();
+    }
+    return mirroring;
+  }
+}

@@ -1,0 +1,14 @@
+/** Loads the code for links. The broker asks for it when the cluster has a link, or at the first call about one. */
+import type { Platform } from '@ottla/base';
+import type { BrokerOptions } from '@ottla/broker';
+import type { NodeSettings } from '../settings/node-settings.ts';
+
+export function mirroringOf(platform: Platform, settings: NodeSettings): BrokerOptions['mirroring'] {
+  return async (parts) => {
+    const [{ NodeMirroring }, { sourceSecurity }] = await Promise.all([
+      import('@ottla/mirror'),
+      import('../security/source-security.ts'),
+    ]);
+    return new NodeMirroring({ ...platform, ...parts, security: sourceSecurity(settings) });
+  };
+}
