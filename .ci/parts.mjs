@@ -82,6 +82,7 @@ export const furtherParts = [
   simulation('balancer', '1-16'),
   simulation('deletion', '1-16'),
   simulation('tiers', '1-16'),
+  simulation('mirror', '1-40'),
   part('model', 'nice npm run -s model', { uses: computing }),
   // The tests of the packages that call Node, with its newest long-term version.
   part(

@@ -5,7 +5,7 @@ import type { SeededRandomness } from '@ottla/testing';
 import { Life, RpcLinks, VirtualNetwork, type VirtualTime } from '@ottla/testing';
 import { diskHangTimeoutMs, groupSessionMs } from '../limits.ts';
 import type { Timeline } from '../trace/timeline.ts';
-import { type BucketOfProcess, grpcPort, kafkaPort, Machine } from '../world/machine.ts';
+import { type BucketOfProcess, grpcPort, kafkaPort, Machine, type MachineOptions } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
 import { Supervisor } from '../world/supervisor.ts';
 import { type Step, stepOfEvent, watchedRules } from './steps.ts';
@@ -22,6 +22,10 @@ export interface ClusterOptions {
   readonly swarm: ClusterSwarm;
   readonly plant: Plant | undefined;
   readonly bucket?: BucketOfProcess | undefined;
+  readonly mirroring?: MachineOptions['mirroring'];
+  /** Another cluster, whose network this one shares. The two need different prefixes for their hosts. */
+  readonly beside?: Cluster | undefined;
+  readonly hostPrefix?: string;
   readonly onError: (message: string) => void;
   /** A node has taken one of the steps between which machines can crash. */
   readonly onStep: (member: Member, step: Step) => void;
@@ -59,25 +63,29 @@ export class Cluster {
   leaving: number | undefined;
   #members: readonly Member[];
   /** Additional delays in milliseconds, by link. */
-  readonly #slow = new Map<string, number>();
+  readonly #slow: Map<string, number>;
   /** The stalls that have not ended. They can overlap. */
-  readonly #stalls = new Set<readonly Link[]>();
+  readonly #stalls: Set<readonly Link[]>;
 
   constructor(options: ClusterOptions) {
-    const { time, chance, swarm } = options;
+    const { time, chance, swarm, beside } = options;
+    this.#slow = beside === undefined ? new Map<string, number>() : beside.#slow;
+    this.#stalls = beside === undefined ? new Set() : beside.#stalls;
     const delays = chance.stream('delays');
     const [least, most] = swarm.wireMs;
     const delayMs = (from: string, to: string): number =>
       least + ((most - least) * delays.below(1000)) / 1000 + (this.#slow.get(`${from} ${to}`) ?? 0);
-    this.network = new VirtualNetwork({ timers: time.timers, delayMs });
-    this.links = new RpcLinks({
-      rpc: createMemoryRpc({ timers: time.timers }),
-      unaryCall,
-      timers: time.timers,
-      nowMs: () => time.elapsedMs,
-      faults: this.network.faults,
-      delayMs,
-    });
+    this.network = beside?.network ?? new VirtualNetwork({ timers: time.timers, delayMs });
+    this.links =
+      beside?.links ??
+      new RpcLinks({
+        rpc: createMemoryRpc({ timers: time.timers }),
+        unaryCall,
+        timers: time.timers,
+        nowMs: () => time.elapsedMs,
+        faults: this.network.faults,
+        delayMs,
+      });
     this.#members = Array.from({ length: foundersCount }, (_, index) => this.#member(index + 1, options));
     this.newcomer = swarm.newcomer === 'none' ? undefined : this.#member(foundersCount + 1, options);
     const others = this.newcomer === undefined ? this.#members : [...this.#members, this.newcomer];
@@ -157,7 +165,7 @@ export class Cluster {
 
   #member(id: number, options: ClusterOptions): Member {
     const { time, chance, timeline, swarm, plant, onError, onStep, pause } = options;
-    const host = hostOf(id);
+    const host = hostOf(id, options);
     const stepped = (step: Step | undefined): void => {
       if (step === undefined) return;
       timeline.note(host, `step: ${step.kind}`);
@@ -171,9 +179,10 @@ export class Cluster {
       randomness: chance.stream(host),
       timeline,
       syncMs: swarm.syncMs,
-      settings: settingsOf(id, swarm),
+      settings: settingsOf(id, options),
       plant,
       bucket: options.bucket,
+      mirroring: options.mirroring,
       rules: watchedRules(plant?.rules ?? replicationRules, stepped),
       onError: ({ event, text }) => {
         if (event !== 'metadata.removed' || id !== this.leaving) onError(`${host}: ${event} ${text}`);
@@ -203,12 +212,16 @@ export class Cluster {
 /** A client lives as long as the run. */
 export const clientLife: Life = new Life();
 
-function hostOf(id: number): string {
-  return `n${id}`;
+function hostOf(id: number, { hostPrefix = 'n' }: ClusterOptions): string {
+  return `${hostPrefix}${id}`;
 }
 
-function settingsOf(id: number, swarm: ClusterSwarm): ReadonlyMap<string, string> {
-  const founders = Array.from({ length: foundersCount }, (_, index) => `${index + 1}@${hostOf(index + 1)}:${peerPort}`);
+function settingsOf(id: number, options: ClusterOptions): ReadonlyMap<string, string> {
+  const { swarm } = options;
+  const founders = Array.from(
+    { length: foundersCount },
+    (_, index) => `${index + 1}@${hostOf(index + 1, options)}:${peerPort}`,
+  );
   return new Map([
     ['node.id', String(id)],
     ['roles', id <= foundersCount + Number(swarm.newcomer === 'voter') ? 'metadata,broker' : 'broker'],
@@ -218,7 +231,7 @@ function settingsOf(id: number, swarm: ClusterSwarm): ReadonlyMap<string, string
     ['balancer.mode', 'off'],
     ['cluster.id', 'simulated-cluster'],
     ['metadata.nodes', founders.join()],
-    ['host', hostOf(id)],
+    ['host', hostOf(id, options)],
     ['kafka.port', String(kafkaPort)],
     ['grpc.port', String(grpcPort)],
     ['peer.port', String(peerPort)],

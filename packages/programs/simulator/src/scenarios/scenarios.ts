@@ -3,6 +3,7 @@ import { balancerScenario } from './balancer-scenario.ts';
 import { clusterScenario } from './cluster-scenario.ts';
 import { deletionScenario } from './deletion-scenario.ts';
 import { metadataScenario, votersScenario } from './metadata-scenario.ts';
+import { mirrorScenario } from './mirror-scenario.ts';
 import { nodeScenario } from './node-scenario.ts';
 import { queuesScenario } from './queues-scenario.ts';
 import { raftScenario } from './raft-scenario.ts';
@@ -23,6 +24,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   balancerScenario,
   tiersScenario,
   deletionScenario,
+  mirrorScenario,
 ];
 
 /** The scenario of this name. */

@@ -59,6 +59,7 @@ export interface MachineOptions {
   readonly rules?: ReplicationRules;
   /** Gives each process its bucket. */
   readonly bucket?: BucketOfProcess | undefined;
+  readonly mirroring?: ((platform: Platform, life: Life) => AssembleOptions['mirroring']) | undefined;
   /** Called for each error in the log of the process. */
   readonly onError: (error: NodeError) => void;
   /** Called for each event of normal operation in the log of the process. */
@@ -253,6 +254,7 @@ export class Machine {
       const platform = this.#platform(life);
       const node = await assembleNode(platform, {
         remoteStorage: this.#options.bucket?.(platform, life),
+        mirroring: this.#options.mirroring?.(platform, life),
         settings: resolveNodeSettings([{ name: 'simulation', texts: new Map(settings) }]),
         directory,
         replicationRules: this.#options.rules ?? this.#options.plant?.rules,

@@ -1,4 +1,5 @@
 import type { BrokerId, Offset, PartitionIndex, TopicId } from '@ottla/base';
+import { noTopicId } from '@ottla/base';
 import { type BrokerServices, nodeCaller } from '@ottla/broker';
 import { openLogManager } from '@ottla/log';
 import { createMemoryRpc, type DescribeStorageResponse } from '@ottla/rpc';
@@ -72,6 +73,38 @@ test('a point does not wait for an open transaction, and the restore aborts it',
   await world.untilRemote('t');
 
   expect(await restored(world)).toEqual(range(5, 35));
+});
+
+test('a restore leaves the open transactions of a mirror to its source', async () => {
+  const world = await TieredCluster.started(rarely);
+  const definition = {
+    sourceClusterId: 'old',
+    isPaused: true,
+    bytesPerSecond: 0,
+    settings: new Map<string, string>(),
+    secrets: new Uint8Array(),
+  };
+  const mirror = { link: 'old', sourceTopicId: noTopicId };
+  const topic = {
+    name: 't',
+    partitions: 1,
+    replicationFactor: 3,
+    assignments: [],
+    configs: new Map<string, string>(),
+    mirror,
+  };
+  await world.settle(
+    world.node.metadata.submit({ kind: 'changeMirror', link: 'old', change: { kind: 'create', definition } }),
+  );
+  await world.settle(world.node.metadata.submit({ kind: 'createTopics', topics: [topic], validateOnly: false }));
+  await world.until(() => world.replicas('t').length === 3);
+  // The test writes in place of the paused link.
+  world.leader('t').whyReadOnly = undefined;
+  await world.write('t', 2, { producerId: 7 });
+
+  await backUp(world);
+
+  expect(await restore(world)).toMatchObject({ committed: 0, aborted: 0 });
 });
 
 test('records that are deleted during a point, and then with their topic, stay in that point', async () => {

@@ -1,0 +1,177 @@
+/** One of two clusters on the same network, with direct access to its partitions. */
+import { ErrorCode, type TopicId } from '@ottla/base';
+import {
+  emptyImage,
+  type MetadataCommand,
+  type MetadataImage,
+  type MirrorChange,
+  type NewTopic,
+  type ReplyTo,
+  type TopicState,
+  topicByName,
+} from '@ottla/metadata-core';
+import { linkFieldsOf, type MirrorRules, NodeMirroring, type PartitionCopy } from '@ottla/mirror';
+import { resolveNodeSettings, sourceSecurity } from '@ottla/node';
+import type { Partition, PartitionTable } from '@ottla/partitions';
+import { type Life, type SeededRandomness, VirtualObjectStore } from '@ottla/testing';
+import { NodeStorage } from '@ottla/tiers';
+import { Cluster } from '../cluster/cluster.ts';
+import type { ClusterSwarm } from '../cluster/swarm.ts';
+import type { RunControl } from '../run-control.ts';
+import { livingStore } from '../tiers/bucket.ts';
+import { type BucketOfProcess, kafkaPort } from '../world/machine.ts';
+
+export interface SiteOptions {
+  readonly name: string;
+  readonly control: RunControl;
+  readonly chance: SeededRandomness;
+  readonly swarm: ClusterSwarm;
+  readonly beside?: Site;
+  readonly hasBucket?: boolean;
+  readonly rules?: MirrorRules | undefined;
+}
+
+/** Each site has one link, to the other one. */
+const link = 'other';
+/** A node that was killed never responds. */
+const responseWithinMs = 3000;
+
+export const tieredConfigs: Readonly<Record<string, string>> = {
+  'remote.storage.enable': 'true',
+  'local.retention.ms': '100',
+  'segment.ms': '500',
+};
+
+export class Site {
+  readonly name: string;
+  readonly cluster: Cluster;
+  readonly #options: SiteOptions;
+  /** The processes that have loaded mirroring, by node id. */
+  readonly #processes = new Map<number, { life: Life; partitions: PartitionTable; mirroring: NodeMirroring }>();
+
+  constructor(options: SiteOptions) {
+    const { name, control, chance, swarm, beside, rules } = options;
+    this.name = name;
+    this.#options = options;
+    const settings = {
+      'cluster.id': name,
+      'transaction.state.log.num.partitions': '1',
+      'log.retention.check.interval.ms': '1000',
+      'remote.segment.bytes': '2048',
+      'remote.upload.interval.ms': '1000',
+    };
+    const security = sourceSecurity(resolveNodeSettings([]));
+    this.cluster = new Cluster({
+      time: control.time,
+      timeline: control.timeline,
+      chance,
+      swarm: { ...swarm, newcomer: 'none', flushPolicy: 'group', settings },
+      hostPrefix: name,
+      beside: beside?.cluster,
+      plant: undefined,
+      bucket: options.hasBucket === true ? newBucket(control) : undefined,
+      mirroring: (platform, life) => (parts) => {
+        const mirroring = new NodeMirroring({ ...platform, ...parts, security, rules });
+        this.#processes.set(parts.nodeId, { life, partitions: parts.partitions, mirroring });
+        return Promise.resolve(mirroring);
+      },
+      pause: (delayMs) => control.pause(delayMs),
+      onStep: () => undefined,
+      onError: (message) => {
+        if (swarm.faults.length === 0) control.report({ invariant: 'error-without-fault', message });
+      },
+    });
+  }
+
+  get hasLoadedMirroring(): boolean {
+    return this.#processes.size > 0;
+  }
+
+  /** The newest image of the running nodes. */
+  get image(): MetadataImage {
+    const running = this.cluster.members.flatMap(({ machine }) => machine.node?.metadata ?? []);
+    return running.sort((one, other) => other.position() - one.position())[0]?.image() ?? emptyImage;
+  }
+
+  topic(name: string): TopicState | undefined {
+    return topicByName(this.image, name);
+  }
+
+  /** Known only after `linkTo`. */
+  replicas(topic: string, index = 0): Partition[] {
+    return [...this.#processes.values()]
+      .flatMap(({ life, partitions }) => (life.ended ? [] : (partitions.topicNamed(topic)?.partitions[index] ?? [])))
+      .filter(({ isClosed }) => !isClosed);
+  }
+
+  /** The replica that leads in the highest epoch. */
+  leader(topic: string, index = 0): Partition | undefined {
+    return this.replicas(topic, index)
+      .filter(({ isLeader }) => isLeader)
+      .sort((one, other) => other.leaderEpoch - one.leaderEpoch)[0];
+  }
+
+  async status(): Promise<PartitionCopy[]> {
+    return (
+      (await [...this.#processes.values()].find(({ life }) => !life.ended)?.mirroring.copying.describe(link)) ?? []
+    );
+  }
+
+  linkTo({ name, cluster }: Site): Promise<void> {
+    const settings = {
+      'bootstrap.servers': cluster.hosts.map((host) => `${host}:${kafkaPort}`).join(),
+      'request.timeout.ms': '2000',
+    };
+    const definition = {
+      sourceClusterId: name,
+      isPaused: false,
+      bytesPerSecond: 0,
+      ...linkFieldsOf({ settings, sealed: '' }),
+    };
+    return this.change({ kind: 'create', definition });
+  }
+
+  async change(change: MirrorChange): Promise<void> {
+    const { outcome } = await this.submit({ kind: 'changeMirror', link, change });
+    if (outcome.code !== ErrorCode.NONE && outcome.code !== ErrorCode.DUPLICATE_RESOURCE)
+      throw new Error(outcome.message);
+  }
+
+  /** With `sourceTopicId`, the topic is a mirror. */
+  async create(
+    name: string,
+    configs: Readonly<Record<string, string>>,
+    { sourceTopicId, ...layout }: Partial<NewTopic> & { readonly sourceTopicId?: TopicId } = {},
+  ): Promise<TopicId> {
+    const topic: NewTopic = {
+      name,
+      partitions: 1,
+      replicationFactor: 3,
+      assignments: [],
+      configs: new Map(Object.entries({ 'min.insync.replicas': '2', ...configs })),
+      mirror: sourceTopicId && { link, sourceTopicId },
+      ...layout,
+    };
+    const { topics } = await this.submit({ kind: 'createTopics', topics: [topic], validateOnly: false });
+    const id = this.topic(name)?.id;
+    if (id === undefined) throw new Error(topics[0]?.outcome.message);
+    return id;
+  }
+
+  /** Repeats the command at random nodes until one confirms it. */
+  async submit<Command extends MetadataCommand>(command: Command): Promise<ReplyTo<Command>> {
+    const { control, chance } = this.#options;
+    for (;;) {
+      const submitted = chance.pick(this.cluster.members).machine.node?.metadata.submit(command);
+      const result = await Promise.race([submitted, control.pause(responseWithinMs).then(() => undefined)]);
+      if (result?.kind === 'committed') return result.reply;
+      await control.pause(100);
+    }
+  }
+}
+
+function newBucket({ time }: RunControl): BucketOfProcess {
+  const store = new VirtualObjectStore(time.timers);
+  return (platform, life) => (parts) =>
+    new NodeStorage({ store: livingStore(store, life), platform, cacheBytes: 65_536, requestTimeoutMs: 5000 }, parts);
+}

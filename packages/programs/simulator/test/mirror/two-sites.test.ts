@@ -1,0 +1,365 @@
+/** Two whole clusters on virtual time. Each test creates the topic `t` anew. */
+import { type BrokerId, ErrorCode, noTopicId, type Offset, type PartitionIndex, type TopicId } from '@ottla/base';
+import { type BrokerServices, nodeCaller, type ProduceResult, topicNamed } from '@ottla/broker';
+import type { NewTopic } from '@ottla/metadata-core';
+import type { PartitionCopy } from '@ottla/mirror';
+import type { Partition } from '@ottla/partitions';
+import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
+import { RecordBatchBuilder, setBatchLeaderEpoch } from '@ottla/record-batch';
+import { createSeededRandomness } from '@ottla/testing';
+import { afterEach, beforeAll, expect, test } from 'vitest';
+import { drawClusterSwarm } from '../../src/cluster/swarm.ts';
+import { appendMarker, appendRecords, type Contents, type NewBatch, readContents } from '../../src/mirror/batches.ts';
+import { Site, tieredConfigs } from '../../src/mirror/site.ts';
+import { RunControl } from '../../src/run-control.ts';
+import type { Machine } from '../../src/world/machine.ts';
+
+const control = new RunControl({ seed: 1 });
+const chance = createSeededRandomness(1);
+const swarm = {
+  ...drawClusterSwarm(chance),
+  syncMs: [1, 2],
+  wireMs: [1, 2],
+  sessionTimeoutMs: 1500,
+  replicaLagMs: 1000,
+} as const;
+const source = new Site({ name: 'source', control, chance: chance.stream('source'), swarm });
+const target = new Site({
+  name: 'target',
+  control,
+  chance: chance.stream('target'),
+  swarm,
+  beside: source,
+  hasBucket: true,
+});
+const compacted = {
+  'cleanup.policy': 'compact',
+  'min.cleanable.dirty.ratio': '0',
+  'max.compaction.lag.ms': '100',
+  'delete.retention.ms': '1',
+};
+let wasLoadedWithoutLink = true;
+
+const nowMs = (): number => control.time.clock.wallMs();
+const leader = (site: Site): Partition => site.leader('t') as Partition;
+const machineOf = (site: Site, id: number = leader(site).state.leader): Machine =>
+  site.cluster.members[id - 1]?.machine as Machine;
+const services = (): BrokerServices => machineOf(target).node?.broker.services as BrokerServices;
+const contents = async (site: Site): Promise<Contents> => (await settle(readContents(leader(site)))) as Contents;
+const status = async (): Promise<PartitionCopy> => (await settle(target.status()))[0] as PartitionCopy;
+const pause = (isPaused: boolean): Promise<void> => settle(target.change({ kind: 'update', definition: { isPaused } }));
+const copied = (): Promise<void> => until(() => target.leader('t')?.highWatermark === leader(source).log.endOffset);
+const stopped = (): Promise<void> => until(() => target.topic('t')?.mirror?.phase === 'stopped');
+const startsAt = (offset: number): Promise<void> =>
+  until(() => target.replicas('t').every(({ records }) => records.startOffset === offset));
+const deleteBefore = (offset: number): Promise<Offset> => settle(leader(source).deleteRecordsBefore(offset as Offset));
+const remove = (site: Site): Promise<unknown> =>
+  settle(site.submit({ kind: 'deleteTopics', topics: [{ name: 't', topicId: undefined }] }));
+
+async function settle<Result>(work: Promise<Result>): Promise<Result> {
+  await control.within(30_000, 'the work', work);
+  return work;
+}
+
+async function until(holds: () => boolean): Promise<void> {
+  if (!(await control.until(30_000, 20, holds)))
+    throw new Error(
+      `never ${holds.toString()}\n${JSON.stringify(await status())}\n${control.timeline.last(8).join('\n')}`,
+    );
+}
+
+async function create(
+  site: Site,
+  configs = {},
+  layout: Partial<NewTopic> & { sourceTopicId?: TopicId } = {},
+): Promise<TopicId> {
+  const id = await settle(site.create('t', configs, layout));
+  await until(() => site.leader('t')?.topicId === id);
+  return id;
+}
+
+async function mirror(targetConfigs = {}, sourceConfigs = {}): Promise<void> {
+  await create(target, targetConfigs, { sourceTopicId: await create(source, sourceConfigs) });
+}
+
+/** One batch with a record for each value. */
+async function write(values: readonly string[], how: Partial<NewBatch> = {}, site = source): Promise<void> {
+  const records = values.map((value) => ['key', value] as const);
+  expect(appendRecords(leader(site), { records, timestampMs: nowMs(), ...how })).toMatchObject({ kind: 'appended' });
+  await until(() => leader(site).highWatermark === leader(site).log.endOffset);
+}
+
+async function promote(): Promise<void> {
+  await settle(target.change({ kind: 'promote', topicIds: [leader(target).topicId] }));
+  await until(() => leader(target).whyReadOnly === undefined);
+}
+
+async function failOver(site: Site): Promise<void> {
+  machineOf(site).kill();
+  await until(() => site.leader('t')?.knowsCommitted === true);
+  await settle(site.cluster.up());
+}
+
+function batchAt(baseOffset: number): Uint8Array {
+  const builder = new RecordBatchBuilder({ baseOffset: baseOffset as Offset });
+  builder.tryAppend({ key: null, value: Buffer.from('a'), timestampMs: nowMs() });
+  return builder.build(createNodeCompression(), nodeCrc32c);
+}
+
+beforeAll(async () => {
+  await settle(Promise.all([source.cluster.up(), target.cluster.up()]));
+  wasLoadedWithoutLink = target.hasLoadedMirroring;
+  await settle(Promise.all([source.linkTo(target), target.linkTo(source)]));
+});
+
+afterEach(async () => {
+  await settle(source.cluster.up());
+  await remove(target);
+  await remove(source);
+  await settle(target.change({ kind: 'update', definition: { isPaused: false, bytesPerSecond: 0 } }));
+});
+
+test('a node loads mirroring only when the cluster has a link', () => {
+  expect([wasLoadedWithoutLink, target.hasLoadedMirroring]).toEqual([false, true]);
+});
+
+test('M1, M3, M16: a promotion aborts open transactions, and a new producer with an id of the source loses nothing', async () => {
+  await mirror();
+  await write(['theirs'], { producerId: 0 });
+  await write(['open'], { producerId: 1, transactional: true });
+  await copied();
+  expect(await status()).toMatchObject({
+    openTransactions: 1,
+    isWritable: false,
+    lagRecords: 0,
+    lagMs: 0,
+    problem: '',
+  });
+
+  await promote();
+  await failOver(target);
+  await write(['ours'], { producerId: 0, baseSequence: 0 }, target);
+
+  expect(await status()).toMatchObject({ isWritable: true });
+  expect(target.topic('t')?.mirror?.ends.get(0)).toEqual({
+    endOffset: 2,
+    sourceEndOffset: 2,
+    abortedTransactions: 1,
+    isSealed: true,
+  });
+  expect([...(await contents(target)).visible]).toEqual([0, 4]);
+});
+
+test('compaction keeps the marker that resets the producers', async () => {
+  await mirror(compacted);
+  await write(['open'], { producerId: 1, transactional: true });
+  await copied();
+  await promote();
+
+  for (let round = 0; round < 5; round += 1) {
+    await write(['ours'], {}, target);
+    await control.pass(1100);
+  }
+
+  expect([...(await contents(target)).values][0]).toEqual([2, 'abort']);
+});
+
+test('M2, M8: records and markers keep their offsets across an election on the source, under the epoch of the mirror', async () => {
+  await mirror();
+  await write(['a', 'b'], { producerId: 1, transactional: true });
+  await failOver(source);
+  appendMarker(leader(source), 1, 'abort', nowMs());
+  await write(['c']);
+
+  await copied();
+
+  expect(await contents(target)).toEqual(await contents(source));
+  expect([leader(source).log.lastEpoch > 0, leader(target).log.lastEpoch]).toEqual([true, 0]);
+});
+
+test('a mirror refuses records, deletions and markers of clients', async () => {
+  await mirror();
+  const place = { topic: topicNamed('t'), partition: 0 };
+  const request = {
+    acks: 'all',
+    timeoutMs: 1000,
+    transactionalId: undefined,
+    partitions: [{ ...place, batches: batchAt(0) }],
+  } as const;
+  const marker = { producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, commit: false, hasNextEpoch: false };
+
+  const [produced] = await new Promise<readonly ProduceResult[]>(
+    (resolve) => void services().produce.produce(nodeCaller, request, resolve),
+  );
+  const [deleted] = await services().offsets.deleteRecords(nodeCaller, [{ ...place, beforeOffset: 0 }]);
+  const [marked] = await services().transactionAdmin.writeMarkers(nodeCaller, {
+    ...marker,
+    partitions: [{ topic: 't', partition: 0, leaderEpoch: -1 }],
+  });
+
+  expect(new Set([produced?.error, deleted?.error, marked])).toEqual(new Set([ErrorCode.POLICY_VIOLATION]));
+  expect(produced?.message).toContain('ottla mirror promote');
+  expect(appendMarker(leader(target), 1, 'abort', nowMs()).kind).toBe('refused');
+});
+
+test('a transaction that has only named a mirror can end, and leaves no marker there', async () => {
+  await mirror();
+  const transactionalId = 'early';
+  await settle(services().transactions.findCoordinator(nodeCaller, transactionalId));
+  await control.pass(1000);
+  const coordinator = machineOf(target, target.leader('__transaction_state')?.state.leader);
+  const { transactions } = coordinator.node?.broker.services as BrokerServices;
+  const fresh = { transactionalId, producerId: -1, producerEpoch: -1, timeoutMs: 60_000 };
+  const { producerId, producerEpoch } = await settle(transactions.init(nodeCaller, fresh));
+  const producer = { transactionalId, producerId, producerEpoch };
+  await settle(
+    transactions.addPartitions(nodeCaller, { ...producer, verifyOnly: false }, [{ topic: 't', partition: 0 }]),
+  );
+
+  await settle(transactions.end(nodeCaller, { ...producer, commit: false, raisesEpoch: false }));
+  await control.pass(200);
+
+  expect(await settle(transactions.init(nodeCaller, fresh))).toMatchObject({ producerEpoch: producerEpoch + 1 });
+  expect(leader(target).log.endOffset).toBe(0);
+});
+
+test('M10: limits on timestamps and sizes do not apply to copies, and retention begins with the promotion', async () => {
+  await mirror({ 'message.timestamp.before.max.ms': '1', 'max.message.bytes': '100', 'retention.ms': '1' });
+  await write(['old'.repeat(100)], { timestampMs: nowMs() - 60_000 });
+  await copied();
+  await control.pass(2500);
+  expect((await contents(target)).values.size).toBe(1);
+
+  await promote();
+
+  await startsAt(1);
+});
+
+test('M11: the start follows an idle source into a batch, also in the bucket, and no longer after the promotion', async () => {
+  await mirror(tieredConfigs);
+  await write(['a', 'b', 'c']);
+  await until(() => target.replicas('t').every(({ log }) => log.startOffset === 3));
+  await failOver(target);
+
+  await deleteBefore(1);
+  await startsAt(1);
+  await promote();
+  await deleteBefore(3);
+  await control.pass(1500);
+
+  expect([...(await contents(target)).values.values()]).toEqual(['b', 'c']);
+});
+
+test.each([3, 4])(
+  'records that the source deletes up to %i before the copy are counted, and leave no transaction open',
+  async (start) => {
+    await mirror();
+    await write(['a'], { producerId: 1, transactional: true });
+    await copied();
+    await pause(true);
+    appendMarker(leader(source), 1, 'abort', nowMs());
+    await write(['b', 'c']);
+    await deleteBefore(start);
+
+    await pause(false);
+    await startsAt(start);
+
+    expect(await contents(target)).toEqual(await contents(source));
+    expect(await status()).toMatchObject({ skippedOffsets: start - 1, openTransactions: 0 });
+  },
+);
+
+test('a mirror can begin at an offset above 32 bits, and keeps it through a power loss', async () => {
+  const sourceTopicId = await create(source);
+  const batch = batchAt(2 ** 40);
+  setBatchLeaderEpoch(batch, 0, leader(source).leaderEpoch);
+  leader(source).append(batch, nowMs(), { origin: 'replica' });
+  await write(['b']);
+  await deleteBefore(2 ** 40);
+
+  await create(target, {}, { sourceTopicId });
+  await copied();
+  for (const { machine } of target.cluster.members) machine.powerLoss();
+  await settle(target.cluster.up());
+  await copied();
+  await startsAt(2 ** 40);
+
+  expect(await contents(target)).toEqual(await contents(source));
+});
+
+test('M4: an unclean election on the source stops the mirror, also after a resume', async () => {
+  const assignments = [{ partition: 0 as PartitionIndex, replicas: [1, 2] as BrokerId[] }];
+  const configs = { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' };
+  await create(
+    target,
+    {},
+    { sourceTopicId: await create(source, configs, { partitions: -1, replicationFactor: -1, assignments }) },
+  );
+  await write(['kept']);
+  machineOf(source, 2).kill();
+  await write(['lost']);
+  await copied();
+
+  machineOf(source, 1).kill();
+  await settle(machineOf(source, 2).start());
+  await until(() => source.leader('t') !== undefined);
+  await write(['other']);
+  await write(['more']);
+  await stopped();
+  await pause(false);
+  await stopped();
+
+  expect(target.topic('t')?.mirror?.reason).toContain('partition 0 at offset 1, as after an unclean election');
+  expect([...(await contents(target)).values.values()]).toEqual(['kept', 'lost']);
+});
+
+test.each([true, false])(
+  'M29: a source topic that was created again stops the mirror (with topic ids: %s)',
+  async (hasIds) => {
+    const id = await create(source);
+    await create(target, {}, { sourceTopicId: hasIds ? id : noTopicId });
+    await write(['old']);
+    await copied();
+
+    await remove(source);
+    await control.pass(1000);
+    expect((await status()).problem).toContain('If its topic was deleted');
+    await create(source);
+    await write(['new']);
+    await write(['newer']);
+    await stopped();
+
+    expect([...(await contents(target)).values.values()]).toEqual(['old']);
+  },
+);
+
+test('a marker that the source has removed before the copy stops the mirror', async () => {
+  await mirror({}, compacted);
+  await write(['a'], { producerId: 1, transactional: true });
+  await copied();
+  await pause(true);
+  appendMarker(leader(source), 1, 'abort', nowMs());
+  for (let round = 0; round < 10; round += 1) {
+    await write(['b'], { producerId: 1 });
+    if (round > 4) await control.pass(1100);
+  }
+
+  await pause(false);
+  await stopped();
+
+  expect(target.topic('t')?.mirror?.reason).toContain('removed its marker');
+});
+
+test('the rate of a link limits the copy, and the lag shows it', async () => {
+  await pause(true);
+  await mirror();
+  for (let batch = 0; batch < 40; batch += 1) await write(['.'.repeat(930)]);
+
+  await settle(target.change({ kind: 'update', definition: { isPaused: false, bytesPerSecond: 10_000 } }));
+  await control.pass(2000);
+
+  const { lagRecords, lagMs } = await status();
+  expect(lagRecords).toBeGreaterThan(14);
+  expect(lagRecords).toBeLessThan(22);
+  expect(lagMs).toBeGreaterThan(2000);
+});
