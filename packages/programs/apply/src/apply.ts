@@ -37,7 +37,7 @@ export async function applyFile(clients: Clients, file: ClusterFile, options: Ap
     if (failure !== undefined) throw new ApplyError('incomplete', file.path, [failure]);
     for (const change of batch) options.onChange?.(describe(change));
   }
-  return { ...result, notes: [...notes, ...(await compareAgain(clients, file))] };
+  return { ...result, notes: [...notes, ...(await compareAgain(clients, file, options))] };
 }
 
 async function readAndPlan(
@@ -45,8 +45,9 @@ async function readAndPlan(
   file: ClusterFile,
   { prune = [], deleteTopics = false }: ApplyOptions,
 ): Promise<Plan> {
-  const state = await retrying(clients, () => readState(clients, file, prune.length > 0));
-  return planChanges(file, state, { prefixes: prune, deletesTopics: deleteTopics });
+  const pruning = { prefixes: prune, deletesTopics: deleteTopics };
+  const state = await retrying(clients, () => readState(clients, file, pruning));
+  return planChanges(file, state, pruning);
 }
 
 /** The further steps of a new topic need that topic. */
@@ -99,9 +100,9 @@ function stepsOf(batch: Batch): readonly Step[] {
   return [action === 'create' ? { kind: 'createAcls', acls: acls.reverse() } : { kind: 'deleteAcls', acls }];
 }
 
-/** Rejects if an object of the file still differs. Resolves with notes. */
-async function compareAgain(clients: Clients, file: ClusterFile): Promise<string[]> {
-  const plan = await readAndPlan(clients, file, {}).catch(messageOf);
+/** Rejects if an object of the file still differs, or if a pruned one is back. Resolves with notes. */
+async function compareAgain(clients: Clients, file: ClusterFile, options: ApplyOptions): Promise<string[]> {
+  const plan = await readAndPlan(clients, file, options).catch(messageOf);
   // The new ACLs may have taken the user's right to read.
   if (typeof plan === 'string') return [`all changes were made, but could not be read back: ${plan}`];
   // The configs of a broker come from that broker, which may not have the latest metadata yet.

@@ -291,3 +291,36 @@ it('startCluster rejects with the line of a problem', async () => {
   await expect(started('topics:\n  a: { partitons: 1 }')).rejects.toThrow(/cluster.yaml:2: .*partitions/);
   await expect(started('\nschedules: [{ topic: a, name: s, every: 1h }]')).rejects.toThrow(/cluster.yaml:2: neither/);
 });
+
+it('a file is refused if a topic could lose records between its own change and that of the defaults', async () => {
+  const { apply } = await started(
+    'topics: { sized: { configs: { retention.bytes: 1GB } }, table: { configs: { cleanup.policy: compact } } }',
+  );
+  const longer = 'brokers: { all: { configs: { log.retention.ms: 365d } } }\n';
+  const deleting = 'topics: { table: { configs: { cleanup.policy: delete } } }';
+  const shorter = 'brokers: { all: { configs: { log.retention.ms: 1h } } }\n';
+  const ownTime = 'topics: { sized: { configs: { retention.bytes: null, retention.ms: 7d } } }';
+
+  expect(await apply(shorter + ownTime, { planOnly: true })).toEqual(['update topic sized', 'update broker all']);
+  await expect(apply(longer + deleting)).rejects.toThrow('two runs');
+  expect(await apply(longer)).toEqual(['update broker all']);
+  expect(await apply(longer + deleting)).toEqual(['update topic table']);
+});
+
+it('a broker gets its own retention before that of all brokers is lowered', async () => {
+  const { apply } = await started('{}');
+  const fileOf = (common: string, own: string): string =>
+    `brokers: { all: { configs: { log.retention.ms: ${common} } }, 1: { configs: { log.retention.ms: ${own} } } }`;
+
+  expect(await apply(fileOf('1h', '7d'))).toEqual(['update broker 1', 'update broker all']);
+  expect(await apply(fileOf('7d', 'null'))).toEqual(['update broker all', 'update broker 1']);
+});
+
+it('a run fails if a pruned topic is back at its end', async () => {
+  const { admin, apply } = await started('topics: { a:, b: }');
+  const onChange: ApplyOptions['onChange'] = ({ name }) => {
+    if (name === 'a') void admin.createTopics([{ name }]);
+  };
+
+  await expect(apply('topics: {}', { ...pruneAll, onChange })).rejects.toThrow('topic a still differs');
+});

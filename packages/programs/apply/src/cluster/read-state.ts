@@ -2,22 +2,26 @@
 import type { Admin } from '@ottla/admin';
 import { type ConfigOwner, canonicalValue } from '../configs.ts';
 import type { ClusterFile, ClusterState, TopicState, Values } from '../model.ts';
+import { isInScope } from '../names.ts';
+import type { Pruning } from '../plan/prune.ts';
 import { deadLetterTopicOf, topicsOf } from '../plan/resources.ts';
 import { type Clients, collect, ignoring } from './clients.ts';
 import { readRegistry } from './read-registry.ts';
 
 /** Objects are requested by name. A listing omits what the user may not see, and that would look missing. */
-export async function readState(clients: Clients, file: ClusterFile, isPruning: boolean): Promise<ClusterState> {
+export async function readState(clients: Clients, file: ClusterFile, pruning: Pruning): Promise<ClusterState> {
   const { admin } = clients;
   // This call comes first, because the node catches up with the metadata leader before it responds.
   const schedules = await admin.schedules.list();
-  const prunesTopics = isPruning && file.sections.has('topics');
+  const prunesTopics = pruning.prefixes.length > 0 && file.sections.has('topics');
   const groups = await readConfigs(admin, 'group', namesOf([...file.groups, ...file.queues]));
   const named = await collect(namesOf(file.queues), (name) =>
     admin.queues.describe(name).catch(ignoring('GROUP_ID_NOT_FOUND')),
   );
   const queues = prunesTopics ? await admin.queues.list() : [...named.values()].flat();
+  const listed = prunesTopics ? namesOf(await admin.listTopics()) : [];
   const topicNames = [
+    ...listed.filter((name) => pruning.deletesTopics && isInScope(pruning.prefixes, name)),
     ...topicsOf(file, { groups, queues }).keys(),
     ...file.queues.map((queue) => deadLetterTopicOf(queue, { groups, queues })).filter((name) => name !== ''),
     ...file.schedules.map(({ topic }) => topic),
@@ -28,7 +32,7 @@ export async function readState(clients: Clients, file: ClusterFile, isPruning: 
     queues,
     brokers: await readConfigs(admin, 'broker', namesOf(file.brokers)),
     topics: await readTopics(admin, topicNames),
-    topicNames: prunesTopics ? namesOf(await admin.listTopics()) : [],
+    topicNames: listed,
     quotas: file.sections.has('quotas') ? await admin.listQuotas() : [],
     acls: file.sections.has('acls') ? await admin.acls.list() : [],
     registry: await readRegistry(clients, file),

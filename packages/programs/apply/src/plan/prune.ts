@@ -1,5 +1,6 @@
 /** Plans all deletions. An object goes only if the user names its scope, the file has its section, and that section lacks it. */
 import { assert, counted } from '@ottla/base';
+import { queueTopicConfigs, takesDeadLettersConfig } from '../configs.ts';
 import type { ClusterFile, ClusterState } from '../model.ts';
 import { aclKey, aclName, aclOwner, isInScope, quotaKey, quotaOwner, scheduleName } from '../names.ts';
 import { quotaChange } from './access.ts';
@@ -46,6 +47,9 @@ function* pruneSchedules(file: ClusterFile, state: ClusterState, { prefixes }: P
 /** The topics that stream applications and Connect create for their state. Few files list them. */
 const stateTopic = /-(changelog|repartition|topology)$|^[\w-]+-offsets\./;
 
+/** The list of queues omits those whose group the user may not describe. Their topics still show these configs. */
+const queueMarks = [...Object.keys(queueTopicConfigs), takesDeadLettersConfig];
+
 function* pruneTopics(
   file: ClusterFile,
   state: ClusterState,
@@ -65,6 +69,8 @@ function* pruneTopics(
     const stays = `topic ${topic} is not in the file, but stays`;
     if (queue !== undefined)
       yield { note: `${stays}, because queue ${queue.group} uses it; "ottla topic delete" deletes it` };
+    else if (queueMarks.some((config) => state.topics.get(topic)?.configs[config] === 'true'))
+      yield { note: `${stays}, because it has the configs of a queue's topic; "ottla topic delete" deletes it` };
     else if (stateTopic.test(topic))
       yield { note: `${stays}, because its name suggests the state of Streams or Connect` };
     else if (deletesTopics) yield deletion('topic', topic, { kind: 'deleteTopic', topic });

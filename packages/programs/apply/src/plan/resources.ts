@@ -20,33 +20,36 @@ import type {
   WantedValues,
 } from '../model.ts';
 import { type Change, differences, formatted, omissionNote, type PlanItem, type Step, valuesOf } from './change.ts';
+import { brokersInOrder, changedDefaults, safeOrder } from './retention-order.ts';
 
 type Groups = Pick<ClusterState, 'groups' | 'queues'>;
 
 export function* planResources(file: ClusterFile, state: ClusterState): Generator<PlanItem> {
   const topics = topicsOf(file, state);
   const afterBrokers: PlanItem[] = [];
-  // If a file lowers the default retention and gives a topic its own, the topic must not have the low one in between.
-  // A topic that is new, or returns to the default, waits for the new default.
+  const defaults = changedDefaults(file, state);
   for (const topic of topics.values()) {
     const present = state.topics.get(topic.name);
-    if (present === undefined) afterBrokers.push(newTopic(topic));
-    else if (returnsToDefaultRetention(topic, present)) afterBrokers.push(...planTopic(topic, present));
-    else yield* planTopic(topic, present);
+    if (present === undefined) {
+      afterBrokers.push(newTopic(topic));
+      continue;
+    }
+    const order = safeOrder(topic, present.configs, defaults);
+    if (order === 'neither')
+      yield {
+        line: topic.line,
+        message: `topic ${topic.name} could lose records between its own change and that of the brokers' retention or cleanup policy; apply these in two runs, first the changes that keep more`,
+      };
+    if (order === 'topicFirst') yield* planTopic(topic, present);
+    else afterBrokers.push(...planTopic(topic, present));
   }
-  for (const broker of file.brokers) yield* planConfigs('broker', broker, state.brokers.get(broker.name));
+  for (const broker of brokersInOrder(file)) yield* planConfigs('broker', broker, state.brokers.get(broker.name));
   yield* afterBrokers;
   for (const group of file.groups) yield* planConfigs('group', group, state.groups.get(group.name));
   for (const queue of file.queues) {
     yield* planQueue(queue, state);
     yield* checkDeadLetters(queue, topics, state);
   }
-}
-
-function returnsToDefaultRetention({ configs }: WantedTopic, present: TopicState): boolean {
-  return differences(present.configs, configs).some(
-    ({ name, to }) => to === null && /^(retention|cleanup)\./.test(name),
-  );
 }
 
 interface NeededTopic extends WantedTopic {

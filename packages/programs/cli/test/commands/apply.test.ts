@@ -191,3 +191,14 @@ it('a failure between two changes names those that were made', async () => {
     { error: { code: 'incomplete', problems: [{ line: 2 }] }, changes: [{ name: 'part' }] },
   ]);
 });
+
+it('FAULT-507: pruning keeps the topics of a queue that the user may not see', async () => {
+  await apply(`
+topics: { lent.old: }
+queues: { foreign: { topic: lent.jobs, deadLetterTopic: lent.dead } }
+acls: [{ principal: team, topic: lent., prefix: true, operations: all }]`);
+
+  const { out } = await apply('topics: {}', '--prune', 'lent.', '--delete-topics', ...asTeam);
+
+  expect(out.match(/^delete .*/gm)).toEqual(['delete topic lent.old']);
+});
