@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
 import { endWithUs, gatherOutput, program } from '../lib/node-process.ts';
@@ -47,7 +47,7 @@ export class ProcessRuntime implements ContainerRuntime {
     this.#names.add(address, plan.hostNames);
     this.#writeHosts();
     const [file = '', ...parameters] = commandOf(
-      plan.command ?? ['ottla', ...(plan.args.length > 0 ? plan.args : ['start'])],
+      [...(plan.command ?? ['ottla']), ...(plan.args.length > 0 ? plan.args : ['start'])],
       home,
     );
     const child = spawn(file, parameters, { env, cwd: home, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -94,7 +94,8 @@ export class ProcessRuntime implements ContainerRuntime {
 
   /** Makes the root folder of a container, with its mounts. Variables that name mounts then name this folder. */
   #prepare(plan: ContainerPlan, address: string): { readonly home: string; readonly env: Record<string, string> } {
-    const home = join(this.#folder, `${plan.pod}-${this.#count}-${plan.command === undefined ? 'main' : 'init'}`);
+    mkdirSync(this.#folder, { recursive: true });
+    const home = mkdtempSync(join(this.#folder, `${plan.pod}-`));
     for (const { folder, path } of plan.mounts) {
       mkdirSync(dirname(join(home, path)), { recursive: true });
       symlinkSync(folder, join(home, path));
@@ -110,6 +111,8 @@ export class ProcessRuntime implements ContainerRuntime {
       OTTLA_HOST: address,
       API_SERVER: this.#apiServer,
       FOLDER: home,
+      // The brokers of a supervisor inherit it.
+      NODE_OPTIONS: `--import=${JSON.stringify(preload)}`,
       E2E_HOSTS_FILE: this.#hostsFile,
     };
     return { home, env: { ...own, ...(Object.fromEntries(variables) as Record<string, string>) } };
@@ -118,7 +121,9 @@ export class ProcessRuntime implements ContainerRuntime {
 
 /** The command line on this machine. `ottla` and `node` are the programs of the image. */
 function commandOf([name = '', ...parameters]: readonly string[], home: string): readonly string[] {
-  const node = [process.execPath, '--import', preload];
-  if (name === 'ottla') return [...node, program, ...parameters];
-  return name === 'node' ? [...node, ...parameters.map((path) => home + path)] : [name, ...parameters];
+  const node = process.execPath;
+  if (name === 'ottla') return [node, program, ...parameters];
+  if (name === 'sh')
+    return [name, ...parameters.map((text) => text.replace('exec ottla', `exec '${node}' '${program}'`))];
+  return name === 'node' ? [node, ...parameters.map((path) => home + path)] : [name, ...parameters];
 }

@@ -12,7 +12,7 @@ patches:
     patch: |
       - op: add
         path: /spec/template/spec/containers/0/env/-
-        value: { name: OTTLA_CONFIG, value: /rack/settings.yaml }
+        value: { name: RACK_FILE, value: /rack/zone }
       - op: add
         path: /spec/template/spec/containers/0/volumeMounts/-
         value: { name: rack, mountPath: /rack, readOnly: true }

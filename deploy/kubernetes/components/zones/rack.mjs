@@ -1,4 +1,4 @@
-/** Reads the zone of this pod's machine from Kubernetes, and writes it as `broker.rack` into the settings file. */
+/** Reads the zone of this pod's machine from Kubernetes, and writes it into a file for the broker's container. */
 import { readFile, writeFile } from 'node:fs/promises';
 
 const { API_SERVER = 'https://kubernetes.default.svc', MACHINE = '', FOLDER = '' } = process.env;
@@ -10,4 +10,4 @@ if (!response.ok) throw new Error(`the zone of ${MACHINE} cannot be read: ${resp
 const { metadata } = await response.json();
 const zone = metadata.labels['topology.kubernetes.io/zone'];
 if (zone === undefined) throw new Error(`the machine ${MACHINE} has no label topology.kubernetes.io/zone`);
-await writeFile(`${FOLDER}/rack/settings.yaml`, `${JSON.stringify({ 'broker.rack': zone })}\n`);
+await writeFile(`${FOLDER}/rack/zone`, `${zone}\n`);

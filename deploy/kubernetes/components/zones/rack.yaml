@@ -6,6 +6,11 @@ spec:
   template:
     spec:
       serviceAccountName: ottla
+      containers:
+        - name: ottla
+          # The rack is a variable, because a node reads only one settings file, and the component `security` needs that.
+          command: [sh, -ec, 'read -r OTTLA_BROKER_RACK < "$RACK_FILE"; export OTTLA_BROKER_RACK; exec ottla "$@"', sh]
+          args: [start]
       initContainers:
         - name: rack
           image: ottla

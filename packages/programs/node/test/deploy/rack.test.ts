@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
-import { fileSource } from '../../src/index.ts';
+import { parse } from 'yaml';
 
 const script = fileURLToPath(new URL('../../../../../deploy/kubernetes/components/zones/rack.mjs', import.meta.url));
 
@@ -34,7 +34,11 @@ it('the zone of the machine becomes the rack of the broker', async () => {
 
   await expect(run('machine-2')).rejects.toThrow('the zone of machine-2 cannot be read: 403');
   await run('machine-1');
-  const settings = await fileSource('settings.yaml', await readFile(join(folder, 'rack/settings.yaml')));
+  const patch = parse(await readFile(script.replace(/mjs$/, 'yaml'), 'utf8'));
+  const { command, args } = patch.spec.template.spec.containers[0] as { command: string[]; args: string[] };
+  await writeFile(join(folder, 'ottla'), '#!/bin/sh\necho "$* in $OTTLA_BROKER_RACK"', { mode: 0o755 });
+  const env = { PATH: `${folder}:${process.env['PATH']}`, RACK_FILE: join(folder, 'rack/zone') };
+  const { stdout } = await promisify(execFile)(command[0]!, [...command.slice(1), ...args], { env });
 
-  expect('texts' in settings && [...settings.texts]).toEqual([['broker.rack', 'zone-b']]);
+  expect(stdout).toBe('start in zone-b\n');
 });
