@@ -121,7 +121,7 @@ export const furtherParts = [
   suites('cluster', 'cluster frozen histories'),
   suites('replication', 'replication', { needs: 'faults python' }),
   suites('roles', 'roles moves', { needs: 'faults python' }),
-  suites('kubernetes', 'kubernetes', { needs: 'kubectl image minio' }),
+  suites('kubernetes', 'kubernetes', { needs: 'kubectl helm image minio' }),
   suites('stops', 'stops'),
   suites('hand-over', 'hand-over hung-disk'),
   suites('secure', 'secure secure-compose tls-scan', { needs: 'testssl' }),

@@ -38,7 +38,7 @@ ENV NODE_ENV=production \
     OTTLA_DATA_DIR=/var/lib/ottla
 VOLUME /var/lib/ottla
 WORKDIR /var/lib/ottla
-# Kafka, gRPC API, other nodes, HTTP
+# Kafka, gRPC API, other nodes, HTTP. With OTTLA_BROKERS, each further broker has the first three ports, 10 higher.
 EXPOSE 9092 9093 9094 9095
 HEALTHCHECK --interval=10s --timeout=10s --start-period=30s \
   CMD ["node", "-e", "fetch(`http://127.0.0.1:${process.env.OTTLA_HTTP_PORT ?? 9095}/readyz`).then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]

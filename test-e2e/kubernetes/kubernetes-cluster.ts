@@ -63,8 +63,7 @@ export class KubernetesCluster {
     const path = overlayWith(this.#folder, overlay, image, settings);
     try {
       await apply(this.plane, path);
-      const services = await this.plane.api.list<Service>(`${namespacePath}/services`);
-      this.#ports.push(...(await openNodePorts(services, this.machines, this.kubelet)));
+      await this.openPorts();
       await whenApplied?.();
       await this.rolledOut();
       const problems = await use(new Clients(this.kubelet, this.runtime, this.machines));
@@ -74,8 +73,19 @@ export class KubernetesCluster {
       const reasons = this.kubelet.problems.splice(0);
       throw new Error(`${overlay}: ${String(error)}; ${reasons.join('; ')}`, { cause: error });
     } finally {
-      for (const port of this.#ports.splice(0)) port.close();
+      this.closePorts();
     }
+  }
+
+  /** Opens the ports of the present Services, and no others. Connections stay. */
+  async openPorts(): Promise<void> {
+    const services = await this.plane.api.list<Service>(`${namespacePath}/services`);
+    this.closePorts();
+    this.#ports.push(...(await openNodePorts(services, this.machines, this.kubelet)));
+  }
+
+  closePorts(): void {
+    for (const port of this.#ports.splice(0)) port.close();
   }
 
   /** Changes the image of an overlay. Resolves when all pods have it. */

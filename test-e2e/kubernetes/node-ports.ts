@@ -5,7 +5,7 @@ import type { Kubelet } from './kubelet.ts';
 import type { Machine } from './machines.ts';
 import { portNamed, type Service } from './objects.ts';
 
-/** Opens the ports of all Services. They lead to pods that are ready when a client connects. */
+/** Opens the ports of all Services. They lead to pods that are ready when a client connects, unless the Service takes all. */
 export async function openNodePorts(
   services: readonly Service[],
   machines: readonly Machine[],
@@ -18,7 +18,8 @@ export async function openNodePorts(
         const target = (): Target | undefined => {
           const ready = kubelet
             .running(spec.selector)
-            .filter((one) => one.isReady && (spec.externalTrafficPolicy !== 'Local' || one.machine === machine));
+            .filter((one) => one.isReady || spec.publishNotReadyAddresses === true)
+            .filter((one) => spec.externalTrafficPolicy !== 'Local' || one.machine === machine);
           const chosen = ready[Math.floor(Math.random() * ready.length)];
           if (chosen?.container === undefined) return undefined;
           return { host: chosen.container.address, port: portNamed(chosen.pod.spec.containers[0], targetPort) };

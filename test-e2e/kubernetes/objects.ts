@@ -93,7 +93,11 @@ export interface Service {
     readonly publishNotReadyAddresses?: boolean;
     readonly externalTrafficPolicy?: 'Cluster' | 'Local';
     readonly selector: Labels;
-    readonly ports: readonly { readonly port: number; readonly targetPort: string; readonly nodePort?: number }[];
+    readonly ports: readonly {
+      readonly port: number;
+      readonly targetPort: string | number;
+      readonly nodePort?: number;
+    }[];
   };
 }
 
@@ -106,8 +110,9 @@ export function selects(selector: Labels, labels: Labels): boolean {
   return Object.entries(selector).every(([name, value]) => labels[name] === value);
 }
 
-/** The port of a container with this name. */
-export function portNamed({ ports = [] }: Container, wanted: string): number {
+/** The port of a container with this name or number. */
+export function portNamed({ ports = [] }: Container, wanted: string | number): number {
+  if (typeof wanted === 'number') return wanted;
   const port = ports.find(({ name }) => name === wanted);
   if (port === undefined) throw new Error(`the container has no port ${wanted}`);
   return port.containerPort;

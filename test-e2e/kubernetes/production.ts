@@ -39,7 +39,7 @@ async function scale(cluster: KubernetesCluster, replicas: number): Promise<void
 }
 
 /** The rack of each broker is the zone of its machine. */
-async function rackProblems(cluster: KubernetesCluster): Promise<string[]> {
+export async function rackProblems(cluster: KubernetesCluster): Promise<string[]> {
   const status = await cluster.ottla('cluster', 'status');
   return cluster.kubelet
     .running({ 'app.kubernetes.io/component': 'broker' })

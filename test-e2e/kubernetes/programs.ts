@@ -1,21 +1,24 @@
-/** The programs of a Kubernetes control plane: from the path, or from conda-forge in `.cache/kubernetes`. */
+/** The programs of a Kubernetes control plane, and Helm: from the path, or from conda-forge in `.cache`. */
 import { hasProgram, root, runToEnd } from '../lib/processes.ts';
 import { type Found, orFail } from '../lib/requirements.ts';
 
-const names = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubectl'] as const;
+const programNames = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubectl'] as const;
 
 /** A program of the control plane. */
-export type ProgramName = (typeof names)[number];
-
-const packages = ['etcd', 'kubernetes-server=1.34', 'kubernetes-client=1.34'];
-const folder = `${root}.cache/kubernetes`;
+export type ProgramName = (typeof programNames)[number];
 
 /** Returns the folder of the programs. It is empty if they are in the path. */
 export async function findControlPlane(): Promise<Found<string>> {
-  return orFail(await prepareControlPlane());
+  const packages = ['etcd', 'kubernetes-server=1.34', 'kubernetes-client=1.34'];
+  return orFail(await prepare(programNames, packages, `${root}.cache/kubernetes`));
 }
 
-async function prepareControlPlane(): Promise<Found<string>> {
+/** The same for Helm. */
+export async function findHelm(): Promise<Found<string>> {
+  return orFail(await prepare(['helm'], ['kubernetes-helm'], `${root}.cache/kubernetes-helm`));
+}
+
+async function prepare(names: readonly string[], packages: readonly string[], folder: string): Promise<Found<string>> {
   const bin = `${folder}/bin/`;
   const complete = [bin, ''].find((place) => names.every((name) => hasProgram(`${place}${name}`)));
   if (complete !== undefined) return { found: complete };

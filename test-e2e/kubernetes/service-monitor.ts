@@ -6,7 +6,15 @@ const duration = {
   type: 'string',
   pattern: '^(0|(([0-9]+)y)?(([0-9]+)w)?(([0-9]+)d)?(([0-9]+)h)?(([0-9]+)m)?(([0-9]+)s)?(([0-9]+)ms)?)$',
 };
-const endpoint = { type: 'object', properties: { port: string, path: string, interval: duration } };
+const secret = { type: 'object', properties: { name: string, key: string } };
+const tlsConfig = {
+  type: 'object',
+  properties: { serverName: string, ca: { type: 'object', properties: { secret } } },
+};
+const endpoint = {
+  type: 'object',
+  properties: { port: string, path: string, interval: duration, scheme: string, tlsConfig },
+};
 const spec = {
   type: 'object',
   required: ['endpoints', 'selector'],

@@ -1,18 +1,22 @@
 /**
- * A real Kubernetes control plane accepts the manifests of deploy/kubernetes, and their pods form clusters: as containers of
+ * A real Kubernetes control plane accepts the manifests of deploy/kubernetes and the chart, and their pods form clusters: as containers of
  * the image, or as plain processes without a Docker engine.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { acceptanceProblems } from '../kubernetes/acceptance.ts';
+import { changeProblems } from '../kubernetes/chart-changes.ts';
+import { renderProblems } from '../kubernetes/chart-renders.ts';
 import { DockerRuntime, docker } from '../kubernetes/containers.ts';
 import { ControlPlane } from '../kubernetes/control-plane.ts';
+import { Helm } from '../kubernetes/helm.ts';
 import { KubernetesCluster } from '../kubernetes/kubernetes-cluster.ts';
 import { overlays } from '../kubernetes/overlays.ts';
 import { namespace } from '../kubernetes/pod-files.ts';
 import { runProduction } from '../kubernetes/production.ts';
-import { findControlPlane } from '../kubernetes/programs.ts';
+import { findControlPlane, findHelm } from '../kubernetes/programs.ts';
+import { runHelmBrokers, runHelmScaling } from '../kubernetes/releases.ts';
 import { runRestoreJob } from '../kubernetes/restore.ts';
 import { runSecureOverlay } from '../kubernetes/secure.ts';
 import { serviceMonitorDefinition } from '../kubernetes/service-monitor.ts';
@@ -36,6 +40,8 @@ export async function runKubernetes(): Promise<string[]> {
       const problems: string[] = [];
       if (isChosen('acceptance'))
         for (const overlay of overlays) problems.push(...(await acceptanceProblems(plane, folder, overlay)));
+      problems.push(...(await helmCase('chart-renders', folder, (helm) => renderProblems(helm, plane, folder))));
+      problems.push(...(await helmCase('chart-changes', folder, (helm) => changeProblems(helm, plane))));
       return [...problems, ...(await runningProblems(plane, folder, image))];
     } finally {
       await plane.close();
@@ -70,6 +76,8 @@ async function runningProblems(plane: ControlPlane, folder: string, image: Found
       ...(isChosen('small') ? await runSmall(cluster, images) : []),
       ...(isChosen('secure') ? await runSecureOverlay(cluster, images[0], folder) : []),
       ...(isChosen('production') ? await runProduction(cluster, images[0]) : []),
+      ...(await helmCase('helm-scaling', folder, (helm) => runHelmScaling(cluster, helm, images))),
+      ...(await helmCase('helm-brokers', folder, (helm) => runHelmBrokers(cluster, helm, images[0]))),
       ...(isChosen('restore') ? await restoreProblems(cluster) : []),
     ];
     return [...problems, ...cluster.kubelet.problems];
@@ -77,6 +85,21 @@ async function runningProblems(plane: ControlPlane, folder: string, image: Found
     await cluster.close();
     if (hasImage) await docker('rmi', ...images.map(({ name, tag }) => `${name}:${tag}`));
   }
+}
+
+async function helmCase(
+  name: string,
+  folder: string,
+  run: (helm: Helm) => Promise<readonly string[]>,
+): Promise<readonly string[]> {
+  if (!isChosen(name)) return [];
+  const bin = await findHelm();
+  if ('missing' in bin) {
+    console.log(`SKIPPED ${name}: ${bin.missing}`);
+    return [];
+  }
+  const problems = await run(new Helm(`${bin.found}helm`, folder)).catch((error: unknown) => [String(error)]);
+  return problems.map((problem) => `${name}: ${problem}`);
 }
 
 /** It has an image of its own, because the usual one lacks the client for S3. */

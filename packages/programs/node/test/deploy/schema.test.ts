@@ -11,18 +11,21 @@ const { kinds, definitions } = JSON.parse(
   readFileSync(new URL('generated/kubernetes-schema.json', import.meta.url), 'utf8'),
 ) as { readonly kinds: Readonly<Record<string, string>>; readonly definitions: Definitions };
 
-it.skipIf(!hasKubectl).each(['single', 'small', 'production', 'tiered'])('the overlay %s is valid', (overlay) => {
-  const faults = render(overlay)
-    // The schema of this kind belongs to the Prometheus operator.
-    .filter(({ kind }) => kind !== 'ServiceMonitor')
-    .flatMap((manifest) => {
-      const name = kinds[`${manifest.apiVersion} ${manifest.kind}`];
-      const path = `${manifest.kind} ${manifest.metadata.name}`;
-      return name === undefined ? [`${path} has no schema`] : faultsOf(definitions, { $ref: name }, manifest, path);
-    });
+it.skipIf(!hasKubectl).each(['single', 'small', 'production', 'tiered', 'several-brokers'])(
+  'the overlay %s is valid',
+  (overlay) => {
+    const faults = render(overlay)
+      // The schema of this kind belongs to the Prometheus operator.
+      .filter(({ kind }) => kind !== 'ServiceMonitor')
+      .flatMap((manifest) => {
+        const name = kinds[`${manifest.apiVersion} ${manifest.kind}`];
+        const path = `${manifest.kind} ${manifest.metadata.name}`;
+        return name === undefined ? [`${path} has no schema`] : faultsOf(definitions, { $ref: name }, manifest, path);
+      });
 
-  expect(faults).toEqual([]);
-});
+    expect(faults).toEqual([]);
+  },
+);
 
 it('unknown fields, missing fields and wrong types are found', () => {
   const service = { apiVersion: 'v1', kind: 'Service', spec: { port: 1, ports: [{ port: '1' }, {}], clusterIP: 7 } };

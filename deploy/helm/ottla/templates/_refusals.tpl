@@ -1,0 +1,142 @@
+{{/* Refuses values with which the cluster would not start or could not be reached. values.schema.json checks the types. */}}
+{{- define "ottla.checkValues" }}
+{{- $broker := .Values.broker }}
+{{- $pods := int $broker.replicas }}
+{{- $voters := int .Values.metadata.initialVoters }}
+{{- if not .Values.clusterId }}
+  {{- fail "clusterId is required. Choose a name that no other cluster has, such as --set clusterId=shop-production, and never change it." }}
+{{- end }}
+{{- if not .Values.image.repository }}
+  {{- fail "image.repository is required. Build deploy/docker/Dockerfile, push the image, and name it, such as --set image.repository=registry.example.org/ottla." }}
+{{- end }}
+{{- range list .Values.image.repository .Values.connect.image.repository }}
+  {{- if regexMatch ":[^/]*$" . }}
+    {{- fail (printf "The repository %s has a tag. Move that to image.tag." .) }}
+  {{- end }}
+{{- end }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,42}$" .Release.Name) }}
+  {{- fail "The name of the release is part of host names. Begin it with a letter, and use at most 43 letters, digits and hyphens." }}
+{{- end }}
+{{- if not .Values.metadata.dedicated }}
+  {{- if lt $pods $voters }}
+    {{- fail (printf "broker.replicas is %d, but these pods are also the %d initial voters. For a new cluster of one node, set metadata.initialVoters=1." $pods $voters) }}
+  {{- end }}
+  {{- if and (gt $pods $voters) (not .Values.metadata.addVotersByHand) }}
+    {{- fail (printf "broker.replicas is %d, but only the %d initial voters would join by themselves. For a new cluster, set metadata.dedicated=true. For a running one, set metadata.addVotersByHand=true, omit --wait, and run the command that Helm prints." $pods $voters) }}
+  {{- end }}
+{{- end }}
+{{- if and .Values.external.enabled (or (gt $pods 10) (gt (int (include "ottla.openBrokers" .)) 8)) }}
+  {{- fail "external.enabled has ports for 10 pods with 8 brokers each. Lower broker.replicas, broker.perPod or broker.portsFor, or turn it off." }}
+{{- end }}
+{{- $perPod := int $broker.perPod }}
+{{- $memory := $broker.resources.limits.memory }}
+{{- if and (gt $perPod 1) (lt (int (include "ottla.mebibytes" $memory)) (mul $perPod 1024)) }}
+  {{- fail (printf "%d brokers do not fit into a pod with %s. Set broker.resources.limits.memory to at least %dGi." $perPod $memory $perPod) }}
+{{- end }}
+{{- range until $pods }}
+  {{- $id := printf "%s%d" (include "ottla.brokerDigit" $) . }}
+  {{- if has $id (toStrings $broker.removedNodes) }}
+    {{- fail (printf "broker.removedNodes has node %s, but broker.replicas includes its pod. To add it again, delete the volume claim data-%s-%d, and take the id off the list." $id $.Release.Name .) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Refuses settings that contradict the manifests, or that would put a secret into a ConfigMap. */}}
+{{- define "ottla.checkSettings" }}
+{{- $reasons := dict
+  "CLUSTER_ID" "Use clusterId."
+  "BROKERS" "Use broker.perPod."
+  "BROKER_RACK" "Use zones.enabled."
+  "REMOTE_STORAGE_URL" "Use bucket.url."
+  "METADATA_NODES|CONTROLLER_QUORUM_VOTERS|(PROCESS_)?ROLES" "Use metadata.dedicated and metadata.initialVoters."
+  "(NODE|BROKER)_ID|DATA_DIR|LOG_DIRS?|CONFIG" "The chart sets it for each pod."
+  "(KAFKA|GRPC|PEER|HTTP)_PORT|BROKERS_PORT_STEP|(GRPC_)?(LISTENERS|ADVERTISED_.*)" "The Services depend on it. For clients outside of Kubernetes, use external.enabled."
+  ".*_(PASSWORD|SECRET_ACCESS_KEY)" "Put this variable into a Secret, and name that in settingsSecret."
+  "OTTLA_.*" "Write the name of the setting, such as log.retention.ms, and not its variable."
+}}
+{{- $seen := dict }}
+{{- range regexFindAll "(?m)^\"[^\"]*" (include "ottla.variables" (list "OTTLA" .Values.settings)) -1 }}
+  {{- $variable := trimPrefix "\"" . }}
+  {{- if hasKey $seen $variable }}
+    {{- fail (printf "settings has %s twice, with dots and nested. With --set, write a backslash before each dot of the name." $variable) }}
+  {{- end }}
+  {{- $_ := set $seen $variable true }}
+  {{- range $pattern, $reason := $reasons }}
+    {{- if regexMatch (printf "^OTTLA_(%s)$" $pattern) $variable }}
+      {{- fail (printf "settings cannot set %s. %s" $variable $reason) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Refuses changes that harm an installed cluster. `lookup` finds nothing in `helm template`, and never changes the output. */}}
+{{- define "ottla.checkChanges" }}
+{{- with lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" .Release.Name) }}
+  {{- include "ottla.checkIdentity" (list $ .) }}
+{{- end }}
+{{- range $component, $name := include "ottla.sets" . | fromYaml }}
+  {{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace $name }}
+    {{- $claim := first .spec.volumeClaimTemplates }}
+    {{- include "ottla.checkIdentity" (list $ $claim) }}
+    {{- $size := $claim.spec.resources.requests.storage }}
+    {{- $wanted := (get $.Values $component).storage }}
+    {{- if or (ne (include "ottla.mebibytes" $size) (include "ottla.mebibytes" $wanted.size)) (ne (get $claim.spec "storageClassName") $wanted.className) }}
+      {{- fail (printf "%s.storage has changed, which Kubernetes does not allow in a StatefulSet (its size is %s). Resize each volume claim, run `kubectl -n %s delete statefulset %s --cascade=orphan`, and upgrade again. The pods keep running." $component $size $.Release.Namespace $name) }}
+    {{- end }}
+    {{- if eq $component "broker" }}
+      {{- include "ottla.checkFewerBrokers" (list $ .) }}
+      {{- include "ottla.checkSecurity" (list $ .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the root and a volume claim. Claims outlast `helm uninstall`, so this also guards a second installation. */}}
+{{- define "ottla.checkIdentity" }}
+{{- $root := first . }}
+{{- $stored := (last .).metadata.annotations | default dict }}
+{{- with get $stored "ottla/cluster-id" }}
+  {{- if ne . $root.Values.clusterId }}
+    {{- fail (printf "clusterId is %s, but the volumes of this release belong to the cluster %s. Set clusterId=%s, or give a new cluster another release name." $root.Values.clusterId . .) }}
+  {{- end }}
+{{- end }}
+{{- with get $stored "ottla/initial-voters" }}
+  {{- if ne . (include "ottla.initialVoters" $root) }}
+    {{- fail (printf "The initial voters of a cluster cannot change. Set metadata.dedicated=%t and metadata.initialVoters=%d, as at its first start." (hasPrefix (printf "10@%s-metadata-" $root.Release.Name) .) (len (splitList "," .))) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the root and the installed StatefulSet of the brokers. */}}
+{{- define "ottla.checkFewerBrokers" }}
+{{- $root := first . }}
+{{- $installed := (last .).spec }}
+{{- range untilStep (int $root.Values.broker.replicas) (int $installed.replicas) 1 }}
+  {{- $id := printf "%s%d" (include "ottla.brokerDigit" $root) . }}
+  {{- if not (has $id (toStrings $root.Values.broker.removedNodes)) }}
+    {{- fail (printf "broker.replicas would stop node %s, which may have partitions. Run `%s cluster remove %s --host --execute` first, and then add %s to the list broker.removedNodes." $id (include "ottla.command" $root) $id $id) }}
+  {{- end }}
+{{- end }}
+{{- range (first $installed.template.spec.containers).env }}
+  {{- if and (eq .name "OTTLA_BROKERS") (gt (int .value) (int (include "ottla.openBrokers" $root))) }}
+    {{- fail (printf "The pods have %s brokers, and the surplus ones need their ports while they are drained. Set broker.portsFor=%s too." .value .value) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the same. During the update, the pods with TLS must also accept plain text, or they could not reach the others. */}}
+{{- define "ottla.checkSecurity" }}
+{{- $root := first . }}
+{{- $wasSecure := false }}
+{{- range (last .).spec.template.spec.volumes }}
+  {{- if eq .name "security" }}{{ $wasSecure = true }}{{ end }}
+{{- end }}
+{{- $before := (lookup "v1" "ConfigMap" $root.Release.Namespace $root.Release.Name).data | default dict }}
+{{- $after := include "ottla.settings" $root | fromYaml }}
+{{- if and $wasSecure (not $root.Values.security.secret) (ne (get $before "OTTLA_SECURITY_ALLOW_PLAINTEXT") "true") }}
+  {{- fail "security.secret is empty, which would turn off TLS and logins. Name the Secret again. To open the cluster on purpose, first upgrade with the setting security.allow.plaintext=true." }}
+{{- end }}
+{{- if and (not $wasSecure) $root.Values.security.secret (ne (get $after "OTTLA_SECURITY_ALLOW_PLAINTEXT") "true") }}
+  {{- fail "A running cluster is secured in two upgrades. Add the settings security.allow.plaintext=true and super.users=User:admin;User:ANONYMOUS now, and remove them when all clients log in." }}
+{{- end }}
+{{- end }}

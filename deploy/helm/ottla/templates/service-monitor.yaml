@@ -1,0 +1,24 @@
+{{- if .Values.monitoring.enabled }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ .Release.Name }}
+  namespace: {{ quote $.Release.Namespace }}
+  {{- with .Values.monitoring.labels }}
+  labels: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  # The rules and dashboards expect job="ottla".
+  jobLabel: app.kubernetes.io/name
+  selector:
+    matchLabels: {{- include "ottla.labels" . | nindent 6 }}
+  endpoints:
+    - port: http
+      path: /metrics
+      interval: 15s
+      {{- with .Values.security.secret }}
+      scheme: https
+      # Prometheus connects to the addresses of the pods, which no certificate has. All of them have the name localhost.
+      tlsConfig: { serverName: localhost, ca: { secret: { name: {{ quote . }}, key: ca.pem } } }
+      {{- end }}
+{{- end }}

@@ -1,0 +1,29 @@
+# The names of the single pods. A node needs the others before it is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-nodes
+  namespace: {{ quote $.Release.Namespace }}
+  labels: {{- include "ottla.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "ottla.labels" . | nindent 4 }}
+  ports:
+    - { name: kafka, port: 9092, targetPort: kafka }
+    - { name: grpc, port: 9093, targetPort: grpc }
+    - { name: peer, port: 9094, targetPort: peer }
+    - { name: http, port: 9095, targetPort: http }
+---
+# The bootstrap address for clients.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels: {{- include "ottla.labels" . | nindent 4 }}
+spec:
+  selector: {{- include "ottla.componentLabels" (list . "broker") | nindent 4 }}
+  ports:
+    - { name: kafka, port: 9092, targetPort: kafka }
+    - { name: grpc, port: 9093, targetPort: grpc }

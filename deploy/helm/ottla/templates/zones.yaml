@@ -1,0 +1,26 @@
+{{- if .Values.zones.enabled }}
+{{- /* Releases of the same name in two namespaces must not share these objects. */}}
+{{- $role := printf "%s-zones.%s" .Release.Name .Release.Namespace }}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $role }}
+rules:
+  - { apiGroups: [''], resources: [nodes], verbs: [get] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $role }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ .Release.Name }}, namespace: {{ quote .Release.Namespace }} }
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-rack
+  namespace: {{ quote .Release.Namespace }}
+data:
+  rack.mjs: {{ .Files.Get "files/rack.mjs" | quote }}
+{{- end }}

@@ -1,0 +1,103 @@
+# Three nodes that keep the metadata and serve partitions. The guide is docs/operations/helm.md.
+# RELEASE stands for the name of the release.
+
+# Required. Different for each cluster, and never changed: the volumes belong to it.
+clusterId: ''
+
+image:
+  # Required: where you have pushed the image of deploy/docker/Dockerfile.
+  repository: ''
+  # Default: the version of the chart.
+  tag: ''
+# Names of Secrets.
+imagePullSecrets: []
+
+# Those of docs/reference/settings.md, such as `log.retention.ms: 3d`. A change restarts the pods one by one.
+settings: {}
+# Your Secret with further settings, by their variables (OTTLA_…). Default: RELEASE, if it exists.
+settingsSecret: ''
+
+broker:
+  # The number of pods.
+  replicas: 3
+  # To lower `replicas`, list the node ids for which `ottla cluster remove` has ended.
+  removedNodes: []
+  # The brokers in each pod. Each needs at least one core and 1 GiB of `resources`.
+  perPod: 1
+  # Keeps the ports of this many brokers open, if that is more than `perPod`. Surplus brokers need theirs while they are drained.
+  portsFor: 1
+  # Without a class, that of the Kubernetes cluster applies.
+  storage: { size: 20Gi, className: '' }
+  # For the whole pod. Kubernetes requests as much memory as the limit.
+  resources:
+    requests: { cpu: 500m }
+    limits: { memory: 2Gi }
+  nodeSelector: {}
+  tolerations: []
+  podAnnotations: {}
+  priorityClassName: ''
+
+metadata:
+  # Whether the metadata has pods of its own. Then further brokers join by themselves. It cannot be changed later.
+  dedicated: false
+  # The voters at the first start: 1, 3 or 5. It cannot be changed later.
+  initialVoters: 3
+  # Without `dedicated`, allows more pods than initial voters. Each further pod waits for `ottla cluster members add`.
+  addVotersByHand: false
+  # The rest applies only with `dedicated`.
+  storage: { size: 20Gi, className: '' }
+  resources:
+    requests: { cpu: 250m }
+    limits: { memory: 2Gi }
+  nodeSelector: {}
+  tolerations: []
+  podAnnotations: {}
+  priorityClassName: ''
+
+security:
+  # Your Secret with the files of `ottla security init`. It turns on TLS, logins and ACLs.
+  secret: ''
+
+# Access from outside of Kubernetes through ports of the machines, for up to 10 pods with up to 8 brokers each.
+external:
+  enabled: false
+  # The bootstrap port for Kafka clients. The release uses some of the 190 ports from here on.
+  firstPort: 31080
+
+# The zone of a broker's machine is its rack, and pods must spread over the zones. It creates a ClusterRole that reads machines.
+zones:
+  enabled: false
+
+# For tiered topics and the backup. It needs an image built with CONNECT_DRIVERS=true, and 1 GiB more memory.
+# The keys belong in `settingsSecret`. The optional ConfigMap RELEASE-bucket is mounted at /etc/ottla-bucket, for a private CA.
+bucket:
+  # Such as s3://your-bucket/ottla?region=eu-west-1
+  url: ''
+  backup: true
+
+serviceAccount:
+  # For a role of your cloud, in place of the keys of the bucket.
+  annotations: {}
+
+# Without TLS, only this policy keeps other pods from the peer ports.
+networkPolicy:
+  enabled: true
+
+# A ServiceMonitor for the Prometheus operator, which must be installed.
+monitoring:
+  enabled: false
+  labels: {}
+
+# Connect workers. Your Secret RELEASE-connect has variables: CONNECT_* for connectors, and OTTLA_* for the login of the workers.
+connect:
+  enabled: false
+  replicas: 2
+  # Default: `image`. For MySQL, MongoDB and S3, it must be built with CONNECT_DRIVERS=true.
+  image: { repository: '', tag: '' }
+  resources:
+    requests: { cpu: 250m }
+    limits: { memory: 512Mi }
+  nodeSelector: {}
+  tolerations: []
+  podAnnotations: {}
+  priorityClassName: ''

@@ -1,0 +1,37 @@
+# Other nodes.
+- { op: add, path: /spec/ingress/0/ports/-, value: { port: 9104 } }
+- { op: add, path: /spec/ingress/0/ports/-, value: { port: 9114 } }
+- { op: add, path: /spec/ingress/0/ports/-, value: { port: 9124 } }
+- { op: add, path: /spec/ingress/0/ports/-, value: { port: 9134 } }
+- { op: add, path: /spec/ingress/0/ports/-, value: { port: 9144 } }
+- { op: add, path: /spec/ingress/0/ports/-, value: { port: 9154 } }
+- { op: add, path: /spec/ingress/0/ports/-, value: { port: 9164 } }
+# Clients inside and outside of Kubernetes.
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9102 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9103 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19102 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19103 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9112 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9113 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19112 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19113 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9122 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9123 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19122 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19123 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9132 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9133 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19132 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19133 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9142 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9143 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19142 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19143 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9152 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9153 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19152 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19153 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9162 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 9163 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19162 } }
+- { op: add, path: /spec/ingress/1/ports/-, value: { port: 19163 } }
