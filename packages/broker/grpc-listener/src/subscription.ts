@@ -18,7 +18,7 @@ import {
 import type { Caller, RightCheck } from '@ottla/login';
 import type { TopicReference } from '@ottla/metadata-core';
 import { type IsolationLevel, topicDenial, topicNamed } from '@ottla/partitions';
-import { batchEndOffset, forEachBatch, RecordBatchError, RecordCursor, recordAt } from '@ottla/record-batch';
+import { batchEndOffset, forEachBatch, openBatch, RecordBatchError, RecordCursor, recordAt } from '@ottla/record-batch';
 import { type Message, messagesService, type SubscribeRequest, type SubscribeResponse } from '@ottla/rpc';
 import type { FetchAnswer } from '@ottla/services';
 import { resumeCall } from './guarded.ts';
@@ -31,7 +31,6 @@ import {
   subscriptionWaitMs,
 } from './limits.ts';
 import { callerOf, type GrpcListenerParts } from './listener-parts.ts';
-import { openBatch } from './open-batch.ts';
 import { failureOf } from './proto-values.ts';
 import { costOfRead, costOfRequest, costOfWork } from './quota-costs.ts';
 import { startPositions } from './start-positions.ts';

@@ -126,8 +126,13 @@ export class DiskPartitionLog implements PartitionLog {
     return offset === undefined ? undefined : (Math.max(offset, this.startOffset) as Offset);
   }
   get abortRemovals(): number {
-    const { segments, status } = this.#core;
-    return segments.abortRemovals + status.rewindsBegun + status.rewindsEnded;
+    return this.#core.segments.abortRemovals + this.rewinds;
+  }
+  get rewinds(): number {
+    return this.#core.status.rewindsBegun + this.#core.status.rewindsEnded;
+  }
+  get hadKeyIndex(): boolean {
+    return this.#core.marks.hadKeyIndex;
   }
 
   listen(listener: LogListener): void {

@@ -293,3 +293,28 @@ export const COMPACTION_INDEX_BYTES: number = 64 * 1024 * 1024;
 
 /** Repairs that a log remembers. Older ones are only in the log events. */
 export const REPAIRS_KEPT = 8;
+
+/** Rows that one index by key keeps in memory, at 24 bytes each. Then they are written to a file. A power of two. */
+export const KEY_TABLE_ROWS_MAX = 65_536;
+/** The same for all indexes of a node, which share it equally. */
+export const KEY_TABLES_ROWS_MAX = 524_288;
+/** Bytes of the log after which the rows in memory are written too. A restart reads at most this much again. */
+export const KEY_TABLE_SCANNED_BYTES_MAX: number = 64 * 1024 * 1024;
+/** Rows of one file of an index, which then has 1 GiB. Larger ones are not merged. */
+export const KEY_RUN_ROWS_MAX: number = 2 ** 26;
+/** Blocks of 4 KiB that the indexes of a node keep in memory. Others are read again. */
+export const KEY_BLOCKS_CACHED_MAX = 1024;
+/** Blocks that a merge reads or writes before other work gets its turn. */
+export const KEY_BLOCKS_PER_STEP = 64;
+/** Open files of the indexes of a node. The least recently used one is closed. */
+export const KEY_FILES_OPEN_MAX = 128;
+/** Bytes of batches that an index reads in one step. */
+export const KEY_SCAN_BYTES: number = 1024 * 1024;
+/** Bytes of batches whose keys are hashed in the main thread. More go to the worker pool. */
+export const KEY_SCAN_IN_PLACE_BYTES_MAX: number = 64 * 1024;
+/** Bytes that are read for one record of a key, unless its batch is larger. */
+export const KEY_LOOKUP_BYTES: number = 16 * 1024;
+/** Records in one response to a read by key. The SDK requests further pages by itself. */
+export const KEY_PAGE_RECORDS_MAX = 500;
+/** Bytes of records after which a response to a read by key takes no further one. */
+export const KEY_PAGE_BYTES_MAX: number = 256 * 1024;

@@ -139,6 +139,10 @@ export interface PartitionLog {
    * `read` and the result of `abortedTransactions` must read again: its batches may belong to such a transaction.
    */
   readonly abortRemovals: number;
+  /** Grows when a truncation begins, and when it ends. While it stays the same, no offset gets another record. */
+  readonly rewinds: number;
+  /** Whether the directory had an index by key when the log was opened. */
+  readonly hadKeyIndex: boolean;
 
   /** Replaces the listener. */
   listen(listener: LogListener): void;

@@ -38,6 +38,8 @@ export interface LogSettings {
   readonly retentionCheckIntervalMs: number;
   /** `retention.bytes`; -1: no limit. */
   readonly retentionBytes: number;
+  /** `key.index.enable`. The owner of the log keeps a `KeyIndex` then. Default: false. */
+  readonly indexesKeys?: boolean;
   /** `retention.keep.unfinished`: retention deletes only below the offset of `PartitionLog.noteFinished`. Default: false. */
   readonly keepsUnfinished?: boolean;
   /**

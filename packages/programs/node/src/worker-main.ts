@@ -3,6 +3,7 @@ import { serveTasks } from '@ottla/platform-node';
 import {
   compactBatchesTask,
   findRecordTask,
+  indexKeysTask,
   listKeysTask,
   listSchemaIdsTask,
   openRecordsTask,
@@ -11,6 +12,14 @@ import {
 import { schemaTaskName } from './schemas/schema-task.ts';
 
 serveTasks(
-  [compactBatchesTask, findRecordTask, listKeysTask, listSchemaIdsTask, openRecordsTask, prepareBatchTask],
+  [
+    compactBatchesTask,
+    findRecordTask,
+    indexKeysTask,
+    listKeysTask,
+    listSchemaIdsTask,
+    openRecordsTask,
+    prepareBatchTask,
+  ],
   [{ name: schemaTaskName, load: async () => (await import('./schemas/schema-jobs.ts')).loadSchemaJobs() }],
 );

@@ -27,6 +27,8 @@ export interface ReadRequest {
    * readers of the partition are woken when the download has ended.
    */
   readonly waitsForBucket?: boolean;
+  /** Whether the reader will not continue after these batches, so that no download is begun or kept for it. Default: false. */
+  readonly isLookup?: boolean;
   /** Set if the reader can send a range of a file instead of chunks. It must release every outcome then. */
   readonly range?: RangeRequest | undefined;
 }

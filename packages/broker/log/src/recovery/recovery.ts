@@ -20,7 +20,14 @@ import { loadIndex } from '../checkpoints/load-index.ts';
 import { removeSnapshotsAbove, snapshotOffsetsIn } from '../checkpoints/load-producers.ts';
 import { type PartitionFile, partitionFormat } from '../checkpoints/side-files.ts';
 import { loadDamage, saveDamage } from '../damage/damage-file.ts';
-import { damageFileName, gapsFileName, type SegmentName, SegmentSuffix, segmentOfName } from '../files/paths.ts';
+import {
+  damageFileName,
+  gapsFileName,
+  keysDirectoryName,
+  type SegmentName,
+  SegmentSuffix,
+  segmentOfName,
+} from '../files/paths.ts';
 import { readSideFile } from '../files/side-file.ts';
 import { SegmentIndex } from '../indexes/segment-index.ts';
 import type { LogCore } from '../log-core.ts';
@@ -140,7 +147,9 @@ async function namesIn(core: LogCore): Promise<readonly string[]> {
   const { files } = core.shared.ports;
   const { directory } = core.place;
   try {
-    return (await files.list(directory)).map(({ name }) => name);
+    const names = (await files.list(directory)).map(({ name }) => name);
+    core.marks.hadKeyIndex = names.includes(keysDirectoryName);
+    return names.filter((name) => name !== keysDirectoryName);
   } catch (error) {
     if (!(error instanceof FileSystemError) || error.code !== 'notFound') throw error;
     await files.makeDirectory(directory);

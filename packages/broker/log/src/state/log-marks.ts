@@ -21,6 +21,8 @@ export class LogMarks implements StoredMarks {
   finishedEnd = 0;
   /** See `PartitionLog.belongTo`. */
   owner: LogOwner | undefined;
+  /** See `PartitionLog.hadKeyIndex`. */
+  hadKeyIndex = false;
 
   /**
    * From this offset on, each header contains the latest timestamp of its records. Before it, a header may contain the

@@ -12,7 +12,7 @@ import { epochFilePlace, writePartitionFile } from '../checkpoints/checkpoint.ts
 import { snapshotPlace } from '../checkpoints/load-producers.ts';
 import { epochFormat, type PartitionFile, snapshotFormat } from '../checkpoints/side-files.ts';
 import { waitingForFilesAndSpace } from '../files/file-shortage.ts';
-import { deletedSuffix, partitionFileName, temporarySuffix } from '../files/paths.ts';
+import { deletedSuffix, keysDirectoryName, partitionFileName, temporarySuffix } from '../files/paths.ts';
 import { writeSideFile } from '../files/side-file.ts';
 import { firstCheckpoint, type LogCore } from '../log-core.ts';
 import { ProducerStates } from '../producers/producer-states.ts';
@@ -82,6 +82,8 @@ async function removeFiles(core: LogCore): Promise<void> {
   const dueMs = clock.monotonicMs() + core.settings.fileDeleteDelayMs;
   for (const { name } of await files.list(directory)) {
     if (name === partitionFileName || name.endsWith(deletedSuffix) || name.endsWith(temporarySuffix)) continue;
+    // The index may be writing there. It discards its files when it misses `keys.valid`.
+    if (name === keysDirectoryName) continue;
     const path = `${directory}/${name}${deletedSuffix}`;
     await files.rename(`${directory}/${name}`, path);
     core.deletedFiles.add({ path, dueMs });

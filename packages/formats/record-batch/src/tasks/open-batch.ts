@@ -1,14 +1,9 @@
-/** Decompresses batches for subscriptions: small ones immediately, large ones in the worker pool. */
+/** Decompresses batches in a broker: small ones immediately, large ones in the worker pool. */
 import { CodecId, type Platform } from '@ottla/base';
-import {
-  batchCodec,
-  DECOMPRESSION_LIMITS,
-  IN_PLACE_BATCH_BYTES_MAX,
-  IN_PLACE_OPENED_BYTES_MAX,
-  type OpenRecordsOutput,
-  openRecordsTask,
-  RecordBatchError,
-} from '@ottla/record-batch';
+import { DECOMPRESSION_LIMITS, IN_PLACE_BATCH_BYTES_MAX, IN_PLACE_OPENED_BYTES_MAX } from '../limits.ts';
+import { RecordBatchError } from '../record-batch-error.ts';
+import { batchCodec } from '../view/batch-view.ts';
+import { type OpenRecordsOutput, openRecordsTask } from './open-records-task.ts';
 
 /** The records of a batch, without compression. Throws, or rejects with, a `RecordBatchError`. */
 export function openBatch(

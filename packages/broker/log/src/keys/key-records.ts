@@ -1,0 +1,99 @@
+/** Reads the records that rows point to. A row is only a hint, so each record's key is compared, and its transaction is looked up. */
+import { type Offset, releaseAll } from '@ottla/base';
+import {
+  type BatchRecord,
+  batchBaseOffset,
+  batchEndOffset,
+  batchIsTransactional,
+  batchProducerId,
+  forEachBatch,
+  openBatch,
+  RecordCursor,
+} from '@ottla/record-batch';
+import { KEY_LOOKUP_BYTES } from '../limits.ts';
+import type { KeyIndex } from './key-index.ts';
+import type { KeyRow } from './rows.ts';
+import { batchesOf } from './scan.ts';
+
+export type KeyRecord = Omit<BatchRecord, 'key'>;
+
+export class KeyRecords {
+  readonly #index: KeyIndex;
+  readonly #key: Uint8Array;
+  readonly #offsets: readonly number[];
+  readonly #skipsAborted: boolean;
+  /** The last read. One read often has the records of several rows. */
+  #known = { startOffset: 0, endOffset: 0, records: new Map<number, KeyRecord>() };
+
+  constructor(index: KeyIndex, key: Uint8Array, rows: readonly KeyRow[], skipsAborted: boolean) {
+    this.#index = index;
+    this.#key = key;
+    this.#offsets = rows.map(({ offset }) => offset).sort((left, right) => left - right);
+    this.#skipsAborted = skipsAborted;
+  }
+
+  /** The record of one of the rows; undefined if it was removed, is aborted, or has another key. */
+  async at(offset: number): Promise<KeyRecord | undefined> {
+    while (offset < this.#known.startOffset || offset >= this.#known.endOffset) await this.#read(offset);
+    return this.#known.records.get(offset);
+  }
+
+  async #read(offset: number): Promise<void> {
+    const { log, records: stored } = this.#index.source;
+    const { abortRemovals } = log;
+    const request = { startOffset: offset as Offset, endOffsetMax: log.writtenEndOffset, bytesMax: KEY_LOOKUP_BYTES };
+    const read = batchesOf(
+      await stored.read({ ...request, minOneBatch: true, readAhead: false, isLookup: true }),
+      offset,
+    );
+    const batches: Uint8Array[] = [];
+    for (const chunk of read.chunks)
+      forEachBatch(chunk, (at, size) => void batches.push(chunk.subarray(at, at + size)));
+    const startOffset = Math.min(offset, batches[0] === undefined ? offset : batchBaseOffset(batches[0], 0));
+    const endOffset = Math.max(read.nextOffset, offset + 1);
+    const offsets = this.#offsets.filter((one) => one >= startOffset && one < endOffset);
+    const records = new Map<number, KeyRecord>();
+    try {
+      for (const batch of batches) {
+        const wanted = offsets.filter((one) => one >= batchBaseOffset(batch, 0) && one < batchEndOffset(batch, 0));
+        if (wanted.length > 0 && !(await this.#isSkipped(batch))) await this.#decode(batch, wanted, records);
+      }
+    } finally {
+      releaseAll(read.bufferRefs);
+    }
+    // Otherwise compaction may have forgotten the aborted transaction of one of these batches.
+    if (log.abortRemovals === abortRemovals) this.#known = { startOffset, endOffset, records };
+  }
+
+  async #isSkipped(batch: Uint8Array): Promise<boolean> {
+    if (!this.#skipsAborted || !batchIsTransactional(batch, 0)) return false;
+    const endOffset = batchEndOffset(batch, 0);
+    const aborted = await this.#index.source.records.abortedTransactions((endOffset - 1) as Offset, endOffset);
+    return aborted.some(({ producerId }) => producerId === batchProducerId(batch, 0));
+  }
+
+  async #decode(batch: Uint8Array, offsets: readonly number[], records: Map<number, KeyRecord>): Promise<void> {
+    const { ports } = this.#index.shared;
+    const cursor = new RecordCursor(batch, 0, {
+      compression: ports.compression,
+      opened: await openBatch(ports, batch),
+    });
+    for (const offset of offsets) {
+      while (cursor.offset < offset) if (!cursor.next()) return;
+      const key = cursor.offset === offset ? cursor.key() : null;
+      if (key?.length !== this.#key.length || key.some((byte, at) => byte !== this.#key[at])) continue;
+      const headers = cursor.headers().map((header) => ({ key: header.key, value: copyOf(header.value) }));
+      records.set(offset, {
+        offset: cursor.offset,
+        timestampMs: cursor.timestampMs,
+        value: copyOf(cursor.value()),
+        headers,
+      });
+    }
+  }
+}
+
+/** The memory of the batch returns to its pool. */
+function copyOf(bytes: Uint8Array | null): Uint8Array | null {
+  return bytes && new Uint8Array(bytes);
+}

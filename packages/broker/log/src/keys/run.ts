@@ -1,0 +1,157 @@
+/**
+ * A run: an immutable file with the rows of a range of offsets, sorted by hash and then by offset. It is a B-tree without pointers, so a
+ * lookup reads at most four blocks, and nothing of it has to stay in memory.
+ *
+ *     file   = header leaves level* ; each level has the first row of each block of the one before it, and the last one has one block
+ *     block  = 255 rows, zeros, crc:uint32 ; 4096 bytes. The CRC-32C begins with the numbers of file and block, so a misplaced block fails
+ *     header = a block with the format's version and the fields of `RunHeader`, as float64
+ */
+import type { Crc32c } from '@ottla/base';
+import { hashAt, type KeyRow, matchAt, offsetAt, type RowQuery, viewOf } from './rows.ts';
+import { KeyIndexError, type KeyIndexShared } from './shared.ts';
+
+export const blockBytes = 4096;
+export const rowsPerBlock = 255;
+const crcAt = blockBytes - 4;
+const version = 1;
+
+export interface RunHeader {
+  readonly startOffset: number;
+  readonly endOffset: number;
+  /** The leader epoch of the last offset. A log with the same epoch there has the same records before it (KIP-101). */
+  readonly lastEpoch: number;
+  /** The log was compacted at least up to here when the rows were read. */
+  readonly compactedOffset: number;
+  readonly rowCount: number;
+}
+
+export interface RunFile {
+  readonly path: string;
+  /** Later files of an index have higher numbers. */
+  readonly serial: number;
+}
+
+interface Level {
+  readonly firstBlock: number;
+  readonly rowCount: number;
+}
+
+export class Run {
+  readonly file: RunFile;
+  readonly header: RunHeader;
+  readonly #shared: KeyIndexShared;
+  readonly #id: number;
+  /** From the root to the leaves. */
+  readonly #levels: Level[] = [];
+
+  constructor(shared: KeyIndexShared, file: RunFile, header: RunHeader) {
+    this.#shared = shared;
+    this.#id = shared.nextRunId();
+    this.file = file;
+    this.header = header;
+    for (let { rowCount } = header, firstBlock = 1; rowCount > 0; ) {
+      this.#levels.unshift({ firstBlock, rowCount });
+      const blocks = Math.ceil(rowCount / rowsPerBlock);
+      firstBlock += blocks;
+      rowCount = blocks === 1 ? 0 : blocks;
+    }
+  }
+
+  /** Throws a `KeyIndexError` if the header is damaged, or is of another version. */
+  static async open(shared: KeyIndexShared, file: RunFile): Promise<Run> {
+    const block = viewOf(await readBlocks(shared, file, 0, 1));
+    const field = (index: number): number => block.getFloat64(8 * index, true);
+    if (field(0) !== version) throw new KeyIndexError('damaged', `${file.path} has the unknown version ${field(0)}`);
+    return new Run(shared, file, {
+      startOffset: field(1),
+      endOffset: field(2),
+      lastEpoch: field(3),
+      compactedOffset: field(4),
+      rowCount: field(5),
+    });
+  }
+
+  async find(query: RowQuery): Promise<KeyRow[]> {
+    const { key, backwards, startOffset, endOffset, rowsMax } = query;
+    const found: KeyRow[] = [];
+    const before = await this.#rowsBefore(key.hash, backwards ? endOffset : startOffset);
+    let leaf: { readonly number: number; readonly rows: DataView } | undefined;
+    for (let row = backwards ? before - 1 : before; row >= 0 && row < this.header.rowCount; row += backwards ? -1 : 1) {
+      const number = 1 + Math.floor(row / rowsPerBlock);
+      if (leaf?.number !== number) leaf = { number, rows: await this.#block(number) };
+      const offset = offsetAt(leaf.rows, row % rowsPerBlock);
+      if (hashAt(leaf.rows, row % rowsPerBlock) !== key.hash || offset < startOffset || offset >= endOffset) break;
+      const match = matchAt(leaf.rows, row % rowsPerBlock, query);
+      if (match !== undefined) found.push(match);
+      if (found.length === rowsMax) break;
+    }
+    return found;
+  }
+
+  /** The number of rows that sort before this hash and offset. */
+  async #rowsBefore(hash: number, offset: number): Promise<number> {
+    let before = 0;
+    for (const { firstBlock, rowCount } of this.#levels) {
+      const child = Math.max(0, before - 1);
+      const rows = await this.#block(firstBlock + child);
+      let low = 0;
+      let high = Math.min(rowsPerBlock, rowCount - child * rowsPerBlock);
+      while (low < high) {
+        const middle = (low + high) >>> 1;
+        if ((hashAt(rows, middle) - hash || offsetAt(rows, middle) - offset) < 0) low = middle + 1;
+        else high = middle;
+      }
+      before = child * rowsPerBlock + low;
+    }
+    return before;
+  }
+
+  #block(number: number): DataView | Promise<DataView> {
+    const id = `${this.#id}:${number}`;
+    return this.#shared.cached(id) ?? this.#load(id, number);
+  }
+
+  async #load(id: string, number: number): Promise<DataView> {
+    const block = viewOf(await readBlocks(this.#shared, this.file, number, 1));
+    this.#shared.remember(id, block);
+    return block;
+  }
+}
+
+/** Reads and verifies successive blocks. */
+export async function readBlocks(
+  shared: KeyIndexShared,
+  file: RunFile,
+  first: number,
+  count: number,
+): Promise<Uint8Array> {
+  const bytes = new Uint8Array(count * blockBytes);
+  const read = await shared.filePool.use(file.path, (handle) => handle.read(bytes, first * blockBytes));
+  for (let index = 0; index < count; index += 1) {
+    const block = bytes.subarray(index * blockBytes);
+    if (
+      read < bytes.length ||
+      viewOf(block).getUint32(crcAt, true) !== crcOf(shared.ports.crc32c, block, file, first + index)
+    )
+      throw new KeyIndexError('damaged', `block ${first + index} of ${file.path} is missing or has a wrong checksum`);
+  }
+  return bytes;
+}
+
+/** Writes the checksums into successive blocks. */
+export function sealBlocks(crc32c: Crc32c, bytes: Uint8Array, file: RunFile, first: number): void {
+  const view = viewOf(bytes);
+  for (let at = 0; at < bytes.length; at += blockBytes)
+    view.setUint32(at + crcAt, crcOf(crc32c, bytes.subarray(at), file, first + at / blockBytes), true);
+}
+
+export function headerBlock({ startOffset, endOffset, lastEpoch, compactedOffset, rowCount }: RunHeader): Uint8Array {
+  const block = new Uint8Array(blockBytes);
+  for (const [index, value] of [version, startOffset, endOffset, lastEpoch, compactedOffset, rowCount].entries())
+    viewOf(block).setFloat64(8 * index, value, true);
+  return block;
+}
+
+function crcOf(crc32c: Crc32c, block: Uint8Array, { serial }: RunFile, number: number): number {
+  return crc32c(block.subarray(0, crcAt), ((serial << 20) ^ number) >>> 0);
+}

@@ -1,0 +1,50 @@
+import { OttlaError, type Platform } from '@ottla/base';
+import { FilePool } from '../files/file-pool.ts';
+import { KEY_BLOCKS_CACHED_MAX, KEY_FILES_OPEN_MAX, KEY_TABLE_ROWS_MAX, KEY_TABLES_ROWS_MAX } from '../limits.ts';
+
+export type KeyIndexPorts = Pick<Platform, 'files' | 'crc32c' | 'compression' | 'workerPool' | 'logger'>;
+
+/**
+ * `outdated`: the log was truncated or closed meanwhile. `damaged`: a file of the index is, and will be built again. `unreadable`: the
+ * records cannot be read. A later attempt can succeed in each case.
+ */
+export class KeyIndexError extends OttlaError<'outdated' | 'damaged' | 'unreadable'> {}
+
+/** The memory and the open files of all indexes of a node. */
+export class KeyIndexShared {
+  readonly ports: KeyIndexPorts;
+  readonly filePool: FilePool;
+  readonly #indexCount: () => number;
+  /** Verified blocks, in the order of their last use. */
+  readonly #blocks = new Map<string, DataView>();
+  #runIds = 0;
+
+  constructor(ports: KeyIndexPorts, indexCount: () => number) {
+    this.ports = ports;
+    this.filePool = new FilePool(ports.files, KEY_FILES_OPEN_MAX);
+    this.#indexCount = indexCount;
+  }
+
+  /** The rows that each index may keep in memory. */
+  get tableRowsMax(): number {
+    return Math.min(KEY_TABLE_ROWS_MAX, Math.ceil(KEY_TABLES_ROWS_MAX / this.#indexCount()));
+  }
+
+  /** Names a run in the cache. Its path cannot, because a rebuilt index uses the same paths again. */
+  nextRunId(): number {
+    this.#runIds += 1;
+    return this.#runIds;
+  }
+
+  cached(id: string): DataView | undefined {
+    const block = this.#blocks.get(id);
+    if (block !== undefined) this.remember(id, block);
+    return block;
+  }
+
+  remember(id: string, block: DataView): void {
+    this.#blocks.delete(id);
+    this.#blocks.set(id, block);
+    if (this.#blocks.size > KEY_BLOCKS_CACHED_MAX) this.#blocks.delete(this.#blocks.keys().next().value as string);
+  }
+}
