@@ -149,3 +149,6 @@ export const restoreCheckIdleMsMax = 60_000;
 
 /** How long a check keeps its point from expiring. It renews that after half of the time. */
 export const pointHoldMs: number = 30 * 60_000;
+
+/** Rows of the index by key for one chunk. A chunk with more records is uploaded without rows, and indexes read its records instead. */
+export const chunkKeyRowsMax = 524_288;

@@ -1,10 +1,18 @@
 import { assert, ObjectStoreError } from '@ottla/base';
-import type { AbortedTransaction, LogHistory } from '@ottla/log';
+import type { AbortedTransaction, KeyRows, LogHistory } from '@ottla/log';
 import type { ArchivePointer } from '@ottla/metadata-core';
 import { type Bucket, isLost } from '../bucket/bucket.ts';
 import type { PartitionObjectKind } from '../bucket/layout.ts';
 import { segmentsPerCommitMax, segmentsPerPage } from '../limits.ts';
-import type { ChunkEntry, Manifest, PageEntry, SegmentEntry, SegmentIndex } from './manifest.ts';
+import {
+  type ChunkEntry,
+  indexRangeOf,
+  type Manifest,
+  type PageEntry,
+  producersRangeOf,
+  type SegmentEntry,
+  type SegmentIndex,
+} from './manifest.ts';
 
 /** The objects of one partition. */
 export interface ArchivePlace {
@@ -96,8 +104,8 @@ export class Archive {
     return this.place.bucket.cached(this.keyOf('pages', name));
   }
 
-  index({ name, batchBytes, indexBytes }: SegmentEntry): Promise<SegmentIndex> {
-    return this.place.bucket.cached(this.keyOf('segments', name), { position: batchBytes, length: indexBytes });
+  index(segment: SegmentEntry): Promise<SegmentIndex> {
+    return this.place.bucket.cached(this.keyOf('segments', segment.name), indexRangeOf(segment));
   }
 
   /** The chunks that end above an offset, in order. */
@@ -110,12 +118,24 @@ export class Archive {
     return this.place.bucket.get(this.keyOf('segments', name), crc, { position, length });
   }
 
+  /** The rows of the index by key for the chunk with this offset; undefined if it was uploaded without them. */
+  async keyRows(offset: number): Promise<KeyRows | undefined> {
+    for await (const [{ name, batchBytes }, { startOffset, endOffset, keys }] of this.chunks(offset)) {
+      if (keys === undefined || startOffset > offset) return undefined;
+      if (keys.length === 0) return { rows: new Uint8Array(0), endOffset };
+      const range = { position: batchBytes + keys.position, length: keys.length };
+      return { rows: await this.place.bucket.get(this.keyOf('segments', name), keys.crc, range), endOffset };
+    }
+    return undefined;
+  }
+
   /** The state at the end of a segment; undefined at the beginning of the archive. */
   async historyAt(offset: number): Promise<LogHistory | undefined> {
     if (offset <= this.manifest.firstOffset) return undefined;
-    const { name, endOffset, batchBytes, indexBytes, producerBytes } = await this.segmentAt(offset - 1);
+    const segment = await this.segmentAt(offset - 1);
+    const { name, endOffset } = segment;
     assert(endOffset === offset, 'producer states are known at the ends of segments');
-    const range = { position: batchBytes + indexBytes, length: producerBytes };
+    const range = producersRangeOf(segment);
     const producers = await this.place.bucket.cached<LogHistory['producers']>(this.keyOf('segments', name), range);
     return { epochs: this.manifest.epochs, producers };
   }

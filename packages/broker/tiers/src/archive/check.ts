@@ -3,7 +3,14 @@ import { forEachParallel, messageOf, ObjectStoreError } from '@ottla/base';
 import { isLost } from '../bucket/bucket.ts';
 import { nonceOf } from '../bucket/layout.ts';
 import type { ArchivePlace } from './archive.ts';
-import type { Manifest, PageEntry, SegmentEntry, SegmentIndex } from './manifest.ts';
+import {
+  indexRangeOf,
+  type Manifest,
+  type PageEntry,
+  producersRangeOf,
+  type SegmentEntry,
+  type SegmentIndex,
+} from './manifest.ts';
 
 interface Offsets {
   readonly startOffset: number;
@@ -88,11 +95,11 @@ export class ArchiveCheck {
 
   async #firstLoss(segment: SegmentEntry): Promise<Loss | undefined> {
     const { bucket, folder } = this.#place;
-    const { name, startOffset, endOffset, batchBytes, indexBytes, producerBytes } = segment;
+    const { name, startOffset, endOffset } = segment;
     const key = `${folder}segments/${name}`;
     let wholeEnd = startOffset;
     try {
-      const { chunks } = await bucket.read<SegmentIndex>(key, { position: batchBytes, length: indexBytes });
+      const { chunks } = await bucket.read<SegmentIndex>(key, indexRangeOf(segment));
       if (chunks[0]?.startOffset !== startOffset || chunks.at(-1)?.endOffset !== endOffset)
         throw new ObjectStoreError('damaged', `${bucket.url}/${key} has the content of another segment`);
       for (const chunk of chunks) {
@@ -100,7 +107,7 @@ export class ArchiveCheck {
         await this.#options.downloaded?.(chunk.length);
         wholeEnd = chunk.endOffset;
       }
-      await bucket.read(key, { position: batchBytes + indexBytes, length: producerBytes });
+      await bucket.read(key, producersRangeOf(segment));
       return undefined;
     } catch (error) {
       if (!isLost(error)) throw error;

@@ -1,4 +1,5 @@
 /** The documents that describe the archive of a partition. A manifest lists pages and the newest segments, and a page lists segments. */
+import type { ObjectRange } from '@ottla/base';
 import type { AbortedTransaction, LogHistory } from '@ottla/log';
 
 /** Successive batches. Each span begins where the one before it ends. */
@@ -17,22 +18,34 @@ export interface PageEntry extends Span {
   readonly openOffset: number;
 }
 
-/** The object has three parts: the batches as the log has them, a `SegmentIndex`, and the producer states at its end. */
+/** The object has these parts: the batches as the log has them, their rows of the index by key, a `SegmentIndex`, and the producer states at its end. */
 export interface SegmentEntry extends PageEntry {
   readonly batchBytes: number;
+  /** Missing if the topic had no index by key. */
+  readonly keyBytes?: number | undefined;
   readonly indexBytes: number;
   readonly producerBytes: number;
   readonly uploadedAtMs: number;
 }
 
-export function objectBytesOf({ batchBytes, indexBytes, producerBytes }: SegmentEntry): number {
-  return batchBytes + indexBytes + producerBytes;
+export function indexRangeOf({ batchBytes, keyBytes = 0, indexBytes }: SegmentEntry): ObjectRange {
+  return { position: batchBytes + keyBytes, length: indexBytes };
+}
+
+export function producersRangeOf(segment: SegmentEntry): ObjectRange {
+  return { position: indexRangeOf(segment).position + segment.indexBytes, length: segment.producerBytes };
+}
+
+export function objectBytesOf(segment: SegmentEntry): number {
+  return producersRangeOf(segment).position + segment.producerBytes;
 }
 
 export interface ChunkEntry extends Span {
   readonly position: number;
   readonly length: number;
   readonly crc: number;
+  /** Its rows of the index by key. The position counts from the end of the segment's batches. */
+  readonly keys?: (ObjectRange & { readonly crc: number }) | undefined;
 }
 
 export interface SegmentIndex {

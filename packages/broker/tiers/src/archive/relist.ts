@@ -87,11 +87,11 @@ async function readSegment({ bucket, folder }: ArchivePlace, name: string, nowMs
   const key = `${folder}segments/${name}`;
   const bytes = await bucket.whole(key);
   const producersAt = lastDocumentAt(bytes, bytes.length);
-  const batchBytes = lastDocumentAt(bytes, producersAt);
-  if (batchBytes <= 0) return undefined;
-  const indexBytes = producersAt - batchBytes;
+  const indexAt = lastDocumentAt(bytes, producersAt);
+  if (indexAt <= 0) return undefined;
+  const indexBytes = producersAt - indexAt;
   const producerBytes = bytes.length - producersAt;
-  const { chunks, aborted } = await bucket.read<SegmentIndex>(key, { position: batchBytes, length: indexBytes });
+  const { chunks, aborted } = await bucket.read<SegmentIndex>(key, { position: indexAt, length: indexBytes });
   const producers = await bucket.read<LogHistory['producers']>(key, { position: producersAt, length: producerBytes });
   const startOffset = chunks[0]?.startOffset ?? 0;
   const endOffset = chunks.at(-1)?.endOffset ?? 0;
@@ -102,11 +102,13 @@ async function readSegment({ bucket, folder }: ArchivePlace, name: string, nowMs
     if (bucket.checksum(batches) !== crc) return undefined;
     forEachBatch(batches, (at) => void scan.note(batches, at, nowMs));
   }
+  const keyBytes = chunks.reduce((sum, { keys }) => sum + (keys?.length ?? 0), 0);
   const entry: SegmentEntry = {
     name,
     startOffset,
     endOffset,
-    batchBytes,
+    batchBytes: indexAt - keyBytes,
+    keyBytes: keyBytes === 0 ? undefined : keyBytes,
     indexBytes,
     producerBytes,
     uploadedAtMs: nowMs,

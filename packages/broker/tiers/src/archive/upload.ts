@@ -1,10 +1,17 @@
 /** Appends batches of a log to its archive. The segments there have their own bounds, so it does not matter where a replica has rolled. */
 import { type Budget, type BufferRef, type Offset, type Platform, releaseAll } from '@ottla/base';
-import { type AbortedTransaction, findInBatch, HistoryScan, largestTimestamp, type PartitionLog } from '@ottla/log';
+import {
+  type AbortedTransaction,
+  findInBatch,
+  HistoryScan,
+  keyRowsOf,
+  largestTimestamp,
+  type PartitionLog,
+} from '@ottla/log';
 import { batchBaseOffset, batchEndOffset, batchIsControl, batchRecordCount, forEachBatch } from '@ottla/record-batch';
-import { chunkBytesMax, segmentsPerCommitMax } from '../limits.ts';
+import { chunkBytesMax, chunkKeyRowsMax, segmentsPerCommitMax } from '../limits.ts';
 import type { Archive } from './archive.ts';
-import type { ChunkEntry, SegmentEntry } from './manifest.ts';
+import { type ChunkEntry, producersRangeOf, type SegmentEntry } from './manifest.ts';
 
 /** The part of the upload memory that a full segment takes. */
 export const segmentShares = 1024;
@@ -43,7 +50,7 @@ export async function uploadSegments(archive: Archive, upload: Upload): Promise<
       const key = archive.keyOf('segments', entry.name);
       const stored = (isFinished: boolean): void => {
         if (isFinished) releaseAll(bufferRefs);
-        bucket.remember(key, { position: entry.batchBytes + entry.indexBytes, length: entry.producerBytes }, producers);
+        bucket.remember(key, producersRangeOf(entry), producers);
       };
       entries.push(entry);
       puts.push(
@@ -115,11 +122,13 @@ class SegmentReader {
     const { bucket } = this.#archive.place;
     const startOffset = this.nextOffset;
     const chunks: ChunkEntry[] = [];
-    const found: Found = { parts: [], bufferRefs: [], aborted: [] };
+    const found: Found = { parts: [], bufferRefs: [], aborted: [], keyParts: [], keyBytes: 0 };
     let batchBytes = 0;
-    while (batchBytes < bytesMax && this.nextOffset < this.#upload.endOffset) {
+    while (batchBytes + found.keyBytes < bytesMax && this.nextOffset < this.#upload.endOffset) {
+      const firstPart = found.parts.length;
       const chunk = await this.#readChunk(batchBytes, found);
-      chunks.push(chunk);
+      const hasKeys = log.settings.indexesKeys === true && log.settings.tiers !== undefined;
+      chunks.push(hasKeys ? await this.#withKeys(chunk, found.parts.slice(firstPart), found) : chunk);
       batchBytes += chunk.length;
     }
     if (lacksTombstones(this.#archive, log, startOffset)) throw new UploadOutdated('compaction has removed tombstones');
@@ -132,8 +141,25 @@ class SegmentReader {
       abortedOffset: found.aborted.reduce((lowest, one) => Math.min(lowest, one.startOffset), endOffset),
       openOffset: this.scan.producers.firstOpenTransaction ?? endOffset,
       ...{ batchBytes, indexBytes: index.length, producerBytes: states.length },
+      keyBytes: found.keyBytes === 0 ? undefined : found.keyBytes,
     };
-    return { entry, parts: [...found.parts, index, states], bufferRefs: found.bufferRefs, producers };
+    return {
+      entry,
+      parts: [...found.parts, ...found.keyParts, index, states],
+      bufferRefs: found.bufferRefs,
+      producers,
+    };
+  }
+
+  /** With the rows, a new replica builds its index by key without a download of the records. */
+  async #withKeys(chunk: ChunkEntry, batches: readonly Uint8Array[], found: Found): Promise<ChunkEntry> {
+    const bounds = { startOffset: chunk.startOffset, rowsMax: chunkKeyRowsMax };
+    const { rows, endOffset } = await keyRowsOf(this.#upload, batches, bounds);
+    if (endOffset < chunk.endOffset) return chunk;
+    const keys = { position: found.keyBytes, length: rows.length, crc: this.#upload.crc32c(rows) };
+    found.keyParts.push(rows);
+    found.keyBytes += rows.length;
+    return { ...chunk, keys };
   }
 
   async #readChunk(position: number, found: Found): Promise<ChunkEntry> {
@@ -190,4 +216,6 @@ interface Found {
   readonly parts: Uint8Array[];
   readonly bufferRefs: BufferRef[];
   readonly aborted: AbortedTransaction[];
+  readonly keyParts: Uint8Array[];
+  keyBytes: number;
 }

@@ -1,12 +1,14 @@
 import { ErrorCode, type Offset } from '@ottla/base';
 import {
   type AbortedTransaction,
+  type KeyRows,
   type ReadOutcome,
   type ReadRequest,
   type TimestampedOffset,
   withoutEmptyBatches,
 } from '@ottla/log';
 import type { StoredRecords } from '@ottla/partitions';
+import { unlessLost } from '../bucket/catalog.ts';
 import { readProblemMs } from '../limits.ts';
 import { noBatches, RemoteReader, unreadable } from '../reading/remote-reader.ts';
 import { type Search, searchArchive } from '../reading/search.ts';
@@ -70,6 +72,11 @@ export class TieredRecords implements StoredRecords {
     if (endOffset <= this.#of.pointer.stableOffset) return remote;
     const local = await log.abortedTransactions(startOffset, endOffset);
     return [...remote, ...local.filter((one) => !remote.some(({ markerOffset }) => markerOffset === one.markerOffset))];
+  }
+
+  /** For the index by key, which reads the records if their rows are missing or damaged. */
+  async keyRows(offset: number): Promise<KeyRows | undefined> {
+    return offset < this.#remoteEnd ? unlessLost((await this.#of.open()).keyRows(offset)) : undefined;
   }
 
   offsetForTime(timestampMs: number, endOffset: Offset): Promise<TimestampedOffset | undefined> {

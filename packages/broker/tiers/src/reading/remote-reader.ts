@@ -104,7 +104,7 @@ export class RemoteReader {
   }
 
   #serve(chunk: Chunk, { batches }: ChunkContent, request: ReadRequest): ReadBatches {
-    const { startOffset, endOffsetMax, bytesMax, minOneBatch } = request;
+    const { startOffset, endOffsetMax, bytesMax, minOneBatch, isLookup = false } = request;
     const found = { from: 0, to: 0, nextOffset: startOffset };
     forEachBatch(batches, (at, size) => {
       const endOffset = batchEndOffset(batches, at);
@@ -116,8 +116,8 @@ export class RemoteReader {
       return true;
     });
     const { from, to, nextOffset } = found;
-    this.#source.cache.used(chunk, to === batches.length);
-    if (chunk.ahead === 0) {
+    this.#source.cache.used(chunk, isLookup || to === batches.length);
+    if (chunk.ahead === 0 && !isLookup) {
       chunk.ahead = Math.min(chunksAheadMax, 2 * (this.#find(chunk.startOffset - 1)?.ahead ?? 0) || 1);
       // The reader meets the error itself, if it lasts.
       this.#readAhead(chunk).catch(() => undefined);
