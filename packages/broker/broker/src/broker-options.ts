@@ -25,6 +25,7 @@ export interface BrokerOptions {
     | 'clock'
     | 'timers'
     | 'randomness'
+    | 'files'
     | 'bytes'
     | 'buffers'
     | 'compression'

@@ -309,6 +309,7 @@ class AssembledBroker implements Broker {
       roleChanged: (partition) => {
         this.#replication?.roleChanged(partition);
         this.#mirroring.roleChanged(partition);
+        this.services.keys.indexes.partitionChanged(partition);
       },
       isRegistered: () => this.#isRegistered,
       // A single node on a full volume cannot register, and only retention gives it space again.

@@ -17,6 +17,7 @@ import {
   HistoryService,
   type HostedCoordinator,
   type HungDisk,
+  KeysService,
   LazyMirroring,
   OffsetsService,
   offsetsTopicSettings,
@@ -117,6 +118,7 @@ export function servicesOf(
     server,
   };
   const queues = new Queues(queueOptions);
+  const keys = new KeysService({ ...platform, ...context, produce });
   // `ottla doctor` compares the clocks of the machines, which a node may have corrected for its own use.
   const machineClock = platform.clock instanceof NodeClock ? platform.clock.machine : platform.clock;
   const mirroring = new LazyMirroring(async () => {
@@ -131,6 +133,7 @@ export function servicesOf(
     queues,
     schedules: new SchedulesService(context),
     fetch: new FetchService(context),
+    keys,
     offsets: new OffsetsService(context),
     topics: new TopicsService(context),
     replicas: new ReplicasService({ ...context, timers: platform.timers }),
@@ -152,7 +155,7 @@ export function servicesOf(
   });
   return {
     services,
-    coordinators: [groups, transactions, queues, new Scheduler(queueOptions)],
+    coordinators: [groups, transactions, queues, new Scheduler(queueOptions), keys.indexes],
     peers,
     server,
     mirroring,

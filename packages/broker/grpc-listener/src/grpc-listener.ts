@@ -38,6 +38,7 @@ import { GroupStreams } from './groups/group-streams.ts';
 import { memberStream } from './groups/member-stream.ts';
 import { commitOffsets, fetchOffsets } from './groups/offset-calls.ts';
 import { guarded } from './guarded.ts';
+import { keyRegistrations } from './key-streams.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { deleteRecords, initProducerId, listOffsets, offsetForLeaderEpoch } from './log-calls.ts';
 import { produceStream } from './produce-stream.ts';
@@ -82,6 +83,7 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
   const all = [
     ...logRegistrations(parts),
     ...messagesRegistrations(parts),
+    ...keyRegistrations(parts),
     ...adminRegistrations(parts),
     ...aclRegistrations(parts),
     ...coordinationRegistrations(parts),

@@ -19,6 +19,8 @@ export const groupChangeDelayMs = 10;
 
 /** Requests of one gRPC stream without a response. At the limit, the stream is not read. */
 export const streamRequestsInFlightMax = 100;
+/** The same for reads by key, of which most wait for a record. */
+export const keyReadsInFlightMax = 1_000;
 /** Requests of one coordination stream without a response. At the limit, the stream is not read. */
 export const coordinationCallsInFlightMax = 1_000;
 /**

@@ -9,7 +9,7 @@ import { streamRequestsInFlightMax } from './limits.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 
 export interface GateOptions {
-  readonly inFlightMax?: number;
+  readonly inFlightMax?: number | undefined;
   /** Whether the requests append to logs. Other streams are read while the disk is behind. */
   readonly appends?: boolean;
 }

@@ -36,6 +36,8 @@ export interface RequestCall<Response> {
   readonly info: RpcCallInfo;
   /** Whether its requests append to logs. It is then paused while the disk is behind. */
   readonly appends: boolean;
+  /** Default: `streamRequestsInFlightMax`. */
+  readonly inFlightMax?: number;
 }
 
 export class RequestStream<Request, Response> implements RpcStreamHandler<Request> {
@@ -55,14 +57,14 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
 
   constructor(
     parts: GrpcListenerParts,
-    { path, stream, info, appends }: RequestCall<Response>,
+    { path, stream, info, appends, inFlightMax }: RequestCall<Response>,
     serve: (call: RequestStream<Request, Response>) => RequestServer<Request>,
   ) {
     this.parts = parts;
     this.path = path;
     this.stream = stream;
     this.caller = callerOf(parts, info);
-    this.gate = new ReadingGate(stream, parts, { appends });
+    this.gate = new ReadingGate(stream, parts, { appends, inFlightMax });
     this.#server = serve(this);
     const { authorizer } = parts.admission;
     if (!authorizer.isEnforced) return;

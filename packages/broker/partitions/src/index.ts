@@ -6,6 +6,7 @@ export { Registration } from './cluster/registration/registration.ts';
 export { isBrokerOwner } from './cluster/registration/registration-step.ts';
 export { rememberedSettings } from './cluster/topic-settings.ts';
 export { heartbeatsPerTimeoutMin, parkedRequestsMax } from './limits.ts';
+export { AppendQueue } from './partition/append-queue.ts';
 export { countLed, countWithoutLeader, type LedPartitions } from './partition/led-partitions.ts';
 export { findPartition, findPermitted, type PartitionLookup, topicDenial, topicOf } from './partition/lookup.ts';
 export { Partition } from './partition/partition.ts';

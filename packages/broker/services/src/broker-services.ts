@@ -14,6 +14,7 @@ import type { CoordinationService } from './coordination/coordination-service.ts
 import type { FetchService } from './fetch/fetch.ts';
 import type { GroupOffsetsService } from './groups/group-offsets-service.ts';
 import type { GroupsService } from './groups/groups-service.ts';
+import type { KeysService } from './keys/keys-service.ts';
 import type { HistoryService } from './measuring/history-service.ts';
 import type { OffsetsService } from './offsets/offsets-service.ts';
 import type { ProduceService } from './produce/produce-service.ts';
@@ -30,6 +31,7 @@ import type { TransactionsService } from './transactions/transactions-service.ts
 export interface BrokerServices {
   readonly produce: ProduceService;
   readonly fetch: FetchService;
+  readonly keys: KeysService;
   readonly offsets: OffsetsService;
   readonly groups: GroupsService;
   readonly groupOffsets: GroupOffsetsService;

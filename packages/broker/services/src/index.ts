@@ -40,6 +40,15 @@ export {
   type OffsetResult,
   resultOf,
 } from './groups/groups-types.ts';
+export { appendBytes } from './keys/conditional-writer.ts';
+export { KeysService } from './keys/keys-service.ts';
+export {
+  type KeyAppend,
+  type KeyAppendResult,
+  type KeyPartition,
+  type KeyReadResult,
+  keyFailure,
+} from './keys/keys-types.ts';
 export { BrokerMetrics } from './measuring/broker-metrics.ts';
 export { HistoryService } from './measuring/history-service.ts';
 export { type ApiMeter, RequestMetrics, RequestTiming } from './measuring/request-metrics.ts';

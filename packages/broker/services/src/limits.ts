@@ -215,3 +215,25 @@ export const hungDiskShownMs = 15_000;
 export const diskExaminationMsMax = 3_000;
 /** The shortest `disk.hang.timeout.ms`. A lower value counts as this one, because healthy disks have such waits. */
 export const diskHangTimeoutMsMin = 1_000;
+
+/** How often the indexes by key look for new records while nobody reads them, in milliseconds. */
+export const keyIndexTickMs = 250;
+/** Milliseconds until the background work of an index is tried again after a failure. */
+export const keyIndexRetryMs = 2000;
+/** Indexes of a node that read their logs in the background at the same time. The others wait for their turn. */
+export const keyScansMax = 2;
+/** Reads by key that a node performs at the same time, and as many again of tiered topics. Further ones wait. */
+export const keyReadsMax = 32;
+/**
+ * Milliseconds that a request by key waits for the index, or for the commit of earlier records. Then it gets OFFSET_NOT_AVAILABLE, and
+ * the SDK repeats it.
+ */
+export const keyWaitMsMax = 2000;
+/** Conditional appends in one request. Above: INVALID_REQUEST. The SDK sends several requests. */
+export const keyAppendsPerRequestMax = 1000;
+/** Bytes of the id of a conditional append. Above: INVALID_REQUEST. */
+export const appendIdBytesMax = 128;
+/** Checks of one condition while the key keeps changing. Then the append gets OFFSET_NOT_AVAILABLE. */
+export const conditionChecksMax = 8;
+/** Bytes up to which conditional appends share a batch. A read of one record reads its whole batch. */
+export const sharedBatchBytesMax: number = 32 * 1024;

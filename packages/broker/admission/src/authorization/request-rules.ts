@@ -131,6 +131,8 @@ export const grpcRules: RequestRules = {
   'Log/OffsetForLeaderEpoch': readsEpochs,
   'Log/InitProducerId': getsProducerId,
   'Log/DeleteRecords': needs('delete topic'),
+  'Keys/ReadKey': needs('read topic'),
+  'Keys/AppendToKeys': needs('write topic'),
   'Messages/Publish': needs('write topic'),
   'Messages/PublishOne': needs('write topic'),
   'Messages/PublishBatch': needs('write topic'),

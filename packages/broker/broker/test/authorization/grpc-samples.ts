@@ -128,6 +128,11 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(log.offsetForLeaderEpoch, { partitions: [{ ...inEpoch, leaderEpoch: 0 }] }),
     sample(log.initProducerId),
     sample(log.deleteRecords, { partitions: [{ ...place, beforeOffset: 1 }] }),
+    sample(rpc.keysService.readKey, { target: { ...place, topicId: '' } }),
+    sample(rpc.keysService.appendToKeys, {
+      target: { ...place, topicId: '' },
+      appends: [{ key: value, expectedPosition: -1, records: [{ headers: [] }], id: value, firstAttempt: true }],
+    }),
     sample(messages.publish, { records }),
     sample(messages.publishOne, { record: { id: 1, topic: 't', headers: [] } }),
     sample(messages.publishBatch, { records }),

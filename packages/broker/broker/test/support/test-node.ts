@@ -139,7 +139,7 @@ export class TestNode {
       ...(this.#options.tailCacheBytesMax === undefined ? {} : { tailCacheBytesMax: this.#options.tailCacheBytesMax }),
     });
     this.#broker = createBroker({
-      platform: { ...platform, buffers, heapBytesMax: this.#options.heapBytesMax ?? Infinity },
+      platform: { ...platform, buffers, files: this.files, heapBytesMax: this.#options.heapBytesMax ?? Infinity },
       nodeId,
       login: { hashing: this.#hashing(), verifyToken: this.#options.verifyToken, isSecured: true },
       directoryId: 'directory-1',

@@ -48,6 +48,7 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
     retentionMs: expires ? config.retentionMs : -1,
     retentionCheckIntervalMs: node.retentionCheckIntervalMs,
     retentionBytes: expires ? config.retentionBytes : -1,
+    indexesKeys: config.keyIndexEnable,
     keepsUnfinished: config.retentionKeepUnfinished,
     tiers: config.remoteStorageEnable ? tiersOf(config) : undefined,
     maxMessageBytes: config.maxMessageBytes,

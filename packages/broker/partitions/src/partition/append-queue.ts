@@ -8,6 +8,14 @@ export class AppendQueue {
     return this.#waiting === 0;
   }
 
+  /** Resolves after all earlier appends. Later ones wait until the returned function is called. */
+  hold(): Promise<() => void> {
+    return new Promise((resolve) => {
+      const released = new Promise<void>((release) => this.add(undefined, () => resolve(release)));
+      this.add(released, () => undefined);
+    });
+  }
+
   /** Calls `append` with the prepared batch after all earlier appends. `prepared` never rejects. */
   add<Prepared>(prepared: Promise<Prepared> | Prepared, append: (prepared: Prepared) => void): void {
     this.#waiting += 1;

@@ -144,7 +144,8 @@ export class ProduceService {
     }
     if (isTransactional(batches)) return this.#appendInTransaction(call, partition, batches);
     const checked = checkBatch(this.#context, partition, batches);
-    if (!(checked instanceof Promise) && partition.appendQueue.isFree) {
+    const queue = request.guard?.queue ?? partition.appendQueue;
+    if (!(checked instanceof Promise) && queue.isFree) {
       const stored = this.#store(request, partition, { batches, checked }, call.nowMs);
       if (stored.outcome === undefined) return stored.result;
       delayed.results[slot] = stored.result;
@@ -154,7 +155,7 @@ export class ProduceService {
     }
     delayed.beginWait(slot, partition, request.acks);
     request.bufferRef?.retain();
-    partition.appendQueue.add(checked, (ready) => {
+    queue.add(checked, (ready) => {
       this.#appendLater(call, partition, { batches, checked: ready });
       request.bufferRef?.release();
     });
@@ -217,6 +218,7 @@ export class ProduceService {
     // A repeated batch is in the log already, even if its schema was deleted or the validation was turned on since then.
     if (schemaFault !== undefined && !partition.log.producers.isRepeated(batches))
       refused ??= { ...failure(schemaFault.code, schemaFault.message), recordFaults: schemaFault.recordFaults };
+    if (request.guard?.holds() === false) refused ??= failure(ErrorCode.OFFSET_NOT_AVAILABLE);
     if (refused !== undefined) {
       partition.log.producers.noteRefused(batches);
       return { result: refused, outcome: undefined };

@@ -1,6 +1,6 @@
 import type { BufferRef, ErrorCode } from '@ottla/base';
 import type { TopicReference } from '@ottla/metadata-core';
-import type { Acks, CurrentLeader } from '@ottla/partitions';
+import type { Acks, AppendQueue, CurrentLeader } from '@ottla/partitions';
 import type { RecordFault } from '@ottla/registry';
 
 /** Batches for several partitions, one for each. */
@@ -16,6 +16,11 @@ export interface ProduceRequest {
   readonly partitions: readonly ProducePartition[];
   /** The pooled memory that the batches are views of, if any. The log retains it if it needs it. */
   readonly bufferRef?: BufferRef | undefined;
+  /**
+   * For a caller that holds the append queue of the request's only partition. The batch waits in `queue` instead, and is refused unless
+   * `holds` is true in the step of its append.
+   */
+  readonly guard?: { readonly queue: AppendQueue; holds(): boolean };
 }
 
 /** One batch for one partition. The caller must not change the bytes afterwards. */

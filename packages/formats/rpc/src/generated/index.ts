@@ -340,6 +340,18 @@ export {
   jobsService,
 } from './jobs.ts';
 export {
+  AppendToKeysRequest,
+  AppendToKeysResponse,
+  ConditionalAppend,
+  ConditionalAppendResult,
+  KeyedPartition,
+  KeyedRecord,
+  NewKeyedRecord,
+  ReadKeyRequest,
+  ReadKeyResponse,
+  keysService,
+} from './keys.ts';
+export {
   AbortedTransaction,
   DeleteRecordsPartition,
   DeleteRecordsPartitionResult,

@@ -14,6 +14,7 @@ import { balancerConfigProblem } from '../configs/balancer-configs.ts';
 import { configConflict, configValueProblem, declarationsFor } from '../configs/check-config.ts';
 import { groupConfigConflict, groupNameProblem } from '../configs/check-group-config.ts';
 import { storageConfigProblem } from '../configs/check-storage.ts';
+import { keyIndexConfigProblem } from '../configs/key-index-config.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
 import { shareConfigProblem } from '../configs/share-configs.ts';
 import { voterConfigProblem } from '../configs/voter-configs.ts';
@@ -108,6 +109,7 @@ function planResources<Item extends NamedResource>(
       ? (configConflict(named.resource.type, worked.values) ??
         balancerConfigProblem(image, named.resource, worked.values) ??
         voterConfigProblem(image, named.resource, worked.values) ??
+        keyIndexConfigProblem(image, worked.values) ??
         schemaConfigProblem(image, worked.values) ??
         storageConfigProblem(image, named.resource, worked.values, work.context.node) ??
         shareConfigProblem(image, worked.values))

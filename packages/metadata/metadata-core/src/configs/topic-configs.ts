@@ -8,6 +8,7 @@ import {
   type SettingDeclaration,
 } from '@ottla/base';
 import { inertTopicConfigs } from './inert-topic-configs.ts';
+import { keyIndexEnable } from './key-index-config.ts';
 import { schemaConfigs } from './schema-configs.ts';
 import { queueTopicConfigs } from './share-configs.ts';
 import { type TierTopicConfigs, tierTopicConfigs } from './storage-configs.ts';
@@ -26,6 +27,7 @@ export interface TopicConfigDeclarations extends TierTopicConfigs {
   readonly flushMs: NumberSetting;
   readonly flushPolicy: EnumSetting<'group' | 'os'>;
   readonly indexIntervalBytes: NumberSetting;
+  readonly keyIndexEnable: BooleanSetting;
   readonly keySchemaValidation: EnumSetting<'off' | 'id' | 'full'>;
   readonly valueSchemaValidation: EnumSetting<'off' | 'id' | 'full'>;
   readonly schemaSubjectStrategy: EnumSetting<'topic' | 'topic-record' | 'record'>;
@@ -89,6 +91,7 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
   indexIntervalBytes: whole('int', 'index.interval.bytes', 4096, { min: 0 }, [
     'Bytes of log between two entries of an index.',
   ]),
+  keyIndexEnable,
   ...schemaConfigs,
   ...queueTopicConfigs,
   ...tierTopicConfigs,

@@ -45,6 +45,7 @@ const capabilities = {
   peerChecks: { level: 10, words: 'Checks of the peer port for readiness' },
   journalDirectory: { level: 10, words: 'Journals in a directory of their own' },
   mirroring: { level: 10, words: 'Links and mirror topics' },
+  keyIndex: { level: 10, words: 'Indexes by key' },
   topicRestores: { level: 10, words: 'Restores of single topics' },
   jobOptions: { level: 10, words: 'Priorities, ids, results and limits of jobs' },
 } as const;

@@ -1,5 +1,6 @@
 /** Plans additional partitions for existing topics. */
 import { ErrorCode, outcome, type PartitionIndex, type ProtocolOutcome, success } from '@ottla/base';
+import { keyIndexGrowthProblem } from '../configs/key-index-config.ts';
 import { type MetadataImage, topicByName } from '../image.ts';
 import { itemsPerCommandMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
@@ -77,7 +78,7 @@ function grow(image: MetadataImage, item: GrowthItem, context: PlanContext): Ass
       ErrorCode.INVALID_PARTITIONS,
       `The topic ${topic.name} has ${present} partitions; it can only get more, not ${growth.count}.`,
     );
-  const problem = topicSizeProblem(growth.count);
+  const problem = keyIndexGrowthProblem(image, topic.name) ?? topicSizeProblem(growth.count);
   if (problem !== undefined) return { ok: false, outcome: problem };
   const replicationFactor = replicationFactorOf(topic);
   if (growth.assignments === undefined)

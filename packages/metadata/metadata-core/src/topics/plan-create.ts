@@ -14,6 +14,7 @@ import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { configConflict, configValueProblem } from '../configs/check-config.ts';
 import { storageConfigProblem } from '../configs/check-storage.ts';
 import { brokerConfigValue } from '../configs/effective-config.ts';
+import { keyIndexConfigProblem } from '../configs/key-index-config.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
 import { shareConfigProblem } from '../configs/share-configs.ts';
 import type { MetadataImage } from '../image.ts';
@@ -89,6 +90,7 @@ function planTopic(image: MetadataImage, topic: NewTopic, context: PlanContext):
     mirrorProblem(image, topic) ??
     configsProblem(topic.configs) ??
     storageConfigProblem(image, { type: ConfigResourceType.topic, name: topic.name }, topic.configs, context.node) ??
+    keyIndexConfigProblem(image, topic.configs) ??
     schemaConfigProblem(image, topic.configs) ??
     shareConfigProblem(image, topic.configs);
   if (problem !== undefined) return { ok: false, outcome: problem };

@@ -105,6 +105,16 @@ test('a broker that names no features does not count as one with the version of 
   expect(run(image, update([two])).records).toEqual([]);
 });
 
+test('the index by key is refused until each node can keep one', () => {
+  const atLevel9: MetadataImage = { ...withSessions(1), cluster: { clusterId: 'tests', metadataLevel: 9 } };
+  const configs = new Map([['key.index.enable', 'true']]);
+  const topics = [{ name: 'events', partitions: 1, replicationFactor: 1, assignments: [], configs }];
+
+  const { reply } = run(atLevel9, { kind: 'createTopics', topics, validateOnly: false });
+
+  expect(reply.topics[0]?.outcome.message).toContain('need level 10');
+});
+
 test('configs of queues are refused until no node can ignore them', () => {
   const atLevel7: MetadataImage = { ...withSessions(1), cluster: { clusterId: 'tests', metadataLevel: 7 } };
   const configs = new Map([['retention.keep.unfinished', 'true']]);

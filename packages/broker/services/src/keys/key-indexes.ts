@@ -1,0 +1,108 @@
+import { Budget, messageOf, type Platform, ThrottledLog, type Timer } from '@ottla/base';
+import { type KeyIndexPorts, KeyIndexShared, removeKeyIndex } from '@ottla/log';
+import { ConfigResourceType, type MetadataDelta } from '@ottla/metadata-core';
+import type { Partition, PartitionTable } from '@ottla/partitions';
+import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
+import { keyIndexTickMs, keyScansMax } from '../limits.ts';
+import { ConditionalWriter, type WriterContext } from './conditional-writer.ts';
+import { type IndexContext, IndexedPartition } from './indexed-partition.ts';
+import { KeyWaiters } from './key-waiters.ts';
+
+export interface KeyIndexesContext extends KeyIndexPorts, WriterContext, Pick<Platform, 'clock'> {
+  readonly partitions: PartitionTable;
+  readonly diskSpace: IndexContext['diskSpace'];
+}
+
+/** A replica of a topic with `key.index.enable`. */
+export interface KeyedReplica {
+  readonly indexed: IndexedPartition;
+  readonly waiters: KeyWaiters;
+  readonly writer: ConditionalWriter;
+}
+
+/** Opens and closes the indexes of a broker as its partitions and their configs change. Without an index it sets no timer. */
+export class KeyIndexes implements HostedCoordinator {
+  readonly #context: KeyIndexesContext & IndexContext;
+  readonly #replicas = new Map<Partition, KeyedReplica>();
+  /** The last removal of a partition's index. A new index waits for it. */
+  readonly #removals = new WeakMap<Partition, Promise<void>>();
+  #timer: Timer | undefined;
+
+  constructor(context: KeyIndexesContext) {
+    this.#context = {
+      ...context,
+      shared: new KeyIndexShared(context, () => this.#replicas.size),
+      turns: { scan: new Budget(keyScansMax), upkeep: new Budget(1) },
+      problems: new ThrottledLog(context.logger, context.clock),
+    };
+  }
+
+  of(partition: Partition): KeyedReplica | undefined {
+    return this.#replicas.get(partition);
+  }
+
+  /** The partition was opened or closed, or has another role or other configs. */
+  partitionChanged(partition: Partition): void {
+    const replica = this.#replicas.get(partition);
+    const { log, isClosed } = partition;
+    if (log.settings.indexesKeys === true && !isClosed) {
+      if (replica === undefined) this.#open(partition);
+    } else if (replica !== undefined) {
+      this.#replicas.delete(partition);
+      this.#removals.set(partition, this.#removeFiles(partition, replica.indexed.close()));
+      replica.waiters.changed();
+    } else if (log.hadKeyIndex && !this.#removals.has(partition)) {
+      // The index was switched off while this broker was stopped.
+      this.#removals.set(partition, this.#removeFiles(partition, Promise.resolve()));
+    }
+  }
+
+  follow({ configs }: MetadataDelta): void {
+    for (const { resource } of configs) {
+      if (resource.type !== ConfigResourceType.topic) continue;
+      for (const partition of this.#context.partitions.topicNamed(resource.name)?.partitions ?? [])
+        if (partition !== undefined) this.partitionChanged(partition);
+    }
+  }
+
+  topicChanged(): void {
+    // `partitionChanged` has reported each of its partitions.
+  }
+
+  endWaits(): void {
+    for (const { waiters } of this.#replicas.values()) waiters.changed();
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+    void this.#context.shared.filePool.close();
+  }
+
+  #open(partition: Partition): void {
+    const indexed = new IndexedPartition(this.#context, partition, this.#removals.get(partition) ?? Promise.resolve());
+    const writer = new ConditionalWriter(this.#context, indexed);
+    this.#replicas.set(partition, { indexed, writer, waiters: new KeyWaiters(indexed) });
+    this.#timer ??= this.#context.timers.after(0, () => this.#tick());
+  }
+
+  #tick(): void {
+    for (const { indexed } of this.#replicas.values()) indexed.runDueWork();
+    this.#timer =
+      this.#replicas.size === 0 ? undefined : this.#context.timers.after(keyIndexTickMs, () => this.#tick());
+  }
+
+  /** The files of a closed partition stay, or go with its log. */
+  async #removeFiles(partition: Partition, closed: Promise<void>): Promise<void> {
+    const { files, logger } = this.#context;
+    try {
+      await closed;
+      if (!partition.isClosed) await removeKeyIndex(files, partition.log);
+    } catch (error) {
+      logger.warn('key_index.not_removed', {
+        topic: partition.topicName,
+        partition: partition.index,
+        reason: messageOf(error),
+      });
+    }
+  }
+}

@@ -1,0 +1,51 @@
+import type { KeyIndex } from '@ottla/log';
+import type { Cancel, ReadWaiter } from '@ottla/partitions';
+import type { IndexedPartition } from './indexed-partition.ts';
+
+/** The reads that wait for a key of one partition. The index reads new records once, and only the readers of their keys are woken. */
+export class KeyWaiters implements ReadWaiter {
+  readonly #indexed: IndexedPartition;
+  /** By the hash of their key; `transaction` has those that wait for the last stable offset. No set is empty. */
+  readonly #waiters = new Map<number | 'transaction', Set<() => void>>();
+
+  constructor(indexed: IndexedPartition) {
+    this.#indexed = indexed;
+  }
+
+  /** Calls `wake` until the wait is cancelled, perhaps without a reason, and never during this call. */
+  add(index: KeyIndex, event: number | 'transaction', wake: () => void): Cancel {
+    const { partition } = this.#indexed;
+    const waiters = this.#waiters.get(event) ?? new Set();
+    this.#waiters.set(event, waiters.add(wake));
+    index.onRow ??= (hash) => this.#wake(hash);
+    partition.watch(this);
+    if (index.needsAdvance) this.#scan();
+    return () => {
+      if (waiters.delete(wake) && waiters.size === 0) this.#waiters.delete(event);
+      if (this.#waiters.size > 0) return;
+      index.onRow = undefined;
+      partition.unwatch(this);
+    };
+  }
+
+  moreBytes(_bytes: number, stableBytes: number): void {
+    if (stableBytes > 0) this.#wake('transaction');
+    this.#scan();
+  }
+
+  changed(): void {
+    for (const event of this.#waiters.keys()) this.#wake(event);
+  }
+
+  /** If the index has failed or was replaced, the readers must read again to learn of it. */
+  #scan(): void {
+    this.#indexed.caughtUp().then(
+      ({ onRow }) => (onRow === undefined ? this.changed() : undefined),
+      () => this.changed(),
+    );
+  }
+
+  #wake(event: number | 'transaction'): void {
+    for (const wake of this.#waiters.get(event) ?? []) wake();
+  }
+}

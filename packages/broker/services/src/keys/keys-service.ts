@@ -1,0 +1,185 @@
+import type { Admission } from '@ottla/admission';
+import { Budget, type CancelSignal, ErrorCode } from '@ottla/base';
+import { type KeyIndex, readKey } from '@ottla/log';
+import type { Caller } from '@ottla/login';
+import { type MetadataAccess, partitionOf } from '@ottla/metadata-core';
+import { type Cancel, findPermitted, type Partition, type Purgatory, topicDenial } from '@ottla/partitions';
+import { keyHashOf } from '@ottla/record-batch';
+import { conditionChecksMax, fetchWaitMsMax, keyAppendsPerRequestMax, keyReadsMax } from '../limits.ts';
+import { appendProblem, checkByRecords, holdsByIndex } from './check-condition.ts';
+import { type KeyedReplica, KeyIndexes, type KeyIndexesContext } from './key-indexes.ts';
+import {
+  failureOf,
+  type KeyAppend,
+  type KeyAppendResult,
+  type KeyPartition,
+  type KeyReadRequest,
+  type KeyReadResult,
+  KeyRefusal,
+  keyFailure,
+} from './keys-types.ts';
+
+interface KeysContext extends KeyIndexesContext {
+  readonly metadata: MetadataAccess;
+  readonly admission: Admission;
+  readonly waiting: Purgatory;
+  /** Whether this broker is cut off from the metadata. */
+  readonly isSilent: () => boolean;
+}
+
+/** Reads by key and conditional appends. Only the leader of a partition serves them; followers and mirrors copy the records as any others. */
+export class KeysService {
+  readonly indexes: KeyIndexes;
+  readonly #context: KeysContext;
+  /** Separate, so that a bucket that hangs does not stop the reads of other topics. */
+  readonly #reads = { local: new Budget(keyReadsMax), tiered: new Budget(keyReadsMax) };
+
+  constructor(context: KeysContext) {
+    this.#context = context;
+    this.indexes = new KeyIndexes(context);
+  }
+
+  /** A page of a key's history. Without a record, it waits for one up to `maxWaitMs`, or until the signal. */
+  async read(
+    caller: Caller,
+    target: KeyPartition,
+    request: KeyReadRequest,
+    signal?: CancelSignal,
+  ): Promise<KeyReadResult> {
+    const { waiting, clock } = this.#context;
+    const untilMs = waiting.after(Math.min(request.maxWaitMs, fetchWaitMsMax));
+    try {
+      for (;;) {
+        const { indexed, waiters } = await this.#replicaFor(caller, 'read', target);
+        const { partition } = indexed;
+        if (request.startOffset > partition.log.endOffset) await this.#refuseFutureOffset(partition);
+        const index = await indexed.caughtUp();
+        const unstableOffset = partition.log.firstUnstableOffset;
+        const page = await this.#inTurn(index, () => readKey(index, request));
+        if (page.records.length > 0 || clock.monotonicMs() >= untilMs || signal?.aborted === true)
+          return { kind: 'page', ...page, logStartOffset: partition.records.startOffset };
+        const key = keyHashOf(request.key);
+        const isUnchanged = page.isBlocked
+          ? partition.log.firstUnstableOffset === unstableOffset
+          : index.isUnchangedSince(key, page.endOffset);
+        if (isUnchanged && partition.isLeader)
+          await this.#wait(untilMs, signal, (wake) =>
+            waiters.add(index, page.isBlocked ? 'transaction' : key.hash, wake),
+          );
+      }
+    } catch (error) {
+      return failureOf(error);
+    }
+  }
+
+  /** One result for each append. They are independent of each other. */
+  async append(caller: Caller, target: KeyPartition, appends: readonly KeyAppend[]): Promise<KeyAppendResult[]> {
+    try {
+      const replica = await this.#replicaFor(caller, 'write', target);
+      if (appends.length > keyAppendsPerRequestMax)
+        throw new KeyRefusal(ErrorCode.INVALID_REQUEST, `A request has at most ${keyAppendsPerRequestMax} appends.`);
+      const { partition } = replica.indexed;
+      const { leaderEpoch } = partition;
+      const index = await replica.indexed.caughtUp();
+      const results = await Promise.all(appends.map((append) => this.#appendOne(replica, index, append)));
+      if (results.every(({ kind }) => kind !== 'conflict') || (await this.#stillLeads(partition, leaderEpoch)))
+        return results;
+      return results.map((result) =>
+        result.kind === 'conflict' ? keyFailure(ErrorCode.NOT_LEADER_OR_FOLLOWER) : result,
+      );
+    } catch (error) {
+      const failure = failureOf(error);
+      return appends.map(() => failure);
+    }
+  }
+
+  async #appendOne({ indexed, writer }: KeyedReplica, first: KeyIndex, append: KeyAppend): Promise<KeyAppendResult> {
+    const problem = appendProblem(append);
+    if (problem !== undefined) return keyFailure(ErrorCode.INVALID_REQUEST, problem);
+    // Each record repeats the key, so a small request could otherwise make the broker build a huge batch.
+    if (append.key.length * append.records.length > indexed.partition.log.settings.maxMessageBytes)
+      return keyFailure(ErrorCode.MESSAGE_TOO_LARGE);
+    const key = keyHashOf(append.key);
+    try {
+      for (let checks = 0; checks < conditionChecksMax; checks += 1) {
+        const index = checks === 0 ? first : await indexed.caughtUp();
+        const checkedEnd = index.endOffset;
+        const holds = holdsByIndex(index, key, append);
+        const refused =
+          holds === true || (await holds) ? undefined : await this.#inTurn(index, () => checkByRecords(index, append));
+        const result = refused ?? (await writer.write({ append, key, index, checkedEnd }));
+        if (result !== undefined) return result;
+      }
+      return keyFailure(
+        ErrorCode.OFFSET_NOT_AVAILABLE,
+        'The partition has changed during each check of the condition; try again.',
+      );
+    } catch (error) {
+      return failureOf(error);
+    }
+  }
+
+  async #replicaFor(caller: Caller, operation: 'read' | 'write', target: KeyPartition): Promise<KeyedReplica> {
+    const { admission, metadata, isSilent } = this.#context;
+    const { partition, error } = findPermitted(this.#context, caller, operation, target);
+    if (error === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+      throw new KeyRefusal(error, topicDenial(admission, caller, operation, target.topic).message);
+    if (partition === undefined) throw new KeyRefusal(error);
+    // The client may have switched the index on through another node a moment ago.
+    const isConfigKnown = this.indexes.of(partition) !== undefined || (await metadata.caughtUp());
+    const epochError = partition.checkEpoch(target.currentLeaderEpoch);
+    if (epochError !== ErrorCode.NONE) throw new KeyRefusal(epochError);
+    if (!isConfigKnown || (isSilent() && partition.state.replicas.length > 1))
+      throw new KeyRefusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    const replica = this.indexes.of(partition);
+    if (replica === undefined)
+      throw new KeyRefusal(
+        ErrorCode.INVALID_CONFIG,
+        `Topic ${partition.topicName} has no index by key; set its config key.index.enable=true.`,
+      );
+    if (!partition.knowsCommitted) throw new KeyRefusal(ErrorCode.OFFSET_NOT_AVAILABLE);
+    return replica;
+  }
+
+  /**
+   * A replaced leader can commit nothing, but it could refuse a writer that expects offset 12 from its successor, because its own log
+   * ends at 10. So a refusal counts only if the metadata confirms the leader afterwards.
+   */
+  async #stillLeads(partition: Partition, leaderEpoch: number): Promise<boolean> {
+    const { metadata } = this.#context;
+    if (partition.state.replicas.length > 1 && !(await metadata.caughtUp())) return false;
+    return partitionOf(metadata.image(), partition.topicId, partition.index)?.leaderEpoch === leaderEpoch;
+  }
+
+  async #refuseFutureOffset(partition: Partition): Promise<never> {
+    const message = `The position lies beyond the end of the partition at ${partition.log.endOffset}. If the topic was restored or created again, read the key from its beginning.`;
+    if (await this.#stillLeads(partition, partition.leaderEpoch))
+      throw new KeyRefusal(ErrorCode.OFFSET_OUT_OF_RANGE, message);
+    throw new KeyRefusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  #inTurn<Result>({ source }: KeyIndex, read: () => Promise<Result>): Promise<Result> {
+    return this.#reads[source.records === source.log ? 'local' : 'tiered'].use(1, read);
+  }
+
+  #wait(atMs: number, signal: CancelSignal | undefined, subscribe: (wake: () => void) => Cancel): Promise<void> {
+    const { waiting } = this.#context;
+    if (!waiting.takesReads)
+      throw new KeyRefusal(
+        ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+        'The node is stopping, or too many reads wait on it; try again shortly.',
+      );
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        unsubscribe();
+        waiting.leave(deadline);
+        signal?.removeEventListener('abort', wake);
+        resolve();
+      };
+      const deadline = { atMs, place: -1, expire: wake };
+      const unsubscribe = subscribe(wake);
+      waiting.enter(deadline);
+      signal?.addEventListener('abort', wake);
+    });
+  }
+}

@@ -1,0 +1,67 @@
+/** The requests by key. `keys.proto` describes their fields. */
+import { describeError, ErrorCode, messageOf, OttlaError, outcome, type ProtocolOutcome } from '@ottla/base';
+import type { KeyPage, KeyRead } from '@ottla/log';
+import type { TopicReference } from '@ottla/metadata-core';
+import { type NewRecord, RecordBatchError } from '@ottla/record-batch';
+
+/** The position of a key without a record. */
+export const noPosition = -1;
+
+/** The last header of the last record of a conditional append. It is in the log, so each later leader recognises a repetition. */
+export const appendIdHeader = 'ottla-append-id';
+
+export interface KeyPartition {
+  readonly topic: TopicReference;
+  readonly partition: number;
+  /** -1 if the client knows none. */
+  readonly currentLeaderEpoch: number;
+}
+
+export interface KeyReadRequest extends KeyRead {
+  readonly maxWaitMs: number;
+}
+
+export interface KeyFailure {
+  readonly kind: 'failed';
+  readonly outcome: ProtocolOutcome;
+  /** Whether records were appended before the failure. */
+  readonly mayBeCommitted: boolean;
+}
+
+export type KeyReadResult = KeyFailure | (KeyPage & { readonly kind: 'page'; readonly logStartOffset: number });
+
+export interface KeyAppend {
+  readonly key: Uint8Array;
+  readonly expectedPosition: number | undefined;
+  readonly records: readonly Omit<NewRecord, 'key'>[];
+  /** Empty: none. */
+  readonly id: Uint8Array;
+  readonly isFirstAttempt: boolean;
+}
+
+export type KeyAppendResult =
+  | KeyFailure
+  | { readonly kind: 'appended' | 'repeated'; readonly position: number }
+  | { readonly kind: 'conflict'; readonly position: number; readonly mayBeCommitted: boolean };
+
+/** Ends a request by key with an error of the protocol, before anything is appended. */
+export class KeyRefusal extends OttlaError<'refused'> {
+  readonly errorCode: ErrorCode;
+
+  constructor(errorCode: ErrorCode, message: string = describeError(errorCode).sentence) {
+    super('refused', message);
+    this.errorCode = errorCode;
+  }
+}
+
+export function keyFailure(code: ErrorCode, message?: string): KeyFailure {
+  return { kind: 'failed', outcome: outcome(code, message), mayBeCommitted: false };
+}
+
+/** The result for a refusal, or for a fault of disk, bucket or index. Other errors are bugs, and are thrown again. */
+export function failureOf(error: unknown): KeyFailure {
+  if (error instanceof KeyRefusal) return keyFailure(error.errorCode, error.message);
+  if (!(error instanceof OttlaError)) throw error;
+  const code = error instanceof RecordBatchError ? ErrorCode.INVALID_RECORD : ErrorCode.KAFKA_STORAGE_ERROR;
+  return keyFailure(code, `The key cannot be read: ${messageOf(error)}`);
+}

@@ -1,0 +1,32 @@
+/** The topic config for the index by key, and what it forbids. */
+import { type BooleanSetting, ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import { levelProblem } from '../features/levels.ts';
+import { configOf, type MetadataImage } from '../image.ts';
+import { ConfigResourceType } from '../state/config-resource.ts';
+
+export const keyIndexEnable: BooleanSetting = {
+  kind: 'boolean',
+  name: 'key.index.enable',
+  documentation:
+    'Whether the brokers index the records by key, for reads of one key and conditional appends. Such a topic can get no more partitions.',
+  default: false,
+  applies: 'dynamic',
+};
+
+/** The reason to refuse the config while a node of an older version could lead the topic or add partitions, or undefined. */
+export function keyIndexConfigProblem(
+  image: MetadataImage,
+  values: ReadonlyMap<string, string | null>,
+): ProtocolOutcome | undefined {
+  return values.has(keyIndexEnable.name) ? levelProblem(image, 'keyIndex') : undefined;
+}
+
+/** The reason why a topic with an index can get no more partitions; undefined for other topics. */
+export function keyIndexGrowthProblem(image: MetadataImage, name: string): ProtocolOutcome | undefined {
+  const value = configOf(image, { type: ConfigResourceType.topic, name }).get(keyIndexEnable.name);
+  if (value?.trim().toLowerCase() !== 'true') return undefined;
+  return outcome(
+    ErrorCode.INVALID_PARTITIONS,
+    `The topic ${name} has an index by key, so it can get no more partitions: producers would continue a key in another partition than its history. Copy it into a larger topic, or set key.index.enable=false if nobody reads it by key.`,
+  );
+}
