@@ -131,6 +131,7 @@ export const layers = [
   { path: 'sdk/admin', pure: false, imports: ['base', 'rpc', 'client-core', 'coordination'] },
   { path: 'sdk/queue', pure: false, imports: ['base', 'record-batch', 'rpc', 'client-core', 'producer', 'admin'] },
   { path: 'sdk/nestjs', pure: false, imports: ['client-core', 'queue'] },
+  { path: 'sdk/keys', pure: false, imports: ['base', 'rpc', 'client-core'] },
   { path: 'formats/schema-formats', pure: false, imports: ['base'] },
   { path: 'sdk/schemas', pure: false, imports: ['base', 'client-core', 'schema-formats', 'producer', 'consumer'] },
   {
@@ -252,6 +253,7 @@ export const layers = [
       'platform-node',
       'admin',
       'queue',
+      'keys',
       'tiers',
       'mirror',
       'partitions',

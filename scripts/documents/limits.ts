@@ -11,6 +11,11 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'formats/record-batch': 'DECOMPRESSION_LIMITS',
     'broker/log': 'SEGMENT_BYTES_MAX PRODUCERS_MAX COMPACTION_KEYS_MAX RANGES_PER_READER_MAX',
   },
+  'Streams by key': {
+    'broker/log': 'KEY_PAGE_RECORDS_MAX KEY_PAGE_BYTES_MAX',
+    'broker/services': 'keyWaitMsMax keyReadsMax keyAppendsPerRequestMax appendIdBytesMax',
+    'sdk/keys': 'appendBytesMax locatedKeysMax',
+  },
   Balancer: {
     'metadata/metadata-core': 'plannedMovesMax reportedLogsMax stuckIntervals diskMarginPercent repairDiskPercent',
   },

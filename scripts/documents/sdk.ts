@@ -42,6 +42,20 @@ const entries = [
       'ScheduleTimes',
     ],
   ],
+  [
+    'ottla/keys',
+    'sdk/keys',
+    [
+      'KeyedTopic',
+      'KeyedTopicOptions',
+      'KeyOptions',
+      'KeyReadOptions',
+      'HistoryOptions',
+      'FollowOptions',
+      'AppendOptions',
+      'NewKeyRecord',
+    ],
+  ],
   ['ottla/nestjs', 'sdk/nestjs', ['QueueModule', 'QueueModuleOptions', 'RegisterQueueOptions']],
   [
     'ottla/coordination',

@@ -17,7 +17,7 @@ const resolutions = {
   bundler: ['--module', 'esnext', '--moduleResolution', 'bundler'],
 };
 
-const sdks = ['producer', 'consumer', 'admin', 'coordination', 'schemas', 'queue', 'streams'];
+const sdks = ['producer', 'consumer', 'admin', 'coordination', 'schemas', 'queue', 'keys', 'streams'];
 
 const expected = { value: 'hello', greeting: 'hello', nodes: 3, hasConsole: true };
 

@@ -15,6 +15,7 @@ export const entryPoints = {
   schemas: { module: 'sdk/schemas/dist/index.js', name: 'ottla/schemas' },
   queue: { module: 'sdk/queue/dist/index.js', name: 'ottla/queue' },
   nestjs: { module: 'sdk/nestjs/dist/index.js', name: 'ottla/nestjs' },
+  keys: { module: 'sdk/keys/dist/index.js', name: 'ottla/keys' },
   streams: { module: 'sdk/streams/dist/index.js', name: 'ottla/streams' },
   connect: { module: 'sdk/connect/dist/index.js', name: 'ottla/connect' },
 };

@@ -32,7 +32,9 @@ export type ClientErrorCode =
   | 'sessionLost'
   | 'transactionFailed'
   | 'producerFenced'
-  | 'commitUnknown';
+  | 'commitUnknown'
+  | 'conflict'
+  | 'splitKey';
 
 /** `code` is a literal for programs. `message` is for people: what happened, to what, and what to do. */
 export abstract class OttlaClientError<Code extends ClientErrorCode = ClientErrorCode> extends OttlaError<Code> {

@@ -1,0 +1,18 @@
+/** Every bound of this package. */
+
+/** Appends in one request. Further ones of the same turn go into another request. */
+export const appendsPerRequestMax = 1000;
+/** Bytes from which a request takes no further append. */
+export const requestBytesMax: number = 512 * 1024;
+/** Bytes of the records of one append that the SDK sends. The topic's `max.message.bytes` is usually lower. */
+export const appendBytesMax: number = 8 * 1024 * 1024;
+/** Requests in flight on one stream. Further ones get another stream, because reads that follow a key stay in flight. */
+export const requestsPerStreamMax = 900;
+/** Keys whose partitions a client remembers for its appends. Others are searched again. */
+export const locatedKeysMax = 10_000;
+/** Milliseconds that one request of `follow` waits on the server. */
+export const followWaitMsMax = 5000;
+/** The same while the key has no record, so that another partitioner may still put it into any partition. */
+export const searchWaitMsMax = 1000;
+/** Bytes of the blocks that short keys and ids share. An allocation for each would be a large part of an append. */
+export const textBlockBytes = 8192;

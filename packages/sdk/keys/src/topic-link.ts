@@ -1,0 +1,188 @@
+/** The way to the leaders of one topic: its metadata, the streams, and the pauses between attempts. */
+import { ErrorCode, type RpcMethod } from '@ottla/base';
+import {
+  addressText,
+  asClientError,
+  backoff,
+  ClosedError,
+  type Connection,
+  type Correlated,
+  errorOfRpc,
+  InvalidOptionError,
+  leaderlessError,
+  leaderOf,
+  MetadataView,
+  type OttlaClientError,
+  RequestFailedError,
+  RequestStream,
+  type ServerAddress,
+  TimedOutError,
+  type TopicView,
+} from '@ottla/client-core';
+import type { ItemError, KeyedPartition } from '@ottla/rpc';
+import { requestsPerStreamMax } from './limits.ts';
+
+/** The attempts of one request. */
+export interface Attempts {
+  count: number;
+  /** On the monotonic clock. */
+  readonly untilMs: number;
+}
+
+interface LeaderRequest<Request, Response> {
+  readonly method: RpcMethod<Request, Response>;
+  readonly partition: number;
+  readonly make: (correlationId: number, target: KeyedPartition) => Request;
+  readonly errorOf: (response: Response) => ItemError | undefined;
+}
+
+/** A topic that was just created may be missing on the node that is asked first. */
+const missingTopicAttemptsMax = 4;
+
+export class TopicLink {
+  readonly name: string;
+  readonly connection: Connection;
+  readonly #timeoutMs: number;
+  readonly #metadata: MetadataView;
+  /** By method and node. */
+  readonly #streams = new Map<string, RequestStream<Correlated, Correlated>[]>();
+  /** Each function ends a pause. */
+  readonly #pauses = new Set<() => void>();
+  /** The id of the topic at the first use. Positions mean nothing in a later topic of the same name. */
+  #topicId: string | undefined;
+
+  constructor(name: string, connection: Connection, timeoutMs: number) {
+    this.name = name;
+    this.connection = connection;
+    this.#timeoutMs = timeoutMs;
+    this.#metadata = new MetadataView(connection, {
+      allowAutoCreate: false,
+      maxAgeMs: connection.settings.metadataMaxAgeMs,
+    });
+  }
+
+  /** The result is a promise only if the metadata must be requested. */
+  partitionCount(): number | Promise<number> {
+    const known = this.#metadata.topic(this.name);
+    if (known !== undefined && !this.#metadata.isStale()) return known.partitions.length;
+    return this.repeating(async () => {
+      await this.#metadata.refresh();
+      return this.#topic().partitions.length;
+    });
+  }
+
+  newAttempts(): Attempts {
+    return { count: 0, untilMs: this.connection.platform.clock.monotonicMs() + this.#timeoutMs };
+  }
+
+  /** Repeats work that changes nothing. */
+  async repeating<Result>(work: () => Promise<Result>): Promise<Result> {
+    for (const attempts = this.newAttempts(); ; ) {
+      try {
+        return await work();
+      } catch (thrown) {
+        await this.prepareRetry(asClientError(thrown, `topic ${this.name}`), attempts);
+      }
+    }
+  }
+
+  /** Pauses and refreshes the metadata. Rejects if no further attempt should follow. */
+  async prepareRetry(error: OttlaClientError, attempts: Attempts): Promise<void> {
+    const { platform, settings } = this.connection;
+    const { kafkaError, message } = error;
+    this.ensureOpen();
+    attempts.count += 1;
+    if (!error.retriable) throw error;
+    if (kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION' && attempts.count >= missingTopicAttemptsMax)
+      throw new RequestFailedError(message, { kafkaError });
+    const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax } = settings;
+    const pauseMs = backoff({ attempts: attempts.count, backoffMs, backoffMsMax, chance: 0.5 });
+    if (platform.clock.monotonicMs() + pauseMs > attempts.untilMs)
+      throw new TimedOutError(`no result within ${this.#timeoutMs} ms: ${message}`, { cause: error, kafkaError });
+    await this.#pause(pauseMs);
+    this.ensureOpen();
+    // The next attempt uses the old metadata then, and has its own error.
+    await this.#metadata.refresh().catch(() => undefined);
+  }
+
+  /** One attempt. Rejects with a client error. */
+  send<Request extends Correlated, Response extends Correlated>(
+    request: LeaderRequest<Request, Response>,
+  ): Promise<Response> {
+    const { name: topic, connection } = this;
+    const { method, partition, make, errorOf } = request;
+    return new Promise((resolve, reject) => {
+      this.ensureOpen();
+      const { topicId, partitions } = this.#topic();
+      if (partitions[partition] === undefined)
+        throw new InvalidOptionError(
+          `partition is ${partition}; topic ${topic} has the partitions 0 to ${partitions.length - 1}`,
+        );
+      const leader = leaderOf(this.#metadata.view, topic, partition);
+      if (leader === undefined) throw leaderlessError(this.#metadata.view, topic, partition);
+      const target = { topic, topicId, partition, currentLeaderEpoch: leader.leaderEpoch };
+      const stream = this.#streamTo(leader.address, method);
+      stream.send((correlationId) => make(correlationId, target), connection.settings.requestTimeoutMs, {
+        answered: (response) => {
+          const isRefused = errorOf(response)?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER;
+          if (isRefused) connection.avoid(leader.address);
+          connection.leaderAnswered(leader.address, [isRefused], stream);
+          resolve(response);
+        },
+        failed: (error) => {
+          connection.avoid(leader.address);
+          reject(errorOfRpc(error, `partition ${topic}-${partition}`));
+        },
+      });
+    });
+  }
+
+  ensureOpen(): void {
+    if (this.connection.isClosed) throw new ClosedError(`the client of topic ${this.name} is closed`);
+  }
+
+  close(): void {
+    for (const stream of [...this.#streams.values()].flat()) stream.close();
+    this.connection.close();
+    for (const end of this.#pauses) end();
+  }
+
+  #topic(): TopicView {
+    const topic = this.#metadata.topic(this.name);
+    if (topic === undefined) throw leaderlessError(this.#metadata.view, this.name, 0);
+    this.#topicId ??= topic.topicId;
+    if (topic.topicId === this.#topicId) return topic;
+    throw new RequestFailedError(
+      `topic ${this.name} was deleted and created again, so its old positions are invalid; use a new KeyedTopic`,
+      { kafkaError: 'UNKNOWN_TOPIC_ID' },
+    );
+  }
+
+  #streamTo<Request extends Correlated, Response extends Correlated>(
+    address: ServerAddress,
+    method: RpcMethod<Request, Response>,
+  ): RequestStream<Request, Response> {
+    const { channels, platform, settings } = this.connection;
+    const name = `${method.path} ${address.nodeId} ${addressText(address)}`;
+    const streams = this.#streams.get(name) ?? [];
+    let stream = streams.find(({ inFlight }) => inFlight < requestsPerStreamMax);
+    if (stream === undefined) {
+      const opens = channels.streams(address, method);
+      stream = new RequestStream(opens, { timers: platform.timers, clientId: settings.clientId });
+      this.#streams.set(name, [...streams, stream]);
+    }
+    return stream;
+  }
+
+  #pause(delayMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        this.#pauses.delete(end);
+        resolve();
+      };
+      const timer = this.connection.platform.timers.after(delayMs, end);
+      this.#pauses.add(end);
+    });
+  }
+}
