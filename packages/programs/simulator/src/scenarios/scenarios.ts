@@ -2,6 +2,7 @@
 import { balancerScenario } from './balancer-scenario.ts';
 import { clusterScenario } from './cluster-scenario.ts';
 import { deletionScenario } from './deletion-scenario.ts';
+import { keysScenario } from './keys-scenario.ts';
 import { metadataScenario, votersScenario } from './metadata-scenario.ts';
 import { mirrorScenario } from './mirror-scenario.ts';
 import { nodeScenario } from './node-scenario.ts';
@@ -23,6 +24,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   queuesScenario,
   balancerScenario,
   tiersScenario,
+  keysScenario,
   deletionScenario,
   mirrorScenario,
 ];
