@@ -39,6 +39,8 @@ export default {
     'dependency-cruiser',
     'oxlint',
     'oxlint-tsgolint',
+    // Installed by scripts/install-platformatic.mjs.
+    '@platformatic/kafka',
   ],
   workspaces: {
     '.': {

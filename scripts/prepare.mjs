@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from './build.mjs';
+import { installPlatformatic } from './install-platformatic.mjs';
 import { reportInstallation } from './install-progress.mjs';
 import { npm, root, run } from './run.mjs';
 
@@ -35,6 +36,12 @@ if (!installed) {
   }
   mkdirSync(join(root, 'node_modules', '.cache'), { recursive: true });
   writeFileSync(marker, lock);
+}
+
+const needsTestClients = !['prestart', 'prepack-client'].includes(process.env.npm_lifecycle_event);
+if (needsTestClients && (await installPlatformatic()) !== 0) {
+  console.error('@platformatic/kafka could not be installed: the output above says why.');
+  process.exit(1);
 }
 
 if (!installed) console.error('Building (once, later only what changed) …');
