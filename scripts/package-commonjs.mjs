@@ -4,10 +4,9 @@
  */
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { entryPoints } from '../packages/programs/cli/entry-points.mjs';
 
 /** @param {import('esbuild').Metafile} metafile describes the files in `distribution` */
-export async function writeCommonJs(distribution, { outputs }) {
+export async function writeCommonJs(distribution, entryPoints, { outputs }) {
   const { transform } = await import('esbuild');
   const target = join(distribution, 'cjs');
   mkdirSync(target);

@@ -1,17 +1,16 @@
 /**
- * Writes the types of the package `ottla`: the declarations that its entries need, one directory for each package of
+ * Writes the types of a package for users: the declarations that its entries need, one directory for each package of
  * the workspace, with the names of these packages replaced by paths. So one installed package has all types, for every
  * module resolution.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { entryPoints } from '../packages/programs/cli/entry-points.mjs';
 import { pathOf } from './layers.mjs';
 import { root } from './run.mjs';
 
 const specifierPattern = /(from |import\(|import )(['"])([^'"]+)\2/g;
 
-export async function writePackageTypes(target) {
+export async function writePackageTypes(target, entryPoints) {
   const entries = Object.values(entryPoints).filter(({ name }) => name !== undefined);
   const waiting = entries.map(({ module }) => join(root, 'packages', module.replace(/\.js$/, '.d.ts')));
   const written = new Set();

@@ -1,0 +1,62 @@
+/** Writes the folder `dist` of a package that users install: ES modules, CommonJS and types, from the compiled workspace. */
+import { copyFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { isAbsolute, join } from 'node:path';
+import { writeCommonJs } from './package-commonjs.mjs';
+import { writePackageTypes } from './package-types.mjs';
+import { root } from './run.mjs';
+
+/** `entryPoints` has rows of entry-points.mjs, and `manifest` is the package.json of the package. Returns whether it succeeded. */
+export async function writeBundle(distribution, entryPoints, manifest) {
+  const { build: bundle } = await import('esbuild');
+  rmSync(distribution, { recursive: true, force: true });
+  const { errors, metafile } = await bundle({
+    entryPoints: Object.fromEntries(
+      Object.entries(entryPoints).map(([name, { module }]) => [name, join(root, 'packages', module)]),
+    ),
+    outdir: distribution,
+    bundle: true,
+    splitting: true,
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    logLevel: 'error',
+    metafile: true,
+    inject: [join(root, 'scripts/package/module-url.mjs')],
+    plugins: [{ name: 'ours', setup: (build) => build.onResolve({ filter: /^[^./]/ }, leaveForeign) }],
+  });
+  if (errors.length > 0 || !errorsKeepTheirNames(distribution) || !installsWhatItImports(metafile, manifest)) return false;
+  copyFileSync(join(root, 'scripts/package/grpc.cjs'), join(distribution, 'grpc.cjs'));
+  await writePackageTypes(join(distribution, 'types'), entryPoints);
+  await writeCommonJs(distribution, entryPoints, metafile);
+  return true;
+}
+
+/** The names of errors are those of their classes. Two classes with one name would get a number in the bundle. */
+function errorsKeepTheirNames(distribution) {
+  const renamed = readdirSync(distribution)
+    .filter((file) => file.endsWith('.js'))
+    .flatMap((file) => readFileSync(join(distribution, file), 'utf8').match(/(?<=var )\w+Error\d+(?= = class)/g) ?? []);
+  if (renamed.length > 0) console.error(`two classes of errors have one name: ${renamed.join(', ')}`);
+  return renamed.length === 0;
+}
+
+/** The npm packages that the program imports must be dependencies of its package, because users do not install the workspace. */
+function installsWhatItImports({ outputs }, manifest) {
+  const declared = { ...manifest.dependencies, ...manifest.optionalDependencies, ...manifest.peerDependencies };
+  const imported = Object.values(outputs)
+    .flatMap(({ imports }) => imports.filter(({ external }) => external).map(({ path }) => path))
+    .filter((path) => !isBuiltin(path) && !path.startsWith('.'))
+    .map((path) => path.match(/^(@[^/]+\/)?[^/]+/)[0]);
+  const missing = [...new Set(imported)].filter((name) => !(name in declared));
+  if (missing.length > 0)
+    console.error(`missing in the dependencies of the package ${manifest.name}: ${missing.join(', ')}`);
+  return missing.length === 0;
+}
+
+/** Packages of the workspace are bundled, all others are not. */
+function leaveForeign({ path, kind }) {
+  if (path === '@grpc/grpc-js') return { path: './grpc.cjs', external: true };
+  const isOurs = kind === 'entry-point' || isAbsolute(path) || path.startsWith('@ottla/');
+  return isOurs ? undefined : { path, external: true };
+}
