@@ -9,7 +9,8 @@ import { entryPoints } from '../packages/programs/cli/entry-points.mjs';
 import { writeBundle } from './package-bundle.mjs';
 import { npm, root, run } from './run.mjs';
 
-const entries = ['producer', 'consumer', 'queue', 'admin', 'coordination', 'schemas', 'nestjs'];
+const leftOut = ['index', 'streams', 'connect'];
+const entries = Object.keys(entryPoints).filter((file) => 'name' in entryPoints[file] && !leftOut.includes(file));
 
 /** The build fails if the clients import another package. */
 const imported = ['@bufbuild/protobuf', '@grpc/grpc-js', 're2js'];

@@ -25,7 +25,8 @@ export async function writeBundle(distribution, entryPoints, manifest) {
     inject: [join(root, 'scripts/package/module-url.mjs')],
     plugins: [{ name: 'ours', setup: (build) => build.onResolve({ filter: /^[^./]/ }, leaveForeign) }],
   });
-  if (errors.length > 0 || !errorsKeepTheirNames(distribution) || !installsWhatItImports(metafile, manifest)) return false;
+  if (errors.length > 0 || !errorsKeepTheirNames(distribution) || !installsWhatItImports(metafile, manifest))
+    return false;
   copyFileSync(join(root, 'scripts/package/grpc.cjs'), join(distribution, 'grpc.cjs'));
   await writePackageTypes(join(distribution, 'types'), entryPoints);
   await writeCommonJs(distribution, entryPoints, metafile);

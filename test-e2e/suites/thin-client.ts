@@ -1,6 +1,15 @@
 /** The tarball of `ottla-client` in an empty project: its size, types and codecs, and the samples of the README, also in bundles. */
 import assert from 'node:assert/strict';
-import { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { build } from 'esbuild';
@@ -47,9 +56,14 @@ function checkContents(modules: string): void {
   const diskBytes = stats.reduce((sum, { blocks }) => sum + blocks * 512, 0);
   const lock = JSON.parse(readFileSync(join(modules, '.package-lock.json'), 'utf8')) as { packages: object };
   const names = Object.keys(lock.packages).map((path) => basename(path));
-  console.log(`  ${names.length} packages, ${(bytes / 1e6).toFixed(1)} MB, ${(diskBytes / 1e6).toFixed(1)} MB on the disk`);
+  console.log(
+    `  ${names.length} packages, ${(bytes / 1e6).toFixed(1)} MB, ${(diskBytes / 1e6).toFixed(1)} MB on the disk`,
+  );
   assert.ok(Math.max(bytes, diskBytes) <= installedBytesMax, `more than ${installedBytesMax} bytes are installed`);
-  assert.deepEqual(names.filter((name) => serverPackages.includes(name)), []);
+  assert.deepEqual(
+    names.filter((name) => serverPackages.includes(name)),
+    [],
+  );
 
   // esbuild names the source of each module in a comment.
   const programs = paths.filter((path) => /ottla-client.*\.js$/.test(path));
@@ -62,7 +76,10 @@ async function checkTypes(project: string): Promise<void> {
   const files = ['entries.mts', 'entries.cts'];
   const text = entries.map((name) => `export * as ${name} from 'ottla-client/${name}';`).join('\n');
   for (const file of files) writeFileSync(join(project, file), text);
-  files.push(copyProgram('examples/guides/first-record.ts', project), copyProgram('examples/guides/first-job.ts', project));
+  files.push(
+    copyProgram('examples/guides/first-record.ts', project),
+    copyProgram('examples/guides/first-job.ts', project),
+  );
   await run(project, [...compiler, ...compilerFlags, '--module', 'nodenext', ...files]);
   await run(project, [process.execPath, 'entries.mjs']);
   // Like Jest, Node then loads the CommonJS files.
@@ -83,7 +100,8 @@ async function runSamples(project: string, outdir: string, address: string): Pro
 }
 
 async function runCodecs(project: string, address: string): Promise<void> {
-  for (const name of ['produce', 'consume']) await compile(copyProgram(`test-e2e/install/${name}.ts`, project), project);
+  for (const name of ['produce', 'consume'])
+    await compile(copyProgram(`test-e2e/install/${name}.ts`, project), project);
   const program = `import { produce } from './produce.mjs';
     import { consume } from './consume.mjs';
     await produce('${address}', 'codecs', ${JSON.stringify(codecs)});
