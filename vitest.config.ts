@@ -8,6 +8,9 @@ import type { Reporter } from 'vitest/node';
  */
 const isBuilt = process.env['OTTLA_TEST_BUILT'] === '1';
 
+/** Whether the root's `dist/` is up to date too, which `tsc -b` alone does not write. */
+const isBundled = isBuilt && process.env['OTTLA_TEST_BUNDLED'] === '1';
+
 const conditions = [...(isBuilt ? [] : ['@ottla/source']), 'node', 'import', 'default'];
 
 /** A test that imports a source file gets the module that other packages get. */
@@ -74,9 +77,32 @@ const simulations = [
 /** The samples of the documents, each of which starts as a process. `npm run verify` runs them with the other checks of documents. */
 const samples = ['examples/guides/samples.test.ts', 'examples/streams/streams.test.ts', 'examples/run.test.ts'];
 
-const frozen = ['scripts/frozen-prototype.mjs', 'scripts/fixed-seeds.mjs'];
+/** Files that take several seconds each, for their amounts of data, failovers or processes. `npm run verify` runs them. */
+const slow = [
+  'packages/foundation/platform-node/test/{compression/bombs,key-value/damage}.test.ts',
+  'packages/formats/kafka-protocol/test/generated/abuse.test.ts',
+  'packages/formats/schema-formats/test/schema-limits.test.ts',
+  'packages/metadata/metadata-core/test/{heap-budget,partitions/elections}.test.ts',
+  'packages/metadata/metadata-service/test/{peers/wire,service/metadata-service,watch/watch-hub}.test.ts',
+  'packages/metadata/raft-node/test/bootstrap/bootstrap.test.ts',
+  'packages/broker/broker/test/listeners/{pauses,kafka/share-groups}.test.ts',
+  'packages/broker/queue-core/test/queue.test.ts',
+  'packages/sdk/queue/test/queue.test.ts',
+  'packages/sdk/streams/test/{cluster,surprises}.test.ts',
+  'packages/programs/cli/test/{lost-node,moves,readmitted-node,commands/schema}.test.ts',
+  'packages/programs/node/test/cluster/{sdk-transactions,unusable-disks}.test.ts',
+  'packages/programs/node/test/deploy/kubernetes.test.ts',
+  'packages/programs/node/test/http/{rest-api,routes-process}.test.ts',
+];
 
-/** In strict mode a skipped test fails the run. Node's own zstd is tested by the part of CI that runs the newest Node. */
+const setup = [
+  'scripts/fixed-seeds.mjs',
+  'scripts/equal-bytes.mjs',
+  ...(isBundled ? ['scripts/bundled-programs.mjs'] : []),
+];
+const frozen = ['scripts/frozen-prototype.mjs', ...setup];
+
+/** In strict mode a skipped test fails the run. Node's own zstd is tested by the parts of CI with newer lines of Node. */
 const noSkips: Reporter = {
   onTestCaseResult: (test) => {
     if (test.result().state !== 'skipped' || test.fullName.includes("with Node's own zstd")) return;
@@ -109,14 +135,15 @@ export default defineConfig({
         test: {
           name: 'frozen prototype',
           include,
-          exclude: ['**/node_modules/**', ...loadingPatches, ...searches, ...simulations, ...samples],
+          exclude: ['**/node_modules/**', ...loadingPatches, ...slow, ...searches, ...simulations, ...samples],
           setupFiles: frozen,
         },
       },
       {
         extends: true,
-        test: { name: 'open prototype', include: loadingPatches, setupFiles: ['scripts/fixed-seeds.mjs'] },
+        test: { name: 'open prototype', include: loadingPatches, setupFiles: setup },
       },
+      { extends: true, test: { name: 'slow', include: slow, setupFiles: frozen } },
       { extends: true, test: { name: 'simulations', include: simulations, exclude: searches, setupFiles: frozen } },
       { extends: true, test: { name: 'samples', include: samples, setupFiles: frozen } },
       { extends: true, test: { name: 'searches', include: searches, setupFiles: frozen } },

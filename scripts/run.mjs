@@ -74,6 +74,16 @@ export function tool(name, packageName = name) {
   return [process.execPath, join(folder, typeof bin === 'string' ? bin : bin[name])];
 }
 
+/** The step that runs a project of vitest.config.ts after a build. */
+export function builtTests(name, project, workers) {
+  return {
+    name,
+    command: tool('vitest'),
+    args: ['run', `--project=${project}`, `--maxWorkers=${workers}`],
+    env: { OTTLA_TEST_BUILT: '1', OTTLA_TEST_BUNDLED: '1' },
+  };
+}
+
 /** The command of npm, which is a batch file on Windows: the npm that started this script, or the one that came with Node. */
 export function npm() {
   const scripts = [process.env.npm_execpath, join(dirname(process.execPath), 'node_modules/npm/bin/npm-cli.js')];

@@ -1,17 +1,11 @@
 /** `npm test`: the quick tests of the packages, and real Node clients with a running node. `npm run verify` has the other checks. */
 import { availableParallelism } from 'node:os';
-import { runSteps, tool } from './run.mjs';
+import { builtTests, runSteps, tool } from './run.mjs';
 
 /** More than the cores, because tests with real nodes wait for disks and elections. */
 const workers = availableParallelism() + 1;
 
-const packageTests = {
-  name: 'unit, property, contract, crash tests',
-  command: tool('vitest'),
-  args: ['run', '--project=* prototype', `--maxWorkers=${workers}`],
-  env: { OTTLA_TEST_BUILT: '1' },
-  quiet: false,
-};
+const packageTests = { ...builtTests('unit, property, contract, crash tests', '* prototype', workers), quiet: false };
 
 const clients = {
   name: 'interop with real Node clients',

@@ -1,9 +1,9 @@
-/** `npm run verify [-- static|seeds|samples|searches]`: all checks of the repository except those of `npm test`. Writes nothing to it. */
+/** `npm run verify [-- static|slow|seeds|samples|searches]`: all checks of the repository except those of `npm test`. Writes nothing to it. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packageFolders } from './layers.mjs';
-import { compiler, root, runSteps, tool } from './run.mjs';
+import { builtTests, compiler, root, runSteps, tool } from './run.mjs';
 
 const generators = [
   'packages/formats/kafka-protocol/scripts/generate.ts',
@@ -40,16 +40,9 @@ const staticSteps = [
   { name: 'lint', command: tool('oxlint'), args: ['--deny-warnings'] },
 ];
 
-/** Runs a project of vitest.config.ts. */
-const tests = (name, project, workers) => ({
-  name,
-  command: tool('vitest'),
-  args: ['run', `--project=${project}`, `--maxWorkers=${workers}`],
-  env: { OTTLA_TEST_BUILT: '1' },
-});
-
+/** Each series of seeds runs in one process. `--workers 2` starts up to 16, each of which loads and optimises the code again. */
 const simulationSteps = [
-  tests('tests with simulated clusters', 'simulations', 2),
+  builtTests('tests with simulated clusters', 'simulations', 2),
   {
     name: 'fuzzing from a fixed seed',
     command: tool('tsx'),
@@ -59,25 +52,31 @@ const simulationSteps = [
   {
     name: 'fixed simulation seeds of consensus',
     command: process.execPath,
-    args: [simulator, '--scenario', 'raft', '--seeds', '1-200', '--workers', '2'],
+    args: [simulator, '--scenario', 'raft', '--seeds', '1-200'],
   },
   {
     name: 'fixed simulation seeds of the metadata cluster',
     command: process.execPath,
-    args: [simulator, '--scenario', 'metadata', '--seeds', '1-20', '--workers', '2'],
+    args: [simulator, '--scenario', 'metadata', '--seeds', '1-20'],
   },
 ];
 
-const sampleSteps = [tests('samples of the documents', 'samples', 1)];
-const searchSteps = [tests('simulation tests and planted bugs', 'searches', '100%')];
+const slowSteps = [builtTests('slow tests', 'slow', 2)];
+const sampleSteps = [builtTests('samples of the documents', 'samples', 1)];
+const searchSteps = [builtTests('simulation tests and planted bugs', 'searches', '100%')];
 
 const groups = {
   static: [...typeSteps, ...staticSteps],
+  slow: slowSteps,
   seeds: simulationSteps,
   samples: sampleSteps,
   searches: searchSteps,
 };
-const all = [...typeSteps, { sideBySide: [[...staticSteps, ...sampleSteps], simulationSteps] }, ...searchSteps];
+const all = [
+  ...typeSteps,
+  { sideBySide: [[...staticSteps, ...slowSteps, ...sampleSteps], simulationSteps] },
+  ...searchSteps,
+];
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { 'keep-going': { type: 'boolean' } } });
 const unknown = positionals.find((name) => !Object.hasOwn(groups, name));
