@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root } from '../scripts/run.mjs';
 import { endEngine, provide, systemInstallation } from './needs.mjs';
-import { capacity, furtherParts, shortParts } from './parts.mjs';
+import { capacity, fullParts, furtherParts, shortParts } from './parts.mjs';
 import { shell, stopAll } from './shell.mjs';
 
 const usage = `Usage: .ci/run [--full] [--only PART…] [--resume] [--no-install] [--list]
 
 Without options, runs the short tier. A part fails if it skips anything.
 
-  --full        run the further parts too
+  --full        run the full tier, with all cases of all suites
   --only PART…  run only these parts, of either tier
   --resume      leave out the parts that have passed with the same commit and the same uncommitted changes
   --no-install  install no packages of the system
@@ -66,7 +66,7 @@ function readOptions() {
     if (Boolean(values.only) !== positionals.length > 0) throw new Error('Give the names of parts after --only.');
     const unknown = positionals.find((name) => all.every((part) => part.name !== name));
     if (unknown !== undefined) throw new Error(`No part is named ${unknown}. See .ci/run --full --list.`);
-    const tier = values.full ? all : shortParts;
+    const tier = values.full ? fullParts : shortParts;
     return { options: values, chosen: values.only ? all.filter(({ name }) => positionals.includes(name)) : tier };
   } catch (error) {
     console.error(`${error.message}\n\n${usage}`);
@@ -82,13 +82,17 @@ function sourceId() {
   return changes === '' ? commit : `${commit}-${git('git hash-object --stdin', changes).slice(0, 8)}`;
 }
 
-/** A part starts when all that it uses is free, and not before an earlier part that waits for the same. */
+/**
+ * A part starts when all that it uses is free, and not before an earlier part that waits for the same. A part that waits for the Docker
+ * engine lets others pass, because it would keep a place for suites empty until the engine is free.
+ */
 async function runSideBySide(parts) {
   const waiting = new Set(parts);
   const running = new Map();
   while (running.size > 0 || (waiting.size > 0 && !isInterrupted)) {
     const free = { ...capacity };
     for (const part of [...running.keys(), ...waiting]) {
+      if (waiting.has(part) && part.uses.engine > free.engine) continue;
       const uses = Object.entries(part.uses);
       const fits = uses.every(([name, count]) => free[name] >= count);
       for (const [name, count] of uses) free[name] -= count;

@@ -22,6 +22,16 @@ function program(name, packageName) {
   };
 }
 
+/** Another line of Node. Parts with this need run it as `node`, and so do their child processes. */
+function nodeLine(major) {
+  const folder = join(root, '.cache', `node-${major}`);
+  const name = `node-linux-${process.arch}`;
+  return {
+    install: `npm install --prefix '${folder}' --no-save --no-audit --no-fund ${name}@${major}`,
+    firstPath: `${folder}/node_modules/${name}/bin`,
+  };
+}
+
 /** With the librdkafka of conda-forge, because its own copy takes long to compile and Debian's is too old. */
 function nodeRdKafka() {
   const folder = join(root, '.cache', 'librdkafka');
@@ -35,7 +45,7 @@ function nodeRdKafka() {
 
 /**
  * `debian` has packages of the system, which are installed before the first part. `install` is a line of bash, which runs before the
- * first part with this need. Such parts get the folder `path`.
+ * first part with this need. Such parts get the folder `path` at the end of their PATH, and `firstPath` at its start.
  */
 const needs = {
   tools: { debian: ['curl', 'xz-utils'] },
@@ -60,9 +70,8 @@ const needs = {
   kubectl: program('kubectl', 'kubernetes-client=1.34'),
   helm: program('helm', 'kubernetes-helm'),
   'node-rdkafka': nodeRdKafka(),
-  'newest-node': {
-    install: `npm install --prefix .cache/newest-node --no-save --no-audit --no-fund node-linux-${process.arch}@26`,
-  },
+  'node-24': nodeLine(24),
+  'node-26': nodeLine(26),
   image: { debian: has('dockerd') ? [] : ['docker.io', 'iptables'], prepare: buildImage },
 };
 
@@ -81,10 +90,11 @@ const prepared = new Map();
 export async function provide(names, log) {
   const env = { PATH: process.env.PATH };
   for (const name of names) {
-    const { install, prepare, path } = needOf(name);
+    const { install, prepare, path, firstPath } = needOf(name);
     if (!prepared.has(name)) prepared.set(name, prepare?.(log) ?? (install && must(install, log)));
     Object.assign(env, await prepared.get(name));
     if (path !== undefined) env.PATH += `:${path}`;
+    if (firstPath !== undefined) env.PATH = `${firstPath}:${env.PATH}`;
   }
   return env;
 }

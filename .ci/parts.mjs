@@ -1,5 +1,5 @@
 /**
- * The parts of both tiers, in the order in which they start. Seeds are fixed, and no measured time fails a part. So suites, which
+ * The parts of both tiers. They start in the order of `shortParts` or `fullParts`. Seeds are fixed, and no measured time fails a part. So suites, which
  * mostly wait, run beside each other and beside a part that computes.
  */
 
@@ -8,6 +8,9 @@ export const capacity = { computing: 1, suites: 2, engine: 1 };
 
 const alone = { computing: 1, suites: 2 };
 const computing = { computing: 1 };
+
+/** What the tests of the packages need. */
+const testNeeds = 'kubectl';
 
 /** The suites that some part runs with all their cases. */
 const whole = new Set();
@@ -32,7 +35,33 @@ function suites(name, names, options) {
   return sample(name, names, options);
 }
 
-const small = (name, names, options) => sample(name, names, { ...options, size: 'small' });
+/** Marks a part of the short tier as an excerpt of a further part. The full tier runs only the latter. */
+const excerpt = (short) => ({ ...short, isExcerpt: true });
+
+const small = (name, names, options) => excerpt(sample(name, names, { ...options, size: 'small' }));
+
+/** The line of the image, and the newest one. All other parts use the Node of the machine. */
+const nodeLines = [24, 26];
+
+/** The tests that depend most on Node: files, codecs, threads, HTTP/2, TLS, and a cluster with its clients. */
+const nodeTests = [
+  'packages/foundation/platform-node',
+  'packages/formats/rpc/test/grpc',
+  'packages/programs/node/test/security/tls.test.ts',
+  'packages/programs/node/test/cluster/start-cluster.test.ts',
+  'packages/programs/cli/test/sdk.test.ts',
+];
+
+function quickOnNode(major) {
+  const vitest = "OTTLA_TEST_BUILT=1 OTTLA_TEST_BUNDLED=1 node_modules/.bin/vitest run --project='* prototype'";
+  const command = `node --version; ${vitest} --maxWorkers=1 ${nodeTests.join(' ')}`;
+  return excerpt(part(`small-node-${major}`, command, { needs: `node-${major}`, uses: computing }));
+}
+
+function wholeOnNode(major) {
+  const command = 'node --version; npm test; npm run -s verify -- slow';
+  return part(`node-${major}`, command, { needs: `node-${major} ${testNeeds}`, uses: alone });
+}
 
 function simulation(scenario, seeds) {
   const simulate = `nice npm run -s simulate -- --scenario ${scenario}`;
@@ -41,15 +70,18 @@ function simulation(scenario, seeds) {
 
 /** The short tier must end within 30 minutes on two cores, from a fresh clone. */
 export const shortParts = [
-  part('test', 'npm test', { needs: 'kubectl', uses: alone }),
+  part('test', 'npm test', { needs: testNeeds, uses: alone }),
   part('static', 'nice npm run -s verify -- --keep-going static', { uses: computing }),
   part('seeds', 'nice npm run -s verify -- --keep-going seeds', { uses: computing }),
-  part('cluster-seeds', 'nice npm run -s simulate -- --scenario cluster --seeds 1-2', { uses: computing }),
-  part('deletion-seeds', 'nice npm run -s simulate -- --scenario deletion --seeds 1-2', { uses: computing }),
+  excerpt(part('cluster-seeds', 'nice npm run -s simulate -- --scenario cluster --seeds 1-2', { uses: computing })),
+  excerpt(part('deletion-seeds', 'nice npm run -s simulate -- --scenario deletion --seeds 1-2', { uses: computing })),
+  part('slow', 'npm run -s verify -- slow', { needs: testNeeds, uses: computing }),
+  ...nodeLines.map(quickOnNode),
   // The stored clusters have fixed ports, which a connection of another suite could take.
   small('small-released', 'released', { needs: 'tools', uses: { suites: 2 } }),
   small('small-chaos', 'chaos', { cases: 'containers', needs: 'image' }),
-  suites('install', 'install'),
+  small('small-install', 'install', { needs: 'kcat' }),
+  small('small-console', 'console', { needs: 'browser' }),
   part('samples', 'npm run -s verify -- samples', { needs: 'tools' }),
   small('small-released-connectors', 'released-connectors', { needs: 'releases databases mongodb seaweedfs' }),
   small('small-clients', 'clients', { needs: 'kcat python go' }),
@@ -62,7 +94,7 @@ export const shortParts = [
   suites('schemas', 'schemas python-grpc', { needs: 'python go' }),
   small('small-queues', 'share-java queue-crashes', { needs: 'kafka' }),
   small('small-streams', 'stream-operators', { needs: 'kafka-streams' }),
-  small('small-console', 'console', { needs: 'browser' }),
+  suites('thin-client', 'thin-client'),
 ];
 
 const chaos = (name, scenarios) =>
@@ -84,13 +116,7 @@ export const furtherParts = [
   simulation('tiers', '1-16'),
   simulation('mirror', '1-40'),
   part('model', 'nice npm run -s model', { uses: computing }),
-  // The tests of the packages that call Node, with its newest long-term version.
-  part(
-    'newest-node',
-    'OTTLA_TEST_BUILT=1 .cache/newest-node/node_modules/node-linux-*/bin/node node_modules/vitest/vitest.mjs run ' +
-      'packages/foundation/platform-node packages/formats/rpc packages/programs/node',
-    { needs: 'newest-node kubectl', uses: computing },
-  ),
+  ...nodeLines.map(wholeOnNode),
   // Shows that the scenarios of the bench run and count right. No figure fails them.
   part('bench', 'npm run -s bench -- --quick', {
     needs: 'kcat python kafka browser node-rdkafka redis',
@@ -98,6 +124,7 @@ export const furtherParts = [
   }),
   part('bench-commit', 'npm run -s bench -- --quick --vs-commit HEAD', { needs: 'kcat', uses: computing }),
   chaos('chaos-nodes', 'none,kill,pause,majority,restart-storm'),
+  suites('install', 'install', { needs: 'kcat' }),
   suites('clients', 'clients', { needs: 'kcat python go' }),
   suites('groups', 'groups group-tool mirror-maker', { needs: 'kcat python kafka' }),
   suites('beside-kafka', 'beside-kafka', { needs: 'kafka' }),
@@ -122,7 +149,7 @@ export const furtherParts = [
   suites('replication', 'replication', { needs: 'faults python' }),
   suites('roles', 'roles moves', { needs: 'faults python' }),
   suites('kubernetes', 'kubernetes', { needs: 'kubectl helm image minio' }),
-  suites('stops', 'stops'),
+  suites('stops', 'stops', { needs: 'python' }),
   suites('hand-over', 'hand-over hung-disk'),
   suites('secure', 'secure secure-compose tls-scan', { needs: 'testssl' }),
   suites('transactions', 'transactions', { needs: 'kcat python kafka' }),
@@ -130,10 +157,10 @@ export const furtherParts = [
   suites('queues', 'queue-crashes queue-delays'),
   suites('beside-bullmq', 'beside-bullmq', { needs: 'redis' }),
   suites('nestjs', 'nestjs'),
-  suites('streams', 'stream-operators stream-crashes', { needs: 'kafka-streams' }),
+  suites('streams', 'stream-operators stream-crashes', { needs: 'kafka-streams kcat' }),
   suites('connect', 'connect connect-files'),
   suites('tiers', 'tiers', { needs: 'seaweedfs kcat kafka' }),
-  suites('restore', 'restore', { needs: 'minio kcat' }),
+  suites('restore', 'restore', { needs: 'minio kcat releases' }),
   suites('connect-s3', 'connect-s3', { needs: 'python seaweedfs' }),
   suites('mongodb', 'mongodb', { needs: 'mongodb' }),
   suites('sql-connectors', 'sql-connectors postgres-offsets', { needs: 'databases new-postgres' }),
@@ -155,3 +182,19 @@ export const furtherParts = [
 
 // A new suite runs here until a part above names it. `npm test` runs node-clients.
 furtherParts.push(part('other-suites', `${e2e} --all-except node-clients ${[...whole].join(' ')}`));
+
+/** Suites that would keep the run waiting if they started last. */
+const longParts = words('tiers sql-connectors mysql restore install stops upgrade queues sql-crashes other-suites');
+
+/**
+ * A part that needs all places for suites lets the running ones end first, which idles the machine. So these parts come at the start.
+ * Those with the Docker engine follow, because they run one after another.
+ */
+function startRank({ name, uses }) {
+  const rules = [uses === alone, uses.suites === capacity.suites, 'engine' in uses, longParts.includes(name), true];
+  return rules.indexOf(true);
+}
+
+export const fullParts = [...shortParts.filter(({ isExcerpt }) => !isExcerpt), ...furtherParts].sort(
+  (one, other) => startRank(one) - startRank(other),
+);

@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, closeSync, openSync } from 'node:fs';
 import { root } from '../scripts/run.mjs';
 
-/** Only a command that hangs takes that long. */
-const commandMinutesMax = 30;
+/** Only a command that hangs takes that long, also beside two other parts on two cores. */
+const commandMinutesMax = 60;
 const stopMsMax = 5_000;
 
 /** Each command leads a process group. */

@@ -15,7 +15,7 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 360
     # The suites need Debian and root: they mount volumes, and start a Docker engine, whose files cannot lie on an overlay.
     container:
       image: node:20-bookworm

@@ -8,6 +8,7 @@ import { startDemo } from '../console/demo.ts';
 import { tryPackageIndex } from '../install/package-index.ts';
 import { run, tryTools } from '../install/tools.ts';
 import { root } from '../lib/processes.ts';
+import { isSmall } from '../lib/settings.ts';
 
 const compiler = `${root}node_modules/typescript-native/bin/tsc`;
 
@@ -66,6 +67,8 @@ async function tryInstallation(project: string, source: string): Promise<string[
   if (!String(topics).includes('greetings')) problems.push(`the command listed ${String(topics)}`);
   if (!existsSync(join(project, 'node_modules/ottla/deploy/migration/compare.sh')))
     problems.push('compare.sh of the guide for moving from Kafka is missing');
+  // Both sources install the output of the same build script.
+  if (isSmall && source.startsWith('git+')) return problems;
   problems.push(...(await tryDemo(project)), ...(await tryPackageIndex(project, 'sendfile')));
   rmSync(join(project, 'node_modules/koffi'), { recursive: true });
   return [...problems, ...(await tryPackageIndex(project, 'copy'))];
