@@ -52,6 +52,7 @@ const needs = {
   kcat: { debian: ['kcat'] },
   faults: { debian: ['iptables', 'strace', 'faketime', 'gcc', 'libc6-dev'] },
   databases: { debian: ['postgresql', 'mariadb-server', 'pgbouncer'] },
+  namespaces: { debian: ['iproute2'] },
   redis: { debian: ['redis-server'] },
   browser: { debian: ['chromium', 'fonts-dejavu-core'] },
   testssl: { debian: ['testssl.sh'] },

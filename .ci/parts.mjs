@@ -150,6 +150,7 @@ export const furtherParts = [
   suites('roles', 'roles moves', { needs: 'faults python' }),
   suites('kubernetes', 'kubernetes', { needs: 'kubectl helm image minio' }),
   suites('stops', 'stops', { needs: 'python' }),
+  suites('brokers', 'brokers', { needs: 'namespaces' }),
   suites('hand-over', 'hand-over hung-disk'),
   suites('secure', 'secure secure-compose tls-scan', { needs: 'testssl' }),
   suites('transactions', 'transactions', { needs: 'kcat python kafka' }),

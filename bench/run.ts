@@ -41,6 +41,7 @@ import { sizingScenario } from './versus/sizing.ts';
 import { replicatedWritesScenario } from './write-path/beside-commit.ts';
 import { writeFloorScenario } from './write-path/beside-floor.ts';
 import { manyPartitionsScenario } from './write-path/beside-kafka.ts';
+import { brokersScenario } from './write-path/brokers.ts';
 import { singleSendsScenario } from './write-path/single-sends.ts';
 
 const scenarios: readonly Scenario[] = [
@@ -61,6 +62,7 @@ const scenarios: readonly Scenario[] = [
   failoverScenario,
   balancerScenario,
   sizingScenario,
+  brokersScenario,
   metadataScenario,
   sessionsScenario,
   commitsScenario,
@@ -81,6 +83,7 @@ const byNameOnly: readonly Scenario[] = [
   failoverScenario,
   balancerScenario,
   sizingScenario,
+  brokersScenario,
   streamsScenario,
   connectScenario,
   connectTablesScenario,

@@ -128,6 +128,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   roles: async () => (await import('./suites/roles.ts')).runRoles(),
   moves: async () => (await import('./suites/moves.ts')).runMoves(),
   'hand-over': async () => (await import('./suites/hand-over.ts')).runHandOver(),
+  brokers: async () => (await import('./suites/brokers.ts')).runBrokers(),
   'hung-disk': async () => (await import('./suites/hung-disk.ts')).runHungDisk(),
   stops: async () => (await import('./suites/stops.ts')).runStops(),
   stalls: async () => (await import('./suites/stalls.ts')).runStalls(),

@@ -40,7 +40,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'broker/admission': 'connectionsShare',
     'broker/kafka-listener':
       'requestsInFlightPerConnectionMax frameSilenceMsMax frameBytesPerSecondMin frameSilenceMsPressed frameBytesPerSecondPressed answerStallMsMax',
-    'programs/node': 'listenersPerProtocolMax httpConnectionsMax',
+    'programs/node': 'brokersPerHostMax listenersPerProtocolMax httpConnectionsMax',
     'foundation/platform-node': 'tlsHandshakeMsMax tlsHandshakesMax',
   },
   HTTP: {

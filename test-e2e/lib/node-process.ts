@@ -20,6 +20,10 @@ export interface NodeOptions {
   readonly flags?: readonly string[];
   /** The program of another build. */
   readonly program?: string | undefined;
+  /** A command that replaces itself with the node, such as `nsenter`. */
+  readonly wrapper?: readonly string[];
+  /** Where its HTTP port is reached. Default: 127.0.0.1. */
+  readonly address?: string;
   /** Flags of Node itself. */
   readonly nodeFlags?: readonly string[];
   /** The maximum number of open files of the process (`ulimit -n`). */
@@ -77,7 +81,13 @@ export async function startNodeProcess(options: NodeOptions): Promise<RunningNod
   const notBefore = Date.now() - fileTimeGrainMs;
   const started = performance.now();
   const parameters = ['start', '--data-dir', options.dataDir, ...listeners, ...(options.flags ?? [])];
-  const command = [process.execPath, ...(options.nodeFlags ?? []), options.program ?? program, ...parameters];
+  const command = [
+    ...(options.wrapper ?? []),
+    process.execPath,
+    ...(options.nodeFlags ?? []),
+    options.program ?? program,
+    ...parameters,
+  ];
   const [file = '', ...rest] = options.openFilesMax === undefined ? command : limited(command, options.openFilesMax);
   const child = spawn(file, rest, {
     cwd: root,
@@ -89,12 +99,7 @@ export async function startNodeProcess(options: NodeOptions): Promise<RunningNod
   const exited = new Promise<number>((resolve) =>
     child.on('close', (code, signal) => resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal]))),
   );
-  const ports = await untilReady(
-    child,
-    () => readPorts(portsFile, notBefore),
-    printed,
-    options.readyTimeoutMs ?? defaultReadyTimeoutMs,
-  );
+  const ports = await untilReady(child, () => readPorts(portsFile, notBefore), printed, options);
   const stopTimeoutMs = options.stopTimeoutMs ?? defaultStopTimeoutMs;
   return running(child, { ports, readyMs: performance.now() - started, printed, exited, stopTimeoutMs });
 }
@@ -139,16 +144,16 @@ async function untilReady(
   child: ChildProcess,
   findPorts: () => Ports | undefined,
   printed: () => string,
-  timeoutMs: number,
+  { readyTimeoutMs = defaultReadyTimeoutMs, address }: NodeOptions,
 ): Promise<Ports> {
-  const end = performance.now() + timeoutMs;
+  const end = performance.now() + readyTimeoutMs;
   while (performance.now() < end) {
     if (child.exitCode !== null || child.signalCode !== null) {
       await sleep(50);
       throw new NodeDidNotStart(child.exitCode, printed());
     }
     const ports = findPorts();
-    if (ports !== undefined && (await isReady(ports.http))) return ports;
+    if (ports !== undefined && (await isReady(ports.http, address))) return ports;
     await sleep(10);
   }
   child.kill('SIGKILL');
@@ -166,9 +171,9 @@ function readPorts(file: string, notBefore: number): Ports | undefined {
 }
 
 /** Whether the node with this HTTP listener serves requests. */
-export async function isReady(httpPort: number): Promise<boolean> {
+export async function isReady(httpPort: number, address = '127.0.0.1'): Promise<boolean> {
   try {
-    return (await fetch(`http://127.0.0.1:${httpPort}/readyz`)).status === 200;
+    return (await fetch(`http://${address}:${httpPort}/readyz`)).status === 200;
   } catch {
     return false; // the listener is not open yet
   }

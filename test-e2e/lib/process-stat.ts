@@ -1,5 +1,5 @@
 /** The CPU time and the resident memory of a process, from /proc. Zero if there is no /proc. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 /** Clock ticks per second in /proc; 100 on every Linux that Node runs on. */
 const ticksPerSecond = 100;
@@ -37,6 +37,12 @@ export function forgetPeak(pid: number): void {
   } catch {
     // Not permitted here: the peak is then that of the whole process.
   }
+}
+
+/** The processes that this one has started. */
+export function childrenOf(pid: number): number[] {
+  const all = readdirSync('/proc').map(Number).filter(Number.isInteger);
+  return all.filter((other) => readOrNothing(`/proc/${other}/status`).includes(`\nPPid:\t${pid}\n`));
 }
 
 function statusBytes(pid: number, name: string): number {

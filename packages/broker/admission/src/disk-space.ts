@@ -64,10 +64,7 @@ export class DiskSpace {
   async #check(): Promise<void> {
     const { freeBytes, volumeBytes, minFreeBytes, logger, logDirectory } = this.#options;
     try {
-      this.#minBytes =
-        minFreeBytes > 0
-          ? minFreeBytes
-          : Math.min(Math.ceil((await volumeBytes()) * freeBytesShare), freeBytesWantedMax);
+      this.#minBytes = minFreeBytes > 0 ? minFreeBytes : defaultReserveBytes(await volumeBytes());
       this.#freeBytes = await freeBytes();
     } catch (error) {
       // Without a figure, writes continue until the volume is full.
@@ -92,6 +89,11 @@ export class DiskSpace {
     if (isShort) logger.error('disk.space.low', { ...fields, hint: 'clients cannot write until there is more space' });
     else logger.info('disk.space.enough', fields);
   }
+}
+
+/** The free space that writes of clients need, if `log.min.free.bytes` is not set. */
+export function defaultReserveBytes(volumeBytes: number): number {
+  return Math.min(Math.ceil(volumeBytes * freeBytesShare), freeBytesWantedMax);
 }
 
 function inMebibytes(bytes: number): string {

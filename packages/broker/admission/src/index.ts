@@ -4,7 +4,7 @@ export { grpcRules, kafkaRules, type RequestRules } from './authorization/reques
 export { authorizerSettingDeclarations, authorizerSettings } from './authorization/settings.ts';
 export { authorizedOperations } from './authorized-operations.ts';
 export { connectionsAllowed } from './connection-limits.ts';
-export { DiskSpace } from './disk-space.ts';
+export { DiskSpace, defaultReserveBytes } from './disk-space.ts';
 export { ungrantedFrameBytesMax } from './limits.ts';
 export { MemoryBudget } from './memory-budget.ts';
 export { ClientQuotas } from './quotas/client-quotas.ts';

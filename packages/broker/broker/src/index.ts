@@ -1,6 +1,7 @@
 export {
   authorizerSettings,
   connectionsAllowed,
+  defaultReserveBytes,
   grpcRules,
   kafkaRules,
   nodeCaller,

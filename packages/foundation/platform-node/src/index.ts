@@ -12,6 +12,7 @@ export * from './memory/memory-key-value-stores.ts';
 export * from './metrics/prometheus-metrics.ts';
 export * from './node-platform.ts';
 export * from './object-store-tools.ts';
+export * from './parent-death.ts';
 export * from './randomness.ts';
 export * from './timers.ts';
 export { materialOf, type Pem, PemError, readPem, type TlsMaterial } from './tls/pem.ts';

@@ -7,6 +7,8 @@ export type { FailingApi } from './embedded/planned-errors.ts';
 export * from './node/assemble.ts';
 export type { NodePorts } from './node/ports-file.ts';
 export * from './node-error.ts';
+export { banner } from './process-io.ts';
+export * from './run-brokers.ts';
 export * from './run-node.ts';
 export {
   initSecurity,

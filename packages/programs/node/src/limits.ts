@@ -105,3 +105,8 @@ export const lastTimeRetryMs = 1000;
 
 /** A node that starts later than this after its saved time treats that like a jump of its clock. */
 export const unsuspiciousStopMsMax = 3_600_000;
+
+/** Brokers of one `ottla start`. Above: refused, and `auto` takes this many. */
+export const brokersPerHostMax = 32;
+/** The distance between the ids of the brokers of a host. A node with this id or a higher one cannot have further brokers. */
+export const brokerIdStep = 100_000;

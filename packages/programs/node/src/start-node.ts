@@ -4,12 +4,10 @@
  */
 import { resolve } from 'node:path';
 import {
-  type BrokerId,
   formatSetting,
   hostAndPort,
   type Logger,
   type Metrics,
-  NetworkError,
   type Platform,
   type SettingSource,
   type SettingValue,
@@ -30,13 +28,14 @@ import {
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
 import { startAndApply } from './apply-option.ts';
-import { type HttpListener, type HttpListenerSource, openHttpListener } from './http/http-listener.ts';
+import type { HttpListener } from './http/http-listener.ts';
 import { HttpSecurity } from './http/http-security.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
 import { securityWarnings, singleNodeWarnings } from './node/cluster-warnings.ts';
 import { takeDataDirectory } from './node/data-directory.ts';
-import { HttpApi, httpApiOffBecause } from './node/http-api.ts';
-import { outOfSyncText } from './node/not-ready-text.ts';
+import { mustBeOnlyBroker } from './node/further-brokers.ts';
+import { HttpApi } from './node/http-api.ts';
+import { NodeStatus, openHttp } from './node/node-status.ts';
 import { type NodePorts, writePortsFile } from './node/ports-file.ts';
 import { StartWatch } from './node/start-watch.ts';
 import { NodeError } from './node-error.ts';
@@ -136,6 +135,8 @@ export interface PlatformChoice {
   readonly aroundTimers?: (timers: Timers) => Timers;
   /** Lets the caller end or pause the node as if it were a process of its own. */
   readonly process?: ProcessControl;
+  /** Set for one of several brokers of a host. `status` is a `NodeStatus`, whose type would publish those of the HTTP server. */
+  readonly supervisor?: { readonly httpPort: number; attach(status: object): void };
 }
 
 /** The caller's hold on a node that is like a process of its own. */
@@ -150,7 +151,8 @@ export interface ProcessControl {
 /** Starts a node from resolved settings. The command line program uses this function. */
 export async function startNodeWith(settings: NodeSettings, choice: PlatformChoice): Promise<Node> {
   const metrics = createPrometheusMetrics();
-  for (const message of securityWarnings(settings)) choice.logger.warn('security.open', { message });
+  if (choice.supervisor === undefined)
+    for (const message of securityWarnings(settings)) choice.logger.warn('security.open', { message });
   let tls: NodeTls | undefined;
   try {
     tls = openNodeTls(settings, { logger: choice.logger, clock: nodeClock });
@@ -178,16 +180,14 @@ async function startMeasured(
   });
   const watch = new StartWatch(platform);
   void choice.stopRequested?.then(() => watch.stop());
-  const state: NodeState = { watch, node: undefined, api: undefined, isStopping: false };
+  const state = new NodeStatus(settings, watch, metrics, new HttpSecurity(settings, tls, platform));
   // Lock the directory before any listener opens. If a node is started twice, the error then names the directory and
   // not a port of the first process.
   const lock = await takeDataDirectory(platform.files, directory);
-  const http = await openHttp(settings, state, metrics, new HttpSecurity(settings, tls, platform)).catch(
-    async (error: unknown) => {
-      await lock.release();
-      throw error;
-    },
-  );
+  const http = await exposeStatus(state, { settings, platform, directory }, choice).catch(async (error: unknown) => {
+    await lock.release();
+    throw error;
+  });
   const schemaWorkers = createSchemaThreads();
   choice.process?.owns(async () => {
     metrics.close();
@@ -195,7 +195,7 @@ async function startMeasured(
     await own.workerPool.close();
     await schemaWorkers.close();
     await http.close();
-    await state.api?.close();
+    await state.httpApi?.close();
   });
   try {
     const onFailure = (error: Error): void => {
@@ -205,7 +205,7 @@ async function startMeasured(
     state.node = await assembleNode(platform, { settings, directory, lock, onFailure, watch, tls, schemaWorkers });
     state.node.broker.keepHistory();
     if (settings.initialVoters.size > 0) state.node.peerChecks.begin();
-    state.api = new HttpApi(state.node, platform, settings);
+    state.httpApi = new HttpApi(state.node, platform, settings);
     choice.process?.assembled(state.node);
     return await handleOf(state.node, { platform, settings, directory, failed, metrics, state, http, tls });
   } catch (error) {
@@ -220,73 +220,18 @@ async function startMeasured(
   }
 }
 
-/** The state that the HTTP listener reports. */
-interface NodeState {
-  readonly watch: StartWatch;
-  /** Undefined until the node has started. */
-  node: AssembledNode | undefined;
-  api: HttpApi | undefined;
-  isStopping: boolean;
-}
-
-/** Opens the first listener, so that operators can see which nodes a start waits for. */
-async function openHttp(
-  settings: NodeSettings,
-  state: NodeState,
-  metrics: PrometheusMetrics,
-  security: HttpSecurity,
+/** Opens the first listener, so that operators can see which nodes a start waits for. A supervisor has that listener itself. */
+async function exposeStatus(
+  status: NodeStatus,
+  node: { readonly settings: NodeSettings; readonly platform: Platform; readonly directory: string },
+  { supervisor }: PlatformChoice,
 ): Promise<HttpListener> {
-  try {
-    return await openHttpListener(settings.host, settings.httpPort, {
-      security,
-      notReadyBecause: () => notReadyBecause(state, settings),
-      notServingBecause: () => (isServing(state) ? undefined : notReadyBecause(state, settings)),
-      notInSyncBecause: () => notReadyBecause(state, settings) ?? outOfSyncBecause(state.node),
-      api: () => apiOf(state, settings),
-      scrape: async () => {
-        await state.node?.broker.measureGroups();
-        return metrics.scrape();
-      },
-    });
-  } catch (error) {
-    if (error instanceof NetworkError && error.code === 'addressInUse')
-      throw new NodeError('portInUse', error.message, { cause: error });
-    throw error;
+  if (supervisor !== undefined) {
+    supervisor.attach(status);
+    return { port: supervisor.httpPort, close: () => Promise.resolve() };
   }
-}
-
-function apiOf(state: NodeState, settings: NodeSettings): ReturnType<HttpListenerSource['api']> {
-  const off = httpApiOffBecause(settings);
-  if (off !== undefined) return { status: 404, reason: off };
-  if (state.api !== undefined && !state.isStopping && !isWithdrawn(state.node)) return state.api;
-  return { status: 503, reason: notReadyBecause(state, settings) ?? 'the node is starting' };
-}
-
-function notReadyBecause({ watch, node, isStopping }: NodeState, { roles }: NodeSettings): string | undefined {
-  if (isStopping) return 'the node is stopping';
-  if (node === undefined) return watch.waitingFor;
-  const removed = node.removedBecause();
-  if (removed !== undefined) return removed;
-  if (node.peerChecks.unreachableBecause !== undefined) return node.peerChecks.unreachableBecause;
-  if (roles.includes('broker')) return node.broker.notReadyBecause;
-  const hasLeader = node.metadata.quorum.local().leaderId >= 0;
-  return node.broker.diskProblem ?? (hasLeader ? undefined : 'no leader of the metadata is known');
-}
-
-/** A broker that is not fenced leads its partitions, also while the metadata has no leader. */
-function isServing({ node, isStopping }: NodeState): boolean {
-  if (isStopping || node === undefined || node.removedBecause() !== undefined) return false;
-  if (node.peerChecks.unreachableBecause !== undefined || isWithdrawn(node)) return false;
-  return node.metadata.image().brokers.get(node.identity.nodeId as BrokerId)?.fenced === false;
-}
-
-/** A broker that has withdrawn because of its disk cannot see in its own metadata that it is fenced. */
-function isWithdrawn(node: AssembledNode | undefined): boolean {
-  return node?.broker.admission.openCalls.refusal !== undefined;
-}
-
-function outOfSyncBecause(node: AssembledNode | undefined): string | undefined {
-  return node === undefined ? undefined : outOfSyncText(node.metadata.image().topics.values(), node.identity.nodeId);
+  await mustBeOnlyBroker(node.platform.files, node.directory, node.settings);
+  return openHttp(node.settings, status);
 }
 
 async function handleOf(
@@ -297,7 +242,7 @@ async function handleOf(
     readonly directory: string;
     readonly failed: Promise<Error>;
     readonly metrics: PrometheusMetrics;
-    readonly state: NodeState;
+    readonly state: NodeStatus;
     readonly http: HttpListener;
     readonly tls: NodeTls | undefined;
   },
@@ -315,7 +260,7 @@ async function handleOf(
     state.isStopping = true;
     metrics.close();
     context.tls?.close();
-    return stop(node, { http, api: state.api }, platform);
+    return stop(node, { http, api: state.httpApi }, platform);
   };
   return {
     ports,

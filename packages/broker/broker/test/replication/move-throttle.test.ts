@@ -1,6 +1,6 @@
 /** The throttle of the balancer's moves. */
 import type { BrokerId, LeaderEpoch, PartitionIndex } from '@ottla/base';
-import { emptyImage, type PartitionState } from '@ottla/metadata-core';
+import { type BrokerRegistration, emptyImage, type PartitionState } from '@ottla/metadata-core';
 import { expect, test } from 'vitest';
 import { ReplicationThrottle } from '../../../partitions/src/replication/replication-throttle.ts';
 
@@ -8,12 +8,12 @@ const [one, two, three, four] = [1, 2, 3, 4] as BrokerId[] as [BrokerId, BrokerI
 const mebibyte = 1024 * 1024;
 
 /** Broker 1 leads. The balancer moves the replica of 3 to 4, at 10 MiB a second, and 2 catches up after a restart. */
-function setUp() {
+function setUp(image = emptyImage) {
   const clock = { nowMs: 0 };
   const texts = new Map([['balancer.bytes.per.second', '10MiB']]);
   const options = {
     nodeId: one,
-    image: () => emptyImage,
+    image: () => image,
     defaults: { brokerId: one, texts },
     nowMs: () => clock.nowMs,
   };
@@ -38,6 +38,16 @@ function setUp() {
 
 test('a move copies at its rate from the first second on', () => {
   expect(setUp().copied(0)).toBeCloseTo(101, -0.5);
+});
+
+test.each([
+  ['leader', one],
+  ['new replica', four],
+])('the %s has half of the rate if its host has a second broker', (_, hostId) => {
+  const second = { id: 9, hostId } as BrokerRegistration;
+  const image = { ...emptyImage, brokers: emptyImage.brokers.set(second.id, second) };
+
+  expect(setUp(image).copied(0)).toBeCloseTo(51, -0.5);
 });
 
 test('a partition that grows faster than the rate still gains on its leader by that rate', () => {

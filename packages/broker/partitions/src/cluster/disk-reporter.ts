@@ -9,6 +9,7 @@ import {
   type MetadataDelta,
   type NodeDefaults,
 } from '@ottla/metadata-core';
+import { hostShareOf } from '../host-share.ts';
 import { type ReportedLogs, reportedTopics } from './reported-topics.ts';
 
 export interface DiskReporterOptions {
@@ -80,7 +81,9 @@ export class DiskReporter {
     const topics = await reportedTopics(this.#options);
     const volume = await this.#volume().catch(() => ({ usedBytes: -1, freeBytes: -1 }));
     if (this.#isClosed) return;
-    await metadata.balancer.report({ brokerId: nodeId, version, ...volume, reserveBytes: reserveBytes(), topics });
+    // The brokers of a host watch the one reserve of their volume, and the balancer adds their reports.
+    const ownBytes = Math.ceil(reserveBytes() * hostShareOf(image, nodeId));
+    await metadata.balancer.report({ brokerId: nodeId, version, ...volume, reserveBytes: ownBytes, topics });
   }
 
   async #volume(): Promise<Pick<DiskReport, 'usedBytes' | 'freeBytes'>> {

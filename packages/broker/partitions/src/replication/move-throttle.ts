@@ -37,23 +37,23 @@ export class MoveThrottle {
     return Math.max(this.#own.delayMs(nowMs), this.#followers.get(follower)?.delayMs(nowMs) ?? 0);
   }
 
-  /** `leaders`: the number of brokers from which the follower copies. Each has an equal share of its rate. */
+  /** `followerBytesPerSecond`: the share of the follower's rate that this leader has. All from which it copies have the same. */
   sent(
     partition: MovedPartition,
     follower: BrokerId,
     {
       bytes,
       bytesPerSecond,
-      leaders,
+      followerBytesPerSecond,
       nowMs,
-    }: Readonly<Record<'bytes' | 'bytesPerSecond' | 'leaders' | 'nowMs', number>>,
+    }: Readonly<Record<'bytes' | 'bytesPerSecond' | 'followerBytesPerSecond' | 'nowMs', number>>,
   ): void {
     const growth = this.#growthOf(partition);
     const backlogBytes = Math.max(0, bytes - growth.creditBytes);
     growth.creditBytes -= bytes - backlogBytes;
     const theirs = this.#followers.get(follower) ?? new Pace(moveThrottleSlackMs);
     this.#followers.set(follower, theirs);
-    theirs.record(backlogBytes, bytesPerSecond / leaders, nowMs);
+    theirs.record(backlogBytes, followerBytesPerSecond, nowMs);
     this.#own.record(backlogBytes, bytesPerSecond, nowMs);
   }
 

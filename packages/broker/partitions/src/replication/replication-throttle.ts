@@ -10,6 +10,7 @@ import {
   throttledRateOf,
   throttledReplicasOf,
 } from '@ottla/metadata-core';
+import { hostShareOf } from '../host-share.ts';
 import { replicaReadBytes, replicaThrottleMsMax, replicaThrottleSampleMs, replicaThrottleSamples } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
 import { isMovedTo } from './balancer-moves.ts';
@@ -55,7 +56,7 @@ export class ReplicationThrottle {
   /** Applies a change of the metadata. The first one contains everything. */
   follow(delta: MetadataDelta): void {
     this.#leaders.follow(delta);
-    if (delta.configs.length === 0 && delta.topicsDeleted.length === 0) return;
+    if (delta.configs.length === 0 && delta.topicsDeleted.length === 0 && delta.brokers.length === 0) return;
     this.#rates.clear();
     this.#replicas.clear();
   }
@@ -75,8 +76,8 @@ export class ReplicationThrottle {
     const nowMs = this.#options.nowMs();
     for (const { sent } of this.#limitsOf(partition, follower)) sent.record(bytes, nowMs);
     if (!isMovedTo(partition.state, follower)) return;
-    const leaders = this.#leaders.countFor(follower, this.#options.nodeId);
-    this.#moves.sent(partition, follower, { bytes, bytesPerSecond: this.#moveRate(), leaders, nowMs });
+    const followerBytesPerSecond = this.#moveRate(follower) / this.#leaders.countFor(follower, this.#options.nodeId);
+    this.#moves.sent(partition, follower, { bytes, bytesPerSecond: this.#moveRate(), followerBytesPerSecond, nowMs });
   }
 
   /** The size of the next read for this follower, unless a batch is larger. */
@@ -84,9 +85,11 @@ export class ReplicationThrottle {
     return isMovedTo(partition.state, follower) ? moveReadBytes(this.#moveRate()) : replicaReadBytes;
   }
 
-  #moveRate(): number {
+  /** `balancer.bytes.per.second` is the rate of a host. */
+  #moveRate(broker: BrokerId = this.#options.nodeId): number {
     const { image, defaults } = this.#options;
-    return known(this.#rates, 'balancer', () => balancerSettings(image(), defaults).bytesPerSecond);
+    const rate = (): number => balancerSettings(image(), defaults).bytesPerSecond * hostShareOf(image(), broker);
+    return known(this.#rates, `balancer ${broker}`, rate);
   }
 
   #limitsOf(partition: ThrottledPartition, follower: BrokerId): readonly Limit[] {

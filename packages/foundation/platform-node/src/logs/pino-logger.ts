@@ -25,6 +25,8 @@ export interface PinoLoggerOptions {
 export interface FlushingLogger extends Logger {
   /** Writes all waiting lines synchronously. */
   flush(): void;
+  /** Writes a line, with its newline, that such a logger has written as JSON in another process. */
+  relay(line: string): void;
 }
 
 interface Sink {
@@ -53,7 +55,7 @@ export function createPinoLogger(options: PinoLoggerOptions = {}): FlushingLogge
     },
     lines,
   );
-  return { ...adapted(root), flush: () => sink.flushSync?.() };
+  return { ...adapted(root), flush: () => sink.flushSync?.(), relay: (line) => lines.write(line) };
 }
 
 function sinkOf(destination: NonNullable<PinoLoggerOptions['destination']>, isPretty: boolean): Sink {

@@ -86,7 +86,7 @@ export const balancerConfigs: BalancerConfigs = {
     kind: 'size',
     name: 'balancer.bytes.per.second',
     documentation:
-      'The rate at which each broker sends, and receives, the stored records of the replicas that the balancer moves. Records that clients write meanwhile do not count.',
+      'The rate at which each host sends, and receives, the stored records of the replicas that the balancer moves. Records that clients write meanwhile do not count.',
     default: 16_777_216,
     min: 1024,
     applies: 'dynamic',

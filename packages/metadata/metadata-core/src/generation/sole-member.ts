@@ -12,11 +12,19 @@ import type { TopicState } from '../state/topic.ts';
 import { isInternalTopic } from '../state/topic-name.ts';
 import { firstRevisionAt } from './plan.ts';
 
-/** No broker is registered, each partition with a replica on this node has only that one, and a new generation has begun. */
-export function soleMemberImage(image: MetadataImage, self: BrokerId, nowMs: number): MetadataImage {
+/**
+ * No broker is registered, each partition with a replica on this host has only that one, and a new generation has begun. `further` has
+ * the other brokers of the host.
+ */
+export function soleMemberImage(
+  image: MetadataImage,
+  self: BrokerId,
+  nowMs: number,
+  further: readonly BrokerId[] = [],
+): MetadataImage {
   return replayAll(image, [
     ...withoutBrokers(image),
-    ...[...image.topics.values()].flatMap((topic) => topicRecords(topic, self, image.brokers.has(self))),
+    ...[...image.topics.values()].flatMap((topic) => topicRecords(topic, [self, ...further], image.brokers.has(self))),
     ...generationRecords(image, nowMs),
   ]);
 }
@@ -33,22 +41,34 @@ function withoutBrokers(image: MetadataImage): readonly MetadataRecord[] {
  * A user's partition without a replica here stays without a leader, because its log may still be copied from another
  * disk. A partition of an internal topic starts empty, because its groups could not start otherwise.
  */
-function topicRecords(topic: TopicState, self: BrokerId, isRegistered: boolean): readonly MetadataRecord[] {
+function topicRecords(
+  topic: TopicState,
+  host: readonly [BrokerId, ...BrokerId[]],
+  isRegistered: boolean,
+): readonly MetadataRecord[] {
   const { id: topicId, name, partitions } = topic;
   const isInternal = isInternalTopic(name);
   // This node was no broker, and may have only the role `metadata`. The first broker creates the topic again.
-  if (isInternal && !isRegistered && !partitions.some(({ replicas }) => replicas.includes(self)))
+  if (isInternal && !isRegistered && !partitions.some((state) => keptReplica(state, host) !== undefined))
     return [{ kind: 'topicDeleted', topicId }];
-  const records = partitions.flatMap((state, index): MetadataRecord[] =>
-    isInternal || state.replicas.includes(self)
-      ? [{ kind: 'partitionSet', topicId, index: index as PartitionIndex, state: soleReplica(state, self) }]
-      : [],
-  );
+  const records = partitions.flatMap((state, index): MetadataRecord[] => {
+    const kept = keptReplica(state, host) ?? (isInternal ? host[0] : undefined);
+    if (kept === undefined) return [];
+    return [{ kind: 'partitionSet', topicId, index: index as PartitionIndex, state: soleReplica(state, kept) }];
+  });
   if (!isInternal) return records;
   // Internal topics without this setting get their replicas back by themselves.
   const resource = { type: ConfigResourceType.topic, name };
   const { name: minIsr } = topicConfigDeclarations.minInsyncReplicas;
   return [...records, { kind: 'configSet', resource, name: minIsr, value: undefined }];
+}
+
+/** During a move within the host, it has two replicas, and the new one may be nearly empty. */
+function keptReplica(state: PartitionState, host: readonly BrokerId[]): BrokerId | undefined {
+  const { leader, isr, eligibleLeaders, replicas, reassignment } = state;
+  return [leader, ...isr, ...eligibleLeaders, ...(reassignment?.removing ?? []), ...replicas].find((id) =>
+    host.includes(id),
+  );
 }
 
 /** With the lost replicas, the partition would wait for them, because `min.insync.replicas` counts those that are in sync. */

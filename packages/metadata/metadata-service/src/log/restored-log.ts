@@ -23,6 +23,8 @@ export interface RestoredLogOptions {
   readonly crc32c: Crc32c;
   readonly clusterId: string;
   readonly nodeId: number;
+  /** The brokers of its host, the voter first. Each needs a log from the same options. Default: only this node. */
+  readonly host?: readonly number[];
   /** The last saved position. */
   readonly position: number;
   /** The metadata, or its encoded records. */
@@ -43,7 +45,8 @@ const recordsPerPart = 1000;
 export async function foundRestoredLog(options: RestoredLogOptions): Promise<void> {
   const { stores, path, crc32c, clusterId, position, nowMs } = options;
   const nodeId = options.nodeId as NodeId;
-  const image = soleMemberImage(imageOf(options), options.nodeId as BrokerId, nowMs);
+  const [voter = options.nodeId, ...learners] = options.host ?? [];
+  const image = soleMemberImage(imageOf(options), voter as BrokerId, nowMs, learners as BrokerId[]);
   const pieces = framePieces(partsOf(options.amend?.(image) ?? image));
   const last = { index: Math.max(1, position) as LogIndex, term: 1 as Term };
   const opening = await openRaftStorage({
@@ -60,7 +63,9 @@ export async function foundRestoredLog(options: RestoredLogOptions): Promise<voi
   });
   if (opening.kind !== 'fresh')
     throw new MetadataLogError('damaged', `The metadata log at ${path} cannot be bootstrapped.`);
-  const { storage } = await opening.bootstrap(membershipOf({ voters: [nodeId], learners: [] }));
+  const { storage } = await opening.bootstrap(
+    membershipOf({ voters: [voter as NodeId], learners: learners as NodeId[] }),
+  );
   await storage.close();
 }
 

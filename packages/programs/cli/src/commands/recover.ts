@@ -56,10 +56,11 @@ function nextText({ members }: RecoveredNode): string {
     .join('\n');
 }
 
-function doneText({ nodeId, oldMetadata }: RecoveredNode, dataDir: string): string {
+function doneText({ nodeId, brokers, oldMetadata }: RecoveredNode, dataDir: string): string {
+  const count = brokers === undefined ? '' : ` --brokers ${brokers.length}`;
   return [
     `Node ${nodeId} is a cluster of its own now. The old metadata log is in ${oldMetadata ?? ''}.`,
-    `Start it with: ottla start --data-dir ${dataDir} --metadata-nodes ${nodeId}@HOST:9094`,
+    `Start it with: ottla start --data-dir ${dataDir}${count} --metadata-nodes ${nodeId}@HOST:9094`,
     'Other nodes join with new ids and empty directories. The old members must never start again with their data.',
     'Its partitions have one replica now. When others have joined: ottla topic alter NAME --replication-factor 3.',
   ].join('\n');

@@ -15,10 +15,11 @@ import {
   type NodeSettings,
   nodeSettings,
   resolveNodeSettings,
-  runNode,
+  runBrokers,
+  runSupervised,
   settingsFileBytesMax,
 } from '@ottla/node';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { leaveRoomForBuffers } from '../heap-growth.ts';
 import { homePath } from '../input/home-path.ts';
 import { nameAndRest } from '../input/pattern.ts';
@@ -30,6 +31,8 @@ interface StartFlags {
   readonly config?: string;
   readonly set?: readonly string[];
   readonly json?: boolean;
+  /** The version of the supervisor that has started this process. */
+  readonly supervised?: string;
   readonly [camelCaseName: string]: unknown;
 }
 
@@ -52,7 +55,8 @@ export function addStartCommand(program: Command): void {
       'any setting by its name; may be repeated',
       (text: string, before: readonly string[] | undefined) => [...(before ?? []), text],
     )
-    .option('--json', 'print the listeners as one line of JSON on standard output');
+    .option('--json', 'print the listeners as one line of JSON on standard output')
+    .addOption(new Option('--supervised <version>').hideHelp());
   for (const setting of flagSettings) {
     command.option(
       `${flagOf(setting.name === 'broker.rack' ? 'rack' : setting.name)} <value>`,
@@ -60,11 +64,21 @@ export function addStartCommand(program: Command): void {
     );
   }
   command.action(async (flags: StartFlags) => {
-    const settings = await settingsFrom(flags);
-    boundYoungGeneration();
-    if ((settings.initialVoters.size > 0 || hasBucket(settings)) && hasDefaultMemory(settings)) leaveRoomForBuffers();
-    process.exitCode = await runNode(settings, { json: flags.json === true });
+    process.exitCode = await (flags.supervised === undefined
+      ? start(flags)
+      : runSupervised(flags.supervised, tuneHeap));
   });
+}
+
+async function start(flags: StartFlags): Promise<number> {
+  const settings = await settingsFrom(flags);
+  tuneHeap(settings);
+  return runBrokers(settings, { json: flags.json === true, program: process.argv[1] ?? '' });
+}
+
+function tuneHeap(settings: NodeSettings): void {
+  boundYoungGeneration();
+  if ((settings.initialVoters.size > 0 || hasBucket(settings)) && hasDefaultMemory(settings)) leaveRoomForBuffers();
 }
 
 async function settingsFrom(flags: StartFlags): Promise<NodeSettings> {

@@ -3,8 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { ConnectionSecurity } from '@ottla/base';
 import type { Link } from './link.ts';
-import type { BodyPart, RoutesFunctions } from './link-functions.ts';
-import type { OpenListing } from './registry-functions.ts';
+import type { BodyPart, RequestClient, ResponseFunctions } from './link-functions.ts';
 
 /** The open exchanges of each connection. A response that waits behind another one gets no event when its connection ends. */
 const ofSocket = new WeakMap<Socket, Set<Exchange>>();
@@ -12,7 +11,6 @@ const ofSocket = new WeakMap<Socket, Set<Exchange>>();
 export class Exchange {
   readonly request: IncomingMessage;
   readonly security: ConnectionSecurity;
-  listing: OpenListing | undefined;
   readonly #response: ServerResponse;
   #parts: AsyncIterator<Buffer> | undefined;
   /** Ends the present wait of `relay`. */
@@ -24,8 +22,13 @@ export class Exchange {
     this.#response = response;
   }
 
+  get client(): RequestClient {
+    const { remoteAddress: host, remotePort: port } = this.request.socket;
+    return { security: this.security, host, port };
+  }
+
   /** Resolves when the response is written or the client has gone. Rejects if the process of the routes ends before the response begins. */
-  async relay(id: number, link: Link<RoutesFunctions>): Promise<void> {
+  async relay(id: number, link: Link<ResponseFunctions>): Promise<void> {
     const { method = 'GET', url = '/', headers, socket } = this.request;
     if (socket.destroyed) return;
     const open = Exchange.#openOn(socket).add(this);

@@ -8,15 +8,17 @@ import { type ConnectionSecurity, hostAndPort, messageOf, NetworkError } from '@
 import { httpConnectionsMax, httpHeaderBytesMax, httpRequestMsMax } from '../limits.ts';
 import type { HttpSecurity } from './http-security.ts';
 
+type Reason = string | undefined | Promise<string | undefined>;
+
 /** The functions of the node that the HTTP listener needs. */
 export interface HttpListenerSource {
   readonly security: HttpSecurity;
   /** Undefined if the node is ready; otherwise a sentence with the reason. */
-  notReadyBecause(): string | undefined;
+  notReadyBecause(): Reason;
   /** Like `notReadyBecause`, but undefined also for a broker that serves its partitions without a metadata leader. */
-  notServingBecause(): string | undefined;
+  notServingBecause(): Reason;
   /** Undefined if the node is ready and its replicas are in sync; otherwise a sentence with the reason. */
-  notInSyncBecause(): string | undefined;
+  notInSyncBecause(): Reason;
   scrape(): Promise<string>;
   /** What serves the other paths, or why nothing does. */
   api(): Api | { readonly status: 404 | 503; readonly reason: string };
@@ -151,7 +153,8 @@ function unavailable(reason: unknown): Answer {
   return json(503, { error, code: 'UNAVAILABLE', error_code: 503, message: error });
 }
 
-function readiness(reason: string | undefined): Answer {
+async function readiness(asked: Reason): Promise<Answer> {
+  const reason = await asked;
   return reason === undefined ? json(200, { status: 'ready' }) : json(503, { status: 'not ready', reason });
 }
 

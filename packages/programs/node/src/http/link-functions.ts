@@ -1,6 +1,6 @@
 /** The functions that a node and the process of its HTTP routes offer to each other. */
 import type { IncomingHttpHeaders } from 'node:http';
-import type { LogFields, RpcStatusName } from '@ottla/base';
+import type { ConnectionSecurity, LogFields, RpcStatusName } from '@ottla/base';
 import type { Caller, SchemasService } from '@ottla/broker';
 import type { Listing, NodeAccess, NodeFacts, Page, RegistryAccess } from '@ottla/http';
 
@@ -12,6 +12,13 @@ export interface RequestHead {
   readonly headers: IncomingHttpHeaders;
   readonly localPort: number;
   readonly isEncrypted: boolean;
+}
+
+/** The connection of a request. It has no address after its end. */
+export interface RequestClient {
+  readonly security: ConnectionSecurity;
+  readonly host: string | undefined;
+  readonly port: number | undefined;
 }
 
 /** The next bytes of a body. */
@@ -46,16 +53,20 @@ export type Login =
   | { readonly caller: Caller }
   | { readonly status: 400 | 401 | 503; readonly message: string; readonly headers?: Record<string, string> };
 
-/** The functions of the process. */
-export interface RoutesFunctions {
-  /** The first call. */
-  start(facts: NodeFacts): void;
-  /** Does nothing. Its reply shows that the event loop of the process runs. */
-  probe(): undefined;
+/** The functions that respond to a request. */
+export interface ResponseFunctions {
   respond(request: RequestHead): Promise<ResponseHead>;
   readResponse(requestId: number): Promise<BodyPart>;
   /** The response is complete, or the client has gone. */
   endRequest(requestId: number): void;
+}
+
+/** The functions of the process. */
+export interface RoutesFunctions extends ResponseFunctions {
+  /** The first call. */
+  start(facts: NodeFacts): void;
+  /** Does nothing. Its reply shows that the event loop of the process runs. */
+  probe(): undefined;
   /** Resolves when the SDK has taken the message. */
   callMessage(callId: number, bytes: Uint8Array): Promise<void>;
   callEnded(callId: number, failure: CallFailure | undefined): void;

@@ -1,5 +1,5 @@
 /**
- * Function calls between a node and the process of its HTTP routes. Calls arrive in their order. They travel in batches of a bounded
+ * Function calls between two processes, such as a node and its HTTP routes. Calls arrive in their order. They travel in batches of a bounded
  * weight, and each side sends one batch and handles one batch per turn of its event loop. So neither can hold the loop of the other.
  */
 import { setImmediate } from 'node:timers';
@@ -19,6 +19,10 @@ export interface Batch {
   /** The batches with frames that the sender has handled since its last batch. */
   readonly handled: number;
 }
+
+/** With `node --watch`, Node sends messages of its own on the same channel. */
+export const isBatch = (message: unknown): message is Batch =>
+  Array.isArray((message as Partial<Batch> | null)?.frames);
 
 /** Calls `sent` when the batch has left this side. */
 export type Send = (batch: Batch, sent: () => void) => void;
@@ -52,9 +56,9 @@ export class Link<Other extends Functions<Other>> {
     this.#heavy = new Set(heavy);
   }
 
-  /** Sets the functions that the other side may call. */
+  /** Adds functions that the other side may call. */
   serve<Own extends Functions<Own>>(own: Own): void {
-    this.#own = own as never;
+    this.#own = { ...this.#own, ...(own as object) };
   }
 
   /** Of the errors that the function throws, a `RegistryError` keeps its class. */

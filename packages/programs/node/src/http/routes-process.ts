@@ -16,9 +16,9 @@ import {
   httpSilenceMsMax,
   httpUnsentShare,
 } from './limits.ts';
-import { type Batch, Link, type Send } from './link.ts';
+import { type Batch, isBatch, Link, type Send } from './link.ts';
 import type { RoutesFunctions } from './link-functions.ts';
-import { RoutesWatchdog } from './routes-watchdog.ts';
+import { ProcessWatchdog } from './process-watchdog.ts';
 
 export interface RoutesProcess {
   readonly link: Link<RoutesFunctions>;
@@ -85,9 +85,6 @@ function spawned({ heapBytes, unsentBytes }: RoutesMemory): Promise<ChildProcess
   return new Promise((resolve, reject) => child.once('spawn', () => resolve(child)).on('error', reject));
 }
 
-/** With `node --watch`, Node sends messages of its own on the same channel. */
-const isBatch = (message: unknown): message is Batch => Array.isArray((message as Partial<Batch> | null)?.frames);
-
 /** The program sends an empty batch when it is ready. */
 function loaded(child: ChildProcess, routes: RoutesProcess, stopping: AbortSignal): Promise<void> {
   const kill = (): void => routes.kill();
@@ -110,7 +107,7 @@ function linked(child: ChildProcess, timers: Timers): RoutesProcess {
   const kill = (): void => void child.kill('SIGKILL');
   let isReady = false;
   let isHung = false;
-  const watchdog = new RoutesWatchdog(timers, {
+  const watchdog = new ProcessWatchdog(timers, {
     // The program would miss a message that arrives while it is loaded. If the link is closed, the process has ended.
     probe: () => void (isReady && link.ask('probe').catch(() => undefined)),
     onHung: () => {

@@ -165,7 +165,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   const isClosed = !hasOthers && settings.security.isSecured;
   const peer = await openPeerListener({
     rpc: options.tls?.forPeerPort(platform.rpc) ?? platform.rpc,
-    listen: { host: settings.host, port: settings.peerPort },
+    listen: { host: settings.peerHost ?? settings.host, port: settings.peerPort },
     registrations: [
       ...made.registrations,
       ...(isClosed ? [] : [replicationServer.registration, peerCallServer.registration]),

@@ -12,7 +12,15 @@ import { CallRelay } from '../http/call-relay.ts';
 import { CallsOnBehalf } from '../http/calls-on-behalf.ts';
 import { Exchange } from '../http/exchange.ts';
 import { httpCloseMsMax, httpLastAnswersMsMax, httpRequestsMax } from '../http/limits.ts';
-import type { CallFunctions, Login, NodeFunctions } from '../http/link-functions.ts';
+import type {
+  BodyPart,
+  CallFunctions,
+  Login,
+  NodeFunctions,
+  RequestClient,
+  RequestHead,
+  ResponseHead,
+} from '../http/link-functions.ts';
 import { OpenListing, registryFunctions } from '../http/registry-functions.ts';
 import { type RoutesProcess, startRoutes } from '../http/routes-process.ts';
 import { httpSettings } from '../settings/http-settings.ts';
@@ -28,11 +36,20 @@ export function httpApiOffBecause(settings: NodeSettings): string | undefined {
   return 'this port is open beyond loopback without logins; require logins, or set http.api=on';
 }
 
+/** A request of the node's own port, or of that of its supervisor. */
+interface OpenRequest {
+  readonly client: RequestClient;
+  read(): Promise<BodyPart>;
+  listing?: OpenListing;
+  /** The process that responds to a request of the supervisor. */
+  routes?: RoutesProcess;
+}
+
 export class HttpApi {
   readonly #node: AssembledNode;
   readonly #platform: Platform;
   readonly #settings: NodeSettings;
-  readonly #exchanges = new Map<number, Exchange>();
+  readonly #exchanges = new Map<number, OpenRequest>();
   readonly #stopping = new AbortController();
   #lastId = 0;
   #routes: Promise<RoutesProcess> | undefined;
@@ -55,6 +72,31 @@ export class HttpApi {
     } finally {
       this.#exchanges.delete(id);
     }
+  }
+
+  /** A supervisor has the connection, and calls this and the next three methods in place of `answer`. */
+  openRequest(id: number, request: OpenRequest): void {
+    this.#exchanges.set(id, request);
+  }
+
+  async respond(head: RequestHead): Promise<ResponseHead> {
+    if (this.#stopping.signal.aborted) throw new Error('the node is stopping');
+    this.#routes ??= this.#start();
+    const routes = await this.#routes;
+    const request = this.#exchanges.get(head.id);
+    if (request === undefined) throw new Error('the connection has ended');
+    request.routes = routes;
+    return routes.link.ask('respond', head);
+  }
+
+  readResponse(id: number): Promise<BodyPart> {
+    const link = this.#exchanges.get(id)?.routes?.link;
+    return link?.ask('readResponse', id) ?? Promise.reject(new Error('the connection has ended'));
+  }
+
+  endRequest(id: number): void {
+    this.#exchanges.get(id)?.routes?.link.tell('endRequest', id);
+    this.#exchanges.delete(id);
   }
 
   /** Open requests get a moment for their last words, such as the event that ends a stream. */
@@ -119,7 +161,7 @@ export class HttpApi {
     return {
       ...registryFunctions(broker.services.schemas),
       readRequest: (id) => this.#exchanges.get(id)?.read() ?? Promise.reject(new Error('the connection has ended')),
-      identify: (id, authorization) => this.#identify(this.#exchanges.get(id), authorization),
+      identify: (id, authorization) => this.#identify(this.#exchanges.get(id)?.client, authorization),
       openListing: async (id, caller, listing, page) => {
         const view = await broker.services.schemas.view(caller);
         const exchange = this.#exchanges.get(id);
@@ -132,11 +174,10 @@ export class HttpApi {
     };
   }
 
-  async #identify(exchange: Exchange | undefined, authorization: string | undefined): Promise<Login> {
+  async #identify(client: RequestClient | undefined, authorization: string | undefined): Promise<Login> {
     const { authenticator } = this.#node.broker.admission;
-    const { remoteAddress: host, remotePort: port } = exchange?.request.socket ?? {};
-    if (exchange === undefined || host === undefined) return { status: 400, message: 'the connection has ended' };
-    const { security } = exchange;
+    if (client?.host === undefined) return { status: 400, message: 'the connection has ended' };
+    const { security, host, port } = client;
     const { caller, refusal } = await authenticator.authenticate({
       listener: 'http',
       security,

@@ -6,6 +6,7 @@ import { assert, type FileSystem, FileSystemError, type Randomness } from '@ottl
 import type { Place } from '@ottla/raft-core';
 import { writeFileAtomically } from '@ottla/raft-node';
 import { NodeError } from '../node-error.ts';
+import { furtherBrokersIn } from './further-brokers.ts';
 
 /** The content of `node.json`. */
 export interface NodeIdentity {
@@ -37,7 +38,7 @@ export const unfinishedRestoreName = 'restoring';
 
 const fileName = 'node.json';
 const formatVersion = 1;
-const defaultNodeId = 1;
+export const defaultNodeId = 1;
 
 /**
  * Reads the identity of a directory, or writes a new one into an empty directory. `prepare` runs before the directory
@@ -50,11 +51,8 @@ export async function takeIdentity(
   wanted: WantedIdentity,
   prepare: () => Promise<void> = () => Promise.resolve(),
 ): Promise<NodeIdentity> {
-  const there = await readIdentity(files, directory);
-  if (there !== undefined) {
-    mustMatch(directory, there, wanted);
-    return there;
-  }
+  const there = await matchingIdentity(files, directory, wanted);
+  if (there !== undefined) return there;
   if (wanted.endsRestore !== true && (await files.stat(`${directory}/${unfinishedRestoreName}`)) !== undefined)
     throw new NodeError(
       'foreignDirectory',
@@ -71,6 +69,22 @@ export async function takeIdentity(
   await prepare();
   await writeIdentity(files, directory, made);
   return made;
+}
+
+/** The identity of a directory, if it has one. Throws a `NodeError` if it is not the wanted one. */
+export async function matchingIdentity(
+  files: FileSystem,
+  directory: string,
+  wanted: WantedIdentity,
+): Promise<NodeIdentity | undefined> {
+  const there = await readIdentity(files, directory);
+  if (there !== undefined) mustMatch(directory, there, wanted);
+  else if ((await furtherBrokersIn(files, directory)).length > 0)
+    throw new NodeError(
+      'foreignDirectory',
+      `the directory ${directory} has further brokers in brokers/, but no ${fileName} of the first one; nothing was changed; restore the whole directory from a backup, or name another directory with --data-dir`,
+    );
+  return there;
 }
 
 /** Records that the metadata log was written. */

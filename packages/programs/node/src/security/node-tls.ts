@@ -123,8 +123,7 @@ function openFiles(settings: NodeSettings, nodeNames: NodeNames, { logger }: Tls
   });
   const optional = (file: PemFile): PemFile | undefined => (file.path === '' ? undefined : file);
   const password = settingValue(resolved, tlsSettings.keyPassword);
-  const needed =
-    security.peer === 'SSL' && initialVoters.size > 0 && nodeId !== undefined ? nodeNames.of(nodeId) : undefined;
+  const neededId = security.peer === 'SSL' && initialVoters.size > 0 ? nodeId : undefined;
   try {
     return new TlsFiles({
       certificate: fileOf(tlsSettings.keystore),
@@ -133,9 +132,9 @@ function openFiles(settings: NodeSettings, nodeNames: NodeNames, { logger }: Tls
       passphrase: password === '' ? undefined : password,
       versions: settingValue(resolved, tlsSettings.versions),
       problemWith: (names) =>
-        needed === undefined || names.includes(needed)
+        neededId === undefined || nodeNames.covers(names, neededId)
           ? undefined
-          : `lacks the DNS name ${needed}, by which other nodes know this one (it has ${names.join(', ') || 'none'}); issue one with that name, or change ${tlsSettings.peerName.name}`,
+          : `lacks the DNS name ${nodeNames.of(neededId)}, by which other nodes know this one (it has ${names.join(', ') || 'none'}); issue one with that name, or change ${tlsSettings.peerName.name}`,
       logger,
     });
   } catch (error) {

@@ -10,6 +10,7 @@ import {
   type RpcStreamHandler,
   type ThrottledLog,
 } from '@ottla/base';
+import { firstBrokerIdOf } from '../settings/host-settings.ts';
 import { nodeIdMark } from '../settings/tls-settings.ts';
 
 /** The names in the certificates of nodes. */
@@ -26,6 +27,11 @@ export class NodeNames {
     return this.template.replace(nodeIdMark, String(nodeId));
   }
 
+  /** Whether a certificate is valid for a node. The further brokers of a host read the same files as its first one. */
+  covers(names: readonly string[], nodeId: number): boolean {
+    return [nodeId, firstBrokerIdOf(nodeId)].some((id) => id !== undefined && names.includes(this.of(id)));
+  }
+
   /** Why a certificate with these names is not that of a node, as the end of a sentence. */
   problemWith(names: readonly string[]): string | undefined {
     if (names.some((name) => this.#pattern.test(name))) return undefined;
@@ -34,7 +40,7 @@ export class NodeNames {
 
   /** The error for the first node id in a message that the certificate does not have. */
   refusalOf(message: unknown, names: readonly string[]): RpcError | undefined {
-    const id = sendersOf(message as PeerMessage).find((one) => one !== undefined && !names.includes(this.of(one)));
+    const id = sendersOf(message as PeerMessage).find((one) => one !== undefined && !this.covers(names, one));
     if (id === undefined) return undefined;
     const own = names.filter((name) => this.#pattern.test(name)).join(', ');
     return new RpcError(

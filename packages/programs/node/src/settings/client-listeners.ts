@@ -107,12 +107,14 @@ export function interBrokerListener(listeners: ClientListeners[ClientProtocol]):
 }
 
 /** The host under which other nodes reach the peer port of a node that is not in `metadata.nodes`. */
-export function peerHost({ listeners, advertisedHost, host }: PeerHostSettings): string {
+export function peerHost({ listeners, advertisedHost, host, peerHost: given }: PeerHostSettings): string {
+  if (given !== undefined && !isWildcard(given)) return given;
   const advertised = [listeners.kafka, listeners.grpc].map((all) => interBrokerListener(all).advertised.host);
   return advertised.find((one) => one !== undefined) ?? advertisedHost ?? host;
 }
 
 interface PeerHostSettings {
+  readonly peerHost?: string | undefined;
   readonly listeners: ClientListeners;
   readonly advertisedHost: string | undefined;
   readonly host: string;

@@ -40,7 +40,11 @@ export function hasDefaultMemory(settings: NodeSettings): boolean {
   return settingValue(resolved, memoryBytesMax) >= memoryBytesMax.default;
 }
 
-function memoryFor({ containerBytes, machineBytes, heapBytes }: GrantedMemory): number {
-  const systemBytes = containerBytes > 0 ? Math.min(containerBytes, machineBytes) : machineBytes;
-  return Math.floor(Math.min(systemBytes * grantedMemoryShare, heapBytes * heapMemoryFactor));
+/** The memory of the container, or else of the machine. */
+export function systemBytesOf({ containerBytes, machineBytes }: GrantedMemory): number {
+  return containerBytes > 0 ? Math.min(containerBytes, machineBytes) : machineBytes;
+}
+
+function memoryFor(granted: GrantedMemory): number {
+  return Math.floor(Math.min(systemBytesOf(granted) * grantedMemoryShare, granted.heapBytes * heapMemoryFactor));
 }

@@ -13,6 +13,7 @@ import type {
 } from '@ottla/base';
 import type { BrokerSettings } from '@ottla/broker';
 import type { ClientListeners } from './client-listeners.ts';
+import { type HostSettingDeclarations, hostSettings } from './host-settings.ts';
 import { type HttpSettingDeclarations, httpSettings } from './http-settings.ts';
 import type { InitialVoters } from './initial-voters.ts';
 import { type ListenerSettingDeclarations, listenerSettings } from './listener-settings.ts';
@@ -32,6 +33,8 @@ export interface NodeSettings {
   readonly host: string;
   readonly kafkaPort: number;
   readonly grpcPort: number;
+  /** Undefined: `host`. */
+  readonly peerHost?: string | undefined;
   readonly peerPort: number;
   readonly httpPort: number;
   readonly logLevel: 'debug' | 'info' | 'warn' | 'error' | 'silent';
@@ -163,7 +166,10 @@ const logLevel: EnumSetting<'debug' | 'info' | 'warn' | 'error' | 'silent'> = {
 };
 
 /** One declaration per setting. */
-export interface NodeSettingDeclarations extends HttpSettingDeclarations, ListenerSettingDeclarations {
+export interface NodeSettingDeclarations
+  extends HostSettingDeclarations,
+    HttpSettingDeclarations,
+    ListenerSettingDeclarations {
   readonly dataDir: StringSetting;
   readonly nodeId: NumberSetting;
   readonly clusterId: StringSetting;
@@ -194,6 +200,7 @@ export const nodeSettings: NodeSettingDeclarations = {
   grpcPort: port('grpc.port', 9093, 'The port of the public gRPC API.'),
   peerPort: port('peer.port', 9094, 'The port of the gRPC API between nodes.'),
   httpPort: port('http.port', 9095, 'The port of probes, metrics, the Schema Registry and the REST API.'),
+  ...hostSettings,
   ...httpSettings,
   ...listenerSettings,
   nativeCalls,

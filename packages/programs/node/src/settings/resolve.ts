@@ -20,6 +20,7 @@ import {
   type UnnamedListeners,
 } from './client-listeners.ts';
 import { clusterProblems } from './cluster-problems.ts';
+import { brokerCountProblems } from './host-settings.ts';
 import { type InitialVoters, parseInitialVoters } from './initial-voters.ts';
 import { translateKafkaSettings } from './kafka-settings.ts';
 import { mirrorSettingProblems, mirrorSettings } from './mirror-settings.ts';
@@ -62,6 +63,7 @@ export function resolveNodeSettings(
   sentences.push(...kafka.problems);
   const settings = { ...named(resolved, initialVoters, client.listeners), warnings: kafka.warnings };
   if (sentences.length === 0) sentences.push(...clusterProblems(settings), ...securityProblems(settings));
+  sentences.push(...brokerCountProblems(resolved, settings.roles));
   if (sentences.length > 0) {
     const head = sentences.length === 1 ? 'A setting is wrong' : `${sentences.length} settings are wrong`;
     throw new NodeError('invalidSettings', [`${head}:`, ...sentences.map((text) => `  ${text}`)].join('\n'));
@@ -100,6 +102,7 @@ function named(resolved: ResolvedSettings, initialVoters: InitialVoters, listene
     host: settingValue(resolved, nodeSettings.host),
     kafkaPort: settingValue(resolved, nodeSettings.kafkaPort),
     grpcPort: settingValue(resolved, nodeSettings.grpcPort),
+    peerHost: optional(settingValue(resolved, nodeSettings.peerHost)),
     peerPort: settingValue(resolved, nodeSettings.peerPort),
     httpPort: settingValue(resolved, nodeSettings.httpPort),
     logLevel: settingValue(resolved, nodeSettings.logLevel),

@@ -28,6 +28,7 @@ interface SecuredSettings {
   readonly security: PortSecurity;
   readonly host: string;
   readonly httpPort: number;
+  readonly peerHost?: string | undefined;
   readonly peerPort: number;
   readonly initialVoters: ReadonlyMap<number, string>;
 }
@@ -87,7 +88,7 @@ export function openPorts(settings: SecuredSettings): readonly string[] {
   const ports = [
     ...listeners.kafka.map((one) => ({ ...one, title: 'Kafka', isOpen: isOpen(one.securityProtocol) })),
     ...listeners.grpc.map((one) => ({ ...one, title: 'gRPC', isOpen: isOpen(one.securityProtocol) })),
-    { host, port: peerPort, title: 'peer', isOpen: isPeerOpen },
+    { host: settings.peerHost ?? host, port: peerPort, title: 'peer', isOpen: isPeerOpen },
     { host, port: httpPort, title: 'HTTP', isOpen: isOpen(security.http) },
   ];
   return ports

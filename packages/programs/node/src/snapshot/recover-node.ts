@@ -13,8 +13,10 @@ import {
   levelKeyValueStores as stores,
 } from '@ottla/platform-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
-import { amendIdentity, type NodeIdentity, takeIdentity } from '../node/identity.ts';
+import { brokerDirectoryAt, furtherBrokersIn } from '../node/further-brokers.ts';
+import { amendIdentity, matchingIdentity, type NodeIdentity, takeIdentity } from '../node/identity.ts';
 import { NodeError } from '../node-error.ts';
+import { brokerIdAt } from '../settings/host-settings.ts';
 
 export interface RecoverNodeOptions {
   readonly dataDir: string;
@@ -26,6 +28,8 @@ export interface RecoverNodeOptions {
 export interface RecoveredNode {
   readonly nodeId: number;
   readonly clusterId: string;
+  /** The brokers of the directory, if it has several. They are recovered together, and count as this node below. */
+  readonly brokers?: readonly number[];
   /** All members, this one included. */
   readonly members: readonly number[];
   /** The last entry. Of several members, recover the one with the largest term, then the largest position. */
@@ -49,18 +53,18 @@ export async function recoverNode({ dataDir, execute }: RecoverNodeOptions): Pro
       'foreignDirectory',
       `${directory} is not the data directory of a node, and nothing was changed; name the directory with which the node was started`,
     );
-  const lock: DirectoryLock = await takeDataDirectory(files, directory);
+  const locks = [await takeDataDirectory(files, directory)];
   try {
     const identity = await takeIdentity(files, createNodeRandomness(), directory, {
       nodeId: undefined,
       clusterId: undefined,
     });
-    return await recovered(files, { directory, execute, identity });
+    return await recovered(files, { directory, execute, identity, locks });
   } catch (error) {
     if (!(error instanceof MetadataLogError)) throw error;
     throw new NodeError('metadata', `${messageOf(error)} Nothing was changed.`, { cause: error });
   } finally {
-    await lock.release();
+    for (const lock of locks) await lock.release();
   }
 }
 
@@ -68,35 +72,62 @@ interface Recovery {
   readonly directory: string;
   readonly execute: boolean;
   readonly identity: NodeIdentity;
+  /** They are released at the end. */
+  readonly locks: DirectoryLock[];
 }
 
-async function recovered(files: FileSystem, { directory, execute, identity }: Recovery): Promise<RecoveredNode> {
+async function recovered(files: FileSystem, recovery: Recovery): Promise<RecoveredNode> {
+  const { directory, execute, identity } = recovery;
   const { nodeId, clusterId } = identity;
   const path = `${directory}/metadata`;
   await finishInterrupted(files, directory);
   const { image, ...place } = await readStoredMetadata({ stores, path, crc32c, clusterId, nodeId });
-  const found = { nodeId, clusterId, ...place, ...partitionsOf(image, nodeId) };
+  const further = await lockFurtherBrokers(files, recovery, place.members);
+  const host = [nodeId, ...further.keys()];
+  const brokers = further.size === 0 ? {} : { brokers: host };
+  const found = { nodeId, clusterId, ...brokers, ...place, ...partitionsOf(image, host) };
   if (!execute) return { ...found, oldMetadata: undefined };
+  const log = { stores, crc32c, clusterId, host, position: place.position, saved: { image }, nowMs: Date.now() };
+  // The first broker comes last, so that an interrupted recovery can be repeated from its old log.
+  for (const [id, subdirectory] of further) await replaceLog(files, subdirectory, { ...log, nodeId: id });
+  return { ...found, oldMetadata: await replaceLog(files, directory, { ...log, nodeId }) };
+}
+
+/** The subdirectories of the further brokers that have joined the cluster, by id. */
+async function lockFurtherBrokers(
+  files: FileSystem,
+  { directory, identity, locks }: Recovery,
+  members: readonly number[],
+): Promise<ReadonlyMap<number, string>> {
+  const found = new Map<number, string>();
+  for (const index of await furtherBrokersIn(files, directory)) {
+    const subdirectory = brokerDirectoryAt(directory, index);
+    const nodeId = brokerIdAt(identity.nodeId, index);
+    locks.push(await takeDataDirectory(files, subdirectory));
+    const own = await matchingIdentity(files, subdirectory, { nodeId, clusterId: identity.clusterId });
+    await finishInterrupted(files, subdirectory);
+    if (own?.initialised === true && members.includes(nodeId)) found.set(nodeId, subdirectory);
+  }
+  return found;
+}
+
+/** Returns the directory of the old log. */
+async function replaceLog(
+  files: FileSystem,
+  directory: string,
+  log: Omit<Parameters<typeof foundRestoredLog>[0], 'path'>,
+): Promise<string> {
+  const path = `${directory}/metadata`;
   const made = `${directory}/${newName}`;
   await files.removeDirectory(made);
-  const { position } = place;
-  await foundRestoredLog({
-    stores,
-    path: made,
-    crc32c,
-    clusterId,
-    nodeId,
-    position,
-    saved: { image },
-    nowMs: Date.now(),
-  });
+  await foundRestoredLog({ ...log, path: made });
   const oldMetadata = await freeName(files, `${path}.before-recovery`);
   await files.rename(path, oldMetadata);
   await files.rename(made, path);
   await files.syncDirectory(directory);
   // The terms of the new log begin again.
   await amendIdentity(files, directory, { joinedAt: undefined });
-  return { ...found, oldMetadata };
+  return oldMetadata;
 }
 
 const newName = 'metadata.recovered';
@@ -118,10 +149,10 @@ async function freeName(files: FileSystem, wanted: string): Promise<string> {
 
 function partitionsOf(
   { topics }: MetadataImage,
-  nodeId: number,
+  host: readonly number[],
 ): Pick<RecoveredNode, 'partitions' | 'partitionsElsewhere' | 'partitionsBehind'> {
   const found = { partitions: 0, partitionsElsewhere: 0, partitionsBehind: 0 };
-  const isHere = (id: number): boolean => id === nodeId;
+  const isHere = (id: number): boolean => host.includes(id);
   for (const topic of topics.values()) {
     for (const { replicas, isr, eligibleLeaders } of topic.partitions) {
       found.partitions += 1;

@@ -1,4 +1,4 @@
-/** Notices that the process of the HTTP routes hangs, as in an endless loop or after SIGSTOP. */
+/** Notices that a child process hangs, as in an endless loop or after SIGSTOP. */
 import type { Timer, Timers } from '@ottla/base';
 import { httpProbeIntervalMs, httpSilenceMsMax } from './limits.ts';
 
@@ -9,7 +9,7 @@ interface Watched {
 }
 
 /** It counts probes and reads no clock, so a pause of the whole machine does not count as silence of the process. */
-export class RoutesWatchdog {
+export class ProcessWatchdog {
   readonly #timers: Timers;
   readonly #watched: Watched;
   #unanswered = 0;

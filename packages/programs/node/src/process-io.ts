@@ -1,0 +1,86 @@
+/** The signals and the standard output of `ottla start`. */
+import { isatty } from 'node:tty';
+import { hostAndPort, printable, usesTls } from '@ottla/base';
+import { securityWarnings } from './node/cluster-warnings.ts';
+import { httpApiOffBecause } from './node/http-api.ts';
+import type { ClientListener } from './settings/client-listeners.ts';
+import type { NodeSettings } from './settings/node-settings.ts';
+import type { Node } from './start-node.ts';
+
+/** A node, or the first broker of a host. */
+interface Started extends Pick<Node, 'nodeId' | 'clusterId' | 'host' | 'ports' | 'remarks'> {
+  /** All brokers of a supervisor. */
+  readonly brokers?: readonly Pick<Node, 'nodeId' | 'ports'>[];
+}
+
+/**
+ * The first SIGINT, SIGTERM or SIGHUP. A second one ends the process at once, without loss of acknowledged data. SIGHUP
+ * means that the terminal was closed. It is ignored if the process has no terminal: `nohup` requires that, and Node
+ * resets the handler that `nohup` has set.
+ */
+export function stopSignal(): Promise<NodeJS.Signals> {
+  const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
+  if (!hasTerminal) process.on('SIGHUP', () => undefined);
+  return new Promise((resolve) => {
+    for (const signal of ['SIGINT', 'SIGTERM', ...(hasTerminal ? (['SIGHUP'] as const) : [])] as const) {
+      process.once(signal, () => {
+        process.once(signal, () => process.exit(130));
+        resolve(signal);
+      });
+    }
+  });
+}
+
+/** Prints the addresses. */
+export function announce(node: Started, settings: NodeSettings, json: boolean): void {
+  process.stdout.write(json ? `${JSON.stringify(listenerOf(node, settings))}\n` : banner(node, settings));
+}
+
+function listenerOf(node: Started, settings: NodeSettings): object {
+  const { nodeId, clusterId, host, ports, brokers, remarks } = node;
+  return {
+    nodeId,
+    clusterId,
+    host,
+    ports,
+    brokers,
+    dataDir: settings.dataDir,
+    ...(remarks.length === 0 ? {} : { remarks }),
+  };
+}
+
+/** The text on a terminal when the node is ready. */
+export function banner(node: Started, settings: NodeSettings): string {
+  const { host, ports, remarks } = node;
+  const http = `${usesTls(settings.security.http) ? 'https' : 'http'}://${hostAndPort(host, ports.http)}`;
+  const peer =
+    settings.initialVoters.size === 0 ? [] : [`  other nodes    ${hostAndPort(settings.peerHost ?? host, ports.peer)}`];
+  return [
+    `Ottla is ready: node ${node.nodeId} of cluster ${node.clusterId}, data in ${settings.dataDir}`,
+    ...(ports.kafka === 0 ? [] : addresses('Kafka clients', hostAndPort(host, ports.kafka), settings.listeners.kafka)),
+    ...addresses('gRPC, SDKs', hostAndPort(host, ports.grpc), settings.listeners.grpc),
+    ...peer,
+    `  HTTP           ${http}/readyz`,
+    ...(httpApiOffBecause(settings) === undefined ? [`  web console    ${http}/`] : []),
+    ...(node.brokers ?? []).slice(1).map(furtherBrokerLine),
+    ...remarks,
+    ...securityWarnings(settings),
+    'Stop it with Ctrl-C.',
+    '',
+  ]
+    .map(printable)
+    .join('\n');
+}
+
+function furtherBrokerLine({ nodeId, ports }: Pick<Node, 'nodeId' | 'ports'>): string {
+  return `  broker ${String(nodeId).padEnd(7)} ports ${ports.kafka} (Kafka), ${ports.grpc} (gRPC), ${ports.peer} (peer)`;
+}
+
+/** One line for the only listener, or one for each named one. */
+function addresses(title: string, only: string, listeners: readonly ClientListener[]): readonly string[] {
+  return listeners.map(({ name, host, port, securityProtocol }) => {
+    const notes = new Set([name?.name, securityProtocol === 'PLAINTEXT' ? undefined : securityProtocol]);
+    const text = [...notes].filter((note) => note !== undefined).join(', ');
+    return `  ${title.padEnd(13)}  ${name === undefined ? only : hostAndPort(host, port)}${text && ` (${text})`}`;
+  });
+}

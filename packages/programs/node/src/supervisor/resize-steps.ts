@@ -1,0 +1,108 @@
+/** The steps of a change of the number of brokers, in a broker's process. They use its metadata, so the supervisor needs no login. */
+import { type BrokerId, ErrorCode, type PartitionIndex, type ProtocolOutcome } from '@ottla/base';
+import { brokerSettings, defaultReserveBytes } from '@ottla/broker';
+import {
+  ConfigResourceType,
+  configOf,
+  isActive,
+  levelProblem,
+  type MetadataAccess,
+  type MetadataImage,
+  type SubmitResult,
+} from '@ottla/metadata-core';
+import { createNodeFileSystem } from '@ottla/platform-node';
+import type { AssembledNode } from '../node/assemble.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
+import { planDrain, replicaCounts } from './drain-plan.ts';
+import type { BrokerTies, ResizeFunctions } from './link-functions.ts';
+
+const cordonConfig = 'cordoned.log.dirs';
+
+/** `node` throws until the node has started. */
+export function resizeSteps(node: () => AssembledNode, settings: NodeSettings): ResizeFunctions {
+  return {
+    mustAllowFurtherBrokers: () => mustSucceed(levelProblem(node().metadata.image(), 'hosts')),
+    tiesOf: (id) => tiesOf(node().metadata, id),
+    setCordoned: (ids, isCordoned) => setCordoned(node().metadata, ids, isCordoned),
+    moveReplicasTo: (targets) => moveReplicas(node(), settings, targets as readonly BrokerId[]),
+    remove: (id) => remove(node().metadata, id),
+  };
+}
+
+/** A directory is deleted because of this response, so it must not come from outdated metadata. */
+async function tiesOf(metadata: MetadataAccess, id: number): Promise<BrokerTies> {
+  const quorum = await metadata.quorum.describe();
+  if (!('members' in quorum) || !(await metadata.caughtUp())) throw new Error('the metadata has no leader');
+  const { topics, brokers } = metadata.image();
+  return {
+    replicas: replicaCounts([...topics.values()]).get(id) ?? 0,
+    isRegistered: brokers.has(id as BrokerId),
+    isMember: quorum.members.some((member) => member.id === id),
+  };
+}
+
+async function setCordoned(metadata: MetadataAccess, ids: readonly number[], isCordoned: boolean): Promise<void> {
+  const image = metadata.image();
+  const change = isCordoned
+    ? ({ name: cordonConfig, operation: 'set', value: '*' } as const)
+    : ({ name: cordonConfig, operation: 'delete', value: undefined } as const);
+  const resources = ids
+    .filter((id) => image.brokers.has(id as BrokerId) && hasCordon(image, id) !== isCordoned)
+    .map((id) => ({ type: ConfigResourceType.broker, name: String(id), changes: [change] }));
+  if (resources.length === 0) return;
+  const reply = replyOf(await metadata.submit({ kind: 'incrementalAlterConfigs', resources, validateOnly: false }));
+  for (const { outcome } of reply.resources) mustSucceed(outcome);
+}
+
+function hasCordon(image: MetadataImage, id: number): boolean {
+  return (configOf(image, { type: ConfigResourceType.broker, name: String(id) }).get(cordonConfig) ?? '') !== '';
+}
+
+async function moveReplicas(
+  { metadata, logs, identity }: AssembledNode,
+  { dataDir, resolved }: NodeSettings,
+  staying: readonly BrokerId[],
+): Promise<void> {
+  const files = createNodeFileSystem();
+  const reserveBytes = brokerSettings(resolved).minFreeBytes || defaultReserveBytes(await files.volumeBytes(dataDir));
+  const spareBytes = (await files.freeBytes(dataDir)) - reserveBytes;
+  const image = metadata.image();
+  const targets = staying.filter((id) => isActive(image.brokers.get(id)) && !hasCordon(image, id));
+  if (targets.length === 0)
+    throw new Error(`the remaining brokers (${staying.join(', ')}) are out of service, or have ${cordonConfig}`);
+  const { moves, obstacle } = planDrain({
+    topics: [...image.topics.values()],
+    leaving: identity.nodeId as BrokerId,
+    targets,
+    bytesOf: (topicId, partition) => logs.get(topicId, partition as PartitionIndex)?.sizeBytes ?? 0,
+    spareBytes,
+  });
+  if (obstacle !== undefined) throw new Error(obstacle);
+  if (moves.length === 0) return;
+  const command = { kind: 'reassignPartitions', partitions: moves, allowReplicationFactorChange: false } as const;
+  for (const { outcome } of replyOf(await metadata.submit(command)).partitions) mustSucceed(outcome);
+}
+
+/** A person can assign a replica to a cordoned broker until it is unregistered. So the replicas are counted again at the end. */
+async function remove(metadata: MetadataAccess, id: number): Promise<void> {
+  const { isMember, isRegistered } = await tiesWithoutReplicas(metadata, id);
+  if (isMember) mustSucceed(await metadata.quorum.changeMembers({ add: [], remove: [id] }));
+  if (isRegistered)
+    mustSucceed(replyOf(await metadata.submit({ kind: 'unregisterBroker', brokerId: id as BrokerId })).outcome);
+  await tiesWithoutReplicas(metadata, id);
+}
+
+async function tiesWithoutReplicas(metadata: MetadataAccess, id: number): Promise<BrokerTies> {
+  const ties = await tiesOf(metadata, id);
+  if (ties.replicas > 0) throw new Error(`broker ${id} has got replicas again`);
+  return ties;
+}
+
+function replyOf<Reply>(result: SubmitResult<Reply>): Reply {
+  if (result.kind !== 'committed') throw new Error(result.outcome.message);
+  return result.reply;
+}
+
+function mustSucceed(outcome: ProtocolOutcome | undefined): void {
+  if (outcome !== undefined && outcome.code !== ErrorCode.NONE) throw new Error(outcome.message);
+}

@@ -1,0 +1,133 @@
+/** `ottla start --brokers`: runs the supervisor until the process gets a signal. It handles signals and standard output. */
+import { assert, printable } from '@ottla/base';
+import { createNodeFileSystem, createNodeRandomness, createPinoLogger, nodeClock } from '@ottla/platform-node';
+import { freePorts } from '../cluster/free-ports.ts';
+import { HttpSecurity } from '../http/http-security.ts';
+import { securityWarnings, singleNodeWarnings } from '../node/cluster-warnings.ts';
+import { httpApiOffBecause } from '../node/http-api.ts';
+import { defaultNodeId, randomId } from '../node/identity.ts';
+import { openHttp } from '../node/node-status.ts';
+import { Undo } from '../node/undo.ts';
+import { announce, stopSignal } from '../process-io.ts';
+import { runNode } from '../run-node.ts';
+import { openNodeTls } from '../security/node-tls.ts';
+import { grantedMemory, systemBytesOf } from '../settings/memory.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
+import { resolveNodeSettings } from '../settings/resolve.ts';
+import { brokerCount, grantedCores } from './broker-count.ts';
+import { brokerSource, checkLayout, type HostLayout } from './broker-settings.ts';
+import { Host } from './host.ts';
+import { type HostContent, HostDirectory } from './host-directory.ts';
+import { HostHttp } from './host-http.ts';
+import { brokerHeapShare } from './limits.ts';
+
+interface RunOptions {
+  readonly json: boolean;
+  /** The file of the command `ottla`. */
+  readonly program: string;
+}
+
+interface HostPlan {
+  readonly count: number;
+  readonly directory: HostDirectory;
+  readonly content: HostContent;
+  readonly layout: HostLayout;
+}
+
+/** Resolves with the exit code. One broker runs in this process, unless others must be drained. */
+export async function runHost(settings: NodeSettings, options: RunOptions): Promise<number> {
+  const directory = new HostDirectory(createNodeFileSystem(), settings);
+  const content = await directory.read();
+  const staying = content.further.filter((index) => !content.leaving.includes(index));
+  const count = brokerCount(settings, { cores: grantedCores(), systemBytes: systemBytesOf(grantedMemory()) }, staying);
+  if (count === 1 && content.further.length === 0) return runNode(settings, options);
+  const layout = await layoutOf(settings, content, count);
+  checkLayout(layout);
+  const undo = new Undo();
+  try {
+    return await supervise({ count, directory, content, layout }, options, undo);
+  } finally {
+    await undo.run();
+  }
+}
+
+async function layoutOf(settings: NodeSettings, content: HostContent, count: number): Promise<HostLayout> {
+  const randomness = createNodeRandomness();
+  const indexes = [...new Set([...Array.from({ length: count }).keys(), ...content.further])];
+  const portCount = settings.peerPort === 0 && settings.initialVoters.size === 0 ? Math.max(...indexes) + 1 : 0;
+  return {
+    settings,
+    firstId: content.identity?.nodeId ?? settings.nodeId ?? defaultNodeId,
+    clusterId: content.identity?.clusterId ?? settings.clusterId ?? randomId(randomness),
+    indexes,
+    memory: grantedMemory(),
+    freePeerPorts: await freePorts(settings.peerHost ?? '127.0.0.1', portCount, randomness),
+  };
+}
+
+async function supervise(plan: HostPlan, { json, program }: RunOptions, undo: Undo): Promise<number> {
+  const { layout } = plan;
+  const { settings, firstId } = layout;
+  const pretty = process.stderr.isTTY && !json;
+  const logger = createPinoLogger({ level: settings.logLevel, pretty, destination: 'stderr' });
+  const signal = stopSignal();
+  for (const message of settings.warnings ?? []) logger.warn('settings.of_kafka', { message });
+  for (const message of [...securityWarnings(settings), ...peerWarnings(settings)])
+    logger.warn('security.open', { message });
+  const lock = await plan.directory.lock();
+  undo.add(() => lock.release());
+  const tls = openNodeTls(resolveNodeSettings([brokerSource(layout, 0)]), { logger, clock: nodeClock });
+  undo.add(async () => tls?.close());
+  const host: Host = new Host({
+    ...plan,
+    firstId,
+    program,
+    logger,
+    nodeFlags: nodeFlagsOf(layout),
+    orderOf: (index) => ({ source: brokerSource(layout, index), httpPort: listener.port }),
+    readRequest: (id) => http.readRequest(id),
+  });
+  const security = new HttpSecurity(settings, tls, { logger, clock: nodeClock });
+  const http = new HostHttp(host, security, httpApiOffBecause(settings));
+  const listener = await openHttp(settings, http);
+  undo.add(() => listener.close());
+  undo.add(async () => {
+    await host.stop();
+  });
+  await Promise.race([signal, host.start().then(() => announceHost(host, plan, json))]);
+  await signal;
+  const problems = await host.stop();
+  for (const problem of problems) process.stderr.write(`ottla: ${printable(problem)}; acknowledged records are safe\n`);
+  return problems.length === 0 ? 0 : 1;
+}
+
+/** Each process would size its heap as if it had the container for itself. A limit that the user has set is for each broker. */
+function nodeFlagsOf({ memory, indexes }: HostLayout): readonly string[] {
+  const flags = process.execArgv.filter((flag) => !flag.startsWith('--inspect'));
+  const heapBytes = (systemBytesOf(memory) / indexes.length) * brokerHeapShare;
+  const hasLimit = /--max[-_]old[-_]space[-_]size/.test([process.env['NODE_OPTIONS'], ...flags].join(' '));
+  if (hasLimit || heapBytes >= memory.heapBytes) return flags;
+  return [...flags, `--max-old-space-size=${Math.floor(heapBytes / 2 ** 20)}`];
+}
+
+/** A single node with logins serves nothing on its peer port. Several brokers must. */
+function peerWarnings({ initialVoters, security, peerHost }: NodeSettings): readonly string[] {
+  if (initialVoters.size > 0 || !security.isSecured || security.peer === 'SSL') return [];
+  return [
+    `open: the peer ports of the brokers have no TLS, so programs that reach ${peerHost ?? '127.0.0.1'} need no login there; set security.inter.broker.protocol=SSL`,
+  ];
+}
+
+function announceHost(host: Host, { count, layout, content }: HostPlan, json: boolean): void {
+  const { settings, clusterId } = layout;
+  const brokers = host.stayingBrokers.flatMap(({ id, ports }) => (ports === undefined ? [] : [{ nodeId: id, ports }]));
+  const [first] = brokers;
+  assert(first !== undefined, 'a host that has started has its first broker');
+  const remarks = [...singleNodeWarnings(settings, content.identity === undefined), ...peerWarnings(settings)];
+  if (host.missingBecause !== undefined)
+    remarks.push(`waiting: ${count - brokers.length} of ${count} brokers are not started yet. ${host.missingBecause}`);
+  const leaving = host.brokers.filter(({ index }) => index >= count).map(({ id }) => id);
+  if (leaving.length > 0)
+    remarks.push(`leaving: these brokers run until the others have their replicas: ${leaving.join(', ')}`);
+  announce({ ...first, clusterId, host: settings.host, remarks, brokers }, settings, json);
+}

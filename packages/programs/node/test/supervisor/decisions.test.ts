@@ -1,0 +1,53 @@
+import type { BrokerId, TopicId } from '@ottla/base';
+import { expect, test } from 'vitest';
+import { planDrain } from '../../src/supervisor/drain-plan.ts';
+import { restartDelayMs } from '../../src/supervisor/kept-broker.ts';
+import { mergedMetrics } from '../../src/supervisor/merged-metrics.ts';
+
+/** Broker 3 leaves, and 1 and 2 stay. Each replica has 1 MiB. The first partitions are being moved. */
+function drain(replicas: number[][], spareMebibytes = 100, moving = 0): ReturnType<typeof planDrain> {
+  const partitions = replicas.map((ids, index) => ({
+    replicas: ids as BrokerId[],
+    partitionEpoch: 0,
+    ...(index < moving && { reassignment: { adding: [], removing: [] } }),
+  }));
+  return planDrain({
+    topics: [{ id: 'id' as TopicId, name: 'orders', partitions }],
+    leaving: 3 as BrokerId,
+    targets: [1, 2] as BrokerId[],
+    bytesOf: () => 2 ** 20,
+    spareBytes: spareMebibytes * 2 ** 20,
+  });
+}
+
+test('a drain gives each replica to the emptiest broker, at the same place in the list', () => {
+  const { moves } = drain([[1], [7, 3, 8], [3, 7], [3]]);
+
+  expect(moves.map(({ replicas }) => replicas)).toEqual([[7, 2, 8], [1, 7], [2]]);
+});
+
+test('running moves count towards the number of moves and the free space', () => {
+  const many = Array.from({ length: 50 }, () => [3]);
+
+  expect(drain(many, 100, 5).moves).toHaveLength(15);
+  expect(drain(many, 7, 5).moves.map(({ partition }) => partition)).toEqual([5, 6]);
+  expect(drain(many, 0, 5)).toEqual({ moves: [], obstacle: undefined });
+  expect(drain(many, 0).obstacle).toContain('lacks 1 MiB for a copy of partition 0 of orders');
+});
+
+test('the delay of a restart doubles up to 30 s, and begins anew after a steady run', () => {
+  expect([0, 250, 16_000, 30_000].map((last) => restartDelayMs(last, 1000))).toEqual([250, 500, 30_000, 30_000]);
+  expect(restartDelayMs(30_000, 60_000)).toBe(250);
+});
+
+test('merged metrics have each metric once, with the series of all brokers', () => {
+  const text = '# HELP a A {b}.\n# TYPE a gauge\na 1\n\n# HELP h H.\n# TYPE h histogram\nh_sum{group="x {y"} 2\n';
+
+  const merged = mergedMetrics([text, undefined, text].map((own, id) => ({ id, restarts: 0, text: own })));
+
+  expect(merged).toContain('ottla_supervisor_broker_up{broker="0"} 1\nottla_supervisor_broker_up{broker="1"} 0\n');
+  expect(merged.split('\n\n').slice(2)).toEqual([
+    '# HELP a A {b}.\n# TYPE a gauge\na{broker="0"} 1\na{broker="2"} 1',
+    '# HELP h H.\n# TYPE h histogram\nh_sum{broker="0",group="x {y"} 2\nh_sum{broker="2",group="x {y"} 2\n',
+  ]);
+});

@@ -1,0 +1,52 @@
+/** Several brokers from one command: the supervisor, changes of their number, and the loss of a host. */
+import { interruptedDrain, recovery, resizeUnderLoad } from '../brokers/directory-cases.ts';
+import { hungBroker, onePort, orphans, refusals, restarts, secure } from '../brokers/process-cases.ts';
+import { TestHost } from '../brokers/test-host.ts';
+import { runToEnd, typescript } from '../lib/processes.ts';
+import { skip } from '../lib/requirements.ts';
+import { isChosen, isSmall } from '../lib/settings.ts';
+
+const cases: Readonly<Record<string, (host: TestHost) => Promise<void>>> = {
+  'one-port': onePort,
+  restarts,
+  orphans,
+  refusals,
+  secure,
+  recovery,
+  'interrupted-drain': interruptedDrain,
+  resize: resizeUnderLoad,
+  'host-loss': hostLoss,
+  hung: hungBroker,
+};
+
+/** The problems that were found. */
+export async function runBrokers(): Promise<string[]> {
+  const problems: string[] = [];
+  for (const [name, run] of Object.entries(cases)) {
+    if (!isChosen(name, name !== 'hung' || !isSmall)) continue;
+    const host = new TestHost();
+    const beganMs = performance.now();
+    try {
+      await run(host);
+      console.log(`  ${name}: ${((performance.now() - beganMs) / 1000).toFixed(0)} s`);
+    } catch (error) {
+      console.log(`  ${name} has failed:`, error, host.lastOutput);
+      problems.push(`${name}: ${String(error)}`);
+    } finally {
+      await host.close();
+    }
+  }
+  return problems;
+}
+
+/** The clients and the bridge have a namespace too, so the network of this machine is not changed, and no packet can leave. */
+async function hostLoss(): Promise<void> {
+  const probe = await runToEnd(['unshare', '--net', 'ip', 'link', 'add', 'hosts', 'type', 'bridge']);
+  if (probe.code !== 0) {
+    skip(`host-loss needs root, unshare and ip: ${probe.stderr.trim()}`);
+    return;
+  }
+  const command = ['unshare', '--net', ...typescript('test-e2e/brokers/host-loss.ts')];
+  const { code, stderr } = await runToEnd(command, { onLine: (line) => console.log(line) });
+  if (code !== 0) throw new Error(stderr);
+}
