@@ -109,7 +109,11 @@ async function untilDone(
 }
 
 /** Resolves when no partition has a replica on this broker. */
-async function moveReplicas(options: MembershipOptions, id: number): Promise<void> {
+export async function moveReplicas(
+  options: MembershipOptions,
+  id: number,
+  kind: 'decommission' | 'decommissionHost' = 'decommission',
+): Promise<void> {
   const { note, pause } = options;
   const brokerId = id as BrokerId;
   for (;;) {
@@ -119,7 +123,7 @@ async function moveReplicas(options: MembershipOptions, id: number): Promise<voi
     if (isCurrent) {
       const image = metadata.image();
       if (!hasReplicas(image, brokerId)) return;
-      const proposed = proposeMoves(image, { kind: 'decommission', brokerId });
+      const proposed = proposeMoves(image, { kind, brokerId });
       if (!proposed.ok) note(`moves from n${id}: ${proposed.outcome.message}`);
       else if (proposed.moves.length > 0) {
         const partitions = proposed.moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to }));
@@ -137,7 +141,7 @@ function hasReplicas({ topics }: MetadataImage, id: BrokerId): boolean {
 }
 
 /** Of a node that stays. */
-function anyMetadata({ cluster, chance }: MembershipOptions): Metadata | undefined {
+export function anyMetadata({ cluster, chance }: MembershipOptions): Metadata | undefined {
   const nodes = cluster.members.flatMap(({ id, machine }) => (id === cluster.leaving ? [] : (machine.node ?? [])));
   return nodes.length === 0 ? undefined : chance.pick(nodes).metadata;
 }

@@ -25,7 +25,7 @@ Runs whole nodes or clusters in virtual time with faults, each from a seed. The 
   --scenario node       a node with its clients, disk and network (the default)
   --scenario raft       only Raft, with lost, delayed and repeated messages
   --scenario metadata   three or five metadata services with clients and membership changes
-  --scenario cluster    three or four whole nodes that replicate partitions
+  --scenario cluster    three to seven whole nodes that replicate partitions; some seeds lose a host with several
   --scenario transactions
                         the cluster with transactions whose calls are delayed, doubled and reordered
   --scenario schemas    the cluster with clients of the schema registry

@@ -1,3 +1,5 @@
+import { createSeededRandomness } from '@ottla/testing';
+import { HostsWorkload } from '../cluster/hosts-workload.ts';
 import { clusterPlants, findClusterPlant, findingSeeds } from '../cluster/plants/plants.ts';
 import { type ClusterSimulationResult, simulateCluster } from '../cluster/simulate-cluster.ts';
 import { plannedChanges } from '../cluster/swarm.ts';
@@ -6,8 +8,10 @@ import type { Scenario, ScenarioRun } from './scenario.ts';
 
 /** One of so many seeds has only planned changes of leaders. */
 const plannedEvery = 5;
+/** The share of the other seeds that has hosts with several brokers. A run with a plant has none, so its finding seed stays valid. */
+const hostsShare = 0.3;
 
-/** Three whole nodes that replicate partitions. */
+/** Three to seven whole nodes that replicate partitions. */
 export const clusterScenario: Scenario = {
   name: 'cluster',
   plants: clusterPlants.map(({ name }) => name),
@@ -16,7 +20,10 @@ export const clusterScenario: Scenario = {
   run: async (seed, { plant: name, stopAtFirst = false, keepAll = false }) => {
     const plant = name === undefined ? undefined : findClusterPlant(name);
     const swarm = plant === undefined && seed % plannedEvery === 0 ? plannedChanges : {};
-    return clusterRun(seed, await simulateCluster({ seed, plant, swarm, stopAtFirst, keepAll }));
+    const chance = createSeededRandomness(seed).stream('hosts');
+    const hasHosts = plant === undefined && swarm !== plannedChanges && chance.chance(hostsShare);
+    const hosts = hasHosts ? { extension: new HostsWorkload(chance) } : {};
+    return clusterRun(seed, await simulateCluster({ seed, plant, swarm, stopAtFirst, keepAll, ...hosts }));
   },
 };
 

@@ -1,4 +1,4 @@
-/** A record that was acknowledged with acks=all is on the disks of `min.insync.replicas` replicas (FAULT-52). */
+/** A record that was acknowledged with acks=all is on the disks of `min.insync.replicas` hosts (FAULT-52, INV-HOST-2). */
 import type { BrokerId } from '@ottla/base';
 import { ConfigResourceType, configOf } from '@ottla/metadata-core';
 import { isPromised } from '../../checkers/known-records.ts';
@@ -47,12 +47,14 @@ function check({ send, down, replicas: before }: Open, { members, states, histor
   // A replica takes its copy along when the reassignment that added it is cancelled.
   if (before.some((id) => !replicas.includes(id))) return;
   const endOffset = baseOffset + values.length;
-  const ends = members
-    .filter(({ id }) => replicas.some((replica) => replica === id))
-    .map((member) => (isStillDown(member, down) ? 'down' : logOn(member, key)?.durableEndOffset));
+  const holders = members.filter(({ id }) => replicas.some((replica) => replica === id));
+  const ends = holders.map((member) => (isStillDown(member, down) ? 'down' : logOn(member, key)?.durableEndOffset));
   // The disk of a machine that has crashed since then cannot be read.
   if (ends.length === 0 || ends.includes(undefined)) return;
-  const copies = ends.filter((end) => typeof end === 'number' && end >= endOffset).length;
+  const hosts = ends.flatMap((end, index) =>
+    typeof end === 'number' && end >= endOffset ? [holders[index]?.hostId] : [],
+  );
+  const copies = new Set(hosts).size;
   if (copies >= minInsyncReplicasOf(members, topicOf(key))) return;
   report({
     invariant: 'acknowledged-on-disks',
