@@ -135,6 +135,15 @@ test('a cluster of a single node becomes one of three, with an address', async (
   );
 });
 
+test('from level 10 on, a quorum may have 1,000 members', async () => {
+  const { cluster, leader } = await begun();
+  await cluster.submit(leader, { kind: 'initialiseCluster', clusterId: 'cluster-a' });
+
+  const { message } = await change(cluster, leader, { add: Array.from({ length: 998 }, (_, index) => at(10 + index)) });
+
+  expect(message).toMatch(/at most 1000 members, and would have 1001/);
+});
+
 test('invalid changes are refused with a sentence and have no effect', async () => {
   const { cluster, leader } = await begun();
   const refusals: [Partial<MemberChange>, number, RegExp][] = [
