@@ -164,3 +164,5 @@ export const sharePagesShare = 0.5;
 
 /** How often the expiry of a transactional id is tried again while the clock may be wrong. */
 export const pausedExpiryRetryMs = 60_000;
+/** Milliseconds after which a link stores an unchanged offset again, so that it does not expire before the source's. */
+export const mirroredOffsetRenewalMs = 3_600_000;

@@ -17,6 +17,7 @@ import { extendSessions, forgetTopics, type Group, groupDeletion, isUnstored, ne
 import { type GroupMemory, GroupTable } from './group-table.ts';
 import { kindOf } from './kinds.ts';
 import type { CommitOffsetsInput, ConsumerHeartbeatInput, GroupInput, GroupReply, JoinInput } from './messages.ts';
+import { mirrorOffsets } from './mirror-offsets.ts';
 import { expireOffsets } from './offset-expiry.ts';
 import { commitOffsets, deleteOffsets, fetchOffsets } from './offset-requests.ts';
 import { OffsetKeys } from './offsets/offset-keys.ts';
@@ -283,6 +284,9 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
         return;
       case 'deleteOffsets':
         deleteOffsets(turn, group, input);
+        break;
+      case 'mirrorOffsets':
+        mirrorOffsets(turn, this.#groups, input);
         break;
       case 'restorePositions':
         restorePositions(turn, this.#groups, input);

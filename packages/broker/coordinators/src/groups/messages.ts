@@ -141,6 +141,14 @@ export interface RestorePositionsInput {
   readonly positions: GroupPositions;
 }
 
+/** The offsets of a group at the source of a link. Only the broker sends it. */
+export interface MirrorOffsetsInput {
+  readonly kind: 'mirrorOffsets';
+  readonly to: RequestId;
+  readonly groupId: string;
+  readonly offsets: readonly Omit<OffsetToCommit, 'leaderEpoch'>[];
+}
+
 /** A request, or an event of the cluster. */
 export type GroupInput =
   | JoinInput
@@ -152,6 +160,7 @@ export type GroupInput =
   | FetchOffsetsInput
   | DeleteOffsetsInput
   | RestorePositionsInput
+  | MirrorOffsetsInput
   | ShareInput
   | { readonly kind: 'listShares'; readonly to: RequestId }
   | { readonly kind: 'describe'; readonly to: RequestId; readonly groupId: string }
@@ -219,6 +228,8 @@ export interface GroupReplies extends ShareReplies {
   readonly delete: ErrorCode;
   /** `membersRemoved` is a success too. `otherKind`: a consumer group and a share group have had the same id. */
   readonly restorePositions: 'restored' | 'membersRemoved' | 'otherKind' | 'noMemory';
+  /** The offsets of `ownedTopics` were not changed, because clients of the group read them in this cluster. */
+  readonly mirrorOffsets: { readonly error: ErrorCode; readonly ownedTopics: readonly string[] };
 }
 
 /** Any reply. */

@@ -10,6 +10,7 @@ import type {
   FetchOffsetsInput,
   OffsetPartition,
 } from './messages.ts';
+import { mirroredEpoch } from './offsets/committed-offset.ts';
 import { belongsTo } from './offsets/committed-offsets.ts';
 import { offsetRecord } from './offsets/offset-records.ts';
 import type { Turn } from './turn.ts';
@@ -80,7 +81,7 @@ function fetched(group: Group | undefined, wanted: OffsetPartition): FetchedOffs
   const { topic, topicId, partition } = wanted;
   const found = group?.offsets.get(topic, partition, topicId);
   const { offset, leaderEpoch, metadata } = found ?? { offset: -1, leaderEpoch: -1, metadata: '' };
-  return { topic, topicId, partition, offset, leaderEpoch, metadata };
+  return { topic, topicId, partition, offset, leaderEpoch: leaderEpoch === mirroredEpoch ? -1 : leaderEpoch, metadata };
 }
 
 /** Deletes offsets of topics that no member subscribes to. */

@@ -93,6 +93,7 @@ const operations: Readonly<Record<GroupRequestKind, Operation>> = {
   setShareOffsets: 'read',
   deleteShareOffsets: 'delete',
   restorePositions: 'read',
+  mirrorOffsets: 'read',
 };
 
 /** Old clients commit offsets without a group id, so the group with an empty id can be read and deleted. */

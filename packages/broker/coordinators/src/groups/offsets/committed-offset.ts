@@ -14,3 +14,6 @@ export interface CommittedOffset {
   /** A topic that was created again under the same name has another id. */
   readonly topicId: TopicId;
 }
+
+/** The leader epoch of an offset that a link has copied, and no client has committed. Clients get -1 for it. */
+export const mirroredEpoch = -0x8000_0000;
