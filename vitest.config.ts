@@ -89,7 +89,7 @@ const slow = [
   'packages/broker/queue-core/test/queue.test.ts',
   'packages/sdk/queue/test/queue.test.ts',
   'packages/sdk/streams/test/{cluster,surprises}.test.ts',
-  'packages/programs/cli/test/{lost-node,moves,readmitted-node,commands/schema}.test.ts',
+  'packages/programs/cli/test/{lost-node,mirror,moves,readmitted-node,commands/schema}.test.ts',
   'packages/programs/node/test/cluster/{sdk-transactions,unusable-disks}.test.ts',
   'packages/programs/node/test/deploy/kubernetes.test.ts',
   'packages/programs/node/test/http/{rest-api,routes-process}.test.ts',

@@ -10,7 +10,7 @@ import { allErrors, formatSetting, type MetricDeclaration, type SettingDeclarati
 import { brokerSettingDeclarations, servedApis } from '@ottla/broker';
 import { findApi } from '@ottla/kafka-protocol';
 import { brokerConfigsOfNodes, groupConfigsByName, topicConfigsByName } from '@ottla/metadata-core';
-import { declareMirrorMetrics } from '@ottla/mirror';
+import { declareMirrorMetrics, declareSyncMetrics } from '@ottla/mirror';
 import {
   assembleNode,
   environmentNameOf,
@@ -167,6 +167,7 @@ async function metricsDocument(): Promise<string> {
   const node = await assembleNode(platform, { settings, directory: '/ottla', onFailure: () => undefined });
   // A node declares these with its first link.
   declareMirrorMetrics(metrics, () => []);
+  declareSyncMetrics(metrics, () => []);
   const declared = metrics.declared().toSorted((left, right) => (left.name < right.name ? -1 : 1));
   await node.stop();
   rmSync(bucket, { recursive: true });

@@ -122,6 +122,9 @@ export const layers = [
       'kafka-source',
       'partitions',
       'services',
+      'admission',
+      'coordinators',
+      'registry',
     ],
   },
   { path: 'sdk/client-core', pure: false, imports: ['base', 'platform-node', 'rpc'] },
@@ -228,6 +231,7 @@ export const layers = [
       'streams',
       'connect-worker',
       'apply',
+      'kafka-source',
     ],
   },
   {

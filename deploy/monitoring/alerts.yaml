@@ -272,3 +272,23 @@ groups:
         annotations:
           summary: The newest complete backup point is {{ $value | humanize }} intervals old.
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaMirrorBehind
+        expr: max by (link) (ottla_mirror_lag_seconds) > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The link {{ $labels.link }} is {{ $value | humanizeDuration }} behind its source.
+          runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaMirrorFailing
+        expr: sum by (link) (ottla_mirror_stalled_partitions) > 0 or sum by (link) (ottla_mirror_sync_problems) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The link {{ $labels.link }} cannot copy some records, offsets, ACLs or schemas.
+          runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaMirrorDiverged
+        expr: max by (link) (ottla_mirror_diverged_topics) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: The source of {{ $labels.link }} has records of promoted topics that this cluster lacks.
+          runbook: docs/operations/runbook.md#alerts

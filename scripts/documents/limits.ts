@@ -73,7 +73,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   Mirroring: {
     'metadata/metadata-core': 'linksMax linkBytesMax',
-    'broker/mirror': 'fetchBytesMax compactedLagMsMin',
+    'broker/mirror': 'fetchBytesMax compactedLagMsMin noticesPerKindMax registryRequestsPerSecond forcedSyncMsMax',
   },
   'Queues and schedules': {
     'broker/services':

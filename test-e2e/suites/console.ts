@@ -200,6 +200,7 @@ const tour = {
   'nodes/1': 'Writes stop below',
   balancer: 'Planned moves',
   storage: 'Age of the backup',
+  mirrors: 'No links',
   access: 'No users',
   overview: /checks passed/,
 };

@@ -1,5 +1,5 @@
 /**
- * Follows docs/guides/from-kafka.md from three Kafka brokers to three nodes. The file of MirrorMaker and the commands are read from
+ * Follows docs/guides/mirror-maker.md from three Kafka brokers to three nodes. The file of MirrorMaker and the commands are read from
  * the guide. The topic has transactions, deleted records and `LogAppendTime`, and its group has a lag.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -115,7 +115,7 @@ async function mustBeMoved(migration: Migration): Promise<void> {
 }
 
 function blocksOfGuide(language: string): string[] {
-  const [, steps = ''] = readFileSync(`${root}docs/guides/from-kafka.md`, 'utf8').split('## Move topics');
+  const [, steps = ''] = readFileSync(`${root}docs/guides/mirror-maker.md`, 'utf8').split('## Move topics');
   return [...steps.matchAll(/```(\w+)\n(.*?)```/gs)].flatMap(([, kind, text = '']) =>
     kind === language ? [text] : [],
   );

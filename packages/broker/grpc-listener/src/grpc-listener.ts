@@ -41,6 +41,7 @@ import { guarded } from './guarded.ts';
 import { keyRegistrations } from './key-streams.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { deleteRecords, initProducerId, listOffsets, offsetForLeaderEpoch } from './log-calls.ts';
+import { mirrorRegistrations } from './mirror-calls.ts';
 import { produceStream } from './produce-stream.ts';
 import { publishBatch, publishOne } from './publish-calls.ts';
 import { bytesOf, publishStream } from './publish-stream.ts';
@@ -90,6 +91,7 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
     ...quorumRegistrations(parts),
     ...replicaRegistrations(parts),
     ...balancerRegistrations(parts),
+    ...mirrorRegistrations(parts),
     ...diagnosisRegistrations(parts),
     ...storageRegistrations(parts),
     ...groupRegistrations(parts),

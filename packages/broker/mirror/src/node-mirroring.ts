@@ -1,23 +1,29 @@
 import type { MetadataDelta } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import type { Mirroring } from '@ottla/services';
+import { Links } from './admin/links.ts';
 import type { MirrorContext } from './context.ts';
 import { Copying } from './copy/copying.ts';
+import type { HttpGet } from './sync/sync-context.ts';
 
 /** All of mirroring on one node. */
 export class NodeMirroring implements Mirroring {
   readonly copying: Copying;
+  readonly admin: Links;
 
-  constructor(context: MirrorContext) {
+  constructor(context: MirrorContext, httpGet: HttpGet) {
     this.copying = new Copying(context);
+    this.admin = new Links({ ...context, httpGet, describeCopies: (link) => this.copying.describe(link) });
   }
 
   start(): void {
     this.copying.start();
+    this.admin.follow();
   }
 
   follow(delta: MetadataDelta): void {
     this.copying.follow(delta);
+    this.admin.follow();
   }
 
   roleChanged(partition: Partition): void {
@@ -26,5 +32,6 @@ export class NodeMirroring implements Mirroring {
 
   close(): void {
     this.copying.close();
+    this.admin.close();
   }
 }

@@ -11,3 +11,5 @@ export const referencedSchemasMax = 1_000;
  * INVALID_RECORD for a batch.
  */
 export const checkedSchemaCharsMax: number = 16 * 1024 * 1024;
+/** Characters of the metadata of a schema. Above: error 42209. */
+export const schemaMetadataCharsMax: number = 64 * 1024;

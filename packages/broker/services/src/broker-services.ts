@@ -4,6 +4,7 @@ import type { BalancerService } from './admin/balancer-service.ts';
 import type { ClusterService } from './admin/cluster-service.ts';
 import type { ConfigsService } from './admin/configs-service.ts';
 import type { DiagnosisService } from './admin/diagnosis-service.ts';
+import type { MirrorsService } from './admin/mirrors-service.ts';
 import type { QuorumService } from './admin/quorum-service.ts';
 import type { QuotasService } from './admin/quotas-service.ts';
 import type { ReplicasService } from './admin/replicas-service.ts';
@@ -40,6 +41,7 @@ export interface BrokerServices {
   readonly topics: TopicsService;
   readonly replicas: ReplicasService;
   readonly balancer: BalancerService;
+  readonly mirrors: MirrorsService;
   readonly configs: ConfigsService;
   readonly quotas: QuotasService;
   readonly users: UsersService;

@@ -9,6 +9,7 @@ export {
   type KnownDescriptions,
 } from './admin/configs-service.ts';
 export { DiagnosisService } from './admin/diagnosis-service.ts';
+export { MirrorsService } from './admin/mirrors-service.ts';
 export { type ClusterHealth, QuorumService } from './admin/quorum-service.ts';
 export { QuotasService } from './admin/quotas-service.ts';
 export { type PartitionResults, ReplicasService } from './admin/replicas-service.ts';
@@ -52,6 +53,7 @@ export {
 export { BrokerMetrics } from './measuring/broker-metrics.ts';
 export { HistoryService } from './measuring/history-service.ts';
 export { type ApiMeter, RequestMetrics, RequestTiming } from './measuring/request-metrics.ts';
+export type * from './mirror-calls.ts';
 export { LazyMirroring, type Mirroring } from './mirroring.ts';
 export type { MirroringParts } from './mirroring-parts.ts';
 export { OffsetsService } from './offsets/offsets-service.ts';

@@ -2,9 +2,11 @@
 import { type Logger, messageOf } from '@ottla/base';
 import type { MetadataDelta } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
+import type { MirrorAdministration } from './mirror-calls.ts';
 
 /** Mirroring on one node. It reads the current image and partitions when it starts, and gets the later changes. */
 export interface Mirroring {
+  readonly admin: MirrorAdministration;
   start(): void;
   follow(delta: MetadataDelta): void;
   /** The partition has another leader or epoch, or is closed. */

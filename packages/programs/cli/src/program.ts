@@ -35,6 +35,7 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
   ['storage', async () => (await import('./commands/storage.ts')).addStorageCommands],
   ['backup', async () => (await import('./commands/storage.ts')).addBackupCommands],
   ['restore', async () => (await import('./commands/restore.ts')).addRestoreCommand],
+  ['mirror', async () => (await import('./commands/mirror.ts')).addMirrorCommands],
   ['cluster', async () => (await import('./commands/cluster.ts')).addClusterCommands],
   ['security', async () => (await import('./commands/security.ts')).addSecurityCommands],
   ['recover', async () => (await import('./commands/recover.ts')).addRecoverCommand],

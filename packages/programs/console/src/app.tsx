@@ -8,6 +8,7 @@ import { ConnectorPage, ConnectorsPage } from './pages/connectors.tsx';
 import { CoordinationPage } from './pages/coordination.tsx';
 import { GroupPage, GroupsPage } from './pages/groups.tsx';
 import { LoginPage } from './pages/login.tsx';
+import { MirrorPage, MirrorsPage } from './pages/mirrors.tsx';
 import { NodePage } from './pages/node.tsx';
 import { NodesPage } from './pages/nodes.tsx';
 import { OverviewPage } from './pages/overview.tsx';
@@ -46,6 +47,7 @@ const sections = [
   ['nodes', 'Nodes'],
   ['balancer', 'Balancer'],
   ['storage', 'Storage'],
+  ['mirrors', 'Mirrors'],
   ['access', 'Access'],
 ] as const;
 
@@ -68,6 +70,8 @@ function pageAt([section = '', name = '', view = '']: readonly string[]): ReactN
       return <BalancerPage />;
     case 'storage':
       return <StoragePage />;
+    case 'mirrors':
+      return name === '' ? <MirrorsPage /> : <MirrorPage name={name} />;
     case 'schemas':
       return name === '' ? <SchemasPage /> : <SubjectPage name={name} />;
     case 'connectors':

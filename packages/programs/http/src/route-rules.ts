@@ -23,6 +23,7 @@ export const httpRules: Readonly<Record<string, Rule>> = {
   'GET /api/v1/cluster': open,
   'GET /api/v1/cluster/quorum': needs('describe cluster'),
   'GET /api/v1/cluster/balancer': needs('describe cluster'),
+  'GET /api/v1/mirrors': needs('describe cluster'),
   'POST /api/v1/topics/:topic/adopt': needs('alter cluster'),
   'GET /api/v1/cluster/storage': needs('describe cluster'),
   'GET /api/v1/cluster/configs': needs('describeConfigs cluster'),

@@ -110,3 +110,8 @@ export const unsuspiciousStopMsMax = 3_600_000;
 export const brokersPerHostMax = 32;
 /** The distance between the ids of the brokers of a host. A node with this id or a higher one cannot have further brokers. */
 export const brokerIdStep = 100_000;
+
+/** Milliseconds for one response of the registry that a link reads. Above: this sync of the schemas fails, and the status says so. */
+export const sourceRegistryMsMax = 10_000;
+/** Bytes of such a response. A larger one fails the sync too. */
+export const sourceRegistryBytesMax: number = 16 * 1024 * 1024;

@@ -30,6 +30,7 @@ import { GroupAdmin } from './group-admin.ts';
 import type { GroupDescription, GroupListings, NewGroupOffset } from './group-types.ts';
 import { leadersTimeoutMsDefault } from './limits.ts';
 import { whyUnreachable } from './main.ts';
+import { MirrorAdmin } from './mirrors/mirror-admin.ts';
 import { ReplicaMoves } from './moves/replica-moves.ts';
 import { NodeAdmin } from './node-admin.ts';
 import { OffsetAdmin } from './offset-admin.ts';
@@ -103,6 +104,8 @@ export class Admin {
   readonly schedules: ScheduleAdmin;
   /** Tiered storage and the backup. */
   readonly storage: StorageAdmin;
+  /** Links that copy topics from Kafka or another Ottla. */
+  readonly mirrors: MirrorAdmin;
   readonly #connection: Connection;
   readonly #topics: TopicAdmin;
   readonly #configs: ConfigAdmin;
@@ -134,6 +137,7 @@ export class Admin {
     this.queues = new QueueAdmin(call, this.#configs, { connection: this.#connection, metadata, leaders });
     this.schedules = new ScheduleAdmin(call);
     this.storage = new StorageAdmin(call, this.#connection.platform.timers);
+    this.mirrors = new MirrorAdmin(this.#connection);
     this.#quotas = new QuotaAdmin(call, adminService);
     this.users = new UserAdmin(call);
     this.#quorum = new QuorumAdmin(call, quorumService);

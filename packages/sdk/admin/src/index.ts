@@ -22,6 +22,8 @@ export {
   type ListJobsOptions,
   listedJobStates,
 } from './job-types.ts';
+export type { MirrorAdmin } from './mirrors/mirror-admin.ts';
+export type * from './mirrors/mirror-types.ts';
 export * from './moves/move-types.ts';
 export type { ReplicaMoves } from './moves/replica-moves.ts';
 export { MovesStalledError, type StalledMoves } from './moves/stalled-moves.ts';

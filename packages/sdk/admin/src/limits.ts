@@ -75,3 +75,18 @@ export const listedJobsMax = 1_000;
 export const jobCallWaitMs = 2_000;
 /** Bytes of records and progress after which a page of jobs ends. Its cursor leads to the rest. */
 export const listedJobBytesMax: number = 4 * 1024 * 1024;
+
+/** Milliseconds for a call that waits for the source of a link, such as the first import of its registry. Then it is sent once more. */
+export const mirrorCallMsMax = 120_000;
+/** How a call about a link is repeated during a failover. Then its last error is thrown. */
+export const mirrorRetries = { msMax: 30_000, pauseMs: 500 } as const;
+/** Milliseconds between two steps of a promotion. */
+export const promotionPollMs = 250;
+/** The last offsets of each partition whose schema ids a forced promotion checks. `verify` checks all. */
+export const promotionScannedOffsets = 1000;
+/** Partitions that are compared with their source at once. Further ones wait. */
+export const verifiedPartitionsMax = 4;
+/** Unknown schema ids that are reported for one partition. Further ones are left out. */
+export const unknownSchemaIdsMax = 10;
+/** Milliseconds of lag from which `ottla doctor` warns of a link. */
+export const mirrorLagWarningMs = 300_000;

@@ -81,6 +81,12 @@ export {
   peerMirrorService,
 } from './mirror.ts';
 export {
+  MirroredOffset,
+  StoreMirroredOffsetsRequest,
+  StoreMirroredOffsetsResponse,
+  mirrorOffsetsService,
+} from './mirror-offsets.ts';
+export {
   DeliverRequest,
   DeliverResponse,
   RaftAppend,
@@ -417,6 +423,34 @@ export {
   SubscribeResponse,
   messagesService,
 } from './messages.ts';
+export {
+  CheckMirrorRequest,
+  CheckMirrorResponse,
+  CreateMirrorRequest,
+  CreateMirrorResponse,
+  DeleteMirrorRequest,
+  DeleteMirrorResponse,
+  DescribeMirrorRequest,
+  DescribeMirrorResponse,
+  ListMirrorsRequest,
+  ListMirrorsResponse,
+  MirrorNotice,
+  MirrorOptions,
+  MirrorPlan,
+  MirrorPromotion,
+  MirrorProperty,
+  MirroredPartition,
+  MirroredTopic,
+  PlannedMirrorTopic,
+  PromoteMirrorRequest,
+  PromoteMirrorResponse,
+  PromotedPartition,
+  UpdateMirrorRequest,
+  UpdateMirrorResponse,
+  VerifyMirrorRequest,
+  VerifyMirrorResponse,
+  mirrorsService,
+} from './mirrors.ts';
 export {
   CreateQueueRequest,
   CreateQueueResponse,

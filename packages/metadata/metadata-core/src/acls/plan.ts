@@ -58,7 +58,8 @@ function limitProblem(image: MetadataImage, added: number, index: number): Proto
   );
 }
 
-function aclProblem(acl: NamedAcl): ProtocolOutcome | undefined {
+/** The reason why no cluster can have this ACL, or undefined. */
+export function aclProblem(acl: NamedAcl): ProtocolOutcome | undefined {
   const sentence = numberProblem(acl) ?? textProblem(acl);
   return sentence === undefined ? undefined : outcome(ErrorCode.INVALID_REQUEST, sentence);
 }

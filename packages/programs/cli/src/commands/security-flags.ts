@@ -82,7 +82,8 @@ function secretIn(flag: string, path: string): string {
   return secret;
 }
 
-function smallFile(flag: string, path: string): Buffer {
+/** The content of a file that a flag names. Throws a `UsageError`. */
+export function smallFile(flag: string, path: string): Buffer {
   try {
     if (statSync(path).size <= smallFileBytesMax) return readFileSync(path);
   } catch (error) {

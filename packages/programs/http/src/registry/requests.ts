@@ -2,12 +2,12 @@
 
 import { HttpError } from '@ottla/http-guards';
 import { latestVersion, RegistryCode, type SchemaReference, schemaIdMax } from '@ottla/metadata-core';
-import { type DeletedFilter, RegistryError, type SchemaRequest } from '@ottla/registry';
+import { type DeletedFilter, RegistryError, type SchemaRequest, schemaMetadataOf } from '@ottla/registry';
 import { referencesMax, schemaLengthMax, schemaTypes } from '@ottla/schema-formats';
 import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import type { Page } from '../node-access.ts';
-import { referenceNameCharsMax, schemaMetadataCharsMax } from './limits.ts';
+import { referenceNameCharsMax } from './limits.ts';
 
 export type Call = Context<HttpEnv>;
 type Fields = Readonly<Record<string, unknown>>;
@@ -92,7 +92,7 @@ export function schemaRequestIn(c: Call): SchemaRequest {
     type,
     text,
     references: referencesOf(body['references'] ?? []),
-    metadata: metadataOf(body['metadata']),
+    metadata: schemaMetadataOf(body['metadata']),
     normalize: flag(c, 'normalize'),
     id: positive(body, 'id'),
     version: positive(body, 'version'),
@@ -127,39 +127,6 @@ function referencesOf(list: unknown): SchemaReference[] {
     references.set(name, reference);
   }
   return [...references.values()];
-}
-
-/** JSON with sorted keys and lists, so that equal metadata has one text. */
-function metadataOf(value: unknown): string | undefined {
-  if (value === undefined || value === null) return undefined;
-  const wrong = invalid(
-    'The field "metadata" can have "properties" (strings), "tags" (lists of them) and "sensitive".',
-  );
-  const text = (one: unknown): string => {
-    if (typeof one === 'string' || typeof one === 'number' || typeof one === 'boolean') return String(one);
-    throw wrong;
-  };
-  const texts = (list: unknown): string[] => {
-    if (!Array.isArray(list)) throw wrong;
-    return [...new Set(list.map(text))].sort();
-  };
-  const sorted = (fields: unknown, read: (one: unknown) => unknown): Fields => {
-    if (!isFields(fields)) throw wrong;
-    return Object.fromEntries(
-      Object.keys(fields)
-        .sort()
-        .map((key) => [key, read(fields[key])]),
-    );
-  };
-  if (!isFields(value)) throw wrong;
-  const parts = Object.entries({
-    tags: sorted(value['tags'] ?? {}, texts),
-    properties: sorted(value['properties'] ?? {}, text),
-    sensitive: texts(value['sensitive'] ?? []),
-  }).filter(([, part]) => Object.keys(part).length > 0);
-  const json = parts.length === 0 ? '' : JSON.stringify(Object.fromEntries(parts));
-  if (json.length <= schemaMetadataCharsMax) return json;
-  throw tooLarge(`The metadata of a schema has at most ${schemaMetadataCharsMax} characters.`);
 }
 
 function isFields(value: unknown): value is Fields {

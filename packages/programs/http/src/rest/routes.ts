@@ -16,6 +16,7 @@ import { groupOperations } from './groups.ts';
 import { jobOperations } from './jobs.ts';
 import { jsonBytes, jsonText } from './json-text.ts';
 import { loginOperations } from './login.ts';
+import { mirrorOperations } from './mirrors.ts';
 import { monitoringOperations } from './monitoring.ts';
 import { openApiDocument } from './open-api.ts';
 import { members, type Operation, type Shape } from './operation.ts';
@@ -41,6 +42,7 @@ const operations: readonly Operation[] = [
   ...jobOperations,
   ...clusterOperations,
   ...balancerOperations,
+  ...mirrorOperations,
   ...storageOperations,
   ...monitoringOperations,
   ...transactionOperations,

@@ -5,10 +5,11 @@ import type { NodeSettings } from '../settings/node-settings.ts';
 
 export function mirroringOf(platform: Platform, settings: NodeSettings): BrokerOptions['mirroring'] {
   return async (parts) => {
-    const [{ NodeMirroring }, { sourceSecurity }] = await Promise.all([
+    const [{ NodeMirroring }, { sourceSecurity }, { httpGet }] = await Promise.all([
       import('@ottla/mirror'),
       import('../security/source-security.ts'),
+      import('./http-get.ts'),
     ]);
-    return new NodeMirroring({ ...platform, ...parts, security: sourceSecurity(settings) });
+    return new NodeMirroring({ ...platform, ...parts, security: sourceSecurity(settings) }, httpGet);
   };
 }

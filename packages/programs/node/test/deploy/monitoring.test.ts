@@ -2,6 +2,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { type MetricDeclaration, silentLogger } from '@ottla/base';
+import { declareMirrorMetrics, declareSyncMetrics } from '@ottla/mirror';
 import {
   createMemoryFileSystem,
   createMemoryKeyValueStores,
@@ -56,6 +57,9 @@ beforeAll(async () => {
   const texts = new Map<string, string>([...ports, ['remote.storage.url', `file://${bucket}`]]);
   const settings = resolveNodeSettings([{ name: 'test', texts }]);
   const node = await assembleNode(platform, { settings, directory: '/ottla', onFailure: () => undefined });
+  // A node declares these with its first link.
+  declareMirrorMetrics(metrics, () => []);
+  declareSyncMetrics(metrics, () => []);
   declared = new Map(metrics.declared().map((metric) => [metric.name, metric]));
   await node.stop();
   metrics.close();

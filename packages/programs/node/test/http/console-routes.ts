@@ -233,6 +233,10 @@ export function describeConsoleRoutes(): void {
       for (const group of ['jobs', 'both', 'other']) await ok('DELETE', `/groups/${group}`);
     });
 
+    it('lists no links of a cluster without any', async () => {
+      expect(await ok('GET', '/mirrors')).toEqual({ links: [] });
+    });
+
     it('describes the balancer, and gives it a topic', async () => {
       expect(await ok('GET', '/cluster/balancer')).toMatchObject({ paused: false, brokers: { length: 3 } });
       expect(await ok('POST', '/topics/counted/adopt')).toEqual({ partitions: 0 });

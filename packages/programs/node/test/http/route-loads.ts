@@ -81,6 +81,7 @@ export const loads: Readonly<Record<string, readonly Load[]>> = {
   'GET /api/v1/cluster': [many],
   'GET /api/v1/cluster/quorum': [many],
   'GET /api/v1/cluster/balancer': [many],
+  'GET /api/v1/mirrors': [many],
   'POST /api/v1/topics/:topic/adopt': [at('/api/v1/topics/partitioned/adopt')],
   'GET /api/v1/cluster/storage': [many],
   'GET /api/v1/cluster/configs': [many],

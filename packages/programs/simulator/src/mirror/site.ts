@@ -71,7 +71,9 @@ export class Site {
       plant: undefined,
       bucket: options.hasBucket === true ? newBucket(control) : undefined,
       mirroring: (platform, life) => (parts) => {
-        const mirroring = new NodeMirroring({ ...platform, ...parts, security, rules });
+        const mirroring = new NodeMirroring({ ...platform, ...parts, security, rules }, () =>
+          Promise.reject(new Error('the simulator has no HTTP')),
+        );
         this.#processes.set(parts.nodeId, { life, partitions: parts.partitions, mirroring });
         return Promise.resolve(mirroring);
       },

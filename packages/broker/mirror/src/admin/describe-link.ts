@@ -1,0 +1,99 @@
+/** The status of a link, from the metadata, the leaders of its partitions, and the last sync. */
+import { counted } from '@ottla/base';
+import { type LinkedTopic, topicsOfLink } from '@ottla/metadata-core';
+import type { DescribeMirrorResponse, MirroredPartition, MirroredTopic } from '@ottla/rpc';
+import type { PartitionCopy } from '../copy/copy-status.ts';
+import { choiceOf, isFinished } from '../plans/choice.ts';
+import { type Notice, remark, shownNotices } from '../plans/notices.ts';
+import { partitionKey } from '../plans/plan-offsets.ts';
+import type { LinkSync } from '../sync/link-sync.ts';
+import { registrySetting } from '../sync/read-registry.ts';
+import type { SyncContext } from '../sync/sync-context.ts';
+import { sourceSetting } from './definition.ts';
+
+type Lag = Pick<MirroredTopic, 'lagRecords' | 'lagMs'>;
+
+export async function describeLink(context: SyncContext, sync: LinkSync): Promise<DescribeMirrorResponse> {
+  const copies = await context.describeCopies(sync.name);
+  const image = context.metadata.image();
+  const { link } = sync;
+  const byKey = copiesByKey(copies);
+  const topics = topicsOfLink(image, link.name).map((topic) => describeTopic(topic, byKey, link.isPaused));
+  const notices = [...sync.notices, ...skippedRecords(copies)];
+  const isFailing = notices.some(({ blocks }) => blocks) || topics.some(({ state }) => state === 'failing');
+  const running = link.isPaused ? 'paused' : isFailing ? 'failing' : 'mirroring';
+  return {
+    name: link.name,
+    source: sourceSetting(link, 'bootstrap.servers') ?? '',
+    registry: sourceSetting(link, registrySetting),
+    paused: link.isPaused,
+    state: isFinished(image, link) && topics.every(({ state }) => state === 'promoted') ? 'promoted' : running,
+    ...lagOf(topics),
+    syncedAgoMs: sync.groupsSyncedAgoMs,
+    topics,
+    groups: sync.count('groups'),
+    acls: sync.count('access'),
+    schemas: sync.count('schemas'),
+    notices: shownNotices(notices),
+    options: { ...choiceOf(link), source: [], bytesPerSecond: link.bytesPerSecond },
+  };
+}
+
+export function copiesByKey(copies: readonly PartitionCopy[]): ReadonlyMap<string, PartitionCopy> {
+  return new Map(copies.map((copy) => [partitionKey(copy.topic, copy.partition), copy]));
+}
+
+/** A leader reports -1 for a number that it does not know. */
+export function known(value: number | undefined): number | undefined {
+  return value === undefined || value < 0 ? undefined : Math.round(value);
+}
+
+export function skippedRecords(copies: readonly PartitionCopy[]): Notice[] {
+  return copies
+    .filter(({ skippedOffsets }) => skippedOffsets > 0)
+    .map(({ topic, partition, skippedOffsets }) =>
+      remark(
+        'topic',
+        topic,
+        `the source deleted ${counted(skippedOffsets, 'record')} of ${partitionKey(topic, partition)} before they were copied`,
+      ),
+    );
+}
+
+function describeTopic(
+  topic: LinkedTopic,
+  copies: ReadonlyMap<string, PartitionCopy>,
+  isPaused: boolean,
+): MirroredTopic {
+  const { name, mirror } = topic;
+  const partitions = topic.partitions.map(({ leader: leaderId }, partition): MirroredPartition => {
+    if (mirror.phase === 'promoted')
+      return { partition, leaderId, endOffset: mirror.ends.get(partition)?.endOffset ?? 0, lagRecords: 0, lagMs: 0 };
+    const copy = copies.get(partitionKey(name, partition));
+    const problem = mirror.phase === 'stopped' ? mirror.reason : copy?.problem;
+    return {
+      partition,
+      leaderId,
+      endOffset: known(copy?.endOffset),
+      sourceEndOffset: known(copy?.sourceEndOffset),
+      lagRecords: known(copy?.lagRecords),
+      lagMs: known(copy?.lagMs),
+      problem: problem === '' ? undefined : problem,
+    };
+  });
+  const copying = isPaused ? 'paused' : 'mirroring';
+  const healthy = mirror.phase === 'copying' ? copying : mirror.phase;
+  return {
+    name,
+    state: partitions.some(({ problem }) => problem !== undefined) ? 'failing' : healthy,
+    ...lagOf(partitions),
+    partitions,
+  };
+}
+
+/** A sum without one of its parts could pass for no lag, so it is unknown. */
+function lagOf(parts: readonly Lag[]): Lag {
+  const records = parts.reduce((sum, { lagRecords = Number.NaN }) => sum + lagRecords, 0);
+  const ms = parts.reduce((most, { lagMs = Number.NaN }) => Math.max(most, lagMs), 0);
+  return { lagRecords: Number.isNaN(records) ? undefined : records, lagMs: Number.isNaN(ms) ? undefined : ms };
+}

@@ -1,0 +1,184 @@
+import { ErrorCode, outcome, randomUuid, succeeded } from '@ottla/base';
+import { SourceError } from '@ottla/kafka-source';
+import { isMirror, linkCoordinator, topicsOfLink, unknownLink } from '@ottla/metadata-core';
+import type { Submitted } from '@ottla/partitions';
+import { RegistryError } from '@ottla/registry';
+import * as rpc from '@ottla/rpc';
+import type { MirrorAdministration, MirrorAudit, MirrorCalls } from '@ottla/services';
+import { awaitsPromotion, Note } from '../plans/choice.ts';
+import { promotionAttemptsMax, updateSyncMsMax } from '../plans/limits.ts';
+import { MirrorError, namesText, shownNotices } from '../plans/notices.ts';
+import { LinkSync, notCoordinator } from '../sync/link-sync.ts';
+import { declareSyncMetrics } from '../sync/metrics.ts';
+import { changeLink, changeNotes, chunksOf, errorOf, type SyncContext, submit } from '../sync/sync-context.ts';
+import { storeOffsets } from '../sync/sync-groups.ts';
+import { releaseSubjects } from '../sync/sync-schemas.ts';
+import { changedDefinition, checkLink, sourceSetting } from './definition.ts';
+import { describeLink } from './describe-link.ts';
+import { Promotion } from './promotion.ts';
+import { verifyPage } from './verify-page.ts';
+
+type Handlers = {
+  readonly [Kind in keyof MirrorCalls]: (
+    request: MirrorCalls[Kind]['request'],
+    audit: MirrorAudit,
+  ) => Promise<MirrorCalls[Kind]['response']>;
+};
+
+const noOptions: rpc.MirrorOptions = { source: [] };
+
+/** The syncs of all links on this broker, and the calls of administrators about them. */
+export class Links implements MirrorAdministration {
+  readonly #context: SyncContext;
+  /** One for each link of the image. */
+  readonly #syncs = new Map<string, LinkSync>();
+  /** By attempt and request, the oldest first. */
+  readonly #promotions = new Map<string, Promotion>();
+  readonly #handlers: Handlers = {
+    // No link can have the empty name.
+    check: async ({ options = noOptions }) => ({ plan: (await checkLink(this.#context, '', options)).plan }),
+    create: (request, audit) => this.#create(request, audit),
+    update: (request, audit) => this.#update(request, audit),
+    describe: ({ name }) => describeLink(this.#context, this.#syncOf(name)),
+    verify: (request) => verifyPage(this.#context, this.#syncOf(request.name), request),
+    promote: (request, audit) => this.#promote(request, audit),
+    delete: (request, audit) => this.#delete(request, audit),
+  };
+
+  constructor(context: SyncContext) {
+    this.#context = context;
+    declareSyncMetrics(context.metrics, () => this.#syncs.values());
+    context.server.handle(rpc.mirrorOffsetsService.storeMirroredOffsets, (request) => storeOffsets(context, request));
+  }
+
+  /** The links or the brokers have changed. */
+  follow(): void {
+    const { links } = this.#context.metadata.image();
+    for (const [name, sync] of this.#syncs) {
+      if (links.has(name)) continue;
+      sync.close();
+      this.#syncs.delete(name);
+    }
+    for (const name of links.keys()) {
+      const sync = this.#syncs.get(name) ?? new LinkSync(this.#context, name);
+      this.#syncs.set(name, sync);
+      sync.follow();
+    }
+  }
+
+  close(): void {
+    for (const sync of this.#syncs.values()) sync.close();
+  }
+
+  async call<Kind extends keyof MirrorCalls>(
+    kind: Kind,
+    request: MirrorCalls[Kind]['request'],
+    audit: MirrorAudit,
+  ): Promise<Submitted<MirrorCalls[Kind]['response']>> {
+    const { metadata, nodeId } = this.#context;
+    try {
+      if (kind !== 'check' && kind !== 'verify' && linkCoordinator(metadata.image()) !== nodeId) throw notCoordinator();
+      return { ok: true, reply: await this.#handlers[kind](request, audit) };
+    } catch (error) {
+      if (error instanceof MirrorError) return { ok: false, outcome: outcome(error.errorCode, error.message) };
+      if (error instanceof RegistryError)
+        return { ok: false, outcome: outcome(ErrorCode.POLICY_VIOLATION, error.message) };
+      if (!(error instanceof SourceError)) throw error;
+      // A long comparison must outlast the restart of a source's broker. A wrong address must fail at once.
+      const mayPass = kind === 'verify' && ['unreachable', 'timedOut', 'closed'].includes(error.code);
+      return {
+        ok: false,
+        outcome: outcome(mayPass ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.INVALID_CONFIG, error.message),
+      };
+    }
+  }
+
+  #syncOf(name: string): LinkSync {
+    const sync = this.#syncs.get(name);
+    if (sync === undefined) throw errorOf(unknownLink(name));
+    return sync;
+  }
+
+  async #create(
+    { name, options = noOptions }: rpc.CreateMirrorRequest,
+    audit: MirrorAudit,
+  ): Promise<rpc.CreateMirrorResponse> {
+    if (this.#syncs.has(name))
+      throw new MirrorError(
+        `link ${name} already exists; "ottla mirror update" changes it`,
+        ErrorCode.DUPLICATE_RESOURCE,
+      );
+    const { definition, plan } = await checkLink(this.#context, name, options);
+    // A group's coordinator may be moving, and the next sync tries again.
+    const [first, ...others] = plan.notices.filter(({ blocks, kind }) => blocks && kind !== 'group');
+    const more = others.length === 0 ? '' : `. "ottla mirror check" shows ${others.length} more`;
+    if (first !== undefined) throw new MirrorError(`nothing was created, because ${first.message}${more}`);
+    await changeLink(this.#context, name, { kind: 'create', definition });
+    const sync = this.#syncOf(name);
+    audit({ link: name, source: sourceSetting(sync.link, 'bootstrap.servers') });
+    await sync.syncAll();
+    // A check does not parse schemas, so only the import finds one that Ottla refuses.
+    const failures = shownNotices(sync.notices.filter(({ blocks, kind }) => blocks && kind !== 'group'));
+    return { plan: { ...plan, notices: [...failures, ...plan.notices] } };
+  }
+
+  async #update(
+    { name, options, paused }: rpc.UpdateMirrorRequest,
+    audit: MirrorAudit,
+  ): Promise<rpc.UpdateMirrorResponse> {
+    const sync = this.#syncOf(name);
+    const changed = options === undefined ? {} : await changedDefinition(this.#context, sync.link, options);
+    const definition = paused === undefined ? changed : { ...changed, isPaused: paused };
+    await changeLink(this.#context, name, { kind: 'update', definition });
+    const { source, ...choice } = options ?? noOptions;
+    audit({ link: name, paused, connection: source.length > 0, ...choice });
+    // The next stage of a move begins.
+    if ((choice.topics ?? choice.excludeTopics) !== undefined)
+      await changeNotes(this.#context, name, 'remove', [Note.finished]);
+    await sync.within(updateSyncMsMax, sync.syncAll());
+    return {};
+  }
+
+  async #promote(request: rpc.PromoteMirrorRequest, audit: MirrorAudit): Promise<rpc.PromoteMirrorResponse> {
+    const attempt = request.attempt || randomUuid(this.#context.randomness.stream('promotions'));
+    const key = JSON.stringify({ ...request, attempt });
+    const promotion = this.#promotions.get(key) ?? new Promotion(this.#context, this.#syncOf(request.name), request);
+    this.#promotions.delete(key);
+    const step = await promotion.step(audit);
+    if (step.report === undefined) this.#promotions.set(key, promotion);
+    for (const old of [...this.#promotions.keys()].slice(0, -promotionAttemptsMax)) this.#promotions.delete(old);
+    return { ...step, attempt };
+  }
+
+  async #delete(
+    { name, deleteTopics }: rpc.DeleteMirrorRequest,
+    audit: MirrorAudit,
+  ): Promise<rpc.DeleteMirrorResponse> {
+    const sync = this.#syncOf(name);
+    if (deleteTopics) await this.#deleteTopics(sync, audit);
+    const mirrors = topicsOfLink(this.#context.metadata.image(), name).filter(isMirror);
+    if (mirrors.length > 0)
+      throw new MirrorError(
+        `it still mirrors ${namesText(mirrors.map((topic) => topic.name))}; promote these topics, or add --delete-topics`,
+      );
+    await sync.withoutImports(async () => {
+      await releaseSubjects(this.#context, sync.link, 'all');
+      await changeLink(this.#context, name, { kind: 'delete' });
+    });
+    audit({ link: name });
+    return {};
+  }
+
+  async #deleteTopics(sync: LinkSync, audit: MirrorAudit): Promise<void> {
+    // A running link would create them again.
+    await changeLink(this.#context, sync.name, { kind: 'update', definition: { isPaused: true } });
+    await sync.sync('topics');
+    for (const chunk of chunksOf(topicsOfLink(this.#context.metadata.image(), sync.name).filter(awaitsPromotion))) {
+      const topics = chunk.map(({ id }) => ({ name: undefined, topicId: id }));
+      for (const deleted of (await submit(this.#context, { kind: 'deleteTopics', topics })).topics) {
+        if (!succeeded(deleted.outcome)) throw errorOf(deleted.outcome);
+        audit({ link: sync.name, topic: deleted.name });
+      }
+    }
+  }
+}

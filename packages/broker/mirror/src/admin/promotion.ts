@@ -1,0 +1,224 @@
+import { ErrorCode, messageOf } from '@ottla/base';
+import { SourceError } from '@ottla/kafka-source';
+import { type LinkedTopic, topicsOfLink } from '@ottla/metadata-core';
+import type { MirrorPromotion, PromoteMirrorRequest, PromoteMirrorResponse } from '@ottla/rpc';
+import type { MirrorAudit } from '@ottla/services';
+import { awaitsPromotion, Note } from '../plans/choice.ts';
+import { decidePromotion, lagOf, type Observation } from '../plans/decide-promotion.ts';
+import { forcedSyncMsMax } from '../plans/limits.ts';
+import { MirrorError, type Notice, namesText, remark, shownNotices } from '../plans/notices.ts';
+import { type PartitionOffsets, partitionKey } from '../plans/plan-offsets.ts';
+import { isCopyOf } from '../plans/plan-topics.ts';
+import type { LinkSync, SyncPart } from '../sync/link-sync.ts';
+import { listTopics, readOffsets } from '../sync/read-source.ts';
+import { changeLink, changeNotes, type SyncContext } from '../sync/sync-context.ts';
+import { copiesByKey, known, skippedRecords } from './describe-link.ts';
+
+type Step = Omit<PromoteMirrorResponse, 'attempt'>;
+
+/**
+ * One attempt to promote topics. The client asks for each step, so nothing is promoted after it has given up. The state here may be lost at
+ * any time: a new attempt waits for the quiet time again, or finds the promotion in the metadata.
+ */
+export class Promotion {
+  readonly #context: SyncContext;
+  readonly #sync: LinkSync;
+  readonly #request: PromoteMirrorRequest;
+  readonly #alreadyPromoted: ReadonlySet<string>;
+  /** The source has not changed since this observation. */
+  #since: Observation | undefined;
+  #latest: Observation | undefined;
+  #sourceEnds: PartitionOffsets = new Map();
+  /** Those of the last sync before the promotion. */
+  #notices: readonly Notice[] = [];
+
+  constructor(context: SyncContext, sync: LinkSync, request: PromoteMirrorRequest) {
+    this.#context = context;
+    this.#sync = sync;
+    this.#request = request;
+    this.#alreadyPromoted = namesOf(this.#topics().filter(({ mirror }) => mirror.phase === 'promoted'));
+  }
+
+  /** Rejects with a `MirrorError` if waiting cannot help. */
+  async step(audit: MirrorAudit): Promise<Step> {
+    if (this.#topics().some(awaitsPromotion)) {
+      const ready = this.#request.force ? await this.#prepareForced() : await this.#prepare().catch(unreachableText);
+      if (typeof ready === 'string')
+        return { waitingFor: ready, lagRecords: this.#latest === undefined ? 0 : lagOf(this.#latest), begun: false };
+      await this.#promote(ready);
+      audit({ link: this.#sync.name, topics: namesText(namesOf(ready)), force: this.#request.force });
+    }
+    const names = namesOf(this.#topics());
+    const copies = (await this.#context.describeCopies(this.#sync.name)).filter(({ topic }) => names.has(topic));
+    const late = copies.find(({ isWritable }) => !isWritable);
+    if (late !== undefined || this.#topics().some(({ mirror }) => mirror.phase !== 'promoted')) {
+      const which = late === undefined ? 'a topic' : partitionKey(late.topic, late.partition);
+      return { waitingFor: `${which} takes no writes yet. ${late?.problem ?? ''}`.trim(), lagRecords: 0, begun: true };
+    }
+    await this.#sync.finishPromotion();
+    // A record may have reached the source between the last observation and the promotion.
+    const writes = this.#request.force ? [] : (await this.#sync.sync('promoted')).notices;
+    const notices = [...this.#notices, ...writes.filter(({ name }) => names.has(name))];
+    return { waitingFor: '', lagRecords: 0, begun: true, report: this.#report(notices) };
+  }
+
+  #topics(): LinkedTopic[] {
+    const { name, topics } = this.#request;
+    const all = topicsOfLink(this.#context.metadata.image(), name);
+    const names = namesOf(all);
+    const unknown = topics.filter((topic) => !names.has(topic));
+    if (unknown.length > 0 || all.length === 0) {
+      const missing = unknown.length > 0 ? `topic ${namesText(unknown)}` : 'topics';
+      throw new MirrorError(
+        `link ${name} has no ${missing}; see "ottla mirror status ${name}"`,
+        ErrorCode.INVALID_REQUEST,
+      );
+    }
+    const wanted = new Set(topics);
+    return all.filter((topic) => wanted.size === 0 || wanted.has(topic.name));
+  }
+
+  /** The topics that can be promoted now, or the reason to wait. */
+  async #prepare(): Promise<LinkedTopic[] | string> {
+    const { name, isPaused } = this.#sync.link;
+    if (isPaused) throw refusal(`the link is paused; run "ottla mirror resume ${name}"`);
+    const all = ['topics', 'schemas', 'access'] as const;
+    const first = await this.#syncAndDecide(this.#latest === undefined ? all : ['topics']);
+    // Producers register a schema before they use it, so now the registry has those of all records. Reading it can take long, and
+    // therefore the source is observed once more.
+    return typeof first === 'string' ? first : this.#syncAndDecide(all);
+  }
+
+  async #syncAndDecide(parts: readonly SyncPart[]): Promise<LinkedTopic[] | string> {
+    const results = await Promise.all(parts.map((part) => this.#sync.sync(part)));
+    const notices = results.flatMap((result) => result.notices).filter((notice) => this.#concerns(notice));
+    const problem = notices.find(({ blocks }) => blocks);
+    if (problem?.kind === 'source') return problem.message;
+    if (problem !== undefined) throw refusal(problem.message);
+    const topics = this.#topics().filter(awaitsPromotion);
+    const stopped = topics.find(({ mirror }) => mirror.phase === 'stopped');
+    if (stopped !== undefined) throw refusal(`the copy of ${stopped.name} has stopped: ${stopped.mirror.reason}`);
+    const observed = await this.#observe(topics);
+    this.#notices = [...notices, ...observed.notices];
+    const decision = decidePromotion(this.#since, observed.observation, this.#request);
+    if (decision.kind === 'refuse') throw refusal(decision.reason);
+    if (decision.kind === 'wait') this.#since = decision.since;
+    return (
+      observed.notices.find(({ blocks }) => blocks)?.message ?? (decision.kind === 'wait' ? decision.reason : topics)
+    );
+  }
+
+  #concerns({ kind, name }: Notice): boolean {
+    const { topics } = this.#request;
+    return kind !== 'topic' || topics.length === 0 || topics.includes(name);
+  }
+
+  /** Copies the offsets of the groups, and then reads the ends of the source. */
+  async #observe(topics: readonly LinkedTopic[]): Promise<{ observation: Observation; notices: Notice[] }> {
+    const names = namesOf(topics);
+    const { groups, copies, notices } = await this.#sync.syncLastOffsets(names);
+    const counts = await this.#readSourceEnds(topics);
+    const byKey = copiesByKey(copies);
+    const partitions = topics.flatMap((topic) =>
+      Array.from({ length: Math.max(topic.partitions.length, counts.get(topic.name) ?? 0) }, (_, partition) => {
+        const key = partitionKey(topic.name, partition);
+        const { endOffset, openTransactions = 0, problem = '' } = byKey.get(key) ?? {};
+        return {
+          key,
+          sourceEndOffset: this.#sourceEnds.get(key),
+          copiedEndOffset: known(endOffset),
+          openTransactions: Math.max(0, openTransactions),
+          problem,
+        };
+      }),
+    );
+    this.#latest = { atMs: this.#context.clock.monotonicMs(), partitions, groups };
+    return {
+      observation: this.#latest,
+      notices: [...notices, ...skippedRecords(copies.filter(({ topic }) => names.has(topic)))],
+    };
+  }
+
+  /** Returns the numbers of partitions at the source. */
+  async #readSourceEnds(topics: readonly LinkedTopic[]): Promise<Map<string, number>> {
+    const { source } = this.#sync.connection;
+    const byName = new Map(topics.map((topic) => [topic.name, topic]));
+    const listed = (await listTopics(source)).filter(({ name, topicId }) => {
+      const topic = byName.get(name);
+      return topic !== undefined && isCopyOf(topic, topicId);
+    });
+    this.#sourceEnds = await readOffsets(source, listed, 'end');
+    return new Map(listed.map(({ name, partitions }) => [name, partitions.length]));
+  }
+
+  /** Takes what a damaged source still gives, but does not wait for its timeouts. */
+  async #prepareForced(): Promise<LinkedTopic[]> {
+    const sync = this.#sync;
+    const topics = this.#topics().filter(awaitsPromotion);
+    await sync.within(
+      forcedSyncMsMax,
+      Promise.allSettled([sync.sync('groups'), sync.sync('schemas'), this.#readSourceEnds(topics)]),
+    );
+    const agoMs = sync.groupsSyncedAgoMs;
+    const when = agoMs === undefined ? 'at an unknown time' : `${Math.ceil(agoMs / 1000)} s ago`;
+    this.#notices = [
+      remark(
+        'source',
+        '',
+        'records and schemas that the source got after its last response are missing here, and cannot be counted',
+      ),
+      remark('group', '', `the offsets of groups were last copied ${when}; consumers repeat what they have read since`),
+      ...sync.notices.filter((notice) => this.#concerns(notice)),
+      ...topics
+        .filter(({ mirror }) => mirror.phase === 'stopped')
+        .map(({ name, mirror }) => remark('topic', name, `the copy of ${name} had stopped: ${mirror.reason}`)),
+    ];
+    return topics;
+  }
+
+  async #promote(topics: readonly LinkedTopic[]): Promise<void> {
+    const { name } = this.#sync;
+    const waiting = topicsOfLink(this.#context.metadata.image(), name).filter(awaitsPromotion);
+    const notes = topics.map((topic) => Note.promoted + topic.name);
+    if (waiting.length === topics.length) notes.push(Note.finished);
+    await changeNotes(this.#context, name, 'add', notes);
+    await changeLink(this.#context, name, { kind: 'promote', topicIds: topics.map(({ id }) => id) });
+  }
+
+  #report(notices: readonly Notice[]): MirrorPromotion {
+    const topics = this.#topics();
+    const partitions = topics.flatMap(({ name: topic, mirror }) =>
+      [...mirror.ends]
+        .sort(([one], [other]) => one - other)
+        .map(([partition, { endOffset, abortedTransactions, sourceEndOffset: seenByLeader }]) => {
+          const sourceEndOffset = known(
+            Math.max(seenByLeader, this.#sourceEnds.get(partitionKey(topic, partition)) ?? -1),
+          );
+          const missingRecords = sourceEndOffset === undefined ? undefined : Math.max(0, sourceEndOffset - endOffset);
+          return { topic, partition, endOffset, sourceEndOffset, missingRecords, abortedTransactions };
+        }),
+    );
+    return {
+      topics: [...namesOf(topics)].filter((name) => !this.#alreadyPromoted.has(name)),
+      alreadyPromoted: [...this.#alreadyPromoted],
+      groups: this.#latest?.groups.map(({ groupId }) => groupId) ?? [],
+      forced: this.#request.force,
+      partitions,
+      notices: shownNotices(notices),
+    };
+  }
+}
+
+function namesOf(topics: readonly LinkedTopic[]): Set<string> {
+  return new Set(topics.map(({ name }) => name));
+}
+
+function refusal(reason: string): MirrorError {
+  return new MirrorError(`nothing was promoted, because ${reason}`);
+}
+
+/** A broker of the source may be restarting. */
+function unreachableText(error: unknown): string {
+  if (error instanceof SourceError) return messageOf(error);
+  throw error;
+}

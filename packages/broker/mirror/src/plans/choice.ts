@@ -1,0 +1,117 @@
+/** The things that a link copies, as its administrator has chosen them, and the link's notes about its own progress. */
+import { ErrorCode, messageOf } from '@ottla/base';
+import { matchingTopics } from '@ottla/coordinators';
+import { type MetadataImage, type MirrorLink, type TopicState, topicsOfLink } from '@ottla/metadata-core';
+import type { MirrorOptions } from '@ottla/rpc';
+import { syncIntervalMsMax, syncIntervalMsMin } from './limits.ts';
+import { MirrorError } from './notices.ts';
+
+export interface Choice {
+  readonly topics: string;
+  readonly excludeTopics: string;
+  readonly groups: string;
+  readonly excludeSubjects: string;
+  readonly acls: boolean;
+  readonly replicationFactor: number;
+  readonly syncIntervalMs: number;
+}
+
+export const defaultChoice: Choice = {
+  topics: '.*',
+  excludeTopics: '',
+  groups: '.*',
+  excludeSubjects: '',
+  acls: true,
+  replicationFactor: -1,
+  syncIntervalMs: 10_000,
+};
+
+/** The setting of a link that has its choice as JSON. A link without it copies only records. */
+export const choiceSetting = 'choice';
+
+export function choiceOf({ settings }: MirrorLink): Choice {
+  return { ...defaultChoice, ...(JSON.parse(settings.get(choiceSetting) ?? '{}') as Partial<Choice>) };
+}
+
+/** Throws a `MirrorError` if an option is invalid. */
+export function changedChoice(before: Choice, options: Partial<MirrorOptions>): Choice {
+  const choice: Choice = {
+    topics: options.topics ?? before.topics,
+    excludeTopics: options.excludeTopics ?? before.excludeTopics,
+    groups: options.groups ?? before.groups,
+    excludeSubjects: options.excludeSubjects ?? before.excludeSubjects,
+    acls: options.acls ?? before.acls,
+    replicationFactor: options.replicationFactor ?? before.replicationFactor,
+    syncIntervalMs: options.syncIntervalMs ?? before.syncIntervalMs,
+  };
+  for (const pattern of [choice.topics, choice.excludeTopics, choice.groups, choice.excludeSubjects])
+    matching(pattern, []);
+  if (choice.replicationFactor < 1 && choice.replicationFactor !== -1)
+    throw invalid('the replication factor must be at least 1, or -1 for the default');
+  if (choice.syncIntervalMs < syncIntervalMsMin || choice.syncIntervalMs > syncIntervalMsMax)
+    throw invalid(`the sync interval must be from ${syncIntervalMsMin} to ${syncIntervalMsMax} ms`);
+  return choice;
+}
+
+function invalid(message: string): MirrorError {
+  return new MirrorError(message, ErrorCode.INVALID_CONFIG);
+}
+
+/** The names that match as a whole. A comma outside of braces separates alternatives, as in MirrorMaker's lists. */
+export function matching(pattern: string, names: readonly string[]): Set<string> {
+  if (pattern === '') return new Set();
+  // The matcher knows only the characters of topics, but `.*` must also match the group `büro`.
+  const ascii = (text: string): string => text.replace(/[^ -~]/g, '~');
+  try {
+    const matches = new Set(matchingTopics(ascii(pattern).replace(/, *(?!\d*\})/g, '|'), names.map(ascii)));
+    return new Set(names.filter((name) => matches.has(ascii(name))));
+  } catch (error) {
+    throw invalid(`"${pattern.slice(0, 100)}" is no usable regular expression, such as orders.*: ${messageOf(error)}`);
+  }
+}
+
+/** Registries and vendors' brokers keep their state in topics such as `_schemas`, which only an explicit pattern chooses. */
+export function chosenTopics(choice: Choice, names: readonly string[]): Set<string> {
+  const internal =
+    choice.topics === defaultChoice.topics
+      ? /^(__|_schemas$|_confluent|_redpanda)/
+      : /^__(consumer_offsets|transaction_state|share_group_state)$/;
+  const excluded = matching(choice.excludeTopics, names);
+  return matching(
+    choice.topics,
+    names.filter((name) => !internal.test(name) && !excluded.has(name)),
+  );
+}
+
+/** The keys of a link's notes begin with these. Each note is stored before the change that it is about. */
+export const Note = {
+  /** With `aclKey`: the link has created this ACL, and may delete it. */
+  acl: 'acl:',
+  /** With a name: the link writes this subject, and has set its mode. */
+  subject: 'subject:',
+  /** With a name: the topic was promoted, so it is not copied again after its deletion. */
+  promoted: 'promoted:',
+  /** A promotion has covered all topics. */
+  finished: 'finished',
+} as const;
+
+/** The rest of each key that begins with `prefix`. */
+export function noted({ notes }: MirrorLink, prefix: string): Set<string> {
+  return new Set([...notes.keys()].filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length)));
+}
+
+export function awaitsPromotion({ mirror }: TopicState): boolean {
+  return mirror?.phase === 'copying' || mirror?.phase === 'stopped';
+}
+
+/** The names of the topics whose promotion has begun, also of those that were deleted since. */
+export function promotedTopics(image: MetadataImage, link: MirrorLink): Set<string> {
+  const names = noted(link, Note.promoted);
+  for (const topic of topicsOfLink(image, link.name)) if (awaitsPromotion(topic)) names.delete(topic.name);
+  return names;
+}
+
+/** A finished link copies nothing, not even new topics. It only watches the source for further writes. */
+export function isFinished(image: MetadataImage, link: MirrorLink): boolean {
+  return link.notes.has(Note.finished) && !topicsOfLink(image, link.name).some(awaitsPromotion);
+}

@@ -1,0 +1,54 @@
+/** How a link names what it does not copy, and how it refuses a request. */
+import { ErrorCode, OttlaError } from '@ottla/base';
+import { namesShownMax, noticesPerKindMax } from './limits.ts';
+
+export type NoticeKind = 'source' | 'topic' | 'config' | 'group' | 'acl' | 'user' | 'quota' | 'schema' | 'write';
+
+export interface Notice {
+  readonly kind: NoticeKind;
+  /** Empty if the notice is about all things of its kind. */
+  readonly name: string;
+  readonly message: string;
+  /** Whether records, offsets, rights or schemas are missing here until the cause is removed. */
+  readonly blocks: boolean;
+}
+
+export function remark(kind: NoticeKind, name: string, message: string): Notice {
+  return { kind, name, message, blocks: false };
+}
+
+export function blocker(kind: NoticeKind, name: string, message: string): Notice {
+  return { kind, name, message, blocks: true };
+}
+
+/** `a, b, c and 7 more`. */
+export function namesText(all: Iterable<string>): string {
+  const names = [...new Set(all)];
+  const more = names.length > namesShownMax ? ` and ${names.length - namesShownMax} more` : '';
+  return names.slice(0, namesShownMax).join(', ') + more;
+}
+
+/** The notices for a response: blockers first, and a count in place of those beyond the limit of their kind. */
+export function shownNotices(notices: readonly Notice[]): Notice[] {
+  const sorted = notices.toSorted((one, other) => Number(other.blocks) - Number(one.blocks));
+  const counts = new Map<NoticeKind, number>();
+  const shown = sorted.filter(({ kind }) => {
+    const count = (counts.get(kind) ?? 0) + 1;
+    counts.set(kind, count);
+    return count <= noticesPerKindMax;
+  });
+  for (const [kind, count] of counts)
+    if (count > noticesPerKindMax)
+      shown.push(remark(kind, '', `${count - noticesPerKindMax} further notices of the kind "${kind}" are not shown`));
+  return shown;
+}
+
+/** A request to this cluster or to the source was refused. The message is for the operator. */
+export class MirrorError extends OttlaError<'mirrorRefused'> {
+  readonly errorCode: ErrorCode;
+
+  constructor(message: string, errorCode: ErrorCode = ErrorCode.POLICY_VIOLATION) {
+    super('mirrorRefused', message);
+    this.errorCode = errorCode;
+  }
+}

@@ -1,0 +1,63 @@
+/** Decides the configs of one mirror topic. */
+import { formatSetting, parseSetting } from '@ottla/base';
+import { ConfigResourceType, ConfigSource, configValueProblem, type EffectiveConfig } from '@ottla/metadata-core';
+
+/** A config of a topic with its value in effect at the source. */
+export interface SourceTopicConfig {
+  readonly name: string;
+  readonly value: string | null;
+  readonly configSource: number;
+}
+
+interface TargetTopic {
+  /** The values that are set on the topic. */
+  readonly own: ReadonlyMap<string, string>;
+  /** The configs of a topic without such values. */
+  readonly inherited: ReadonlyMap<string, EffectiveConfig>;
+  readonly replicas: number;
+}
+
+interface ConfigsPlan {
+  /** Undefined deletes a value. */
+  readonly changes: Map<string, string | undefined>;
+  /** Why configs are not copied, by their name. */
+  readonly skipped: Map<string, string>;
+}
+
+/** These name brokers or a bucket of one cluster. */
+const ofOneCluster = /^(remote\.|local\.retention\.)|\.throttled\.replicas$/;
+/** These suit disks and do not change what clients see, so the defaults of the source's brokers are not copied. */
+const tuning = /^(segment\.|flush\.|index\.|file\.|preallocate$)/;
+
+/** A topic that is compacted only by the default of its brokers must be compacted here too, so values in effect are compared. */
+export function planConfigs(source: readonly SourceTopicConfig[], target: TargetTopic): ConfigsPlan {
+  const plan: ConfigsPlan = { changes: new Map(), skipped: new Map() };
+  for (const { name, value, configSource } of source) {
+    if (value === null) continue;
+    const inherited = target.inherited.get(name);
+    const reason = inherited === undefined ? 'Ottla has no such config' : whyNotCopied(name, value, target.replicas);
+    if (reason !== undefined && configSource !== ConfigSource.default) plan.skipped.set(name, reason);
+    if (reason !== undefined || inherited === undefined) continue;
+    const own = target.own.get(name);
+    // A source with one broker must not weaken the durability of this cluster.
+    if (name === 'min.insync.replicas' && Number(value) <= Number(own ?? inherited.text)) continue;
+    // An operator may index the copy of a topic that has no index at the source.
+    if (name === 'key.index.enable' && value !== 'true') continue;
+    const isOwn = configSource === ConfigSource.dynamicTopic || !(tuning.test(name) || isSame(inherited, value));
+    const wanted = isOwn ? value : undefined;
+    if (wanted !== own) plan.changes.set(name, wanted);
+  }
+  return plan;
+}
+
+function whyNotCopied(name: string, value: string, replicas: number): string | undefined {
+  if (ofOneCluster.test(name)) return 'it belongs to one cluster; set it here if you need it';
+  if (name === 'min.insync.replicas' && Number(value) > replicas)
+    return `it is ${value}, and the replication factor here is ${replicas}`;
+  return configValueProblem(ConfigResourceType.topic, name, value)?.message;
+}
+
+function isSame({ declaration, value }: EffectiveConfig, text: string): boolean {
+  const parsed = parseSetting(declaration, text);
+  return parsed.ok && formatSetting(parsed.value) === formatSetting(value);
+}

@@ -1,0 +1,210 @@
+import { ErrorCode, messageOf, SerialQueues, type Timer } from '@ottla/base';
+import { SourceClient, type SourceConfig } from '@ottla/kafka-source';
+import { linkCoordinator, type MirrorLink, unknownLink } from '@ottla/metadata-core';
+import { sourceConfigOf } from '../context.ts';
+import { choiceOf, choiceSetting, isFinished } from '../plans/choice.ts';
+import { blocker, MirrorError, type Notice, remark } from '../plans/notices.ts';
+import { syncAccess } from './sync-access.ts';
+import { errorOf, type SyncContext } from './sync-context.ts';
+import { syncGroups } from './sync-groups.ts';
+import type { SyncResult, SyncRun } from './sync-run.ts';
+import { releaseSubjects, syncSchemas } from './sync-schemas.ts';
+import { syncTopics, watchPromoted } from './sync-topics.ts';
+
+export type SyncPart = 'topics' | 'groups' | 'access' | 'schemas' | 'promoted';
+
+const parts: Readonly<Record<SyncPart, (run: SyncRun) => Promise<SyncResult>>> = {
+  topics: syncTopics,
+  groups: syncGroups,
+  access: syncAccess,
+  schemas: syncSchemas,
+  promoted: watchPromoted,
+};
+
+const nothing: SyncResult = { count: 0, notices: [] };
+
+/**
+ * One link on one broker. On the coordinator of links, each part of the sync has a loop of its own, so a slow registry does not delay the
+ * offsets of groups. Other brokers use only the connection, for `verify`.
+ */
+export class LinkSync {
+  readonly name: string;
+  readonly #context: SyncContext;
+  /** The runs of one part never overlap: offsets from a periodic run must not overwrite the last ones of a promotion. */
+  readonly #queues = new SerialQueues<SyncPart>();
+  /** Empty unless the loops run. A loop ends when it finds another timer here than its own. */
+  readonly #timers = new Map<SyncPart, Timer>();
+  readonly #results = new Map<SyncPart, SyncResult>();
+  #connection: { readonly source: SourceClient; readonly config: SourceConfig } | undefined;
+  /** The version of the link that the connection and the loops belong to. */
+  #version = 0;
+  #groupsSyncedMs: number | undefined;
+  #isClosed = false;
+
+  constructor(context: SyncContext, name: string) {
+    this.#context = context;
+    this.name = name;
+  }
+
+  /** Throws if it has been deleted. */
+  get link(): MirrorLink {
+    const link = this.#context.metadata.image().links.get(this.name);
+    if (link === undefined) throw errorOf(unknownLink(this.name));
+    return link;
+  }
+
+  get connection(): Pick<SyncRun, 'source' | 'config'> {
+    if (this.#isClosed) throw notCoordinator();
+    if (this.#connection === undefined) {
+      const config = sourceConfigOf(this.#context, this.link);
+      const source = new SourceClient(this.#context, config, { clusterId: this.link.sourceClusterId });
+      this.#connection = { source, config };
+    }
+    return this.#connection;
+  }
+
+  /** Of the last run of each part. All parts report an unreachable source with the same words. */
+  get notices(): Notice[] {
+    const all = [...this.#results.values()].flatMap(({ notices }) => notices);
+    return [...new Map(all.map((notice) => [notice.message, notice])).values()];
+  }
+
+  get groupsSyncedAgoMs(): number | undefined {
+    return this.#groupsSyncedMs === undefined
+      ? undefined
+      : Math.round(this.#context.clock.monotonicMs() - this.#groupsSyncedMs);
+  }
+
+  count(part: SyncPart): number {
+    return this.#results.get(part)?.count ?? 0;
+  }
+
+  /** The link or the coordinator may have changed. */
+  follow(): void {
+    const { link } = this;
+    const shouldRun = this.#isCoordinator && link.settings.has(choiceSetting);
+    if (link.version === this.#version && shouldRun === this.#timers.size > 0) return;
+    this.#version = link.version;
+    this.#stop();
+    if (shouldRun) for (const part of Object.keys(parts) as SyncPart[]) this.#schedule(part, 0);
+    else this.#results.clear();
+  }
+
+  /** Runs one part, after a run of it that has begun. Never rejects: a failure is a notice of the kind `source`. */
+  sync(part: SyncPart): Promise<SyncResult> {
+    return this.#queues.run(part, async () => {
+      const version = this.#version;
+      const result = await this.#run(part).catch((error: unknown) => this.#failure(part, error));
+      // An update closes the connection, which is no failure of the source.
+      if (version === this.#version && this.#isCoordinator) this.#keep(part, result);
+      return result;
+    });
+  }
+
+  /** The offsets of groups need their topics. */
+  async syncAll(): Promise<void> {
+    const cluster = async (): Promise<void> => {
+      for (const part of ['access', 'topics', 'groups', 'promoted'] as const) await this.sync(part);
+    };
+    await Promise.all([cluster(), this.sync('schemas')]);
+  }
+
+  /** Copies the offsets in the topics of a promotion. */
+  syncLastOffsets(topics: ReadonlySet<string>): ReturnType<typeof syncGroups> {
+    return this.#queues.run('groups', async () => syncGroups(this.#newRun(), topics));
+  }
+
+  /** Runs `task` while no schemas are imported. */
+  withoutImports(task: () => Promise<void>): Promise<void> {
+    return this.#queues.run('schemas', task);
+  }
+
+  /** Opens the subjects of the promoted topics to clients, and drops the problems of parts that have no work left. */
+  async finishPromotion(): Promise<void> {
+    await this.withoutImports(() => releaseSubjects(this.#context, this.link, 'unfollowed'));
+    if (!isFinished(this.#context.metadata.image(), this.link)) return;
+    for (const part of this.#results.keys()) if (part !== 'promoted') this.#keep(part, nothing);
+  }
+
+  /** Waits for `work`, which must not reject, but at most this long. */
+  within(ms: number, work: Promise<unknown>): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.#context.timers.after(ms, resolve);
+      void work.finally(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#stop();
+  }
+
+  get #isCoordinator(): boolean {
+    return !this.#isClosed && linkCoordinator(this.#context.metadata.image()) === this.#context.nodeId;
+  }
+
+  #stop(): void {
+    for (const timer of this.#timers.values()) timer.cancel();
+    this.#timers.clear();
+    this.#connection?.source.close();
+    this.#connection = undefined;
+  }
+
+  #schedule(part: SyncPart, delayMs: number): void {
+    const { syncIntervalMs } = choiceOf(this.link);
+    const runOnce = async (): Promise<void> => {
+      const { pauseMs = 0 } = await this.sync(part);
+      if (this.#timers.get(part) === timer) this.#schedule(part, Math.max(pauseMs, syncIntervalMs));
+    };
+    const timer = this.#context.timers.after(delayMs, () => void runOnce());
+    this.#timers.set(part, timer);
+  }
+
+  async #run(part: SyncPart): Promise<SyncResult> {
+    const { metadata, clock } = this.#context;
+    if (part === 'schemas') await releaseSubjects(this.#context, this.link, 'unfollowed');
+    if (this.link.isPaused) return { count: this.count(part), notices: [] };
+    if (part !== 'promoted' && isFinished(metadata.image(), this.link)) return nothing;
+    const beganMs = clock.monotonicMs();
+    const { count, notices, pauseMs = 0 } = await parts[part](this.#newRun());
+    if (part === 'groups' && !notices.some(({ blocks }) => blocks)) this.#groupsSyncedMs = beganMs;
+    return { count, notices, pauseMs };
+  }
+
+  #newRun(): SyncRun {
+    const link = (): MirrorLink => {
+      if (!this.#isCoordinator) throw notCoordinator();
+      if (this.link.isPaused) throw new MirrorError(`link ${this.name} is paused`);
+      return this.link;
+    };
+    return { context: this.#context, ...this.connection, isCheck: false, link };
+  }
+
+  #failure(part: SyncPart, error: unknown): SyncResult {
+    // After a move or a disaster, the source is expected to be gone.
+    const notice =
+      part === 'promoted'
+        ? remark('source', '', `later writes at the source cannot be seen: ${messageOf(error)}`)
+        : blocker('source', '', messageOf(error));
+    const writes = this.#results.get(part)?.notices.filter(({ kind }) => kind === 'write') ?? [];
+    return { count: this.count(part), notices: [notice, ...writes] };
+  }
+
+  #keep(part: SyncPart, result: SyncResult): void {
+    const wasBlocked = this.#results.get(part)?.notices.some(({ blocks }) => blocks) === true;
+    const problem = result.notices.find(({ blocks }) => blocks);
+    if (problem !== undefined && !wasBlocked)
+      this.#context.logger.warn('mirror.sync.blocked', { link: this.name, part, reason: problem.message });
+    this.#results.set(part, result);
+  }
+}
+
+export function notCoordinator(): MirrorError {
+  return new MirrorError(
+    'this broker does not coordinate the links; ask the one that ListMirrors names',
+    ErrorCode.NOT_COORDINATOR,
+  );
+}

@@ -1,0 +1,114 @@
+/** Copies the ACLs, and names the users and quotas that the operator must create. */
+import { nodeCaller } from '@ottla/admission';
+import { ErrorCode, succeeded } from '@ottla/base';
+import { SourceError } from '@ottla/kafka-source';
+import { type Acl, aclKey, quotaKey } from '@ottla/metadata-core';
+import { choiceOf, Note } from '../plans/choice.ts';
+import { MirrorError, type Notice, namesText, remark } from '../plans/notices.ts';
+import { type AclsPlan, missingUsers, planAcls } from '../plans/plan-acls.ts';
+import { registrySetting } from './read-registry.ts';
+import { responseText } from './read-source.ts';
+import { changeNotes, chunksOf, errorOf } from './sync-context.ts';
+import type { SyncResult, SyncRun } from './sync-run.ts';
+
+/** Kafka's number for "any" is 1. */
+const everyAcl = {
+  resourceTypeFilter: 1,
+  resourceNameFilter: null,
+  patternTypeFilter: 1,
+  principalFilter: null,
+  hostFilter: null,
+  operation: 1,
+  permissionType: 1,
+};
+
+export async function syncAccess(run: SyncRun): Promise<SyncResult> {
+  const { context, source } = run;
+  const { wanted, notices } = await syncAcls(run);
+  const users = await source.request('any', 'DescribeUserScramCredentials', { users: null }).catch(ifUnsupported);
+  const names = users?.results.map(({ user }) => user) ?? [];
+  return {
+    count: wanted.length,
+    notices: [...notices, ...missingUsers(context.metadata.image(), wanted, names), ...(await missingQuotas(run))],
+  };
+}
+
+/** ACLs that cannot be read are not deleted here. */
+async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notices'>> {
+  const { context, source, link, config } = run;
+  const without = (...messages: string[]): Pick<AclsPlan, 'wanted' | 'notices'> => ({
+    wanted: [],
+    notices: messages.map((message) => remark('acl', '', message)),
+  });
+  if (!choiceOf(link()).acls) return without();
+  const response = await source.request('any', 'DescribeAcls', everyAcl).catch(ifUnsupported);
+  if (response === undefined) return without('no ACLs are copied, because the source has no API for them');
+  if (response.errorCode === ErrorCode.SECURITY_DISABLED || !choiceOf(link()).acls) return without();
+  if (response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+    return without(
+      "no ACLs are copied, and users and groups may be overlooked: the link's user lacks the right Describe on the source cluster",
+    );
+  if (response.errorCode !== ErrorCode.NONE)
+    throw new MirrorError(`the ACLs cannot be read: ${responseText(response.errorCode)}`);
+  // The plan checks the numbers.
+  const acls = response.resources.flatMap(({ resourceType, resourceName, patternType: pattern, acls: entries }) =>
+    entries.map(
+      ({ principal, host, operation, permissionType: permission }) =>
+        ({ resourceType, resourceName, pattern, principal, host, operation, permission }) as Acl,
+    ),
+  );
+  const plan = planAcls(context.metadata.image(), link(), acls);
+  if (!run.isCheck) await perform(run, plan);
+  const notices = [...plan.notices];
+  if (acls.length > 0 && !context.services.acls.isEnforced)
+    notices.push(
+      remark('acl', '', 'this cluster does not enforce ACLs, so every client here can read the copied topics'),
+    );
+  else if (acls.length > 0 && config[registrySetting] !== undefined)
+    notices.push(remark('acl', '', 'rights on subjects are not copied; give them with "ottla acl grant"'));
+  return { wanted: plan.wanted, notices };
+}
+
+async function perform({ context, link }: SyncRun, { create, remove, forget }: AclsPlan): Promise<void> {
+  for (const acls of chunksOf(create)) {
+    await changeNotes(
+      context,
+      link().name,
+      'add',
+      acls.map((acl) => Note.acl + aclKey(acl)),
+    );
+    for (const outcome of await context.services.acls.create(nodeCaller, acls))
+      if (!succeeded(outcome)) throw errorOf(outcome);
+  }
+  for (const filters of chunksOf(remove))
+    for (const { outcome } of await context.services.acls.delete(nodeCaller, filters))
+      if (!succeeded(outcome)) throw errorOf(outcome);
+  await changeNotes(
+    context,
+    link().name,
+    'remove',
+    forget.map((key) => Note.acl + key),
+  );
+}
+
+/** A quota is a share of one broker, so the source's numbers need not suit this cluster. */
+async function missingQuotas({ context, source, isCheck }: SyncRun): Promise<Notice[]> {
+  const response = await source
+    .request('any', 'DescribeClientQuotas', { components: [], strict: false })
+    .catch(ifUnsupported);
+  if (response?.errorCode !== ErrorCode.NONE)
+    return isCheck ? [remark('quota', '', "quotas are not copied, and the link's user cannot list them")] : [];
+  const { quotas } = context.metadata.image();
+  const missing = (response.entries ?? []).flatMap(({ entity }) => {
+    const parts = new Map(entity.map(({ entityType, entityName }) => [entityType, entityName]));
+    if (quotas.has(quotaKey({ user: parts.get('user'), clientId: parts.get('client-id') }))) return [];
+    return [[...parts].map(([type, name]) => `${type} ${name ?? '(default)'}`).join(' with ')];
+  });
+  if (missing.length === 0) return [];
+  return [remark('quota', '', `the quotas of ${namesText(missing)} are not copied; set them with "ottla quota set"`)];
+}
+
+function ifUnsupported(error: unknown): undefined {
+  if (error instanceof SourceError && error.code === 'unsupported') return undefined;
+  throw error;
+}

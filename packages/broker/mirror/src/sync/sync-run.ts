@@ -1,0 +1,23 @@
+/** The input and the result of one part of a sync. Each part reads the source, plans, and performs the plan. */
+import type { SourceClient, SourceConfig } from '@ottla/kafka-source';
+import type { MirrorLink } from '@ottla/metadata-core';
+import type { Notice } from '../plans/notices.ts';
+import type { SyncContext } from './sync-context.ts';
+
+export interface SyncRun {
+  readonly context: SyncContext;
+  readonly source: SourceClient;
+  readonly config: SourceConfig;
+  /** If true, the link is not in the metadata, and nothing may be changed. */
+  readonly isCheck: boolean;
+  /** The link as it is now. Throws if this broker may no longer sync it, so call it after each wait for the source. */
+  readonly link: () => MirrorLink;
+}
+
+export interface SyncResult {
+  /** The number of things that follow the source. */
+  readonly count: number;
+  readonly notices: readonly Notice[];
+  /** The least time until the next periodic run. */
+  readonly pauseMs?: number;
+}

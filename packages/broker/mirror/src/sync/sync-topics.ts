@@ -1,0 +1,87 @@
+/** Creates the mirror topics, gives them the source's partitions and configs, and watches the source of promoted ones. */
+import { ErrorCode, type ProtocolOutcome, succeeded } from '@ottla/base';
+import { topicByName, topicsOfLink } from '@ottla/metadata-core';
+import { choiceOf, defaultChoice, isFinished, matching, promotedTopics } from '../plans/choice.ts';
+import { laterWrites } from '../plans/decide-promotion.ts';
+import { blocker, type Notice, namesText, remark } from '../plans/notices.ts';
+import { followedTopics, isCopyOf, planTopics, type TopicsPlan } from '../plans/plan-topics.ts';
+import { type ListedTopic, listTopics, readOffsets, withConfigs } from './read-source.ts';
+import { changeLink, chunksOf, submit } from './sync-context.ts';
+import type { SyncResult, SyncRun } from './sync-run.ts';
+
+export async function syncTopics(run: SyncRun): Promise<SyncResult & { readonly topics: readonly ListedTopic[] }> {
+  const { context, source } = run;
+  const { metadata } = context;
+  const listed = await listTopics(source);
+  const names = listed.map(({ name }) => name);
+  const followed = followedTopics(metadata.image(), run.link(), names);
+  const topics = listed.filter(({ name }) => followed.has(name));
+  const described = await withConfigs(source, topics);
+  if (isFinished(metadata.image(), run.link())) return { count: 0, topics: [], notices: [] };
+  const plan = planTopics(metadata.image(), run.link(), described, context.defaults);
+  const notices = [...plan.notices, ...(await perform(run, plan)), ...unchosen(run, names, followed)];
+  return { count: topics.length, topics, notices };
+}
+
+async function perform({ context, link, isCheck: validateOnly }: SyncRun, plan: TopicsPlan): Promise<Notice[]> {
+  const notices: Notice[] = [];
+  const report = (what: string, items: readonly { name: string; outcome: ProtocolOutcome }[]): void => {
+    for (const { name, outcome } of items)
+      if (!succeeded(outcome)) notices.push(blocker('topic', name, `topic ${name} ${what}: ${outcome.message}`));
+  };
+  for (const resources of chunksOf(plan.alter)) {
+    const reply = await submit(context, { kind: 'incrementalAlterConfigs', resources, validateOnly });
+    report("cannot get the source's configs", reply.resources);
+  }
+  for (const topics of chunksOf(plan.grow)) {
+    const reply = await submit(context, { kind: 'createPartitions', topics, validateOnly, link: link().name });
+    report("cannot get the source's new partitions", reply.topics);
+    // A topic with an index by key cannot grow. Its keys are in other partitions at the source now, so reads of a key would be stale.
+    for (const [index, { name, outcome }] of reply.topics.entries()) {
+      const topic = topicByName(context.metadata.image(), name);
+      if (
+        outcome.code === ErrorCode.INVALID_PARTITIONS &&
+        topic !== undefined &&
+        topic.partitions.length < (topics[index]?.count ?? 0)
+      )
+        await changeLink(context, link().name, { kind: 'stop', topicId: topic.id, reason: outcome.message });
+    }
+  }
+  // The metadata refuses the mirror of a link that does not exist yet.
+  const created = validateOnly ? plan.create.map(({ mirror: _, ...topic }) => topic) : plan.create;
+  for (const topics of chunksOf(created))
+    report('cannot be created', (await submit(context, { kind: 'createTopics', topics, validateOnly })).topics);
+  return notices;
+}
+
+function unchosen({ context, link }: SyncRun, names: readonly string[], followed: ReadonlySet<string>): Notice[] {
+  const { topics: pattern, excludeTopics } = choiceOf(link());
+  const promoted = promotedTopics(context.metadata.image(), link());
+  const excluded = matching(excludeTopics, names);
+  const others = names.filter((name) => !followed.has(name) && !promoted.has(name) && !excluded.has(name));
+  if (followed.size + promoted.size === 0) {
+    const seen = names.length === 0 ? 'none' : namesText(names);
+    return [
+      remark('topic', '', `no topic is chosen by the regular expression ${pattern} yet; the link's user sees ${seen}`),
+    ];
+  }
+  if (pattern !== defaultChoice.topics || others.length === 0) return [];
+  return [remark('topic', '', `internal topics are copied only if --topics names them: ${namesText(others)}`)];
+}
+
+/** A producer that nobody has moved gets no error from the source, so only this finds it. */
+export async function watchPromoted({ context, source, link }: SyncRun): Promise<SyncResult> {
+  const promoted = new Map(
+    topicsOfLink(context.metadata.image(), link().name)
+      .filter(({ mirror }) => mirror.phase === 'promoted')
+      .map((topic) => [topic.name, topic]),
+  );
+  if (promoted.size === 0) return { count: 0, notices: [] };
+  const listed = (await listTopics(source)).filter(({ name }) => promoted.has(name));
+  const ends = await readOffsets(source, listed, 'end');
+  const notices = listed.flatMap(({ name, topicId, partitions }) => {
+    const topic = promoted.get(name);
+    return topic !== undefined && isCopyOf(topic, topicId) ? laterWrites(topic, partitions.length, ends) : [];
+  });
+  return { count: promoted.size, notices };
+}

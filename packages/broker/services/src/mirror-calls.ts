@@ -1,0 +1,26 @@
+/** The administrative calls that the package `mirror` serves. */
+import type { AuditFields } from '@ottla/login';
+import type { Submitted } from '@ottla/partitions';
+import type * as rpc from '@ottla/rpc';
+
+export interface MirrorCalls {
+  readonly check: { request: rpc.CheckMirrorRequest; response: rpc.CheckMirrorResponse };
+  readonly create: { request: rpc.CreateMirrorRequest; response: rpc.CreateMirrorResponse };
+  readonly update: { request: rpc.UpdateMirrorRequest; response: rpc.UpdateMirrorResponse };
+  readonly describe: { request: rpc.DescribeMirrorRequest; response: rpc.DescribeMirrorResponse };
+  readonly verify: { request: rpc.VerifyMirrorRequest; response: rpc.VerifyMirrorResponse };
+  readonly promote: { request: rpc.PromoteMirrorRequest; response: rpc.PromoteMirrorResponse };
+  readonly delete: { request: rpc.DeleteMirrorRequest; response: rpc.DeleteMirrorResponse };
+}
+
+/** Writes a committed change to the audit log. */
+export type MirrorAudit = (fields: AuditFields) => void;
+
+export interface MirrorAdministration {
+  /** The caller has been authorized. */
+  call<Kind extends keyof MirrorCalls>(
+    kind: Kind,
+    request: MirrorCalls[Kind]['request'],
+    audit: MirrorAudit,
+  ): Promise<Submitted<MirrorCalls[Kind]['response']>>;
+}

@@ -1,0 +1,99 @@
+/** The flags that define a link. No secret is the value of a flag, because other users of the machine can list those. */
+import { isUtf8 } from 'node:buffer';
+import { dirname, resolve } from 'node:path';
+import type { MirrorOptions } from '@ottla/admin';
+import { foreignEncodingOf, parseProperties } from '@ottla/base';
+import type { Command } from 'commander';
+import { homePath, pathOption } from '../input/home-path.ts';
+import { duration, size, wholeNumber } from '../input/typed-values.ts';
+import { UsageError } from '../usage-error.ts';
+import type { ClientFlags } from './client-options.ts';
+import { smallFile } from './security-flags.ts';
+
+export interface LinkFlags extends ClientFlags, Omit<MirrorOptions, 'source' | 'bytesPerSecond' | 'syncIntervalMs'> {
+  readonly from?: string;
+  readonly fromConfig?: string;
+  readonly fromRegistry?: string;
+  readonly rate?: number;
+  readonly syncInterval?: number;
+}
+
+export function withLinkFlags(command: Command): Command {
+  return command
+    .option(
+      '--from <host:port>',
+      'Kafka address of the source, as the brokers here reach it; several separated by commas',
+    )
+    .option(
+      '--from-config <file>',
+      "a Kafka client's properties, for TLS and the login at the source",
+      pathOption('--from-config'),
+    )
+    .option('--from-registry <url>', 'the schema registry of the source')
+    .option(
+      '--topics <regex>',
+      'the topics to copy, such as "orders.*,payments" (default: all but internal ones)',
+      either,
+    )
+    .option('--exclude-topics <regex>', 'topics to leave out', either)
+    .option('--groups <regex>', 'the groups whose offsets are copied (default: all)', either)
+    .option('--no-groups', 'copy no offsets')
+    .option('--exclude-subjects <regex>', 'subjects of the registry to leave out', either)
+    .option('--acls', 'copy ACLs (the default)')
+    .option('--no-acls', 'copy no ACLs; those that were copied stay')
+    .option(
+      '--rate <size>',
+      'bytes per second of all brokers together, such as 50MB; 0 is no limit (the default)',
+      size(0),
+    )
+    .option('--replication-factor <count>', "replicas of new mirror topics (default: this cluster's)", wholeNumber(1))
+    .option(
+      '--sync-interval <time>',
+      'how often topics, offsets, ACLs and schemas are read (default: 10s)',
+      duration(100, 1),
+    );
+}
+
+/** A repeated flag adds to its pattern. */
+function either(pattern: string, before: unknown): string {
+  return typeof before === 'string' ? `${before},${pattern}` : pattern;
+}
+
+export async function linkOptionsOf(flags: LinkFlags): Promise<MirrorOptions> {
+  const { from, fromConfig, fromRegistry, topics, excludeTopics, groups, excludeSubjects, acls, replicationFactor } =
+    flags;
+  const source = fromConfig === undefined ? {} : await propertiesIn(fromConfig);
+  if (from !== undefined) source['bootstrap.servers'] = from;
+  if (fromRegistry !== undefined) source['schema.registry.url'] = fromRegistry;
+  return {
+    source,
+    topics,
+    excludeTopics,
+    groups,
+    excludeSubjects,
+    acls,
+    replicationFactor,
+    bytesPerSecond: flags.rate,
+    syncIntervalMs: flags.syncInterval,
+  };
+}
+
+export async function newLinkOptionsOf(flags: LinkFlags): Promise<MirrorOptions> {
+  const options = await linkOptionsOf(flags);
+  if (options.source['bootstrap.servers'] !== undefined) return options;
+  throw new UsageError(
+    'the source is missing; give --from HOST:PORT, or bootstrap.servers in the file of --from-config',
+  );
+}
+
+/** Brokers read no files for a link, so the certificates that the properties name are sent with them. */
+async function propertiesIn(path: string): Promise<Record<string, string>> {
+  const { inlineSourceFiles } = await import('@ottla/kafka-source');
+  const bytes = smallFile('--from-config', path);
+  const encoding = foreignEncodingOf(bytes, isUtf8);
+  if (encoding !== undefined) throw new UsageError(`--from-config: ${path} is ${encoding}; save it as UTF-8`);
+  const properties = Object.fromEntries(parseProperties(new TextDecoder().decode(bytes), 'java'));
+  const read = (file: string): string =>
+    smallFile('--from-config', resolve(dirname(path), homePath('--from-config', file))).toString();
+  return { ...inlineSourceFiles(properties, read) };
+}

@@ -1,0 +1,178 @@
+/** `ottla mirror check | create | update | status | verify | pause | resume | promote | delete`. */
+import type { Admin, MirrorPlan, MirrorStatus } from '@ottla/admin';
+import { printable } from '@ottla/base';
+import type { Command } from 'commander';
+import { duration } from '../input/typed-values.ts';
+import { noticeInterruption, printJson, printLines, progressOutput } from '../output/print.ts';
+import { sizeText } from '../output/size-text.ts';
+import { UsageError } from '../usage-error.ts';
+import { type ClientFlags, clientCommand, say, withAdmin } from './client-options.ts';
+import { type LinkFlags, linkOptionsOf, newLinkOptionsOf, withLinkFlags } from './mirror-flags.ts';
+import { headline, printNotices, printPlan, printPromotion, printStatus, printVerification } from './mirror-reports.ts';
+
+interface PromoteFlags extends ClientFlags {
+  readonly force?: boolean;
+  readonly ignoreMembers?: boolean;
+  /** Both in seconds. */
+  readonly quietTime?: number;
+  readonly timeout?: number;
+}
+
+/** Milliseconds between two lines of progress. */
+const progressMs = 3000;
+
+export function addMirrorCommands(program: Command): void {
+  const mirror = program.command('mirror').description('copy topics from Kafka or another Ottla, at the same offsets');
+  const command = (usage: string, description: string): Command =>
+    clientCommand(mirror.command(usage).description(description));
+  withLinkFlags(command('check', 'say what a link would copy and what not; changes nothing')).action(check);
+  withLinkFlags(command('create <link>', 'begin to copy topics, configs, offsets, ACLs and schemas')).action(create);
+  withLinkFlags(command('update <link>', 'change the given options, such as the login or the rate')).action(update);
+  command('status [link]', 'show the lag, and what is not copied')
+    .option('--partitions', 'show each partition')
+    .action(showStatus);
+  command('verify <link> [topic...]', 'compare all copied batches with those of the source').action(verify);
+  command('pause <link>', 'copy nothing until resume').action((name: string, flags: ClientFlags) =>
+    change(flags, (admin) => admin.mirrors.pause(name)),
+  );
+  command('resume <link>', 'end a pause, and try stopped topics again').action((name: string, flags: ClientFlags) =>
+    change(flags, (admin) => admin.mirrors.resume(name)),
+  );
+  command('promote <link> [topic...]', 'end the copy and make the topics writable; stop their clients first')
+    .option('--force', 'after a disaster: promote what has been copied, and abort open transactions')
+    .option('--ignore-members', 'do not wait until the groups of these topics are empty at the source')
+    .option(
+      '--quiet-time <time>',
+      'for how long the source must get no records and commits (default: 5s)',
+      duration(0, 1000),
+    )
+    .option('--timeout <time>', 'give up after this long without progress (default: 90s)', duration(0, 1000))
+    .action(promote);
+  command('delete <link>', 'delete a link and its secrets; promoted topics, ACLs and schemas stay')
+    .option('--delete-topics', 'also delete its topics that are not promoted, in this cluster')
+    .action(remove);
+}
+
+async function check(flags: LinkFlags): Promise<void> {
+  const options = await newLinkOptionsOf(flags);
+  showPlan(flags, await withAdmin(flags, (admin) => admin.mirrors.check(options)), 'a link would copy');
+}
+
+async function create(name: string, flags: LinkFlags): Promise<void> {
+  const options = await newLinkOptionsOf(flags);
+  const plan = await interruptible(flags, 'the link may still be created; see "ottla mirror status"', (admin) =>
+    admin.mirrors.create(name, options),
+  );
+  showPlan(flags, plan, `created link ${name}, which copies`);
+  if (flags.json !== true)
+    printLines(
+      '',
+      `"ottla mirror status" shows the lag. To move, stop the clients and run "ottla mirror promote ${name}"`,
+    );
+}
+
+function showPlan(flags: ClientFlags, plan: MirrorPlan, verb: string): void {
+  if (flags.json === true) printJson(plan);
+  else printPlan(plan, verb);
+  if (plan.notices.some(({ blocks }) => blocks)) process.exitCode = 1;
+}
+
+async function update(name: string, flags: LinkFlags): Promise<void> {
+  const { source, ...choice } = await linkOptionsOf(flags);
+  if (Object.values({ ...source, ...choice }).every((value) => value === undefined))
+    throw new UsageError('nothing to change; give an option such as --from-config FILE or --rate 50MB');
+  await change(flags, (admin) => admin.mirrors.update(name, { source, ...choice }));
+}
+
+async function change(flags: ClientFlags, task: (admin: Admin) => Promise<MirrorStatus>): Promise<void> {
+  const status = await withAdmin(flags, task);
+  say(flags, headline(status), status);
+  if (flags.json !== true) printNotices(status.notices.filter(({ blocks }) => blocks));
+}
+
+async function showStatus(
+  name: string | undefined,
+  flags: ClientFlags & { readonly partitions?: boolean },
+): Promise<void> {
+  const links = await withAdmin(flags, async ({ mirrors }) =>
+    name === undefined ? mirrors.list() : [await mirrors.status(name)],
+  );
+  if (flags.json === true) {
+    printJson(name === undefined ? links : links[0]);
+    return;
+  }
+  if (links.length === 0) printLines('no links; "ottla mirror check --from HOST:PORT" shows what one would copy');
+  for (const [index, link] of links.entries()) {
+    if (index > 0) printLines('');
+    printStatus(link, flags.partitions === true);
+  }
+}
+
+async function verify(name: string, topics: readonly string[], flags: ClientFlags): Promise<void> {
+  const show = progressPrinter(flags, progressMs);
+  const result = await interruptible(flags, 'the comparison is incomplete', (admin) =>
+    admin.mirrors.verify(name, {
+      topics: topics.length === 0 ? undefined : topics,
+      onProgress: ({ partitionsDone, partitions, bytes }) =>
+        show(`compared ${sizeText(bytes)}; ${partitionsDone} of ${partitions} partitions are done`),
+    }),
+  );
+  if (flags.json === true) printJson(result);
+  else printVerification(result);
+  if (!result.equal) process.exitCode = 1;
+}
+
+async function promote(name: string, topics: readonly string[], flags: PromoteFlags): Promise<void> {
+  const show = progressPrinter(flags, 0);
+  const ms = (seconds: number | undefined): number | undefined =>
+    seconds === undefined ? undefined : Math.round(seconds * 1000);
+  const result = await interruptible(
+    flags,
+    'the topics may have been promoted; see "ottla mirror status", or repeat the command',
+    (admin) =>
+      admin.mirrors.promote(name, {
+        topics: topics.length === 0 ? undefined : topics,
+        force: flags.force,
+        ignoreMembers: flags.ignoreMembers,
+        quietMs: ms(flags.quietTime),
+        timeoutMs: ms(flags.timeout),
+        onProgress: (reason) => show(`waiting: ${reason}`),
+      }),
+  );
+  if (flags.json === true) printJson(result);
+  else printPromotion(result);
+}
+
+async function remove(name: string, flags: ClientFlags & { readonly deleteTopics?: boolean }): Promise<void> {
+  await withAdmin(flags, (admin) => admin.mirrors.delete(name, flags));
+  say(flags, `deleted link ${name}${flags.deleteTopics === true ? ' and its mirror topics' : ''}`, { name });
+}
+
+async function interruptible<Result>(
+  flags: ClientFlags,
+  consequence: string,
+  task: (admin: Admin) => Promise<Result>,
+): Promise<Result> {
+  const interrupt = (): void => {
+    noticeInterruption(consequence);
+    process.exit(130);
+  };
+  process.once('SIGINT', interrupt);
+  try {
+    return await withAdmin(flags, task);
+  } finally {
+    process.off('SIGINT', interrupt);
+  }
+}
+
+/** With `--json`, standard error has only the error. */
+function progressPrinter({ json }: ClientFlags, firstAfterMs: number): (line: string) => void {
+  let dueMs = performance.now() + firstAfterMs;
+  let shown = '';
+  return (line) => {
+    if (json === true || line === shown || performance.now() < dueMs) return;
+    dueMs = performance.now() + progressMs;
+    shown = line;
+    progressOutput().write(`${printable(line)}\n`);
+  };
+}

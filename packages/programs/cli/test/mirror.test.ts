@@ -1,0 +1,326 @@
+/** `ottla mirror` between two clusters, with the commands of the two guides. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Admin, type MirrorPromotion } from '@ottla/admin';
+import type { Logger } from '@ottla/base';
+import { type Cluster, type StartClusterOptions, startCluster } from '@ottla/node';
+import { Producer } from '@ottla/producer';
+import { SchemaRegistry } from '@ottla/schemas';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { type Ended, ottla } from './typed.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ottla-mirror-'));
+const timeout = 60_000;
+const eventually = (check: () => Promise<void>): Promise<void> => vi.waitFor(check, { timeout: 30_000, interval: 50 });
+const avro = (type: string) => ({ type: 'AVRO', schema: `"${type}"` }) as const;
+
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function fileOf(name: string, content: string): string {
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+
+class Site {
+  readonly cluster: Cluster;
+  readonly admin: Admin;
+  readonly registryUrl: string;
+
+  constructor(cluster: Cluster, sasl?: { username: string; password: string }) {
+    this.cluster = cluster;
+    this.admin = new Admin({ bootstrapServers: cluster.grpcBootstrap, sasl });
+    this.registryUrl = `http://127.0.0.1:${cluster.nodes[0]?.ports.http}`;
+    onTestFinished(() => this.admin.close().then(() => cluster.stop()));
+  }
+
+  get registry(): SchemaRegistry {
+    return new SchemaRegistry(this.registryUrl);
+  }
+
+  run(line: string): Promise<Ended> {
+    return ottla(...line.split(' '), '--bootstrap-server', this.cluster.grpcBootstrap);
+  }
+
+  async ok(line: string): Promise<string> {
+    const { code, out, err } = await this.run(line);
+    expect(code, `${line}\n${out}${err}`).toBe(0);
+    return out;
+  }
+
+  async produce(...values: (string | Uint8Array)[]): Promise<void> {
+    const producer = new Producer({ bootstrapServers: this.cluster.grpcBootstrap });
+    try {
+      for (const value of values) await producer.send({ topic: 'orders', partition: 0, value });
+    } finally {
+      await producer.close();
+    }
+  }
+
+  commit(offset: number): Promise<void> {
+    return this.admin.setGroupOffsets('billing', [{ topic: 'orders', partition: 0, offset }]);
+  }
+
+  /** The records that the group has not read yet. */
+  async consume(): Promise<string> {
+    return (
+      await this.ok('consume orders --group billing --from-beginning --exit-at-end --isolation-level read_committed')
+    ).replaceAll('\n', '');
+  }
+
+  copied(link: string, endOffset: number): Promise<void> {
+    return eventually(async () =>
+      expect((await this.admin.mirrors.status(link)).topics[0]?.partitions[0]?.endOffset).toBe(endOffset),
+    );
+  }
+
+  async metrics(): Promise<string> {
+    return (await fetch(`${this.registryUrl}/metrics`)).text();
+  }
+}
+
+function clusterOf(options: StartClusterOptions = {}): Promise<Cluster> {
+  return startCluster({
+    metadataNodes: 1,
+    brokers: 1,
+    ...options,
+    settings: { 'offsets.topic.num.partitions': 3, ...options.settings },
+  });
+}
+
+async function twoSites(targetOptions?: StartClusterOptions): Promise<[source: Site, target: Site]> {
+  const source = new Site(await clusterOf());
+  await source.ok('topic create orders --partitions 2 --config retention.ms=30d');
+  await source.produce('a', 'b', 'c');
+  await source.commit(1);
+  return [source, new Site(await clusterOf(targetOptions))];
+}
+
+/** The commands below a heading, with the addresses of this test and without the quiet time. */
+function commandsOf(page: string, heading: string, sites: Record<string, Site>): string[] {
+  const text = readFileSync(new URL(`../../../../docs/${page}`, import.meta.url), 'utf8');
+  const section = text.split(`\n## ${heading}\n`)[1]!.split('\n## ')[0]!;
+  return [...section.matchAll(/^ *ottla (.*)$/gm)].map(([, line = '']) =>
+    line
+      .replace(/http:\/\/(\w+):\d+/, (_, name: string) => sites[name]!.registryUrl)
+      .replace(/([a-z]+):9092/, (_, name: string) => sites[name]!.cluster.kafkaBootstrap)
+      .replace('mirror promote', '$& --quiet-time 0'),
+  );
+}
+
+test('M17, M21: a move is three commands, and takes the last commits and schemas', { timeout }, async () => {
+  const [kafka, target] = await twoSites();
+  const [check, create, promote, ...others] = commandsOf('guides/leave-kafka.md', 'Move in three commands', {
+    kafka,
+    registry: kafka,
+  });
+  await kafka.registry.register('orders-value', avro('int'));
+
+  expect(await target.ok(check!)).toMatch(/^a link would copy 1 topic, 1 group, 0 ACLs and 1 schema\n[^]*orders +2 +3/);
+  expect([await target.admin.listTopics(), await target.registry.subjects(), others]).toEqual([[], [], []]);
+  await target.ok(`${create} --sync-interval 1h`);
+  await expect(target.produce('x')).rejects.toThrow('read-only mirror');
+  await expect(target.registry.register('orders-value', avro('long'))).rejects.toThrow('IMPORT');
+  const { id } = await kafka.registry.register('orders-value', avro('long'));
+  await kafka.produce('d');
+  await kafka.commit(2);
+
+  expect(await target.ok(promote!)).toContain('promoted topic orders with the last offsets of 1 group');
+
+  await target.produce('e');
+  expect(await target.consume()).toBe('cde');
+  expect(await target.registry.schema(id)).toMatchObject(avro('long'));
+  expect(await target.registry.register('orders-value', avro('double'))).toMatchObject({ id: id + 1 });
+  expect(await target.ok('mirror verify old')).toContain('the copy equals the source: 4 offsets in 4 batches');
+  expect(await target.ok(promote!)).toContain('promoted earlier: topic orders');
+});
+
+test('M15, M18: a promotion refuses a source that grows, and afterwards only reports its changes', {
+  timeout,
+}, async () => {
+  const [source, target] = await twoSites();
+  await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap} --sync-interval 100ms`);
+  let write: Promise<void> | undefined;
+  const onProgress = (): void => {
+    write ??= source.produce('d');
+  };
+
+  await expect(target.admin.mirrors.promote('old', { quietMs: timeout, onProgress })).rejects.toThrow(
+    'still gets records in orders-0',
+  );
+  await write;
+  await target.ok('mirror promote old orders --quiet-time 0');
+  await source.commit(4);
+  await source.ok('topic create later');
+  await source.produce('e');
+  // It waits for a whole sync.
+  await target.ok('mirror resume old');
+
+  expect(await target.ok('mirror status')).toMatch(/PROBLEM: the source has 1 record .*partition 0 from offset 4/);
+  expect(await target.admin.diagnose()).toContainEqual(expect.objectContaining({ check: 'mirrors', level: 'problem' }));
+  expect(await target.metrics()).toContain('ottla_mirror_diverged_topics{link="old"} 1');
+  expect([await target.consume(), (await target.admin.listTopics()).length]).toEqual(['bcd', 1]);
+});
+
+test('M13: another broker continues the sync when its coordinator dies', { timeout }, async () => {
+  const [source, target] = await twoSites({ metadataNodes: 3, brokers: 3 });
+  await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap} --sync-interval 100ms`);
+  await target.copied('old', 3);
+
+  await target.cluster.kill(0);
+  await source.ok('topic alter orders --partitions 3 --config retention.ms=40d');
+  await source.commit(2);
+
+  await eventually(async () =>
+    expect((await target.admin.mirrors.status('old')).topics[0]?.partitions).toHaveLength(3),
+  );
+  expect(await target.admin.mirrors.verify('old')).toMatchObject({ equal: true });
+  await target.ok('mirror promote old --quiet-time 0');
+  expect(await target.admin.describeConfigs({ type: 'topic', name: 'orders' }, ['retention.ms'])).toMatchObject([
+    { value: '3456000000' },
+  ]);
+  expect(await target.consume()).toBe('c');
+});
+
+test('a second site takes over after a disaster, and gives the topics back', { timeout }, async () => {
+  const [east, west] = await twoSites();
+  const follow = async (heading: string): Promise<string> => {
+    let output = '';
+    for (const line of commandsOf('operations/second-site.md', heading, { east, west }))
+      output += await (line.endsWith('--profile east') ? east : west).ok(line.replace(/ --profile \w+$/, ''));
+    return output;
+  };
+  await east.registry.register('orders-value', avro('int'));
+  await follow('Set it up');
+  const open = new Producer({ bootstrapServers: east.cluster.grpcBootstrap, transactionalId: 'open' });
+  onTestFinished(() => open.close());
+  const transaction = await open.beginTransaction();
+  await transaction.send({ topic: 'orders', partition: 0, value: 'open' });
+  await west.copied('from-east', 4);
+  await west.ok('mirror resume from-east');
+  await west.ok('mirror pause from-east');
+  await east.produce('lost');
+  await transaction.abort();
+  await east.cluster.kill(0);
+
+  expect(await follow('Fail over')).toMatch(/^orders +0 +4 +\w+ +\w+ +1$/m);
+  await west.produce('d');
+  expect(await west.consume()).toBe('bcd');
+  await west.produce('e');
+  const { id } = await west.registry.register('orders-value', avro('long'));
+  await east.cluster.restart(0);
+  await west.ok('mirror resume from-east');
+  await eventually(async () => expect(await west.ok('mirror status')).toContain('partition 0 from offset 4'));
+
+  expect(await follow('The way back')).toMatch(/^lost$/m);
+
+  await east.produce('f');
+  expect(await east.consume()).toBe('ef');
+  expect(await east.registry.schema(id)).toMatchObject(avro('long'));
+  await eventually(async () =>
+    expect(await west.ok('consume orders --from-beginning --exit-at-end --isolation-level read_committed')).toBe(
+      'a\nb\nc\nd\ne\nf\n',
+    ),
+  );
+  await west.ok('mirror verify from-east');
+});
+
+test('M21: a promotion refuses a schema whose id is taken, and a forced one names the ids that are missing', {
+  timeout,
+}, async () => {
+  const [source, target] = await twoSites();
+  await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap} --from-registry ${source.registryUrl}`);
+  await target.registry.register('own', avro('string'));
+  await source.registry.register('orders-value', avro('int'));
+  const { id } = await source.registry.register('orders-value', avro('long'));
+  await source.produce(Uint8Array.of(0, 0, 0, 0, id, 2));
+  await target.copied('old', 4);
+
+  expect((await target.run('mirror promote old')).err).toMatch(
+    /nothing was promoted.*its id 1 belongs to another schema here/,
+  );
+  expect(await target.metrics()).toContain('ottla_mirror_sync_problems{link="old"} 1');
+  const { notices } = JSON.parse(await target.ok('mirror promote old --force --json')) as MirrorPromotion;
+
+  expect(notices.at(-1)?.message).toContain(`records of orders-0 have schema ids that were not copied: ${id};`);
+});
+
+test('M24, M26: a link needs only read rights, follows ACLs, takes a new password, and shows none', {
+  timeout,
+}, async () => {
+  const seen: unknown[] = [];
+  const log = (...event: unknown[]): void => void seen.push(event);
+  const logger: Logger = { debug: log, info: log, warn: log, error: log, child: () => logger };
+  const passwordFile = fileOf('admin.password', 'password-of-admin');
+  const settings = {
+    'security.protocol': 'SASL_PLAINTEXT',
+    'admin.password.file': passwordFile,
+    'super.users': 'User:admin',
+    'connection.failed.authentication.delay.ms': 0,
+  };
+  const source = new Site(await clusterOf({ settings }), { username: 'admin', password: 'password-of-admin' });
+  const target = new Site(await clusterOf({ logger }));
+  const atSource = (line: string) => source.ok(`${line} --sasl-username admin --sasl-password-file ${passwordFile}`);
+  const withPassword = async (line: string, password: string): Promise<Ended> => {
+    const properties = `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\nsasl.username=mirror\nsasl.password=${password}`;
+    const ended = await target.run(`${line} --from-config ${fileOf('client.properties', properties)}`);
+    seen.push(ended);
+    return ended;
+  };
+  const create = `mirror create old --from ${source.cluster.kafkaBootstrap} --sync-interval 100ms`;
+  await atSource('topic create orders');
+  await source.admin.users.create('mirror', 'canary-first');
+  await atSource('acl grant mirror --topic * --operation describe,describe-configs');
+  expect((await withPassword(create, 'canary-first')).err).toContain('needs the right Read on orders');
+  for (const line of commandsOf('operations/second-site.md', 'Secure sites', {}))
+    await atSource(line.replaceAll(/'| --profile east/g, ''));
+  await atSource('acl grant shop --topic orders --operation write');
+
+  expect((await withPassword(create, 'canary-first')).out).toContain('run "ottla user create shop"');
+  expect(await target.admin.acls.list({ principal: 'User:shop' })).toHaveLength(1);
+  await target.admin.users.create('shop', 'password-of-shop');
+  await source.admin.users.changePassword('mirror', 'canary-second');
+  expect((await withPassword('mirror update old', 'canary-wrong')).code).toBe(1);
+  expect((await target.run(`mirror update old --from ${source.cluster.kafkaBootstrap}`)).err).toContain(
+    'add --from-config',
+  );
+  expect((await withPassword('mirror update old', 'canary-second')).code).toBe(0);
+  expect(await target.ok('mirror status')).not.toContain('shop');
+  await atSource('acl revoke shop --all');
+
+  await eventually(async () => expect(await target.admin.acls.list({ principal: 'User:shop' })).toEqual([]));
+  const overHttp: unknown = await (await fetch(`${target.registryUrl}/api/v1/mirrors`)).json();
+  expect(overHttp).toMatchObject({ links: [{ name: 'old' }] });
+  expect(JSON.stringify([seen, overHttp])).not.toContain('canary');
+});
+
+test('each mistake gets advice that works', { timeout }, async () => {
+  const [source, target] = await twoSites();
+  const from = `--from ${source.cluster.kafkaBootstrap}`;
+  const refuses = async (line: string, advice: string): Promise<void> => {
+    const { code, err } = await target.run(`mirror ${line}`);
+    expect([code > 0, err]).toEqual([true, expect.stringContaining(advice)]);
+  };
+  await source.ok('topic create both');
+  await target.ok('topic create both');
+
+  await refuses('create old', 'give --from');
+  await refuses(`create old --from ${target.cluster.kafkaBootstrap}`, 'the id of this cluster');
+  await refuses(
+    `create old ${from} --from-registry ${source.registryUrl.replace('//', '//a:b@')}`,
+    'basic.auth.user.info',
+  );
+  await refuses(`create old ${from}`, '--exclude-topics');
+  await refuses('status old', 'no link old');
+  await target.ok(`mirror create old ${from} --exclude-topics both`);
+  await refuses(`create old ${from}`, 'mirror update');
+  await refuses('promote old both', 'has no topic both');
+  await refuses('verify old both', 'has no topic both');
+  await expect(target.admin.mirrors.promote('old', { topics: [] })).rejects.toThrow('omit topics');
+  await target.ok('mirror pause old');
+  await refuses('promote old', 'mirror resume old');
+  await refuses('delete old', '--delete-topics');
+  await target.ok('mirror delete old --delete-topics');
+
+  expect([await target.admin.mirrors.list(), await target.admin.listTopics()]).toMatchObject([[], [{ name: 'both' }]]);
+});

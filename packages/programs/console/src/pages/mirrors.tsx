@@ -1,0 +1,136 @@
+/** The links to other clusters: their lag, their problems, and what they do not copy. */
+import type { ReactNode } from 'react';
+import { useApi } from '../api.ts';
+import { count, duration, sentence, size, unknown } from '../text/format.ts';
+import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
+import { Badge, Empty, Loaded, type Tone } from '../ui/states.tsx';
+import { List } from '../ui/table.tsx';
+
+interface Copy {
+  readonly name: string;
+  readonly state: string;
+  readonly lagRecords?: number;
+  readonly lagMs?: number;
+}
+
+interface Link extends Copy {
+  readonly source: string;
+  readonly options: { readonly bytesPerSecond: number };
+  readonly syncedAgoMs?: number;
+  readonly topics: readonly (Copy & { readonly partitions: readonly { readonly problem?: string }[] })[];
+  readonly groups: number;
+  readonly acls: number;
+  readonly schemas: number;
+  readonly notices: readonly { readonly kind: string; readonly message: string; readonly blocks: boolean }[];
+}
+
+const tones: Readonly<Record<string, Tone>> = {
+  mirroring: 'good',
+  promoting: 'accent',
+  paused: 'warning',
+  failing: 'bad',
+};
+
+const stateBadge = ({ state }: Copy): ReactNode => <Badge tone={tones[state] ?? 'neutral'}>{state}</Badge>;
+
+const useLinks = (): ReturnType<typeof useApi<{ links: Link[] }>> => useApi('api/v1/mirrors');
+
+export function MirrorsPage(): ReactNode {
+  return (
+    <Page title="Mirrors">
+      <Loaded query={useLinks()}>
+        {({ links }) => (
+          <Card>
+            <List
+              noun="links"
+              rows={links}
+              textOf={({ name, source }) => `${name} ${source}`}
+              keyOf={({ name }) => name}
+              hint='A link copies topics from Kafka or another Ottla. Create one with "ottla mirror create".'
+              columns={[
+                ['Link', ({ name }) => <NameLink to="mirrors" name={name} />],
+                ['Source', ({ source }) => source, 'wide'],
+                ['State', stateBadge],
+                ['Problems', (link) => count(problemsOf(link)), 'number'],
+                ['Topics', ({ topics }) => count(topics.length), 'number'],
+                ['Lag', ({ lagRecords }) => count(lagRecords), 'number'],
+                ['Behind', ({ lagMs }) => duration(lagMs), 'number'],
+              ]}
+            />
+          </Card>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function problemsOf({ notices, topics }: Link): number {
+  return notices.filter(({ blocks }) => blocks).length + topics.filter(({ state }) => state === 'failing').length;
+}
+
+export function MirrorPage({ name }: { readonly name: string }): ReactNode {
+  const query = useLinks();
+  const link = query.data?.links.find((one) => one.name === name);
+  return (
+    <Page title={name} parent={['Mirrors', 'mirrors']} badge={link && stateBadge(link)}>
+      <Loaded query={query}>
+        {() => (link === undefined ? <Empty title="No such link" /> : <Details {...link} />)}
+      </Loaded>
+    </Page>
+  );
+}
+
+function Details(link: Link): ReactNode {
+  const { options, syncedAgoMs, notices } = link;
+  return (
+    <>
+      <Facts
+        of={{
+          Source: link.source,
+          'Lag in records': count(link.lagRecords),
+          Behind: duration(link.lagMs),
+          'Rate limit': options.bytesPerSecond === 0 ? 'none' : `${size(options.bytesPerSecond)}/s`,
+          'Offsets copied': syncedAgoMs === undefined ? unknown : `${duration(syncedAgoMs)} ago`,
+          Groups: count(link.groups),
+          ACLs: count(link.acls),
+          Schemas: count(link.schemas),
+        }}
+      />
+      {notices.length > 0 && (
+        <Card title="Problems and notes">
+          {notices.map(({ kind, message, blocks }) => (
+            <div key={message} className="finding">
+              <Badge tone={blocks ? 'bad' : 'neutral'}>{kind}</Badge>
+              <div>{message}</div>
+            </div>
+          ))}
+        </Card>
+      )}
+      <Card title="Topics">
+        <List
+          noun="topics"
+          rows={link.topics}
+          textOf={({ name, state }) => `${name} ${state}`}
+          keyOf={({ name }) => name}
+          hint="No topic of the source matches the pattern yet."
+          columns={[
+            ['Topic', ({ name }) => <NameLink to="topics" name={name} />],
+            ['State', stateBadge],
+            [
+              'Problem',
+              ({ partitions }) =>
+                partitions
+                  .flatMap(({ problem }) => problem ?? [])
+                  .slice(0, 1)
+                  .map(sentence),
+              'wide',
+            ],
+            ['Partitions', ({ partitions }) => count(partitions.length), 'number'],
+            ['Lag', ({ lagRecords }) => count(lagRecords), 'number'],
+            ['Behind', ({ lagMs }) => duration(lagMs), 'number'],
+          ]}
+        />
+      </Card>
+    </>
+  );
+}

@@ -1,0 +1,14 @@
+/** Links to other clusters. Their secrets never pass HTTP, so only the command line and the admin SDK create them. */
+import { members, type Operation } from './operation.ts';
+
+const listMirrors: Operation = {
+  id: 'listMirrors',
+  method: 'get',
+  path: '/mirrors',
+  summary:
+    'Describes the links to other clusters with their lag and their problems, as `mirrors.list` of the admin SDK does.',
+  answer: members({ links: { type: 'array', items: { type: 'object' } } }),
+  run: async ({ c }) => ({ links: await c.var.clients.admin.mirrors.list() }),
+};
+
+export const mirrorOperations: readonly Operation[] = [listMirrors];

@@ -1,0 +1,94 @@
+/** Asks for the steps of a promotion until its topics take writes. */
+import { messageOf } from '@ottla/base';
+import { flagOption, integerArgument, TimedOutError, wait } from '@ottla/client-core';
+import { mirrorsService, type PromoteMirrorResponse } from '@ottla/rpc';
+import { promotionPollMs, promotionScannedOffsets } from '../limits.ts';
+import type { LinkCalls } from './link-calls.ts';
+import type { MirrorNotice, MirrorPromotion, PromoteMirrorOptions } from './mirror-types.ts';
+import { verifyMirror } from './verify-mirror.ts';
+
+export async function promoteMirror(
+  calls: LinkCalls,
+  name: string,
+  options: PromoteMirrorOptions,
+): Promise<MirrorPromotion> {
+  const { clock, timers } = calls.platform;
+  const request = {
+    name,
+    topics: options.topics ?? [],
+    force: flagOption('force', options.force ?? false),
+    ignoreMembers: flagOption('ignoreMembers', options.ignoreMembers ?? false),
+    quietMs: integerArgument('quietMs', options.quietMs ?? 5000, 0),
+  };
+  const patienceMs = request.quietMs + integerArgument('timeoutMs', options.timeoutMs ?? 90_000, 0);
+  let previous: PromoteMirrorResponse | undefined;
+  let advancedMs = 0;
+  for (;;) {
+    options.signal?.throwIfAborted();
+    const attempt: string = previous?.attempt ?? '';
+    const step: PromoteMirrorResponse = await calls.toCoordinator(
+      mirrorsService.promoteMirror,
+      { ...request, attempt },
+      `promote link ${name}`,
+    );
+    if (step.report !== undefined) {
+      const report = step.report as MirrorPromotion;
+      return { ...report, notices: [...report.notices, ...(await unknownSchemas(calls, name, options))] };
+    }
+    if (previous === undefined || step.lagRecords < previous.lagRecords || step.begun !== previous.begun)
+      advancedMs = clock.monotonicMs();
+    else if (clock.monotonicMs() - advancedMs > patienceMs) throw timeoutOf(step);
+    options.onProgress?.(step.waitingFor);
+    previous = step;
+    await wait(timers, promotionPollMs);
+  }
+}
+
+function timeoutOf({ begun, waitingFor }: PromoteMirrorResponse): TimedOutError {
+  const reason = waitingFor.replace(/\.$/, '');
+  if (begun)
+    return new TimedOutError(
+      `the promotion continues in the cluster, but ${reason}. Repeat it before you move the clients`,
+      { outcome: 'unknown' },
+    );
+  return new TimedOutError(
+    `nothing was promoted: ${reason}. If the source is lost, --force promotes what has been copied`,
+    { outcome: 'definitelyFailed' },
+  );
+}
+
+/** Records are copied sooner than schemas, so the last ones before a disaster may have a schema that never arrived. */
+async function unknownSchemas(
+  calls: LinkCalls,
+  name: string,
+  { topics, force, signal }: PromoteMirrorOptions,
+): Promise<MirrorNotice[]> {
+  if (force !== true) return [];
+  try {
+    const status = await calls.status(name);
+    if (status.registry === undefined) return [];
+    const { partitions } = await verifyMirror(calls, status, {
+      topics,
+      signal,
+      schemasOfLast: promotionScannedOffsets,
+    });
+    return partitions
+      .filter(({ unknownSchemaIds }) => unknownSchemaIds.length > 0)
+      .map(({ topic, partition, unknownSchemaIds }) => ({
+        kind: 'schema',
+        name: topic,
+        message: `records of ${topic}-${partition} have schema ids that were not copied: ${unknownSchemaIds.join(', ')}; import these schemas before another one is registered and gets such an id`,
+        blocks: true,
+      }));
+  } catch (error) {
+    // The topics are promoted, and the caller must get their report.
+    return [
+      {
+        kind: 'schema',
+        name: '',
+        message: `the schema ids of the last records were not checked: ${messageOf(error)}`,
+        blocks: false,
+      },
+    ];
+  }
+}
