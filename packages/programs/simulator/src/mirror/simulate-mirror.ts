@@ -111,6 +111,7 @@ class MirrorSimulation {
     if (!isForced) {
       await this.#until('mirror-liveness', () => this.#firstProblem((one) => this.#whyBehind(one)));
       await this.#checkReplicas();
+      if (this.#chance.chance(0.3)) await this.#emptyIdleSource();
       await this.#within('promotion', this.#promote());
     }
     this.#history.tally.add(isForced ? 'forced promotion' : 'planned promotion');
@@ -183,6 +184,22 @@ class MirrorSimulation {
       }
       await this.#control.pause(chance.between(500, 3000));
     }
+  }
+
+  /** One partition gets a last batch and loses all records while the link is paused. No later batch tells the copy its offsets. */
+  async #emptyIdleSource(): Promise<void> {
+    const one = this.#chance.pick(this.#partitions);
+    const setPaused = (isPaused: boolean): Promise<void> =>
+      this.#within('pause', this.#target.change({ kind: 'update', definition: { isPaused } }));
+    this.#history.tally.add('source-emptied');
+    await setPaused(true);
+    const leader = this.#source.leader(one.topic, one.index);
+    if (leader !== undefined) one.write(leader, this.#chance, this.#control.time.clock.wallMs());
+    await this.#until('full-isr', () => unsettled(this.#source.cluster.members, this.#keys));
+    this.#observe(one);
+    if (leader?.isLeader === true) await this.#within('deletion', one.deleteBefore(leader, one.endOffset));
+    await setPaused(false);
+    await this.#until('mirror-liveness', () => this.#whyBehind(one));
   }
 
   async #promote(): Promise<void> {

@@ -79,9 +79,13 @@ export class SourcePartition {
   deleteSome(leader: Partition, chance: SeededRandomness): void {
     const end = Math.min(leader.highWatermark, this.endOffset);
     const offset = chance.pick([end, Math.max(0, end - 3), chance.between(0, end)]);
+    void this.deleteBefore(leader, offset);
+  }
+
+  async deleteBefore(leader: Partition, offset: number): Promise<void> {
     this.#deletedEnd = Math.max(this.#deletedEnd, offset);
     // A faulty disk may refuse it, and the checks allow both outcomes.
-    leader.deleteRecordsBefore(offset as Offset).catch(() => undefined);
+    await leader.deleteRecordsBefore(offset as Offset).catch(() => undefined);
   }
 
   notePromoted(): void {
