@@ -10,6 +10,7 @@ export const uncommittedBytesMax: number = 16 * 1024 * 1024;
 export const partitionsPerPauseMs = 20;
 /** The first pause after a failure. It doubles up to `retryMsMax`. */
 export const retryMsMin = 100;
+/** The longest pause between attempts. A partition that reaches it logs its problem. */
 export const retryMsMax = 3000;
 /** The leaders and topic ids of the source are read at least this often. */
 export const routesAgeMsMax = 10_000;
