@@ -314,6 +314,10 @@ export const KEY_SCAN_BYTES: number = 1024 * 1024;
 export const KEY_SCAN_IN_PLACE_BYTES_MAX: number = 64 * 1024;
 /** Bytes that are read for one record of a key, unless its batch is larger. */
 export const KEY_LOOKUP_BYTES: number = 16 * 1024;
+/** Batches that one read by key requests from the disk or the bucket at the same time. */
+export const KEY_LOOKUPS_MAX = 10;
+/** The expected bytes of these batches. Fewer are requested if they are large. */
+export const KEY_LOOKUPS_BYTES_MAX: number = 1024 * 1024;
 /** Records in one response to a read by key. The SDK requests further pages by itself. */
 export const KEY_PAGE_RECORDS_MAX = 500;
 /** Bytes of records after which a response to a read by key takes no further one. */

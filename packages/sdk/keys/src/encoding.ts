@@ -9,6 +9,7 @@ import {
   type Serde,
   SerializationError,
   type SerializerContext,
+  serdes,
   shown,
 } from '@ottla/client-core';
 import type { KeyedRecord, NewKeyedRecord } from '@ottla/rpc';
@@ -57,7 +58,8 @@ export function encodeRecord<Value>(serde: Serde<Value>, topic: string, record: 
       throw new TypeError('it has no value; a record is { value }, and { value: null } is a tombstone');
     const context: SerializerContext = { part: 'value', headers: headersOf(record.headers) };
     let bytes: Uint8Array | null = null;
-    if (value !== null)
+    if (typeof value === 'string' && Object.is(serde, serdes.string)) bytes = bytesOfText(value);
+    else if (value !== null)
       bytes =
         serde.serializeWith === undefined ? serde.serialize(value, topic) : serde.serializeWith(value, topic, context);
     return {

@@ -14,5 +14,5 @@ export const locatedKeysMax = 10_000;
 export const followWaitMsMax = 5000;
 /** The same while the key has no record, so that another partitioner may still put it into any partition. */
 export const searchWaitMsMax = 1000;
-/** Bytes of the blocks that short keys and ids share. An allocation for each would be a large part of an append. */
+/** Bytes of the blocks that short texts share. An allocation for each would be a large part of an append. */
 export const textBlockBytes = 8192;

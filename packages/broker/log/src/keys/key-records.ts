@@ -10,35 +10,61 @@ import {
   openBatch,
   RecordCursor,
 } from '@ottla/record-batch';
-import { KEY_LOOKUP_BYTES } from '../limits.ts';
+import { KEY_LOOKUP_BYTES, KEY_LOOKUPS_BYTES_MAX, KEY_LOOKUPS_MAX } from '../limits.ts';
 import type { KeyIndex } from './key-index.ts';
 import type { KeyRow } from './rows.ts';
 import { batchesOf } from './scan.ts';
 
 export type KeyRecord = Omit<BatchRecord, 'key'>;
 
+/** The result of one read, which often has the records of several rows. */
+interface ReadRange {
+  readonly startOffset: number;
+  readonly endOffset: number;
+  readonly bytes: number;
+  readonly records: ReadonlyMap<number, KeyRecord>;
+}
+
 export class KeyRecords {
   readonly #index: KeyIndex;
   readonly #key: Uint8Array;
+  /** In the order in which they are requested. */
   readonly #offsets: readonly number[];
   readonly #skipsAborted: boolean;
-  /** The last read. One read often has the records of several rows. */
-  #known = { startOffset: 0, endOffset: 0, records: new Map<number, KeyRecord>() };
+  #ranges: readonly ReadRange[] = [];
 
   constructor(index: KeyIndex, key: Uint8Array, rows: readonly KeyRow[], skipsAborted: boolean) {
     this.#index = index;
     this.#key = key;
-    this.#offsets = rows.map(({ offset }) => offset).sort((left, right) => left - right);
+    this.#offsets = rows.map(({ offset }) => offset);
     this.#skipsAborted = skipsAborted;
   }
 
   /** The record of one of the rows; undefined if it was removed, is aborted, or has another key. */
   async at(offset: number): Promise<KeyRecord | undefined> {
-    while (offset < this.#known.startOffset || offset >= this.#known.endOffset) await this.#read(offset);
-    return this.#known.records.get(offset);
+    for (;;) {
+      const range = this.#ranges.find(({ startOffset, endOffset }) => startOffset <= offset && offset < endOffset);
+      if (range !== undefined) return range.records.get(offset);
+      // The error of a later row counts only if that row is requested. It is read again then.
+      const later = this.#laterOffsets(offset).map((one) => this.#read(one).catch(() => undefined));
+      this.#ranges = (await Promise.all([this.#read(offset), ...later])).filter((one) => one !== undefined);
+    }
   }
 
-  async #read(offset: number): Promise<void> {
+  /** The rows to read together with this one. The previous read suggests how large batches are, and which rows share one. */
+  #laterOffsets(offset: number): number[] {
+    const [previous] = this.#ranges;
+    if (previous === undefined) return [];
+    const count = Math.min(KEY_LOOKUPS_MAX, KEY_LOOKUPS_BYTES_MAX / previous.bytes) - 1;
+    const later: number[] = [];
+    for (const next of this.#offsets.slice(this.#offsets.indexOf(offset) + 1)) {
+      if (later.length >= count) break;
+      if (Math.abs(next - (later.at(-1) ?? offset)) >= previous.endOffset - previous.startOffset) later.push(next);
+    }
+    return later;
+  }
+
+  async #read(offset: number): Promise<ReadRange | undefined> {
     const { log, records: stored } = this.#index.source;
     const { abortRemovals } = log;
     const request = { startOffset: offset as Offset, endOffsetMax: log.writtenEndOffset, bytesMax: KEY_LOOKUP_BYTES };
@@ -51,7 +77,9 @@ export class KeyRecords {
       forEachBatch(chunk, (at, size) => void batches.push(chunk.subarray(at, at + size)));
     const startOffset = Math.min(offset, batches[0] === undefined ? offset : batchBaseOffset(batches[0], 0));
     const endOffset = Math.max(read.nextOffset, offset + 1);
-    const offsets = this.#offsets.filter((one) => one >= startOffset && one < endOffset);
+    const offsets = this.#offsets
+      .filter((one) => one >= startOffset && one < endOffset)
+      .sort((left, right) => left - right);
     const records = new Map<number, KeyRecord>();
     try {
       for (const batch of batches) {
@@ -62,7 +90,7 @@ export class KeyRecords {
       releaseAll(read.bufferRefs);
     }
     // Otherwise compaction may have forgotten the aborted transaction of one of these batches.
-    if (log.abortRemovals === abortRemovals) this.#known = { startOffset, endOffset, records };
+    return log.abortRemovals === abortRemovals ? { startOffset, endOffset, bytes: read.bytes, records } : undefined;
   }
 
   async #isSkipped(batch: Uint8Array): Promise<boolean> {

@@ -52,22 +52,27 @@ export function matchAt(rows: DataView, row: number, query: RowQuery): KeyRow | 
   return isTransactional || query.onlyTransactional !== true ? { offset, isTransactional } : undefined;
 }
 
-/** The rows of successive batches. The chunks are copied during the call. Much work goes to the worker pool. */
+/** The rows of successive batches. The chunks must not change before the result. Much work goes to the worker pool. */
 export function keyRowsOf(
   ports: Pick<Platform, 'compression' | 'crc32c' | 'workerPool'>,
   chunks: readonly Uint8Array[],
   bounds: { readonly startOffset: number; readonly rowsMax: number },
 ): IndexKeysOutput | Promise<IndexKeysOutput> {
-  const batches = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
-  let position = 0;
-  for (const chunk of chunks) {
-    batches.set(chunk, position);
-    position += chunk.length;
-  }
+  const batches = chunks.length === 1 ? (chunks[0] as Uint8Array) : joined(chunks);
   const input = { batches, ...bounds, ...DECOMPRESSION_LIMITS };
   if (batches.length <= KEY_SCAN_IN_PLACE_BYTES_MAX) {
     const found = indexKeysTask.run({ ...input, outputBytesMax: IN_PLACE_OPENED_BYTES_MAX }, ports);
     if (found.unreadable.length === 0) return found;
   }
   return ports.workerPool.run(indexKeysTask, input);
+}
+
+function joined(chunks: readonly Uint8Array[]): Uint8Array {
+  const batches = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
+  let position = 0;
+  for (const chunk of chunks) {
+    batches.set(chunk, position);
+    position += chunk.length;
+  }
+  return batches;
 }

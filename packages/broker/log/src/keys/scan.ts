@@ -44,8 +44,7 @@ export async function scanRows(
   // Compaction has left no batch in the range.
   if (read.bytes === 0) return { rows: new Uint8Array(0), endOffset: bounds.endOffset, scannedBytes: 0 };
   const listing = keyRowsOf(ports, read.chunks, { startOffset, rowsMax });
-  releaseAll(read.bufferRefs);
-  const found = await listing;
+  const found = await Promise.resolve(listing).finally(() => releaseAll(read.bufferRefs));
   if (found.unreadable.length > 0)
     ports.logger.warn('key_index.batches_skipped', {
       topicId: log.topicId,

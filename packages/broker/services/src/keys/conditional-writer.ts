@@ -34,6 +34,7 @@ interface CheckedAppend {
 
 interface Waiting {
   readonly checked: CheckedAppend;
+  readonly bytes: number;
   readonly resolve: (result: KeyAppendResult | undefined) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -52,7 +53,7 @@ export class ConditionalWriter {
   /** Resolves with undefined if the condition must be checked again. Nothing was appended then, nor after a rejection. */
   write(checked: CheckedAppend): Promise<KeyAppendResult | undefined> {
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ checked, resolve, reject });
+      this.#waiting.push({ checked, bytes: appendBytes(checked.append), resolve, reject });
       if (!this.#isRunning) this.#context.timers.next(() => void this.#run());
       this.#isRunning = true;
     });
@@ -116,7 +117,7 @@ export class ConditionalWriter {
     const groups: Waiting[][] = [];
     let groupBytes = Infinity;
     for (const waiting of taken) {
-      const bytes = appendBytes(waiting.checked.append);
+      const { bytes } = waiting;
       if (groupBytes + bytes > bytesMax) {
         groups.push([]);
         groupBytes = 0;
@@ -144,6 +145,7 @@ export class ConditionalWriter {
       const result = results[0] as ProduceResult;
       if (result.error === ErrorCode.NONE || result.mayBeCommitted === true) finish(group, result);
       else refusals.push(result);
+      if (result.error === ErrorCode.NONE) this.#indexSoon();
     });
     if (!guard.queue.isFree) (await guard.queue.hold())();
     const [refusal] = refusals;
@@ -156,8 +158,15 @@ export class ConditionalWriter {
     return end;
   }
 
+  /** The responses leave in the next turn. The index reads the batch after that, while the writers prepare their next appends. */
+  #indexSoon(): void {
+    const { timers } = this.#context;
+    // The next request meets a lasting error itself.
+    timers.soon(() => timers.soon(() => void this.#indexed.caughtUp().catch(() => undefined)));
+  }
+
   #batchOf(group: readonly Waiting[]): Uint8Array {
-    const expectedBytes = group.reduce((sum, { checked }) => sum + appendBytes(checked.append), batchHeaderBytes);
+    const expectedBytes = group.reduce((sum, { bytes }) => sum + bytes, batchHeaderBytes);
     const builder = new RecordBatchBuilder({ expectedBytes });
     for (const { checked } of group) {
       const { key, records, id } = checked.append;
