@@ -63,6 +63,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
     const { runNestJs } = await import('./suites/nestjs.ts');
     return onNode(({ grpc }) => runNestJs(grpc));
   },
+  keys: async () => (await import('./suites/keys.ts')).runKeys(),
   peers: async () => (await import('./suites/peers.ts')).runPeers(),
   'mirror-maker': async () => (await import('./suites/mirror-maker.ts')).runMirrorMaker(),
   groups: async () => {
