@@ -16,6 +16,7 @@ import { consoleScenario } from './scenarios/console.ts';
 import { consumeScenario } from './scenarios/consume.ts';
 import { failoverScenario } from './scenarios/failover.ts';
 import { groupsScenario } from './scenarios/groups.ts';
+import { keysScenario } from './scenarios/keys.ts';
 import { latencyScenario } from './scenarios/latency.ts';
 import { limitsScenario } from './scenarios/limits.ts';
 import { memoryScenario } from './scenarios/memory.ts';
@@ -55,6 +56,7 @@ const scenarios: readonly Scenario[] = [
   startScenario,
   memoryScenario,
   compactionScenario,
+  keysScenario,
   schemasScenario,
   sdkScenario,
   serializersScenario,
@@ -80,6 +82,7 @@ const scenarios: readonly Scenario[] = [
 
 const byNameOnly: readonly Scenario[] = [
   writeFloorScenario,
+  keysScenario,
   failoverScenario,
   balancerScenario,
   sizingScenario,

@@ -32,10 +32,11 @@ const settleMs = 300;
 export async function withNode<Result>(
   use: (node: BenchNode) => Promise<Result>,
   flags: readonly string[] = [],
+  nodeFlags: readonly string[] = [],
 ): Promise<Result> {
   const dataDir = makeFolder('node');
   try {
-    const running = await startNodeProcess({ dataDir, flags: [...quiet, ...flags], readyTimeoutMs: 60_000 });
+    const running = await startNodeProcess({ dataDir, flags: [...quiet, ...flags], nodeFlags, readyTimeoutMs: 60_000 });
     const admin = new Admin({ bootstrapServers: `127.0.0.1:${running.ports.grpc}` });
     try {
       return await use(benchNode(running, dataDir, admin));

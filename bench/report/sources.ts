@@ -17,6 +17,7 @@ const withSdk = [
   'tests',
   'streams',
   'stream-keys',
+  'keys',
   'queues',
   'single-sends',
   'tiers',
