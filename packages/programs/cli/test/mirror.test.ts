@@ -294,6 +294,51 @@ test('M24, M26: a link needs only read rights, follows ACLs, takes a new passwor
   expect(JSON.stringify([seen, overHttp])).not.toContain('canary');
 });
 
+test('M7: a group that has read here keeps its offsets, and follows again after its deletion', {
+  timeout,
+}, async () => {
+  const [source, target] = await twoSites();
+  await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap}`);
+  await target.copied('old', 3);
+  await target.commit(3);
+
+  await target.ok('mirror resume old');
+  expect(await target.ok('mirror status')).toContain('"ottla group delete billing"');
+  await target.ok('group delete billing');
+  await target.ok('mirror resume old');
+  expect(await target.consume()).toBe('bc');
+
+  expect(await target.admin.mirrors.promote('old', { quietMs: 0 })).toMatchObject({
+    groups: [],
+    notices: [{ kind: 'group', name: 'billing' }],
+  });
+  expect(await target.consume()).toBe('');
+});
+
+test('M22, M23: references, deleted versions and a replaced subject reach the registry', { timeout }, async () => {
+  const [source, target] = await twoSites();
+  const { registry } = source;
+  await registry.register('z', { type: 'AVRO', schema: '{"type":"fixed","name":"Z","size":1}' });
+  await registry.register('a', {
+    type: 'AVRO',
+    schema: '["null","Z"]',
+    references: [{ name: 'Z', subject: 'z', version: 1 }],
+  });
+  await registry.register('b', avro('int'));
+  await registry.delete('b');
+  await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap} --from-registry ${source.registryUrl}`);
+  expect([await target.registry.subjects(), await target.registry.versions('b', { deleted: true })]).toEqual([
+    ['a', 'z'],
+    [1],
+  ]);
+
+  await registry.delete('b', { permanent: true });
+  const { id } = await source.registry.register('b', avro('string'));
+  await target.ok('mirror promote old --quiet-time 0');
+
+  expect(await target.registry.version('b', 1)).toMatchObject({ id, ...avro('string') });
+});
+
 test('each mistake gets advice that works', { timeout }, async () => {
   const [source, target] = await twoSites();
   const from = `--from ${source.cluster.kafkaBootstrap}`;

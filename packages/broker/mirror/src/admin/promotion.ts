@@ -186,6 +186,7 @@ export class Promotion {
   }
 
   #report(notices: readonly Notice[]): MirrorPromotion {
+    const skipped = new Set(notices.filter(({ kind }) => kind === 'group').map(({ name }) => name));
     const topics = this.#topics();
     const partitions = topics.flatMap(({ name: topic, mirror }) =>
       [...mirror.ends]
@@ -201,7 +202,7 @@ export class Promotion {
     return {
       topics: [...namesOf(topics)].filter((name) => !this.#alreadyPromoted.has(name)),
       alreadyPromoted: [...this.#alreadyPromoted],
-      groups: this.#latest?.groups.map(({ groupId }) => groupId) ?? [],
+      groups: this.#latest?.groups.map(({ groupId }) => groupId).filter((groupId) => !skipped.has(groupId)) ?? [],
       forced: this.#request.force,
       partitions,
       notices: shownNotices(notices),

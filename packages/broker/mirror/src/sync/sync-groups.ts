@@ -63,7 +63,7 @@ async function send(
   if (response.errorCode !== ErrorCode.NONE)
     return failure(errorByCode(response.errorCode)?.sentence ?? `error ${response.errorCode}`);
   if (response.ownedTopics.length === 0) return [];
-  const message = `group ${groupId} keeps its own offsets in ${namesText(response.ownedTopics)}, because a client has used it here; if that was only a test, run "ottla group delete ${groupId}" before the promotion`;
+  const message = `group ${groupId} keeps its own offsets in ${namesText(response.ownedTopics)}, because a client has used it here; if that was only a test, run "ottla group delete ${groupId}" before the promotion, or "ottla group reset-offsets" after it`;
   return [remark('group', groupId, message)];
 }
 
