@@ -34,11 +34,10 @@ export class HostLoad {
   }
 
   /** Resolves when each client gets an acknowledgement. */
-  served(): Promise<void> {
+  async served(names: readonly string[] = this.#writers.map(({ name }) => name)): Promise<void> {
     const nowMs = performance.now();
-    return eventually(`the writers of ${this.#topic} are served`, () =>
-      this.#writers.every(({ name }) => this.#ledger.isServedAfter(name, nowMs)),
-    );
+    for (const name of names)
+      await eventually(`${name} writes to ${this.#topic}`, () => this.#ledger.isServedAfter(name, nowMs));
   }
 
   /** Waits until all replicas are in sync, and the lists of replicas of the partitions are as wanted. */

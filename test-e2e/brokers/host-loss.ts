@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { Admin } from '@ottla/admin';
 import { endWithUs } from '../lib/node-process.ts';
@@ -54,7 +55,11 @@ async function loseHost(): Promise<void> {
   console.log(
     `  host ${lostId} led the metadata; repaired after ${((performance.now() - lostMs) / 1000).toFixed(0)} s`,
   );
-  await Promise.all([two.served(), three.served()]);
+  await Promise.all([two.served(), three.served(['ottla-sdk'])]);
+  // After a timeout, KafkaJS repeats its request on the same connection, which Linux keeps for 15 minutes. This shortens that time in the
+  // namespace of the clients.
+  writeFileSync('/proc/sys/net/ipv4/tcp_retries2', '3');
+  await three.served();
 
   await startHost(4);
   await untilOnHosts(three, [...left, 4]);
