@@ -75,7 +75,8 @@ export class BlockedReaders {
       const isFirstLook = !this.#observed.has(partition);
       if (isFirstLook) this.#observed.add(partition);
       const offset = partition.log.firstUnstableOffset;
-      if (offset === undefined) continue;
+      // No coordinator here knows the transactions of a mirror, so they would count as hanging. Only the source can end them.
+      if (offset === undefined || partition.whyReadOnly !== undefined) continue;
       const known = this.#blocks.get(partition);
       const isSame = known !== undefined && Math.max(known.offset, partition.log.startOffset) === offset;
       blocks.set(partition, {

@@ -114,6 +114,7 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
   }),
   deleteTopics: fc.record({ topics: list(fc.record({ name: maybe(text), topicId: maybe(text) })) }),
   createPartitions: fc.record({
+    link: maybe(text),
     topics: list(fc.record({ name: text, count: int, assignments: maybe(list(list(int))) })),
     validateOnly,
   }),

@@ -135,6 +135,7 @@ test('M1, M3, M16: a promotion aborts open transactions, and a new producer with
     lagMs: 0,
     problem: '',
   });
+  expect(services().transactionAdmin.listOpen(nodeCaller)).toEqual([]);
 
   await promote();
   await failOver(target);
