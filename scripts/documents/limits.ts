@@ -73,6 +73,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   Mirroring: {
     'metadata/metadata-core': 'linksMax linkBytesMax',
+    'broker/kafka-source': 'responseBytesMax configCharsMax',
     'broker/mirror': 'fetchBytesMax compactedLagMsMin noticesPerKindMax registryRequestsPerSecond forcedSyncMsMax',
   },
   'Queues and schedules': {

@@ -25,11 +25,11 @@ export class Cut {
   }
 
   /** Forwards to a port of this machine that need not be open yet. */
-  static before(target: number): Promise<Cut> {
+  static before(target: number, ownPort = 0): Promise<Cut> {
     return new Promise((resolve, reject) => {
       const server = net.createServer();
       server.once('error', reject);
-      server.listen(0, '127.0.0.1', () => {
+      server.listen(ownPort, '127.0.0.1', () => {
         const cut = new Cut(server, (server.address() as net.AddressInfo).port);
         server.on('connection', (socket) => cut.#lead(socket, target));
         resolve(cut);

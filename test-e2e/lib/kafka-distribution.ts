@@ -7,7 +7,7 @@ import type { Found } from './requirements.ts';
 /** The version that the suites and the benchmarks compare. */
 export const kafkaVersion = '4.4.0';
 /** The version of MirrorMaker and of the file connectors. They use internal classes, so their runtime must have the same one. */
-const connectorsVersion = '4.3.0';
+export const connectorsVersion = '4.3.0';
 const kafkaFolder = join(root, '.cache', 'apache-kafka', kafkaVersion);
 const connectorsFolder = join(root, '.cache', 'apache-kafka', connectorsVersion);
 const flinkVersion = '2.2.0';
@@ -26,10 +26,12 @@ interface Download {
   readonly artifacts: readonly string[];
 }
 
-/** The class path of Kafka, or the reason why it is not available. */
-export function findKafka(progress: (line: string) => void): Promise<Found<string>> {
-  const artifacts = ['kafka_2.13', 'kafka-tools'].map(ofKafka);
-  return findJars({ name: 'Apache Kafka', folder: kafkaFolder, marker: 'complete', artifacts }, progress);
+/** The class path of Kafka, or the reason why it is not available. An older version has only the server. */
+export function findKafka(progress: (line: string) => void, version: string = kafkaVersion): Promise<Found<string>> {
+  const names = version === kafkaVersion ? ['kafka_2.13', 'kafka-tools'] : ['kafka_2.13'];
+  const artifacts = names.map((name) => `org.apache.kafka:${name}:${version}`);
+  const folder = join(root, '.cache', 'apache-kafka', version);
+  return findJars({ name: 'Apache Kafka', folder, marker: 'complete', artifacts }, progress);
 }
 
 /** The class path of MirrorMaker 2, or the reason why it is not available. */

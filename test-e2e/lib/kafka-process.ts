@@ -7,6 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
+import { lightJava } from './java.ts';
 import { endWithUs, gatherOutput } from './node-process.ts';
 
 /** The options of a server. */
@@ -16,6 +17,8 @@ export interface KafkaOptions {
   /** An empty directory for its settings and data. */
   readonly folder: string;
   readonly heapMegabytes: number;
+  /** Takes the flags for a short run on a busy machine instead. Default: false. */
+  readonly isLight?: boolean;
   /** Lines of `server.properties` in addition to those that every server needs. */
   readonly settings?: readonly string[];
   /** Its part in a cluster of several nodes. Default: it is the only node of a new cluster. */
@@ -30,6 +33,8 @@ export interface KafkaMember {
   /** `id@host:port` of the controllers of all nodes, separated by commas. */
   readonly voters: string;
   readonly clusterId: string;
+  /** For a version before 4.0: ZooKeeper listens on `controllerPort`, and there is no KRaft. */
+  readonly usesZooKeeper?: boolean;
 }
 
 /** A server that is starting or has started. */
@@ -43,7 +48,7 @@ export interface KafkaProcess {
 }
 
 /** KAFKA_JVM_PERFORMANCE_OPTS of Kafka's scripts. */
-const javaFlags = [
+export const javaFlags: readonly string[] = [
   '-server',
   '-XX:+UseG1GC',
   '-XX:MaxGCPauseMillis=20',
@@ -66,15 +71,8 @@ export const newClusterId = (): string => randomBytes(16).toString('base64url');
  * The required settings of every server. The replication factor of internal topics is 1, for one node. Later lines of the
  * file can replace these.
  */
-const neededSettings = (
-  { id, port, controllerPort, voters }: KafkaMember,
-  dataDir: string,
-): string => `process.roles=broker,controller
-node.id=${id}
-controller.quorum.voters=${voters}
-listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}
-advertised.listeners=PLAINTEXT://127.0.0.1:${port}
-controller.listener.names=CONTROLLER
+const neededSettings = (member: KafkaMember, dataDir: string): string => `${controllerSettings(member)}
+advertised.listeners=PLAINTEXT://127.0.0.1:${member.port}
 listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
 log.dirs=${dataDir}
 offsets.topic.replication.factor=1
@@ -84,15 +82,28 @@ share.coordinator.state.topic.replication.factor=1
 share.coordinator.state.topic.min.isr=1
 `;
 
+function controllerSettings({ id, port, controllerPort, voters, usesZooKeeper }: KafkaMember): string {
+  if (usesZooKeeper === true)
+    return `broker.id=${id}
+zookeeper.connect=127.0.0.1:${controllerPort}
+listeners=PLAINTEXT://127.0.0.1:${port}`;
+  return `process.roles=broker,controller
+node.id=${id}
+controller.quorum.voters=${voters}
+listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}
+controller.listener.names=CONTROLLER`;
+}
+
 /** Formats the directory if necessary and starts a server in it. It accepts requests some seconds later. */
 export async function startKafkaProcess(options: KafkaOptions): Promise<KafkaProcess> {
   const { classPath, folder, heapMegabytes, settings = [] } = options;
   const member = options.member ?? (await onlyMember());
   const file = join(folder, 'server.properties');
   writeFileSync(file, `${neededSettings(member, join(folder, 'data'))}${settings.join('\n')}\n`);
-  await format(classPath, file, member.clusterId);
+  const light = options.isLight === true ? lightJava.slice(1) : undefined;
+  if (member.usesZooKeeper !== true) await format([...(light ?? []), '-cp', classPath], file, member.clusterId);
   const heap = [`-Xmx${heapMegabytes}m`, `-Xms${heapMegabytes}m`];
-  const child = spawn('java', [...heap, ...javaFlags, '-cp', classPath, 'kafka.Kafka', file], {
+  const child = spawn('java', [...(light ?? javaFlags), ...heap, '-cp', classPath, 'kafka.Kafka', file], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   endWithUs(child);
@@ -114,11 +125,11 @@ export async function startKafkaProcess(options: KafkaOptions): Promise<KafkaPro
   };
 }
 
-async function format(classPath: string, file: string, clusterId: string): Promise<void> {
+async function format(flags: readonly string[], file: string, clusterId: string): Promise<void> {
   // An id may begin with a hyphen.
   const options = [`--cluster-id=${clusterId}`, '--config', file, '--ignore-formatted'];
   const command = ['kafka.tools.StorageTool', 'format', ...options];
-  const child = spawn('java', ['-cp', classPath, ...command]);
+  const child = spawn('java', [...flags, ...command]);
   endWithUs(child);
   const printed = gatherOutput(child);
   const code = await new Promise<number | null>((resolve) => child.once('close', resolve));

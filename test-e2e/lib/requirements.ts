@@ -72,15 +72,15 @@ async function prepareProgram(name: string, debianPackage: string): Promise<Foun
     : { missing: `${name} could not be installed: ${lastLine(installed.stderr)}` };
 }
 
-/** The program with kafka-go and sarama. Go downloads their modules and compiles what has changed. */
-export async function findGoClients(): Promise<Found<string>> {
+/** The Go program of a folder; that of `clients` has kafka-go and sarama. Go downloads the modules and compiles what has changed. */
+export async function findGoClients(folder = 'clients'): Promise<Found<string>> {
   if (!hasProgram('go')) return orFail({ missing: 'Go is not installed' });
-  const program = `${root}.cache/e2e-go/clients`;
+  const program = `${root}.cache/e2e-go/${folder}`;
   const built = await runToEnd([
     'go',
     'build',
     '-C',
-    `${root}test-e2e/clients/go`,
+    `${root}test-e2e/${folder}/go`,
     '-buildvcs=false',
     '-o',
     program,
