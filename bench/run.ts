@@ -37,6 +37,7 @@ import { aclsScenario } from './versus/acls.ts';
 import { commitScenario } from './versus/commit-scenario.ts';
 import { etcdScenario } from './versus/etcd/etcd-scenario.ts';
 import { besideOneNode, besideThreeNodes } from './versus/kafka-scenario.ts';
+import { mirrorScenario } from './versus/mirror.ts';
 import { queuesScenario } from './versus/queues.ts';
 import { sizingScenario } from './versus/sizing.ts';
 import { replicatedWritesScenario } from './write-path/beside-commit.ts';
@@ -75,6 +76,7 @@ const scenarios: readonly Scenario[] = [
   connectScenario,
   connectTablesScenario,
   consoleScenario,
+  mirrorScenario,
   queuesScenario,
   tiersScenario,
   soakScenario,
@@ -90,6 +92,7 @@ const byNameOnly: readonly Scenario[] = [
   streamsScenario,
   connectScenario,
   connectTablesScenario,
+  mirrorScenario,
   queuesScenario,
   tiersScenario,
 ];
