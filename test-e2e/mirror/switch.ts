@@ -2,8 +2,10 @@
  * M19, M20: consumers keep running while Kafka goes away and its address begins to lead to Ottla, as after a change in DNS. The guide has
  * a table of what each of them does. After a restart, all of them must continue.
  */
-import { ok, strictEqual } from 'node:assert';
+import { deepStrictEqual, ok, strictEqual } from 'node:assert';
 import { readFileSync } from 'node:fs';
+import { ApiKey } from '@ottla/kafka-protocol';
+import { Peer } from '../beside-kafka/peer.ts';
 import { Cut } from '../cluster/cut.ts';
 import { root, sleep } from '../lib/processes.ts';
 import { withAdmin } from '../lib/topics.ts';
@@ -16,6 +18,8 @@ const observedMs = 45_000;
 export async function switchAddress(stage: Stage): Promise<void> {
   const { source, cluster, target, report } = stage;
   const groups = await runningGroups(stage);
+  const consumed = await positionsOfOrders(stage, source.bootstrap);
+  await compareClusterChecks(stage);
   await source.close();
   await cluster.mustCli('mirror', 'promote', 'old', '--force');
   const forwarder = await Cut.before(cluster.members[0]?.ports.kafka ?? 0, source.ports.plain);
@@ -27,16 +31,25 @@ export async function switchAddress(stage: Stage): Promise<void> {
   await sleep(observedMs);
   for (const group of groups.filter(({ name }) => documented(name) === 'continues'))
     await eventually(() => group.mustHaveProcessed(positions));
-  const found = groups.map((group) => ({ group, behaviour: behaviourOf(group, positions) }));
-  for (const { group, behaviour } of found) report(`${group.name} ${behaviour}`);
+  const found = groups.map((group) => ({
+    group,
+    behaviour: behaviourOf(group, positions),
+    repeated: group.repeatedCount,
+  }));
+  for (const { group, behaviour, repeated } of found)
+    report(`${group.name} ${behaviour}, and has repeated ${repeated} records`);
 
   await Promise.all(groups.map((group) => group.stop()));
   await writeWithKcat(target, 'orders', 'restarted');
   const all = await positionsOfOrders(stage, target);
   for (const group of groups) group.start(target);
   for (const group of groups) await eventually(() => group.mustHaveProcessed(all));
-  for (const { group, behaviour } of found) {
-    strictEqual(group.repeatedCount, 0, `${group.name} has repeated records`);
+  for (const { group, behaviour, repeated } of found) {
+    ok(
+      consumed.every((position) => group.processed.get(position) === 1),
+      `${group.name} has gone back behind its commits`,
+    );
+    strictEqual(group.repeatedCount, repeated, `${group.name} has repeated records after its restart`);
     strictEqual(behaviour, documented(group.name), `${group.name} ${behaviour}, but the guide says otherwise`);
   }
 }
@@ -61,6 +74,17 @@ async function runningGroups(stage: Stage): Promise<Group[]> {
       ok(sum === length, `the offsets of ${id} in Ottla add up to ${sum}, not ${length}`);
     });
   return groups;
+}
+
+/** Both refuse a client that expects another cluster, and one that names only half of what it expects. */
+async function compareClusterChecks({ source, cluster }: Stage): Promise<void> {
+  const peers = [new Peer('Kafka', source.ports.plain), new Peer('Ottla', cluster.members[0]?.ports.kafka ?? 0)];
+  for (const expected of [{ clusterId: 'other', nodeId: 1 }, { clusterId: 'other' }, { nodeId: 1 }]) {
+    const request = { clientSoftwareName: 'e2e', clientSoftwareVersion: '1', ...expected };
+    const [kafka, ottla] = await Promise.all(peers.map((peer) => peer.need(ApiKey.ApiVersions, 5, request)));
+    deepStrictEqual(ottla, kafka);
+  }
+  for (const peer of peers) peer.close();
 }
 
 function behaviourOf({ member, processed }: Group, positions: readonly string[]): string {
