@@ -218,6 +218,24 @@ export const postgresHealingCases: Cases = {
     await untilWarned(source, /has had the column a/);
   },
 
+  'heals: the changes of a partitioned table follow its renaming': async (trial) => {
+    const source = await trial.withMarks(
+      `create table FROM.other (id int primary key, n int) partition by hash (id);
+      create table FROM.part partition of FROM.other for values with (modulus 1, remainder 0)`,
+      healing,
+    );
+    await trial.run('insert into FROM.other values (1, 1)');
+    await trial.catchUp(source);
+    await trial.run('alter table FROM.other rename to items');
+    await source.readUntil(() => itemsOf(source).length === 1);
+    await trial.settle(source);
+
+    await trial.run('insert into FROM.items values (2, 2)');
+    await trial.catchUp(source);
+
+    deepStrictEqual(source.records.findLast(({ topic }) => topic.endsWith('.items'))?.key, { id: 2 });
+  },
+
   'heals: a new table waits for its own writers, and for no other transaction or table': async (trial) => {
     const source = await trial.withMarks('');
     const address = { host: '127.0.0.1', port: trial.server.process.port, user: 'postgres' };

@@ -6,7 +6,7 @@ import type { Catalog, Review, Scope, Watched } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';
 import type { Refusal } from '../source/refusals.ts';
 import type { Postgres } from './database.ts';
-import { checkServer, hasAllTables, type Names, republish } from './publication.ts';
+import { checkServer, flushedEndOf, hasAllTables, type Names, republish } from './publication.ts';
 import { scopesOf } from './publication-scope.ts';
 import { namesOf, type Shape } from './shape-changes.ts';
 import { hasSchemaPublications, reviewShapes } from './shapes.ts';
@@ -16,6 +16,14 @@ export interface CatalogOptions extends Names {
   /** Without it, no slot is left on the server. */
   readonly follows: boolean;
   readonly open: () => Promise<Postgres>;
+}
+
+interface ReviewedNames {
+  /** The captured tables, by id. */
+  readonly tables: ReadonlyMap<number, TableName>;
+  /** The ends of the log before and after they were read. */
+  readonly beganAt: bigint;
+  readonly endedAt: bigint;
 }
 
 const lastingTables = "pg_class where relkind in ('r', 'p') and relpersistence <> 't'";
@@ -32,11 +40,10 @@ export class PostgresCatalog implements Catalog {
   database: Postgres;
   /** By `nameKeyOf`. */
   scopes: ReadonlyMap<string, Scope> = new Map();
+  lastReview: ReviewedNames = { tables: new Map(), beganAt: 0n, endedAt: 0n };
   readonly #options: CatalogOptions;
   /** For a publication of all tables: the ids of those that were not captured from their creation on. */
   #olderIds: Set<number> | undefined;
-  /** By id: the captured tables of the last review. */
-  #tables = new Map<number, TableName>();
   readonly #joined: TableName[] = [];
   /** Counts the tables in the log that the last review did not have. They may be gone again, which leaves the catalog as it was. */
   #strangers = 0;
@@ -72,13 +79,15 @@ export class PostgresCatalog implements Catalog {
     const { publication: name, filter } = this.#options;
     const version = await this.#readVersion();
     if (version === this.#version) return undefined;
+    const beganAt = await flushedEndOf(database);
     const { tables, isComplete } = await republish(database, this.#options, filter);
+    const endedAt = await flushedEndOf(database);
     if (this.#olderIds !== undefined && !(await hasAllTables(database, name))) this.#olderIds = undefined;
     await this.readScopes();
     const reviews = await reviewShapes(database, { name, tables, scopes: this.scopes }, watched);
     for (const { table, shape } of reviews) if (!(String(table.id) in shape.files)) this.#olderIds?.add(shape.id);
     this.#version = isComplete ? version : '';
-    this.#tables = new Map(tables.map((table) => [table.id ?? 0, table]));
+    this.lastReview = { tables: new Map(tables.map((table) => [table.id ?? 0, table])), beganAt, endedAt };
     for (const table of tables) if (this.#isOlder(table)) this.#joined.push(table);
     const present = new Set(tables.map(nameKeyOf));
     const reason = 'was dropped or renamed, or has left the publication';
@@ -101,7 +110,7 @@ export class PostgresCatalog implements Catalog {
    */
   sawTable(logged: TableName & { readonly id: number }, current: CatalogTable | undefined): TableName | undefined {
     const { schema, name, id } = logged;
-    const reviewed = this.#tables.get(id);
+    const reviewed = this.lastReview.tables.get(id);
     const isRenamed = reviewed !== undefined && nameKeyOf(reviewed) !== nameKeyOf(logged);
     // A partitioned table gains and loses rows with its partitions, so the log is never trusted to have them all.
     if (isRenamed || current?.id !== id || !current.from.startsWith('only ')) this.#olderIds?.add(id);

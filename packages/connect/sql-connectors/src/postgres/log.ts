@@ -18,9 +18,9 @@ import { type CatalogOptions, PostgresCatalog } from './catalog.ts';
 import type { Postgres } from './database.ts';
 import { sourceFields, sourceOf } from './event-source.ts';
 import { diverged, History, markOf } from './history.ts';
-import { fitArrays, type LoggedTable, loggedTableOf } from './logged-table.ts';
+import { describeById, fitArrays, type LoggedTable, loggedTableOf } from './logged-table.ts';
 import { formatLsn, parseLsn, type Relation, type RowMessage } from './pgoutput.ts';
-import { findSlot, logEnd, publish, type Slot } from './publication.ts';
+import { findSlot, flushedEndOf, logEnd, publish, type Slot } from './publication.ts';
 import { Replication } from './replication.ts';
 import { beginReading, PostgresAccess } from './table-access.ts';
 import { readUnchangedValues } from './unchanged-values.ts';
@@ -37,6 +37,16 @@ type Logged = Pick<Change, 'op'> &
   Pick<RowMessage, 'relation' | 'lsn'> &
   Partial<Pick<RowMessage, 'before' | 'after' | 'isKeyOnly'>>;
 
+const underAnotherName = 'was changed under another name';
+
+/** What the server has said last about a table. */
+interface Description {
+  readonly relation: Relation;
+  /** The transaction that brought it, and the last one in which its name was compared with the catalog's. */
+  readonly at: bigint;
+  checkedAt: bigint;
+}
+
 export class PostgresLog implements ChangeLog {
   readonly database: Postgres;
   readonly catalog: PostgresCatalog;
@@ -49,6 +59,7 @@ export class PostgresLog implements ChangeLog {
   readonly #context: PluginContext;
   /** Undefined for a table that is not captured. */
   readonly #relations = new Map<number, LoggedTable | undefined>();
+  readonly #descriptions = new Map<number, Description>();
   /** The mark of the last transaction, or empty. Undefined while it is not known. */
   #last: string | undefined = '';
   /** Set until the slot has sent everything before the position again. */
@@ -124,11 +135,8 @@ export class PostgresLog implements ChangeLog {
     return this.access.isStandby ? this.beginSnapshot([table]) : this.access.tryBeginSnapshot(table);
   }
 
-  /** The place of the next insert may lie behind the header of a page, which no keep-alive reaches on an idle server. */
-  async end(): Promise<bigint> {
-    const query =
-      'select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end';
-    return parseLsn(String((await this.database.query(query))[0]?.[0]));
+  end(): Promise<bigint> {
+    return flushedEndOf(this.database);
   }
 
   hasReached(end: bigint): boolean {
@@ -155,6 +163,7 @@ export class PostgresLog implements ChangeLog {
       if (this.#history !== undefined && message.kind !== 'relation') continue;
       switch (message.kind) {
         case 'row':
+          if (this.#hasOldName(message.relation)) await this.#rename(message.relation);
           this.#addRow(message, changes);
           break;
         case 'begin': {
@@ -177,7 +186,10 @@ export class PostgresLog implements ChangeLog {
           await this.#setRelation(message.relation);
           break;
         case 'truncate':
-          for (const relation of message.relations) this.#addRow({ op: 't', relation, lsn: message.lsn }, changes);
+          for (const relation of message.relations) {
+            if (this.#hasOldName(relation)) await this.#rename(relation);
+            this.#addRow({ op: 't', relation, lsn: message.lsn }, changes);
+          }
       }
     }
     return changes;
@@ -252,7 +264,33 @@ export class PostgresLog implements ChangeLog {
     changes.push({ op, table, before: old, after: now, at, source });
   }
 
+  /**
+   * The server does not describe a partitioned table again after its renaming, nor a table after that of its schema. So a review between
+   * the description and a change knows the name better. Until there is one, each transaction under the other name is a gap.
+   */
+  #hasOldName(id: number): boolean {
+    const description = this.#descriptions.get(id);
+    const at = this.#transaction?.at;
+    if (description === undefined || at === undefined || description.checkedAt === at) return false;
+    description.checkedAt = at;
+    const { tables, beganAt, endedAt } = this.catalog.lastReview;
+    const reviewed = tables.get(id);
+    const { schema, name } = description.relation;
+    if (reviewed ? reviewed.schema === schema && reviewed.name === name : !this.#relations.get(id)) return false;
+    if (description.at < beganAt && at >= endedAt) return true;
+    if (reviewed !== undefined) this.gaps.push({ tables: [reviewed], at, reason: underAnotherName });
+    return false;
+  }
+
+  async #rename(id: number): Promise<void> {
+    const relation = this.#descriptions.get(id)?.relation;
+    const table = this.catalog.lastReview.tables.get(id) ?? (await describeById(this.database, id));
+    if (relation && table) await this.#setRelation({ ...relation, schema: table.schema, name: table.name });
+  }
+
   async #setRelation(relation: Relation): Promise<void> {
+    const { at } = this.#transaction ?? this.position;
+    this.#descriptions.set(relation.id, { relation, at, checkedAt: at });
     const isCaptured = this.#options.filter.hasTable(relation);
     this.#relations.set(relation.id, isCaptured ? await loggedTableOf(this.database, relation) : undefined);
     if (!isCaptured) this.#compare(relation, undefined, []);
@@ -263,7 +301,7 @@ export class PostgresLog implements ChangeLog {
     const renamed = this.catalog.sawTable(relation, current);
     const at = this.#transaction?.at;
     if (at === undefined) return;
-    if (renamed !== undefined) this.gaps.push({ tables: [renamed], at, reason: 'was changed under another name' });
+    if (renamed !== undefined) this.gaps.push({ tables: [renamed], at, reason: underAnotherName });
     if (current?.id !== relation.id) return;
     const key = columnsNamed(current, current.key).flatMap(({ name, isGenerated }) => (isGenerated ? [] : name));
     if (key.length === current.key.length && key.join() !== loggedKey.join())

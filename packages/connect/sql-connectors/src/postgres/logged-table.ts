@@ -68,7 +68,7 @@ async function hasDeferrableKey(database: Postgres, id: number): Promise<boolean
   return (await database.query(query, [id])).length > 0;
 }
 
-async function describeById(database: Postgres, id: number): Promise<CatalogTable | undefined> {
+export async function describeById(database: Postgres, id: number): Promise<CatalogTable | undefined> {
   const query = 'select nspname, relname from pg_class c join pg_namespace n on n.oid = relnamespace where c.oid = $1';
   const [row] = await database.query(query, [id]);
   return row && database.describe({ schema: String(row[0]), name: String(row[1]) });

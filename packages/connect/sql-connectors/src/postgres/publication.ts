@@ -7,6 +7,7 @@ import type { Filter } from '../source/filter.ts';
 import type { Refusal } from '../source/refusals.ts';
 import type { Postgres } from './database.ts';
 import { unknownInCatalog } from './known-catalog.ts';
+import { parseLsn } from './pgoutput.ts';
 import { scopesOf } from './publication-scope.ts';
 import { obstaclesIn, rightsColumns } from './row-security.ts';
 import { checkKinds, hasIdentity as identityCondition } from './table-check.ts';
@@ -232,4 +233,11 @@ export async function publishedTables(database: Postgres, publication: string): 
 
 function error(message: string): Finding {
   return { level: 'error', message };
+}
+
+/** The place of the next insert may lie after the header of a page, which no keep-alive reaches on an idle server. */
+export async function flushedEndOf(database: Postgres): Promise<bigint> {
+  const query =
+    'select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end';
+  return parseLsn(String((await database.query(query))[0]?.[0]));
 }
