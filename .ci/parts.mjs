@@ -73,7 +73,7 @@ export const shortParts = [
   part('test', 'npm test', { needs: testNeeds, uses: alone }),
   part('static', 'nice npm run -s verify -- --keep-going static', { uses: computing }),
   part('seeds', 'nice npm run -s verify -- --keep-going seeds', { uses: computing }),
-  excerpt(part('cluster-seeds', 'nice npm run -s simulate -- --scenario cluster --seeds 1-2', { uses: computing })),
+  excerpt(part('cluster-seeds', 'nice npm run -s simulate -- --scenario cluster --seeds 1-3', { uses: computing })),
   excerpt(part('deletion-seeds', 'nice npm run -s simulate -- --scenario deletion --seeds 1-2', { uses: computing })),
   part('slow', 'npm run -s verify -- slow', { needs: testNeeds, uses: computing }),
   ...nodeLines.map(quickOnNode),

@@ -7,9 +7,11 @@ export interface MirrorOptions {
   readonly source: Readonly<Record<string, string>>;
   /** Default: all but internal topics. */
   readonly topics?: string | undefined;
+  /** Topics that are left out although `topics` matches them. Default: none. */
   readonly excludeTopics?: string | undefined;
   /** The groups whose offsets in these topics are copied; false for none. Default: all. */
   readonly groups?: string | false | undefined;
+  /** Subjects whose schemas are not copied. Default: none. */
   readonly excludeSubjects?: string | undefined;
   /** Default: true. */
   readonly acls?: boolean | undefined;
