@@ -74,7 +74,7 @@ spec:
         - name: ottla
           image: {{ $image }}
           {{- if $hasRack }}
-          command: [sh, -ec, 'read -r OTTLA_BROKER_RACK < "$RACK_FILE"; export OTTLA_BROKER_RACK; exec ottla "$@"', sh]
+          command: [sh, -ec, '[ -n "$OTTLA_BROKER_RACK" ] || read -r OTTLA_BROKER_RACK < "$RACK_FILE"; export OTTLA_BROKER_RACK; exec ottla "$@"', sh]
           args: [start]
           {{- end }}
           envFrom:

@@ -9,7 +9,7 @@ spec:
       containers:
         - name: ottla
           # The rack is a variable, because a node reads only one settings file, and the component `security` needs that.
-          command: [sh, -ec, 'read -r OTTLA_BROKER_RACK < "$RACK_FILE"; export OTTLA_BROKER_RACK; exec ottla "$@"', sh]
+          command: [sh, -ec, '[ -n "$OTTLA_BROKER_RACK" ] || read -r OTTLA_BROKER_RACK < "$RACK_FILE"; export OTTLA_BROKER_RACK; exec ottla "$@"', sh]
           args: [start]
       initContainers:
         - name: rack

@@ -38,7 +38,9 @@ it('the zone of the machine becomes the rack of the broker', async () => {
   const { command, args } = patch.spec.template.spec.containers[0] as { command: string[]; args: string[] };
   await writeFile(join(folder, 'ottla'), '#!/bin/sh\necho "$* in $OTTLA_BROKER_RACK"', { mode: 0o755 });
   const env = { PATH: `${folder}:${process.env['PATH']}`, RACK_FILE: join(folder, 'rack/zone') };
-  const { stdout } = await promisify(execFile)(command[0]!, [...command.slice(1), ...args], { env });
+  const start = (more: NodeJS.ProcessEnv) =>
+    promisify(execFile)(command[0]!, [...command.slice(1), ...args], { env: { ...env, ...more } });
 
-  expect(stdout).toBe('start in zone-b\n');
+  expect((await start({})).stdout).toBe('start in zone-b\n');
+  expect((await start({ OTTLA_BROKER_RACK: 'own' })).stdout).toBe('start in own\n');
 });
