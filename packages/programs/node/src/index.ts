@@ -16,7 +16,6 @@ export {
   renewCertificates,
   type SecurityFile,
 } from './security/security-directory.ts';
-export { sourceSecurity } from './security/source-security.ts';
 export type { TestSecurity } from './security/test-security.ts';
 export { environmentWarnings } from './settings/environment-warnings.ts';
 export { hasDefaultMemory } from './settings/memory.ts';

@@ -10,9 +10,9 @@ import {
   type TopicState,
   topicByName,
 } from '@ottla/metadata-core';
-import { linkFieldsOf, type MirrorRules, NodeMirroring, type PartitionCopy } from '@ottla/mirror';
-import { resolveNodeSettings, sourceSecurity } from '@ottla/node';
+import { linkFieldsOf, type MirrorContext, type MirrorRules, NodeMirroring, type PartitionCopy } from '@ottla/mirror';
 import type { Partition, PartitionTable } from '@ottla/partitions';
+import { nodeHashing } from '@ottla/platform-node';
 import { type Life, type SeededRandomness, VirtualObjectStore } from '@ottla/testing';
 import { NodeStorage } from '@ottla/tiers';
 import { Cluster } from '../cluster/cluster.ts';
@@ -35,6 +35,15 @@ export interface SiteOptions {
 const link = 'other';
 /** A node that was killed never responds. */
 const responseWithinMs = 3000;
+
+const security: MirrorContext['security'] = {
+  hashing: nodeHashing,
+  secretKey: undefined,
+  tokenProviders: new Map(),
+  tls: notSimulated,
+  encrypt: notSimulated,
+  decrypt: notSimulated,
+};
 
 export const tieredConfigs: Readonly<Record<string, string>> = {
   'remote.storage.enable': 'true',
@@ -60,7 +69,6 @@ export class Site {
       'remote.segment.bytes': '2048',
       'remote.upload.interval.ms': '1000',
     };
-    const security = sourceSecurity(resolveNodeSettings([]));
     this.cluster = new Cluster({
       time: control.time,
       timeline: control.timeline,
@@ -176,4 +184,8 @@ function newBucket({ time }: RunControl): BucketOfProcess {
   const store = new VirtualObjectStore(time.timers);
   return (platform, life) => (parts) =>
     new NodeStorage({ store: livingStore(store, life), platform, cacheBytes: 65_536, requestTimeoutMs: 5000 }, parts);
+}
+
+function notSimulated(): never {
+  throw new Error('a simulated link has neither TLS nor secrets');
 }
