@@ -155,8 +155,6 @@ export class ProducerStates {
 
   /** Whether a transaction marker may be written. */
   checkMarker(marker: TransactionMarker): SequenceVerdict {
-    if (marker.producerId === resetProducerId)
-      return { kind: 'refused', errorCode: ErrorCode.INVALID_RECORD, message: 'this producer id is reserved' };
     const entry = this.#entries.get(marker.producerId);
     if (entry === undefined) return next;
     if (marker.producerEpoch < entry.epoch) return fenced(marker, entry.epoch);

@@ -31,6 +31,7 @@ import {
 import { RELATIVE_OFFSET_MAX, STORED_BATCH_BYTES_MAX } from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import type { AppendOptions, AppendOutcome, DuplicateBatch, RefusedAppend } from '../outcomes/append-outcome.ts';
+import { resetProducerId } from '../producers/producer-states.ts';
 import { producerFields } from '../producers/sequence-check.ts';
 import { readTransactionMarker } from '../producers/transaction-marker.ts';
 import { largestTimestamp, noteBatch } from '../segments/batch-facts.ts';
@@ -156,7 +157,10 @@ function checkProducer(
   at: number,
   options: AppendOptions,
 ): RefusedAppend | DuplicateBatch | undefined {
-  if (batchProducerId(bytes, at) < 0) return undefined;
+  const producerId = batchProducerId(bytes, at);
+  if (producerId < 0) return undefined;
+  // Its marker would end the states of all producers, and without one its transaction would stay open.
+  if (producerId === resetProducerId) return invalidRecord('this producer id is reserved');
   if (batchIsControl(bytes, at)) {
     const marker = readTransactionMarker(bytes, at);
     if (marker === undefined) return invalidRecord('the control batch holds no end of a transaction');
