@@ -73,8 +73,7 @@ export class MetadataPublisher {
     this.#removeTopics(delta.topicsDeleted.map(({ id }) => id));
     for (const change of delta.partitions) this.#takeUp(change, image);
     this.#configure(delta, image);
-    this.#openRestored(delta);
-    this.#openPromoted(delta, image);
+    this.#updateAccess(delta, image);
     for (const { id } of delta.topicsDeleted) this.#context.topicChanged(id);
     if (delta.quotas.length > 0) this.#context.quotasChanged(image.quotas);
   }
@@ -308,20 +307,16 @@ export class MetadataPublisher {
     );
   }
 
-  #openRestored({ topicsChanged }: MetadataDelta): void {
+  /** The end of a restore shows a topic to clients. A promotion lets them write, and turns its retention on. */
+  #updateAccess({ topicsChanged }: MetadataDelta, image: MetadataImage): void {
     for (const topic of topicsChanged) {
-      if (topic.restore === undefined || isRestoring(topic)) continue;
-      for (const partition of this.#context.partitions.topicWithId(topic.id)?.partitions ?? [])
-        if (partition !== undefined) partition.isRestoring = false;
-    }
-  }
-
-  #openPromoted({ topicsChanged }: MetadataDelta, image: MetadataImage): void {
-    for (const topic of topicsChanged) {
+      const isHidden = isRestoring(topic);
       const reason = whyReadOnly(topic);
-      for (const partition of this.#context.partitions.topicWithId(topic.id)?.partitions ?? [])
-        if (partition !== undefined && partition.whyReadOnly !== reason)
-          this.#apply(partition, this.#settings(image, topic.name));
+      for (const partition of this.#context.partitions.topicWithId(topic.id)?.partitions ?? []) {
+        if (partition === undefined) continue;
+        partition.isRestoring = isHidden;
+        if (partition.whyReadOnly !== reason) this.#apply(partition, this.#settings(image, topic.name));
+      }
     }
   }
 
