@@ -18,7 +18,7 @@ export const routesAgeMsMax = 10_000;
 export const upkeepMs = 250;
 /** Changes of the metadata within this time are applied together, because each pass visits all partitions. */
 export const reconcileDelayMs = 20;
-/** The partitions of one command during a promotion. The others follow with the next one. */
+/** The partitions of one command with checkpoints or the steps of a promotion. The others follow with the next one. */
 export const reportsPerCommandMax = 2000;
 /** The remembered ends of the source for each partition. With more, every second one goes, and the lag in seconds is rounded up. */
 export const lagSamplesMax = 64;
@@ -26,3 +26,7 @@ export const lagSamplesMax = 64;
 export const silenceMsMax = 2000;
 /** A compacted mirror that lags by more than `delete.retention.ms`, and by more than this, stops at its next gap. */
 export const compactedLagMsMin = 3_600_000;
+/** A compacted partition stores its progress this often within that time. So it may stop for a lag that is shorter by one such part. */
+export const checkpointsPerRetention = 24;
+/** The interval in which a broker measures its use of a link's rate, and borrows what the others leave. */
+export const rateWindowMs = 1000;

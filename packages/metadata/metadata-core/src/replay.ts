@@ -77,6 +77,7 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
     case 'linkNoteSet':
     case 'topicMirrorSet':
     case 'mirrorEndSet':
+    case 'mirrorCheckpointSet':
       return replayMirror(image, record);
     case 'requestDone':
       return { ...image, requests: replayRequestDone(image.requests, record) };

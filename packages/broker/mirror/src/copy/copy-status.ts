@@ -1,4 +1,4 @@
-/** Collects the state of a link's partitions from their leaders. It is not stored anywhere. */
+/** Collects the state of a link's partitions from their leaders. */
 import { topicsOfLink } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import { type OwnCopy, peerMirrorService } from '@ottla/rpc';
@@ -19,7 +19,7 @@ export interface PartitionCopy {
   /** The copy has all records that the source had this long ago. It grows while the source does not respond. */
   readonly lagMs: number;
   readonly openTransactions: number;
-  /** Offsets that the source deleted before they were copied, since this leader began. */
+  /** Offsets that the source deleted before they were copied. */
   readonly skippedOffsets: number;
   /** Whether the leader accepts the writes of clients. */
   readonly isWritable: boolean;
@@ -34,7 +34,6 @@ const unknownCopy = {
   lagRecords: -1,
   lagMs: -1,
   openTransactions: 0,
-  skippedOffsets: 0,
   isWritable: false,
 };
 
@@ -42,7 +41,7 @@ const unknownCopy = {
 export async function describeCopies({ metadata, peers }: MirrorContext, link: string): Promise<PartitionCopy[]> {
   const topics = topicsOfLink(metadata.image(), link);
   const leaders = new Set(topics.flatMap(({ partitions }) => partitions.map(({ leader }) => leader)));
-  const reported = new Map<string, Omit<PartitionCopy, 'topic'>>();
+  const reported = new Map<string, Omit<PartitionCopy, 'topic' | 'skippedOffsets'>>();
   await Promise.all(
     [...leaders].map(async (leader) => {
       const response = await peers.call(leader, peerMirrorService.describeOwnCopies, { link });
@@ -50,12 +49,19 @@ export async function describeCopies({ metadata, peers }: MirrorContext, link: s
         reported.set(`${leader} ${topicId} ${copy.partition}`, copy);
     }),
   );
-  return topics.flatMap(({ id, name: topic, partitions }) =>
+  return topics.flatMap(({ id, name: topic, partitions, mirror }) =>
     partitions.map(({ leader }, partition) => {
       const copy = reported.get(`${leader} ${id} ${partition}`);
-      if (copy !== undefined) return { topic, ...copy };
+      const skippedOffsets = mirror.checkpoints.get(partition)?.skippedOffsets ?? 0;
+      if (copy !== undefined) return { topic, skippedOffsets, ...copy };
       const cause = leader < 0 ? 'The partition has no leader' : `Its leader, broker ${leader}, is not ready`;
-      return { topic, partition, ...unknownCopy, problem: `${cause}; if that lasts, see "ottla doctor".` };
+      return {
+        topic,
+        partition,
+        skippedOffsets,
+        ...unknownCopy,
+        problem: `${cause}; if that lasts, see "ottla doctor".`,
+      };
     }),
   );
 }
@@ -87,7 +93,7 @@ export function describeOwnCopies(
   return copies;
 }
 
-function progressOf({ partition, lag, lagMs, skippedOffsets, problem }: PartitionCopier): Partial<OwnCopy> {
+function progressOf({ partition, lag, lagMs, problem }: PartitionCopier): Partial<OwnCopy> {
   const open = partition.log.producers.describe().filter(({ transactionStartOffset }) => transactionStartOffset >= 0);
   const lagRecords = lag.records(partition.highWatermark);
   return {
@@ -95,7 +101,6 @@ function progressOf({ partition, lag, lagMs, skippedOffsets, problem }: Partitio
     lagRecords,
     lagMs,
     openTransactions: open.length,
-    skippedOffsets,
     problem,
   };
 }

@@ -6,10 +6,10 @@ import type { MirrorContext } from '../context.ts';
 import { mirrorRules } from '../core/rules.ts';
 import { reconcileDelayMs, upkeepMs } from '../limits.ts';
 import { describeCopies, describeOwnCopies, type PartitionCopy } from './copy-status.ts';
+import { reportToMetadata } from './leader-reports.ts';
 import { LinkFetcher } from './link-fetcher.ts';
 import { declareMirrorMetrics } from './metrics.ts';
 import { type CopyContext, PartitionCopier } from './partition-copier.ts';
-import { changePhases } from './phase-changes.ts';
 
 /** Copies the records of all mirror partitions that this broker leads, and seals them when they are promoted. */
 export class Copying {
@@ -21,7 +21,7 @@ export class Copying {
   /** No timer runs on a broker without mirror partitions. */
   #timer: Timer | undefined;
   #mustReconcile = false;
-  #isChangingPhases = false;
+  #isReporting = false;
 
   constructor(context: MirrorContext) {
     this.#context = {
@@ -35,6 +35,9 @@ export class Copying {
   start(): void {
     this.#context.server.handle(peerMirrorService.describeOwnCopies, ({ link }) =>
       Promise.resolve({ copies: describeOwnCopies(this.#context, link, this.#copiers) }),
+    );
+    this.#context.server.handle(peerMirrorService.describeSpareRate, ({ link }) =>
+      Promise.resolve({ bytesPerSecond: this.#fetchers.get(link)?.spareBytesPerSecond ?? 0 }),
     );
     this.#reconcileSoon();
   }
@@ -74,11 +77,14 @@ export class Copying {
     if (this.#mustReconcile) this.#reconcile();
     if (this.#copiers.size === 0) return;
     this.#runAfter(upkeepMs);
-    for (const fetcher of this.#fetchers.values()) fetcher.routeIfDue();
+    for (const fetcher of this.#fetchers.values()) {
+      fetcher.routeIfDue();
+      void fetcher.borrowRateIfDue();
+    }
     for (const copier of this.#copiers.values()) copier.followStart();
-    if (this.#isChangingPhases) return;
-    this.#isChangingPhases = true;
-    void changePhases(this.#context, this.#copiers.values()).finally(() => (this.#isChangingPhases = false));
+    if (this.#isReporting) return;
+    this.#isReporting = true;
+    void reportToMetadata(this.#context, [...this.#copiers.values()]).finally(() => (this.#isReporting = false));
   }
 
   #reconcile(): void {
@@ -114,7 +120,8 @@ export class Copying {
     const leaders = new Set(copied.flatMap(({ partitions }) => partitions.map(({ leader }) => leader)));
     const fetcher = this.#fetchers.get(link.name) ?? new LinkFetcher(this.#context, link);
     this.#fetchers.set(link.name, fetcher);
-    fetcher.assign(new Set(own), leaders.size);
+    const peerIds = [...leaders].filter((id) => id >= 0 && id !== this.#context.nodeId);
+    fetcher.assign(new Set(own), peerIds);
   }
 
   #closeFetcher(link: string): void {

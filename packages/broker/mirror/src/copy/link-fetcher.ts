@@ -1,7 +1,8 @@
-import { ErrorCode, messageOf, noTopicId } from '@ottla/base';
+import { type BrokerId, ErrorCode, messageOf, noTopicId } from '@ottla/base';
 import type { MetadataResponse } from '@ottla/kafka-protocol';
 import { SourceClient } from '@ottla/kafka-source';
 import type { MirrorLink } from '@ottla/metadata-core';
+import { peerMirrorService } from '@ottla/rpc';
 import { sourceConfigOf } from '../context.ts';
 import { RateLimit } from '../core/pacing.ts';
 import { recreatedReason } from '../core/stop-reasons.ts';
@@ -15,7 +16,9 @@ type SourceTopic = MetadataResponse['topics'][number];
 export class LinkFetcher {
   readonly link: MirrorLink;
   readonly #context: CopyContext;
-  readonly #rate = new RateLimit();
+  readonly #rate: RateLimit;
+  /** The other brokers of this cluster that lead partitions of the link. */
+  #peerIds: readonly BrokerId[] = [];
   /** By the id of the source's broker. */
   readonly #loops = new Map<number, FetchLoop>();
   /** A partition is in the loop that this map names, and in no other. */
@@ -27,17 +30,34 @@ export class LinkFetcher {
   constructor(context: CopyContext, link: MirrorLink) {
     this.#context = context;
     this.link = link;
+    this.#rate = new RateLimit(context.clock.monotonicMs());
+  }
+
+  get spareBytesPerSecond(): number {
+    return this.#rate.spare;
   }
 
   /** Sets the partitions to copy. The rate of the link is divided among the brokers that have any. */
-  assign(copiers: ReadonlySet<PartitionCopier>, brokers: number): void {
-    this.#rate.bytesPerSecond = this.link.bytesPerSecond / Math.max(1, brokers);
+  assign(copiers: ReadonlySet<PartitionCopier>, peerIds: readonly BrokerId[]): void {
+    this.#peerIds = peerIds;
+    this.#rate.share = this.link.bytesPerSecond / (1 + peerIds.length);
     for (const [copier, loop] of this.#routes) {
       if (copiers.has(copier)) continue;
       loop?.remove(copier);
       this.#routes.delete(copier);
     }
     for (const copier of copiers) if (!this.#routes.has(copier)) this.#unroute(copier);
+  }
+
+  /** A broker that does not respond may still copy, so it lends nothing. Never rejects. */
+  async borrowRateIfDue(): Promise<void> {
+    const { clock, peers } = this.#context;
+    if (!this.#rate.tick(clock.monotonicMs())) return;
+    const request = { link: this.link.name };
+    const responses = await Promise.all(
+      this.#peerIds.map((id) => peers.call(id, peerMirrorService.describeSpareRate, request)),
+    );
+    this.#rate.borrow(responses.map((response) => response?.bytesPerSecond ?? 0));
   }
 
   routeIfDue(): void {
@@ -52,7 +72,7 @@ export class LinkFetcher {
   }
 
   close(): void {
-    this.assign(new Set(), 0);
+    this.assign(new Set(), []);
     this.#client?.close();
   }
 

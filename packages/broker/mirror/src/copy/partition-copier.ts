@@ -1,16 +1,23 @@
 import { type BufferRef, type Count, messageOf, type Offset, type ThrottledLog, type TopicId } from '@ottla/base';
 import type { FetchResponse } from '@ottla/kafka-protocol';
-import type { TopicMirror } from '@ottla/metadata-core';
+import type { MirrorCheckpoint, TopicMirror } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import { batchMaxTimestamp } from '@ottla/record-batch';
 import type { MirrorContext } from '../context.ts';
+import {
+  type CheckpointFacts,
+  checkpointBefore,
+  lastSourceEpoch,
+  mayMissTombstones,
+  renewedCheckpoint,
+} from '../core/checkpoint.ts';
 import { Lag } from '../core/lag.ts';
 import { retryMs } from '../core/pacing.ts';
-import { type Decision, type Position, positionAtStart } from '../core/position.ts';
+import { type Append, type Decision, type Position, positionAtStart } from '../core/position.ts';
 import type { MirrorRules } from '../core/rules.ts';
 import { producerReset } from '../core/sealing.ts';
 import { stopReason } from '../core/stop-reasons.ts';
-import { compactedLagMsMin, retryMsMax, uncommittedBytesMax } from '../limits.ts';
+import { retryMsMax, uncommittedBytesMax } from '../limits.ts';
 import { appendAbort, appendCopied, readLastHeader, whyNoAppends } from './mirror-log.ts';
 
 export interface CopyContext extends MirrorContext {
@@ -26,6 +33,11 @@ export interface Cursor {
   readonly position: Position;
   readonly endOffset: number;
   readonly leaderEpoch: number;
+}
+
+interface Stop {
+  readonly reason: string;
+  readonly warnsOfTombstones: boolean;
 }
 
 const noRecords = new Uint8Array(0);
@@ -47,12 +59,11 @@ export class PartitionCopier {
   #sourceStableOffset = -1;
   /** Of a batch near the end of the log; -1 if unknown. */
   #timestampMs = -1;
-  #skippedOffsets = 0;
+  /** While this is set, nothing is fetched. The response that needed it was dropped, so that it holds no memory. */
+  #awaitedCheckpoint: MirrorCheckpoint | undefined;
   #failure: { readonly problem: string; readonly count: number; readonly retryAtMs: number } | undefined;
   /** Set from the decision to stop until the metadata has it. */
-  #stopReason: string | undefined;
-  /** Set from a stop for this cause until the copy has caught up. If it goes on, an operator has accepted the risk. */
-  #hasStoppedForTombstones = false;
+  #pendingStop: Stop | undefined;
 
   constructor(context: CopyContext, partition: Partition, { link, sourceTopicId }: TopicMirror) {
     this.#context = context;
@@ -69,7 +80,7 @@ export class PartitionCopier {
 
   /** Read anew for each response, because a promotion may have begun while it was in flight. */
   get isCopying(): boolean {
-    const isRunning = this.partition.isLeader && this.#stopReason === undefined && !this.#isPaused;
+    const isRunning = this.partition.isLeader && this.#pendingStop === undefined && !this.#isPaused;
     return isRunning && this.mirror?.phase === 'copying';
   }
 
@@ -77,12 +88,8 @@ export class PartitionCopier {
     return this.#context.metadata.image().links.get(this.link)?.isPaused !== false;
   }
 
-  get stopReason(): string | undefined {
-    return this.#stopReason;
-  }
-
-  get skippedOffsets(): number {
-    return this.#skippedOffsets;
+  get pendingStop(): Stop | undefined {
+    return this.#pendingStop;
   }
 
   get isBackingOff(): boolean {
@@ -94,7 +101,7 @@ export class PartitionCopier {
     const { mirror } = this;
     if (mirror?.phase === 'stopped') return mirror.reason;
     if (mirror?.phase === 'copying' && this.#isPaused) return '';
-    return this.#stopReason ?? whyNoAppends(this.#context, this.partition) ?? this.#failure?.problem ?? '';
+    return this.#pendingStop?.reason ?? whyNoAppends(this.#context, this.partition) ?? this.#failure?.problem ?? '';
   }
 
   /** A new leader has no earlier measurement. Until it has caught up once, the age of its last records stands in. */
@@ -110,6 +117,7 @@ export class PartitionCopier {
     const { partition } = this;
     const { log, highWatermark } = partition;
     if (!this.isCopying || this.isBackingOff) return 'idle';
+    if (this.#awaitedCheckpoint !== undefined) return 'busy';
     const cursor = this.#cursor;
     if (cursor === undefined || !this.#fitsLog(cursor)) {
       if (!this.#isReading && log.writtenEndOffset === log.endOffset) void this.#findPosition();
@@ -120,28 +128,30 @@ export class PartitionCopier {
       partition.replicas.hasRefusedWrites = true;
     if (whyNoAppends(this.#context, partition) !== undefined) return 'idle';
     // The skip forgets the open transactions. Their records must be gone by then, or they would look committed.
-    const forgets = cursor.position.kind === 'skipping' && log.producers.firstOpenTransaction !== undefined;
-    if (forgets && partition.lowWatermark < log.endOffset) return 'idle';
+    if (cursor.position.kind === 'skipping' && this.#hasUndecidedRecords) return 'idle';
     return highWatermark < log.endOffset && log.sizeFrom(highWatermark) > uncommittedBytesMax ? 'busy' : cursor;
   }
 
   /** Takes a response without an error. The promise, if any, resolves when its batches no longer wait for the disk. */
   take(cursor: Cursor, fetched: FetchedPartition, buffer: BufferRef): Promise<void> | undefined {
     if (!this.#isCurrent(cursor)) return undefined;
-    const { log, index } = this.partition;
     const { position, endOffset } = cursor;
     const { highWatermark } = fetched;
-    const hasOpenTransactions = log.producers.firstOpenTransaction !== undefined;
+    const facts = this.#checkpointFacts;
     const decision = this.#context.rules.decideFetched(
-      { position, endOffset, hasOpenTransactions, mayMissTombstones: this.#mayMissTombstones() },
+      {
+        position,
+        endOffset,
+        hasOpenTransactions: this.partition.log.producers.firstOpenTransaction !== undefined,
+        hasUndecidedRecords: this.#hasUndecidedRecords,
+        mayMissTombstones: mayMissTombstones(facts),
+      },
       { records: fetched.records ?? noRecords, highWatermark, divergingOffset: fetched.divergingEpoch.endOffset },
     );
-    if (decision.kind === 'stop') {
-      this.#hasStoppedForTombstones ||= decision.cause === 'tombstones';
-      this.stop(stopReason(decision.cause, index, decision.offset));
-    } else if (decision.kind === 'sourceIsShorter') this.#failAsShorter();
-    else this.lag.noteSourceEnd(highWatermark, this.#context.clock.monotonicMs());
+    this.#noteDecision(decision, fetched);
     if (decision.kind !== 'append') return undefined;
+    this.#awaitedCheckpoint = checkpointBefore(facts, position, decision);
+    if (this.#awaitedCheckpoint !== undefined) return undefined;
     try {
       const written = this.#append(cursor, decision, buffer);
       this.#noteSource(fetched);
@@ -180,14 +190,29 @@ export class PartitionCopier {
     this.#failure = undefined;
   }
 
-  stop(reason: string): void {
-    this.#stopReason = reason;
+  stop(reason: string, warnsOfTombstones = false): void {
+    this.#pendingStop = { reason, warnsOfTombstones };
     this.#cursor = undefined;
     this.#context.logger.error('mirror.stopped', { ...this.#logFields, reason });
   }
 
   stopWasStored(): void {
-    this.#stopReason = undefined;
+    this.#pendingStop = undefined;
+  }
+
+  /** The checkpoint to store now, if any. The caller reports the end of the attempt to `checkpointEnded`. */
+  dueCheckpoint(): MirrorCheckpoint | undefined {
+    if (this.#awaitedCheckpoint !== undefined) return this.#awaitedCheckpoint;
+    const lagMs = this.lag.ms(this.partition.highWatermark, this.#context.clock.monotonicMs());
+    return this.lag.hasCaughtUp && this.isCopying ? renewedCheckpoint(this.#checkpointFacts, lagMs) : undefined;
+  }
+
+  /** The next response is compared with the metadata again, so a checkpoint without effect is repeated. */
+  checkpointEnded(checkpoint: MirrorCheckpoint, failure: string | undefined): void {
+    if (checkpoint !== this.#awaitedCheckpoint) return;
+    this.#awaitedCheckpoint = undefined;
+    if (failure !== undefined)
+      this.fail(`The copy waits for the metadata of this cluster; see "ottla doctor". ${failure}`);
   }
 
   /** Deletes the records that the source has deleted. */
@@ -212,18 +237,27 @@ export class PartitionCopier {
     }
   }
 
-  #append(
-    cursor: Cursor,
-    { resetOffset, batches, position }: Extract<Decision, { kind: 'append' }>,
-    buffer: BufferRef,
-  ): Promise<void> | undefined {
+  #noteDecision(decision: Decision, { highWatermark, logStartOffset }: FetchedPartition): void {
+    const { log, index } = this.partition;
+    if (decision.kind === 'stop')
+      this.stop(stopReason(decision.cause, index, decision.offset), decision.cause === 'tombstones');
+    else if (decision.kind === 'sourceIsShorter') this.#failAsShorter();
+    else this.lag.noteSourceEnd(highWatermark, this.#context.clock.monotonicMs());
+    if (decision.kind !== 'resetIsEarly') return;
+    this.#sourceStart = Math.max(this.#sourceStart, logStartOffset);
+    this.fail(
+      `The source resets its producers while the transaction at offset ${log.producers.firstOpenTransaction} is open. If that lasts, delete the mirror topic to copy it anew.`,
+    );
+  }
+
+  #append(cursor: Cursor, { resetOffset, batches, position }: Append, buffer: BufferRef): Promise<void> | undefined {
     const { partition } = this;
     if (resetOffset !== undefined) appendAbort(this.#context, partition, producerReset, resetOffset);
     const written = batches.length === 0 ? undefined : appendCopied(this.#context, partition, batches, buffer);
     if (batches.length > 0) this.#timestampMs = batchMaxTimestamp(batches, 0);
     this.#counters.bytes.add(batches.length);
-    // A new mirror begins at the start of its source, and has missed nothing.
-    if (cursor.position.kind === 'skipping' && cursor.endOffset > 0)
+    // The first skip of a new mirror does not count.
+    if (cursor.position.kind === 'skipping' && this.#checkpointFacts.stored?.skippedOffsets !== 0)
       this.#noteSkipped(cursor.endOffset, cursor.position.sourceStart);
     this.#cursor = { position, endOffset: partition.log.endOffset, leaderEpoch: cursor.leaderEpoch };
     this.#failure = undefined;
@@ -231,7 +265,6 @@ export class PartitionCopier {
   }
 
   #noteSkipped(from: number, to: number): void {
-    this.#skippedOffsets += to - from;
     this.#counters.skippedOffsets.add(to - from);
     const hint =
       'the source deleted these records before they were copied; raise its retention or the rate of the link';
@@ -246,7 +279,6 @@ export class PartitionCopier {
     const { log, index } = this.partition;
     this.#sourceStart = Math.max(this.#sourceStart, logStartOffset);
     if (log.endOffset >= highWatermark) {
-      this.#hasStoppedForTombstones = false;
       const open = log.producers.firstOpenTransaction ?? Infinity;
       if (open >= this.#sourceStart && open < this.#sourceStableOffset)
         this.stop(stopReason('markerMissed', index, open));
@@ -254,14 +286,22 @@ export class PartitionCopier {
     this.#sourceStableOffset = lastStableOffset;
   }
 
-  /** The age of an open transaction is stored with the log, so it also covers the time before this leader. */
-  #mayMissTombstones(): boolean {
-    const { clock } = this.#context;
-    const { log, highWatermark } = this.partition;
-    const lagMs = this.lag.ms(highWatermark, clock.monotonicMs());
-    if (!log.settings.compacted || log.startOffset === log.endOffset || this.#hasStoppedForTombstones) return false;
-    const openMs = clock.wallMs() - (log.producers.firstOpenTransactionMs ?? Infinity);
-    return Math.max(lagMs, openMs) > Math.max(log.settings.deleteRetentionMs, compactedLagMsMin);
+  get #hasUndecidedRecords(): boolean {
+    const { log } = this.partition;
+    return log.producers.firstOpenTransaction !== undefined && this.partition.lowWatermark < log.endOffset;
+  }
+
+  get #checkpointFacts(): CheckpointFacts {
+    const { log, index, highWatermark } = this.partition;
+    return {
+      stored: this.mirror?.checkpoints.get(index),
+      isCompacted: log.settings.compacted,
+      deleteRetentionMs: log.settings.deleteRetentionMs,
+      startOffset: log.startOffset,
+      highWatermark,
+      endOffset: log.endOffset,
+      wallMs: this.#context.clock.wallMs(),
+    };
   }
 
   async #findPosition(): Promise<void> {
@@ -271,7 +311,9 @@ export class PartitionCopier {
     try {
       const lastHeader = await readLastHeader(this.partition);
       const position: Position =
-        lastHeader === undefined ? { kind: 'following', sourceEpoch: -1 } : { kind: 'comparing', lastHeader };
+        lastHeader === undefined
+          ? { kind: 'following', sourceEpoch: -1 }
+          : { kind: 'comparing', lastHeader, sourceEpoch: lastSourceEpoch(this.#checkpointFacts) };
       this.#cursor = { position, endOffset, leaderEpoch };
       if (lastHeader !== undefined) this.#timestampMs = batchMaxTimestamp(lastHeader, 0);
     } catch (error) {

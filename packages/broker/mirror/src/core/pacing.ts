@@ -1,18 +1,33 @@
 /** When the next request to the source may be sent. */
-import { fetchBytesMax, retryMsMax, retryMsMin } from '../limits.ts';
+import { fetchBytesMax, rateWindowMs, retryMsMax, retryMsMin } from '../limits.ts';
 
 /** The time whose bytes one request may ask for, and the most that an idle link saves up. */
 const burstMs = 250;
 
-/** A broker's share of the rate of a link. A response is paid after its arrival, because one batch may exceed any requested size. */
+/**
+ * A broker's part of the rate of a link. Each broker that leads partitions has an equal share, and those that need more divide what the
+ * others have left in their last window. A response is paid after its arrival, because one batch may exceed any requested size.
+ */
 export class RateLimit {
-  /** 0 means no limit. */
-  bytesPerSecond = 0;
+  /** In bytes per second, like the other rates. 0 means no limit. */
+  share = 0;
+  #borrowed = 0;
+  #spare = 0;
   #paidUntilMs = -Infinity;
+  #window: { readonly startMs: number; bytes: number; hasWaited: boolean };
+
+  constructor(nowMs: number) {
+    this.#window = { startMs: nowMs, bytes: 0, hasWaited: false };
+  }
+
+  /** The rate that this broker has left in its last window. */
+  get spare(): number {
+    return this.#spare;
+  }
 
   get requestBytesMax(): number {
-    if (this.bytesPerSecond === 0) return fetchBytesMax;
-    return Math.min(fetchBytesMax, Math.ceil((this.bytesPerSecond * burstMs) / 1000));
+    if (this.share === 0) return fetchBytesMax;
+    return Math.min(fetchBytesMax, Math.ceil(((this.share + this.#borrowed) * burstMs) / 1000));
   }
 
   waitMs(nowMs: number): number {
@@ -20,8 +35,26 @@ export class RateLimit {
   }
 
   noteReceived(bytes: number, nowMs: number): void {
-    if (this.bytesPerSecond === 0) return;
-    this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs - burstMs) + (1000 * bytes) / this.bytesPerSecond;
+    if (this.share === 0) return;
+    this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs - burstMs) + (1000 * bytes) / (this.share + this.#borrowed);
+    this.#window.bytes += bytes;
+    this.#window.hasWaited ||= this.#paidUntilMs > nowMs;
+  }
+
+  /** Ends the window and its loan if they are due. Returns whether the caller should now ask the other brokers, and call `borrow`. */
+  tick(nowMs: number): boolean {
+    const { startMs, bytes, hasWaited } = this.#window;
+    if (this.share === 0 || nowMs - startMs < rateWindowMs) return false;
+    this.#spare = hasWaited ? 0 : Math.max(0, Math.floor(this.share - (1000 * bytes) / (nowMs - startMs)));
+    this.#borrowed = 0;
+    this.#window = { startMs: nowMs, bytes: 0, hasWaited: this.#paidUntilMs > nowMs };
+    return this.#spare === 0;
+  }
+
+  /** Takes the spare rate of each other broker. Those without any borrow too. */
+  borrow(spares: readonly number[]): void {
+    const borrowers = 1 + spares.filter((spare) => spare === 0).length;
+    this.#borrowed = spares.reduce((sum, spare) => sum + Math.min(spare, this.share), 0) / borrowers;
   }
 }
 

@@ -4,11 +4,13 @@
  *     comparing ── the source has our last batch ──▶ following ◀──▶ skipping
  *
  * The log has our leader epochs, not those of the source. So a new leader fetches its own last batch again. If the two are equal, it
- * learns the source's epoch there, and from then on the source checks each fetch for a truncation (KIP-320).
+ * learns the source's epoch there, and from then on the source checks each fetch for a truncation (KIP-320). If compaction has changed
+ * or removed that batch, the epoch comes from the checkpoint.
  *
  * INV-MIRROR-1: each record of a mirror has the offset that it has in the source.
  */
 import { assert } from '@ottla/base';
+import { resetProducerId } from '@ottla/log';
 import {
   BatchField,
   batchBaseOffset,
@@ -28,9 +30,9 @@ import {
   forEachBatch,
 } from '@ottla/record-batch';
 
+/** `sourceEpoch` is that of the last copied batch; -1 if it is unknown. */
 export type Position =
-  | { readonly kind: 'comparing'; readonly lastHeader: Uint8Array }
-  /** `sourceEpoch` is that of the last copied batch; -1 if it is unknown. */
+  | { readonly kind: 'comparing'; readonly lastHeader: Uint8Array; readonly sourceEpoch: number }
   | { readonly kind: 'following'; readonly sourceEpoch: number }
   /** The source has deleted the records between the end of the copy and `sourceStart`. */
   | { readonly kind: 'skipping'; readonly sourceStart: number };
@@ -40,6 +42,8 @@ export interface CopyFacts {
   /** The end of the local log. */
   readonly endOffset: number;
   readonly hasOpenTransactions: boolean;
+  /** Whether a replica may still have records of them. A reset of the producers would make those look committed. */
+  readonly hasUndecidedRecords: boolean;
   /** Whether the copy is so far behind that the source's compaction may have removed tombstones or markers ahead of it. */
   readonly mayMissTombstones: boolean;
 }
@@ -55,14 +59,20 @@ export interface Fetched {
 
 export type StopCause = 'diverged' | 'oldFormat' | 'tombstones';
 
+/** First a reset of the producers at `resetOffset`, if that is set, and then the batches, which may be none. */
+export interface Append {
+  readonly kind: 'append';
+  readonly resetOffset?: number;
+  readonly batches: Uint8Array;
+  /** The last accepted batch of the response, with its epoch in the source. */
+  readonly lastBatch?: { readonly baseOffset: number; readonly epoch: number };
+  readonly position: Position;
+}
+
 export type Decision =
-  /** First a reset of the producers at `resetOffset`, if that is set, and then the batches, which may be none. */
-  | {
-      readonly kind: 'append';
-      readonly resetOffset?: number;
-      readonly batches: Uint8Array;
-      readonly position: Position;
-    }
+  | Append
+  /** The next batch is a reset by a source that is a mirror itself, and has skipped records. Ours must be deleted first, like its own. */
+  | { readonly kind: 'resetIsEarly' }
   /** The response had no room for this partition. */
   | { readonly kind: 'repeat' }
   /** The source may only have a new leader that does not know its high watermark yet. */
@@ -79,16 +89,28 @@ export function decideFetched(facts: CopyFacts, { records, highWatermark, diverg
   if (divergingOffset >= 0) return { kind: 'stop', cause: 'diverged', offset: divergingOffset };
   if (records.length > BatchField.magic && batchMagic(records, 0) < batchMagic2)
     return { kind: 'stop', cause: 'oldFormat', offset: batchBaseOffset(records, 0) };
-  const { bytes, sourceEpoch, hasGaps } = scan(records, endOffset);
+  const { bytes, lastAt, hasGaps } = scan(records, endOffset);
   if (bytes === 0) return withoutBatches(facts, highWatermark);
   const baseOffset = batchBaseOffset(records, 0);
   const overlaps = baseOffset < endOffset;
   if (overlaps && !(position.kind === 'comparing' && isSameBatch(position.lastHeader, records)))
     return { kind: 'stop', cause: 'diverged', offset: baseOffset };
+  if (position.kind === 'comparing' && position.sourceEpoch >= 0) {
+    const { lastHeader, sourceEpoch } = position;
+    const isConfirmed = overlaps && batchCrc(lastHeader, 0) === batchCrc(records, 0);
+    if (!isConfirmed) return { kind: 'append', batches: noBatches, position: { kind: 'following', sourceEpoch } };
+  }
+  if (!overlaps && isReset(records, 0) && facts.hasUndecidedRecords) return { kind: 'resetIsEarly' };
   if (hasGaps && facts.mayMissTombstones && position.kind !== 'skipping')
     return { kind: 'stop', cause: 'tombstones', offset: endOffset };
   const batches = records.subarray(overlaps ? batchSizeBytes(records, 0) : 0, bytes);
-  const append = { kind: 'append', batches, position: { kind: 'following', sourceEpoch } } as const;
+  const lastBatch = { baseOffset: batchBaseOffset(records, lastAt), epoch: batchLeaderEpoch(records, lastAt) };
+  const append: Append = {
+    kind: 'append',
+    batches,
+    lastBatch,
+    position: { kind: 'following', sourceEpoch: lastBatch.epoch },
+  };
   // The deleted batches may have had the markers of our open transactions, which would then block `read_committed` for ever.
   if (position.kind === 'skipping' && facts.hasOpenTransactions && baseOffset > endOffset)
     return { ...append, resetOffset: Math.min(position.sourceStart, baseOffset) - 1 };
@@ -118,20 +140,24 @@ function withoutBatches({ position, endOffset }: CopyFacts, highWatermark: numbe
   return { kind: 'append', resetOffset, batches: noBatches, position: { kind: 'following', sourceEpoch: -1 } };
 }
 
-/** Reads the headers of the complete batches. */
-function scan(records: Uint8Array, endOffset: number): { bytes: number; sourceEpoch: number; hasGaps: boolean } {
-  const found = { bytes: 0, sourceEpoch: -1, hasGaps: false };
+/** Reads the headers of the complete batches. It ends before a reset, which is judged by the transactions that are open then. */
+function scan(records: Uint8Array, endOffset: number): { bytes: number; lastAt: number; hasGaps: boolean } {
+  const found = { bytes: 0, lastAt: 0, hasGaps: false };
   let expected = endOffset;
   forEachBatch(records, (at, size) => {
-    if (batchMagic(records, at) < batchMagic2) return false;
+    if (batchMagic(records, at) < batchMagic2 || (at > 0 && isReset(records, at))) return false;
     const baseOffset = batchBaseOffset(records, at);
     found.bytes = at + size;
-    found.sourceEpoch = batchLeaderEpoch(records, at);
+    found.lastAt = at;
     found.hasGaps ||= baseOffset > expected || (baseOffset === expected && lacksRecords(records, at));
     expected = batchEndOffset(records, at);
     return true;
   });
   return found;
+}
+
+function isReset(bytes: Uint8Array, at: number): boolean {
+  return batchIsControl(bytes, at) && batchProducerId(bytes, at) === resetProducerId;
 }
 
 /** Compaction on either side changes the records and the CRC of a batch, but not these fields. */

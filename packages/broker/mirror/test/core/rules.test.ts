@@ -1,7 +1,8 @@
-import type { Compression, LeaderEpoch, Offset } from '@ottla/base';
-import { BatchField, RecordBatchBuilder, setBatchLeaderEpoch } from '@ottla/record-batch';
+import type { Compression, LeaderEpoch, Offset, ProducerId } from '@ottla/base';
+import { BatchField, buildEndTransactionBatch, RecordBatchBuilder, setBatchLeaderEpoch } from '@ottla/record-batch';
 import { expect, test } from 'vitest';
 import { Lag } from '../../src/core/lag.ts';
+import { RateLimit } from '../../src/core/pacing.ts';
 import { type CopyFacts, type Decision, decideFetched } from '../../src/core/position.ts';
 import { decideSealing, producerReset } from '../../src/core/sealing.ts';
 
@@ -21,6 +22,7 @@ function decide(batches: readonly Uint8Array[], facts: Partial<CopyFacts> = {}, 
       position: { kind: 'following', sourceEpoch: 6 },
       endOffset: 10,
       hasOpenTransactions: false,
+      hasUndecidedRecords: false,
       mayMissTombstones: false,
       ...facts,
     },
@@ -28,12 +30,13 @@ function decide(batches: readonly Uint8Array[], facts: Partial<CopyFacts> = {}, 
   );
 }
 
-const comparing = { position: { kind: 'comparing', lastHeader: batch(8) } } as const;
+const comparing = { position: { kind: 'comparing', lastHeader: batch(8), sourceEpoch: -1 } } as const;
 
 test('M8: batches keep their gaps, and an incomplete last one is left for the next fetch', () => {
   expect(decide([batch(10), batch(20), batch(22).subarray(0, 65)])).toEqual({
     kind: 'append',
     batches: Buffer.concat([batch(10), batch(20)]),
+    lastBatch: { baseOffset: 20, epoch: 7 },
     position: { kind: 'following', sourceEpoch: 7 },
   });
 });
@@ -49,6 +52,32 @@ test('a new leader continues behind its last batch, also if the source has compa
 test('M4: other contents or other bounds at the end of the copy stop it', () => {
   for (const decision of [decide([batch(8, 2)], comparing), decide([batch(9)], comparing), decide([batch(9)])])
     expect(decision).toMatchObject({ kind: 'stop', cause: 'diverged' });
+});
+
+test('M4: the source checks the stored epoch if compaction has changed or removed the last batch', () => {
+  const facts = { position: { ...comparing.position, sourceEpoch: 5 } };
+  const compacted = batch(8, 2);
+  compacted.writeInt32BE(1, BatchField.recordCount);
+
+  for (const first of [[compacted], []])
+    expect(decide([...first, batch(10)], facts)).toEqual({
+      kind: 'append',
+      batches: new Uint8Array(0),
+      position: { kind: 'following', sourceEpoch: 5 },
+    });
+  expect(decide([batch(8), batch(10)], facts)).toMatchObject({ batches: batch(10) });
+});
+
+test('a reset of the source is copied only when it cannot commit the records of an open transaction', () => {
+  const reset = buildEndTransactionBatch(
+    { kind: 'abort', coordinatorEpoch: 0 },
+    { ...producerReset, producerId: producerReset.producerId as ProducerId },
+    { timestampMs: 1, crc32c: () => 1, baseOffset: 12 as Offset },
+  );
+
+  expect(decide([batch(10), reset])).toMatchObject({ batches: batch(10) });
+  expect(decide([reset], { hasUndecidedRecords: true }).kind).toBe('resetIsEarly');
+  expect(decide([reset, batch(13)])).toMatchObject({ lastBatch: { baseOffset: 13 } });
 });
 
 test('an empty response neither confirms the last batch nor skips records', () => {
@@ -101,4 +130,18 @@ test('the lag is the age of the last reached end, and grows while the source is 
   lag.noteSourceEnd(200, 5000);
 
   expect([lag.records(150), lag.ms(150, 6000), lag.ms(200, 6000), lag.ms(200, 65_000)]).toEqual([50, 5000, 0, 60_000]);
+});
+
+test('a broker lends the rate that it leaves, and borrows for one window while it pays for a large batch', () => {
+  const rate = new RateLimit(0);
+  rate.share = 1000;
+  rate.noteReceived(200, 500);
+  expect([rate.tick(1000), rate.spare]).toEqual([false, 800]);
+
+  rate.noteReceived(5000, 1500);
+  expect([rate.tick(2000), rate.spare]).toEqual([true, 0]);
+  rate.borrow([800, 0]);
+
+  expect(rate.requestBytesMax).toBe(1400 / 4);
+  expect([rate.tick(3000), rate.requestBytesMax]).toEqual([true, 1000 / 4]);
 });

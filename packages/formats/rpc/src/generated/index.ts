@@ -77,6 +77,8 @@ export {
 export {
   DescribeOwnCopiesRequest,
   DescribeOwnCopiesResponse,
+  DescribeSpareRateRequest,
+  DescribeSpareRateResponse,
   OwnCopy,
   peerMirrorService,
 } from './mirror.ts';

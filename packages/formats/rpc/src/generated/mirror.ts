@@ -85,7 +85,6 @@ export interface OwnCopy {
   readonly lagRecords: number;
   readonly lagMs: number;
   readonly openTransactions: number;
-  readonly skippedOffsets: number;
   readonly isWritable: boolean;
   readonly problem: string;
 }
@@ -104,10 +103,6 @@ export function writeOwnCopy(writer: ProtoWriter, message: OwnCopy): void {
   if (message.isWritable) {
     writer.bool(message.isWritable);
     writer.tag(80);
-  }
-  if (message.skippedOffsets !== 0) {
-    writer.int64(message.skippedOffsets);
-    writer.tag(72);
   }
   if (message.openTransactions !== 0) {
     writer.int32(message.openTransactions);
@@ -152,7 +147,6 @@ export function readOwnCopy(reader: ProtoReader): OwnCopy {
   let lagRecords: number = 0;
   let lagMs: number = 0;
   let openTransactions: number = 0;
-  let skippedOffsets: number = 0;
   let isWritable: boolean = false;
   let problem: string = '';
   while (reader.more()) {
@@ -182,9 +176,6 @@ export function readOwnCopy(reader: ProtoReader): OwnCopy {
       case 64:
         openTransactions = reader.int32();
         break;
-      case 72:
-        skippedOffsets = reader.int64();
-        break;
       case 80:
         isWritable = reader.bool();
         break;
@@ -195,18 +186,92 @@ export function readOwnCopy(reader: ProtoReader): OwnCopy {
         reader.skip(tag);
     }
   }
-  return { topicId, partition, startOffset, endOffset, sourceEndOffset, lagRecords, lagMs, openTransactions, skippedOffsets, isWritable, problem };
+  return { topicId, partition, startOffset, endOffset, sourceEndOffset, lagRecords, lagMs, openTransactions, isWritable, problem };
+}
+
+/** The message DescribeSpareRateRequest. */
+export interface DescribeSpareRateRequest {
+  readonly link: string;
+}
+
+/** Encodes and decodes {@link DescribeSpareRateRequest}. */
+export const DescribeSpareRateRequest: MessageCodec<DescribeSpareRateRequest> = {
+  encode: (message) => encodeWith(message, writeDescribeSpareRateRequest, 0),
+  decode: (bytes) => readDescribeSpareRateRequest(new ProtoReader(bytes)),
+};
+
+export function writeDescribeSpareRateRequest(writer: ProtoWriter, message: DescribeSpareRateRequest): void {
+  if (message.link !== '') {
+    writer.string(message.link);
+    writer.tag(10);
+  }
+}
+
+export function readDescribeSpareRateRequest(reader: ProtoReader): DescribeSpareRateRequest {
+  let link: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        link = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { link };
+}
+
+/** The message DescribeSpareRateResponse. */
+export interface DescribeSpareRateResponse {
+  readonly bytesPerSecond: number;
+}
+
+/** Encodes and decodes {@link DescribeSpareRateResponse}. */
+export const DescribeSpareRateResponse: MessageCodec<DescribeSpareRateResponse> = {
+  encode: (message) => encodeWith(message, writeDescribeSpareRateResponse, 0),
+  decode: (bytes) => readDescribeSpareRateResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeDescribeSpareRateResponse(writer: ProtoWriter, message: DescribeSpareRateResponse): void {
+  if (message.bytesPerSecond !== 0) {
+    writer.int64(message.bytesPerSecond);
+    writer.tag(8);
+  }
+}
+
+export function readDescribeSpareRateResponse(reader: ProtoReader): DescribeSpareRateResponse {
+  let bytesPerSecond: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        bytesPerSecond = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { bytesPerSecond };
 }
 
 /** Carried by `PeerCalls.Carry`. */
 export const peerMirrorService: {
   /** The partitions of a link that this broker leads. */
   readonly describeOwnCopies: RpcMethod<DescribeOwnCopiesRequest, DescribeOwnCopiesResponse>;
+  /** The part of its share of a link's rate that this broker has not used lately. */
+  readonly describeSpareRate: RpcMethod<DescribeSpareRateRequest, DescribeSpareRateResponse>;
 } = {
   describeOwnCopies: {
     path: '/ottla.peer.v1.PeerMirror/DescribeOwnCopies',
     kind: 'unary',
     request: DescribeOwnCopiesRequest,
     response: DescribeOwnCopiesResponse,
+  },
+  describeSpareRate: {
+    path: '/ottla.peer.v1.PeerMirror/DescribeSpareRate',
+    kind: 'unary',
+    request: DescribeSpareRateRequest,
+    response: DescribeSpareRateResponse,
   },
 };

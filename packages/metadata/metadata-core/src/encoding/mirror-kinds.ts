@@ -79,4 +79,26 @@ export const mirrorFormats: RecordFormats<MirrorRecord['kind']> = {
       },
     }),
   },
+  mirrorCheckpointSet: {
+    number: 75,
+    write({ topicId, partition, checkpoint }, fields) {
+      fields.text(1, topicId).number(2, partition);
+      fields.orNone(3, checkpoint.sourceEpoch).number(4, checkpoint.sourceEpochOffset);
+      fields.orNone(5, checkpoint.completeAtMs).number(6, checkpoint.completeEndOffset);
+      fields.number(7, checkpoint.skippedOffsets).number(8, checkpoint.skippedEndOffset);
+    },
+    read: (fields) => ({
+      kind: 'mirrorCheckpointSet',
+      topicId: fields.text(1) as TopicId,
+      partition: fields.number(2),
+      checkpoint: {
+        sourceEpoch: fields.orNone(3),
+        sourceEpochOffset: fields.number(4),
+        completeAtMs: fields.orNone(5),
+        completeEndOffset: fields.number(6),
+        skippedOffsets: fields.number(7),
+        skippedEndOffset: fields.number(8),
+      },
+    }),
+  },
 };

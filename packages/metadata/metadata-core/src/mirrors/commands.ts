@@ -1,5 +1,5 @@
 import type { LeaderEpoch, ProtocolOutcome, TopicId } from '@ottla/base';
-import type { LinkDefinition, MirrorEnd } from '../state/mirror.ts';
+import type { LinkDefinition, MirrorCheckpoint, MirrorEnd } from '../state/mirror.ts';
 
 /** Changes a link or its topics, completely or not at all. `createTopics` creates the topics. */
 export interface ChangeMirror {
@@ -17,16 +17,31 @@ export type MirrorChange =
   /** Null removes a note. */
   | { readonly kind: 'note'; readonly notes: ReadonlyMap<string, string | null> }
   /** The source no longer continues the copy. Has no effect unless the topic is being copied. */
-  | { readonly kind: 'stop'; readonly topicId: TopicId; readonly reason: string }
+  | {
+      readonly kind: 'stop';
+      readonly topicId: TopicId;
+      readonly reason: string;
+      /** The reason warns of missed tombstones. A resume accepts that for all partitions, so their checkpoints lose their times. */
+      readonly warnsOfTombstones?: boolean | undefined;
+    }
+  /** From the leaders of partitions that are being copied. Reports of former leaders have no effect. */
+  | { readonly kind: 'checkpoint'; readonly reports: readonly MirrorCheckpointReport[] }
   /** Has no effect on topics whose promotion has begun, so it can be repeated. */
   | { readonly kind: 'promote'; readonly topicIds: readonly TopicId[] }
   /** From the leaders of partitions that are being promoted. Reports of former leaders have no effect. */
   | { readonly kind: 'advance'; readonly reports: readonly MirrorEndReport[] };
 
-export interface MirrorEndReport {
+interface LeaderReport {
   readonly topicId: TopicId;
   readonly partition: number;
   readonly leaderEpoch: LeaderEpoch;
+}
+
+export interface MirrorCheckpointReport extends LeaderReport {
+  readonly checkpoint: MirrorCheckpoint;
+}
+
+export interface MirrorEndReport extends LeaderReport {
   readonly end: MirrorEnd;
 }
 

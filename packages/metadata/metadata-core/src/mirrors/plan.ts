@@ -9,7 +9,13 @@ import type { MirrorRecord } from '../records/mirrors.ts';
 import { replayAll } from '../replay.ts';
 import { isMirror, type LinkDefinition, type MirrorLink, type MirrorPhase } from '../state/mirror.ts';
 import { weighLinkNote } from '../state/weights.ts';
-import type { ChangeMirror, ChangeMirrorReply, MirrorEndReport } from './commands.ts';
+import type {
+  ChangeMirror,
+  ChangeMirrorReply,
+  MirrorChange,
+  MirrorCheckpointReport,
+  MirrorEndReport,
+} from './commands.ts';
 import { type LinkedTopic, topicsOfLink, unknownLink } from './read.ts';
 
 type Planned = MirrorRecord[] | ProtocolOutcome;
@@ -36,10 +42,10 @@ function planChange(image: MetadataImage, { link: name, change }: ChangeMirror, 
       return planDelete(image, name);
     case 'note':
       return planNotes(link, change.notes, new HeapBudget(image, context));
-    case 'stop': {
-      const topic = linkedTopic(image, name, change.topicId);
-      return topic?.mirror.phase === 'copying' ? [phaseRecord(topic, 'stopped', change.reason)] : [];
-    }
+    case 'stop':
+      return planStop(image, name, change);
+    case 'checkpoint':
+      return planCheckpoints(image, name, change.reports);
     case 'promote':
       return planPromote(image, name, change.topicIds);
     case 'advance':
@@ -106,6 +112,35 @@ function planNotes(link: MirrorLink, notes: ReadonlyMap<string, string | null>, 
     records.push({ kind: 'linkNoteSet', name: link.name, key, value });
   }
   return budget.take('links', bytes, `With more state of link ${link.name}`) ?? records;
+}
+
+function planStop(
+  image: MetadataImage,
+  link: string,
+  { topicId, reason, warnsOfTombstones = false }: Extract<MirrorChange, { kind: 'stop' }>,
+): Planned {
+  const topic = linkedTopic(image, link, topicId);
+  if (topic?.mirror.phase !== 'copying') return [];
+  const records = [phaseRecord(topic, 'stopped', reason)];
+  for (const [partition, stored] of warnsOfTombstones ? topic.mirror.checkpoints : [])
+    records.push({ kind: 'mirrorCheckpointSet', topicId, partition, checkpoint: { ...stored, completeAtMs: -1 } });
+  return records;
+}
+
+function planCheckpoints(image: MetadataImage, link: string, reports: readonly MirrorCheckpointReport[]): Planned {
+  const records: MirrorRecord[] = [];
+  for (const { topicId, partition, leaderEpoch, checkpoint } of reports) {
+    const topic = linkedTopic(image, link, topicId);
+    if (topic?.mirror.phase !== 'copying' || topic.partitions[partition]?.leaderEpoch !== leaderEpoch) continue;
+    const { sourceEpoch, completeAtMs, ...offsets } = checkpoint;
+    if (Math.min(sourceEpoch + 1, completeAtMs + 1, ...Object.values(offsets)) < 0)
+      return invalid('The checkpoint of a mirror partition has a negative number.');
+    // A command that has timed out may arrive after a later one.
+    const stored = topic.mirror.checkpoints.get(partition) ?? checkpoint;
+    if (sourceEpoch < stored.sourceEpoch || checkpoint.skippedEndOffset < stored.skippedEndOffset) continue;
+    records.push({ kind: 'mirrorCheckpointSet', topicId, partition, checkpoint });
+  }
+  return records;
 }
 
 function planPromote(image: MetadataImage, link: string, topicIds: readonly TopicId[]): Planned {

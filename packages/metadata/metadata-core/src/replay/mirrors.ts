@@ -3,7 +3,7 @@ import { unreachable } from '@ottla/base';
 import { PersistentMap } from '../collections/persistent-map.ts';
 import type { MetadataImage } from '../image.ts';
 import type { MirrorRecord } from '../records/mirrors.ts';
-import type { MirrorEnd, TopicMirror } from '../state/mirror.ts';
+import type { MirrorCheckpoint, MirrorEnd, TopicMirror } from '../state/mirror.ts';
 import type { TopicState } from '../state/topic.ts';
 import { weighLinkNote } from '../state/weights.ts';
 
@@ -27,8 +27,16 @@ export function replayMirror(image: MetadataImage, record: MirrorRecord): Metada
     case 'topicMirrorSet': {
       const { topicId, link, sourceTopicId, phase, reason } = record;
       const topic = topics.get(topicId);
-      const ends = topic?.mirror?.ends ?? PersistentMap.empty<number, MirrorEnd>();
-      return topic === undefined ? image : withMirror(image, topic, { link, sourceTopicId, phase, reason, ends });
+      if (topic === undefined) return image;
+      const ends = topic.mirror?.ends ?? PersistentMap.empty<number, MirrorEnd>();
+      const checkpoints = topic.mirror?.checkpoints ?? PersistentMap.empty<number, MirrorCheckpoint>();
+      return withMirror(image, topic, { link, sourceTopicId, phase, reason, ends, checkpoints });
+    }
+    case 'mirrorCheckpointSet': {
+      const topic = topics.get(record.topicId);
+      if (topic?.mirror === undefined) return image;
+      const checkpoints = topic.mirror.checkpoints.set(record.partition, record.checkpoint);
+      return withMirror(image, topic, { ...topic.mirror, checkpoints });
     }
     case 'mirrorEndSet': {
       const topic = topics.get(record.topicId);
@@ -71,8 +79,10 @@ export function* linkRecords({ links }: MetadataImage): IterableIterator<MirrorR
 
 export function* topicMirrorRecords({ id: topicId, mirror }: TopicState): IterableIterator<MirrorRecord> {
   if (mirror === undefined) return;
-  const { ends, ...fields } = mirror;
+  const { ends, checkpoints, ...fields } = mirror;
   yield { kind: 'topicMirrorSet', topicId, ...fields };
   for (const [partition, end] of [...ends].sort(([one], [other]) => one - other))
     yield { kind: 'mirrorEndSet', topicId, partition, end };
+  for (const [partition, checkpoint] of [...checkpoints].sort(([one], [other]) => one - other))
+    yield { kind: 'mirrorCheckpointSet', topicId, partition, checkpoint };
 }

@@ -11,7 +11,7 @@ export interface LinkDefinition {
   readonly bytesPerSecond: number;
   /** Addresses, login and patterns. The package `mirror` defines the keys. No value is secret. */
   readonly settings: ReadonlyMap<string, string>;
-  /** Encrypted with a key that is not in the metadata. */
+  /** Encrypted. They include their key unless the nodes have `mirror.secret.key`. */
   readonly secrets: Uint8Array;
 }
 
@@ -40,6 +40,24 @@ export interface TopicMirror {
   readonly reason: string;
   /** By partition. The leaders add them during the promotion. */
   readonly ends: PersistentMap<number, MirrorEnd>;
+  /** By partition. Most partitions that are not compacted need none. */
+  readonly checkpoints: PersistentMap<number, MirrorCheckpoint>;
+}
+
+/** The facts about a copy that its next leader cannot read from the log. */
+export interface MirrorCheckpoint {
+  /** The highest leader epoch of the source among the copied batches; -1 if it is not tracked. It never decreases. */
+  readonly sourceEpoch: number;
+  /** The base offset of a batch of that epoch. */
+  readonly sourceEpochOffset: number;
+  /** The wall time at which the copy lacked no tombstone. -1 if it is not tracked, and after a stop for missed tombstones. */
+  readonly completeAtMs: number;
+  /** That time holds for a log that reaches this offset. */
+  readonly completeEndOffset: number;
+  /** The number of offsets that the source deleted before they were copied. */
+  readonly skippedOffsets: number;
+  /** The end of the last of these ranges, so that none is counted twice. It never decreases. */
+  readonly skippedEndOffset: number;
 }
 
 /** The end of the copied records of a partition. It is stored before the first own marker is appended, and never changes. */

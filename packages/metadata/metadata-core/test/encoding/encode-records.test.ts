@@ -344,6 +344,21 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
   topicMirrorSet: [
     { kind: 'topicMirrorSet', topicId, link: 'old', sourceTopicId: topicId, phase: 'stopped', reason: 'r' },
   ],
+  mirrorCheckpointSet: [
+    {
+      kind: 'mirrorCheckpointSet',
+      topicId,
+      partition: 2,
+      checkpoint: {
+        sourceEpoch: -1,
+        sourceEpochOffset: 1,
+        completeAtMs: 2 ** 41,
+        completeEndOffset: 3,
+        skippedOffsets: 4,
+        skippedEndOffset: 5,
+      },
+    },
+  ],
   mirrorEndSet: [
     {
       kind: 'mirrorEndSet',

@@ -100,6 +100,41 @@ test('the first reported end of a partition stays', () => {
   expect(mirrorOf(image)?.ends.get(0)).toMatchObject({ endOffset: 5, isSealed: true });
 });
 
+const checkpoint = {
+  sourceEpoch: 3,
+  sourceEpochOffset: 1,
+  completeAtMs: 1000,
+  completeEndOffset: 2,
+  skippedOffsets: 4,
+  skippedEndOffset: 5,
+};
+
+function store(image: MetadataImage, changed = {}, { partition = 0, leaderEpoch = 0 } = {}) {
+  const from = { topicId, partition, leaderEpoch: leaderEpoch as LeaderEpoch };
+  return change(image, { kind: 'checkpoint', reports: [{ ...from, checkpoint: { ...checkpoint, ...changed } }] });
+}
+
+test('a checkpoint is in snapshots, and no late or invalid report replaces it', () => {
+  const { image } = store(copying);
+
+  expect(mirrorOf(replayAll(emptyImage, [...snapshotRecords(image)]))?.checkpoints.get(0)).toEqual(checkpoint);
+  expect(store(image, {}, { leaderEpoch: 7 }).records).toEqual([]);
+  for (const changed of [{ sourceEpoch: 2 }, { skippedEndOffset: 4 }, { skippedOffsets: -1 }])
+    expect(store(image, changed).records).toEqual([]);
+});
+
+test.each([
+  [true, -1],
+  [false, 1000],
+])('a stop clears the times of all checkpoints only if it warns of tombstones (%s)', (warnsOfTombstones, atMs) => {
+  const before = store(store(copying).image, {}, { partition: 1 }).image;
+
+  const { image } = change(before, { kind: 'stop', topicId, reason: 'r', warnsOfTombstones });
+
+  expect([0, 1].map((index) => mirrorOf(image)?.checkpoints.get(index)?.completeAtMs)).toEqual([atMs, atMs]);
+  expect(store(image).records).toEqual([]);
+});
+
 test('a late stop does not undo a promotion', () => {
   expect(change(promoting, { kind: 'stop', topicId, reason: 'late' }).records).toEqual([]);
 });

@@ -1,6 +1,7 @@
 /** Two whole clusters on virtual time. Each test creates the topic `t` anew. */
 import { type BrokerId, ErrorCode, noTopicId, type Offset, type PartitionIndex, type TopicId } from '@ottla/base';
 import { type BrokerServices, nodeCaller, type ProduceResult, topicNamed } from '@ottla/broker';
+import { resetProducerId } from '@ottla/log';
 import type { NewTopic } from '@ottla/metadata-core';
 import type { PartitionCopy } from '@ottla/mirror';
 import type { Partition } from '@ottla/partitions';
@@ -98,6 +99,14 @@ async function failOver(site: Site): Promise<void> {
   machineOf(site).kill();
   await until(() => site.leader('t')?.knowsCommitted === true);
   await settle(site.cluster.up());
+}
+
+/** Overwrites the key until the source has no record up to this offset. */
+async function compactSource(offset: number): Promise<void> {
+  while ([...(await contents(source)).values.keys()].some((kept) => kept <= offset)) {
+    await write(['later']);
+    await control.pass(1100);
+  }
 }
 
 function batchAt(baseOffset: number): Uint8Array {
@@ -266,9 +275,77 @@ test.each([3, 4])(
     await startsAt(start);
 
     expect(await contents(target)).toEqual(await contents(source));
+    await failOver(target);
     expect(await status()).toMatchObject({ skippedOffsets: start - 1, openTransactions: 0 });
   },
 );
+
+test('the first records of a partition are counted too if the source deletes them before the copy', async () => {
+  await mirror();
+  await control.pass(1500);
+  await pause(true);
+  await write(['a', 'b']);
+  await deleteBefore(2);
+
+  await pause(false);
+  await startsAt(2);
+  await promote();
+
+  expect(await status()).toMatchObject({ skippedOffsets: 2 });
+});
+
+test('a new leader stops a copy that may have missed tombstones, and the next one knows of the resume', async () => {
+  await mirror(compacted, compacted);
+  await write(['a']);
+  await copied();
+  await pause(true);
+  await write(['missed']);
+  await compactSource(1);
+  control.time.jumpWall(2 * 3_600_000);
+  await failOver(target);
+
+  await pause(false);
+  await stopped();
+  expect(target.topic('t')?.mirror?.reason).toContain('may have removed tombstones');
+
+  await failOver(target);
+  await pause(false);
+  await copied();
+});
+
+test('neither a client nor a coordinator can use the producer id of the reset', async () => {
+  await create(source);
+  const batch = {
+    records: [['key', 'a']],
+    timestampMs: nowMs(),
+    producerId: resetProducerId,
+    transactional: true,
+  } as const;
+
+  for (const outcome of [
+    appendRecords(leader(source), batch),
+    appendMarker(leader(source), resetProducerId, 'abort', nowMs()),
+  ])
+    expect(outcome).toMatchObject({ kind: 'refused', message: 'this producer id is reserved' });
+});
+
+test('the way back copies the markers of a promotion, and can be promoted again', async () => {
+  await mirror();
+  await write(['open'], { producerId: 1, transactional: true });
+  await copied();
+  await promote();
+  await write(['second'], { producerId: 1 }, target);
+  await remove(source);
+
+  const topicId = await create(source, {}, { sourceTopicId: leader(target).topicId });
+  await until(() => leader(source).highWatermark === 4);
+  expect(await contents(source)).toEqual(await contents(target));
+  await settle(source.change({ kind: 'promote', topicIds: [topicId] }));
+  await until(() => leader(source).whyReadOnly === undefined);
+  await write(['third'], { producerId: 1, baseSequence: 0 });
+
+  expect([...(await contents(source)).visible]).toEqual([3, 5]);
+});
 
 test('a mirror can begin at an offset above 32 bits, and keeps it through a power loss', async () => {
   const sourceTopicId = await create(source);
@@ -288,24 +365,39 @@ test('a mirror can begin at an offset above 32 bits, and keeps it through a powe
   expect(await contents(target)).toEqual(await contents(source));
 });
 
-test('M4: an unclean election on the source stops the mirror, also after a resume', async () => {
+/** The source loses the copied record at offset 1, and writes others. */
+async function electUncleanly(topicConfigs = {}, beforeElection?: () => Promise<void>): Promise<void> {
   const assignments = [{ partition: 0 as PartitionIndex, replicas: [1, 2] as BrokerId[] }];
-  const configs = { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' };
-  await create(
-    target,
-    {},
-    { sourceTopicId: await create(source, configs, { partitions: -1, replicationFactor: -1, assignments }) },
-  );
+  const configs = { ...topicConfigs, 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' };
+  await create(target, topicConfigs, {
+    sourceTopicId: await create(source, configs, { partitions: -1, replicationFactor: -1, assignments }),
+  });
   await write(['kept']);
   machineOf(source, 2).kill();
   await write(['lost']);
   await copied();
-
+  await beforeElection?.();
   machineOf(source, 1).kill();
   await settle(machineOf(source, 2).start());
   await until(() => source.leader('t') !== undefined);
   await write(['other']);
   await write(['more']);
+}
+
+test('M4: a new leader notices an unclean election after the source has compacted that offset', async () => {
+  await electUncleanly(compacted, () => pause(true));
+  await compactSource(1);
+  await failOver(target);
+
+  await pause(false);
+  await stopped();
+
+  expect(target.topic('t')?.mirror?.reason).toContain('partition 0 at offset 1, as after an unclean election');
+});
+
+test('M4: an unclean election on the source stops the mirror, also after a resume', async () => {
+  await electUncleanly();
+
   await stopped();
   await pause(false);
   await stopped();
@@ -363,4 +455,27 @@ test('the rate of a link limits the copy, and the lag shows it', async () => {
   expect(lagRecords).toBeGreaterThan(14);
   expect(lagRecords).toBeLessThan(22);
   expect(lagMs).toBeGreaterThan(2000);
+});
+
+test.each([1, 3])('three leaders together copy at the rate of the link if %i of them have a backlog', async (busy) => {
+  const indexes = [0, 1, 2];
+  const copiedBatches = (): number =>
+    indexes.reduce((sum, index) => sum + (target.leader('t', index)?.highWatermark ?? 0), 0);
+  await pause(true);
+  await create(target, {}, { partitions: 3, sourceTopicId: await create(source, {}, { partitions: 3 }) });
+  await until(() => indexes.every((index) => source.leader('t', index) !== undefined));
+  expect(new Set(target.topic('t')?.partitions.map((state) => state.leader)).size).toBe(3);
+  for (let batch = 0; batch < 120; batch += 1)
+    appendRecords(source.leader('t', batch % busy) as Partition, {
+      records: [['key', '.'.repeat(930)]],
+      timestampMs: nowMs(),
+    });
+  await settle(target.change({ kind: 'update', definition: { isPaused: false, bytesPerSecond: 10_000 } }));
+  await control.pass(3000);
+  const before = copiedBatches();
+
+  await control.pass(4000);
+
+  expect(copiedBatches() - before).toBeGreaterThan(34);
+  expect(copiedBatches() - before).toBeLessThan(45);
 });

@@ -1,7 +1,15 @@
 /** The checks of the command about links. */
 
 import type { TopicId } from '@ottla/base';
-import type { ChangeMirror, LinkDefinition, MirrorChange, MirrorEnd, MirrorEndReport } from '@ottla/metadata-core';
+import type {
+  ChangeMirror,
+  LinkDefinition,
+  MirrorChange,
+  MirrorCheckpoint,
+  MirrorCheckpointReport,
+  MirrorEnd,
+  MirrorEndReport,
+} from '@ottla/metadata-core';
 import {
   bytes,
   type Check,
@@ -47,6 +55,20 @@ const report = fields<MirrorEndReport>({
   }),
 });
 
+const checkpointReport = fields<MirrorCheckpointReport>({
+  topicId: named,
+  partition: integer,
+  leaderEpoch: integer,
+  checkpoint: fields<MirrorCheckpoint>({
+    sourceEpoch: integer,
+    sourceEpochOffset: integer,
+    completeAtMs: integer,
+    completeEndOffset: integer,
+    skippedOffsets: integer,
+    skippedEndOffset: integer,
+  }),
+});
+
 export const changeMirror: Check<ChangeMirror> = fields<ChangeMirror>({
   kind: one('changeMirror'),
   link: text,
@@ -55,7 +77,8 @@ export const changeMirror: Check<ChangeMirror> = fields<ChangeMirror>({
     update: fields<Change<'update'>>({ kind: one('update'), definition: changedDefinition }),
     delete: fields<Change<'delete'>>({ kind: one('delete') }),
     note: fields<Change<'note'>>({ kind: one('note'), notes: map(orNull(text)) }),
-    stop: fields<Change<'stop'>>({ kind: one('stop'), topicId: named, reason: text }),
+    stop: fields<Change<'stop'>>({ kind: one('stop'), topicId: named, reason: text, warnsOfTombstones: maybe(flag) }),
+    checkpoint: fields<Change<'checkpoint'>>({ kind: one('checkpoint'), reports: list(checkpointReport) }),
     promote: fields<Change<'promote'>>({ kind: one('promote'), topicIds: list(named<TopicId>) }),
     advance: fields<Change<'advance'>>({ kind: one('advance'), reports: list(report) }),
   }),

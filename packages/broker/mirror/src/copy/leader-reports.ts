@@ -1,15 +1,20 @@
-/** Brings the stops and the steps of promotions from the leaders of partitions into the metadata. Whatever fails is repeated by the next call. */
-import { messageOf } from '@ottla/base';
-import type { MirrorEndReport } from '@ottla/metadata-core';
+/** Brings checkpoints, stops and the steps of promotions from the leaders of partitions into the metadata. Whatever fails is repeated by the next call. */
+import { messageOf, succeeded } from '@ottla/base';
+import type { MirrorCheckpointReport, MirrorEndReport } from '@ottla/metadata-core';
 import { reportsPerCommandMax } from '../limits.ts';
 import { appendAbort } from './mirror-log.ts';
 import type { CopyContext, PartitionCopier } from './partition-copier.ts';
 
-export async function changePhases(context: CopyContext, copiers: Iterable<PartitionCopier>): Promise<void> {
+export async function reportToMetadata(context: CopyContext, copiers: readonly PartitionCopier[]): Promise<void> {
+  await changePhases(context, copiers);
+  for (const link of context.metadata.image().links.keys()) await storeCheckpoints(context, link, copiers);
+}
+
+async function changePhases(context: CopyContext, copiers: readonly PartitionCopier[]): Promise<void> {
   const reportsByLink = new Map<string, MirrorEndReport[]>();
   const stopping: PartitionCopier[] = [];
   for (const copier of copiers) {
-    if (copier.stopReason !== undefined) stopping.push(copier);
+    if (copier.pendingStop !== undefined) stopping.push(copier);
     const report = seal(context, copier);
     if (report === undefined) continue;
     const reports = reportsByLink.get(copier.link) ?? [];
@@ -54,15 +59,36 @@ function seal(context: CopyContext, copier: PartitionCopier): MirrorEndReport | 
 
 /** Resolves with false if the metadata has not confirmed the stop. */
 async function storeStop({ metadata }: CopyContext, copier: PartitionCopier): Promise<boolean> {
-  const { link, partition, stopReason: reason = '' } = copier;
-  if (copier.mirror?.phase === 'copying') {
+  const { link, partition, pendingStop } = copier;
+  if (pendingStop !== undefined && copier.mirror?.phase === 'copying') {
     const result = await metadata.submit({
       kind: 'changeMirror',
       link,
-      change: { kind: 'stop', topicId: partition.topicId, reason },
+      change: { kind: 'stop', topicId: partition.topicId, ...pendingStop },
     });
     if (result.kind !== 'committed') return false;
   }
   copier.stopWasStored();
   return true;
+}
+
+async function storeCheckpoints(
+  { metadata }: CopyContext,
+  link: string,
+  copiers: readonly PartitionCopier[],
+): Promise<void> {
+  const due = new Map<PartitionCopier, MirrorCheckpointReport>();
+  for (const copier of copiers) {
+    // A former leader knows the epoch of the next one, and must not report in it.
+    const { isLeader, topicId, index: partition, leaderEpoch } = copier.partition;
+    const checkpoint = isLeader && copier.link === link ? copier.dueCheckpoint() : undefined;
+    if (checkpoint !== undefined) due.set(copier, { topicId, partition, leaderEpoch, checkpoint });
+    if (due.size === reportsPerCommandMax) break;
+  }
+  if (due.size === 0) return;
+  const change = { kind: 'checkpoint', reports: [...due.values()] } as const;
+  const result = await metadata.submit({ kind: 'changeMirror', link, change });
+  const { outcome } = result.kind === 'committed' ? result.reply : result;
+  for (const [copier, { checkpoint }] of due)
+    copier.checkpointEnded(checkpoint, succeeded(outcome) ? undefined : outcome.message);
 }
