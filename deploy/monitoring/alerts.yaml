@@ -1,4 +1,5 @@
 # Alerts for Prometheus. The table in docs/operations/runbook.md#alerts says what to do for each.
+# The series of a host with several brokers have the label `broker`. An alert about its volume, clock or certificate fires once.
 groups:
   - name: ottla-cluster
     rules:
@@ -8,6 +9,19 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Node {{ $labels.instance }} is down.
+          runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaBrokerProcessDown
+        expr: ottla_supervisor_broker_up == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The process of broker {{ $labels.broker }} on {{ $labels.instance }} does not respond.
+          runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaBrokerRestarts
+        expr: increase(ottla_supervisor_restarts_total[15m]) > 2
+        labels: { severity: warning }
+        annotations:
+          summary: The process of broker {{ $labels.broker }} on {{ $labels.instance }} ends again and again.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaNoMetadataLeader
         # Kubernetes removes the target of a pod that is gone. Without any pod, no other rule has a series.
@@ -34,7 +48,7 @@ groups:
         expr: increase(ottla_raft_elections_total[10m]) > 5
         labels: { severity: warning }
         annotations:
-          summary: Node {{ $labels.instance }} starts elections again and again.
+          summary: Node {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} starts elections again and again.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMemberWithoutContact
         expr: ottla_raft_follower_silence_seconds > 10
@@ -54,7 +68,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Node {{ $labels.instance }} applies changes of the metadata slowly.
+          summary: Node {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} applies changes of the metadata slowly.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMetadataSyncSlow
         expr: histogram_quantile(0.99, sum by (le, instance) (rate(ottla_raft_sync_seconds_bucket[5m]))) > 0.1
@@ -68,13 +82,13 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Changes of the metadata queue up on {{ $labels.instance }}.
+          summary: Changes of the metadata queue up on {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }}.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMetadataLogLarge
         expr: ottla_raft_log_bytes > 256e6
         labels: { severity: warning }
         annotations:
-          summary: The metadata log of {{ $labels.instance }} is not truncated.
+          summary: The metadata log of {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} is not truncated.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaBrokerFenced
         expr: max(ottla_brokers_fenced) > 0
@@ -88,14 +102,14 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: No other node reaches the peer port of {{ $labels.instance }}.
+          summary: No other node reaches the peer port of {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }}.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaBrokerNotReady
         expr: ottla_broker_ready == 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Broker {{ $labels.instance }} is not ready. Its /readyz has the reason.
+          summary: Broker {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} is not ready. Its /readyz has the reason.
           runbook: docs/operations/runbook.md#alerts
 
   - name: ottla-partitions
@@ -112,27 +126,27 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'Partitions on {{ $labels.instance }} that refuse writes with acks=all: {{ $value }}.'
+          summary: 'Partitions on {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} that refuse writes with acks=all: {{ $value }}.'
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaPartitionsUnderReplicated
         expr: ottla_partitions_under_replicated > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'Partitions on {{ $labels.instance }} with replicas that are not in sync: {{ $value }}.'
+          summary: 'Partitions on {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} with replicas that are not in sync: {{ $value }}.'
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaPartitionsFailed
         expr: ottla_partitions_failed + ottla_partitions_offline > 0
         labels: { severity: critical }
         annotations:
-          summary: 'Partitions on {{ $labels.instance }} that cannot be written: {{ $value }}.'
+          summary: 'Partitions on {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} that cannot be written: {{ $value }}.'
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaPartitionsDamaged
         expr: ottla_partitions_damaged > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Damaged replicas on {{ $labels.instance }} that cannot be copied: {{ $value }}.'
+          summary: 'Damaged replicas on {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} that cannot be copied: {{ $value }}.'
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaRepairBlocked
         expr: max(ottla_balancer_blocked_repairs) > 0
@@ -142,32 +156,32 @@ groups:
           summary: 'Replicas of lost nodes that the balancer cannot replace: {{ $value }}.'
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaDiskSpaceLow
-        expr: (ottla_disk_free_bytes >= 0) < 2 * ottla_disk_min_free_bytes
+        expr: max without (broker) ((ottla_disk_free_bytes >= 0) < 2 * ottla_disk_min_free_bytes)
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: The disk of {{ $labels.instance }} is nearly full.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaWritesRefused
-        expr: (ottla_disk_free_bytes >= 0) < ottla_disk_min_free_bytes
+        expr: max without (broker) ((ottla_disk_free_bytes >= 0) < ottla_disk_min_free_bytes)
         labels: { severity: critical }
         annotations:
           summary: Node {{ $labels.instance }} refuses the writes of clients, because its disk has too little space.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaDiskFull
-        expr: ottla_partitions_no_space > 0
+        expr: max without (broker) (ottla_partitions_no_space > 0)
         labels: { severity: critical }
         annotations:
           summary: The disk of {{ $labels.instance }} is full.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaDiskHung
-        expr: ottla_disk_hung > 0
+        expr: max without (broker) (ottla_disk_hung > 0)
         labels: { severity: critical }
         annotations:
           summary: The disk of {{ $labels.instance }} does not answer.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaCertificateExpires
-        expr: ottla_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        expr: max without (broker) (ottla_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400)
         labels: { severity: warning }
         annotations:
           summary: The certificate of {{ $labels.instance }} expires within two weeks.
@@ -177,7 +191,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'Partitions on {{ $labels.instance }} that are not compacted: {{ $value }}.'
+          summary: 'Partitions on {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} that are not compacted: {{ $value }}.'
           runbook: docs/operations/runbook.md#alerts
 
   - name: ottla-load
@@ -194,7 +208,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Writes queue up on {{ $labels.instance }}, and producers are slowed down.
+          summary: Writes queue up on {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }}, and producers are slowed down.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaRequestsSlow
         expr: histogram_quantile(0.99, sum by (le, api) (rate(ottla_request_seconds_bucket{api!~"Fetch|ShareFetch|Subscribe|JoinGroup|SyncGroup"}[5m]))) > 0.5
@@ -215,28 +229,28 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The event loop of {{ $labels.instance }} is blocked for {{ $value | humanizeDuration }} at a time.
+          summary: The event loop of {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} is blocked for {{ $value | humanizeDuration }} at a time.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaRequestMemoryShort
         expr: ottla_request_memory_bytes / ottla_request_memory_max_bytes > 0.9 or ottla_response_memory_bytes / ottla_response_memory_max_bytes > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Requests on {{ $labels.instance }} wait for memory.
+          summary: Requests on {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} wait for memory.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaConnectionsRefused
         expr: rate(ottla_connections_refused_total[5m]) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} refuses connections because of the limit {{ $labels.reason }}.'
+          summary: '{{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} refuses connections because of the limit {{ $labels.reason }}.'
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaTransactionBlocksReaders
         expr: ottla_transaction_blocking_seconds > 1200
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: A transaction has blocked read_committed consumers on {{ $labels.instance }} for {{ $value | humanizeDuration }}.
+          summary: A transaction has blocked read_committed consumers on {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} for {{ $value | humanizeDuration }}.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaQueueBehind
         expr: max by (group, topic) (ottla_queue_oldest_ready_seconds) > 900
@@ -246,14 +260,14 @@ groups:
           summary: A record of {{ $labels.topic }} has waited {{ $value | humanizeDuration }} for a worker of {{ $labels.group }}.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaExpiryPaused
-        expr: ottla_clock_expiry_paused == 1
+        expr: max without (broker) (ottla_clock_expiry_paused == 1)
         for: 20m
         labels: { severity: warning }
         annotations:
           summary: The clock of {{ $labels.instance }} may be wrong, so nothing expires there and its disk fills.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaBucketFailing
-        expr: ottla_remote_bucket_usable == 0 or on (instance) sum by (instance) (ottla_remote_failing_partitions) > 0
+        expr: min without (broker) (ottla_remote_bucket_usable) == 0 or on (instance) sum by (instance) (ottla_remote_failing_partitions) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -13,6 +13,7 @@ import { createGrpcNetwork } from '@ottla/rpc';
 import { beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { assembleNode, resolveNodeSettings } from '../../src/index.ts';
+import { mergedMetrics } from '../../src/supervisor/merged-metrics.ts';
 
 const root = new URL('../../../../../', import.meta.url);
 const read = (path: string): string => readFileSync(new URL(path, root), 'utf8');
@@ -66,11 +67,14 @@ beforeAll(async () => {
   rmSync(bucket, { recursive: true });
 });
 
-/** Labels that Prometheus adds, and the one of histogram buckets. */
-const foreignLabels = ['instance', 'job', 'le'];
+/** Labels that Prometheus and a supervisor add, and the one of histogram buckets. */
+const foreignLabels = ['instance', 'job', 'broker', 'le'];
+const ofSupervisor = mergedMetrics([{ id: 1, restarts: 0, text: undefined }]);
 
 it.each(queries)('%s uses metrics and labels of the program', (_, query, text) => {
-  const names = [...new Set(query.match(/\b(?:ottla|process|nodejs)_\w+/g))];
+  const names = [...new Set(query.match(/\b(?:ottla|process|nodejs)_\w+/g))].filter(
+    (name) => !ofSupervisor.includes(`# TYPE ${name} `),
+  );
   const metrics = names.map((name) => declared.get(name) ?? histogramOf(name));
 
   expect(names.filter((_name, index) => metrics[index] === undefined)).toEqual([]);
@@ -83,6 +87,15 @@ it.each(queries.filter(([, query]) => /ottla_request_(station_)?seconds_/.test(q
   '%s leaves out the time that requests wait for records or for other members of a group',
   (_, query) => expect(query).toContain('{api!~"Fetch|ShareFetch|Subscribe|JoinGroup|SyncGroup"}'),
 );
+
+it('a text that names an instance also names the broker, if the query has a series for each', () => {
+  const ambiguous = queries.filter(([, query, text]) => {
+    const hasBroker = resultLabelsOf(query)?.includes('broker') ?? !/^up\b|without \(broker\)/.test(query);
+    return hasBroker && shownLabelsOf(text).includes('instance') && !/broker ?\}\}/.test(text);
+  });
+
+  expect(ambiguous).toEqual([]);
+});
 
 it.each(files)('%s works with any data source for Prometheus', (file) => {
   const sources = new Set<string>();
