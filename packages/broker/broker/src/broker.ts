@@ -8,7 +8,7 @@ import {
   ShareSessions,
   servedApis,
 } from '@ottla/kafka-listener';
-import type { BrokerEndpoint } from '@ottla/metadata-core';
+import { type BrokerEndpoint, hasOtherHosts } from '@ottla/metadata-core';
 import {
   countWithoutLeader,
   DiskReporter,
@@ -312,9 +312,12 @@ class AssembledBroker implements Broker {
         this.services.keys.indexes.partitionChanged(partition);
       },
       isRegistered: () => this.#isRegistered,
-      // A single node on a full volume cannot register, and only retention gives it space again.
+      // A single node on a full volume cannot register, and only retention gives it space again. On a single host, a full
+      // volume stops the only voter, so the further brokers hear no metadata leader until they have made room.
       hasCurrentMetadata: () =>
-        metadata.image().brokers.size <= 1 || (this.#isRegistered && !this.#registration.isSilent),
+        metadata.image().brokers.size <= 1 ||
+        (this.#isRegistered && !this.#registration.isSilent) ||
+        (this.#diskSpace.refusal !== undefined && !hasOtherHosts(metadata.image(), nodeId)),
       tiersOf: (partition) => this.#storage?.tiersOf(partition),
       rules: this.#options.replicationRules,
       quotasChanged: (quotas) => this.admission.quotas.update(quotas),

@@ -7,6 +7,7 @@ export type { BalancerInput, Steps } from './balancer/layout.ts';
 export { Observations } from './balancer/observations.ts';
 export * from './balancer/plan-round.ts';
 export * from './brokers/commands.ts';
+export { forgottenHostProblem } from './brokers/host-problem.ts';
 export {
   featureLevel,
   type ReachableLevel,
@@ -78,7 +79,7 @@ export * from './state/acl.ts';
 export * from './state/acl-index.ts';
 export * from './state/archive.ts';
 export * from './state/broker.ts';
-export { hostCountOf, hostOf, siblingAmong, witnessesFor } from './state/broker-hosts.ts';
+export { hasOtherHosts, hostCountOf, hostOf, siblingAmong, witnessesFor } from './state/broker-hosts.ts';
 export * from './state/candidate.ts';
 export * from './state/config-resource.ts';
 export * from './state/coordination-state.ts';

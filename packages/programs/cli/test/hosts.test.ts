@@ -20,8 +20,9 @@ it('a further broker with the role metadata does not start (INV-HOST-3)', async 
   );
 });
 
-it('a host is shown, emptied and removed as a whole', async () => {
-  await using cluster = await startCluster({ metadataNodes: 1, brokers: 2 });
+async function startHosts() {
+  const cluster = await startCluster({ metadataNodes: 1, brokers: 2 });
+  onTestFinished(() => cluster.stop());
   const first = cluster.nodes[0]!;
   const run = (...args: readonly string[]): Promise<Ended> =>
     ottla('cluster', ...args, '--bootstrap-server', first.grpcBootstrap);
@@ -34,7 +35,25 @@ it('a host is shown, emptied and removed as a whole', async () => {
     'cluster.id': (await admin.describeCluster()).clusterId,
     'metadata.nodes': `1@127.0.0.1:${first.ports.peer}`,
   };
-  await using further = await startNode({ memory: true, ports: { peer: await freePort() }, settings });
+  const further = await startNode({ memory: true, ports: { peer: await freePort() }, settings });
+  onTestFinished(() => further.stop());
+  return { cluster, further, admin, run };
+}
+
+it('a further broker leaves alone only when it is stopped, and never before its replicas', async () => {
+  const { further, admin, run } = await startHosts();
+  await admin.createTopics([{ name: 't', partitions: 3, replicationFactor: 2 }]);
+
+  expect((await run('remove', '12', '--execute')).err).toContain('restart that host with a lower --brokers');
+
+  await further.stop();
+
+  await expect(admin.unregisterBroker(12)).rejects.toThrow('host 2 could get second ones');
+  expect((await run('remove', '12', '--execute')).out).toContain('is removed; keep the data directory of host 2');
+}, 60_000);
+
+it('a host is shown, emptied and removed as a whole', async () => {
+  const { cluster, further, admin, run } = await startHosts();
   await admin.createTopics([{ name: 't', partitions: 3 }]);
   const finding = async () => (await admin.diagnose()).find(({ check }) => check === 'hosts');
 

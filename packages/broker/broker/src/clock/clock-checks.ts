@@ -1,5 +1,5 @@
 import type { BrokerId, Platform, Timer } from '@ottla/base';
-import { hasCapability, hostOf, type MetadataAccess, witnessesFor } from '@ottla/metadata-core';
+import { hasCapability, hasOtherHosts, type MetadataAccess, witnessesFor } from '@ottla/metadata-core';
 import { peerClocksService } from '@ottla/rpc';
 import type { PeerCallServer, PeerCalls } from '@ottla/services';
 import { clockCheckMs, clockComparisonMs, clockUncomparedMsMax, comparedClocksMax } from '../limits.ts';
@@ -69,9 +69,7 @@ export class ClockChecks {
     if (this.#timer === undefined || this.#round !== undefined || isRecent) return;
     const image = metadata.image();
     // The brokers of a host read one clock, so they confirm nothing to each other.
-    const hasOthers =
-      hasCapability(image, 'clockChecks') &&
-      [...image.brokers.keys()].some((id) => hostOf(image, id) !== hostOf(image, nodeId));
+    const hasOthers = hasCapability(image, 'clockChecks') && hasOtherHosts(image, nodeId);
     const ids = hasOthers ? witnessesFor(image, nodeId).sort((left, right) => left - right) : [];
     const following = [...ids.filter((id) => id > nodeId), ...ids.filter((id) => id < nodeId)];
     if (ids.length === 0) clock.step({ kind: 'alone', hasOthers });

@@ -3,6 +3,7 @@ import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, succeeded } fr
 import { type Caller, clusterResource } from '@ottla/login';
 import {
   type BrokerRegistration,
+  forgottenHostProblem,
   isActive,
   type LocalQuorum,
   type MemberChange,
@@ -109,6 +110,8 @@ export class QuorumService {
         ErrorCode.INVALID_REQUEST,
         `Broker ${id} is in service and would register again at once; stop it first. Nothing was changed.`,
       );
+    const problem = forgottenHostProblem(metadata.image(), brokerId);
+    if (problem !== undefined) return problem;
     const result = await submit(metadata, { kind: 'unregisterBroker', brokerId });
     if (!result.ok) return result.outcome;
     return audited(this.#context, caller, {

@@ -1,7 +1,8 @@
-/** The reasons to refuse the host that a registration names. */
+/** The reasons to refuse the host that a registration names, or to forget it. */
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
+import { isActive } from '../state/broker.ts';
 import { hostOf } from '../state/broker-hosts.ts';
 import type { RegisterBroker } from './commands.ts';
 
@@ -12,6 +13,26 @@ export function hostProblem(
   if (hostId === hostOf(image, brokerId)) return undefined;
   const sentence = namingProblem(image, brokerId, hostId) ?? replicasProblem(image, brokerId, hostId);
   return sentence === undefined ? levelProblem(image, 'hosts') : outcome(ErrorCode.INVALID_REGISTRATION, sentence);
+}
+
+/**
+ * Only its registration names the host of a further broker. Without it, the other brokers of that host could get second replicas of its
+ * partitions. A host that is out of service gets no moves, and a partition whose only replica is away cannot be copied.
+ */
+export function forgottenHostProblem(image: MetadataImage, brokerId: BrokerId): ProtocolOutcome | undefined {
+  const host = hostOf(image, brokerId);
+  const isInService = [...image.brokers.values()].some(
+    (broker) => isActive(broker) && hostOf(image, broker.id) === host,
+  );
+  if (host === brokerId || !isInService) return undefined;
+  const topic = [...image.topics.values()].find(({ partitions }) =>
+    partitions.some(({ replicas }) => replicas.length > 1 && replicas.includes(brokerId)),
+  );
+  if (topic === undefined) return undefined;
+  return outcome(
+    ErrorCode.INVALID_REQUEST,
+    `Broker ${brokerId} has replicas of ${topic.name}, and without its registration host ${host} could get second ones. Run "ottla cluster decommission ${brokerId} --execute" first. Nothing was changed.`,
+  );
 }
 
 /** If broker 3 named 2, and 2 named 1, one machine would count as the hosts 1 and 2. */

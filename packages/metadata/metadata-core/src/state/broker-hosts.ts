@@ -28,6 +28,12 @@ export function hostCountOf(image: Registrations, ids: readonly BrokerId[]): num
   return ids.length < 2 ? ids.length : new Set(ids.map((id) => hostOf(image, id))).size;
 }
 
+/** Whether a broker is registered on another host than that of `id`. */
+export function hasOtherHosts(image: Registrations, id: BrokerId): boolean {
+  const own = hostOf(image, id);
+  return [...image.brokers.values()].some((broker) => hostOfBroker(broker) !== own);
+}
+
 /** Another one of `ids` on the host of `id`. */
 export function siblingAmong(image: Registrations, ids: readonly BrokerId[], id: BrokerId): BrokerId | undefined {
   const host = hostOf(image, id);

@@ -24,6 +24,8 @@ interface Ties {
   readonly partitions: number;
   readonly memberIds: readonly number[];
   readonly isRegistered: boolean;
+  /** The host of a further broker that leaves without it. */
+  readonly stayingHost: number | undefined;
   /** The voters without these nodes. */
   readonly voters: readonly number[];
 }
@@ -47,7 +49,7 @@ async function remove(nodeId: number, given: HostFlags): Promise<void> {
     return [leaving, await admin.describeCluster(), await admin.moves.replicasOn(leaving)] as const;
   });
   const [nodeIds, cluster, held] = result;
-  if (given.host !== true) mustNotBeFirstOfHost(nodeId, health);
+  if (given.host !== true) mustBeRemovableAlone(nodeId, health);
   const ties = tiesOf(
     nodeIds,
     health,
@@ -68,8 +70,14 @@ async function remove(nodeId: number, given: HostFlags): Promise<void> {
   await withAdmin(flags, (admin) => (flags.execute === true ? execute : preview)(admin, nodeId, ties, flags));
 }
 
-/** The data directory of the first node contains those of the others, and this command ends with the advice to delete it. */
-function mustNotBeFirstOfHost(nodeId: number, { brokers }: ClusterHealth): void {
+function mustBeRemovableAlone(nodeId: number, { brokers }: ClusterHealth): void {
+  const own = brokers.find(({ id }) => id === nodeId);
+  // Its supervisor would go on running it, and the host would not be ready.
+  if (own?.hostId !== undefined && !own.fenced)
+    throw new Error(
+      `node ${nodeId} runs as a further broker of host ${own.hostId}; restart that host with a lower --brokers, or add --host to remove all of it. If the broker has no supervisor, decommission and stop it first. Nothing was changed`,
+    );
+  // The data directory of the first node contains those of the others, and this command ends with the advice to delete it.
   const further = brokers.filter(({ hostId }) => hostId === nodeId).map(({ id }) => id);
   if (further.length > 0)
     throw new Error(
@@ -89,7 +97,9 @@ function tiesOf(
       `node ${quorum.leaderId} is the last voter of the metadata quorum; add another one first. Nothing was changed`,
     );
   const memberIds = quorum.members.map(({ id }) => id).filter((id) => nodeIds.includes(id));
-  return { nodeIds, partitions, memberIds, isRegistered: brokers.some(({ id }) => nodeIds.includes(id)), voters };
+  const registered = brokers.find(({ id }) => nodeIds.includes(id));
+  const stayingHost = nodeIds.length === 1 ? registered?.hostId : undefined;
+  return { nodeIds, partitions, memberIds, isRegistered: registered !== undefined, stayingHost, voters };
 }
 
 async function preview(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlags): Promise<void> {
@@ -102,7 +112,11 @@ async function preview(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlag
     ...(ties.isRegistered ? ['remove it from the list of brokers'] : []),
   ];
   const lines = [`to remove ${subjectOf(ties)}, --execute would`, ...steps.map((step) => `- ${step}`)];
-  say(flags, [...lines, 'Its data directory cannot be used again afterwards.'], { nodeId, removed: false, moves });
+  const advice =
+    ties.stayingHost === undefined
+      ? 'Its data directory cannot be used again afterwards.'
+      : `Afterwards, ${adviceOf(ties)}.`;
+  say(flags, [...lines, advice], { nodeId, removed: false, moves });
   warnOfEvenVoters(ties, flags);
 }
 
@@ -117,12 +131,17 @@ async function execute(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlag
       { timeoutMs: removalMsMax, showsProgress: false },
     );
   for (const id of ties.nodeIds) if (await isRegisteredWhenFenced(admin, id)) await admin.unregisterBroker(id);
-  say(flags, `${subjectOf(ties)} is removed; stop it if it runs, and delete its data directory`, {
+  say(flags, `${subjectOf(ties)} is removed; ${adviceOf(ties)}`, {
     nodeId,
     removed: true,
     moved,
   });
   warnOfEvenVoters(ties, flags);
+}
+
+function adviceOf({ stayingHost }: Ties): string {
+  if (stayingHost === undefined) return 'stop it if it runs, and delete its data directory';
+  return `keep the data directory of host ${stayingHost}, which has the records of its other brokers. Its supervisor starts an empty broker in place of this one, unless you lower --brokers`;
 }
 
 function subjectOf({ nodeIds }: Ties): string {

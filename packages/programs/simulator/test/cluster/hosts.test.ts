@@ -105,3 +105,26 @@ test('three brokers with one hung disk withdraw, although they are the majority'
 
   expect(nodesWith(cluster, 'broker.withdrawn')).toEqual(['n1', 'n4', 'n5']);
 });
+
+test('a further broker of the only host frees a full volume while the voter is down', async () => {
+  const settings = { 'log.retention.check.interval.ms': '1s', 'log.min.free.bytes': '1MB' };
+  const cluster = await started([1], { settings });
+  await cluster.settle(cluster.node(1).metadata.quorum.transferLeadership(1));
+  await cluster.settle(cluster.node(1).metadata.quorum.changeMembers({ add: [], remove: [2, 3] }));
+  for (const brokerId of [2, 3] as BrokerId[]) {
+    await cluster.stop(brokerId);
+    await cluster.submit({ kind: 'unregisterBroker', brokerId });
+  }
+  const topicId = await cluster.createTopic('t', { replicas: [4], configs: { 'retention.ms': '5000' } });
+  await cluster.produce('t', Array<string>(3).fill('x'.repeat(10_000)));
+  const log = cluster.node(4).logs.get(topicId, 0 as PartitionIndex)!;
+
+  cluster.machine(1).powerLoss();
+  await cluster.control.pass(10_000);
+  expect(log.startOffset).toBe(0);
+
+  const { disk } = cluster.machine(4);
+  // The checkpoint before the deletion needs a little room.
+  disk.capacityBytes = disk.usedBytes + 4000;
+  await cluster.until(() => log.sizeBytes === 0, 20_000);
+});
