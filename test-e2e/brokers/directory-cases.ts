@@ -62,6 +62,10 @@ export async function interruptedDrain(host: TestHost): Promise<void> {
   await host.untilLogged('supervisor.drain_waiting');
   assert.match(host.node.output(), /the volume lacks \d+ MiB for a copy of partition/);
   assert.match(await host.cli('config describe broker 100001'), /cordoned.log.dirs +\*/);
+  process.kill(host.pidOf(100_001), 'SIGSTOP');
+  const probe = await host.get('/readyz/replicas');
+  process.kill(host.pidOf(100_001), 'SIGCONT');
+  assert.match(probe.text, /broker 100001: its process does not respond/);
   await host.node.kill();
   const subdirectory = `${host.dataDir}/brokers/1`;
   cpSync(subdirectory, `${host.folder}/copy`, { recursive: true });

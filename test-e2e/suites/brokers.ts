@@ -1,5 +1,8 @@
 /** Several brokers from one command: the supervisor, changes of their number, and the loss of a host. */
+
+import { connect } from '../brokers/connect-case.ts';
 import { interruptedDrain, recovery, resizeUnderLoad } from '../brokers/directory-cases.ts';
+import { otherNodes, removedBroker } from '../brokers/member-cases.ts';
 import { hungBroker, onePort, orphans, refusals, restarts, secure } from '../brokers/process-cases.ts';
 import { TestHost } from '../brokers/test-host.ts';
 import { runToEnd, typescript } from '../lib/processes.ts';
@@ -14,6 +17,9 @@ const cases: Readonly<Record<string, (host: TestHost) => Promise<void>>> = {
   secure,
   recovery,
   'interrupted-drain': interruptedDrain,
+  'removed-broker': removedBroker,
+  'other-nodes': otherNodes,
+  connect,
   resize: resizeUnderLoad,
   'host-loss': hostLoss,
   hung: hungBroker,

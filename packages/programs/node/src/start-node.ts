@@ -40,6 +40,7 @@ import { type NodePorts, writePortsFile } from './node/ports-file.ts';
 import { StartWatch } from './node/start-watch.ts';
 import { NodeError } from './node-error.ts';
 import { createSchemaThreads } from './schemas/schema-workers.ts';
+import { sendingSecret } from './security/host-secret.ts';
 import { type NodeTls, openNodeTls } from './security/node-tls.ts';
 import { type TestSecurity, withTestSecurity } from './security/test-security.ts';
 import { interBrokerListener } from './settings/client-listeners.ts';
@@ -137,6 +138,8 @@ export interface PlatformChoice {
   readonly process?: ProcessControl;
   /** Set for one of several brokers of a host. `status` is a `NodeStatus`, whose type would publish those of the HTTP server. */
   readonly supervisor?: { readonly httpPort: number; attach(status: object): void };
+  /** Set for the brokers of a host that is a cluster of its own. */
+  readonly hostSecret?: string | undefined;
 }
 
 /** The caller's hold on a node that is like a process of its own. */
@@ -172,7 +175,8 @@ async function startMeasured(
 ): Promise<Node> {
   const own = platformFor(settings, choice, metrics);
   const wrapped = choice.process?.wrap(own) ?? own;
-  const platform = tls === undefined ? wrapped : { ...wrapped, rpc: tls.withPeerChannels(wrapped.rpc) };
+  const { hostSecret } = choice;
+  const platform = { ...wrapped, rpc: sendingSecret(tls?.withPeerChannels(wrapped.rpc) ?? wrapped.rpc, hostSecret) };
   const directory = choice.memory === false ? resolve(settings.dataDir) : '/ottla';
   let fail: (error: Error) => void = () => undefined;
   const failed = new Promise<Error>((settle) => {
@@ -202,7 +206,8 @@ async function startMeasured(
       fail(error);
       watch.giveUp(error);
     };
-    state.node = await assembleNode(platform, { settings, directory, lock, onFailure, watch, tls, schemaWorkers });
+    const options = { settings, directory, lock, onFailure, watch, tls, hostSecret, schemaWorkers };
+    state.node = await assembleNode(platform, options);
     state.node.broker.keepHistory();
     if (settings.initialVoters.size > 0) state.node.peerChecks.begin();
     state.httpApi = new HttpApi(state.node, platform, settings);

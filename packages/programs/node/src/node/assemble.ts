@@ -29,6 +29,7 @@ import { stopGraceMs } from '../limits.ts';
 import { loginOptions } from '../login/login-options.ts';
 import { NodeError } from '../node-error.ts';
 import type { SchemaThreads } from '../schemas/schema-workers.ts';
+import { requiringSecret } from '../security/host-secret.ts';
 import { measureCertificate, type NodeTls } from '../security/node-tls.ts';
 import { peerHost } from '../settings/client-listeners.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
@@ -44,7 +45,9 @@ import { openLogs, whyReadsAreCopied } from './logs.ts';
 import {
   joinCluster,
   joiningReason,
+  knownHostOf,
   makeMetadata,
+  mustBeSingleHost,
   type NodeMetadata,
   openingReason,
   removedReason,
@@ -89,6 +92,8 @@ export interface AssembleOptions {
   readonly watch?: StartWatch;
   /** Required if a port has TLS. */
   readonly tls?: NodeTls | undefined;
+  /** Set for the brokers of a host that is a cluster of its own. The peer port then requires it. */
+  readonly hostSecret?: string | undefined;
   /** Without them, the node accepts no schemas. They are closed when it stops. */
   readonly schemaWorkers?: SchemaThreads | undefined;
   /** Default: whether the files are volatile. */
@@ -171,7 +176,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
       ...(isClosed ? [] : [replicationServer.registration, peerCallServer.registration]),
       // These calls name their own user, so they would pass the ACLs of a node without logins too.
       ...(hasOthers ? [behalf.registration] : []),
-    ],
+    ].map((registration) => requiringSecret(registration, options.hostSecret)),
   });
   undo.add(() => peer.close());
   const metadata = await startedMetadata(platform, { ...options, identity, watch, made }, undo);
@@ -270,6 +275,8 @@ async function startedMetadata(
     await started.catch(() => undefined);
   });
   await watch.waitFor(() => openingReason(made), started);
+  if (context.hostSecret !== undefined) mustBeSingleHost(made, directory);
+  context.tls?.followHosts((id) => knownHostOf(made, id));
   removalCheck?.begin();
   join?.begin();
   undo.add(() => {

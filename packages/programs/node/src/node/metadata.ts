@@ -25,6 +25,7 @@ import {
 } from '@ottla/raft-node';
 import { caughtUpAgainMs } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
+import { firstBrokerIdOf } from '../settings/host-settings.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { amendIdentity, markInitialised, type NodeIdentity } from './identity.ts';
 import {
@@ -109,6 +110,7 @@ export function makeMetadata(platform: Platform, options: MetadataOptions): Node
     peerPort: settings.peerPort,
     initialVoters,
     onlyBroker: join !== undefined,
+    hostId: brokerSettings(settings.resolved).hostId,
   };
   const peerChecks = new PeerChecks({ clusterId, nodeId, platform, log, image: () => service.image() });
   const registrations = [
@@ -179,6 +181,20 @@ function mustBeSingleNode(log: QuorumLog, directory: string): void {
     'invalidSettings',
     `the directory ${directory} is that of ${what}, but metadata.nodes is empty; nothing was changed; start the node with --metadata-nodes ${nodes || '<id>@<host>:<peer port>,… of nodes that run'}`,
   );
+}
+
+/** The same for a host. Its further brokers would also tell the other members to reach them at 127.0.0.1. */
+export function mustBeSingleHost({ log, self }: NodeMetadata, directory: string): void {
+  const members = membersOf(log.node.status().membership);
+  const host = self.hostId ?? self.nodeId;
+  if (members.some((id) => (firstBrokerIdOf(id) ?? id) !== host)) mustBeSingleNode(log, directory);
+}
+
+/** The host of a broker or a voter. Undefined for any other id, such as that of a broker that is about to join. */
+export function knownHostOf({ service, log }: NodeMetadata, id: number): number | undefined {
+  const broker = service.image().brokers.get(id as BrokerId);
+  if (broker !== undefined) return broker.hostId ?? id;
+  return log.member?.status().membership.voters.includes(id as NodeId) === true ? id : undefined;
 }
 
 /** A node that is a cluster of its own must not start with a list of other nodes, as if it had joined them. */

@@ -1,5 +1,6 @@
 /** What a node reports on its HTTP port, from before its start until its stop. */
 import { type BrokerId, type Metrics, NetworkError } from '@ottla/base';
+import { hostOf } from '@ottla/metadata-core';
 import { type HttpListener, type HttpListenerSource, openHttpListener } from '../http/http-listener.ts';
 import type { HttpSecurity } from '../http/http-security.ts';
 import { NodeError } from '../node-error.ts';
@@ -44,9 +45,10 @@ export class NodeStatus implements HttpListenerSource {
 
   notInSyncBecause(): string | undefined {
     const { node } = this;
-    return (
-      this.notReadyBecause() ?? (node && outOfSyncText(node.metadata.image().topics.values(), node.identity.nodeId))
-    );
+    const reason = this.notReadyBecause();
+    if (reason !== undefined || node === undefined) return reason;
+    const image = node.metadata.image();
+    return outOfSyncText(image.topics.values(), node.identity.nodeId, (id) => hostOf(image, id));
   }
 
   async scrape(): Promise<string> {

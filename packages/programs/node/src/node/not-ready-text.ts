@@ -13,6 +13,8 @@ export interface NodeAmongOthers {
   readonly address: string;
   /** The port on which it listens. Behind a proxy, that of `address` is another one. */
   readonly peerPort?: number;
+  /** The first node of its host, if it is a further broker. */
+  readonly hostId?: number | undefined;
   /** In the format of the setting `metadata.nodes`. */
   readonly initialVoters: readonly InitialVoter[];
   /** Whether it has only the role `broker`, so that it joins by itself. Default: false. */
@@ -68,12 +70,20 @@ function addCommand(nodeId: number, address: string): string {
 /** The node was removed. */
 export function removedText(
   { members }: Removal,
-  { nodeId, clusterId, onlyBroker = false }: Pick<NodeAmongOthers, 'nodeId' | 'clusterId' | 'onlyBroker'>,
+  {
+    nodeId,
+    clusterId,
+    onlyBroker = false,
+    hostId = nodeId,
+  }: Pick<NodeAmongOthers, 'nodeId' | 'clusterId' | 'onlyBroker' | 'hostId'>,
 ): string {
+  const removed = `node ${nodeId} was removed from cluster ${clusterId} (its members are ${members.join(', ')})`;
+  if (hostId !== nodeId)
+    return `${removed}: if host ${hostId} stays, keep its data directory; at its next start, the supervisor replaces this broker by an empty one`;
   const how = onlyBroker
     ? 'start it with an empty data directory, and it joins again'
     : 'start it with an empty data directory under an id that was never used, and add that id with `ottla cluster members add`';
-  return `node ${nodeId} was removed from cluster ${clusterId} (its members are ${members.join(', ')}): stop it; to use this machine again, ${how}`;
+  return `${removed}: stop it; to use this machine again, ${how}`;
 }
 
 /** The node was added and removed again since its start, before it became a voter. */
@@ -83,14 +93,18 @@ export function takenOutText({ members }: Removal, { nodeId, clusterId, address 
 
 /**
  * Why the replicas of a broker count as not in sync. Undefined if all are. Partitions without a leader do not count,
- * because a follower cannot catch up there.
+ * because a follower cannot catch up there. Neither does the new replica of a move within a host, while the old one is in sync.
  */
-export function outOfSyncText(topics: Iterable<Pick<TopicState, 'partitions'>>, nodeId: number): string | undefined {
+export function outOfSyncText(
+  topics: Iterable<Pick<TopicState, 'partitions'>>,
+  nodeId: number,
+  hostOf: (id: BrokerId) => BrokerId = (id) => id,
+): string | undefined {
   const id = nodeId as BrokerId;
   let behind = 0;
   for (const { partitions } of topics)
     for (const { leader, replicas, isr } of partitions)
-      if (leader >= 0 && replicas.includes(id) && !isr.includes(id)) behind += 1;
+      if (leader >= 0 && replicas.includes(id) && !isr.some((other) => hostOf(other) === hostOf(id))) behind += 1;
   return behind === 0 ? undefined : `${behind} replicas on this broker are not in sync with their leaders`;
 }
 

@@ -11,6 +11,7 @@ import {
   type TlsServer,
   usesTls,
 } from '@ottla/base';
+import { brokerSettings } from '@ottla/broker';
 import {
   createTlsClient,
   createTlsServer,
@@ -23,7 +24,7 @@ import { NodeError } from '../node-error.ts';
 import { parseMappingRules } from '../settings/mapping-rules.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { nodeIdMark, tlsSettings } from '../settings/tls-settings.ts';
-import { boundToCertificate, boundToCertificates, NodeNames } from './peer-identity.ts';
+import { boundToCertificate, boundToCertificates, type HostLookup, NodeNames } from './peer-identity.ts';
 
 export interface NodeTls {
   /** Undefined for a protocol without TLS. */
@@ -32,6 +33,8 @@ export interface NodeTls {
   forPeerPort(rpc: RpcNetwork): RpcNetwork;
   /** The network whose channels send the certificate of this node, and accept only those of nodes. */
   withPeerChannels(rpc: RpcNetwork): RpcNetwork;
+  /** Until this call, only the hosts of this node and of the initial voters are known. */
+  followHosts(inMetadata: HostLookup): void;
   /** The end of the current certificate, in milliseconds since the epoch. */
   validUntilMs(): number;
   close(): void;
@@ -44,7 +47,11 @@ export function openNodeTls(settings: NodeSettings, platform: TlsPlatform): Node
   const { resolved, security } = settings;
   if (!security.hasTls) return undefined;
   const { logger, clock } = platform;
-  const nodeNames = new NodeNames(settingValue(resolved, tlsSettings.peerName));
+  let hostOf: HostLookup = (id) => (settings.initialVoters.has(id) ? id : undefined);
+  const ownHost = brokerSettings(resolved).hostId ?? settings.nodeId;
+  const nodeNames = new NodeNames(settingValue(resolved, tlsSettings.peerName), (id) =>
+    id === settings.nodeId ? ownHost : hostOf(id),
+  );
   const files = openFiles(settings, nodeNames, platform);
   const allowsPlaintext = settingValue(resolved, tlsSettings.allowPlaintext);
   const common = { files, allowsPlaintext, logger };
@@ -83,6 +90,9 @@ export function openNodeTls(settings: NodeSettings, platform: TlsPlatform): Node
         : undefined,
     forPeerPort: security.peer === 'SSL' ? forPeerPort : (rpc) => rpc,
     withPeerChannels: security.peer === 'SSL' ? withPeerChannels : (rpc) => rpc,
+    followHosts: (inMetadata) => {
+      hostOf = inMetadata;
+    },
     validUntilMs: () => Date.parse(files.current.certificate.validTo),
     close: () => files.close(),
   };

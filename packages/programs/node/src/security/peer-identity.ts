@@ -13,12 +13,17 @@ import {
 import { firstBrokerIdOf } from '../settings/host-settings.ts';
 import { nodeIdMark } from '../settings/tls-settings.ts';
 
+/** The first node of the host of a node. Undefined if it is not known. */
+export type HostLookup = (nodeId: number) => number | undefined;
+
 /** The names in the certificates of nodes. */
 export class NodeNames {
   readonly template: string;
   readonly #pattern: RegExp;
+  readonly #hostOf: HostLookup;
 
-  constructor(template: string) {
+  constructor(template: string, hostOf: HostLookup = () => undefined) {
+    this.#hostOf = hostOf;
     this.template = template.toLowerCase();
     this.#pattern = new RegExp(`^${this.template.replace(nodeIdMark, '\\d+').replaceAll('.', '\\.')}$`);
   }
@@ -27,9 +32,14 @@ export class NodeNames {
     return this.template.replace(nodeIdMark, String(nodeId));
   }
 
-  /** Whether a certificate is valid for a node. The further brokers of a host read the same files as its first one. */
+  /**
+   * Whether a certificate is valid for a node. The further brokers of a host read the same files as its first one. So that of node 1 is
+   * valid for 100001, unless that is known as a node of another host.
+   */
   covers(names: readonly string[], nodeId: number): boolean {
-    return [nodeId, firstBrokerIdOf(nodeId)].some((id) => id !== undefined && names.includes(this.of(id)));
+    if (names.includes(this.of(nodeId))) return true;
+    const first = firstBrokerIdOf(nodeId);
+    return first !== undefined && names.includes(this.of(first)) && (this.#hostOf(nodeId) ?? first) === first;
   }
 
   /** Why a certificate with these names is not that of a node, as the end of a sentence. */

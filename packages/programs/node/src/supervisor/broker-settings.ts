@@ -64,7 +64,7 @@ function shares({ settings, indexes, memory }: HostLayout): Values {
   return values;
 }
 
-/** The peer ports of a host that is a cluster of its own carry calls without a login, so no other machine may reach them. */
+/** No other machine needs the peer ports of a host that is a cluster of its own. */
 function ownQuorum({ settings, firstId, freePeerPorts }: HostLayout): Values {
   if (settings.initialVoters.size > 0) return {};
   const host = settings.peerHost ?? '127.0.0.1';

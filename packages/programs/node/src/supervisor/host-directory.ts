@@ -10,6 +10,7 @@ import type { NodeSettings } from '../settings/node-settings.ts';
 
 /** This file tells a later start that the supervisor, and no operator, has cordoned the broker, and may have removed it. */
 const leavingName = 'leaving';
+const asideMark = '.removed-';
 
 export interface HostContent {
   /** That of the first broker. Undefined in a new directory. */
@@ -58,7 +59,8 @@ export class HostDirectory {
   }
 
   async markStaying(index: number): Promise<void> {
-    await this.#files.remove(`${this.#at(index)}/${leavingName}`);
+    const path = `${this.#at(index)}/${leavingName}`;
+    if ((await this.#files.stat(path)) !== undefined) await this.#files.remove(path);
   }
 
   /** Renames first, so that no later start finds a part of a broker. */
@@ -67,12 +69,15 @@ export class HostDirectory {
     await this.#rename(index, this.#trash);
     await this.#files.removeDirectory(this.#trash);
     const { journalDirectory } = brokerSettings(this.#settings.resolved);
-    if (journalDirectory !== '') await this.#files.removeDirectory(brokerDirectoryAt(resolve(journalDirectory), index));
+    // A subdirectory that was set aside links to its own files there, which may have the only copy of its last records.
+    const entries = await this.#files.list(brokersFolderOf(this.#path));
+    if (journalDirectory === '' || entries.some(({ name }) => name.startsWith(`${index}${asideMark}`))) return;
+    await this.#files.removeDirectory(brokerDirectoryAt(resolve(journalDirectory), index));
   }
 
   /** Keeps the files under a name that is not that of a broker, and returns it. */
   async setAside(index: number): Promise<string> {
-    const path = `${this.#at(index)}.removed-${Date.now()}`;
+    const path = `${this.#at(index)}${asideMark}${Date.now()}`;
     await this.#rename(index, path);
     return path;
   }

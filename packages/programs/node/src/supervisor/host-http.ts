@@ -15,8 +15,8 @@ import { mergedMetrics } from './merged-metrics.ts';
 export interface HostView {
   /** In the order of their indexes. */
   readonly brokers: readonly KeptBroker[];
-  /** Without those that leave. */
-  readonly stayingBrokers: readonly KeptBroker[];
+  /** Without those that leave and have no replicas left. */
+  readonly neededBrokers: readonly KeptBroker[];
   readonly phase: 'starting' | 'running' | 'stopping';
 }
 
@@ -95,8 +95,8 @@ export class HostHttp implements HttpListenerSource {
 
   /** A host that starts may still have to add brokers. */
   async #readinessOfAll(kind: Readiness): Promise<string | undefined> {
-    const { phase, stayingBrokers } = this.#host;
-    const reason = await this.#readiness(kind, stayingBrokers);
+    const { phase, neededBrokers } = this.#host;
+    const reason = await this.#readiness(kind, neededBrokers);
     return reason ?? (phase === 'running' ? undefined : `the host is ${phase}`);
   }
 

@@ -4,6 +4,7 @@
  *
  *     too few:   wait for the feature level ─▶ start with an empty subdirectory
  *     too many:  mark ─▶ cordon ─▶ move the replicas ─▶ stop ─▶ remove from the cluster ─▶ delete the subdirectory
+ *     removed by an operator:  stop ─▶ set the subdirectory aside ─▶ too few
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { assert, type LogFields, messageOf } from '@ottla/base';
@@ -29,7 +30,7 @@ export class Host implements HostView {
   readonly #options: HostOptions;
   /** By index. From `start` on, it has the first broker. */
   readonly #brokers = new Map<number, KeptBroker>();
-  /** The indexes whose subdirectories are marked as leaving. */
+  /** The indexes whose subdirectories are marked as leaving, and those of brokers that have reported their removal. */
   readonly #marked: Set<number>;
   /** The indexes of leaving brokers that the cluster has named as its own, and without replicas. */
   readonly #drained = new Set<number>();
@@ -55,6 +56,10 @@ export class Host implements HostView {
 
   get stayingBrokers(): readonly KeptBroker[] {
     return this.brokers.filter(({ index }) => index < this.#options.count);
+  }
+
+  get neededBrokers(): readonly KeptBroker[] {
+    return this.brokers.filter(({ index }) => !this.#drained.has(index));
   }
 
   /** Why wanted brokers are not started. */
@@ -94,7 +99,8 @@ export class Host implements HostView {
       id: brokerIdAt(this.#options.firstId, index),
       order: () => this.#options.orderOf(index),
       onStarted: () => this.#wake(),
-      onError: (error) => this.#failStart(broker, error),
+      onError: (error) =>
+        index > 0 && error.code === 'removed' ? this.#noteRemoved(index) : this.#failStart(broker, error),
     });
     this.#brokers.set(index, broker);
     this.#keepRunning(broker);
@@ -104,20 +110,28 @@ export class Host implements HostView {
     if (this.#phase !== 'stopping') broker.start();
   }
 
+  #noteRemoved(index: number): void {
+    this.#marked.add(index);
+    this.#wake();
+  }
+
   /** A leaving broker may fail because it is removed already. */
   #failStart(broker: KeptBroker, { code, message }: NodeError): void {
     if (this.#phase !== 'starting' || broker.index >= this.#options.count || this.#marked.has(broker.index)) return;
     void broker.stop();
-    const name = broker.index === 0 ? '' : `broker ${broker.id}, in the subdirectory brokers/${broker.index}: `;
+    const name =
+      broker.index === 0
+        ? ''
+        : `broker ${broker.id}, whose data directory is only the subdirectory brokers/${broker.index}: `;
     const advice = broker.index > 0 && code === 'portInUse' ? ', or change --brokers-port-step' : '';
     this.#settleStart(new NodeError(code, name + message + advice));
   }
 
   async #resize(): Promise<void> {
-    while (this.#phase !== 'stopping' && !this.#isResized) {
+    while (this.#phase !== 'stopping') {
       const paused = new Promise<void>((resolve) => {
         this.#wake = resolve;
-        setTimeout(resolve, resizeStepMs).unref();
+        if (!this.#isResized) setTimeout(resolve, resizeStepMs).unref();
       });
       const first = this.#brokers.get(0);
       if (first?.isStarted === true)
@@ -144,10 +158,14 @@ export class Host implements HostView {
     if (this.#phase === 'running') await this.#drainSurplus(first);
   }
 
-  /** The number was raised again before this broker had left. */
+  /** The number was raised again before this broker had left, or an operator has removed it. */
   async #takeBack(first: Link<BrokerFunctions>, broker: KeptBroker): Promise<void> {
     const { isMember, replicas } = await first.ask('tiesOf', broker.id);
     if (!isMember && replicas === 0) return this.#drain(first, broker);
+    if (!isMember)
+      throw new Error(
+        `broker ${broker.id} was removed from the cluster, but still has replicas; run "ottla cluster decommission ${broker.id} --execute"`,
+      );
     await first.ask('setCordoned', [broker.id], false);
     await this.#options.directory.markStaying(broker.index);
     this.#marked.delete(broker.index);
@@ -155,10 +173,11 @@ export class Host implements HostView {
 
   /** Below the feature level, a new member would keep the earlier version from opening the directory again. */
   async #addMissing(first: Link<BrokerFunctions>): Promise<void> {
-    const { count, logger } = this.#options;
+    const { count, firstId, logger } = this.#options;
     const missing = Array.from({ length: count }, (_, index) => index).filter((index) => !this.#brokers.has(index));
     if (missing.length === 0) return;
-    const reason = await first.ask('mustAllowFurtherBrokers').then(() => undefined, messageOf);
+    const ids = missing.map((index) => brokerIdAt(firstId, index));
+    const reason = await first.ask('mustAllowFurtherBrokers', ids).then(() => undefined, messageOf);
     if (reason === undefined) for (const index of missing) this.#add(index);
     else if (reason !== this.#missingBecause && this.#phase !== 'stopping')
       logger.warn('supervisor.brokers_waiting', { brokers: missing.length, reason });
@@ -179,15 +198,16 @@ export class Host implements HostView {
   }
 
   async #drain(first: Link<BrokerFunctions>, broker: KeptBroker): Promise<void> {
-    const { replicas, isRegistered } = await first.ask('tiesOf', broker.id);
+    const { replicas, isRegistered, isMember } = await first.ask('tiesOf', broker.id);
     if (replicas > 0) {
+      this.#drained.delete(broker.index);
       this.#logSeldom('info', 'supervisor.draining', { broker: broker.id, replicasLeft: replicas });
       this.#keepRunning(broker);
       // A broker that cannot start logs the reason itself.
       if (broker.isStarted) await broker.link().ask('moveReplicasTo', idsOf(this.stayingBrokers));
       return;
     }
-    if (isRegistered) this.#drained.add(broker.index);
+    if (isRegistered && isMember) this.#drained.add(broker.index);
     await broker.stop();
     await first.ask('remove', broker.id);
     await this.#forget(broker);

@@ -8,6 +8,8 @@ export interface BrokerOrder {
   readonly source: SettingSource;
   /** The port of the supervisor. */
   readonly httpPort: number;
+  /** Set if the host is a cluster of its own. Only its brokers know it. */
+  readonly hostSecret: string | undefined;
 }
 
 /** The functions behind `/readyz`, `/readyz/clients` and `/readyz/replicas`. */
@@ -22,7 +24,7 @@ export interface BrokerTies {
 
 /** The steps that change the number of brokers. Each can be repeated, and throws the reason if it cannot be taken now. */
 export interface ResizeFunctions {
-  mustAllowFurtherBrokers(): void;
+  mustAllowFurtherBrokers(ids: readonly number[]): Promise<void>;
   tiesOf(id: number): Promise<BrokerTies>;
   setCordoned(ids: readonly number[], isCordoned: boolean): Promise<void>;
   /** Begins the next moves of the called broker's replicas to these brokers. */

@@ -21,12 +21,25 @@ const cordonConfig = 'cordoned.log.dirs';
 /** `node` throws until the node has started. */
 export function resizeSteps(node: () => AssembledNode, settings: NodeSettings): ResizeFunctions {
   return {
-    mustAllowFurtherBrokers: () => mustSucceed(levelProblem(node().metadata.image(), 'hosts')),
+    mustAllowFurtherBrokers: (ids) => mustAllowFurtherBrokers(node(), ids),
     tiesOf: (id) => tiesOf(node().metadata, id),
     setCordoned: (ids, isCordoned) => setCordoned(node().metadata, ids, isCordoned),
     moveReplicasTo: (targets) => moveReplicas(node(), settings, targets as readonly BrokerId[]),
     remove: (id) => remove(node().metadata, id),
   };
+}
+
+/** A new broker would replace a stopped node with its id, and a lower number would later drain and remove that node. */
+async function mustAllowFurtherBrokers({ metadata, identity }: AssembledNode, ids: readonly number[]): Promise<void> {
+  mustSucceed(levelProblem(metadata.image(), 'hosts'));
+  const quorum = await metadata.quorum.describe();
+  const voters = 'members' in quorum ? quorum.members.filter(({ role }) => role === 'voter') : [];
+  const others = [...metadata.image().brokers.values()].filter(({ hostId }) => hostId !== identity.nodeId);
+  const taken = [...voters, ...others].find(({ id }) => ids.includes(id));
+  if (taken !== undefined)
+    throw new Error(
+      `A further broker needs the id ${taken.id}, which another node of the cluster has; remove that node, or lower --brokers.`,
+    );
 }
 
 /** A directory is deleted because of this response, so it must not come from outdated metadata. */

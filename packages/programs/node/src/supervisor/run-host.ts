@@ -1,4 +1,5 @@
 /** `ottla start --brokers`: runs the supervisor until the process gets a signal. It handles signals and standard output. */
+import { randomBytes } from 'node:crypto';
 import { assert, printable } from '@ottla/base';
 import { createNodeFileSystem, createNodeRandomness, createPinoLogger, nodeClock } from '@ottla/platform-node';
 import { freePorts } from '../cluster/free-ports.ts';
@@ -72,19 +73,19 @@ async function supervise(plan: HostPlan, { json, program }: RunOptions, undo: Un
   const logger = createPinoLogger({ level: settings.logLevel, pretty, destination: 'stderr' });
   const signal = stopSignal();
   for (const message of settings.warnings ?? []) logger.warn('settings.of_kafka', { message });
-  for (const message of [...securityWarnings(settings), ...peerWarnings(settings)])
-    logger.warn('security.open', { message });
+  for (const message of securityWarnings(settings)) logger.warn('security.open', { message });
   const lock = await plan.directory.lock();
   undo.add(() => lock.release());
   const tls = openNodeTls(resolveNodeSettings([brokerSource(layout, 0)]), { logger, clock: nodeClock });
   undo.add(async () => tls?.close());
+  const hostSecret = settings.initialVoters.size === 0 ? randomBytes(32).toString('hex') : undefined;
   const host: Host = new Host({
     ...plan,
     firstId,
     program,
     logger,
     nodeFlags: nodeFlagsOf(layout),
-    orderOf: (index) => ({ source: brokerSource(layout, index), httpPort: listener.port }),
+    orderOf: (index) => ({ source: brokerSource(layout, index), httpPort: listener.port, hostSecret }),
     readRequest: (id) => http.readRequest(id),
   });
   const security = new HttpSecurity(settings, tls, { logger, clock: nodeClock });
@@ -110,20 +111,12 @@ function nodeFlagsOf({ memory, indexes }: HostLayout): readonly string[] {
   return [...flags, `--max-old-space-size=${Math.floor(heapBytes / 2 ** 20)}`];
 }
 
-/** A single node with logins serves nothing on its peer port. Several brokers must. */
-function peerWarnings({ initialVoters, security, peerHost }: NodeSettings): readonly string[] {
-  if (initialVoters.size > 0 || !security.isSecured || security.peer === 'SSL') return [];
-  return [
-    `open: the peer ports of the brokers have no TLS, so programs that reach ${peerHost ?? '127.0.0.1'} need no login there; set security.inter.broker.protocol=SSL`,
-  ];
-}
-
 function announceHost(host: Host, { count, layout, content }: HostPlan, json: boolean): void {
   const { settings, clusterId } = layout;
   const brokers = host.stayingBrokers.flatMap(({ id, ports }) => (ports === undefined ? [] : [{ nodeId: id, ports }]));
   const [first] = brokers;
   assert(first !== undefined, 'a host that has started has its first broker');
-  const remarks = [...singleNodeWarnings(settings, content.identity === undefined), ...peerWarnings(settings)];
+  const remarks = [...singleNodeWarnings(settings, content.identity === undefined)];
   if (host.missingBecause !== undefined)
     remarks.push(`waiting: ${count - brokers.length} of ${count} brokers are not started yet. ${host.missingBecause}`);
   const leaving = host.brokers.filter(({ index }) => index >= count).map(({ id }) => id);

@@ -45,7 +45,7 @@ export async function runSupervisedBroker(version: string, prepare: Prepare): Pr
 
 async function run(
   link: Link<SupervisorFunctions>,
-  { source, httpPort }: BrokerOrder,
+  { source, httpPort, hostSecret }: BrokerOrder,
   prepare: Prepare,
   stopRequested: Promise<void>,
 ): Promise<void> {
@@ -58,6 +58,7 @@ async function run(
     memory: false,
     logger: logger.child({ fromBroker: settings.nodeId }),
     stopRequested,
+    hostSecret,
     supervisor: { httpPort, attach: (status: NodeStatus) => link.serve(functionsOf(status, settings, link)) },
   });
   link.tell('started', node.ports);

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
 import type { RpcChannel, RpcMethod } from '@ottla/base';
-import { createTlsClient, materialOf, nodeClock, nodeTimers } from '@ottla/platform-node';
+import { createNodeRandomness, createTlsClient, materialOf, nodeClock, nodeTimers } from '@ottla/platform-node';
 import {
   createGrpcNetwork,
   foundingService,
@@ -17,6 +17,7 @@ import {
   replicationService,
 } from '@ottla/rpc';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { freePorts } from '../../src/cluster/free-ports.ts';
 import { issueCertificates, startCluster, startNode } from '../../src/index.ts';
 import { boundToCertificate, NodeNames } from '../../src/security/peer-identity.ts';
 import { Log } from './tls-rig.ts';
@@ -25,7 +26,13 @@ const log = new Log();
 const cluster = await startCluster({ brokers: 2, security: true, logger: log.logger });
 const { directory, ca, clientOptions } = cluster.security!;
 const { clusterId } = cluster;
-await issueCertificates(directory, { clients: ['alice'], nodes: new Map([[7, []]]) });
+await issueCertificates(directory, {
+  clients: ['alice'],
+  nodes: new Map([
+    [7, []],
+    [100_007, []],
+  ]),
+});
 const channels: RpcChannel[] = [];
 
 afterAll(async () => {
@@ -128,4 +135,26 @@ test('a member of a cluster does not start with the certificate of another node'
   };
 
   await expect(startNode({ memory: true, ports: { peer: 1 }, settings })).rejects.toThrow(/lacks the DNS name node-3/);
+});
+
+test('the certificate of node 7 is not valid for a node 100007 that is a host of its own', async () => {
+  const [peer = 0] = await freePorts('127.0.0.1', 1, createNodeRandomness());
+  const start = (file: string) => {
+    const settings = {
+      'node.id': 100_007,
+      'cluster.id': clusterId,
+      roles: 'broker',
+      'metadata.nodes': `1@127.0.0.1:${cluster.nodes[0]!.ports.peer}`,
+      'security.protocol': 'SASL_SSL',
+      'ssl.keystore.location': join(directory, file),
+      'ssl.truststore.location': join(directory, 'ca.pem'),
+    };
+    return startNode({ memory: true, ports: { peer }, settings });
+  };
+  await expect(start('node-7.pem')).rejects.toThrow(/lacks the DNS name node-100007/);
+  await using node = await start('node-100007.pem');
+  const method = learnersService.joinQuorum;
+  const request = { ...method.request.decode(new Uint8Array()), clusterId, nodeId: node.nodeId };
+
+  await expect(channelWith('node-7.pem').unary(method, request)).rejects.toThrow(/was used for node 100007/);
 });

@@ -1,6 +1,10 @@
 import type { BrokerId, TopicId } from '@ottla/base';
+import { createMemoryFileSystem } from '@ottla/platform-node';
 import { expect, test } from 'vitest';
+import { outOfSyncText } from '../../src/node/not-ready-text.ts';
+import { resolveNodeSettings } from '../../src/settings/resolve.ts';
 import { planDrain } from '../../src/supervisor/drain-plan.ts';
+import { HostDirectory } from '../../src/supervisor/host-directory.ts';
 import { restartDelayMs } from '../../src/supervisor/kept-broker.ts';
 import { mergedMetrics } from '../../src/supervisor/merged-metrics.ts';
 
@@ -50,4 +54,28 @@ test('merged metrics have each metric once, with the series of all brokers', () 
     '# HELP a A {b}.\n# TYPE a gauge\na{broker="0"} 1\na{broker="2"} 1',
     '# HELP h H.\n# TYPE h histogram\nh_sum{broker="0",group="x {y"} 2\nh_sum{broker="2",group="x {y"} 2\n',
   ]);
+});
+
+test('the journal of a broker that was set aside outlives the next broker with its number', async () => {
+  const files = createMemoryFileSystem();
+  const texts = new Map(Object.entries({ 'data.dir': '/data', 'log.journal.dir': '/journal' }));
+  const directory = new HostDirectory(files, resolveNodeSettings([{ name: 'test', texts }]));
+  for (const root of ['/data', '/journal'])
+    for (const index of [1, 2]) await files.makeDirectory(`${root}/brokers/${index}`);
+  await directory.setAside(1);
+  await files.makeDirectory('/data/brokers/1');
+
+  for (const index of [1, 2]) await directory.delete(index);
+
+  expect(await files.list('/journal/brokers')).toMatchObject([{ name: '1' }]);
+});
+
+test('a host is in sync during a move within it, if the old replica is', () => {
+  const textWith = (isr: number[]): string | undefined => {
+    const topics = [{ partitions: [{ leader: 2, replicas: [2, 1, 11], isr }] }] as never;
+    return outOfSyncText(topics, 1, (id) => (id % 10) as BrokerId);
+  };
+
+  expect(textWith([2, 11])).toBeUndefined();
+  expect(textWith([2])).toContain('not in sync');
 });
