@@ -112,6 +112,17 @@ function jobs(label: string, row: string): Comparison {
   };
 }
 
+function copying(label: string, unit: string, row: string, peer: string): Comparison {
+  return {
+    label,
+    scenario: 'mirror',
+    unit,
+    ottla: measure(`${row}, link`),
+    peer: measure(`${row}, ${peer}`),
+    ratio: measure(`${row}, link to ${peer}`),
+  };
+}
+
 export const comparisonGroups: readonly ComparisonGroup[] = [
   {
     heading: 'Writing to one node',
@@ -206,6 +217,16 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
       jobs('adding 1,000 jobs at a time', 'bulk adds'),
       jobs('adding one job at a time', 'single adds'),
       jobs('processing with an empty handler', 'processed jobs'),
+    ],
+  },
+  {
+    heading: 'Copying from Kafka',
+    text: 'Both copy a backlog into an Ottla node. The costs of the link are those of the whole node; those of MirrorMaker 2 are only those of its JVM.',
+    peerName: 'MirrorMaker',
+    rows: [
+      copying('copying a backlog', 'MB/s', '1 KiB, rate', 'MirrorMaker'),
+      copying('processor time of the copy', 's/GB', '1 KiB, processor time', 'MirrorMaker alone'),
+      copying('memory during the copy', 'MB', '1 KiB, memory', 'MirrorMaker alone'),
     ],
   },
 ];

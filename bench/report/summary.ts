@@ -113,5 +113,5 @@ function tableOf(peerName: string, rows: readonly Row[]): string {
 }
 
 function distinct(texts: ReadonlyArray<string | undefined>): string {
-  return [...new Set(texts)].filter((text) => text !== undefined).join(' and ');
+  return new Intl.ListFormat('en-GB').format([...new Set(texts)].filter((text) => text !== undefined));
 }

@@ -13,7 +13,8 @@ import { oneNode, sumOf } from '../versus/candidate.ts';
 import { leadersOf } from '../versus/writes.ts';
 
 const counts = [1, 2, 4];
-const topic = 'small';
+/** Each has a topic of its name. Syncs keep requests waiting, which makes work for the garbage collector's threads on the second core. */
+const policies = { os: 'not synced', group: 'synced' } as const;
 const partitions = 16;
 const recordBytes = 100;
 const secondsMin = 6;
@@ -29,7 +30,8 @@ const columns = {
 } as const;
 
 type Run = Readonly<Record<keyof typeof columns, number>>;
-type Runner = (seconds: number) => Promise<Run>;
+type Policy = keyof typeof policies;
+type Runner = (policy: Policy, seconds: number) => Promise<Run>;
 
 export const brokersScenario: Scenario = {
   name: 'brokers',
@@ -40,27 +42,24 @@ export const brokersScenario: Scenario = {
 /** All hosts run at once, so that they can be measured in turn. */
 function withHosts(client: Program, runners: readonly Runner[], context: BenchContext): Promise<ScenarioResult> {
   const count = counts[runners.length];
-  if (count === undefined) return compare(runners, context);
+  if (count === undefined) return compareBoth(runners, context);
   const next = async (node: BenchNode): Promise<ScenarioResult> =>
     withHosts(client, [...runners, await runnerOf(node, count, client)], context);
   return withNode(next, ['--brokers', String(count)]);
 }
 
 async function runnerOf(node: BenchNode, count: number, client: Program): Promise<Runner> {
-  const { pid, ports } = node.process;
+  const { pid } = node.process;
   const pids = [pid, ...childrenOf(pid)];
-  await node.createTopic({ name: topic, partitions, flushPolicy: 'group' });
-  const leaders = await leadersOf(oneNode('Ottla', ports.kafka, pid), topic);
-  if (leaders.length !== count) throw new Error(`${leaders.length} of ${count} brokers lead partitions`);
-  const led = leaders.flatMap((leader) => leader.partitions.map((partition) => ({ partition, port: leader.port })));
+  const led = { os: await createTopic(node, 'os', count), group: await createTopic(node, 'group', count) };
   const idleMebibytes = sumOf(pids, residentBytesOf) / 2 ** 20;
-  let acknowledged = await node.recordsIn(topic, partitions);
-  return async (wantedSeconds) => {
+  return async (topic, wantedSeconds) => {
+    const storedBefore = await node.recordsIn(topic, partitions);
     execFileSync('sync');
     const cpuBefore = sumOf(pids, cpuSecondsOf);
     const loopsBefore = sumOf(pids, eventLoopSecondsOf);
     const clientBefore = cpuSecondsOf(client.pid);
-    const load: SmallRequestsLoad = { topic, partitions: led, recordBytes, seconds: wantedSeconds };
+    const load: SmallRequestsLoad = { topic, partitions: led[topic], recordBytes, seconds: wantedSeconds };
     const { requests, records, bytes, seconds } = await client.call<LoadOutcome>(load);
     const cpuSeconds = sumOf(pids, cpuSecondsOf) - cpuBefore;
     const run = {
@@ -72,26 +71,46 @@ async function runnerOf(node: BenchNode, count: number, client: Program): Promis
       idleMebibytes,
       mebibytes: sumOf(pids, residentBytesOf) / 2 ** 20,
     };
-    acknowledged += records;
-    const stored = await node.recordsIn(topic, partitions);
-    if (stored !== acknowledged) throw new Error(`${acknowledged} records were sent, and ${stored} are stored`);
+    const stored = (await node.recordsIn(topic, partitions)) - storedBefore;
+    if (stored !== records) throw new Error(`${records} records were sent, and ${stored} are stored`);
     return run;
   };
 }
 
-async function compare(runners: readonly Runner[], { options, progress }: BenchContext): Promise<ScenarioResult> {
+async function createTopic(node: BenchNode, policy: Policy, count: number): Promise<SmallRequestsLoad['partitions']> {
+  await node.createTopic({ name: policy, partitions, flushPolicy: policy });
+  const leaders = await leadersOf(oneNode('Ottla', node.process.ports.kafka, node.process.pid), policy);
+  if (leaders.length !== count) throw new Error(`${leaders.length} of ${count} brokers lead partitions`);
+  return leaders.flatMap((leader) => leader.partitions.map((partition) => ({ partition, port: leader.port })));
+}
+
+async function compareBoth(runners: readonly Runner[], context: BenchContext): Promise<ScenarioResult> {
+  const results = [await compare('group', runners, context), await compare('os', runners, context)];
+  return {
+    ...nothing,
+    measures: results.flatMap(({ measures }) => measures),
+    tables: results.flatMap(({ tables }) => tables),
+  };
+}
+
+async function compare(
+  policy: Policy,
+  runners: readonly Runner[],
+  { options, progress }: BenchContext,
+): Promise<ScenarioResult> {
+  const label = policies[policy];
   const seconds = options.quick ? options.seconds : Math.max(options.seconds, secondsMin);
   const runs = runners.map((): Run[] => []);
-  progress('warming up');
-  for (const run of runners) await run(2 * seconds);
+  progress(`${label}: warming up`);
+  for (const run of runners) await run(policy, 2 * seconds);
   for (let round = 1; round <= options.pairs; round += 1) {
-    progress(`round ${round}`);
-    for (const [index, run] of runners.entries()) runs[index]?.push(await run(seconds));
+    progress(`${label}: round ${round}`);
+    for (const [index, run] of runners.entries()) runs[index]?.push(await run(policy, seconds));
   }
   const [one = [], two = [], four = []] = runs.map((own) => own.map((run) => run.requestsPerSecond));
   const fields = Object.keys(columns) as (keyof Run)[];
   const table = {
-    title: `Requests with one record of ${recordBytes} B, ${partitions} partitions with one replica, synced`,
+    title: `Requests with one record of ${recordBytes} B, ${partitions} partitions with one replica, ${label}`,
     note: 'Each partition has a connection with up to 100 requests in flight. GB are those of the batches. CPU and resident memory are sums over the brokers and their supervisor, so shared pages count several times.',
     columns: ['brokers', ...Object.values(columns)],
     rows: runs.map((own, index) => [
@@ -100,8 +119,8 @@ async function compare(runners: readonly Runner[], { options, progress }: BenchC
     ]),
   };
   const measures = [
-    { name: 'throughput of two brokers', unit: 'of one', value: ratiosOf(two, one), wanted: '>= 1.4' },
-    { name: 'throughput of four brokers', unit: 'of one', value: ratiosOf(four, one) },
+    { name: `throughput of two brokers, ${label}`, unit: 'of one', value: ratiosOf(two, one), wanted: '>= 1.4' },
+    { name: `throughput of four brokers, ${label}`, unit: 'of one', value: ratiosOf(four, one) },
   ];
   return { ...nothing, measures, tables: [table] };
 }
