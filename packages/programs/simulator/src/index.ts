@@ -7,7 +7,7 @@ export type { HistoryChecker, Violation } from './checkers/violation.ts';
 export * from './history/history.ts';
 export * from './history/operations.ts';
 export { type KeyEvent, KeyHistory, keyNames, type SeenRecord } from './keys/history.ts';
-export { compareWithScan, recordedAppend } from './keys/operations.ts';
+export { compareWithScan, continueKeys, recordedAppend } from './keys/operations.ts';
 export * from './limits.ts';
 export * from './plants/plants.ts';
 export { type Attempt, type JobData, QueueHistory } from './queues/history.ts';

@@ -28,6 +28,22 @@ export async function recordedAppend(
   }
 }
 
+/** On a quiet topic: each key refuses an older position, and accepts its last one. */
+export async function continueKeys(
+  connection: ConnectionOptions,
+  topic: string,
+  ledgerOf: (key: string) => KeyLedger,
+): Promise<void> {
+  const keyed = new KeyedTopic<KeyEvent>(topic, connection);
+  const continued = keyNames.map(async (key) => {
+    const ledger = ledgerOf(key);
+    const { position } = ledger;
+    for (const expected of position < 0 ? [position] : [-1, position])
+      await recordedAppend(keyed, key, ledger, { write: `continued:${position}:${expected}`, parts: 1, expected });
+  });
+  await Promise.all(continued).finally(() => keyed.close());
+}
+
 export async function collected(records: AsyncIterable<SeenRecord>): Promise<SeenRecord[]> {
   const all: SeenRecord[] = [];
   for await (const record of records) all.push(record);

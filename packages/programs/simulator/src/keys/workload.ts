@@ -1,11 +1,11 @@
 /** The topics of the scenario `keys`, and the comparison of each history with a full scan, also in a restored copy. */
 import { Admin } from '@ottla/admin';
+import type { Partition } from '@ottla/partitions';
 import { VirtualObjectStore, type VirtualTime } from '@ottla/testing';
 import { NodeStorage } from '@ottla/tiers';
 import type { Violation } from '../checkers/violation.ts';
 import type { Member } from '../cluster/cluster.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
-import { logOn } from '../cluster/replicas.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import { livingStore } from '../tiers/bucket.ts';
@@ -15,19 +15,21 @@ import { ReplicaAdministrator } from '../workload/replica-administrator.ts';
 import type { Context } from '../workload/surroundings.ts';
 import type { BucketOfProcess } from '../world/machine.ts';
 import { connectionOf, KeyClient, KeyProducer } from './clients.ts';
-import { eventsTopic, KeyHistory, type SeenRecord, statesTopic } from './history.ts';
-import { compareWithScan } from './operations.ts';
+import { eventsTopic, KeyHistory, statesTopic } from './history.ts';
+import { type ConnectionOptions, compareWithScan, continueKeys } from './operations.ts';
+import type { KeyPlant } from './plants.ts';
+import { type KeyedReplica, rowsDifference } from './replica-rows.ts';
 
 /** Each 8 records make a file of the index. */
-const indexed = {
+const withIndex = {
   'key.index.enable': 'true',
   'segment.index.bytes': '128',
   'segment.ms': '1000',
   'retention.ms': '-1',
 };
 const configs = {
-  [eventsTopic]: { ...indexed, 'remote.storage.enable': 'true', 'local.retention.bytes': '1' },
-  [statesTopic]: { ...indexed, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' },
+  [eventsTopic]: { ...withIndex, 'remote.storage.enable': 'true', 'local.retention.bytes': '1' },
+  [statesTopic]: { ...withIndex, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' },
 };
 const restoredTopic = 'restored';
 
@@ -38,9 +40,13 @@ export class KeysWorkload implements ClusterExtension {
   ]);
   readonly #catalog = new Catalog();
   readonly #history = new KeyHistory();
+  readonly #tamper: KeyPlant['tamper'];
+  /** Each replica that a node has ever opened. */
+  readonly #partitions: Partition[] = [];
   #members: () => readonly Member[] = () => [];
 
-  constructor() {
+  constructor(tamper: KeyPlant['tamper']) {
+    this.#tamper = tamper;
     for (const [topic, partitions] of this.topics) this.#catalog.add(topic, partitions);
   }
 
@@ -79,8 +85,18 @@ export class KeysWorkload implements ClusterExtension {
 
   bucket(time: VirtualTime): BucketOfProcess {
     const store = new VirtualObjectStore(time.timers);
-    return (platform, life) => (parts) =>
-      new NodeStorage({ store: livingStore(store, life), platform, cacheBytes: 65_536, requestTimeoutMs: 800 }, parts);
+    return (platform, life) => (parts) => {
+      const storage = new NodeStorage(
+        { store: livingStore(store, life), platform, cacheBytes: 65_536, requestTimeoutMs: 800 },
+        parts,
+      );
+      const tiersOf = storage.tiersOf.bind(storage);
+      storage.tiersOf = (partition) => {
+        this.#partitions.push(partition);
+        return tiersOf(partition);
+      };
+      return storage;
+    };
   }
 
   start(clients: Clients, context: Context, members: () => readonly Member[]): void {
@@ -104,39 +120,69 @@ export class KeysWorkload implements ClusterExtension {
     // This workload has no faults of its own.
   }
 
+  look(): void {
+    if (this.#tamper !== undefined) for (const { indexed } of this.#replicas()) this.#tamper(indexed.index);
+  }
+
   async readAll(context: Context): Promise<void> {
     const { finalReads, tally } = context.history;
-    const check = async (topic: string): Promise<void> => {
-      for (const [key, scanned] of await this.#compare(context, topic))
-        this.#history.of(topic, key).check(scanned, topic === statesTopic);
-    };
-    await Promise.all([...this.topics.keys()].map(check));
-    if (finalReads === 1) return;
-    const admin = new Admin({ ...connectionOf('restorer', context), requestTimeoutMs: 30_000 });
-    await admin.storage.backUp();
-    await admin.storage.restoreTopic(context.randomness.stream('restore').pick([...this.topics.keys()]), {
-      as: restoredTopic,
-    });
-    await admin.close();
-    for (const scanned of (await this.#compare(context, restoredTopic)).values())
-      if (scanned.length > 0) tally.add('restored key');
-    for (const log of this.keys.flatMap((key) => this.#members().flatMap((member) => logOn(member, key) ?? []))) {
+    this.look();
+    await Promise.all([...this.topics.keys()].map((topic) => this.#checkTopic(context, topic, topic)));
+    for (const { indexed } of this.#replicas()) {
+      const { log } = indexed.partition;
       if (log.startOffset > 0) tally.add('tiered replica');
       if (log.compactedOffset > 0) tally.add('compacted replica');
+      if (log.rewinds > 0) tally.add('truncated replica');
     }
+    if (finalReads === 1) return;
+    const admin = new Admin(patientConnection('restorer', context));
+    await this.#checkRestore(context, admin);
+    await this.#checkDeletion(context, admin);
+    await admin.close();
   }
 
   check(): readonly Violation[] {
     return this.#history.violations;
   }
 
-  #compare(context: Context, topic: string): Promise<ReadonlyMap<string, SeenRecord[]>> {
-    return compareWithScan(
-      { ...connectionOf(`last-${topic}`, context), requestTimeoutMs: 30_000 },
-      topic,
-      this.#history,
+  /** The restored topic has all that the clients have seen of its original, and conditions hold there. */
+  async #checkRestore(context: Context, admin: Admin): Promise<void> {
+    const original = context.randomness.stream('restore').pick([...this.topics.keys()]);
+    await admin.storage.backUp();
+    await admin.storage.restoreTopic(original, { as: restoredTopic });
+    await continueKeys(patientConnection('continuer', context), restoredTopic, (key) =>
+      this.#history.of(original, key),
+    );
+    await this.#checkTopic(context, restoredTopic, original);
+    context.history.tally.add('restored topic');
+  }
+
+  async #checkDeletion(context: Context, admin: Admin): Promise<void> {
+    const partitions = [0, 1].map((partition) => ({ topic: eventsTopic, partition }));
+    const ends = await admin.listOffsets(partitions, 'latest');
+    await Promise.all(ends.map((end) => admin.deleteRecords(end, Math.floor(end.offset / 2))));
+    await compareWithScan(patientConnection('deleter', context), eventsTopic, this.#history);
+  }
+
+  async #checkTopic(context: Context, topic: string, original: string): Promise<void> {
+    const scanned = await compareWithScan(patientConnection(`last-${topic}`, context), topic, this.#history);
+    for (const [key, records] of scanned) this.#history.of(original, key).check(records, original === statesTopic);
+    const replicas = this.#replicas().filter(({ indexed }) => indexed.partition.topicName === topic);
+    const partitionCount = this.topics.get(original) ?? 1;
+    for (const difference of await Promise.all(replicas.map((one) => rowsDifference(one, scanned, partitionCount))))
+      if (difference !== undefined) this.#history.report('key-rows', difference);
+  }
+
+  /** Of the running nodes. */
+  #replicas(): KeyedReplica[] {
+    return this.#members().flatMap(({ machine }) =>
+      this.#partitions.flatMap((partition) => machine.node?.broker.services.keys.indexes.of(partition) ?? []),
     );
   }
+}
+
+function patientConnection(name: string, context: Context): ConnectionOptions {
+  return { ...connectionOf(name, context), requestTimeoutMs: 30_000 };
 }
 
 async function configure(context: Context, topic: string, values: Readonly<Record<string, string>>): Promise<void> {
