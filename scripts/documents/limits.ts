@@ -13,7 +13,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Streams by key': {
     'broker/log': 'KEY_PAGE_RECORDS_MAX KEY_PAGE_BYTES_MAX',
-    'broker/services': 'keyWaitMsMax keyReadsMax keyAppendsPerRequestMax appendIdBytesMax',
+    'broker/services': 'keyWaitMsMax keyReadsMax keyAppendsPerRequestMax appendedKeysBytesMax appendIdBytesMax',
     'sdk/keys': 'appendBytesMax locatedKeysMax',
   },
   Balancer: {

@@ -1,4 +1,4 @@
-import type { LeaderEpoch, Offset } from '@ottla/base';
+import { type LeaderEpoch, type Offset, silentMetrics } from '@ottla/base';
 import { keyHashOf } from '@ottla/record-batch';
 import { createSeededRandomness, enumerateCrashes, VirtualDisk } from '@ottla/testing';
 import { expect, test } from 'vitest';
@@ -13,7 +13,7 @@ const whole = { startOffset: 0, endOffset: Infinity, backwards: false, recordsMa
 async function indexed(settings: Partial<LogSettings> = {}, disk = new VirtualDisk()) {
   const rig = new Rig(disk, { segmentIndexBytes: 64, retentionMs: -1, ...settings });
   const { manager, log } = await rig.withManager();
-  const shared = new KeyIndexShared(rig.options().ports, () => 1);
+  const shared = new KeyIndexShared({ ...rig.options().ports, metrics: silentMetrics }, () => 1);
   const source = { log, records: log, isClosed: false };
   const world = {
     rig,

@@ -222,6 +222,11 @@ export const keyIndexTickMs = 250;
 export const keyIndexRetryMs = 2000;
 /** Indexes of a node that read their logs in the background at the same time. The others wait for their turn. */
 export const keyScansMax = 2;
+/**
+ * The same including the indexes that requests wait for, and as many again that read from the bucket. Each holds a megabyte or two, and
+ * one search for a key asks all partitions of a topic.
+ */
+export const keyIndexStepsMax = 16;
 /** Reads by key that a node performs at the same time, and as many again of tiered topics. Further ones wait. */
 export const keyReadsMax = 32;
 /**
@@ -231,6 +236,8 @@ export const keyReadsMax = 32;
 export const keyWaitMsMax = 2000;
 /** Conditional appends in one request. Above: INVALID_REQUEST. The SDK sends several requests. */
 export const keyAppendsPerRequestMax = 1000;
+/** Bytes of the keys in one such request, counted once for each record. Above: MESSAGE_TOO_LARGE. The SDK sends several requests. */
+export const appendedKeysBytesMax: number = 8 * 1024 * 1024;
 /** Bytes of the id of a conditional append. Above: INVALID_REQUEST. */
 export const appendIdBytesMax = 128;
 /** Checks of one condition while the key keeps changing. Then the append gets OFFSET_NOT_AVAILABLE. */

@@ -255,6 +255,25 @@ test('deleted records make a key new, and a reader that needed them learns of it
   await expect(settle(valuesOf(keyed.follow('k', { after: 50 })))).rejects.toThrow('beyond the end');
 });
 
+test('the position of a key that compaction has removed is no longer valid', async () => {
+  const keyed = await created({
+    'cleanup.policy': 'compact',
+    'max.compaction.lag.ms': '100',
+    'delete.retention.ms': '1',
+  });
+  await settle(keyed.append('k', [{ value: 'a' }, { value: null }], { expected: null }));
+  for (let round = 0; (await settle(keyed.last('k'))) !== undefined; round += 1) {
+    await settle(keyed.append(`other-${round}`, records('x'), { expected: null }));
+    await cluster.clock.advance(1000);
+  }
+
+  expect(await failure(keyed.append('k', records('b'), { expected: 1 }))).toMatchObject({
+    code: 'conflict',
+    position: null,
+  });
+  await settle(keyed.append('k', records('b'), { expected: null }));
+});
+
 test('a copy of an appended record is stored, although it has the same id (FAULT-808)', async () => {
   const keyed = await created();
   await settle(keyed.append('k', records('a'), { expected: null, id: 'first' }));

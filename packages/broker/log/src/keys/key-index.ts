@@ -274,6 +274,7 @@ export class KeyIndex {
   #reportDamage(error: unknown): void {
     const { topicId, partition } = this.source.log;
     const hint = 'no record is lost; this part of the index is built again from the log';
+    this.shared.faults.damaged.add(1);
     this.shared.ports.logger.warn('key_index.damaged', { topicId, partition, reason: messageOf(error), hint });
   }
 }

@@ -1,8 +1,8 @@
-import { OttlaError, type Platform } from '@ottla/base';
+import { type Count, OttlaError, type Platform } from '@ottla/base';
 import { FilePool } from '../files/file-pool.ts';
 import { KEY_BLOCKS_CACHED_MAX, KEY_FILES_OPEN_MAX, KEY_TABLE_ROWS_MAX, KEY_TABLES_ROWS_MAX } from '../limits.ts';
 
-export type KeyIndexPorts = Pick<Platform, 'files' | 'crc32c' | 'compression' | 'workerPool' | 'logger'>;
+export type KeyIndexPorts = Pick<Platform, 'files' | 'crc32c' | 'compression' | 'workerPool' | 'logger' | 'metrics'>;
 
 /**
  * `outdated`: the log was truncated or closed meanwhile. `damaged`: a file of the index is, and will be built again. `unreadable`: the
@@ -14,6 +14,7 @@ export class KeyIndexError extends OttlaError<'outdated' | 'damaged' | 'unreadab
 export class KeyIndexShared {
   readonly ports: KeyIndexPorts;
   readonly filePool: FilePool;
+  readonly faults: Readonly<Record<'damaged' | 'failed', Count>>;
   readonly #indexCount: () => number;
   /** Verified blocks, in the order of their last use. */
   readonly #blocks = new Map<string, DataView>();
@@ -23,6 +24,12 @@ export class KeyIndexShared {
     this.ports = ports;
     this.filePool = new FilePool(ports.files, KEY_FILES_OPEN_MAX);
     this.#indexCount = indexCount;
+    const faults = ports.metrics.counter({
+      name: 'ottla_key_index_faults_total',
+      help: 'Faults of indexes by key. `damaged`: a file is built again from the log. `failed`: background work is tried again.',
+      labels: ['kind'],
+    });
+    this.faults = { damaged: faults.with({ kind: 'damaged' }), failed: faults.with({ kind: 'failed' }) };
   }
 
   /** The rows that each index may keep in memory. */

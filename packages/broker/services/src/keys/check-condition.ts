@@ -2,8 +2,28 @@
 import { ErrorCode } from '@ottla/base';
 import { type KeyIndex, type KeyRecord, readKey } from '@ottla/log';
 import { type KeyHash, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
-import { appendIdBytesMax } from '../limits.ts';
-import { appendIdHeader, type KeyAppend, type KeyAppendResult, keyFailure, noPosition } from './keys-types.ts';
+import { appendedKeysBytesMax, appendIdBytesMax, keyAppendsPerRequestMax } from '../limits.ts';
+import {
+  appendIdHeader,
+  type KeyAppend,
+  type KeyAppendResult,
+  KeyRefusal,
+  keyFailure,
+  noPosition,
+} from './keys-types.ts';
+
+/** Throws a `KeyRefusal` if a request is too large. */
+export function checkRequestSize(appends: readonly KeyAppend[]): void {
+  if (appends.length > keyAppendsPerRequestMax)
+    throw new KeyRefusal(ErrorCode.INVALID_REQUEST, `A request has at most ${keyAppendsPerRequestMax} appends.`);
+  // Each record repeats its key, so a request of a megabyte could otherwise make the broker build a gigabyte of batches.
+  const bytes = appends.reduce((sum, { key, records }) => sum + key.length * records.length, 0);
+  if (bytes > appendedKeysBytesMax)
+    throw new KeyRefusal(
+      ErrorCode.MESSAGE_TOO_LARGE,
+      `The keys of the request's records have ${bytes} bytes, more than ${appendedKeysBytesMax}; send several requests.`,
+    );
+}
 
 /** Why an append is invalid; undefined if it is valid. */
 export function appendProblem({ expectedPosition, records, id }: KeyAppend): string | undefined {
@@ -28,8 +48,12 @@ export function holdsByIndex(
   if (log.firstUnstableOffset !== undefined) return false;
   const startOffset = Math.max(records.startOffset, expectedPosition ?? 0);
   const rows = index.find({ key, startOffset, endOffset: index.endOffset, backwards: true, rowsMax: 1 });
-  const holds = ([last]: Awaited<typeof rows>): boolean =>
-    last?.isTransactional !== true && (last?.offset ?? noPosition) === expectedPosition;
+  const holds = ([last]: Awaited<typeof rows>): boolean => {
+    if (last === undefined) return expectedPosition === noPosition;
+    // The key may be deleted. If compaction removes its record 5 and its tombstone 9 before the index reads 9, row 5 remains the last one.
+    if (last.offset < log.removedTombstonesEnd) return false;
+    return !last.isTransactional && last.offset === expectedPosition;
+  };
   return rows instanceof Promise ? rows.then(holds) : holds(rows);
 }
 

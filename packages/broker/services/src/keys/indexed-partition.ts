@@ -10,6 +10,8 @@ export interface IndexContext extends Pick<Platform, 'clock' | 'timers'> {
   readonly shared: KeyIndexShared;
   readonly diskSpace: Pick<DiskSpace, 'freeBytes' | 'minBytes'>;
   readonly turns: Readonly<Record<BackgroundWork, Budget>>;
+  /** Separate, so that a bucket that hangs does not stop the other indexes. */
+  readonly steps: Readonly<Record<'disk' | 'bucket', Budget>>;
   readonly problems: ThrottledLog;
 }
 
@@ -102,7 +104,8 @@ export class IndexedPartition {
   }
 
   #advance(index: KeyIndex): Promise<void> {
-    this.#step ??= index.advance().finally(() => (this.#step = undefined));
+    const steps = this.#context.steps[index.endOffset < this.partition.log.startOffset ? 'bucket' : 'disk'];
+    this.#step ??= steps.use(1, () => index.advance()).finally(() => (this.#step = undefined));
     return this.#step;
   }
 
@@ -116,7 +119,7 @@ export class IndexedPartition {
   }
 
   async #repeat(work: BackgroundWork, step: () => Promise<void>, hasMore: () => boolean): Promise<void> {
-    const { clock, turns, problems } = this.#context;
+    const { clock, turns, problems, shared } = this.#context;
     if (clock.monotonicMs() < this.#dueMs[work]) return;
     this.#dueMs[work] = Infinity;
     try {
@@ -127,6 +130,7 @@ export class IndexedPartition {
       this.#dueMs[work] = clock.monotonicMs() + keyIndexRetryMs;
       if (this.#isClosed || (error instanceof KeyIndexError && error.code !== 'unreadable')) return;
       const { topicName: topic, index: partition } = this.partition;
+      shared.faults.failed.add(1);
       problems.warn(work, 'key_index.failed', { topic, partition, work, reason: messageOf(error) });
     }
   }

@@ -3,7 +3,7 @@ import { type KeyIndexPorts, KeyIndexShared, removeKeyIndex } from '@ottla/log';
 import { ConfigResourceType, type MetadataDelta } from '@ottla/metadata-core';
 import type { Partition, PartitionTable } from '@ottla/partitions';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
-import { keyIndexTickMs, keyScansMax } from '../limits.ts';
+import { keyIndexStepsMax, keyIndexTickMs, keyScansMax } from '../limits.ts';
 import { ConditionalWriter, type WriterContext } from './conditional-writer.ts';
 import { type IndexContext, IndexedPartition } from './indexed-partition.ts';
 import { KeyWaiters } from './key-waiters.ts';
@@ -33,8 +33,17 @@ export class KeyIndexes implements HostedCoordinator {
       ...context,
       shared: new KeyIndexShared(context, () => this.#replicas.size),
       turns: { scan: new Budget(keyScansMax), upkeep: new Budget(1) },
+      steps: { disk: new Budget(keyIndexStepsMax), bucket: new Budget(keyIndexStepsMax) },
       problems: new ThrottledLog(context.logger, context.clock),
     };
+    const lag = {
+      name: 'ottla_key_index_lag_records',
+      help: 'Committed offsets that the indexes by key on this broker have not read yet. It is high while an index is being built.',
+      labels: ['topic'],
+    };
+    context.metrics.reading(lag, (report) => {
+      for (const [topic, records] of this.#lagByTopic()) report(records, topic);
+    });
   }
 
   of(partition: Partition): KeyedReplica | undefined {
@@ -76,6 +85,15 @@ export class KeyIndexes implements HostedCoordinator {
   close(): void {
     this.#timer?.cancel();
     void this.#context.shared.filePool.close();
+  }
+
+  #lagByTopic(): Map<string, number> {
+    const lags = new Map<string, number>();
+    for (const [{ topicName }, { indexed }] of this.#replicas) {
+      const { committedEnd, endOffset } = indexed.index;
+      lags.set(topicName, (lags.get(topicName) ?? 0) + Math.max(0, committedEnd - endOffset));
+    }
+    return lags;
   }
 
   #open(partition: Partition): void {

@@ -5,8 +5,8 @@ import type { Caller } from '@ottla/login';
 import { type MetadataAccess, partitionOf } from '@ottla/metadata-core';
 import { type Cancel, findPermitted, type Partition, type Purgatory, topicDenial } from '@ottla/partitions';
 import { keyHashOf } from '@ottla/record-batch';
-import { conditionChecksMax, fetchWaitMsMax, keyAppendsPerRequestMax, keyReadsMax } from '../limits.ts';
-import { appendProblem, checkByRecords, holdsByIndex } from './check-condition.ts';
+import { conditionChecksMax, fetchWaitMsMax, keyReadsMax } from '../limits.ts';
+import { appendProblem, checkByRecords, checkRequestSize, holdsByIndex } from './check-condition.ts';
 import { type KeyedReplica, KeyIndexes, type KeyIndexesContext } from './key-indexes.ts';
 import {
   failureOf,
@@ -76,10 +76,11 @@ export class KeysService {
   async append(caller: Caller, target: KeyPartition, appends: readonly KeyAppend[]): Promise<KeyAppendResult[]> {
     try {
       const replica = await this.#replicaFor(caller, 'write', target);
-      if (appends.length > keyAppendsPerRequestMax)
-        throw new KeyRefusal(ErrorCode.INVALID_REQUEST, `A request has at most ${keyAppendsPerRequestMax} appends.`);
+      checkRequestSize(appends);
       const { partition } = replica.indexed;
-      const { leaderEpoch } = partition;
+      const { leaderEpoch, whyReadOnly } = partition;
+      // A conflict would tell the writer to read and try again, which cannot succeed on a mirror.
+      if (whyReadOnly !== undefined) throw new KeyRefusal(ErrorCode.POLICY_VIOLATION, whyReadOnly);
       const index = await replica.indexed.caughtUp();
       const results = await Promise.all(appends.map((append) => this.#appendOne(replica, index, append)));
       if (results.every(({ kind }) => kind !== 'conflict') || (await this.#stillLeads(partition, leaderEpoch)))
@@ -96,9 +97,6 @@ export class KeysService {
   async #appendOne({ indexed, writer }: KeyedReplica, first: KeyIndex, append: KeyAppend): Promise<KeyAppendResult> {
     const problem = appendProblem(append);
     if (problem !== undefined) return keyFailure(ErrorCode.INVALID_REQUEST, problem);
-    // Each record repeats the key, so a small request could otherwise make the broker build a huge batch.
-    if (append.key.length * append.records.length > indexed.partition.log.settings.maxMessageBytes)
-      return keyFailure(ErrorCode.MESSAGE_TOO_LARGE);
     const key = keyHashOf(append.key);
     try {
       for (let checks = 0; checks < conditionChecksMax; checks += 1) {

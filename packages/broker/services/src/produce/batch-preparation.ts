@@ -36,7 +36,9 @@ export function prepareBatch(
   const ownCodec = batchCodec(batch, 0);
   const codec = settings.compressionCodec ?? ownCodec;
   const isTimed = ownCodec !== CodecId.none && settings.messageTimestampType === 'CreateTime';
-  if (codec === ownCodec && !isTimed && !settings.compacted) return undefined;
+  // Nothing else opens a batch that gets the broker's time. The index would skip one that it cannot open, so conditions would miss its writes.
+  const isIndexed = settings.indexesKeys === true && settings.messageTimestampType !== 'CreateTime';
+  if (codec === ownCodec && !isTimed && !isIndexed && !settings.compacted) return undefined;
   const input: PrepareBatchInput = {
     batch,
     codec,

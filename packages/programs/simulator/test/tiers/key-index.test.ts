@@ -1,6 +1,8 @@
+import { CodecId, ErrorCode } from '@ottla/base';
 import { nodeCaller, topicNamed } from '@ottla/broker';
+import { RecordBatchBuilder } from '@ottla/record-batch';
 import { expect, test } from 'vitest';
-import { range, TieredCluster, tiered } from './tiered-cluster.ts';
+import { range, TieredCluster, tiered, tools } from './tiered-cluster.ts';
 
 const target = { topic: topicNamed('t'), partition: 0, currentLeaderEpoch: -1 };
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -75,6 +77,38 @@ test('damaged rows in the bucket are replaced by a read of their records', async
   await world.pass(20_000);
 
   expect(await history(world, 'b')).toEqual(range(20, 40));
+});
+
+test('a batch that the index cannot open is refused, and so is a small request that would build huge batches', async () => {
+  const world = await TieredCluster.started();
+  await world.create('t', { 'key.index.enable': 'true', 'message.timestamp.type': 'LogAppendTime' });
+  await world.write('t', 1);
+  const { produce, keys } = world.services('t');
+  const record = { key: bytesOf('k'), value: null, timestampMs: 1 };
+  const builder = new RecordBatchBuilder({ codec: CodecId.gzip });
+  builder.tryAppend(record);
+  const batches = builder.build({ ...tools.compression, compress: () => bytesOf('this is not gzip') }, tools.crc32c);
+  const request = {
+    acks: 'all',
+    timeoutMs: 1000,
+    transactionalId: undefined,
+    partitions: [{ ...target, batches }],
+  } as const;
+  const appends = range(0, 20).map((at) => ({
+    key: new Uint8Array(1000).fill(at),
+    expectedPosition: -1,
+    records: range(0, 500).map(() => record),
+    id: bytesOf(''),
+    isFirstAttempt: true,
+  }));
+
+  const produced = await world.settle(new Promise((resolve) => void produce.produce(nodeCaller, request, resolve)));
+  const [appended] = await world.settle(keys.append(nodeCaller, target, appends));
+
+  expect({ produced, appended }).toMatchObject({
+    produced: [{ baseOffset: -1 }],
+    appended: { outcome: { code: ErrorCode.MESSAGE_TOO_LARGE } },
+  });
 });
 
 test('a lost manifest is built again from segments with rows', async () => {
