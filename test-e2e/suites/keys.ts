@@ -22,6 +22,8 @@ const configs = {
 const topics = ['events', 'states'] as const;
 const partitions = topics.map((topic) => ({ topic, partition: 0 }));
 const truncationAttemptsMax = 5;
+/** The node of a restored copy, which may not use the bucket. */
+const copyId = 4;
 
 /** The problems that were found. */
 export async function runKeys(): Promise<string[]> {
@@ -34,7 +36,7 @@ export async function runKeys(): Promise<string[]> {
     OTTLA_LOG_RETENTION_CHECK_INTERVAL_MS: '1000',
   };
   const cluster = await RealCluster.started(undefined, undefined, {
-    envOf: () => env,
+    envOf: (id) => (id === copyId ? {} : env),
     withoutProxies: true,
     logLevel: 'info',
   });
@@ -141,9 +143,9 @@ class KeysRun {
   /** A copy has all records on its disk. After a take-over, the index of the tiered topic comes from the bucket. */
   async checkRestores(url: string): Promise<void> {
     await this.#admin.storage.backUp();
-    await this.#restore(4, url);
+    await this.#restore(copyId, url);
     await this.#compare('in a restored copy');
-    await this.#restore(5, url, '--take-over', '--force');
+    await this.#restore(copyId + 1, url, '--take-over', '--force');
     await this.#continue();
     await this.#compare('after a take-over');
   }

@@ -41,7 +41,11 @@ async function site() {
 test('the metrics show a lost file of an index, and the end of its rebuild', { timeout }, async () => {
   const { run, producer, keyed, metrics, runFiles } = await site();
   await run('topic create orders --partitions 1 --config key.index.enable=true --config segment.index.bytes=128');
-  await keyed.append('k', Array.from({ length: 8 }, (_, value) => ({ value })), { expected: null });
+  await keyed.append(
+    'k',
+    Array.from({ length: 8 }, (_, value) => ({ value })),
+    { expected: null },
+  );
   // The ninth row follows the file of the first eight.
   await producer.send({ topic: 'orders', key: 'k', value: '3' });
   await keyed.last('k');
