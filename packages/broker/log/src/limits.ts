@@ -302,8 +302,10 @@ export const KEY_TABLES_ROWS_MAX = 524_288;
 export const KEY_TABLE_SCANNED_BYTES_MAX: number = 64 * 1024 * 1024;
 /** Rows of one file of an index, which then has 1 GiB. Larger ones are not merged. */
 export const KEY_RUN_ROWS_MAX: number = 2 ** 26;
-/** Blocks of 4 KiB that the indexes of a node keep in memory. Others are read again. */
-export const KEY_BLOCKS_CACHED_MAX = 1024;
+/** Blocks of 4 KiB that the indexes of a node keep in memory, enough for the filters of 16 million rows. Others are read again. */
+export const KEY_BLOCKS_CACHED_MAX = 4096;
+/** Blocks of the filter of a new file that are in memory. Then they are written. */
+export const KEY_FILTER_BLOCKS_PER_STEP = 8;
 /** Blocks that a merge reads or writes before other work gets its turn. */
 export const KEY_BLOCKS_PER_STEP = 64;
 /** Open files of the indexes of a node. The least recently used one is closed. */

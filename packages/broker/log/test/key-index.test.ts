@@ -102,6 +102,11 @@ test('a merged run of three levels finds a key that fills many blocks, and rare 
   expect(await world.rows('hot')).toEqual(hot);
   expect(await world.rows('hot', true)).toEqual(hot.toReversed());
   for (let offset = 1; offset < keys.length; offset += 350) expect(await world.rows(String(offset))).toEqual([offset]);
+  // The filter is in the cache now. It passes each stored key, and few others.
+  const needsLeaves = (key: string): boolean =>
+    world.index.find({ ...whole, key: keyHashOf(bytesOf(key)), endOffset: 0, rowsMax: 1 }) instanceof Promise;
+  expect(keys.filter((key) => !needsLeaves(key))).toEqual([]);
+  expect(keys.slice(0, 1000).filter((key) => needsLeaves(`no ${key}`)).length).toBeLessThan(60);
   expect(await world.rows('missing')).toEqual([]);
 });
 

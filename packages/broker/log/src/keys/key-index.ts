@@ -117,7 +117,8 @@ export class KeyIndex {
     const newest = this.#table.find(query);
     const isComplete =
       query.startOffset >= this.#table.startOffset || (query.backwards && newest.length === query.rowsMax);
-    return isComplete ? newest : this.#findInRuns(query, newest);
+    if (isComplete || this.#runs.every((run) => run.isKnownToLack(query.key))) return newest;
+    return this.#findInRuns(query, newest);
   }
 
   /** True only if the key has no row from `startOffset` on. False if that would need the disk. */
@@ -209,12 +210,10 @@ export class KeyIndex {
     const [{ header: older }, { header: newer }] = pair;
     const startOffset = this.#runs[this.#runs.indexOf(pair[0]) - 1]?.header.endOffset ?? logStartOffset;
     const rowCount = older.rowCount + newer.rowCount;
-    if (rowCount * indexRowBytes > spareBytes)
-      throw new FileSystemError(
-        'noSpace',
-        this.#directory.path,
-        `a merge needs ${rowCount * indexRowBytes} free bytes`,
-      );
+    // The filter adds a byte for each row.
+    const bytes = rowCount * (indexRowBytes + 1);
+    if (bytes > spareBytes)
+      throw new FileSystemError('noSpace', this.#directory.path, `a merge needs ${bytes} free bytes`);
     // A compaction that ends before the newer run has removed none of its records.
     const compactedOffset = Math.min(older.compactedOffset, Math.max(newer.compactedOffset, older.endOffset));
     const range = { ...newer, startOffset, rowCount, compactedOffset };

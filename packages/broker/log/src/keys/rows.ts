@@ -33,6 +33,10 @@ export function hashAt(rows: DataView, row: number): number {
   return rows.getUint32(row * indexRowBytes, true);
 }
 
+export function keyAt(rows: DataView, row: number): KeyHash {
+  return { hash: hashAt(rows, row), check: (rows.getUint32(row * indexRowBytes + 4, true) & ~1) >>> 0 };
+}
+
 export function offsetAt(rows: DataView, row: number): number {
   return rows.getFloat64(row * indexRowBytes + 8, true);
 }

@@ -49,7 +49,7 @@ export class RunDirectory {
   }
 
   /** Writes a run with at most `range.rowCount` rows. */
-  async write(range: RunHeader, addRows: (writer: RunWriter) => Promise<void>): Promise<Run> {
+  async write(range: Omit<RunHeader, 'filterBlocks'>, addRows: (writer: RunWriter) => Promise<void>): Promise<Run> {
     const { files, crc32c } = this.#shared.ports;
     const ensureCurrent = this.#ensureCurrent;
     ensureCurrent();

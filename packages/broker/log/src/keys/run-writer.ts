@@ -1,9 +1,9 @@
 /** Writes the content of a run: from a table, or by merging two runs. The work between two waits for the disk is bounded. */
 import type { Crc32c, FileHandle } from '@ottla/base';
-import { indexRowBytes } from '@ottla/record-batch';
-import { KEY_BLOCKS_PER_STEP } from '../limits.ts';
+import { indexRowBytes, type KeyHash } from '@ottla/record-batch';
+import { KEY_BLOCKS_PER_STEP, KEY_FILTER_BLOCKS_PER_STEP } from '../limits.ts';
 import type { RowTable } from './row-table.ts';
-import { copyRow, hashAt, offsetAt, viewOf } from './rows.ts';
+import { copyRow, hashAt, keyAt, offsetAt, viewOf } from './rows.ts';
 import {
   blockBytes,
   headerBlock,
@@ -14,6 +14,7 @@ import {
   rowsPerBlock,
   sealBlocks,
 } from './run.ts';
+import { addToFilter, filterBlockOf, filterBlocksFor } from './run-filter.ts';
 import type { KeyIndexShared } from './shared.ts';
 
 interface RunTarget {
@@ -30,19 +31,33 @@ export class RunWriter {
   readonly #buffer: DataView;
   /** The first row of each block of the current level. */
   readonly #firstRows: DataView;
+  readonly #filter: FilterWriter | undefined;
   #position = 0;
   #levelRows = 0;
-  #nextBlock = 1;
+  #nextBlock: number;
 
   constructor(target: RunTarget) {
     const leaves = Math.ceil(target.rowsMax / rowsPerBlock);
     this.#target = target;
     this.#buffer = viewOf(new Uint8Array(Math.min(leaves, KEY_BLOCKS_PER_STEP) * blockBytes));
     this.#firstRows = viewOf(new Uint8Array(leaves * indexRowBytes));
+    this.#filter =
+      leaves > 1 ? new FilterWriter(target.rowsMax, (bytes, first) => this.#write(bytes, 1 + first)) : undefined;
+    this.#nextBlock = 1 + (this.#filter?.blocks ?? 0);
   }
 
   /** Adds the next row. Returns true if `flush` must follow. */
   add(rows: DataView, row: number): boolean {
+    const isFilterDue = this.#filter?.add(keyAt(rows, row)) === true;
+    return this.#addToLevel(rows, row) || isFilterDue;
+  }
+
+  async flush(): Promise<void> {
+    await this.#filter?.flush();
+    if (this.#position === this.#buffer.byteLength) await this.#flushLevel();
+  }
+
+  #addToLevel(rows: DataView, row: number): boolean {
     copyRow(rows, row, this.#buffer, this.#position);
     if (this.#position % blockBytes === 0)
       copyRow(rows, row, this.#firstRows, (this.#levelRows / rowsPerBlock) * indexRowBytes);
@@ -52,7 +67,7 @@ export class RunWriter {
     return this.#position === this.#buffer.byteLength;
   }
 
-  async flush(): Promise<void> {
+  async #flushLevel(): Promise<void> {
     const blocks = Math.ceil(this.#position / blockBytes);
     if (blocks === 0) return;
     await this.#write(
@@ -64,15 +79,16 @@ export class RunWriter {
   }
 
   /** Writes the upper levels and the header, and syncs the file. */
-  async finish(range: Omit<RunHeader, 'rowCount'>): Promise<RunHeader> {
-    const header = { ...range, rowCount: this.#levelRows };
-    await this.flush();
+  async finish(range: Omit<RunHeader, 'rowCount' | 'filterBlocks'>): Promise<RunHeader> {
+    const header = { ...range, rowCount: this.#levelRows, filterBlocks: this.#filter?.blocks ?? 0 };
+    await this.#filter?.finish();
+    await this.#flushLevel();
     while (this.#levelRows > rowsPerBlock) {
       const count = Math.ceil(this.#levelRows / rowsPerBlock);
       this.#levelRows = 0;
       // The first rows of this level overwrite only rows that were already added.
-      for (let row = 0; row < count; row += 1) if (this.add(this.#firstRows, row)) await this.flush();
-      await this.flush();
+      for (let row = 0; row < count; row += 1) if (this.#addToLevel(this.#firstRows, row)) await this.#flushLevel();
+      await this.#flushLevel();
     }
     await this.#write(headerBlock(header), 0);
     await this.#target.handle.sync();
@@ -84,6 +100,46 @@ export class RunWriter {
     ensureCurrent();
     sealBlocks(crc32c, bytes, file, firstBlock);
     return handle.write([bytes], firstBlock * blockBytes);
+  }
+}
+
+/** Keys come in the order of their hashes, so only a window of the filter is in memory. */
+class FilterWriter {
+  readonly blocks: number;
+  readonly #window: Uint8Array;
+  readonly #write: (bytes: Uint8Array, firstBlock: number) => Promise<void>;
+  /** The first block of the window. Those before it are written. */
+  #firstBlock = 0;
+  /** A key whose block lies beyond the window. */
+  #waiting: KeyHash | undefined;
+
+  constructor(rowsMax: number, write: (bytes: Uint8Array, firstBlock: number) => Promise<void>) {
+    this.blocks = filterBlocksFor(rowsMax);
+    this.#window = new Uint8Array(KEY_FILTER_BLOCKS_PER_STEP * blockBytes);
+    this.#write = write;
+  }
+
+  /** Returns true if `flush` must follow. */
+  add(key: KeyHash): boolean {
+    const position = (filterBlockOf(key.hash, this.blocks) - this.#firstBlock) * blockBytes;
+    const fits = position < this.#window.length;
+    if (fits) addToFilter(this.#window, position, key);
+    this.#waiting = fits ? undefined : key;
+    return !fits;
+  }
+
+  async flush(): Promise<void> {
+    while (this.#waiting !== undefined && this.add(this.#waiting)) await this.#moveWindow();
+  }
+
+  async finish(): Promise<void> {
+    while (this.#firstBlock < this.blocks) await this.#moveWindow();
+  }
+
+  async #moveWindow(): Promise<void> {
+    await this.#write(this.#window.subarray(0, (this.blocks - this.#firstBlock) * blockBytes), this.#firstBlock);
+    this.#window.fill(0);
+    this.#firstBlock += KEY_FILTER_BLOCKS_PER_STEP;
   }
 }
 
@@ -136,11 +192,11 @@ class LeafCursor {
   }
 
   async load(): Promise<void> {
-    const { file, header } = this.#run;
+    const { file, header, firstLeaf } = this.#run;
     const blocks = Math.min(KEY_BLOCKS_PER_STEP, Math.ceil((header.rowCount - this.#visited) / rowsPerBlock));
     this.hash = Infinity;
     if (blocks === 0) return;
-    this.rows = viewOf(await readBlocks(this.#shared, file, 1 + this.#visited / rowsPerBlock, blocks));
+    this.rows = viewOf(await readBlocks(this.#shared, file, firstLeaf + this.#visited / rowsPerBlock, blocks));
     this.row = 0;
     this.hash = hashAt(this.rows, 0);
   }

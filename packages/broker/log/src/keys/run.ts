@@ -1,13 +1,17 @@
 /**
  * A run: an immutable file with the rows of a range of offsets, sorted by hash and then by offset. It is a B-tree without pointers, so a
- * lookup reads at most four blocks, and nothing of it has to stay in memory.
+ * lookup reads at most five blocks, and nothing of it has to stay in memory.
  *
- *     file   = header leaves level* ; each level has the first row of each block of the one before it, and the last one has one block
+ *     file   = header filter leaves level* ; each level has the first row of each block of the one before it, and the last one has one block
  *     block  = 255 rows, zeros, crc:uint32 ; 4096 bytes. The CRC-32C begins with the numbers of file and block, so a misplaced block fails
+ *     filter = the blocks of `run-filter.ts`, with the same checksums; none if the run has one leaf
  *     header = a block with the format's version and the fields of `RunHeader`, as float64
  */
 import type { Crc32c } from '@ottla/base';
+import type { KeyHash } from '@ottla/record-batch';
+import { KEY_RUN_ROWS_MAX } from '../limits.ts';
 import { hashAt, type KeyRow, matchAt, offsetAt, type RowQuery, viewOf } from './rows.ts';
+import { filterBlockOf, mayBeInFilter } from './run-filter.ts';
 import { KeyIndexError, type KeyIndexShared } from './shared.ts';
 
 export const blockBytes = 4096;
@@ -23,6 +27,7 @@ export interface RunHeader {
   /** The log was compacted at least up to here when the rows were read. */
   readonly compactedOffset: number;
   readonly rowCount: number;
+  readonly filterBlocks: number;
 }
 
 export interface RunFile {
@@ -39,6 +44,7 @@ interface Level {
 export class Run {
   readonly file: RunFile;
   readonly header: RunHeader;
+  readonly firstLeaf: number;
   readonly #shared: KeyIndexShared;
   readonly #id: number;
   /** From the root to the leaves. */
@@ -49,7 +55,8 @@ export class Run {
     this.#id = shared.nextRunId();
     this.file = file;
     this.header = header;
-    for (let { rowCount } = header, firstBlock = 1; rowCount > 0; ) {
+    this.firstLeaf = 1 + header.filterBlocks;
+    for (let { rowCount } = header, firstBlock = this.firstLeaf; rowCount > 0; ) {
       this.#levels.unshift({ firstBlock, rowCount });
       const blocks = Math.ceil(rowCount / rowsPerBlock);
       firstBlock += blocks;
@@ -68,16 +75,24 @@ export class Run {
       lastEpoch: field(3),
       compactedOffset: field(4),
       rowCount: field(5),
+      filterBlocks: field(6),
     });
+  }
+
+  /** True if the cached part of the filter shows that the key has no row. */
+  isKnownToLack(key: KeyHash): boolean {
+    const filter = this.header.filterBlocks === 0 ? undefined : this.#shared.cached(this.#idOf(this.#filterOf(key)));
+    return filter !== undefined && !mayBeInFilter(filter, key);
   }
 
   async find(query: RowQuery): Promise<KeyRow[]> {
     const { key, backwards, startOffset, endOffset, rowsMax } = query;
+    if (this.header.filterBlocks > 0 && !mayBeInFilter(await this.#block(this.#filterOf(key)), key)) return [];
     const found: KeyRow[] = [];
     const before = await this.#rowsBefore(key.hash, backwards ? endOffset : startOffset);
     let leaf: { readonly number: number; readonly rows: DataView } | undefined;
     for (let row = backwards ? before - 1 : before; row >= 0 && row < this.header.rowCount; row += backwards ? -1 : 1) {
-      const number = 1 + Math.floor(row / rowsPerBlock);
+      const number = this.firstLeaf + Math.floor(row / rowsPerBlock);
       if (leaf?.number !== number) leaf = { number, rows: await this.#block(number) };
       const offset = offsetAt(leaf.rows, row % rowsPerBlock);
       if (hashAt(leaf.rows, row % rowsPerBlock) !== key.hash || offset < startOffset || offset >= endOffset) break;
@@ -106,12 +121,21 @@ export class Run {
     return before;
   }
 
+  #filterOf({ hash }: KeyHash): number {
+    return 1 + filterBlockOf(hash, this.header.filterBlocks);
+  }
+
+  /** Names a block in the cache. A run has fewer blocks than a 128th of its possible rows. */
+  #idOf(number: number): number {
+    return this.#id * (KEY_RUN_ROWS_MAX / 128) + number;
+  }
+
   #block(number: number): DataView | Promise<DataView> {
-    const id = `${this.#id}:${number}`;
+    const id = this.#idOf(number);
     return this.#shared.cached(id) ?? this.#load(id, number);
   }
 
-  async #load(id: string, number: number): Promise<DataView> {
+  async #load(id: number, number: number): Promise<DataView> {
     const block = viewOf(await readBlocks(this.#shared, this.file, number, 1));
     this.#shared.remember(id, block);
     return block;
@@ -145,10 +169,11 @@ export function sealBlocks(crc32c: Crc32c, bytes: Uint8Array, file: RunFile, fir
     view.setUint32(at + crcAt, crcOf(crc32c, bytes.subarray(at), file, first + at / blockBytes), true);
 }
 
-export function headerBlock({ startOffset, endOffset, lastEpoch, compactedOffset, rowCount }: RunHeader): Uint8Array {
+export function headerBlock(header: RunHeader): Uint8Array {
+  const { startOffset, endOffset, lastEpoch, compactedOffset, rowCount, filterBlocks } = header;
+  const fields = [version, startOffset, endOffset, lastEpoch, compactedOffset, rowCount, filterBlocks];
   const block = new Uint8Array(blockBytes);
-  for (const [index, value] of [version, startOffset, endOffset, lastEpoch, compactedOffset, rowCount].entries())
-    viewOf(block).setFloat64(8 * index, value, true);
+  for (const [index, value] of fields.entries()) viewOf(block).setFloat64(8 * index, value, true);
   return block;
 }
 

@@ -17,7 +17,7 @@ export class KeyIndexShared {
   readonly faults: Readonly<Record<'damaged' | 'failed', Count>>;
   readonly #indexCount: () => number;
   /** Verified blocks, in the order of their last use. */
-  readonly #blocks = new Map<string, DataView>();
+  readonly #blocks = new Map<number, DataView>();
   #runIds = 0;
 
   constructor(ports: KeyIndexPorts, indexCount: () => number) {
@@ -43,15 +43,15 @@ export class KeyIndexShared {
     return this.#runIds;
   }
 
-  cached(id: string): DataView | undefined {
+  cached(id: number): DataView | undefined {
     const block = this.#blocks.get(id);
     if (block !== undefined) this.remember(id, block);
     return block;
   }
 
-  remember(id: string, block: DataView): void {
+  remember(id: number, block: DataView): void {
     this.#blocks.delete(id);
     this.#blocks.set(id, block);
-    if (this.#blocks.size > KEY_BLOCKS_CACHED_MAX) this.#blocks.delete(this.#blocks.keys().next().value as string);
+    if (this.#blocks.size > KEY_BLOCKS_CACHED_MAX) this.#blocks.delete(this.#blocks.keys().next().value as number);
   }
 }
