@@ -160,6 +160,7 @@ export const layers = [
       'registry',
       'http-guards',
       'streams',
+      'keys',
     ],
   },
   { path: 'sdk/connect', pure: false, imports: ['base'] },
@@ -232,6 +233,7 @@ export const layers = [
       'connect-worker',
       'apply',
       'kafka-source',
+      'keys',
     ],
   },
   {

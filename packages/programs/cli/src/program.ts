@@ -14,6 +14,7 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
   ['topic', async () => (await import('./commands/topic.ts')).addTopicCommands],
   ['produce', async () => (await import('./commands/produce.ts')).addProduceCommand],
   ['consume', async () => (await import('./commands/consume.ts')).addConsumeCommand],
+  ['record', async () => (await import('./commands/record.ts')).addRecordCommands],
   ['group', async () => (await import('./commands/group.ts')).addGroupCommands],
   ['queue', async () => (await import('./commands/queue.ts')).addQueueCommands],
   ['schedule', async () => (await import('./commands/schedule.ts')).addScheduleCommands],

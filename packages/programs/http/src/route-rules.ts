@@ -52,6 +52,12 @@ export const httpRules: Readonly<Record<string, Rule>> = {
     ...needs('read topic'),
     note: 'Decoding needs read on a subject that has the schema, or on the topology topic of a stream application.',
   },
+  'GET /api/v1/topics/:topic/key': needs('read topic'),
+  'GET /api/v1/topics/:topic/key/records': needs('read topic'),
+  'POST /api/v1/topics/:topic/key/records': {
+    ...needs('write topic'),
+    note: 'Also read, to search the key, if the topic has several partitions and the request names none.',
+  },
   'POST /api/v1/subjects/:subject/encode': needs('read subject'),
   'GET /api/v1/cluster/usage': lists('describe topic'),
   'GET /api/v1/cluster/usage: of named topics': needs('describe topic'),

@@ -15,6 +15,7 @@ import { encodeValue } from './decoding.ts';
 import { groupOperations } from './groups.ts';
 import { jobOperations } from './jobs.ts';
 import { jsonBytes, jsonText } from './json-text.ts';
+import { keyRecordOperations } from './key-records.ts';
 import { loginOperations } from './login.ts';
 import { mirrorOperations } from './mirrors.ts';
 import { monitoringOperations } from './monitoring.ts';
@@ -36,6 +37,7 @@ const operations: readonly Operation[] = [
   ...recordOperations,
   encodeValue,
   ...topicOperations,
+  ...keyRecordOperations,
   ...configOperations,
   ...groupOperations,
   ...queueOperations,

@@ -5,7 +5,7 @@ import type { Producer, ProducerRecord } from '@ottla/producer';
 import { httpRecordsMax } from '../limits.ts';
 import { routeRefusalOf } from '../refusal.ts';
 import { partsOf } from './json-text.ts';
-import { type Call, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
+import { type Call, integer, list, members, type Operation, partitionNumber, type Shape, text } from './operation.ts';
 import { type Encoding, encoding, headerList, textOrNull } from './record-shape.ts';
 import { type HeaderPair, traceOfRequest, withTrace } from './trace-headers.ts';
 
@@ -15,7 +15,7 @@ interface GivenHeader {
   readonly valueEncoding?: Encoding;
 }
 
-interface GivenRecord {
+export interface GivenRecord {
   readonly key?: unknown;
   readonly keyEncoding?: Encoding;
   readonly value: unknown;
@@ -27,16 +27,22 @@ interface GivenRecord {
 
 const data = { description: 'A string is stored without its quotes, null as null, and other JSON as it is written.' };
 
-const givenRecord = members({
-  'key?': data,
-  'keyEncoding?': encoding,
+/** The members of a record that say nothing about its place. */
+export const contentMembers: Readonly<Record<string, Shape>> = {
   value: data,
   'valueEncoding?': encoding,
   'headers?': { anyOf: [headerList, { type: 'object', additionalProperties: textOrNull }] },
-  'partition?': partitionNumber,
   'timestamp?': integer('Milliseconds since 1970. Absent or -1: now.'),
+};
+
+const givenRecord = members({
+  'key?': data,
+  'keyEncoding?': encoding,
+  ...contentMembers,
+  'partition?': partitionNumber,
   'topic?': text('Ignored.'),
   'offset?': integer('Ignored.'),
+  'position?': integer('Ignored.'),
   'decodedKey?': { description: 'Ignored.' },
   'decodedValue?': { description: 'Ignored.' },
 });
@@ -55,7 +61,7 @@ export const writeRecords: Operation<GivenRecord | GivenRecord[]> = {
     const topic = param('topic');
     const { clients, node } = c.var;
     const texts = Array.isArray(input) ? [...partsOf(json).values()] : [];
-    const common = { topic, trace: node.propagatesTraces ? traceHeadersOf(c, texts.length || 1) : [] };
+    const common = { topic, trace: traceHeadersOf(c, texts.length || 1) };
     const records = Array.isArray(input)
       ? input.map((given, index) => recordOf(common, given, texts[index] ?? '', `${index}/`))
       : recordOf(common, input, json, '');
@@ -71,7 +77,8 @@ export const writeRecords: Operation<GivenRecord | GivenRecord[]> = {
   },
 };
 
-function traceHeadersOf(c: Call<unknown>['c'], recordCount: number): readonly HeaderPair[] {
+export function traceHeadersOf(c: Call<unknown>['c'], recordCount: number): readonly HeaderPair[] {
+  if (!c.var.node.propagatesTraces) return [];
   const { headers, omitted } = traceOfRequest((name) => c.req.header(name), recordCount);
   if (omitted.length > 0) c.header('ottla-trace-omitted', omitted.join(', '));
   return headers;
@@ -95,7 +102,7 @@ function failureOf(error: unknown): HttpError {
 }
 
 /** `json` is the text of the record, and `at` its place in the body. */
-function recordOf(
+export function recordOf(
   { topic, trace }: { readonly topic: string; readonly trace: readonly HeaderPair[] },
   given: GivenRecord,
   json: string,

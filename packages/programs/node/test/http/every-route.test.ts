@@ -66,11 +66,11 @@ const probes = Object.entries(httpRules)
   .map(([title, rule]) => {
     const [name = '', variant] = title.split(': ');
     const [method = '', pattern = ''] = name.split(' ');
-    const { body, query = '' } = samples[title] ?? samples[name] ?? {};
+    const { body, query = '', topic = 't' } = samples[title] ?? samples[name] ?? {};
     const path = (): string =>
       (variant === undefined ? pattern : pattern.replace(/\/:\w+\?$/, '')).replace(
         /:(\w+)(\{.*?\})?\??/g,
-        (_, parameter: string) => ({ ...parameters, guid, session: `${session.id}` })[parameter]!,
+        (_, parameter: string) => ({ ...parameters, topic, guid, session: `${session.id}` })[parameter]!,
       );
     const turn = method === 'DELETE' ? 1000 - pattern.length : 0;
     return { ...rule, title, name, turn, send: (user: User) => send(user, method, path() + query, body) };
@@ -80,7 +80,9 @@ const probes = Object.entries(httpRules)
 /** Creates one resource of each kind, with contents. */
 async function furnish(): Promise<void> {
   await admin.createTopics([{ name: 't', partitions: 1, configs: { 'retention.ms': '123456789' } }]);
+  await admin.createTopics([{ name: 'keyed', partitions: 1, configs: { 'key.index.enable': 'true' } }]);
   const answers = [
+    await send('admin', 'POST', '/api/v1/topics/keyed/records', { key: 'k', value: 'secret' }),
     await send('admin', 'POST', '/api/v1/topics/t/records', { value: 'secret' }),
     await send('admin', 'POST', '/api/v1/groups/g/reset', { offsets: [{ topic: 't', partition: 0, offset: 1 }] }),
     await send('admin', 'PUT', '/config/s', { compatibility: 'FULL' }),

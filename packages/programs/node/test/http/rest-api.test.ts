@@ -3,6 +3,7 @@ import { Producer } from '@ottla/producer';
 import { describe, expect, it } from 'vitest';
 import { startNode } from '../../src/index.ts';
 import { describeConsoleRoutes } from './console-routes.ts';
+import { describeKeyRecordRoutes } from './key-record-routes.ts';
 import { type Answer, cluster, type Json, ok, paths, portOf, refusal, send, used, valuesOf } from './rest-cluster.ts';
 
 async function read(topic: string, query = ''): Promise<Json[]> {
@@ -222,6 +223,7 @@ describe('records over HTTP', () => {
 });
 
 describeConsoleRoutes();
+describeKeyRecordRoutes();
 
 describe('administration over HTTP', () => {
   it('creates, changes and deletes a topic', async () => {

@@ -76,6 +76,13 @@ async function furnish(client: { readonly bootstrapServers: string }): Promise<v
   await inGroups(1_000, (index) => coordination.put(`/key${index}`, 'x'.repeat(100)));
   await inGroups(200, (index) => Promise.all([session.lock(`l${index}`), session.campaign(`e${index}`)]));
   await admin.createTopics([{ name: 't' }, { name: 'partitioned', partitions: 500 }]);
+  const configs = { 'key.index.enable': 'true' };
+  await admin.createTopics([
+    { name: 'keyed', configs },
+    { name: 'searched', partitions: 100, configs },
+  ]);
+  await prepare('POST', '/api/v1/topics/keyed/records', Array(10_000).fill({ key: 'k', value: 'x'.repeat(100) }));
+  await prepare('POST', '/api/v1/topics/keyed/records', Array(4).fill({ key: 'large', value: 'x'.repeat(900_000) }));
   await admin.users.create('carol', 'password of carol');
   const acl = { operation: 'read', resourceType: 'topic', resourceName: 't' } as const;
   await admin.acls.create(Array.from({ length: 5_000 }, (_, index) => ({ ...acl, principal: `User:u${index}` })));
@@ -119,8 +126,9 @@ async function spent(): Promise<{ readonly holdMs: number; readonly heapBytes: n
 
 function sendAll(name: string, { path, body, count }: Load): Promise<string[]> {
   const [method = '', pattern = ''] = name.split(' ');
-  const { query = '', body: sample } = samples[name] ?? {};
-  const target = path ?? pattern.replace(/:(\w+)\??/g, (_, parameter: string) => values[parameter]!) + query;
+  const { query = '', body: sample, topic = 't' } = samples[name] ?? {};
+  const named: Record<string, string> = { ...values, topic };
+  const target = path ?? pattern.replace(/:(\w+)\??/g, (_, parameter: string) => named[parameter]!) + query;
   const bodies = Array.from({ length: count }, (_, number) => body?.(number) ?? JSON.stringify(sample));
   return Promise.all(bodies.map((text) => send(method, target, text)));
 }

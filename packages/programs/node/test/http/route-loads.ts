@@ -49,6 +49,11 @@ const single: Load = { count: 1 };
 const refused = (status: number, body: () => string): Load => ({ body, count: 1, status });
 const configs = [many, refused(400, manyConfigs)];
 
+const appendOf =
+  (prefix: string, count: number, value: string) =>
+  (number: number): string =>
+    JSON.stringify({ key: `${prefix}${number}`, expected: null, records: times(count, () => ({ value })) });
+
 /** By the name of the route. */
 export const loads: Readonly<Record<string, readonly Load[]>> = {
   'POST /api/v1/topics/:topic/records': [
@@ -73,6 +78,20 @@ export const loads: Readonly<Record<string, readonly Load[]>> = {
     at('/api/v1/topics/encoded/browse?limit=1000', 1),
     at('/api/v1/topics/encoded/browse?filter=value.a=1', 1),
     at('/api/v1/topics/packed/browse?valueFormat=auto&filter=(value.a=1+or+32)', 4),
+  ],
+  'GET /api/v1/topics/:topic/key': [
+    at('/api/v1/topics/keyed/key?key=large', 20),
+    at('/api/v1/topics/searched/key?key=k', 20),
+  ],
+  'GET /api/v1/topics/:topic/key/records': [
+    at('/api/v1/topics/keyed/key/records?key=k&limit=10000', 4),
+    at('/api/v1/topics/keyed/key/records?key=large', 10),
+  ],
+  'POST /api/v1/topics/:topic/key/records': [
+    many,
+    { body: appendOf('many', 10_000, ''), count: 4 },
+    { body: appendOf('large', 1, 'x'.repeat(900_000)), count: 20 },
+    { path: '/api/v1/topics/searched/key/records', body: appendOf('k', 1, ''), count: 40 },
   ],
   'POST /api/v1/subjects/:subject/encode': [
     { path: '/api/v1/subjects/wide/encode', body: () => `{"value":${repeated(50_000, '{}')}}`, count: 8 },

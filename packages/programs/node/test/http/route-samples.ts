@@ -4,6 +4,8 @@ export interface RouteSample {
   readonly body?: unknown;
   /** With its question mark. */
   readonly query?: string;
+  /** Replaces the usual topic. */
+  readonly topic?: string;
 }
 
 export const schema = { schema: '{"type":"record","name":"Secret","fields":[]}' };
@@ -40,6 +42,12 @@ export const samples: Readonly<Record<string, RouteSample>> = {
   'GET /api/v1/topics/:topic/events': { query: '?offset=earliest' },
   'POST /api/v1/groups/:group/reset': { body: { offsets: [{ topic: 't', partition: 0, offset: 0 }] } },
   'PATCH /api/v1/groups/:group/configs': { body: { 'consumer.session.timeout.ms': 50_000 } },
+  'GET /api/v1/topics/:topic/key': { topic: 'keyed', query: '?key=k' },
+  'GET /api/v1/topics/:topic/key/records': { topic: 'keyed', query: '?key=k' },
+  'POST /api/v1/topics/:topic/key/records': {
+    topic: 'keyed',
+    body: { key: 'new', expected: null, id: 'once', records: [{ value: 'new' }] },
+  },
   'POST /api/v1/subjects/:subject/encode': { body: { value: {} } },
   'GET /api/v1/cluster/usage: of named topics': { query: '?topic=t' },
   'GET /api/v1/cluster/lags: of named groups': { query: '?group=g' },

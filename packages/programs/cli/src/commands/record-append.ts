@@ -1,0 +1,111 @@
+/** `ottla record append`: stores records of one key, all or none, if the key has the expected position. */
+import { createReadStream } from 'node:fs';
+import { ConflictError, serdes } from '@ottla/keys';
+import { type Command, InvalidArgumentError } from 'commander';
+import { mustBeReadable } from '../files/input-file.ts';
+import { delimiterBytes, documentsOf } from '../input/documents.ts';
+import { pathOption } from '../input/home-path.ts';
+import { nameAndRest } from '../input/pattern.ts';
+import { textInput } from '../input/text-input.ts';
+import { appendInputBytesMax, appendInputRecordsMax } from '../limits.ts';
+import { notice, noticeJson } from '../output/print.ts';
+import { UsageError } from '../usage-error.ts';
+import { counted, repeated, say } from './client-options.ts';
+import type { ProduceSchemaFlags } from './produce-schema.ts';
+import { type Bytes, type KeyFlags, keyBytes, keyCommand, withKeyedTopic } from './record-key.ts';
+
+interface AppendFlags extends KeyFlags, ProduceSchemaFlags {
+  readonly expected: number | 'none';
+  readonly id?: string;
+  readonly file?: string;
+  readonly delimiter: string;
+  readonly raw?: boolean;
+  readonly header: readonly string[];
+  readonly tombstone?: boolean;
+}
+
+/** Adds the command. */
+export function addRecordAppendCommand(record: Command): void {
+  keyCommand(record, 'append', 'store records of a key, all or none, if the key has the expected position')
+    .argument('[values...]', 'one for each record (default: the lines of standard input)')
+    .requiredOption(
+      '--expected <position|none>',
+      "the position of the key's last record; none if the key must be new",
+      expectedFrom,
+    )
+    .option('--id <text>', 'with the same id and the same --expected, a repetition stores nothing and succeeds')
+    .option('--file <path>', 'read this file instead of standard input', pathOption('--file'))
+    .option('--delimiter <text>', 'separator of records in the input', '\\n')
+    .option('--raw', 'keep the exact bytes of the input: also \\r before a newline, and a byte-order mark')
+    .option('--tombstone', 'store one record without a value')
+    .option('--header <name=value>', 'a header for all records; may be repeated', repeated, [])
+    .option('--schema [file|subject]', 'each value is JSON for this schema, as for ottla produce')
+    .option('--message <name>', 'the Protobuf message of --schema (default: the first one)')
+    .action(append);
+}
+
+/** An empty text is refused, because it comes from a variable that a script has not set. */
+function expectedFrom(text: string): number | 'none' {
+  const word = text.trim().toLowerCase();
+  if (word === 'none' || word === 'null') return 'none';
+  if (/^\d{1,15}$/.test(word)) return Number(word);
+  throw new InvalidArgumentError(
+    'it must be the position that ottla record last prints, or none if the key must be new',
+  );
+}
+
+async function append(name: string, typedKey: string, typed: readonly string[], flags: AppendFlags): Promise<void> {
+  const key = keyBytes(typedKey, flags);
+  const headers = flags.header.map((text) => nameAndRest('--header', text));
+  const records = (await valuesOf(name, typed, flags)).map((value) => ({ value, headers }));
+  if (records.length === 0) throw new UsageError('the input has no record; nothing was stored');
+  const options = {
+    expected: flags.expected === 'none' ? null : flags.expected,
+    id: flags.id,
+    partition: flags.partition,
+  };
+  try {
+    const result = await withKeyedTopic(name, flags, { serde: serdes.bytes }, (topic) =>
+      topic.append(key, records, options),
+    );
+    const done = result.isRepeated
+      ? 'an earlier attempt has stored this append'
+      : `stored ${counted(records.length, 'record')}`;
+    say(flags, `${done}, up to position ${result.position}`, result);
+  } catch (error) {
+    if (!(error instanceof ConflictError) || flags.json !== true) throw error;
+    const { code, message, position, outcome } = error;
+    noticeJson({ error: { code, message, position, ...(outcome === 'unknown' && { mayBeStored: true }) } });
+    process.exitCode = 1;
+  }
+}
+
+async function valuesOf(topic: string, typed: readonly string[], flags: AppendFlags): Promise<Bytes[]> {
+  if ([typed.length > 0, flags.file !== undefined, flags.tombstone === true].filter(Boolean).length > 1)
+    throw new UsageError('values, --file and --tombstone exclude each other; give one of them');
+  if (flags.message !== undefined && flags.schema === undefined) throw new UsageError('--message needs --schema');
+  if (flags.tombstone === true) return [null];
+  const encode =
+    flags.schema === undefined ? undefined : await (await import('./produce-schema.ts')).recordEncoder(topic, flags);
+  const values: Uint8Array[] = typed.length > 0 ? typed.map((text) => Buffer.from(text)) : await readInput(flags);
+  if (encode === undefined) return values;
+  return values.flatMap((value) => encode({ topic, value }) ?? []).map(({ value }) => value);
+}
+
+/** Ctrl-C ends the process here, so a part of the input is never stored. */
+async function readInput({ file, delimiter, raw = false }: AppendFlags): Promise<Uint8Array[]> {
+  if (file !== undefined) await mustBeReadable(file);
+  else if (process.stdin.isTTY) notice('type the records; Ctrl-D on an empty line ends');
+  const input: AsyncIterable<Uint8Array> = file === undefined ? process.stdin : createReadStream(file);
+  const values: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const value of documentsOf(raw ? input : textInput(input), delimiterBytes(delimiter), { raw })) {
+    values.push(value);
+    bytes += value.length;
+    if (bytes > appendInputBytesMax || values.length > appendInputRecordsMax)
+      throw new UsageError(
+        `an append has at most ${appendInputRecordsMax} records and ${appendInputBytesMax} bytes; nothing was stored. Split the input, or use ottla produce`,
+      );
+  }
+  return values;
+}

@@ -1,0 +1,76 @@
+/** What the commands of `ottla record` share: the key as it is typed, and the client of its topic. */
+import {
+  KeyedTopic,
+  type KeyedTopicOptions,
+  OffsetOutOfRangeError,
+  OttlaClientError,
+  SplitKeyError,
+} from '@ottla/keys';
+import { type Command, Option } from 'commander';
+import { wholeNumber } from '../input/typed-values.ts';
+import { keyRequestMsMax } from '../limits.ts';
+import { UsageError } from '../usage-error.ts';
+import { clientCommand, clientOptionsOf, withAdmin } from './client-options.ts';
+import { type RegistryFlags, withRegistryFlag } from './registry-flags.ts';
+
+export type Bytes = Uint8Array | null;
+
+export interface KeyFlags extends RegistryFlags {
+  readonly keyEncoding: 'text' | 'base64' | 'hex';
+  readonly partition?: number;
+}
+
+/** Adds a command whose first arguments are a topic and a key. */
+export function keyCommand(parent: Command, name: string, description: string): Command {
+  return withRegistryFlag(clientCommand(parent.command(`${name} <topic> <key>`).description(description)))
+    .addOption(
+      new Option('--key-encoding <name>', 'how the key is written').choices(['text', 'base64', 'hex']).default('text'),
+    )
+    .option('--partition <number>', 'only this partition (default: the key is searched in all)', wholeNumber(0));
+}
+
+/** Node replaces or skips what it cannot decode, which would name another key. */
+export function keyBytes(text: string, { keyEncoding }: KeyFlags): Uint8Array {
+  if (keyEncoding === 'text') {
+    if (text.includes('\ufffd'))
+      throw new UsageError('the key is not UTF-8 text; give it with --key-encoding hex or base64');
+    return Buffer.from(text);
+  }
+  const digits = text.replace(keyEncoding === 'hex' ? /\s|^0x/g : /\s/g, '');
+  const pattern = keyEncoding === 'hex' ? /^([\da-f]{2})*$/i : /^([\w+/-]{4})*([\w+/-]{2,3}={0,2})?$/;
+  if (!pattern.test(digits))
+    throw new UsageError(`the key ${text} is not ${keyEncoding}; correct it, or leave out --key-encoding`);
+  return Buffer.from(digits, keyEncoding);
+}
+
+/** Runs `task` with a client, and closes it. Ctrl-C closes it early, so the task rejects with a `ClosedError`. */
+export async function withKeyedTopic<Result>(
+  name: string,
+  flags: KeyFlags,
+  options: KeyedTopicOptions<Bytes>,
+  task: (topic: KeyedTopic<Bytes>) => Promise<Result>,
+): Promise<Result> {
+  // The client would wait for a cluster that is not running. This request fails immediately.
+  await withAdmin(flags, (admin) => admin.describeCluster());
+  const topic = new KeyedTopic(name, { ...clientOptionsOf(flags), timeoutMs: keyRequestMsMax, ...options });
+  const stop = (): void => void topic.close(0);
+  process.once('SIGINT', stop);
+  try {
+    return await task(topic);
+  } catch (error) {
+    if (error instanceof OttlaClientError) error.message = messageWithFlags(error as OttlaClientError, name);
+    throw error;
+  } finally {
+    process.off('SIGINT', stop);
+    await topic.close(0);
+  }
+}
+
+/** The advice of the SDK names its options. */
+function messageWithFlags(error: OttlaClientError, topic: string): string {
+  const { message, kafkaError } = error;
+  if (error instanceof OffsetOutOfRangeError) return message.replace('pass skipDeleted: true', 'give --skip-deleted');
+  if (error instanceof SplitKeyError) return message.replace('the option partition', '--partition');
+  if (kafkaError !== 'INVALID_CONFIG') return message;
+  return `topic ${topic} has no index by key; switch it on with: ottla config set topic ${topic} key.index.enable=true`;
+}

@@ -1,0 +1,206 @@
+/** The records of one key in a topic with an index: the last one, pages of the history, and conditional appends. */
+import { HttpError } from '@ottla/http-guards';
+import { ConflictError, KeyedTopic, type KeyRecord, OttlaClientError, SplitKeyError, serdes } from '@ottla/keys';
+import { browseDecodedCharsMax, httpReadBytesMax, httpRecordsMax, httpRecordsMsMax } from '../limits.ts';
+import { routeRefusalOf } from '../refusal.ts';
+import { decoded, decodeRecords, type Format, format } from './decoding.ts';
+import { jsonBytes, partsOf } from './json-text.ts';
+import { keyInQuery, keyMembers, type NamedKey } from './named-key.ts';
+import {
+  type Call,
+  choice,
+  flag,
+  integer,
+  list,
+  members,
+  type Operation,
+  partitionNumber,
+  type Shape,
+  text,
+} from './operation.ts';
+import { bytesOf, type Encoding, recordJson, recordMembers, type StoredRecord } from './record-shape.ts';
+import { bytesFrom, contentMembers, type GivenRecord, recordOf, traceHeadersOf } from './write-records.ts';
+
+type Bytes = Uint8Array | null;
+
+interface Reading extends NamedKey {
+  readonly encoding?: Encoding;
+  readonly isolation?: 'read_committed' | 'read_uncommitted';
+  readonly keyFormat?: Format;
+  readonly valueFormat?: Format;
+}
+
+interface Paging extends Reading {
+  readonly direction?: 'forward' | 'backward';
+  readonly after?: number;
+  readonly before?: number;
+  readonly limit?: number;
+  readonly skipDeleted?: boolean;
+}
+
+interface Appending extends NamedKey {
+  readonly expected: number | null;
+  readonly id?: string;
+  readonly records: readonly GivenRecord[];
+}
+
+const readingQuery = {
+  ...keyMembers,
+  'encoding?': choice(['text', 'base64'], 'Of the records. Default: text, and base64 for bytes that are not UTF-8.'),
+  'isolation?': choice(['read_committed', 'read_uncommitted'], 'Default: read_committed.'),
+  'keyFormat?': format,
+  'valueFormat?': format,
+};
+
+const positionOrNull = (description: string): Shape => ({ ...integer(description, 0), type: ['integer', 'null'] });
+
+const keyRecord = members({
+  ...recordMembers,
+  position: integer('The same as `offset`.', 0),
+  'decodedKey?': decoded,
+  'decodedValue?': decoded,
+});
+
+const readLast: Operation<Reading> = {
+  id: 'readLastOfKey',
+  method: 'get',
+  path: '/topics/{topic}/key',
+  summary: 'Reads the last record of a key. The topic needs the config `key.index.enable`.',
+  query: readingQuery,
+  answer: members({ position: positionOrNull('Null if the key has no record.'), 'record?': keyRecord }),
+  run: async (call) => {
+    const key = keyInQuery(call);
+    const last = await withTopic(call, (topic) => topic.last(key, { partition: call.input.partition }));
+    if (last === undefined) return { position: null };
+    const [record] = await shown(call, [storedOf(call, key, last)]);
+    return { position: last.position, record };
+  },
+};
+
+const readHistory: Operation<Paging> = {
+  id: 'readHistoryOfKey',
+  method: 'get',
+  path: '/topics/{topic}/key/records',
+  summary:
+    'Reads a page of the records of a key. For the next page, pass the position of its last record as `after`, or backward as `before`.',
+  query: {
+    ...readingQuery,
+    'direction?': choice(['forward', 'backward'], 'Default: forward, with the oldest record first.'),
+    'after?': integer('Only records after this position.', 0),
+    'before?': integer('Only records before this position.', 0),
+    'limit?': integer('Default: 100.', 1, httpRecordsMax),
+    'skipDeleted?': flag('Continue if offsets beyond `after` are deleted. Default: the status is 409.'),
+  },
+  answer: members({ records: list(keyRecord), isAtEnd: flag('Whether the range has no further record.') }),
+  run: (call) => withTopic(call, (topic) => readPage(topic, call)),
+};
+
+async function readPage(topic: KeyedTopic<Bytes>, call: Call<Paging>): Promise<Uint8Array> {
+  const { partition, after, before, skipDeleted, direction, limit = 100 } = call.input;
+  const { pages, node } = call.c.var;
+  const key = keyInQuery(call);
+  const range = { partition, after, before, skipDeleted, backwards: direction === 'backward' };
+  // The record beyond the limit shows whether another page follows.
+  const history = topic.history(key, { ...range, limit: limit + 1 });
+  // A request that waits for a leader or an index must not hold up the pages of other topics.
+  let next = await history.next();
+  return pages.with(1, async () => {
+    const { clock } = node.platform;
+    const deadlineMs = clock.monotonicMs() + httpRecordsMsMax;
+    const found: StoredRecord[] = [];
+    let bytes = 0;
+    while (next.done !== true && found.length < limit && bytes < httpReadBytesMax && clock.monotonicMs() < deadlineMs) {
+      const record = storedOf(call, key, next.value);
+      found.push(record);
+      bytes += bytesOf(record);
+      next = await history.next();
+    }
+    const records = await shown(call, found);
+    return jsonBytes({ records, isAtEnd: next.done === true && records.length === found.length });
+  });
+}
+
+function storedOf({ param }: Call<Reading>, key: Uint8Array, record: KeyRecord<Bytes>): StoredRecord {
+  return { ...record, topic: param('topic'), key, offset: record.position };
+}
+
+/** The first records as JSON. Decoded values can be far larger than their bytes, so the others may be left for the next page. */
+async function shown({ c, input }: Call<Reading>, found: readonly StoredRecord[]): Promise<object[]> {
+  const formats = { key: input.keyFormat ?? 'schema', value: input.valueFormat ?? 'schema', internal: undefined };
+  const page: object[] = [];
+  for (let chars = 0; page.length < found.length && chars < browseDecodedCharsMax; ) {
+    for (const { record, ...parts } of await decodeRecords(c, found.slice(page.length), formats)) {
+      page.push({ ...recordJson(record, input.encoding ?? 'text'), position: record.offset, ...parts });
+      chars += (parts.decodedKey?.json?.length ?? 0) + (parts.decodedValue?.json?.length ?? 0);
+    }
+  }
+  return page;
+}
+
+const append: Operation<Appending> = {
+  id: 'appendToKey',
+  method: 'post',
+  path: '/topics/{topic}/key/records',
+  summary:
+    'Stores all records or none, if the key has the expected position. Otherwise the code is `CONFLICT`, and the failure has the current `position`. A failure has `mayBeStored` if the result is unknown.',
+  body: members({
+    ...keyMembers,
+    expected: positionOrNull("The position of the key's last record; null if the key must have none."),
+    'id?': { ...text('With the same id and the same `expected`, a repetition gets the first result.'), minLength: 1 },
+    records: { ...list(members(contentMembers)), minItems: 1, maxItems: httpRecordsMax },
+  }),
+  answer: members({
+    partition: partitionNumber,
+    position: integer('Of the last record of the append.', 0),
+    isRepeated: flag('Whether an earlier attempt had stored the records.'),
+  }),
+  run: (call) => {
+    const { c, param, input } = call;
+    const { expected, id, partition } = input;
+    const key = bytesFrom(input.key, input.keyEncoding, 'key') as Buffer;
+    const texts = [...partsOf(partsOf(call.text).get('records') ?? '').values()];
+    const common = { topic: param('topic'), trace: traceHeadersOf(c, texts.length) };
+    const records = input.records.map((given, index) =>
+      recordOf(common, given, texts[index] ?? '', `records/${index}/`),
+    );
+    return withTopic(call, (topic) => topic.append(key, records, { expected, id, partition }));
+  },
+};
+
+/** Each request has its own client, because a client refuses a topic that was deleted and created again. */
+async function withTopic<Result>(
+  { c, param, input }: Call<Reading>,
+  use: (topic: KeyedTopic<Bytes>) => Promise<Result>,
+): Promise<Result> {
+  const topic = new KeyedTopic(param('topic'), {
+    ...c.var.clients.options,
+    serde: serdes.bytes,
+    isolationLevel: input.isolation ?? 'read_committed',
+    requestTimeoutMs: httpRecordsMsMax / 2,
+    timeoutMs: httpRecordsMsMax,
+  });
+  c.env.incoming.ended.addEventListener('abort', () => void topic.close(0));
+  try {
+    return await use(topic);
+  } catch (error) {
+    throw keyRefusalOf(error, c.req.method === 'POST') ?? error;
+  } finally {
+    await topic.close(0);
+  }
+}
+
+function keyRefusalOf(error: unknown, isAppend: boolean): HttpError | undefined {
+  const refusal = routeRefusalOf(error);
+  if (refusal === undefined || !(error instanceof OttlaClientError)) return refusal;
+  const { status, message, code } = refusal;
+  const more = isAppend && error.outcome === 'unknown' ? { mayBeStored: true } : {};
+  if (error instanceof ConflictError)
+    return new HttpError(409, message, { more: { position: error.position, ...more } });
+  if (error instanceof SplitKeyError)
+    return new HttpError(409, message, { code: 'SPLIT_KEY', more: { partitions: error.partitions } });
+  if (code === 'OFFSET_OUT_OF_RANGE')
+    return new HttpError(409, message.replace('skipDeleted: true', 'skipDeleted=true'), { code });
+  return new HttpError(status, message, { code, more });
+}
+
+export const keyRecordOperations: readonly Operation[] = [readLast, readHistory, append];
