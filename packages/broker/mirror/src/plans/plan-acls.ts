@@ -36,28 +36,105 @@ const administration: ReadonlySet<number> = new Set([
   AclOperation.clusterAction,
 ]);
 
+/** These include other operations, or are implied by others: the right to read includes the right to describe. */
+const sharedOperations: ReadonlySet<number> = new Set([
+  AclOperation.all,
+  AclOperation.describe,
+  AclOperation.describeConfigs,
+]);
+
+/** No step of the plan gives a right that the source denies. */
 export function planAcls(image: MetadataImage, link: MirrorLink, source: readonly Acl[]): AclsPlan {
   const notices: Notice[] = [];
   const promoted = promotedTopics(image, link);
-  const wanted = chosenAcls(image, link, source).filter((acl) => {
+  const ownedKeys = [...noted(link, Note.acl)];
+  const owned = ownedKeys.flatMap((key) => image.acls.get(key) ?? []);
+  const needed = withDenials(chosenAcls(image, link, source), owned, source);
+  const wanted = needed.filter((acl) => {
     const reason = whyNotCopied(acl);
-    const notice = acl.permission === AclPermission.deny ? blocker : remark;
-    if (reason !== undefined) notices.push(notice('acl', acl.principal, `${aclText(acl)} is not copied: ${reason}`));
-    return reason === undefined;
+    if (reason === undefined) return true;
+    const message = `${aclText(acl)} is not copied: ${reason}`;
+    notices.push(
+      isDenial(acl)
+        ? blocker('acl', acl.principal, `${message} Replace it at the source, or add --no-acls`)
+        : remark('acl', acl.principal, message),
+    );
+    return false;
   });
   const atSource = new Set(source.map(aclKey));
-  const revoked = [...noted(link, Note.acl)].filter((key) => !atSource.has(key));
   const missing = wanted.filter((acl) => !image.acls.has(aclKey(acl)));
-  const surplus = revoked.flatMap((key) => image.acls.get(key) ?? []);
+  const surplus = owned.filter((acl) => !atSource.has(aclKey(acl)));
   const frozen = new Set([...missing, ...surplus].filter((acl) => isFrozen(acl, promoted)));
-  if (frozen.size > 0) {
-    const message = `changes of ${counted(frozen.size, 'ACL')} are not copied, because clients of promoted topics may depend on them: ${namesText([...frozen].map(aclText))}`;
-    notices.push(remark('acl', '', message));
-  }
-  const create = missing.filter((acl) => !frozen.has(acl)).sort((one, other) => one.permission - other.permission);
-  const remove = surplus.filter((acl) => !frozen.has(acl)).sort((one, other) => other.permission - one.permission);
-  const forget = [...revoked.filter((key) => !image.acls.has(key)), ...remove.map(aclKey)];
+  const omittedRestrictions = [
+    ...needed.filter((acl) => isDenial(acl) && (frozen.has(acl) || whyNotCopied(acl) !== undefined)),
+    ...surplus.filter((acl) => !isDenial(acl) && frozen.has(acl)),
+  ];
+  const unsafe = unsafeChanges(missing, surplus, omittedRestrictions).filter((acl) => !frozen.has(acl));
+  notices.push(
+    ...omission([...frozen], 'clients of promoted topics may depend on them'),
+    ...omission(unsafe, 'without the other changes they could give a right that the source denies'),
+  );
+  const omitted = new Set([...frozen, ...unsafe]);
+  const create = missing.filter((acl) => !omitted.has(acl)).sort((one, other) => one.permission - other.permission);
+  const remove = surplus.filter((acl) => !omitted.has(acl)).sort((one, other) => other.permission - one.permission);
+  const forget = [...ownedKeys.filter((key) => !atSource.has(key) && !image.acls.has(key)), ...remove.map(aclKey)];
   return { wanted, create, remove, forget, notices };
+}
+
+export function isDenial({ permission }: Acl): boolean {
+  return permission === AclPermission.deny;
+}
+
+/** "Allow on *" also covers a topic `salaries` that is not chosen, so it needs its "deny on salaries". */
+function withDenials(chosen: readonly Acl[], owned: readonly Acl[], source: readonly Acl[]): Acl[] {
+  const keys = new Set(chosen.map(aclKey));
+  const isUnchosen = (acl: Acl): boolean => !keys.has(aclKey(acl));
+  const grants = [...chosen.filter((acl) => !isOfOneName(acl)), ...owned.filter(isUnchosen)].filter(
+    (acl) => !isDenial(acl),
+  );
+  return source.filter((acl) => !isUnchosen(acl) || (isDenial(acl) && grants.some((grant) => mayOverlap(grant, acl))));
+}
+
+/**
+ * The changes that give rights and depend on a restriction that does not follow. A new "allow on orders" needs a new "deny on *". The
+ * removal of "deny on orders" needs that too, and also the removal of an old "allow on *".
+ */
+function unsafeChanges(missing: readonly Acl[], surplus: readonly Acl[], restrictions: readonly Acl[]): Acl[] {
+  const denials = restrictions.filter(isDenial);
+  return [
+    ...missing.filter((acl) => !isDenial(acl) && denials.some((denial) => mayOverlap(acl, denial))),
+    ...surplus.filter((acl) => isDenial(acl) && restrictions.some((restriction) => mayOverlap(acl, restriction))),
+  ];
+}
+
+/** False only if no request can match both. Hosts are not compared, because one address has several spellings. */
+function mayOverlap(one: Acl, other: Acl): boolean {
+  return (
+    one.resourceType === other.resourceType &&
+    (coversName(one, other) || coversName(other, one)) &&
+    (one.principal === other.principal || !isOfOneUser(one) || !isOfOneUser(other)) &&
+    (one.operation === other.operation || sharedOperations.has(one.operation) || sharedOperations.has(other.operation))
+  );
+}
+
+function coversName({ pattern, resourceName }: Acl, other: Acl): boolean {
+  if (pattern !== AclPattern.literal) return other.resourceName.startsWith(resourceName);
+  return resourceName === wildcard || resourceName === other.resourceName;
+}
+
+function isOfOneName({ pattern, resourceName }: Acl): boolean {
+  return pattern === AclPattern.literal && resourceName !== wildcard;
+}
+
+/** Any user may be a member of a principal such as `Group:interns`. */
+function isOfOneUser({ principal }: Acl): boolean {
+  return principal !== anyPrincipal && principal.startsWith('User:');
+}
+
+function omission(acls: readonly Acl[], reason: string): Notice[] {
+  if (acls.length === 0) return [];
+  const message = `changes of ${counted(acls.length, 'ACL')} are not copied, because ${reason}: ${namesText(acls.map(aclText))}; make those that you need with "ottla acl"`;
+  return [remark('acl', '', message)];
 }
 
 /** Only an ACL with the exact name of a topic or group that is not chosen is left out. A prefix may cover a future one. */
@@ -66,8 +143,9 @@ function chosenAcls(image: MetadataImage, link: MirrorLink, source: readonly Acl
   const topics = followedTopics(image, link, names);
   // Consumers need their rights also if their offsets are not copied.
   const groups = matching(choiceOf(link).groups || defaultChoice.groups, names);
-  return source.filter(({ resourceType, resourceName, pattern }) => {
-    if (pattern !== AclPattern.literal || resourceName === wildcard) return true;
+  return source.filter((acl) => {
+    const { resourceType, resourceName } = acl;
+    if (!isOfOneName(acl)) return true;
     if (resourceType === AclResourceType.group) return groups.has(resourceName);
     if (resourceType !== AclResourceType.topic) return true;
     const id = image.topicIds.get(resourceName);

@@ -2,10 +2,10 @@
 import { nodeCaller } from '@ottla/admission';
 import { ErrorCode, succeeded } from '@ottla/base';
 import { SourceError } from '@ottla/kafka-source';
-import { type Acl, aclKey, quotaKey } from '@ottla/metadata-core';
+import { type Acl, AclResourceType, aclKey, quotaKey } from '@ottla/metadata-core';
 import { choiceOf, Note } from '../plans/choice.ts';
 import { MirrorError, type Notice, namesText, remark } from '../plans/notices.ts';
-import { type AclsPlan, missingUsers, planAcls } from '../plans/plan-acls.ts';
+import { type AclsPlan, isDenial, missingUsers, planAcls } from '../plans/plan-acls.ts';
 import { registrySetting } from './read-registry.ts';
 import { responseText } from './read-source.ts';
 import { changeNotes, chunksOf, errorOf } from './sync-context.ts';
@@ -29,7 +29,12 @@ export async function syncAccess(run: SyncRun): Promise<SyncResult> {
   const names = users?.results.map(({ user }) => user) ?? [];
   return {
     count: wanted.length,
-    notices: [...notices, ...missingUsers(context.metadata.image(), wanted, names), ...(await missingQuotas(run))],
+    notices: [
+      ...notices,
+      ...(await hiddenGroups(run)),
+      ...missingUsers(context.metadata.image(), wanted, names),
+      ...(await missingQuotas(run)),
+    ],
   };
 }
 
@@ -46,7 +51,7 @@ async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notice
   if (response.errorCode === ErrorCode.SECURITY_DISABLED || !choiceOf(link()).acls) return without();
   if (response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
     return without(
-      "no ACLs are copied, and users and groups may be overlooked: the link's user lacks the right Describe on the source cluster",
+      "no ACLs are copied, and users may be overlooked: the link's user lacks the right Describe on the source cluster",
     );
   if (response.errorCode !== ErrorCode.NONE)
     throw new MirrorError(`the ACLs cannot be read: ${responseText(response.errorCode)}`);
@@ -70,7 +75,8 @@ async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notice
 }
 
 async function perform({ context, link }: SyncRun, { create, remove, forget }: AclsPlan): Promise<void> {
-  for (const acls of chunksOf(create)) {
+  // One ACL of a command can fail alone, so no right is given before all denials exist.
+  for (const acls of [...chunksOf(create.filter(isDenial)), ...chunksOf(create.filter((acl) => !isDenial(acl)))]) {
     await changeNotes(
       context,
       link().name,
@@ -89,6 +95,17 @@ async function perform({ context, link }: SyncRun, { create, remove, forget }: A
     'remove',
     forget.map((key) => Note.acl + key),
   );
+}
+
+/** Without the right Describe on the cluster, ListGroups omits groups and reports no error. DescribeAcls needs the same right. */
+async function hiddenGroups({ source, link }: SyncRun): Promise<Notice[]> {
+  if (choiceOf(link()).groups === '') return [];
+  const ofCluster = { ...everyAcl, resourceTypeFilter: AclResourceType.cluster };
+  const response = await source.request('any', 'DescribeAcls', ofCluster).catch(ifUnsupported);
+  if (response?.errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return [];
+  const message =
+    "the source hides the groups that the link's user may not describe, and their offsets are not copied; give it the right Describe on the source cluster";
+  return [remark('group', '', message)];
 }
 
 /** A quota is a share of one broker, so the source's numbers need not suit this cluster. */

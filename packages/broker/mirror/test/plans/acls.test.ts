@@ -1,4 +1,14 @@
-import { type Acl, AclOperation, AclPattern, AclPermission, AclResourceType, aclKey } from '@ottla/metadata-core';
+import {
+  type Acl,
+  AclIndex,
+  AclOperation,
+  AclPattern,
+  AclPermission,
+  AclResourceType,
+  aclKey,
+  isAllowing,
+} from '@ottla/metadata-core';
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Note } from '../../src/plans/choice.ts';
 import { type AclsPlan, missingUsers, planAcls } from '../../src/plans/plan-acls.ts';
@@ -85,4 +95,97 @@ test('M26: users with a password or with rights at the source are named', () => 
   );
 
   expect(notices.map(({ name }) => name)).toEqual(['app', 'bob']);
+});
+
+const deny = { permission: AclPermission.deny };
+
+test('the denial of an excluded topic follows only with a right that covers it', () => {
+  const denial = acl('topic', 'salaries', deny);
+  const target = new Target({ excludeTopics: 'salaries' });
+
+  expect(sync(target, [denial, acl('topic', 'ord', prefixed)]).create).toHaveLength(1);
+  expect(sync(target, [denial, acl('topic', '*')]).create).toEqual([denial, acl('topic', '*')]);
+});
+
+test('after a promotion, a right waits for its denial and is named, while those of other users follow', () => {
+  const target = new Target();
+  target.promote('orders');
+  const ofBob = acl('topic', 'other', { principal: 'User:bob' });
+
+  const { create, notices } = sync(target, [acl('topic', '*', deny), acl('topic', 'other'), ofBob]);
+
+  expect(create).toEqual([ofBob]);
+  expect(notices[1]?.message).toContain('that the source denies: "allow User:app all on topic other"');
+});
+
+const questions = [AclResourceType.topic, AclResourceType.group].flatMap((resourceType) =>
+  ['a', 'ab', 'ac', 'b'].flatMap((resourceName) =>
+    ['User:app', 'User:bob'].flatMap((principal) =>
+      [AclOperation.read, AclOperation.write, AclOperation.describe].map((operation) => ({
+        resourceType,
+        resourceName,
+        principal,
+        operation,
+        host: '127.0.0.1',
+      })),
+    ),
+  ),
+);
+
+/** The questions that the authorizer allows. At the source, bob is the member of `Group:staff`. */
+function rightsOf(acls: Iterable<Acl>): typeof questions {
+  const index = new AclIndex();
+  for (const one of acls) {
+    const after = { ...one, principal: one.principal.replace('Group:staff', 'User:bob') };
+    index.apply([{ key: aclKey(one), before: undefined, after }]);
+  }
+  return questions.filter((question) => isAllowing(index.decide(question)));
+}
+
+const anyAcl = fc
+  .tuple(
+    fc.constantFrom('topic', 'topic', 'topic', 'group'),
+    fc.constantFrom('*', 'a*', 'a', 'ab', 'b'),
+    fc.record({
+      principal: fc.constantFrom('User:app', 'User:bob', 'User:bob', 'User:*', 'User:*', 'Group:staff'),
+      operation: fc.constantFrom(AclOperation.all, AclOperation.read, AclOperation.write, AclOperation.describe),
+      permission: fc.constantFrom(AclPermission.allow, AclPermission.deny),
+    }),
+  )
+  .map(([type, name, more]) => (name === 'a*' ? acl(type, 'a', { ...more, ...prefixed }) : acl(type, name, more)));
+
+const anyHistory = fc.record({
+  choice: fc.record({ excludeTopics: fc.constantFrom('', 'ab', 'b'), groups: fc.constantFrom('.*', 'a') }),
+  acls: fc.uniqueArray(anyAcl, { minLength: 8, maxLength: 8, selector: aclKey }),
+  /** Bit n says whether the source has ACL n in that sync. */
+  syncs: fc.array(fc.noBias(fc.nat(255)), { minLength: 5, maxLength: 5 }),
+  promotedAt: fc.nat(5),
+});
+
+test('no step of a sync gives a right that the source denies, and a revoked right stays only with a notice', () => {
+  fc.assert(
+    fc.property(anyHistory, ({ choice, acls, syncs, promotedAt }) => {
+      const target = new Target(choice);
+      for (const [round, bits] of syncs.entries()) {
+        if (round === promotedAt) target.promote('a');
+        const source = acls.filter((_, index) => (bits >> index) % 2 === 1);
+        const allowed = new Set(rightsOf(source));
+        const here = new Map([...target.image.acls.values()].map((one) => [aclKey(one), one]));
+        const excess = () => rightsOf(here.values()).filter((right) => !allowed.has(right));
+        const before = new Set(excess());
+
+        const { create, remove, notices } = sync(target, source);
+
+        for (const one of [...create, ...remove]) {
+          if (!here.delete(aclKey(one))) here.set(aclKey(one), one);
+          expect(excess().filter((right) => !before.has(right))).toEqual([]);
+        }
+        const isNamed = notices.some(({ blocks, message }) => blocks || message.includes('promoted topics'));
+        // The rights on the promoted topic belong to this cluster.
+        if (!isNamed)
+          expect(excess().filter(({ resourceName }) => round < promotedAt || resourceName !== 'a')).toEqual([]);
+      }
+    }),
+    { numRuns: 300 },
+  );
 });
