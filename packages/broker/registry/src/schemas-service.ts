@@ -31,6 +31,8 @@ export interface SchemasContext {
   readonly metadata: Pick<MetadataAccess, 'image' | 'caughtUp' | 'submit'>;
   readonly admission: Admission;
   readonly schemaWorkers?: SchemaWorkers | undefined;
+  /** Whether `metadata` is a private copy, whose changes do not belong into the audit log. */
+  readonly isRehearsal?: boolean;
 }
 
 /** All methods reject with a `RegistryError`. */
@@ -42,6 +44,11 @@ export class SchemasService {
 
   constructor(context: SchemasContext) {
     this.#context = context;
+  }
+
+  /** The same service on a private copy of the metadata, to find out which changes would be refused. */
+  rehearsalOn(metadata: SchemasContext['metadata']): SchemasService {
+    return new SchemasService({ ...this.#context, metadata, isRehearsal: true });
   }
 
   /** The registry with all changes that any node has acknowledged before this call. */
@@ -169,7 +176,7 @@ export class SchemasService {
       throw new RegistryError(code, result.outcome.message);
     }
     if (result.reply.kind === 'refused') throw errorOf(result.reply);
-    if (result.reply.kind === 'changed') {
+    if (result.reply.kind === 'changed' && this.#context.isRehearsal !== true) {
       const { versions, id, settings } = result.reply;
       const fields = { subject, versions: versions.join(), id, settings: JSON.stringify(settings?.after) };
       this.#context.admission.audit.changed(caller, `subject.${change.kind}`, fields);

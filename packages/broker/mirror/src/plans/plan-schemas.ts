@@ -19,6 +19,8 @@ export interface SourceVersion extends SchemaRequest {
   /** From the listings, because not every registry says it in the version itself. */
   readonly deleted: boolean;
   readonly hasRules: boolean;
+  /** Why Ottla refuses its field `metadata`. */
+  readonly metadataProblem?: string;
 }
 
 export interface SourceSubject {
@@ -102,6 +104,10 @@ function whyNotCopied({ name, versions }: SourceSubject, takenIds: ReadonlySet<n
   // A serializer that got the schema without its rules would write fields in the clear that the rules encrypt.
   const withRules = versions.find(({ hasRules }) => hasRules);
   if (withRules !== undefined) return `version ${withRules.version} has data rules, which Ottla lacks`;
+  const foreign = versions.find(({ type }) => !['AVRO', 'JSON', 'PROTOBUF'].includes(type));
+  if (foreign !== undefined) return `version ${foreign.version} is not in Avro, JSON Schema or Protobuf`;
+  const refused = versions.find(({ metadataProblem }) => metadataProblem !== undefined);
+  if (refused !== undefined) return `version ${refused.version} is refused (${refused.metadataProblem})`;
   const taken = versions.find(({ id }) => takenIds.has(id));
   if (taken !== undefined) return `its id ${taken.id} belongs to another schema here`;
   return subjectNameProblem(name)?.message;

@@ -133,11 +133,20 @@ function contentOf(fields: VersionFields): Omit<SourceVersion, 'subject' | 'vers
     type: textIn(fields, 'schemaType') ?? 'AVRO',
     text: fields.schema,
     references: (fields.references ?? []).map(({ name, subject, version }) => ({ name, subject, version })),
-    metadata: schemaMetadataOf(fields['metadata']) ?? '',
+    ...metadataOf(fields),
     guid: /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.exec(textIn(fields, 'guid')?.toLowerCase() ?? '')?.[0],
     normalize: false,
     hasRules: isUsed(fields['ruleSet']),
   };
+}
+
+/** One refused version must not end the reading of all other subjects. */
+function metadataOf(fields: Fields): Pick<SourceVersion, 'metadata' | 'metadataProblem'> {
+  try {
+    return { metadata: schemaMetadataOf(fields['metadata']) ?? '' };
+  } catch (error) {
+    return { metadataProblem: messageOf(error) };
+  }
 }
 
 function isVersion(body: unknown): body is VersionFields {

@@ -1,14 +1,17 @@
 /** Imports the subjects of the source's registry with their ids. */
 import { nodeCaller } from '@ottla/admission';
+import { noTopicId } from '@ottla/base';
 import {
   type MirrorLink,
+  plan as planCommand,
   RegistryCode,
+  replayAll,
   settingsInEffect,
   subjectOf,
   usesOf,
   wholeRegistry,
 } from '@ottla/metadata-core';
-import { RegistryError } from '@ottla/registry';
+import { RegistryError, type SchemasService } from '@ottla/registry';
 import { Note, noted } from '../plans/choice.ts';
 import { registryRequestsPerSecond } from '../plans/limits.ts';
 import { blocker, type Notice, remark } from '../plans/notices.ts';
@@ -49,8 +52,8 @@ export async function syncSchemas(run: SyncRun): Promise<SyncResult> {
       'add',
       plan.adopt.map((name) => Note.subject + name),
     );
-    notices.push(...(await perform(run, plan.steps)));
   }
+  notices.push(...(await perform(isCheck ? rehearsal(context) : context.services.schemas, plan.steps)));
   return { count: plan.versions, notices, pauseMs: (1000 * reader.requests) / registryRequestsPerSecond };
 }
 
@@ -75,9 +78,23 @@ async function findTakenIds(
   return taken;
 }
 
+/** A registry whose changes stay in memory. A check imports into it, and so meets the parsers and rules of a real import. */
+function rehearsal({ metadata, services, defaults }: SyncContext): SchemasService {
+  const planning = { node: defaults, randomTopicId: () => noTopicId, placementStart: () => 0 };
+  let image = metadata.image();
+  return services.schemas.rehearsalOn({
+    image: () => image,
+    caughtUp: async () => true,
+    submit: async (command) => {
+      const { records, reply } = planCommand(image, command, planning);
+      image = replayAll(image, records);
+      return { kind: 'committed', reply, position: metadata.position() };
+    },
+  });
+}
+
 /** A refused step ends the work on its subject only. */
-async function perform({ context }: SyncRun, steps: readonly SchemaStep[]): Promise<Notice[]> {
-  const { schemas } = context.services;
+async function perform(schemas: SchemasService, steps: readonly SchemaStep[]): Promise<Notice[]> {
   const failures = new Map<string, Notice>();
   for (const { subject, ...step } of steps) {
     if (failures.has(subject)) continue;
