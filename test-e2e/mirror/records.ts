@@ -28,7 +28,7 @@ export interface StoredRecord {
 type Records = ReadonlyMap<string, StoredRecord>;
 type Isolation = 'committed' | 'uncommitted';
 
-/** Three idempotent producers and two transactional ones. */
+/** Three idempotent producers and two transactional ones, with up to 2,900 records a second together. */
 export class Load {
   /** By topic, the acknowledged or committed records as `PARTITION OFFSET VALUE`. */
   readonly acknowledged = new Map<string, string[]>(Object.keys(loadTopics).map((topic) => [topic, []]));
@@ -47,12 +47,12 @@ export class Load {
     atEnd(() => Promise.race([this.#end(), sleep(5_000)]));
   }
 
-  /** Resolves when each topic has got 180 more records. */
+  /** Resolves when each topic has got 540 more records. */
   async advance(): Promise<void> {
     const before = [...this.acknowledged].map(([topic, records]) => ({ topic, records, count: records.length }));
     await eventually(() => {
       for (const { topic, records, count } of before)
-        ok(records.length >= count + 180, `${topic} takes no records. ${this.#errors}`);
+        ok(records.length >= count + 540, `${topic} takes no records. ${this.#errors}`);
     });
   }
 

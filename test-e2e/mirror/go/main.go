@@ -20,8 +20,8 @@ import (
 
 const (
 	partitions      = 3
-	recordsPerRound = 30
-	pause           = 250 * time.Millisecond
+	recordsPerRound = 90
+	pause           = 125 * time.Millisecond
 )
 
 var background = context.Background()
