@@ -53,3 +53,21 @@ test('M7: members own the topics that they subscribe to, before their first comm
 
   expect([committed(rig, 't'), committed(rig, 'u')]).toEqual([-1, 2]);
 });
+
+test('a deletion at the source removes a copied offset for good, but no commit of a client', () => {
+  const rig = new Rig();
+  rig.ask('mirrorOffsets', copied({ t: 50, u: 1 }));
+  rig.ask('commitOffsets', committing({ t: 80 }));
+
+  const { ownedTopics } = rig.ask('mirrorOffsets', copied({ t: -1, u: -1 }));
+  rig.reload();
+
+  expect([committed(rig, 't'), committed(rig, 'u'), ownedTopics]).toEqual([80, -1, []]);
+});
+
+test('a commit here is reported only if it differs from the source', () => {
+  const rig = new Rig();
+  rig.ask('commitOffsets', committing({ t: 80, u: 80 }));
+
+  expect(rig.ask('mirrorOffsets', copied({ t: 80, u: 79 })).ownedTopics).toEqual(['u']);
+});

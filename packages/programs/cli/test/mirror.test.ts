@@ -1,5 +1,7 @@
 /** `ottla mirror` between two clusters, with the commands of the two guides. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin, type MirrorPromotion } from '@ottla/admin';
@@ -160,6 +162,12 @@ test('M15, M18: a promotion refuses a source that grows, and afterwards only rep
   expect(await target.admin.diagnose()).toContainEqual(expect.objectContaining({ check: 'mirrors', level: 'problem' }));
   expect(await target.metrics()).toContain('ottla_mirror_diverged_topics{link="old"} 1');
   expect([await target.consume(), (await target.admin.listTopics()).length]).toEqual(['bcd', 1]);
+  expect(await target.ok('mirror verify old')).toMatch(/up to its own end.*\nnot compared: 1 later offset/);
+
+  await source.ok('topic delete orders');
+  await source.ok('topic create orders');
+  await source.produce('f');
+  await eventually(async () => expect(await target.ok('mirror status')).toContain('partition 0 from offset 0'));
 });
 
 test('M13: another broker continues the sync when its coordinator dies', { timeout }, async () => {
@@ -272,6 +280,8 @@ test('M24, M26: a link needs only read rights, follows ACLs, takes a new passwor
   await source.admin.users.create('mirror', 'canary-first');
   await atSource('acl grant mirror --topic * --operation describe,describe-configs');
   expect((await withPassword(create, 'canary-first')).err).toContain('needs the right Read on orders');
+  const check = `mirror check --from ${source.cluster.kafkaBootstrap} --no-acls`;
+  expect((await withPassword(check, 'canary-first')).out).toContain('the source hides the groups');
   for (const line of commandsOf('operations/second-site.md', 'Secure sites', {}))
     await atSource(line.replaceAll(/'| --profile east/g, ''));
   await atSource('acl grant shop --topic orders --operation write');
@@ -284,7 +294,10 @@ test('M24, M26: a link needs only read rights, follows ACLs, takes a new passwor
   expect((await target.run(`mirror update old --from ${source.cluster.kafkaBootstrap}`)).err).toContain(
     'add --from-config',
   );
-  expect((await withPassword('mirror update old', 'canary-second')).code).toBe(0);
+  expect(await withPassword('mirror update old', 'canary-second')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('mirror.secret.key'),
+  });
   expect(await target.ok('mirror status')).not.toContain('shop');
   await atSource('acl revoke shop --all');
 
@@ -308,7 +321,10 @@ test('M7: a group that has read here keeps its offsets, and follows again after 
   await target.ok('mirror resume old');
   expect(await target.consume()).toBe('bc');
 
-  expect(await target.admin.mirrors.promote('old', { quietMs: 0 })).toMatchObject({
+  expect((await target.run('mirror promote old --quiet-time 0')).err).toMatch(
+    /nothing was promoted.*billing.*--keep-offsets/s,
+  );
+  expect(JSON.parse(await target.ok('mirror promote old --quiet-time 0 --keep-offsets --json'))).toMatchObject({
     groups: [],
     notices: [{ kind: 'group', name: 'billing' }],
   });
@@ -339,6 +355,35 @@ test('M22, M23: references, deleted versions and a replaced subject reach the re
   expect(await target.registry.version('b', 1)).toMatchObject({ id, ...avro('string') });
 });
 
+test('M30: a check names each schema that the import would refuse, and stores none', { timeout }, async () => {
+  const [source, target] = await twoSites();
+  const versions: Record<string, object> = {
+    base: { id: 1, schema: '{"type":"fixed","name":"Z","size":1}' },
+    broken: { id: 2, schema: '{"type":"nothing"}' },
+    tagged: { id: 3, schema: '"int"', metadata: { tags: 1 } },
+    user: { id: 4, schema: '["null","Z"]', references: [{ name: 'Z', subject: 'base', version: 1 }] },
+    xml: { id: 5, schema: '<a/>', schemaType: 'XSD' },
+  };
+  const registry = createServer(({ url = '' }, response) => {
+    const [, route, subject, , version] = url.replace(/\?.*/, '').split('/');
+    if (route === 'config') response.end('{}');
+    else if (subject === undefined) response.end(JSON.stringify(Object.keys(versions)));
+    else response.end(JSON.stringify(version === undefined ? [1] : versions[subject]));
+  });
+  await new Promise<void>((resolve) => void registry.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void registry.close());
+  const from = `--from ${source.cluster.kafkaBootstrap} --from-registry http://127.0.0.1:${(registry.address() as AddressInfo).port}`;
+  const refused = async (flags: string) =>
+    (await target.run(`mirror check ${flags}`)).out.match(/(?<=PROBLEM: subject )\w+/g)?.sort();
+
+  expect(await refused(from)).toEqual(['broken', 'tagged', 'xml']);
+  expect(await refused(`${from} --exclude-subjects b.*,tagged,xml`)).toEqual(['user']);
+  expect((await target.run(`mirror create old ${from} --exclude-subjects tagged`)).err).toContain(
+    'nothing was created',
+  );
+  expect(await target.registry.subjects()).toEqual([]);
+});
+
 test('each mistake gets advice that works', { timeout }, async () => {
   const [source, target] = await twoSites();
   const from = `--from ${source.cluster.kafkaBootstrap}`;
@@ -362,6 +407,8 @@ test('each mistake gets advice that works', { timeout }, async () => {
   await refuses('promote old both', 'has no topic both');
   await refuses('verify old both', 'has no topic both');
   await expect(target.admin.mirrors.promote('old', { topics: [] })).rejects.toThrow('omit topics');
+  await target.ok('mirror update old --exclude-topics both,orders');
+  expect(await target.ok('mirror status')).toMatch(/except both,orders.*no longer choose orders/s);
   await target.ok('mirror pause old');
   await refuses('promote old', 'mirror resume old');
   await refuses('delete old', '--delete-topics');

@@ -228,7 +228,7 @@ export interface GroupReplies extends ShareReplies {
   readonly delete: ErrorCode;
   /** `membersRemoved` is a success too. `otherKind`: a consumer group and a share group have had the same id. */
   readonly restorePositions: 'restored' | 'membersRemoved' | 'otherKind' | 'noMemory';
-  /** The offsets of `ownedTopics` were not changed, because clients of the group read them in this cluster. */
+  /** The offsets of `ownedTopics` differ and were not changed, because clients of the group read them in this cluster. */
   readonly mirrorOffsets: { readonly error: ErrorCode; readonly ownedTopics: readonly string[] };
 }
 

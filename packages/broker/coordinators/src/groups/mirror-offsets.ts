@@ -10,7 +10,7 @@ import { belongsTo } from './offsets/committed-offsets.ts';
 import { offsetRecord } from './offsets/offset-records.ts';
 import type { Turn } from './turn.ts';
 
-/** Stores the offsets that have changed, also lower ones: an operator may have reset the group at the source. */
+/** Stores the offsets that have changed, also lower ones: an operator may have reset the group at the source. -1 deletes one. */
 export function mirrorOffsets(turn: Turn, groups: GroupTable, { groupId, offsets, to }: MirrorOffsetsInput): void {
   const known = groups.get(groupId);
   if (known === undefined ? groups.isFull : !turn.mayGrow) {
@@ -22,10 +22,22 @@ export function mirrorOffsets(turn: Turn, groups: GroupTable, { groupId, offsets
   const owned = new Set<string>();
   for (const [topic, topicId] of new Map(offsets.map((one) => [one.topic, one.topicId])))
     if (isOwned(group, topic, topicId)) owned.add(topic);
+  const readAtSource = new Set(offsets.filter(({ offset }) => offset >= 0).map(({ topic }) => topic));
+  const differing = new Set<string>();
   const records: CoordinatorRecord[] = [];
   for (const { topic, topicId, partition, offset, metadata } of offsets) {
-    if (owned.has(topic) || group.offsets.isPending(topic, partition)) continue;
     const stored = group.offsets.get(topic, partition, topicId);
+    const isPending = group.offsets.isPending(topic, partition);
+    if (owned.has(topic) || isPending) {
+      if (readAtSource.has(topic) && (isPending || (stored?.offset ?? -1) !== offset)) differing.add(topic);
+      continue;
+    }
+    if (offset < 0) {
+      if (stored === undefined) continue;
+      group.offsets.delete(topic, partition);
+      records.push(offsetRecord(groupId, topic, partition, undefined));
+      continue;
+    }
     const isUnchanged = stored?.offset === offset && stored.metadata === metadata;
     if (isUnchanged && committedMs - stored.committedMs < mirroredOffsetRenewalMs) continue;
     const committed = { offset, leaderEpoch: mirroredEpoch, metadata, committedMs, expiresMs: -1, topicId };
@@ -34,7 +46,7 @@ export function mirrorOffsets(turn: Turn, groups: GroupTable, { groupId, offsets
   }
   turn.append(records);
   if (known === undefined && records.length > 0) groups.set(groupId, group);
-  turn.replyCommitted('mirrorOffsets', to, { error: ErrorCode.NONE, ownedTopics: [...owned] });
+  turn.replyCommitted('mirrorOffsets', to, { error: ErrorCode.NONE, ownedTopics: [...differing] });
 }
 
 /**

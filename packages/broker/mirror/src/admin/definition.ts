@@ -7,8 +7,9 @@ import { linkFieldsOf, sourceConfigOf } from '../context.ts';
 import { changedChoice, choiceOf, choiceSetting, defaultChoice } from '../plans/choice.ts';
 import { blocker, MirrorError, type Notice, namesText, remark, shownNotices } from '../plans/notices.ts';
 import { partitionKey } from '../plans/plan-offsets.ts';
+import { readGroups } from '../sync/read-groups.ts';
 import { RegistryReader, registrySetting } from '../sync/read-registry.ts';
-import { type ListedTopic, readGroups, readOffsets } from '../sync/read-source.ts';
+import { type ListedTopic, readOffsets } from '../sync/read-source.ts';
 import { syncAccess } from '../sync/sync-access.ts';
 import type { SyncContext } from '../sync/sync-context.ts';
 import type { SyncRun } from '../sync/sync-run.ts';
@@ -101,13 +102,15 @@ export async function changedDefinition(
   context: SyncContext,
   link: MirrorLink,
   options: MirrorOptions,
-): Promise<Pick<LinkDefinition, 'settings' | 'secrets' | 'bytesPerSecond'>> {
+): Promise<Pick<LinkDefinition, 'settings' | 'secrets' | 'bytesPerSecond'> & { notices: Notice[] }> {
   const choice = changedChoice(choiceOf(link), options);
-  const { settings, secrets } = options.source.length === 0 ? link : await triedConnection(context, link, options);
+  const { settings, secrets, notices } =
+    options.source.length === 0 ? { ...link, notices: [] } : await triedConnection(context, link, options);
   return {
     settings: new Map([...settings, [choiceSetting, JSON.stringify(choice)]]),
     secrets,
     bytesPerSecond: options.bytesPerSecond ?? link.bytesPerSecond,
+    notices,
   };
 }
 
@@ -115,7 +118,7 @@ async function triedConnection(
   context: SyncContext,
   link: MirrorLink,
   options: MirrorOptions,
-): Promise<Pick<LinkDefinition, 'settings' | 'secrets'>> {
+): Promise<Pick<LinkDefinition, 'settings' | 'secrets'> & { notices: Notice[] }> {
   const addresses = ['bootstrap.servers', registrySetting];
   const hasLogin = link.secrets.length > 0 || (sourceSetting(link, 'security.protocol') ?? 'PLAINTEXT') !== 'PLAINTEXT';
   if (hasLogin && options.source.every(({ name }) => addresses.includes(name)))
@@ -126,15 +129,14 @@ async function triedConnection(
   const kept = addresses
     .map((name) => ({ name, value: sourceSetting(link, name) ?? '' }))
     .filter(({ value }) => value !== '');
-  const fields = linkFieldsOf(
-    sealSource(context, link.name, propertiesOf({ source: [...kept, ...options.source] })).stored,
-  );
+  const { stored, notes } = sealSource(context, link.name, propertiesOf({ source: [...kept, ...options.source] }));
+  const fields = linkFieldsOf(stored);
   const config = sourceConfigOf(context, { ...link, ...fields });
   const source = new SourceClient(context, config, { clusterId: link.sourceClusterId });
   try {
     await source.metadata([]);
     if (config[registrySetting] !== undefined) await new RegistryReader(context.httpGet, config).listSubjects();
-    return fields;
+    return { ...fields, notices: notes.map((note) => remark('source', '', note)) };
   } finally {
     source.close();
   }

@@ -117,7 +117,7 @@ export class Links implements MirrorAdministration {
     const sync = this.#syncOf(name);
     audit({ link: name, source: sourceSetting(sync.link, 'bootstrap.servers') });
     await sync.syncAll();
-    // A check does not parse schemas, so only the import finds one that Ottla refuses.
+    // Either side may have changed since the check.
     const failures = shownNotices(sync.notices.filter(({ blocks, kind }) => blocks && kind !== 'group'));
     return { plan: { ...plan, notices: [...failures, ...plan.notices] } };
   }
@@ -127,7 +127,8 @@ export class Links implements MirrorAdministration {
     audit: MirrorAudit,
   ): Promise<rpc.UpdateMirrorResponse> {
     const sync = this.#syncOf(name);
-    const changed = options === undefined ? {} : await changedDefinition(this.#context, sync.link, options);
+    const { notices, ...changed } =
+      options === undefined ? { notices: [] } : await changedDefinition(this.#context, sync.link, options);
     const definition = paused === undefined ? changed : { ...changed, isPaused: paused };
     await changeLink(this.#context, name, { kind: 'update', definition });
     const { source, ...choice } = options ?? noOptions;
@@ -136,7 +137,7 @@ export class Links implements MirrorAdministration {
     if ((choice.topics ?? choice.excludeTopics) !== undefined)
       await changeNotes(this.#context, name, 'remove', [Note.finished]);
     await sync.within(updateSyncMsMax, sync.syncAll());
-    return {};
+    return { notices };
   }
 
   async #promote(request: rpc.PromoteMirrorRequest, audit: MirrorAudit): Promise<rpc.PromoteMirrorResponse> {

@@ -42,10 +42,11 @@ export class Promotion {
   /** Rejects with a `MirrorError` if waiting cannot help. */
   async step(audit: MirrorAudit): Promise<Step> {
     if (this.#topics().some(awaitsPromotion)) {
-      const ready = this.#request.force ? await this.#prepareForced() : await this.#prepare().catch(unreachableText);
+      const ready = this.#request.force
+        ? await this.#promote(await this.#prepareForced())
+        : await this.#promoteIfReady();
       if (typeof ready === 'string')
         return { waitingFor: ready, lagRecords: this.#latest === undefined ? 0 : lagOf(this.#latest), begun: false };
-      await this.#promote(ready);
       audit({ link: this.#sync.name, topics: namesText(namesOf(ready)), force: this.#request.force });
     }
     const names = namesOf(this.#topics());
@@ -76,6 +77,14 @@ export class Promotion {
     }
     const wanted = new Set(topics);
     return all.filter((topic) => wanted.size === 0 || wanted.has(topic.name));
+  }
+
+  /** A periodic sync between the last observation and the promotion could store lower offsets, which nothing would correct. */
+  #promoteIfReady(): Promise<LinkedTopic[] | string> {
+    return this.#sync.withoutGroupSync(async () => {
+      const ready = await this.#prepare().catch(unreachableText);
+      return typeof ready === 'string' ? ready : this.#promote(ready);
+    });
   }
 
   /** The topics that can be promoted now, or the reason to wait. */
@@ -116,7 +125,7 @@ export class Promotion {
   /** Copies the offsets of the groups, and then reads the ends of the source. */
   async #observe(topics: readonly LinkedTopic[]): Promise<{ observation: Observation; notices: Notice[] }> {
     const names = namesOf(topics);
-    const { groups, copies, notices } = await this.#sync.syncLastOffsets(names);
+    const { groups, copies, notices, diverged, isPartial = false } = await this.#sync.syncLastOffsets(names);
     const counts = await this.#readSourceEnds(topics);
     const byKey = copiesByKey(copies);
     const partitions = topics.flatMap((topic) =>
@@ -132,7 +141,7 @@ export class Promotion {
         };
       }),
     );
-    this.#latest = { atMs: this.#context.clock.monotonicMs(), partitions, groups };
+    this.#latest = { atMs: this.#context.clock.monotonicMs(), partitions, groups, diverged, isPartial };
     return {
       observation: this.#latest,
       notices: [...notices, ...skippedRecords(copies.filter(({ topic }) => names.has(topic)))],
@@ -176,13 +185,14 @@ export class Promotion {
     return topics;
   }
 
-  async #promote(topics: readonly LinkedTopic[]): Promise<void> {
+  async #promote(topics: LinkedTopic[]): Promise<LinkedTopic[]> {
     const { name } = this.#sync;
     const waiting = topicsOfLink(this.#context.metadata.image(), name).filter(awaitsPromotion);
     const notes = topics.map((topic) => Note.promoted + topic.name);
     if (waiting.length === topics.length) notes.push(Note.finished);
     await changeNotes(this.#context, name, 'add', notes);
     await changeLink(this.#context, name, { kind: 'promote', topicIds: topics.map(({ id }) => id) });
+    return topics;
   }
 
   #report(notices: readonly Notice[]): MirrorPromotion {

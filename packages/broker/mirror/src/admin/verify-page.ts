@@ -40,6 +40,7 @@ export async function verifyPage(
     batches: 0,
     sizeBytes: 0,
     compactedRecords: 0,
+    uncopiedOffsets: 0,
     unknownSchemaIds: [],
   };
   const ownStart = Math.max(request.startOffset, await startOfCopy(context, request));
@@ -75,7 +76,8 @@ export async function verifyPage(
   if (topic.mirror.phase !== 'promoted' && ownStart > Math.max(request.startOffset, sourceStart))
     return { ...nothing, difference: `the source starts at offset ${sourceStart}, and the copy at ${ownStart}` };
   const range = { ...request, startOffset: Math.max(ownStart, sourceStart) };
-  return range.startOffset < endOffset ? compareRange(context, sync, asked, range) : nothing;
+  const page = range.startOffset < endOffset ? await compareRange(context, sync, asked, range) : nothing;
+  return { ...page, uncopiedOffsets: sourceEnd - Math.max(endOffset, Math.min(sourceStart, sourceEnd)) };
 }
 
 async function compareRange(
@@ -83,7 +85,7 @@ async function compareRange(
   sync: LinkSync,
   listed: ListedTopic,
   range: VerifyMirrorRequest,
-): Promise<VerifyMirrorResponse> {
+): Promise<Omit<VerifyMirrorResponse, 'uncopiedOffsets'>> {
   const { metadata, defaults, compression } = context;
   const [theirs, ours] = await Promise.all([
     readSource(sync.connection.source, listed, range),

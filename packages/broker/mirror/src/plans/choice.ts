@@ -60,14 +60,26 @@ function invalid(message: string): MirrorError {
 /** The names that match as a whole. A comma outside of braces separates alternatives, as in MirrorMaker's lists. */
 export function matching(pattern: string, names: readonly string[]): Set<string> {
   if (pattern === '') return new Set();
-  // The matcher knows only the characters of topics, but `.*` must also match the group `büro`.
-  const ascii = (text: string): string => text.replace(/[^ -~]/g, '~');
   try {
-    const matches = new Set(matchingTopics(ascii(pattern).replace(/, *(?!\d*\})/g, '|'), names.map(ascii)));
+    const ascii = asciiFor(pattern);
+    const matches = new Set(matchingTopics(ascii(pattern).replace(/ *, *(?!\d*\})/g, '|'), names.map(ascii)));
     return new Set(names.filter((name) => matches.has(ascii(name))));
   } catch (error) {
     throw invalid(`"${pattern.slice(0, 100)}" is no usable regular expression, such as orders.*: ${messageOf(error)}`);
   }
+}
+
+/** The control characters that are no white space. */
+const spareCharacters = Array.from({ length: 32 }, (_, code) => String.fromCharCode(code)).filter((one) =>
+  /\S/.test(one),
+);
+
+/** The matcher knows only ASCII. Each other character of the pattern gets a spare one, so `büro` matches `büro` and not `bäro`. */
+function asciiFor(pattern: string): (text: string) => string {
+  const others = [...new Set(pattern.match(/[^ -~]/gu))];
+  if (others.length > spareCharacters.length || /\[[^\]]*-[^ -~]/.test(pattern))
+    throw invalid(`it can have ${spareCharacters.length} different characters outside of ASCII, and no ranges of them`);
+  return (text) => text.replace(/[^ -~]/gu, (one) => spareCharacters[others.indexOf(one)] ?? '\x7f');
 }
 
 /** Registries and vendors' brokers keep their state in topics such as `_schemas`, which only an explicit pattern chooses. */
@@ -89,6 +101,8 @@ export const Note = {
   acl: 'acl:',
   /** With a name: the link writes this subject, and has set its mode. */
   subject: 'subject:',
+  /** With `TOPIC:GROUP`: the link has copied offsets, so it asks for them even if the source no longer lists the group. */
+  offsets: 'offsets:',
   /** With a name: the topic was promoted, so it is not copied again after its deletion. */
   promoted: 'promoted:',
   /** A promotion has covered all topics. */

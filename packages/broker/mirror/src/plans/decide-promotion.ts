@@ -1,8 +1,9 @@
 /** Decides whether a promotion would lose or repeat records, and finds those that the source got afterwards. */
 import { counted } from '@ottla/base';
 import type { TopicState } from '@ottla/metadata-core';
-import { blocker, type Notice, namesText } from './notices.ts';
+import { blocker, type Notice, namesText, remark } from './notices.ts';
 import { type PartitionOffsets, partitionKey, type SourceGroup } from './plan-offsets.ts';
+import { isCopyOf, type SourceTopic } from './plan-topics.ts';
 
 /** The partitions of a promotion, and the groups that have offsets in them. */
 export interface Observation {
@@ -18,6 +19,16 @@ export interface Observation {
   }[];
   /** As they were stored here. They were read before the ends of the source. */
   readonly groups: readonly SourceGroup[];
+  /** The groups that were used here, and keep other offsets. */
+  readonly diverged: readonly string[];
+  /** Whether some offsets were left for a later sync. */
+  readonly isPartial: boolean;
+}
+
+interface PromotionOptions {
+  readonly quietMs: number;
+  readonly ignoreMembers: boolean;
+  readonly keepOffsets: boolean;
 }
 
 export type PromotionDecision =
@@ -29,7 +40,7 @@ export type PromotionDecision =
 export function decidePromotion(
   since: Observation | undefined,
   now: Observation,
-  { quietMs, ignoreMembers }: { readonly quietMs: number; readonly ignoreMembers: boolean },
+  { quietMs, ignoreMembers, keepOffsets }: PromotionOptions,
 ): PromotionDecision {
   const before = since ?? now;
   const grown = grownPartitions(before, now);
@@ -39,6 +50,10 @@ export function decidePromotion(
   const wait = (reason: string): PromotionDecision => ({ kind: 'wait', reason, since: isUnchanged ? before : now });
   const obstacle = partitionObstacle(now) ?? groupObstacle(before, now, ignoreMembers);
   if (obstacle !== undefined) return wait(obstacle);
+  if (now.diverged.length > 0 && !keepOffsets) {
+    const reason = `the offsets of ${namesText(now.diverged)} differ from those at the source: a client has used the group here. If that was a test, its consumers would skip or repeat records, and "ottla mirror status" has the remedy. If they have moved here, add --keep-offsets`;
+    return { kind: 'refuse', reason };
+  }
   if (since === undefined || !isUnchanged || now.atMs - since.atMs < quietMs)
     return wait(`the source must stay unchanged for ${quietMs / 1000} s`);
   return { kind: 'promote' };
@@ -79,6 +94,7 @@ function groupObstacle(before: Observation, now: Observation, ignoreMembers: boo
   const active = now.groups.filter(({ hasMembers }) => hasMembers).map(({ groupId }) => groupId);
   if (active.length > 0 && !ignoreMembers)
     return `consumers of ${namesText(active)} still run at the source; stop them, or add --ignore-members if they read only other topics`;
+  if (now.isPartial) return 'the offsets of some groups are not copied yet';
   // Consumers that assign partitions themselves are no members.
   const committing = committingGroups(before, now);
   return committing.length === 0 ? undefined : `consumers of ${namesText(committing)} still commit at the source`;
@@ -91,17 +107,29 @@ function committingGroups(before: Observation, now: Observation): string[] {
       .sort()
       .join();
   const earlier = new Map(before.groups.map((group) => [group.groupId, textOf(group)]));
-  return now.groups.filter((group) => earlier.get(group.groupId) !== textOf(group)).map(({ groupId }) => groupId);
+  const later = new Map(now.groups.map((group) => [group.groupId, textOf(group)]));
+  return [...new Set([...earlier.keys(), ...later.keys()])].filter((id) => earlier.get(id) !== later.get(id));
 }
 
-/** The records of a promoted topic that only the source has. `partitions` is their number at the source. */
-export function laterWrites({ name, mirror }: TopicState, partitions: number, sourceEnds: PartitionOffsets): Notice[] {
-  const ranges = Array.from({ length: partitions }, (_, partition) => ({
+/** The records of a promoted topic that only the source has. */
+export function laterWrites(
+  topic: TopicState,
+  source: Pick<SourceTopic, 'topicId' | 'partitions'>,
+  sourceEnds: PartitionOffsets,
+): Notice[] {
+  const { name, mirror } = topic;
+  // If the operator deletes the old topic, a forgotten producer may create it again. None of its records are here.
+  const copiedEnds = isCopyOf(topic, source.topicId) ? mirror?.ends : undefined;
+  const all = Array.from({ length: source.partitions }, (_, partition) => ({
     partition,
-    from: mirror?.ends.get(partition)?.endOffset ?? 0,
-    to: sourceEnds.get(partitionKey(name, partition)) ?? 0,
-  })).filter(({ from, to }) => to > from);
-  if (ranges.length === 0) return [];
+    from: copiedEnds?.get(partition)?.endOffset ?? 0,
+    to: sourceEnds.get(partitionKey(name, partition)) ?? -1,
+  }));
+  const ranges = all.filter(({ from, to }) => to > from);
+  if (ranges.length === 0) {
+    const unseen = `later writes to ${name} cannot be seen, because a leader at the source does not respond`;
+    return all.some(({ to }) => to < 0) ? [remark('source', name, unseen)] : [];
+  }
   const records = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
   const where = namesText(ranges.map(({ partition, from }) => `partition ${partition} from offset ${from}`));
   const message = `the source has ${counted(records, 'record')} of the promoted topic ${name} that this cluster lacks (${where}); move the producers that still write there, and send these records again`;

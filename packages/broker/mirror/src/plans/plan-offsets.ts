@@ -1,6 +1,8 @@
 /** Decides the offsets that a group gets in this cluster. */
 import type { TopicId } from '@ottla/base';
+import type { MirrorLink } from '@ottla/metadata-core';
 import type { MirroredOffset } from '@ottla/rpc';
+import { Note, noted } from './choice.ts';
 
 export interface SourceGroup {
   readonly groupId: string;
@@ -22,19 +24,64 @@ export function partitionKey(topic: string, partition: number): string {
   return `${topic}-${partition}`;
 }
 
+/** A mirror topic, with the state of each partition in the order of their numbers. */
+export interface CopiedTopic {
+  readonly id: TopicId;
+  /** `endOffset` is -1 while it is unknown. */
+  readonly partitions: readonly { readonly endOffset: number; readonly problem: string }[];
+}
+
+export interface OffsetsPlan {
+  readonly groupId: string;
+  /** -1 deletes a copied offset. */
+  readonly offsets: MirroredOffset[];
+  /** Notes to add before the offsets are stored. */
+  readonly remember: string[];
+  /** Notes to remove afterwards. */
+  readonly forget: string[];
+  /** False if an offset must wait for a later sync. */
+  isComplete: boolean;
+}
+
+/** By group, those of the topics in which the link has copied its offsets. */
+export function copiedGroups(link: MirrorLink, topics: ReadonlySet<string>): Map<string, Set<string>> {
+  const groups = new Map<string, Set<string>>();
+  for (const key of noted(link, Note.offsets)) {
+    const topic = key.slice(0, key.indexOf(':'));
+    const groupId = key.slice(topic.length + 1);
+    if (topics.has(topic)) groups.set(groupId, (groups.get(groupId) ?? new Set<string>()).add(topic));
+  }
+  return groups;
+}
+
 /**
  * A group at 90 gets 70 while the copy ends at 70. After a forced promotion, 90 would be out of range, or would skip the first 20 new
- * records. A later sync raises the offset.
+ * records. A later sync raises the offset. `copiedBefore` has the group's topics from `copiedGroups`.
  */
 export function planOffsets(
-  group: SourceGroup,
-  copiedTopics: ReadonlyMap<string, TopicId>,
-  copiedEnds: PartitionOffsets,
-): MirroredOffset[] {
-  return group.offsets.flatMap(({ topic, partition, offset, metadata }) => {
-    const topicId = copiedTopics.get(topic);
-    const endOffset = copiedEnds.get(partitionKey(topic, partition));
-    if (topicId === undefined || endOffset === undefined || offset < 0) return [];
-    return [{ topicId, partition, offset: Math.min(offset, endOffset), metadata }];
-  });
+  { groupId, offsets }: SourceGroup,
+  topics: ReadonlyMap<string, CopiedTopic>,
+  copiedBefore: ReadonlySet<string> = new Set(),
+): OffsetsPlan {
+  const plan: OffsetsPlan = { groupId, offsets: [], remember: [], forget: [], isComplete: true };
+  const committed = offsets.filter(({ offset }) => offset >= 0);
+  const byKey = new Map(committed.map((one) => [partitionKey(one.topic, one.partition), one]));
+  const read = new Set(committed.map(({ topic }) => topic));
+  for (const name of new Set([...read, ...copiedBefore])) {
+    const topic = topics.get(name);
+    // The source also drops the offsets of a topic that it deletes. The copy of that topic stays, and its groups need them.
+    if (topic === undefined || (!read.has(name) && topic.partitions.some(({ problem }) => problem !== ''))) {
+      plan.isComplete = false;
+      continue;
+    }
+    for (const [partition, { endOffset }] of topic.partitions.entries()) {
+      const { offset = -1, metadata = '' } = byKey.get(partitionKey(name, partition)) ?? {};
+      if (offset >= 0 && endOffset < 0) plan.isComplete = false;
+      else plan.offsets.push({ topicId: topic.id, partition, offset: Math.min(offset, endOffset), metadata });
+    }
+    const note = `${Note.offsets}${name}:${groupId}`;
+    if (!copiedBefore.has(name)) plan.remember.push(note);
+    if (!read.has(name)) plan.forget.push(note);
+  }
+  return plan;
 }

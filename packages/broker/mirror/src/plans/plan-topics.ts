@@ -79,6 +79,12 @@ export function planTopics(
   }
   for (const { name, reason, topics } of skips.values())
     plan.notices.push(remark('config', name, `${name} of ${namesText(topics)} is not copied: ${reason}`));
+  const chosen = chosenTopics(choiceOf(link), names);
+  const kept = [...followed].filter((name) => !chosen.has(name));
+  if (kept.length > 0) {
+    const message = `the patterns no longer choose ${namesText(kept)}, but a mirror topic is copied until you delete it here`;
+    plan.notices.push(remark('topic', '', message));
+  }
   return plan;
 }
 

@@ -109,9 +109,14 @@ export class LinkSync {
     await Promise.all([cluster(), this.sync('schemas')]);
   }
 
-  /** Copies the offsets in the topics of a promotion. */
+  /** Runs `task` while no periodic run copies offsets. */
+  withoutGroupSync<Result>(task: () => Promise<Result>): Promise<Result> {
+    return this.#queues.run('groups', task);
+  }
+
+  /** Copies the offsets in the topics of a promotion. Call it within `withoutGroupSync`. */
   syncLastOffsets(topics: ReadonlySet<string>): ReturnType<typeof syncGroups> {
-    return this.#queues.run('groups', async () => syncGroups(this.#newRun(), topics));
+    return syncGroups(this.#newRun(), topics);
   }
 
   /** Runs `task` while no schemas are imported. */
@@ -169,8 +174,8 @@ export class LinkSync {
     if (this.link.isPaused) return { count: this.count(part), notices: [] };
     if (part !== 'promoted' && isFinished(metadata.image(), this.link)) return nothing;
     const beganMs = clock.monotonicMs();
-    const { count, notices, pauseMs = 0 } = await parts[part](this.#newRun());
-    if (part === 'groups' && !notices.some(({ blocks }) => blocks)) this.#groupsSyncedMs = beganMs;
+    const { count, notices, pauseMs = 0, isPartial = false } = await parts[part](this.#newRun());
+    if (part === 'groups' && !isPartial && !notices.some(({ blocks }) => blocks)) this.#groupsSyncedMs = beganMs;
     return { count, notices, pauseMs };
   }
 

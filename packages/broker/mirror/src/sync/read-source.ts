@@ -1,12 +1,9 @@
-/** Reads topics, offsets and groups of the source. The functions reject if the source cannot be reached at all. */
-import { ErrorCode, errorByCode, forEachParallel, messageOf } from '@ottla/base';
+/** Reads the topics of the source, with their configs and offsets. The functions reject if the source cannot be reached at all. */
+import { ErrorCode, errorByCode } from '@ottla/base';
 import type { MetadataResponseTopic } from '@ottla/kafka-protocol';
 import type { SourceClient } from '@ottla/kafka-source';
 import { ConfigResourceType } from '@ottla/metadata-core';
-import { matching } from '../plans/choice.ts';
-import { syncRequestsMax } from '../plans/limits.ts';
-import { blocker, MirrorError, type Notice, remark } from '../plans/notices.ts';
-import { type PartitionOffsets, partitionKey, type SourceGroup } from '../plans/plan-offsets.ts';
+import { type PartitionOffsets, partitionKey } from '../plans/plan-offsets.ts';
 import type { SourceTopic } from '../plans/plan-topics.ts';
 import { chunksOf } from './sync-context.ts';
 
@@ -75,85 +72,4 @@ export async function readOffsets(
     }),
   );
   return offsets;
-}
-
-interface GroupsQuery {
-  readonly pattern: string;
-  readonly topics: { has(name: string): boolean };
-  /** Whether an offset counts as unreadable while a transaction may still change it. */
-  readonly requireStable: boolean;
-}
-
-/**
- * The groups that have offsets in these topics. The state of a group is read before its offsets, so those of a group without members
- * include the last commits of its members.
- */
-export async function readGroups(
-  source: SourceClient,
-  query: GroupsQuery,
-): Promise<{ groups: SourceGroup[]; notices: Notice[] }> {
-  const groups: SourceGroup[] = [];
-  const notices: Notice[] = [];
-  if (query.pattern === '') return { groups, notices };
-  const { brokers, topics } = await source.metadata();
-  // No broker lists the groups of such a partition.
-  if (
-    topics.find(({ name }) => name === '__consumer_offsets')?.partitions.some(({ leaderId }) => leaderId < 0) === true
-  )
-    notices.push(blocker('group', '', 'a partition of __consumer_offsets has no leader at the source'));
-  const readBroker = async (nodeId: number): Promise<void> => {
-    const listing = await source.request(nodeId, 'ListGroups', {});
-    if (listing.errorCode !== ErrorCode.NONE) throw new MirrorError(responseText(listing.errorCode));
-    const chosen = matching(
-      query.pattern,
-      listing.groups.map(({ groupId }) => groupId),
-    );
-    await forEachParallel(listing.groups, syncRequestsMax, async ({ groupId, protocolType, groupState }) => {
-      if (!chosen.has(groupId) || groupId === '') return;
-      if (protocolType === 'share') {
-        notices.push(
-          remark(
-            'group',
-            groupId,
-            `the progress of the share group ${groupId} is not copied; let it finish its records at the source`,
-          ),
-        );
-        return;
-      }
-      const offsets = await readGroupOffsets(source, nodeId, groupId, query);
-      if (typeof offsets === 'string')
-        notices.push(blocker('group', groupId, `the offsets of group ${groupId} cannot be read: ${offsets}`));
-      else if (offsets.length > 0) groups.push({ groupId, hasMembers: !/^(empty|dead)$/i.test(groupState), offsets });
-    });
-  };
-  await forEachParallel(brokers, syncRequestsMax, ({ nodeId }) =>
-    readBroker(nodeId).catch((error: unknown) => {
-      notices.push(
-        blocker('group', '', `the groups of the source's broker ${nodeId} cannot be read: ${messageOf(error)}`),
-      );
-    }),
-  );
-  return { groups: groups.sort((one, other) => (one.groupId < other.groupId ? -1 : 1)), notices };
-}
-
-async function readGroupOffsets(
-  source: SourceClient,
-  nodeId: number,
-  groupId: string,
-  { topics, requireStable }: GroupsQuery,
-): Promise<SourceGroup['offsets'] | string> {
-  const response = await source.request(nodeId, 'OffsetFetch', { groupId, topics: null, requireStable });
-  const partitions = response.topics
-    .filter(({ name }) => topics.has(name))
-    .flatMap((topic) => topic.partitions.map((partition) => ({ ...partition, topic: topic.name })));
-  const failed = [response, ...partitions].find(({ errorCode }) => errorCode !== ErrorCode.NONE);
-  if (failed?.errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED)
-    return "give the link's user the right Describe on it at the source, or leave it out with --groups";
-  if (failed !== undefined) return responseText(failed.errorCode);
-  return partitions.map(({ topic, partitionIndex, committedOffset, metadata }) => ({
-    topic,
-    partition: partitionIndex,
-    offset: committedOffset,
-    metadata: metadata ?? '',
-  }));
 }

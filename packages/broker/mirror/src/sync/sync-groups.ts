@@ -2,69 +2,105 @@
 import { nodeCaller } from '@ottla/admission';
 import { type BrokerId, ErrorCode, errorByCode, forEachParallel, type TopicId } from '@ottla/base';
 import { linkCoordinator, topicByName } from '@ottla/metadata-core';
-import {
-  type MirroredOffset,
-  mirrorOffsetsService,
-  type StoreMirroredOffsetsRequest,
-  type StoreMirroredOffsetsResponse,
-} from '@ottla/rpc';
+import { mirrorOffsetsService, type StoreMirroredOffsetsRequest, type StoreMirroredOffsetsResponse } from '@ottla/rpc';
 import type { PartitionCopy } from '../copy/copy-status.ts';
 import { choiceOf } from '../plans/choice.ts';
 import { syncRequestsMax } from '../plans/limits.ts';
-import { blocker, type Notice, namesText, remark } from '../plans/notices.ts';
-import { partitionKey, planOffsets, type SourceGroup } from '../plans/plan-offsets.ts';
+import { blocker, namesText, remark } from '../plans/notices.ts';
+import {
+  type CopiedTopic,
+  copiedGroups,
+  type OffsetsPlan,
+  planOffsets,
+  type SourceGroup,
+} from '../plans/plan-offsets.ts';
 import { isCopyOf } from '../plans/plan-topics.ts';
-import { listTopics, readGroups } from './read-source.ts';
-import type { SyncContext } from './sync-context.ts';
+import { readGroups } from './read-groups.ts';
+import { listTopics } from './read-source.ts';
+import { changeNotes, type SyncContext } from './sync-context.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
 
 interface SyncedGroups extends SyncResult {
   readonly groups: readonly SourceGroup[];
   /** The offsets were limited to the ends of these. */
   readonly copies: readonly PartitionCopy[];
+  /** The groups that were used here, and have other offsets than at the source. */
+  readonly diverged: readonly string[];
 }
 
 /** With `promoting`, it copies only the offsets in these topics, and none that an open transaction may change. */
-export async function syncGroups(
-  { context, source, link }: SyncRun,
-  promoting?: ReadonlySet<string>,
-): Promise<SyncedGroups> {
+export async function syncGroups(run: SyncRun, promoting?: ReadonlySet<string>): Promise<SyncedGroups> {
+  const { context, source, link } = run;
+  const names = new Set([...(await copyingTopics(run)).keys()].filter((name) => promoting?.has(name) !== false));
+  const before = copiedGroups(link(), names);
+  const { groups: all, notices } = await readGroups(source, {
+    pattern: choiceOf(link()).groups,
+    topics: names,
+    requireStable: promoting !== undefined,
+    expected: new Set(before.keys()),
+  });
+  // The source omits the offsets of a topic that was deleted or hidden meanwhile, and these must not count as deleted.
+  const remaining = await copyingTopics(run);
+  const copies = await context.describeCopies(link().name);
+  const topics = withCopies(remaining, copies);
+  const plans = all.map((group) => planOffsets(group, topics, before.get(group.groupId)));
+  await changeNotes(
+    context,
+    link().name,
+    'add',
+    plans.flatMap(({ remember }) => remember),
+  );
+  const diverged: string[] = [];
+  const forget: string[] = [];
+  await forEachParallel(plans, syncRequestsMax, async (plan) => {
+    const { groupId } = plan;
+    const result = await send(context, plan);
+    if (typeof result === 'string') {
+      notices.push(blocker('group', groupId, `the offsets of group ${groupId} cannot be stored: ${result}`));
+      return;
+    }
+    forget.push(...plan.forget);
+    if (result.length === 0) return;
+    diverged.push(groupId);
+    const message = `group ${groupId} keeps its own offsets in ${namesText(result)}, because a client has used it here; if that was only a test, run "ottla group delete ${groupId}" before the promotion, or "ottla group reset-offsets" if the group has moved with other topics`;
+    notices.push(remark('group', groupId, message));
+  });
+  await changeNotes(context, link().name, 'remove', forget);
+  const groups = all.filter(({ offsets }) => offsets.length > 0);
+  const isPartial = plans.some(({ isComplete }) => !isComplete) || names.size < (promoting?.size ?? 0);
+  return { count: groups.length, notices, isPartial, groups, copies, diverged };
+}
+
+/** The ids here of the topics that are being copied and that the source still has. */
+async function copyingTopics({ context, source, link }: SyncRun): Promise<Map<string, TopicId>> {
   const topics = new Map<string, TopicId>();
   for (const { name, topicId } of await listTopics(source)) {
     const topic = topicByName(context.metadata.image(), name);
-    if (topic?.mirror?.phase !== 'copying' || promoting?.has(name) === false) continue;
-    if (topic.mirror.link === link().name && isCopyOf(topic, topicId)) topics.set(name, topic.id);
+    if (topic?.mirror?.phase === 'copying' && topic.mirror.link === link().name && isCopyOf(topic, topicId))
+      topics.set(name, topic.id);
   }
-  const query = { pattern: choiceOf(link()).groups, topics, requireStable: promoting !== undefined };
-  const { groups, notices } = await readGroups(source, query);
-  const copies = await context.describeCopies(link().name);
-  const known = copies.filter(({ endOffset }) => endOffset >= 0);
-  const ends = new Map(known.map(({ topic, partition, endOffset }) => [partitionKey(topic, partition), endOffset]));
-  await forEachParallel(groups, syncRequestsMax, async (group) => {
-    const offsets = planOffsets(group, topics, ends);
-    if (offsets.length > 0) notices.push(...(await send(context, group.groupId, offsets)));
-  });
-  return { count: groups.length, notices, groups, copies };
+  return topics;
 }
 
+function withCopies(ids: ReadonlyMap<string, TopicId>, copies: readonly PartitionCopy[]): Map<string, CopiedTopic> {
+  const topics = new Map([...ids].map(([name, id]) => [name, { id, partitions: [] as PartitionCopy[] }]));
+  for (const copy of copies) topics.get(copy.topic)?.partitions.push(copy);
+  return topics;
+}
+
+/** The topics in which the group keeps other offsets, or the reason of a failure. */
 async function send(
   { services, peers, nodeId }: SyncContext,
-  groupId: string,
-  offsets: MirroredOffset[],
-): Promise<Notice[]> {
-  const failure = (reason: string): Notice[] => [
-    blocker('group', groupId, `the offsets of group ${groupId} cannot be stored: ${reason}`),
-  ];
+  { groupId, offsets }: OffsetsPlan,
+): Promise<readonly string[] | string> {
+  if (offsets.length === 0) return [];
   const coordinator = await services.groups.findCoordinator(nodeCaller, groupId);
-  if (coordinator.error !== ErrorCode.NONE) return failure(coordinator.message);
+  if (coordinator.error !== ErrorCode.NONE) return coordinator.message;
   const request = { from: nodeId, groupId, offsets };
   const response = await peers.call(coordinator.nodeId as BrokerId, mirrorOffsetsService.storeMirroredOffsets, request);
-  if (response === undefined) return failure(`node ${coordinator.nodeId} does not respond`);
-  if (response.errorCode !== ErrorCode.NONE)
-    return failure(errorByCode(response.errorCode)?.sentence ?? `error ${response.errorCode}`);
-  if (response.ownedTopics.length === 0) return [];
-  const message = `group ${groupId} keeps its own offsets in ${namesText(response.ownedTopics)}, because a client has used it here; if that was only a test, run "ottla group delete ${groupId}" before the promotion, or "ottla group reset-offsets" after it`;
-  return [remark('group', groupId, message)];
+  if (response === undefined) return `node ${coordinator.nodeId} does not respond`;
+  if (response.errorCode === ErrorCode.NONE) return response.ownedTopics;
+  return errorByCode(response.errorCode)?.sentence ?? `error ${response.errorCode}`;
 }
 
 /** On the group's coordinator. No `await` lies between the checks and the change, so a delayed request changes no promoted topic. */

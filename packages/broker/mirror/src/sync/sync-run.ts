@@ -18,6 +18,8 @@ export interface SyncResult {
   /** The number of things that follow the source. */
   readonly count: number;
   readonly notices: readonly Notice[];
+  /** Whether some work must wait for the next run, for example for the leader of a partition. */
+  readonly isPartial?: boolean;
   /** The least time until the next periodic run. */
   readonly pauseMs?: number;
 }

@@ -4,7 +4,7 @@ import { topicByName, topicsOfLink } from '@ottla/metadata-core';
 import { choiceOf, defaultChoice, isFinished, matching, promotedTopics } from '../plans/choice.ts';
 import { laterWrites } from '../plans/decide-promotion.ts';
 import { blocker, type Notice, namesText, remark } from '../plans/notices.ts';
-import { followedTopics, isCopyOf, planTopics, type TopicsPlan } from '../plans/plan-topics.ts';
+import { followedTopics, planTopics, type TopicsPlan } from '../plans/plan-topics.ts';
 import { type ListedTopic, listTopics, readOffsets, withConfigs } from './read-source.ts';
 import { changeLink, chunksOf, submit } from './sync-context.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
@@ -81,7 +81,7 @@ export async function watchPromoted({ context, source, link }: SyncRun): Promise
   const ends = await readOffsets(source, listed, 'end');
   const notices = listed.flatMap(({ name, topicId, partitions }) => {
     const topic = promoted.get(name);
-    return topic !== undefined && isCopyOf(topic, topicId) ? laterWrites(topic, partitions.length, ends) : [];
+    return topic === undefined ? [] : laterWrites(topic, { topicId, partitions: partitions.length }, ends);
   });
   return { count: promoted.size, notices };
 }

@@ -117,5 +117,7 @@ test('patterns match whole names, take lists, and choose internal topics only by
   expect(chosen({ excludeTopics: 'a.' })).toEqual(['a', 'b']);
   expect(chosen({ topics: 'a{1,2}, _.*' })).toEqual(['a', 'aa', '_schemas']);
   expect([...matching('.*', ['büro 1'])]).toEqual(['büro 1']);
+  expect([...matching('büro , 订单', ['büro', 'bäro', '订单', '支付'])]).toEqual(['büro', '订单']);
+  expect(() => matching('[а-я]+', [])).toThrow('no ranges');
   expect(() => chosen({ topics: '*' })).toThrow('such as orders.*');
 });

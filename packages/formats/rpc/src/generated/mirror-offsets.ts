@@ -65,6 +65,7 @@ export function readStoreMirroredOffsetsRequest(reader: ProtoReader): StoreMirro
 export interface MirroredOffset {
   readonly topicId: string;
   readonly partition: number;
+  /** -1: the source has none, so a copied one is deleted. */
   readonly offset: number;
   readonly metadata: string;
 }
@@ -124,7 +125,7 @@ export function readMirroredOffset(reader: ProtoReader): MirroredOffset {
 /** The message StoreMirroredOffsetsResponse. */
 export interface StoreMirroredOffsetsResponse {
   readonly errorCode: number;
-  /** The topics that clients of the group read in this cluster. Their offsets were not changed. */
+  /** The topics that clients of the group read in this cluster. Their offsets differ and were not changed. */
   readonly ownedTopics: readonly string[];
 }
 

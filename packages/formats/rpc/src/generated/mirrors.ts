@@ -650,6 +650,8 @@ export function readUpdateMirrorRequest(reader: ProtoReader): UpdateMirrorReques
 
 /** The message UpdateMirrorResponse. */
 export interface UpdateMirrorResponse {
+  /** About the new properties of the connection. */
+  readonly notices: readonly MirrorNotice[];
 }
 
 /** Encodes and decodes {@link UpdateMirrorResponse}. */
@@ -658,15 +660,32 @@ export const UpdateMirrorResponse: MessageCodec<UpdateMirrorResponse> = {
   decode: (bytes) => readUpdateMirrorResponse(ProtoReader.ofResponse(bytes)),
 };
 
-export function writeUpdateMirrorResponse(_writer: ProtoWriter, _message: UpdateMirrorResponse): void {
+export function writeUpdateMirrorResponse(writer: ProtoWriter, message: UpdateMirrorResponse): void {
+  for (let index = message.notices.length - 1; index >= 0; index -= 1) {
+    const mark1 = writer.written;
+    writeMirrorNotice(writer, message.notices[index] as MirrorNotice);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
 }
 
 export function readUpdateMirrorResponse(reader: ProtoReader): UpdateMirrorResponse {
+  const notices: MirrorNotice[] = [];
   while (reader.more()) {
     const tag = reader.tag();
-    reader.skip(tag);
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        reader.element();
+        notices.push(readMirrorNotice(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
   }
-  return {};
+  return { notices };
 }
 
 /** The message DescribeMirrorRequest. */
@@ -1130,6 +1149,8 @@ export interface VerifyMirrorResponse {
   readonly difference?: string | undefined;
   /** Ids and GUIDs in the records that this cluster's registry lacks. Empty if the link has no registry. */
   readonly unknownSchemaIds: readonly string[];
+  /** Offsets of the source behind the end of the request. */
+  readonly uncopiedOffsets: number;
 }
 
 /** Encodes and decodes {@link VerifyMirrorResponse}. */
@@ -1139,6 +1160,10 @@ export const VerifyMirrorResponse: MessageCodec<VerifyMirrorResponse> = {
 };
 
 export function writeVerifyMirrorResponse(writer: ProtoWriter, message: VerifyMirrorResponse): void {
+  if (message.uncopiedOffsets !== 0) {
+    writer.int64(message.uncopiedOffsets);
+    writer.tag(64);
+  }
   for (let index = message.unknownSchemaIds.length - 1; index >= 0; index -= 1) {
     writer.string(message.unknownSchemaIds[index] as string);
     writer.tag(58);
@@ -1177,6 +1202,7 @@ export function readVerifyMirrorResponse(reader: ProtoReader): VerifyMirrorRespo
   let compactedRecords: number = 0;
   let difference: string | undefined;
   const unknownSchemaIds: string[] = [];
+  let uncopiedOffsets: number = 0;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1202,11 +1228,14 @@ export function readVerifyMirrorResponse(reader: ProtoReader): VerifyMirrorRespo
         reader.element();
         unknownSchemaIds.push(reader.string());
         break;
+      case 64:
+        uncopiedOffsets = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { startOffset, endOffset, batches, sizeBytes, compactedRecords, difference, unknownSchemaIds };
+  return { startOffset, endOffset, batches, sizeBytes, compactedRecords, difference, unknownSchemaIds, uncopiedOffsets };
 }
 
 /** The message PromoteMirrorRequest. */
@@ -1222,6 +1251,8 @@ export interface PromoteMirrorRequest {
   readonly quietMs: number;
   /** From the previous response; empty in the first request. */
   readonly attempt: string;
+  /** Accepts groups that were used in this cluster, and have other offsets here than at the source. */
+  readonly keepOffsets: boolean;
 }
 
 /** Encodes and decodes {@link PromoteMirrorRequest}. */
@@ -1231,6 +1262,10 @@ export const PromoteMirrorRequest: MessageCodec<PromoteMirrorRequest> = {
 };
 
 export function writePromoteMirrorRequest(writer: ProtoWriter, message: PromoteMirrorRequest): void {
+  if (message.keepOffsets) {
+    writer.bool(message.keepOffsets);
+    writer.tag(56);
+  }
   if (message.attempt !== '') {
     writer.string(message.attempt);
     writer.tag(50);
@@ -1264,6 +1299,7 @@ export function readPromoteMirrorRequest(reader: ProtoReader): PromoteMirrorRequ
   let ignoreMembers: boolean = false;
   let quietMs: number = 0;
   let attempt: string = '';
+  let keepOffsets: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1286,11 +1322,14 @@ export function readPromoteMirrorRequest(reader: ProtoReader): PromoteMirrorRequ
       case 50:
         attempt = reader.string();
         break;
+      case 56:
+        keepOffsets = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { name, topics, force, ignoreMembers, quietMs, attempt };
+  return { name, topics, force, ignoreMembers, quietMs, attempt, keepOffsets };
 }
 
 /** The message PromoteMirrorResponse. */

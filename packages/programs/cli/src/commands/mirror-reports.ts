@@ -37,7 +37,8 @@ export function printStatus(status: MirrorStatus, showsPartitions: boolean): voi
   if (status.state !== 'promoted') {
     const synced = syncedAgoMs === undefined ? 'no complete sync yet' : `synced ${remainingText(syncedAgoMs)} ago`;
     const rate = options.bytesPerSecond ? `; at most ${sizeText(options.bytesPerSecond)}/s` : '';
-    printLines(`follows the topics ${options.topics}, ${othersText(status)}; ${synced}${rate}`);
+    const except = options.excludeTopics ? ` except ${options.excludeTopics}` : '';
+    printLines(`follows the topics ${options.topics}${except}, ${othersText(status)}; ${synced}${rate}`);
   }
   const lag = ({ lagRecords, lagMs }: MirrorLag): (string | number)[] => [lagRecords ?? '-', remainingText(lagMs)];
   const partitions = topics.flatMap((topic) => topic.partitions.map((one) => ({ ...one, topic: topic.name })));
@@ -71,7 +72,13 @@ export function printVerification({ equal, partitions }: MirrorVerification): vo
   const offsets = sumOf(partitions, (one) => one.endOffset - one.startOffset);
   const compacted = sumOf(partitions, (one) => one.compactedRecords);
   const compared = `${counted(offsets, 'offset')} in ${batches === 1 ? '1 batch' : `${batches} batches`} of ${counted(partitions.length, 'partition')}`;
-  printLines(equal ? `the copy equals the source: ${compared}` : `the copy DIFFERS from the source, after ${compared}`);
+  const uncopied = sumOf(partitions, (one) => one.uncopiedOffsets);
+  const extent = uncopied === 0 ? '' : ' up to its own end';
+  printLines(
+    equal ? `the copy equals the source${extent}: ${compared}` : `the copy DIFFERS from the source, after ${compared}`,
+  );
+  if (uncopied > 0)
+    printLines(`not compared: ${counted(uncopied, 'later offset')} of the source that the copy did not have`);
   if (compacted > 0)
     printLines(`not compared: ${counted(compacted, 'record')} of compacted topics that only one side still has`);
   for (const { topic, partition, difference, unknownSchemaIds } of partitions) {

@@ -13,6 +13,7 @@ import { headline, printNotices, printPlan, printPromotion, printStatus, printVe
 interface PromoteFlags extends ClientFlags {
   readonly force?: boolean;
   readonly ignoreMembers?: boolean;
+  readonly keepOffsets?: boolean;
   /** Both in seconds. */
   readonly quietTime?: number;
   readonly timeout?: number;
@@ -41,6 +42,7 @@ export function addMirrorCommands(program: Command): void {
   command('promote <link> [topic...]', 'end the copy and make the topics writable; stop their clients first')
     .option('--force', 'after a disaster: promote what has been copied, and abort open transactions')
     .option('--ignore-members', 'do not wait until the groups of these topics are empty at the source')
+    .option('--keep-offsets', 'accept groups that have moved here already, and have other offsets than at the source')
     .option(
       '--quiet-time <time>',
       'for how long the source must get no records and commits (default: 5s)',
@@ -87,7 +89,7 @@ async function update(name: string, flags: LinkFlags): Promise<void> {
 async function change(flags: ClientFlags, task: (admin: Admin) => Promise<MirrorStatus>): Promise<void> {
   const status = await withAdmin(flags, task);
   say(flags, headline(status), status);
-  if (flags.json !== true) printNotices(status.notices.filter(({ blocks }) => blocks));
+  if (flags.json !== true) printNotices(status.notices.filter(({ blocks, kind }) => blocks || kind === 'source'));
 }
 
 async function showStatus(
@@ -134,6 +136,7 @@ async function promote(name: string, topics: readonly string[], flags: PromoteFl
         topics: topics.length === 0 ? undefined : topics,
         force: flags.force,
         ignoreMembers: flags.ignoreMembers,
+        keepOffsets: flags.keepOffsets,
         quietMs: ms(flags.quietTime),
         timeoutMs: ms(flags.timeout),
         onProgress: (reason) => show(`waiting: ${reason}`),

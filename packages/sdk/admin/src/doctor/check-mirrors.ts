@@ -1,10 +1,29 @@
 /** Links that fail, lag or are paused, and producers that still write to the source of a promoted topic. */
-import { counted } from '@ottla/base';
+import { counted, messageOf } from '@ottla/base';
 import { mirrorLagWarningMs } from '../limits.ts';
+import type { MirrorAdmin } from '../mirrors/mirror-admin.ts';
 import type { MirrorStatus } from '../mirrors/mirror-types.ts';
 import { type Finding, fine } from './finding.ts';
 
-export function checkMirror({ name, source, state, topics, notices, lagMs }: MirrorStatus): Finding {
+export async function checkMirrors(mirrors: Pick<MirrorAdmin, 'names' | 'status'>): Promise<Finding[]> {
+  // A cluster of an earlier version has no links, and the other checks report one that does not respond.
+  const names = await mirrors.names().catch(() => []);
+  return Promise.all(
+    names.map((name) => mirrors.status(name).then(checkMirror, (error: unknown) => unknownState(name, error))),
+  );
+}
+
+function unknownState(name: string, error: unknown): Finding {
+  return {
+    level: 'problem',
+    check: 'mirrors',
+    node: undefined,
+    found: `link ${name}: its state is unknown, and offsets may not be copied: ${messageOf(error)}`,
+    remedy: `check the active broker with the lowest id, which coordinates the links; then run "ottla mirror status ${name}"`,
+  };
+}
+
+function checkMirror({ name, source, state, topics, notices, lagMs }: MirrorStatus): Finding {
   const finding = (level: Finding['level'], found: string, remedy: string): Finding => {
     return { level, check: 'mirrors', node: undefined, found: `link ${name}: ${found}`, remedy };
   };

@@ -12,7 +12,7 @@ import { checkCluster } from './check-cluster.ts';
 import { checkDisks } from './check-disks.ts';
 import { checkHosts } from './check-hosts.ts';
 import { checkLeaders } from './check-leaders.ts';
-import { checkMirror } from './check-mirrors.ts';
+import { checkMirrors } from './check-mirrors.ts';
 import { checkNode, type TryAddress } from './check-node.ts';
 import { checkPeers } from './check-peers.ts';
 import { checkQueues } from './check-queues.ts';
@@ -28,7 +28,7 @@ interface Source {
   readonly queues: Pick<QueueAdmin, 'list'>;
   readonly balancer: Pick<BalancerAdmin, 'status'>;
   readonly storage: Pick<StorageAdmin, 'describe'>;
-  readonly mirrors: Pick<MirrorAdmin, 'list'>;
+  readonly mirrors: Pick<MirrorAdmin, 'names' | 'status'>;
   readonly users: Pick<UserAdmin, 'listUnpaired'>;
   describeQuorum(): Promise<ClusterHealth>;
   describeConfigs(resource: ConfigResource): Promise<readonly ConfigDescription[]>;
@@ -59,7 +59,7 @@ export async function diagnose(
   const hasBalancer = health.quorum !== undefined && health.brokers.length > 1;
   const balancer = hasBalancer ? await admin.balancer.status().catch(() => undefined) : undefined;
   const storage = await admin.storage.describe().then(checkStorage, () => []);
-  const mirrors = await admin.mirrors.list().catch(() => []);
+  const mirrors = await checkMirrors(admin.mirrors);
   // Last, because its metadata refresh closes the connections to nodes that are no brokers.
   // The other checks report a cluster that does not answer.
   const transactions = await admin.transactions.listBlocking().then(checkTransactions, () => []);
@@ -74,7 +74,7 @@ export async function diagnose(
     ...transactions,
     ...queues,
     ...storage,
-    ...mirrors.map(checkMirror),
+    ...mirrors,
     ...users,
     ...perNode.flat(),
   ];

@@ -50,6 +50,11 @@ export class MirrorAdmin {
     return this.#update(name, { options: wireOptions(options) });
   }
 
+  /** The names of all links. Any broker knows them, also while the one that coordinates the links is away. */
+  names(): Promise<readonly string[]> {
+    return this.#calls.names();
+  }
+
   /** All links, by name. */
   async list(): Promise<readonly MirrorStatus[]> {
     return Promise.all((await this.#calls.names()).map((name) => this.#calls.status(name)));
@@ -101,12 +106,13 @@ export class MirrorAdmin {
     name: string,
     change: { readonly options: WireOptions } | { readonly paused: boolean },
   ): Promise<MirrorStatus> {
-    await this.#calls.toCoordinator(
+    const { notices } = await this.#calls.toCoordinator(
       mirrorsService.updateMirror,
       { name: nameOf(name), ...change },
       `change link ${name}`,
     );
-    return this.#calls.status(name);
+    const status = await this.#calls.status(name);
+    return { ...status, notices: [...status.notices, ...(notices as MirrorStatus['notices'])] };
   }
 }
 

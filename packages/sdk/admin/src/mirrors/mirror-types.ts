@@ -115,6 +115,8 @@ export interface VerifiedPartition {
   readonly batches: number;
   /** Records of a compacted topic that only one side has. They are no difference, because each side compacts at its own time. */
   readonly compactedRecords: number;
+  /** Offsets of the source behind the end that the copy had when the comparison began. They are no difference. */
+  readonly uncopiedOffsets: number;
   /** The first one. */
   readonly difference?: string | undefined;
   /** Some ids in the records that this cluster's registry lacks. Empty if the link has no registry. */
@@ -128,6 +130,8 @@ export interface PromoteMirrorOptions extends AbortOptions {
   readonly force?: boolean | undefined;
   /** Does not wait until the groups of these topics have no members at the source. */
   readonly ignoreMembers?: boolean | undefined;
+  /** Accepts groups that were used in this cluster, and have other offsets here than at the source. */
+  readonly keepOffsets?: boolean | undefined;
   /** For how long the source must get no records and commits. Default: 5,000. */
   readonly quietMs?: number | undefined;
   /** How long to wait while the lag does not shrink. Default: 90,000, which is enough for Kafka to abort a transaction. */

@@ -18,6 +18,7 @@ export async function promoteMirror(
     topics: options.topics ?? [],
     force: flagOption('force', options.force ?? false),
     ignoreMembers: flagOption('ignoreMembers', options.ignoreMembers ?? false),
+    keepOffsets: flagOption('keepOffsets', options.keepOffsets ?? false),
     quietMs: integerArgument('quietMs', options.quietMs ?? 5000, 0),
   };
   const patienceMs = request.quietMs + integerArgument('timeoutMs', options.timeoutMs ?? 90_000, 0);

@@ -89,6 +89,7 @@ function added(
     endOffset: page.endOffset,
     batches: batches + page.batches,
     compactedRecords: compactedRecords + page.compactedRecords,
+    uncopiedOffsets: page.uncopiedOffsets,
     difference: page.difference,
     unknownSchemaIds: [...new Set([...unknownSchemaIds, ...page.unknownSchemaIds])].slice(0, unknownSchemaIdsMax),
   };

@@ -1,0 +1,120 @@
+/** Reads the groups of the source with their committed offsets. */
+import { ErrorCode, forEachParallel, messageOf } from '@ottla/base';
+import type { SourceClient } from '@ottla/kafka-source';
+import { matching } from '../plans/choice.ts';
+import { syncRequestsMax } from '../plans/limits.ts';
+import { blocker, type Notice, remark } from '../plans/notices.ts';
+import type { SourceGroup } from '../plans/plan-offsets.ts';
+import { responseText } from './read-source.ts';
+
+interface GroupsQuery {
+  readonly pattern: string;
+  readonly topics: ReadonlySet<string>;
+  /** Whether an offset counts as unreadable while a transaction may still change it. */
+  readonly requireStable: boolean;
+  /** Groups that had offsets before. They are in the result without offsets if their coordinator confirms that they have none. */
+  readonly expected?: ReadonlySet<string>;
+}
+
+interface ListedGroup {
+  readonly nodeId: number;
+  readonly protocolType: string;
+  readonly groupState: string;
+}
+
+/**
+ * The groups that have offsets in these topics. The state of a group is read before its offsets, so those of a group without members
+ * include the last commits of its members. Rejects if the source cannot be reached at all.
+ */
+export async function readGroups(
+  source: SourceClient,
+  query: GroupsQuery,
+): Promise<{ groups: SourceGroup[]; notices: Notice[] }> {
+  const { pattern, expected = new Set<string>() } = query;
+  const groups: SourceGroup[] = [];
+  if (pattern === '') return { groups, notices: [] };
+  const { listings, notices } = await listGroups(source);
+  const chosen = matching(pattern, [...listings.keys(), ...(notices.length === 0 ? expected : [])]);
+  chosen.delete('');
+  // Otherwise each group of a broker that has just died would wait for its own timeout.
+  const failures = new Map<number | undefined, string>();
+  await forEachParallel(chosen, syncRequestsMax, async (groupId) => {
+    const listed = listings.get(groupId) ?? [];
+    if (listed[0]?.protocolType === 'share') {
+      const message = `the progress of the share group ${groupId} is not copied; let it finish its records at the source`;
+      notices.push(remark('group', groupId, message));
+      return;
+    }
+    const group =
+      failures.get(listed[0]?.nodeId) ??
+      (await readGroup(source, groupId, listed, query).catch((error: unknown) => {
+        failures.set(listed[0]?.nodeId, messageOf(error));
+        return messageOf(error);
+      }));
+    if (typeof group === 'string')
+      notices.push(blocker('group', groupId, `the offsets of group ${groupId} cannot be read: ${group}`));
+    else if (group.offsets.length > 0 || expected.has(groupId)) groups.push(group);
+  });
+  return { groups: groups.sort((one, other) => (one.groupId < other.groupId ? -1 : 1)), notices };
+}
+
+/** The notices say why groups may be missing. */
+async function listGroups(source: SourceClient): Promise<{ listings: Map<string, ListedGroup[]>; notices: Notice[] }> {
+  const listings = new Map<string, ListedGroup[]>();
+  const problems: string[] = [];
+  const { brokers, topics } = await source.metadata();
+  if (brokers.length === 0) problems.push('the source lists no brokers');
+  if (
+    topics.find(({ name }) => name === '__consumer_offsets')?.partitions.some(({ leaderId }) => leaderId < 0) === true
+  )
+    problems.push('a partition of __consumer_offsets has no leader at the source');
+  await forEachParallel(brokers, syncRequestsMax, async ({ nodeId }) => {
+    const response = await source.request(nodeId, 'ListGroups', {}).catch(messageOf);
+    if (typeof response === 'string' || response.errorCode !== ErrorCode.NONE) {
+      const reason = typeof response === 'string' ? response : responseText(response.errorCode);
+      problems.push(`the groups of the source's broker ${nodeId} cannot be read: ${reason}`);
+      return;
+    }
+    for (const { groupId, protocolType, groupState } of response.groups)
+      listings.set(groupId, [...(listings.get(groupId) ?? []), { nodeId, protocolType, groupState }]);
+  });
+  return { listings, notices: problems.map((problem) => blocker('group', '', problem)) };
+}
+
+/** While a group moves between brokers, none may list it, or two. So absence proves no deletion, and one listing may be stale. */
+async function readGroup(
+  source: SourceClient,
+  groupId: string,
+  listings: readonly ListedGroup[],
+  query: GroupsQuery,
+): Promise<SourceGroup | string> {
+  const nodeId = (listings.length === 1 ? listings[0]?.nodeId : undefined) ?? (await source.coordinator(groupId));
+  const offsets = await readGroupOffsets(source, nodeId, groupId, query);
+  if (typeof offsets === 'string') return offsets;
+  const listed = listings.find((one) => one.nodeId === nodeId);
+  if (listed === undefined && offsets.length > 0) return 'its coordinator at the source is changing';
+  return { groupId, hasMembers: !/^(empty|dead)$/i.test(listed?.groupState ?? 'dead'), offsets };
+}
+
+async function readGroupOffsets(
+  source: SourceClient,
+  nodeId: number,
+  groupId: string,
+  { topics, requireStable }: GroupsQuery,
+): Promise<SourceGroup['offsets'] | string> {
+  const response = await source.request(nodeId, 'OffsetFetch', { groupId, topics: null, requireStable });
+  if (response.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return [];
+  const partitions = response.topics
+    .filter(({ name }) => topics.has(name))
+    .flatMap((topic) => topic.partitions.map((partition) => ({ ...partition, topic: topic.name })));
+  const failed = [response, ...partitions].find(({ errorCode }) => errorCode !== ErrorCode.NONE);
+  if (failed?.errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED)
+    return "give the link's user the right Describe on it at the source, or leave it out with --groups";
+  if (failed !== undefined) return responseText(failed.errorCode);
+  return partitions.map(({ topic, partitionIndex, committedOffset, metadata }) => ({
+    topic,
+    partition: partitionIndex,
+    offset: committedOffset,
+    metadata: metadata ?? '',
+  }));
+}
