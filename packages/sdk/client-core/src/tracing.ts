@@ -40,6 +40,8 @@ const operations = {
   poll: ['poll', 'receive', 2],
   process: ['process', 'process', 4],
   commit: ['commit', 'settle', 2],
+  ack: ['ack', 'settle', 2],
+  nack: ['nack', 'settle', 2],
 } as const;
 
 const encoder = new TextEncoder();

@@ -1,5 +1,5 @@
 import { messageOf } from '@ottla/base';
-import type { ClientPlatform } from '@ottla/client-core';
+import type { ClientPlatform, TracedSpan } from '@ottla/client-core';
 import {
   type BatchRecord,
   batchCrc,
@@ -9,7 +9,7 @@ import {
   RecordCursor,
   recordAt,
 } from '@ottla/record-batch';
-import type { WorkDelivery, WorkResponse } from '@ottla/rpc';
+import type { WorkDelivery, WorkResponse, WorkVerdict } from '@ottla/rpc';
 import type { Job } from './job.ts';
 import { jobHeaders, numberIn, priorityRankOf } from './job-headers.ts';
 
@@ -104,6 +104,10 @@ export interface JobLock {
   renewal: 'none' | 'sent';
   /** The job has its outcome, or the lock is lost. */
   isOver: boolean;
+  /** Set when a traced handler begins. */
+  startOutcomeSpan?: (verdict: WorkVerdict) => TracedSpan;
+  /** Open until the outcome is confirmed or given up. */
+  outcomeSpan?: TracedSpan;
 }
 
 /** The end of a lock that the node has begun at this time or later. The margin is for late timers. */

@@ -133,8 +133,10 @@ export class LeaderStreams implements WorkStreamEvents {
   ): void {
     const { jobs, verdict } = outcome;
     if (code === ErrorCode.NONE) {
-      if (verdict !== WorkVerdict.renew) return;
-      for (const { lock } of jobs) Object.assign(lock, { lockMs, untilMs: lockEndMs(sentMs, lockMs), renewal: 'none' });
+      for (const { lock } of jobs)
+        if (verdict === WorkVerdict.renew)
+          Object.assign(lock, { lockMs, untilMs: lockEndMs(sentMs, lockMs), renewal: 'none' });
+        else lock.outcomeSpan?.end();
     } else if (code === ErrorCode.INVALID_RECORD_STATE) {
       // The node refuses a whole range if one of its locks has expired, so each job is sent again alone.
       if (jobs.length === 1) this.#reportLost(outcome);
@@ -248,7 +250,8 @@ export class LeaderStreams implements WorkStreamEvents {
 
   #flush(): void {
     this.#isFlushScheduled = false;
-    if (this.#state === 'closed') return;
+    // An ending stream takes no outcomes. They stay here, so that `close` reports them.
+    if (this.#state === 'ending' || this.#state === 'closed') return;
     const byStream = new Map<WorkStream | undefined, Outcome[]>();
     const nowMs = this.#nowMs;
     for (const outcome of this.#unsent.splice(0, countInMessage(this.#unsent))) {

@@ -1,4 +1,5 @@
-import { type ClientOptions, Tracing } from '@ottla/client-core';
+import { type ClientOptions, placeAttributes, Tracing } from '@ottla/client-core';
+import { WorkVerdict } from '@ottla/rpc';
 import type { HeldJob } from './held-job.ts';
 import type { JobHandler } from './job.ts';
 
@@ -9,7 +10,7 @@ interface Handling {
   readonly handler: JobHandler<unknown, unknown>;
 }
 
-/** With the option `openTelemetry`, each attempt has a span below the one that has added its job. */
+/** With the option `openTelemetry`, each attempt has a span below the one that has added its job, and its outcome one below that. */
 export function tracedHandler({ client, topic, group, handler }: Handling): (job: HeldJob) => unknown {
   const tracing = Tracing.of(client, group);
   if (tracing === undefined) return handler;
@@ -22,6 +23,13 @@ export function tracedHandler({ client, topic, group, handler }: Handling): (job
       'ottla.queue.last_attempt': isLastAttempt,
     };
     const record = { topic: topic.name, partition, offset, key, value, headers };
-    return tracing.startProcessing(record, attributes).run(() => handler(job));
+    const span = tracing.startProcessing(record, attributes);
+    job.lock.startOutcomeSpan = (verdict) =>
+      tracing.start(verdict === WorkVerdict.accept ? 'ack' : 'nack', {
+        parent: span.context,
+        topic: topic.name,
+        attributes: { ...placeAttributes(record), ...attributes },
+      });
+    return span.run(() => handler(job));
   };
 }

@@ -261,8 +261,12 @@ export class Worker {
   }
 
   #finish(job: HeldJob, verdict: WorkVerdict, details?: OutcomeDetails): void {
-    if (job.lock.isOver) return;
-    job.lock.isOver = true;
+    const { lock } = job;
+    if (lock.isOver) return;
+    lock.isOver = true;
+    // A `putBack` that fails is neither repeated nor reported, so its span would never end.
+    if (lock.startOutcomeSpan !== undefined && verdict !== WorkVerdict.putBack)
+      lock.outcomeSpan = lock.startOutcomeSpan(verdict);
     this.#streams?.send(job, verdict, details);
   }
 
@@ -314,6 +318,7 @@ export class Worker {
     if (isRenewal && !this.#running.has(job)) return;
     const what = isRenewal ? 'its lock is lost' : 'its outcome was not confirmed while it was locked';
     const error = new InvalidStateError(`job ${job.id} of ${this.#parts.topic.name} may run again: ${what}`);
+    job.lock.outcomeSpan?.fail(error);
     job.abort(error);
     this.#report(error, job);
   }

@@ -321,6 +321,24 @@ describe('a queue', () => {
       'ottla.queue.attempt': 2,
       'ottla.queue.last_attempt': true,
     });
+    expect(pathsTo('nack jobs')).toEqual([`${failed} > nack jobs`, `${failed} > nack jobs`]);
+    expect(pathsTo('ack jobs')).toEqual(['two', 'one'].map((name) => `${name} > send jobs > process jobs > ack jobs`));
+    expect(named('ack jobs')[0]?.attributes).toMatchObject({
+      'messaging.operation.type': 'settle',
+      'messaging.message.id': '0-1',
+    });
+  });
+
+  test('shows an outcome that no node has confirmed', async () => {
+    const queue = kept(new Queue<string>('gone', traced()));
+    const admin = kept(new Admin(plain()));
+    const worker = queue.work(() => admin.deleteTopics(['gone']));
+
+    await settle(queue.add('job'));
+    await advance(2_000);
+    await settle(worker.close());
+
+    expect(pathsTo('ack gone')).toEqual(['send gone > process gone > ack gone (InvalidStateError)']);
   });
 
   test('begins a trace for each run of a schedule', async () => {
