@@ -13,6 +13,8 @@ interface Listeners {
 }
 
 const franzGo = 'github.com/twmb/franz-go@v1.22.3';
+/** As docs/reference/kafka-compatibility.md says. One missing API lowers it by many versions. */
+const guessedVersion = 'at least v3.9';
 const goTests = ['TestShareGroupETL', 'TestShareGroupAckOnClose', 'TestShareGroupOffsetsAdmin'];
 
 const printedByJava: readonly RegExp[] = [
@@ -128,6 +130,8 @@ export async function runFranzGo({ kafka }: Listeners, records: number): Promise
     timeoutMs: 600_000,
   });
   if (built.code !== 0) return [`the tests of franz-go cannot be built: ${built.stderr}`];
+  const guess = await runToEnd(['go', 'run', `${root}test-e2e/queues/version-guess.go`, kafka], { cwd: source });
+  if (guess.stdout !== guessedVersion) return [`franz-go takes the node for "${guess.stdout}": ${guess.stderr}`];
   const env = { KGO_SEEDS: kafka, KGO_TEST_RF: '1', KGO_TEST_RECORDS: String(records), KGO_LOG_LEVEL: 'none' };
   const { stdout, stderr } = await runToEnd([program, '-test.v', '-test.run', `^(${goTests.join('|')})$`], {
     env,
