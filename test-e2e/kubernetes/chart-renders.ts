@@ -97,6 +97,9 @@ async function settingsProblems(helm: Helm): Promise<string[]> {
     'log.retention.ms': 604_800_000,
     'log.cleanup.policy': ['compact', 'delete'],
     'auto.create.topics.enable': false,
+    // Helm makes these of `on` and `off`.
+    'http.api': true,
+    'balancer.mode': false,
     min: { insync: { replicas: 3 } },
   };
   const manifests = manifestsOf(await helm.must(...template, helm.valuesFile({ settings })));
@@ -105,6 +108,8 @@ async function settingsProblems(helm: Helm): Promise<string[]> {
     OTTLA_LOG_RETENTION_MS: '604800000',
     OTTLA_LOG_CLEANUP_POLICY: 'compact,delete',
     OTTLA_AUTO_CREATE_TOPICS_ENABLE: 'false',
+    OTTLA_HTTP_API: 'on',
+    OTTLA_BALANCER_MODE: 'off',
     OTTLA_MIN_INSYNC_REPLICAS: '3',
   });
   return wanted.filter((field) => !found.includes(field)).map((field) => `the settings lack ${field}`);

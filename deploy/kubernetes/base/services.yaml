@@ -30,3 +30,5 @@ spec:
   ports:
     - { name: kafka, port: 9092, targetPort: kafka }
     - { name: grpc, port: 9093, targetPort: grpc }
+    # The Schema Registry and the REST API. With the name http, Prometheus would scrape each broker twice.
+    - { name: api, port: 9095, targetPort: http }

@@ -61,6 +61,9 @@ kubectl -n {{ .Release.Namespace }} exec {{ .Release.Name }}-0 -c ottla -- ottla
 {{- $name := print (first $) "_" (regexReplaceAll "[.-]" (upper $key) "_") }}
 {{- if kindIs "map" $value }}
 {{- include "ottla.variables" (list $name $value) }}
+{{- else if and (kindIs "bool" $value) (has $name (list "OTTLA_HTTP_API" "OTTLA_BALANCER_MODE")) }}
+{{- /* Helm reads the words on and off as true and false, which these settings refuse. */}}
+{{ quote $name }}: {{ ternary "on" "off" $value | quote }}
 {{- else if not (kindIs "invalid" $value) }}
 {{ quote $name }}: {{ include "ottla.text" $value | quote }}
 {{- end }}

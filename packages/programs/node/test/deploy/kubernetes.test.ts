@@ -38,6 +38,12 @@ describe.skipIf(!hasKubectl).each(['single', 'small', 'production'])('the overla
     expect(new Set(ids).size).toBe(pods.length);
   });
 
+  it('has the Schema Registry at the bootstrap address, where commands look for it', () => {
+    const service = manifests.find(({ kind, metadata }) => kind === 'Service' && metadata.name === 'ottla');
+
+    expect(service?.spec.ports).toContainEqual({ name: 'api', port: 9095, targetPort: 'http' });
+  });
+
   it('has services whose ports exist in the pods, and advertises the ports that lead to the same pod', () => {
     const services = manifests.filter(({ kind }) => kind === 'Service');
     const scaled = podsOf(manifests.map(withTenBrokers));
