@@ -1,30 +1,33 @@
-/** The overlay `secure` with running pods, by the steps of docs/operations/deploy.md. */
+/** Running pods with TLS and logins, by the steps of docs/operations/deploy.md and helm.md. */
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { program } from '../lib/node-process.ts';
 import { type Finished, runToEnd } from '../lib/processes.ts';
 import { securedProblems } from '../security/secured-deployment.ts';
 import type { KubernetesCluster } from './kubernetes-cluster.ts';
-import type { Image } from './overlays.ts';
 import { namespace } from './pod-files.ts';
 
-/** Returns the problems. */
-export async function runSecureOverlay(
+type Check = () => Promise<readonly string[]>;
+
+/** Creates the Secret `ottla-security`. `deploy` starts the pods, and calls the check while they run. Returns the problems. */
+export async function runSecure(
   cluster: KubernetesCluster,
-  image: Image,
   folder: string,
+  deploy: (check: Check) => Promise<readonly string[]>,
 ): Promise<readonly string[]> {
-  const directory = join(folder, 'security');
+  const directory = join(mkdtempSync(join(folder, 'secure-')), 'security');
   const machines = cluster.machines.map(({ address }) => address);
   const hosts = ['ottla.ottla', 'ottla', '*.ottla-nodes.ottla.svc', ...machines].join();
   const ottla = (...parameters: readonly string[]): Promise<Finished> =>
     runToEnd([process.execPath, program, ...parameters]);
   const { code, stderr } = await ottla('security', 'init', directory, '--node', '10-12', '--host', hosts);
   if (code !== 0) return [`secure: ottla security init ended with ${code}: ${stderr}`];
+  await cluster.plane.mustKubectl('--namespace', namespace, 'delete', 'secret', 'ottla-security', '--ignore-not-found');
   const secret = ['secret', 'generic', 'ottla-security', '--from-file', directory];
   await cluster.plane.mustKubectl('--namespace', namespace, 'create', ...secret);
   const files = await cluster.plane.mustKubectl('--namespace', namespace, 'describe', 'secret', 'ottla-security');
   if (files.includes('ca.key')) return ['secure: the Secret has the key of the CA'];
-  return cluster.with('secure', image, async () => {
+  return deploy(async () => {
     const problems = await securedProblems({
       directory,
       inside: (...parameters) =>

@@ -16,9 +16,9 @@ import { overlays } from '../kubernetes/overlays.ts';
 import { namespace } from '../kubernetes/pod-files.ts';
 import { runProduction } from '../kubernetes/production.ts';
 import { findControlPlane, findHelm } from '../kubernetes/programs.ts';
-import { runHelmBrokers, runHelmScaling } from '../kubernetes/releases.ts';
+import { runHelmBrokers, runHelmScaling, runHelmSecure } from '../kubernetes/releases.ts';
 import { runRestoreJob } from '../kubernetes/restore.ts';
-import { runSecureOverlay } from '../kubernetes/secure.ts';
+import { runSecure } from '../kubernetes/secure.ts';
 import { serviceMonitorDefinition } from '../kubernetes/service-monitor.ts';
 import { runSmall } from '../kubernetes/small.ts';
 import { type Found, orFail } from '../lib/requirements.ts';
@@ -74,8 +74,11 @@ async function runningProblems(plane: ControlPlane, folder: string, image: Found
   try {
     const problems = [
       ...(isChosen('small') ? await runSmall(cluster, images) : []),
-      ...(isChosen('secure') ? await runSecureOverlay(cluster, images[0], folder) : []),
+      ...(isChosen('secure')
+        ? await runSecure(cluster, folder, (check) => cluster.with('secure', images[0], check))
+        : []),
       ...(isChosen('production') ? await runProduction(cluster, images[0]) : []),
+      ...(await helmCase('helm-secure', folder, (helm) => runHelmSecure(cluster, helm, images[0], folder))),
       ...(await helmCase('helm-scaling', folder, (helm) => runHelmScaling(cluster, helm, images))),
       ...(await helmCase('helm-brokers', folder, (helm) => runHelmBrokers(cluster, helm, images[0]))),
       ...(isChosen('restore') ? await restoreProblems(cluster) : []),
