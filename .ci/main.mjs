@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root } from '../scripts/run.mjs';
 import { endEngine, provide, systemInstallation } from './needs.mjs';
-import { capacity, fullParts, furtherParts, shortParts } from './parts.mjs';
+import { capacityOf, fullParts, furtherParts, shortParts } from './parts.mjs';
 import { shell, stopAll } from './shell.mjs';
 
 const usage = `Usage: .ci/run [--full] [--only PART…] [--resume] [--no-install] [--list]
@@ -87,13 +87,14 @@ function sourceId() {
  * engine lets others pass, because it would keep a place for suites empty until the engine is free.
  */
 async function runSideBySide(parts) {
+  const capacity = capacityOf(options.full);
   const waiting = new Set(parts);
   const running = new Map();
   while (running.size > 0 || (waiting.size > 0 && !isInterrupted)) {
     const free = { ...capacity };
     for (const part of [...running.keys(), ...waiting]) {
       if (waiting.has(part) && part.uses.engine > free.engine) continue;
-      const uses = Object.entries(part.uses);
+      const uses = Object.entries(part.uses).map(([name, count]) => [name, Math.min(count, capacity[name])]);
       const fits = uses.every(([name, count]) => free[name] >= count);
       for (const [name, count] of uses) free[name] -= count;
       if (!fits || isInterrupted || !waiting.delete(part)) continue;

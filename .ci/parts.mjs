@@ -3,10 +3,11 @@
  * mostly wait, run beside each other and beside a part that computes.
  */
 
-/** How much can be in use at a time. */
-export const capacity = { computing: 1, suites: 2, engine: 1 };
+/** How much can be in use at a time. Suites of full size spend more of their time waiting, so the full tier runs a third one. */
+export const capacityOf = (isFull) => ({ computing: 1, suites: isFull ? 3 : 2, engine: 1 });
 
-const alone = { computing: 1, suites: 2 };
+const onlySuite = { suites: Infinity };
+const alone = { computing: 1, ...onlySuite };
 const computing = { computing: 1 };
 
 /** What the tests of the packages need. */
@@ -78,7 +79,7 @@ export const shortParts = [
   part('slow', 'npm run -s verify -- slow', { needs: testNeeds, uses: computing }),
   ...nodeLines.map(quickOnNode),
   // The stored clusters have fixed ports, which a connection of another suite could take.
-  small('small-released', 'released', { needs: 'tools', uses: { suites: 2 } }),
+  small('small-released', 'released', { needs: 'tools', uses: onlySuite }),
   small('small-chaos', 'chaos', { cases: 'containers', needs: 'image' }),
   small('small-install', 'install', { needs: 'kcat' }),
   small('small-console', 'console', { needs: 'browser' }),
@@ -133,7 +134,7 @@ export const furtherParts = [
   suites('acls', 'beside-kafka-acls acl-tool', { needs: 'kafka' }),
   chaos('chaos-repair', 'self-repair'),
   chaos('chaos-machines', 'disconnect,one-way,slow-disk,full-disk,clock-skew'),
-  suites('released', 'released', { needs: 'tools', uses: { suites: 2 } }),
+  suites('released', 'released', { needs: 'tools', uses: onlySuite }),
   suites('released-connectors', 'released-connectors', { needs: 'releases databases mongodb seaweedfs' }),
   suites('released-journal', 'released-journal', { needs: 'releases' }),
   suites('peers', 'peers'),
@@ -197,7 +198,7 @@ const longParts = words(
  * Those with the Docker engine follow, because they run one after another.
  */
 function startRank({ name, uses }) {
-  const rules = [uses === alone, uses.suites === capacity.suites, 'engine' in uses, longParts.includes(name), true];
+  const rules = [uses === alone, uses === onlySuite, 'engine' in uses, longParts.includes(name), true];
   return rules.indexOf(true);
 }
 
