@@ -178,6 +178,7 @@ export const furtherParts = [
   suites('kafka-streams', 'kafka-streams', { needs: 'kafka-streams' }),
   suites('flink', 'flink', { needs: 'java' }),
   suites('console', 'console foreign-pages', { needs: 'browser' }),
+  suites('live-pages', 'live-pages', { needs: 'browser' }),
   suites('kill', 'kill start', { needs: 'python' }),
   suites('hostile', 'hostile hostile-bytes'),
   suites('limits', 'limits big-log', { needs: 'kcat' }),

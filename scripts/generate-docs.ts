@@ -28,6 +28,7 @@ import {
   createPrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
+import { declareLiveMetrics } from '../packages/programs/node/src/http/live-functions.ts';
 import { cliDocument } from './documents/cli.ts';
 import { connectDocument } from './documents/connect.ts';
 import { limitsDocument } from './documents/limits.ts';
@@ -165,6 +166,7 @@ async function metricsDocument(): Promise<string> {
   const texts = new Map<string, string>([...anyPort, ['remote.storage.url', `file://${bucket}`]]);
   const settings = resolveNodeSettings([{ name: 'any ports and a bucket', texts }]);
   const node = await assembleNode(platform, { settings, directory: '/ottla', onFailure: () => undefined });
+  declareLiveMetrics(metrics);
   // A node declares these with its first link.
   declareMirrorMetrics(metrics, () => []);
   declareSyncMetrics(metrics, () => []);

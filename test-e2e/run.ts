@@ -139,6 +139,8 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'secure-compose': async () => (await import('./suites/secure-compose.ts')).runSecureCompose(),
   'foreign-pages': async () =>
     ifFound(await findProgram('chromium', 'chromium'), (await import('./suites/foreign-pages.ts')).runForeignPages),
+  'live-pages': async () =>
+    ifFound(await findProgram('chromium', 'chromium'), (await import('./suites/live-pages.ts')).runLivePages),
   'tls-scan': async () =>
     ifFound(await findProgram('testssl', 'testssl.sh'), (await import('./suites/tls-scan.ts')).runTlsScan),
   kubernetes: async () => (await import('./suites/kubernetes.ts')).runKubernetes(),

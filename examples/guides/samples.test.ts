@@ -83,7 +83,7 @@ function isRunHere({ language, file, code }: Sample): boolean {
   );
 }
 
-/** A program that calls `run` has no end, so it gets SIGTERM after its output. */
+/** A program that calls `run` or `listen` has no end, so it gets SIGTERM after its output. */
 function run(sample: Sample): Promise<{ printed: string; complaints: string; succeeded: boolean }> {
   const [command = '', ...args] = commandOf(sample);
   const env = {
@@ -99,7 +99,7 @@ function run(sample: Sample): Promise<{ printed: string; complaints: string; suc
   let complaints = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     printed += text;
-    if (sample.code.includes('.run(') && printed === sample.output) child.kill();
+    if (/\.(run|listen)\(/.test(sample.code) && printed === sample.output) child.kill();
   });
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     complaints += text;
@@ -134,6 +134,7 @@ function commandOf({ language, file, code, output }: Sample): string[] {
         ),
     ];
   const onThisNode = code
+    .replace('.listen(3000', '.listen(0')
     .replaceAll('127.0.0.1:9095', `127.0.0.1:${node.ports.http}`)
     .replaceAll('127.0.0.1:9093', node.grpcBootstrap)
     .replaceAll('127.0.0.1:9092', node.kafkaBootstrap);

@@ -50,6 +50,11 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'programs/node':
       'httpRequestsMax httpHeapShare httpHeapBytesMin httpHeapBytesMax httpUnsentShare httpSilenceMsMax registryChecksAtOnceMax',
   },
+  'Live readers': {
+    'programs/node': 'liveReadersMax liveStartsAtOnceMax',
+    'programs/http':
+      'liveReadersPerTokenMax liveTopicsMax liveCallersMax liveQueueBytesMax liveUnsentBytesMax liveLagBytesMax liveStallMsMax liveKeyBytesMax keyTokenMsMax',
+  },
   Logins: {
     'broker/kafka-listener': 'loginMsMax',
     'broker/login':

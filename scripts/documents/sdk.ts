@@ -59,6 +59,7 @@ const entries = [
       'NewKeyRecord',
     ],
   ],
+  ['ottla/browser', 'sdk/keys', ['FollowKeyOptions']],
   ['ottla/nestjs', 'sdk/nestjs', ['QueueModule', 'QueueModuleOptions', 'RegisterQueueOptions']],
   [
     'ottla/coordination',

@@ -20,7 +20,7 @@ import { root } from '../lib/processes.ts';
 const installedBytesMax = 30_000_000;
 const serverPackages = ['ottla', 'level', 'classic-level', 'lmdb', 'pg', 'koffi', 'hono', 'pino', 'prom-client'];
 /** The entry for NestJS needs its peers. */
-const entries = ['producer', 'consumer', 'queue', 'admin', 'coordination', 'keys', 'schemas'];
+const entries = ['producer', 'consumer', 'queue', 'admin', 'coordination', 'keys', 'browser', 'schemas'];
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
 const compiler = [process.execPath, `${root}node_modules/typescript-native/bin/tsc`];

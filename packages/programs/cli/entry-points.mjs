@@ -16,6 +16,7 @@ export const entryPoints = {
   queue: { module: 'sdk/queue/dist/index.js', name: 'ottla/queue' },
   nestjs: { module: 'sdk/nestjs/dist/index.js', name: 'ottla/nestjs' },
   keys: { module: 'sdk/keys/dist/index.js', name: 'ottla/keys' },
+  browser: { module: 'sdk/keys/dist/browser.js', name: 'ottla/browser', isOneFile: true },
   streams: { module: 'sdk/streams/dist/index.js', name: 'ottla/streams' },
   connect: { module: 'sdk/connect/dist/index.js', name: 'ottla/connect' },
 };

@@ -19,10 +19,14 @@ import { consolePage, isForConsole } from './console-page.ts';
 import type { HttpEnv } from './context.ts';
 import { LoginSessions } from './guards/login-sessions.ts';
 import { httpPagesAtOnceMax, httpParsedBytesMax } from './limits.ts';
+import { KeyTokens } from './live/key-tokens.ts';
+import { LiveReaders } from './live/live-readers.ts';
 import type { Incoming, NodeAccess } from './node-access.ts';
 import { routeRefusalOf } from './refusal.ts';
 import { registryRoutes } from './registry/routes.ts';
+import { recordJson } from './rest/record-shape.ts';
 import { restPrefix, restRoutes } from './rest/routes.ts';
+import { isTokenRequest, withToken } from './token-requests.ts';
 
 export interface HttpRoutes {
   /** `target` is the path with the query, as in the first line of a request. */
@@ -39,16 +43,21 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
   const parsing = new Budget(httpParsedBytesMax, node.platform.timers);
   const pages = new Budget(httpPagesAtOnceMax, node.platform.timers);
   const sessions = new LoginSessions(node);
+  const live = new LiveReaders(node, (record) => recordJson(record, 'text'));
+  const tokens = new KeyTokens(node);
   const app = new Hono<HttpEnv>({ getPath });
   app.use(async (c, next) => {
     const header = (name: string): string | undefined => c.req.header(name);
     for (const [name, value] of Object.entries(guardHeaders)) c.header(name, value);
+    c.set('node', node);
+    c.set('live', live);
+    c.set('tokens', tokens);
+    if (isTokenRequest(c)) return withToken(c, next);
     checkHost(header, node);
     checkOrigin(header, c.req.method);
     if (isForConsole(c)) return consolePage(c, node);
     const { caller, authorization } = await sessions.identify(c.env.incoming);
     if (hasBody(c.env.incoming)) checkContentType(header);
-    c.set('node', node);
     c.set('caller', caller);
     c.set('authorization', authorization);
     c.set('sessions', sessions);
@@ -78,7 +87,10 @@ export function createHttpRoutes(node: NodeAccess): HttpRoutes {
       return request === undefined ? new Response(null, { status: 400 }) : app.fetch(request, { incoming });
     },
     names: app.routes.filter(({ method }) => method !== 'ALL').map(({ method, path }) => `${method} ${path}`),
-    close: () => pool.close(),
+    close: () => {
+      live.close();
+      return pool.close();
+    },
   };
 }
 

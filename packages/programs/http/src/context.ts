@@ -4,6 +4,8 @@ import type { Budget } from '@ottla/http-guards';
 import type { Caller } from '@ottla/login';
 import type { CallerClients } from './caller-clients.ts';
 import type { LoginSessions } from './guards/login-sessions.ts';
+import type { KeyToken, KeyTokens } from './live/key-tokens.ts';
+import type { LiveReaders } from './live/live-readers.ts';
 import type { Incoming, NodeAccess } from './node-access.ts';
 
 /** The type parameter of `Hono`. */
@@ -11,6 +13,10 @@ export interface HttpEnv {
   readonly Bindings: { readonly incoming: Incoming };
   readonly Variables: {
     readonly node: NodeAccess;
+    readonly live: LiveReaders;
+    readonly tokens: KeyTokens;
+    /** If it is set, the caller is its issuer, and the variables after `caller` are missing. */
+    readonly token: KeyToken | undefined;
     readonly caller: Caller;
     /** The caller's login, from the header or from its session. */
     readonly authorization: string | undefined;

@@ -1,3 +1,13 @@
 export { createHttpRoutes, type HttpRoutes } from './app.ts';
-export type { Incoming, Listing, NodeAccess, NodeFacts, Page, RegistryAccess } from './node-access.ts';
+export type {
+  Incoming,
+  Listing,
+  NodeAccess,
+  NodeFacts,
+  Page,
+  PulledBody,
+  ReadRefusal,
+  RegistryAccess,
+  TopicAccess,
+} from './node-access.ts';
 export { httpRules } from './route-rules.ts';

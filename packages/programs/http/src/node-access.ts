@@ -24,7 +24,37 @@ export interface Incoming {
   readonly ended: AbortSignal;
   /** The body. */
   iterator(options: { readonly destroyOnReturn: false }): AsyncIterable<Uint8Array>;
+  /** Sets the body of a response that has none. `ended` is then never aborted. */
+  respondWith(body: PulledBody): void;
 }
+
+/** A long response that needs less memory than a `ReadableStream`. */
+export interface PulledBody {
+  /** Called when the client has taken the last part. If it rejects, the connection is closed. */
+  read(): Promise<{ readonly bytes: Uint8Array; readonly isLast: boolean }>;
+  /** The response is complete, or the client has gone. */
+  end(): void;
+}
+
+/** Why a caller cannot read a topic. */
+export interface ReadRefusal {
+  readonly status: 401 | 403 | 503;
+  readonly code: string;
+  readonly message: string;
+}
+
+/** A topic as this node knows it. */
+export interface TopicAccess {
+  /** Empty if there is no such topic. */
+  readonly topicId: string;
+  readonly partitionCount: number;
+  readonly hasKeyIndex: boolean;
+  /** For each caller. */
+  readonly refusals: readonly (ReadRefusal | undefined)[];
+}
+
+/** Why the node has ended the stream of a live reader. */
+export type CutOffReason = 'slow' | 'memory' | 'expired' | 'failure';
 
 /** What does not change while a node runs. */
 export interface NodeFacts {
@@ -34,6 +64,10 @@ export interface NodeFacts {
   readonly hostNames: readonly string[];
   readonly isOnLoopback: boolean;
   readonly requiresLogin: boolean;
+  /** The origins whose pages may follow a key with a token. `*` allows all. */
+  readonly allowedOrigins: readonly string[];
+  /** The first one protects new tokens. */
+  readonly tokenSecrets: readonly string[];
   /** The Connect workers behind `/connect`. */
   readonly connectUrls: readonly string[];
   /** Whether written records get the trace context of their request. */
@@ -52,6 +86,14 @@ export interface NodeAccess extends NodeFacts {
   topicConfig(topic: string): Promise<TopicConfig>;
   /** Empty if this node knows no such topic. */
   topicId(topic: string): Promise<string>;
+  /** With `confirmsRefusal`, the node catches up with the metadata before it reports a refusal, a missing topic or a missing index. */
+  readonly topicAccess: (topic: string, callers: readonly Caller[], confirmsRefusal: boolean) => Promise<TopicAccess>;
+  /** For the metrics. `cutOffs` are those since the last report. */
+  readonly reportLive: (report: {
+    readonly readers: number;
+    readonly topics: number;
+    readonly cutOffs: readonly CutOffReason[];
+  }) => void;
   /** A file of the web console in gzip, if it exists. */
   consoleFile(name: string): Promise<Uint8Array | undefined>;
   /** The text of a config as the node stores it: `7d` is `604800000`. */

@@ -58,6 +58,8 @@ export const httpRules: Readonly<Record<string, Rule>> = {
     ...needs('write topic'),
     note: 'Also read, to search the key, if the topic has several partitions and the request names none.',
   },
+  'GET /api/v1/topics/:topic/key/events': { ...needs('read topic'), note: 'With a token, its issuer needs the right.' },
+  'POST /api/v1/topics/:topic/key/tokens': needs('read topic'),
   'POST /api/v1/subjects/:subject/encode': needs('read subject'),
   'GET /api/v1/cluster/usage': lists('describe topic'),
   'GET /api/v1/cluster/usage: of named topics': needs('describe topic'),

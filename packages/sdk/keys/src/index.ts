@@ -9,5 +9,6 @@ export {
   serdes,
 } from '@ottla/client-core';
 export * from './errors.ts';
+export * from './key-pages.ts';
 export * from './keyed-topic.ts';
 export type * from './types.ts';

@@ -20,7 +20,7 @@ import {
   settingsFileBytesMax,
 } from '@ottla/node';
 import { type Command, Option } from 'commander';
-import { leaveRoomForBuffers } from '../heap-growth.ts';
+import { adaptHeapGrowth } from '../heap-growth.ts';
 import { homePath } from '../input/home-path.ts';
 import { nameAndRest } from '../input/pattern.ts';
 import { warnOfShortTime } from '../input/short-times.ts';
@@ -78,7 +78,7 @@ async function start(flags: StartFlags): Promise<number> {
 
 function tuneHeap(settings: NodeSettings): void {
   boundYoungGeneration();
-  if ((settings.initialVoters.size > 0 || hasBucket(settings)) && hasDefaultMemory(settings)) leaveRoomForBuffers();
+  adaptHeapGrowth((settings.initialVoters.size > 0 || hasBucket(settings)) && hasDefaultMemory(settings));
 }
 
 async function settingsFrom(flags: StartFlags): Promise<NodeSettings> {

@@ -12,6 +12,7 @@ import { clusterOperations } from './cluster.ts';
 import { configOperations } from './configs.ts';
 import { coordinationOperations } from './coordination.ts';
 import { encodeValue } from './decoding.ts';
+import { followKey, issueKeyToken } from './follow-key.ts';
 import { groupOperations } from './groups.ts';
 import { jobOperations } from './jobs.ts';
 import { jsonBytes, jsonText } from './json-text.ts';
@@ -31,7 +32,7 @@ import { writeRecords } from './write-records.ts';
 export const restPrefix = '/api/v1';
 
 /** These have limits of their own. */
-const recordOperations: readonly Operation[] = [writeRecords, ...readOperations, browseRecords];
+const recordOperations: readonly Operation[] = [writeRecords, ...readOperations, browseRecords, followKey];
 
 const operations: readonly Operation[] = [
   ...recordOperations,
@@ -51,6 +52,7 @@ const operations: readonly Operation[] = [
   ...coordinationOperations,
   ...accessOperations,
   ...loginOperations,
+  issueKeyToken,
 ];
 
 export function restRoutes(timers: Timers): Hono<HttpEnv> {

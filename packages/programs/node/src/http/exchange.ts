@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import type { ConnectionSecurity } from '@ottla/base';
 import type { Link } from './link.ts';
 import type { BodyPart, RequestClient, ResponseFunctions } from './link-functions.ts';
+import { LiveResponse } from './live-connections.ts';
 
 /** The open exchanges of each connection. A response that waits behind another one gets no event when its connection ends. */
 const ofSocket = new WeakMap<Socket, Set<Exchange>>();
@@ -27,12 +28,16 @@ export class Exchange {
     return { security: this.security, host, port };
   }
 
-  /** Resolves when the response is written or the client has gone. Rejects if the process of the routes ends before the response begins. */
+  /**
+   * Resolves when the response is written or the client has gone; for a live reader, when it has begun. Rejects if the process of the routes
+   * ends before the response begins.
+   */
   async relay(id: number, link: Link<ResponseFunctions>): Promise<void> {
     const { method = 'GET', url = '/', headers, socket } = this.request;
     if (socket.destroyed) return;
     const open = Exchange.#openOn(socket).add(this);
     const response = this.#response;
+    let isHandedOver = false;
     try {
       const request = {
         id,
@@ -45,6 +50,12 @@ export class Exchange {
       const head = await this.#whileConnected(link.ask('respond', request));
       if (head === undefined) return;
       response.writeHead(head.status, head.headers.flat());
+      if (response instanceof LiveResponse && !head.isLast) {
+        response.write(head.bytes);
+        response.continueOnSocket(id, link);
+        isHandedOver = true;
+        return;
+      }
       let part: BodyPart | undefined = head;
       while (part !== undefined && !part.isLast) {
         if (!response.write(part.bytes))
@@ -58,7 +69,7 @@ export class Exchange {
       response.destroy();
     } finally {
       open.delete(this);
-      link.tell('endRequest', id);
+      if (!isHandedOver) link.tell('endRequest', id);
       void this.#dropBody();
     }
   }

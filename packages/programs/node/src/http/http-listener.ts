@@ -7,6 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type ConnectionSecurity, hostAndPort, messageOf, NetworkError } from '@ottla/base';
 import { httpConnectionsMax, httpHeaderBytesMax, httpRequestMsMax } from '../limits.ts';
 import type { HttpSecurity } from './http-security.ts';
+import { LiveConnections, PortRequest } from './live-connections.ts';
 
 type Reason = string | undefined | Promise<string | undefined>;
 
@@ -78,10 +79,14 @@ export async function openHttpListener(host: string, port: number, source: HttpL
     maxHeaderSize: httpHeaderBytesMax,
   };
   const routes = routesOf(source);
-  const server = createServer(limits, (request, response) => {
+  const server = createServer({ ...limits, IncomingMessage: PortRequest }, (request, response) => {
     void answer(source, routes, request, response);
   });
   server.maxConnections = httpConnectionsMax;
+  const live = new LiveConnections(server, {
+    answer: (request, response) => answer(source, routes, request, response),
+    refuse: (request, response, reason) => send(request, response, unavailable(reason)),
+  });
   const dropHandshakes = source.security.guard(server);
   await listen(server, host, port);
   const address = server.address();
@@ -89,6 +94,7 @@ export async function openHttpListener(host: string, port: number, source: HttpL
     port: typeof address === 'object' && address !== null ? address.port : port,
     close: () => {
       dropHandshakes();
+      live.close();
       return close(server);
     },
   };
@@ -103,10 +109,12 @@ async function answer(
   const answered = await answerTo(source, routes, request, response).catch((error: unknown) =>
     json(500, { error: messageOf(error) }),
   );
-  if (answered === undefined || response.headersSent) return;
+  if (answered !== undefined && !response.headersSent) send(request, response, answered);
+}
+
+function send(request: IncomingMessage, response: ServerResponse, { status, type, body }: Answer): void {
   // No route here uses a request body. A body is dropped, and the time limit closes a connection whose body never ends.
   request.resume();
-  const { status, type, body } = answered;
   response.writeHead(status, {
     'content-type': type,
     'content-length': Buffer.byteLength(body),

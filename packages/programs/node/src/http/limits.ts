@@ -2,6 +2,17 @@
 
 /** Open requests to the REST API and the Schema Registry; a connection can have several. Above: the answer is 503. */
 export const httpRequestsMax = 2_000;
+/**
+ * Live readers, which follow a key over HTTP, on one node; fewer if `ulimit -n` is below 28,000. They count neither as other requests nor as
+ * other connections. Above: the answer is 503.
+ */
+export const liveReadersMax = 20_000;
+/** New live readers that a node works on at the same time. Above: they wait for their turn. */
+export const liveStartsAtOnceMax = 32;
+/** Milliseconds after which such a reader does not count any more, so that one that waits for a dead node holds up no others. */
+export const liveStartMsMax = 500;
+/** Milliseconds in which the connection of a live reader must carry a byte. Then it is closed. */
+export const liveSilenceMsMax = 60_000;
 /** The heap of the process of the HTTP routes, as a share of the size of the node's heap. */
 export const httpHeapShare = 0.25;
 /** The least heap of that process. */

@@ -88,7 +88,10 @@ export type RegistryFunctions = Omit<RegistryAccess, 'list' | 'decode' | 'encode
   Pick<SchemasService, 'sourcesOf' | 'latestSource'>;
 
 /** The functions of the node. */
-export interface NodeFunctions extends CallFunctions, RegistryFunctions, Pick<NodeAccess, 'topicConfig' | 'topicId'> {
+export interface NodeFunctions
+  extends CallFunctions,
+    RegistryFunctions,
+    Pick<NodeAccess, 'topicConfig' | 'topicId' | 'topicAccess' | 'reportLive'> {
   readRequest(requestId: number): Promise<BodyPart>;
   identify(requestId: number, authorization: string | undefined): Promise<Login>;
   /** A request has one listing, which ends with it. */

@@ -62,6 +62,8 @@ function accessOf(
     networkOf: (caller) => network.of(caller),
     topicConfig: (topic) => link.ask('topicConfig', topic),
     topicId: (topic) => link.ask('topicId', topic),
+    topicAccess: (...parameters) => link.ask('topicAccess', ...parameters),
+    reportLive: (report) => link.tell('reportLive', report),
     storedConfig: typedConfig,
     consoleFile,
   };

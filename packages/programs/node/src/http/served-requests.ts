@@ -1,5 +1,5 @@
 /** The open requests in the process of the routes. A response waits here until the node asks for its next part. */
-import type { HttpRoutes, Incoming } from '@ottla/http';
+import type { HttpRoutes, Incoming, PulledBody } from '@ottla/http';
 import { httpPartBytesMax } from './limits.ts';
 import type { Link } from './link.ts';
 import type { BodyPart, NodeFunctions, RequestHead, ResponseHead } from './link-functions.ts';
@@ -23,6 +23,8 @@ export class ServedRequests {
   readonly #link: Link<NodeFunctions>;
   /** The one whose client has read least recently is the first. */
   readonly #open = new Map<number, Served>();
+  /** These responses bound their own memory. A request is in only one of the two maps. */
+  readonly #pulled = new Map<number, PulledBody>();
   readonly #unsentBytesMax: number;
   #heldBytes = 0;
 
@@ -43,7 +45,11 @@ export class ServedRequests {
       isComplete: false,
     };
     this.#open.set(id, served);
-    const incoming: Incoming = { ...head, ended: ending.signal, iterator: () => this.#bodyOf(id) };
+    const respondWith = (body: PulledBody): void => {
+      if (this.#open.delete(id)) this.#pulled.set(id, body);
+      else body.end();
+    };
+    const incoming: Incoming = { ended: ending.signal, iterator: () => this.#bodyOf(id), respondWith, ...head };
     const response = await routes.answer(method, url, incoming);
     served.reader = response.body?.getReader();
     served.isComplete = served.reader === undefined;
@@ -55,7 +61,11 @@ export class ServedRequests {
     return { status: response.status, headers, ...first };
   }
 
-  async read(id: number): Promise<BodyPart> {
+  read(id: number): Promise<BodyPart> {
+    return this.#pulled.get(id)?.read() ?? this.#readStream(id);
+  }
+
+  async #readStream(id: number): Promise<BodyPart> {
     const served = this.#open.get(id);
     if (served === undefined) throw new Error('the request has ended');
     this.#open.delete(id);
@@ -69,6 +79,8 @@ export class ServedRequests {
   }
 
   end(id: number): void {
+    this.#pulled.get(id)?.end();
+    this.#pulled.delete(id);
     const served = this.#open.get(id);
     this.#open.delete(id);
     if (served === undefined) return;

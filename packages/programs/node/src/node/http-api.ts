@@ -21,9 +21,10 @@ import type {
   RequestHead,
   ResponseHead,
 } from '../http/link-functions.ts';
+import { declareLiveMetrics, topicAccessOf } from '../http/live-functions.ts';
 import { OpenListing, registryFunctions } from '../http/registry-functions.ts';
 import { type RoutesProcess, startRoutes } from '../http/routes-process.ts';
-import { httpSettings } from '../settings/http-settings.ts';
+import { httpSettings, originOf } from '../settings/http-settings.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { isLoopback, requiresLogin } from '../settings/security.ts';
 import type { AssembledNode } from './assemble.ts';
@@ -51,6 +52,7 @@ export class HttpApi {
   readonly #settings: NodeSettings;
   readonly #exchanges = new Map<number, OpenRequest>();
   readonly #stopping = new AbortController();
+  readonly #reportLive: NodeFunctions['reportLive'];
   #lastId = 0;
   #routes: Promise<RoutesProcess> | undefined;
 
@@ -58,6 +60,7 @@ export class HttpApi {
     this.#node = node;
     this.#platform = platform;
     this.#settings = settings;
+    this.#reportLive = declareLiveMetrics(platform.metrics);
   }
 
   /** Rejects with a sentence for the client if the routes cannot answer now. */
@@ -132,6 +135,7 @@ export class HttpApi {
       this.#routes = undefined;
       if (!this.#stopping.signal.aborted) platform.logger.error('http.process.ended', { reason });
       link.close(new Error('the process of the HTTP routes has ended; the request may have taken effect; try again'));
+      this.#reportLive({ readers: 0, topics: 0, cutOffs: [] });
       relay.close();
       calls.close();
     });
@@ -150,6 +154,10 @@ export class HttpApi {
       hostNames: hostNames.map((name) => name.toLowerCase()),
       isOnLoopback: isLoopback(settings.host),
       requiresLogin: requiresLogin(settings, settings.security.http),
+      allowedOrigins: settingValue(settings.resolved, httpSettings.httpAllowedOrigins).flatMap(
+        (text) => originOf(text) ?? [],
+      ),
+      tokenSecrets: settingValue(settings.resolved, httpSettings.httpTokenSecrets),
       connectUrls: settingValue(settings.resolved, httpSettings.httpConnectUrls),
       propagatesTraces: settingValue(settings.resolved, httpSettings.httpTracePropagation),
     };
@@ -170,6 +178,10 @@ export class HttpApi {
       readListing: (id) => this.#exchanges.get(id)?.listing?.step() ?? { items: [], isLast: true },
       topicConfig: async (topic) => resolveTopicConfig(metadata.image(), topic, defaults),
       topicId: async (topic) => metadata.image().topicIds.get(topic) ?? '',
+      topicAccess: topicAccessOf(broker.admission, metadata, (topic) =>
+        resolveTopicConfig(metadata.image(), topic, defaults),
+      ),
+      reportLive: this.#reportLive,
       logError: (event, fields) => this.#platform.logger.error(event, fields),
     };
   }

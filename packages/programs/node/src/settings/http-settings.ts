@@ -1,9 +1,19 @@
 /** The settings of the routes on the HTTP port. */
-import type { BooleanSetting, EnumSetting, ListSetting } from '@ottla/base';
+import {
+  type BooleanSetting,
+  type EnumSetting,
+  type ListSetting,
+  type ResolvedSettings,
+  settingValue,
+} from '@ottla/base';
+
+const tokenSecretCharsMin = 32;
 
 export interface HttpSettingDeclarations {
   readonly httpApi: EnumSetting<'auto' | 'on' | 'off'>;
   readonly httpAllowedHosts: ListSetting;
+  readonly httpAllowedOrigins: ListSetting;
+  readonly httpTokenSecrets: ListSetting;
   readonly httpConnectUrls: ListSetting;
   readonly httpTracePropagation: BooleanSetting;
 }
@@ -26,6 +36,23 @@ export const httpSettings: HttpSettingDeclarations = {
     default: [],
     applies: 'restart',
   },
+  httpAllowedOrigins: {
+    name: 'http.allowed.origins',
+    documentation:
+      'The origins whose web pages may follow a key with a token, such as `https://shop.example.com`; `*` allows all. Every other request of such a page is still refused.',
+    kind: 'list',
+    default: [],
+    applies: 'restart',
+  },
+  httpTokenSecrets: {
+    name: 'http.token.secrets',
+    documentation:
+      'Random texts, the same on all nodes, that protect the tokens with which web pages follow keys. `openssl rand -hex 32` makes one. New tokens use the first, and all are accepted. Set it in the environment or a file, because other users can see flags. Empty: there are no tokens.',
+    kind: 'list',
+    default: [],
+    sensitive: true,
+    applies: 'restart',
+  },
   httpConnectUrls: {
     name: 'http.connect.urls',
     documentation:
@@ -43,3 +70,27 @@ export const httpSettings: HttpSettingDeclarations = {
     applies: 'restart',
   },
 };
+
+/** As a browser sends it: in lower case, and without a default port or a slash. Undefined if the text is no origin. */
+export function originOf(text: string): string | undefined {
+  if (text === '*') return text;
+  if (!/^[a-z][\w+.-]*:\/\/[^/?#*@]+\/?$/i.test(text) || !URL.canParse(text)) return undefined;
+  const { protocol, host } = new URL(text);
+  return `${protocol}//${host}`;
+}
+
+/** One sentence for each mistake. */
+export function httpSettingProblems(resolved: ResolvedSettings): string[] {
+  const { httpAllowedOrigins, httpTokenSecrets } = httpSettings;
+  const problems = settingValue(resolved, httpAllowedOrigins)
+    .filter((text) => originOf(text) === undefined)
+    .map(
+      (text) =>
+        `${httpAllowedOrigins.name} has "${text}". Write each origin with its scheme, and without a path or a wildcard: https://shop.example.com.`,
+    );
+  if (settingValue(resolved, httpTokenSecrets).some(({ length }) => length < tokenSecretCharsMin))
+    problems.push(
+      `Each of ${httpTokenSecrets.name} needs at least ${tokenSecretCharsMin} random characters. \`openssl rand -hex 32\` makes them.`,
+    );
+  return problems;
+}

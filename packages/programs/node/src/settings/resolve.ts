@@ -21,6 +21,7 @@ import {
 } from './client-listeners.ts';
 import { clusterProblems } from './cluster-problems.ts';
 import { brokerCountProblems } from './host-settings.ts';
+import { httpSettingProblems } from './http-settings.ts';
 import { type InitialVoters, parseInitialVoters } from './initial-voters.ts';
 import { translateKafkaSettings } from './kafka-settings.ts';
 import { mirrorSettingProblems, mirrorSettings } from './mirror-settings.ts';
@@ -60,6 +61,7 @@ export function resolveNodeSettings(
   const client = clientListeners(resolved, unnamedListeners(resolved));
   if (sentences.length === 0) sentences.push(...client.problems);
   if (sentences.length === 0) sentences.push(...loginSettingProblems(resolved), ...mirrorSettingProblems(resolved));
+  if (sentences.length === 0) sentences.push(...httpSettingProblems(resolved));
   sentences.push(...kafka.problems);
   const settings = { ...named(resolved, initialVoters, client.listeners), warnings: kafka.warnings };
   if (sentences.length === 0) sentences.push(...clusterProblems(settings), ...securityProblems(settings));

@@ -20,6 +20,7 @@ let guid = '';
 beforeAll(async () => {
   const settings = {
     'http.security.protocol': 'SASL_PLAINTEXT',
+    'http.token.secrets': 's'.repeat(32),
     'offsets.topic.num.partitions': 1,
     'transaction.state.log.num.partitions': 1,
   };

@@ -13,7 +13,11 @@ const cpuMs = existsSync(ofThread) ? () => Number.parseInt(readFileSync(ofThread
 
 const node = await startNode({
   memory: true,
-  settings: { 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1 },
+  settings: {
+    'http.token.secrets': 's'.repeat(32),
+    'offsets.topic.num.partitions': 1,
+    'transaction.state.log.num.partitions': 1,
+  },
 });
 let [lastMs, holdMs, heapBytes] = [cpuMs(), 0, 0];
 function sample() {

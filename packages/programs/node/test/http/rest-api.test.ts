@@ -25,6 +25,22 @@ async function* follow(port: number, path: string, lastId?: string): AsyncGenera
 }
 
 describe('records over HTTP', () => {
+  it('follows a key on each node with one token, from the cursor of another node', async () => {
+    await ok('POST', '/topics', { name: 'followed-keys', partitions: 3, configs: { 'key.index.enable': 'true' } });
+    const { token } = await ok('POST', '/topics/followed-keys/key/tokens', { key: 'k' });
+    let lastId: string | undefined;
+    used.add('followKey');
+
+    for (const position of [0, 1, 2]) {
+      await ok('POST', '/topics/followed-keys/records', { key: 'k', value: 'v' });
+      const events = follow(portOf(position), `/topics/followed-keys/key/events?key=k&token=${String(token)}`, lastId);
+      const { value: event } = await events.next();
+      await events.return(undefined);
+      expect(JSON.parse(event!['data']!)).toMatchObject({ position, value: 'v' });
+      lastId = event!['id'];
+    }
+  });
+
   it('keeps JSON as it is written, null apart from empty, binary values and repeated headers', async () => {
     const value = '{ "id": 9223372036854775807, "__proto__": [1.10, "a\\"}, "] }';
     const headers = [

@@ -28,7 +28,11 @@ export const portOf = (index: number): number => cluster.nodes[index]!.ports.htt
 
 beforeAll(async () => {
   cluster = await startCluster({
-    settings: { 'offsets.topic.num.partitions': 2, 'transaction.state.log.num.partitions': 1 },
+    settings: {
+      'http.token.secrets': 's'.repeat(32),
+      'offsets.topic.num.partitions': 2,
+      'transaction.state.log.num.partitions': 1,
+    },
   });
   paths = (await send('GET', '/api/v1/openapi.json')).body['paths'] as typeof paths;
 });

@@ -73,6 +73,8 @@ export const loads: Readonly<Record<string, readonly Load[]>> = {
     at('/api/v1/topics/headers/records?limit=1000', 4),
   ],
   'GET /api/v1/topics/:topic/events': [at('/api/v1/topics/pairs/events?offset=earliest', 25)],
+  'GET /api/v1/topics/:topic/key/events': [{ count: 5 }, at('/api/v1/topics/keyed/key/events?key=large', 10)],
+  'POST /api/v1/topics/:topic/key/tokens': [many],
   'GET /api/v1/topics/:topic/browse': [
     at('/api/v1/topics/rows/browse?filter=value.rows.a=1&count=true', 2),
     at('/api/v1/topics/encoded/browse?limit=1000', 1),

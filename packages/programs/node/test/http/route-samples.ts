@@ -40,6 +40,8 @@ export const samples: Readonly<Record<string, RouteSample>> = {
   'PATCH /api/v1/topics/:topic/configs': { body: { 'retention.ms': '1d' } },
   'POST /api/v1/topics/:topic/records': { body: { value: 'new', partition: 0 } },
   'GET /api/v1/topics/:topic/events': { query: '?offset=earliest' },
+  'GET /api/v1/topics/:topic/key/events': { topic: 'keyed', query: '?key=k' },
+  'POST /api/v1/topics/:topic/key/tokens': { topic: 'keyed', body: { key: 'k' } },
   'POST /api/v1/groups/:group/reset': { body: { offsets: [{ topic: 't', partition: 0, offset: 0 }] } },
   'PATCH /api/v1/groups/:group/configs': { body: { 'consumer.session.timeout.ms': 50_000 } },
   'GET /api/v1/topics/:topic/key': { topic: 'keyed', query: '?key=k' },

@@ -1,0 +1,52 @@
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { KeyedTopic } from 'ottla/keys';
+
+const node = 'http://127.0.0.1:9095';
+const ledger = new KeyedTopic<number>('ledger', { bootstrapServers: '127.0.0.1:9093' });
+const account = 'ada'; // Your application takes it from the session of its user.
+const helper = readFileSync(new URL(import.meta.resolve('ottla/browser')), 'utf8');
+
+const page = `<!doctype html><h1>0</h1><button>deposit</button> <button>withdraw</button> <output></output>
+<script type="module">
+  import { followKey } from '/ottla.js';
+  const post = async (path) => (await fetch(path, { method: 'POST' })).text();
+  const show = (tag, text) => (document.querySelector(tag).textContent = text);
+  for (const button of document.querySelectorAll('button'))
+    button.onclick = async () => show('output', await post(button.textContent));
+  const events = followKey({ urls: ['${node}'], topic: 'ledger', key: '${account}', token: () => post('token') });
+  let balance = 0;
+  for await (const event of events) show('h1', (balance += JSON.parse(event.value)));
+</script>`;
+
+async function book(amount: number): Promise<string> {
+  let balance = 0;
+  let expected: number | null = null;
+  for await (const event of ledger.history(account)) [balance, expected] = [balance + event.value, event.position];
+  if (balance + amount < 0) return 'refused';
+  await ledger.append(account, [{ value: amount }], { expected });
+  return 'booked';
+}
+
+async function token(): Promise<string> {
+  const post = { method: 'POST', headers: { 'content-type': 'application/json' } };
+  const body = JSON.stringify({ key: account, expiresIn: '10m' });
+  const response = await fetch(`${node}/api/v1/topics/ledger/key/tokens`, { ...post, body });
+  if (!response.ok) throw new Error(await response.text());
+  return ((await response.json()) as { token: string }).token;
+}
+
+const actions = new Map(Object.entries({ '/token': token, '/deposit': () => book(100), '/withdraw': () => book(-70) }));
+createServer(({ method, url = '' }, response) => {
+  const send = (type: string, text: string) => void response.setHeader('content-type', type).end(text);
+  const action = method === 'POST' ? actions.get(url) : undefined;
+  if (url === '/ottla.js') send('text/javascript', helper);
+  else if (action === undefined) send('text/html', page);
+  action?.().then(
+    (text) => send('text/plain', text),
+    (error: unknown) => {
+      console.error(error);
+      response.writeHead(500).end('failed');
+    },
+  );
+}).listen(3000, '127.0.0.1', () => console.log('open http://127.0.0.1:3000'));

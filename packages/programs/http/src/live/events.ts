@@ -1,0 +1,50 @@
+/** The text of the stream of a key. */
+import { HttpError } from '@ottla/http-guards';
+
+/** Where a reader continues. A key that has no record yet has no partition. */
+export interface Cursor {
+  readonly topicId: string;
+  readonly partition: number | undefined;
+  /** The lowest offset that the reader still needs. Undefined: the first one that is stored. */
+  readonly offset: number | undefined;
+}
+
+export function cursorText({ topicId, partition, offset }: Cursor): string {
+  return partition === undefined || offset === undefined ? `${topicId}.` : `${topicId}.${partition}:${offset}`;
+}
+
+export function cursorOf(text: string): Cursor {
+  const [, topicId, partition, offset] = /^([\w-]{1,64})\.(?:(\d{1,9}):(\d{1,15}))?$/.exec(text.trim()) ?? [];
+  if (topicId === undefined)
+    throw new HttpError(400, 'the cursor is not the id of an event of a key; pass a position as the parameter after');
+  return partition === undefined
+    ? { topicId, partition, offset: undefined }
+    : { topicId, partition: Number(partition), offset: Number(offset) };
+}
+
+/** Records have no name. Without data, it is a keep-alive, which only moves the cursor of the client. */
+export function eventText(cursor: Cursor | undefined, name?: 'live' | 'deleted' | 'failure', data?: object): string {
+  const lines =
+    (name === undefined ? '' : `event: ${name}\n`) +
+    (cursor === undefined ? '' : `id: ${cursorText(cursor)}\n`) +
+    (data === undefined ? '' : `data: ${JSON.stringify(data)}\n`);
+  return lines === '' ? ':\n\n' : `${lines}\n`;
+}
+
+export const isRetriable = ({ status }: HttpError): boolean => status >= 500 || status === 429;
+
+export function failureText(failure: HttpError, cursor?: Cursor): string {
+  return eventText(cursor, 'failure', { error: failure.message, code: failure.code, retriable: isRetriable(failure) });
+}
+
+export const tokenExpired = (): HttpError =>
+  new HttpError(401, 'the token has expired; get a new one, and continue with the last id', { code: 'TOKEN_EXPIRED' });
+
+export const topicDeleted = (topic: string): HttpError =>
+  new HttpError(
+    409,
+    `topic ${topic} was deleted, so its positions and tokens are invalid; if it exists again, begin without them`,
+    { code: 'UNKNOWN_TOPIC_ID' },
+  );
+
+export const outOfRange = (message: string): HttpError => new HttpError(409, message, { code: 'OFFSET_OUT_OF_RANGE' });

@@ -1,0 +1,36 @@
+/** The limits of live readers, which follow a key over HTTP, each with its effect. */
+
+/** Live readers with the same token on one node. Above: they are told to try again. */
+export const liveReadersPerTokenMax = 100;
+/** Topics with live readers on one node. Above: the readers of further ones are told to try again. */
+export const liveTopicsMax = 64;
+/** Logins behind the live readers of one topic on one node. A token counts as the login and address of its issuer. Above: likewise. */
+export const liveCallersMax = 1_000;
+/** New readers of one topic that wait for their first page. Above: further ones are told to try again. */
+export const liveOpeningsMax = 250;
+/** Reads of the index that are in flight for the readers of one topic. Above: they wait for their turn. */
+export const liveLookUpsMax = 32;
+/** Milliseconds for which such a read is repeated. Then its reader is told to try again. */
+export const liveLookUpMsMax = 10_000;
+/** Records of one such read. */
+export const livePageRecordsMax = 200;
+/** Bytes of events that wait for one live reader. Above: it gets the further ones from the index, at its own pace. */
+export const liveQueueBytesMax: number = 128 * 1024;
+/** Bytes of events that wait for all live readers of a node. Above: the reader that has paused longest is cut off. */
+export const liveUnsentBytesMax: number = 64 * 1024 * 1024;
+/** Bytes that the node takes for one reader at once, and holds while that reader pauses. */
+export const livePartBytesMax: number = 16 * 1024;
+/** Bytes of new events of a key while its live reader takes nothing. Above: the reader is cut off. */
+export const liveLagBytesMax: number = 8 * 1024 * 1024;
+/** Milliseconds for which a live reader may take nothing, or its partition may be unreachable. Then it is cut off. */
+export const liveStallMsMax = 30_000;
+/** Milliseconds after which a quiet stream has got a keep-alive. */
+export const liveQuietMsMax = 20_000;
+/** Milliseconds between two checks of expiries, rights and pauses while no records arrive. */
+export const liveCheckMs = 500;
+/** `EventSource` is told to reconnect after a random time between these two, so that the readers of a lost node spread out. */
+export const liveRetryMs = { min: 1_000, max: 5_000 } as const;
+/** Bytes of a key that is followed over HTTP, and of the key or prefix of a token. Above: the answer is 400. */
+export const liveKeyBytesMax = 1_024;
+/** Milliseconds for which a token for keys can be valid. Above: the answer is 400. */
+export const keyTokenMsMax: number = 24 * 60 * 60 * 1000;

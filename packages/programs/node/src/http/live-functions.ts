@@ -1,0 +1,64 @@
+/** What a node does for the live readers in the process of its HTTP routes: it checks their rights, and has their metrics. */
+import type { Metrics } from '@ottla/base';
+import type { Broker, Caller } from '@ottla/broker';
+import type { NodeAccess, ReadRefusal, TopicAccess } from '@ottla/http';
+import type { MetadataAccess, TopicConfig } from '@ottla/metadata-core';
+
+export function topicAccessOf(
+  admission: Broker['admission'],
+  metadata: Pick<MetadataAccess, 'image' | 'caughtUp'>,
+  configOf: (topic: string) => TopicConfig,
+): NodeAccess['topicAccess'] {
+  const accessNow = (topic: string, callers: readonly Caller[]): TopicAccess => {
+    const { topicIds, topics } = metadata.image();
+    const topicId = topicIds.get(topic);
+    return {
+      topicId: topicId ?? '',
+      partitionCount: topicId === undefined ? 0 : (topics.get(topicId)?.partitions.length ?? 0),
+      hasKeyIndex: topicId !== undefined && configOf(topic).keyIndexEnable,
+      refusals: callers.map((caller) => refusalOf(admission, caller, topic)),
+    };
+  };
+  return async (topic, callers, confirmsRefusal) => {
+    const access = accessNow(topic, callers);
+    if (!confirmsRefusal || (access.hasKeyIndex && access.refusals.every((refusal) => refusal === undefined)))
+      return access;
+    if (await metadata.caughtUp()) return accessNow(topic, callers);
+    return {
+      ...access,
+      refusals: callers.map(() => unavailable('this node cannot reach the metadata leader; try again')),
+    };
+  };
+}
+
+const unavailable = (message: string): ReadRefusal => ({ status: 503, code: 'UNAVAILABLE', message });
+
+/** The messages reach web pages, so they do not name the user. The audit log does. */
+function refusalOf(admission: Broker['admission'], caller: Caller, topic: string): ReadRefusal | undefined {
+  const { openCalls, authenticator } = admission;
+  if (openCalls.refusal !== undefined) return unavailable(openCalls.refusal.message);
+  const ended = authenticator.endOf(caller.principal);
+  if (ended !== undefined) return { status: 401, code: 'LOGIN_FAILED', message: ended.message };
+  if (admission.authorize(caller, 'read', { kind: 'topic', name: topic })) return undefined;
+  const message = `the user, or the issuer of the token, lacks the right "read" on topic ${topic}; an administrator grants it with "ottla acl grant"`;
+  return { status: 403, code: 'TOPIC_AUTHORIZATION_FAILED', message };
+}
+
+/** Declares the metrics of live readers. Returns the function that updates them. */
+export function declareLiveMetrics(metrics: Metrics): NodeAccess['reportLive'] {
+  const readers = metrics.gauge({ name: 'ottla_live_readers', help: 'Readers that follow a key over HTTP.' });
+  const topics = metrics.gauge({
+    name: 'ottla_live_topics',
+    help: 'Topics that this node reads for its live readers, each once.',
+  });
+  const cutOffs = metrics.counter({
+    name: 'ottla_live_cutoffs_total',
+    help: 'Streams of live readers that the node has ended: slow (the reader took nothing), memory (too many events waited), expired (its token), or failure.',
+    labels: ['reason'],
+  });
+  return (report) => {
+    readers.set(report.readers);
+    topics.set(report.topics);
+    for (const reason of report.cutOffs) cutOffs.add(1, { reason });
+  };
+}

@@ -1,0 +1,205 @@
+/**
+ * `ottla/browser`: a web page follows a key. It imports nothing, so a server can send it as one file. It uses `fetch`, because
+ * `EventSource` hides why a request was refused, and can send a token only in the URL, which proxies log.
+ */
+
+/** A record of the key. */
+export interface LiveRecord {
+  readonly partition: number;
+  readonly position: number;
+  /** Milliseconds since 1970. */
+  readonly timestamp: number;
+  /** Text, or base64 if the bytes are not UTF-8. Null for a tombstone. */
+  readonly value: string | null;
+  readonly valueEncoding?: 'base64';
+  readonly headers: readonly {
+    readonly key: string;
+    readonly value: string | null;
+    readonly valueEncoding?: 'base64';
+  }[];
+  /** The option `cursor` continues after this record. */
+  readonly cursor: string;
+}
+
+/** Options of `followKey`. */
+export interface FollowKeyOptions {
+  /** The HTTP addresses of some nodes or of a proxy, such as `https://ottla.example.com`. After a break, the next one is used. */
+  readonly urls: readonly string[];
+  /** A topic with `key.index.enable=true`. */
+  readonly topic: string;
+  /** Text, which is encoded as UTF-8. */
+  readonly key: string;
+  /** Gets a token from your backend, at the start and after each expiry. If it rejects, it is called again after a pause. */
+  readonly token: () => string | Promise<string>;
+  /** Only records after this position. Default, and null: all that are stored. */
+  readonly after?: number | null | undefined;
+  /** Continues after the record with this cursor. Unlike `after`, it also names the topic's id. */
+  readonly cursor?: string | undefined;
+  /** Follows only this partition, for a key that several have. Default: the partition of the key. */
+  readonly partition?: number | undefined;
+  /** Continues if retention has deleted offsets after `after` or the cursor. Default: the loop throws `OFFSET_OUT_OF_RANGE`. */
+  readonly skipDeleted?: boolean | undefined;
+  /** Called if the records may be incomplete, because older ones are deleted. Default: a warning on the console. */
+  readonly onDeleted?: (() => void) | undefined;
+  /** Called with `live` when the stored records have arrived, and with `reconnecting` and the reason after each break. */
+  readonly onStatus?: ((status: 'live' | 'reconnecting', reason?: string) => void) | undefined;
+  /** Ends the loop without an error. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A node has refused to continue, and another attempt would not help. */
+export class FollowKeyError extends Error {
+  override readonly name = 'FollowKeyError';
+  /** Such as `FORBIDDEN` or `OFFSET_OUT_OF_RANGE`. */
+  readonly code: string;
+
+  constructor(message: string, code: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+interface Failure {
+  readonly error: string;
+  readonly code: string;
+  readonly retriable: boolean;
+}
+
+type ServerEvent = Readonly<Partial<Record<'event' | 'id' | 'data', string>>>;
+
+interface Progress {
+  token: string | undefined;
+  cursor: string | undefined;
+}
+
+/** A node sends a keep-alive at least every 20 seconds. After this time without a byte, its connection counts as dead. */
+const silenceMsMax = 45_000;
+const pauseMsMin = 250;
+const pauseMsMax = 15_000;
+
+/** The stored records of a key, and then each new one, once and in order. The loop throws a `FollowKeyError`. */
+export async function* followKey(options: FollowKeyOptions): AsyncGenerator<LiveRecord, void> {
+  const {
+    signal,
+    onStatus,
+    onDeleted = () => console.warn(`ottla: older records of ${options.key} may be deleted`),
+  } = options;
+  const urls = urlsOf(options);
+  const progress: Progress = { token: undefined, cursor: options.cursor };
+  const isStopped = (): boolean => signal?.aborted === true;
+  let pauseMs = pauseMsMin;
+  let invalidTokens = 0;
+  for (let turn = Math.floor(Math.random() * urls.length); !isStopped(); turn += 1) {
+    let failure: Failure = { error: 'the connection has ended', code: 'UNAVAILABLE', retriable: true };
+    for await (const { event, id, data } of attempt(urls[turn % urls.length] as string, progress, options)) {
+      if (isStopped()) return;
+      progress.cursor = id ?? progress.cursor;
+      if (data === undefined) continue;
+      if (event === undefined) yield { ...(JSON.parse(data) as LiveRecord), cursor: id ?? '' };
+      else if (event === 'deleted') onDeleted();
+      else if (event === 'failure') failure = JSON.parse(data) as Failure;
+      else if (event === 'live') {
+        pauseMs = pauseMsMin;
+        invalidTokens = 0;
+        onStatus?.('live');
+      }
+    }
+    // After a rotation of the secret, a new token helps.
+    if (failure.code === 'TOKEN_EXPIRED' || (failure.code === 'TOKEN_INVALID' && invalidTokens++ < urls.length))
+      progress.token = undefined;
+    else if (!failure.retriable) throw new FollowKeyError(failure.error, failure.code);
+    onStatus?.('reconnecting', failure.error);
+    await pause(pauseMs * (0.5 + Math.random()), signal);
+    pauseMs = Math.min(2 * pauseMs, pauseMsMax);
+  }
+}
+
+/** Checks the options, whose mistakes would otherwise look like a network that is down. */
+function urlsOf({ urls, topic, key, token, after, partition, skipDeleted }: FollowKeyOptions): string[] {
+  if (!Array.isArray(urls) || urls.length === 0 || !urls.every((url: string) => /^(https?:\/)?\//i.test(url)))
+    throw new TypeError("urls must be a list of addresses, such as ['https://ottla.example.com']");
+  if (typeof topic !== 'string' || typeof key !== 'string') throw new TypeError('topic and key must be text');
+  if (typeof token !== 'function') throw new TypeError('token must be a function that gets a new token');
+  const query = new URLSearchParams({ key });
+  for (const [name, value] of Object.entries({ after, partition, skipDeleted }))
+    if (value !== undefined && value !== null) query.set(name, String(value));
+  return urls.map(
+    (url: string) =>
+      `${url.replace(/\/+$/, '')}/api/v1/topics/${encodeURIComponent(topic)}/key/events?${query.toString()}`,
+  );
+}
+
+/** The events of one request. A refusal and an error of the network become an event `failure`. */
+async function* attempt(
+  url: string,
+  progress: Progress,
+  { token, signal }: FollowKeyOptions,
+): AsyncGenerator<ServerEvent> {
+  const request = new AbortController();
+  let abandon = (_reason: Error): void => undefined;
+  const stop = (): void => {
+    abandon(new Error(`no response within ${silenceMsMax / 1000} s`));
+    request.abort();
+  };
+  const inTime = <Result>(result: Result | Promise<Result>): Promise<Result> => {
+    const timer = setTimeout(stop, silenceMsMax);
+    return new Promise<Result>((resolve, reject) => {
+      abandon = reject;
+      Promise.resolve(result).then(resolve, reject);
+    }).finally(() => clearTimeout(timer));
+  };
+  signal?.addEventListener('abort', stop);
+  try {
+    progress.token ??= await inTime(token());
+    const { cursor } = progress;
+    // If the backend has sent a page instead of a token, the node says that it is invalid.
+    const headers = {
+      'ottla-token': /^\s*([\w.-]+)\s*$/.exec(progress.token)?.[1] ?? 'invalid',
+      ...(cursor === undefined ? {} : { 'last-event-id': cursor }),
+    };
+    const response = await inTime(fetch(url, { headers, credentials: 'omit', signal: request.signal }));
+    const isStream = response.headers.get('content-type')?.startsWith('text/event-stream') === true;
+    const reader = isStream ? response.body?.pipeThrough(new TextDecoderStream()).getReader() : undefined;
+    if (reader === undefined) yield failureEvent(await inTime(refusalOf(response)));
+    else yield* eventsOf(async () => (await inTime(reader.read())).value);
+  } catch (error) {
+    yield failureEvent({ error: String(error), code: 'UNAVAILABLE', retriable: true });
+  } finally {
+    signal?.removeEventListener('abort', stop);
+    request.abort();
+  }
+}
+
+/** An incomplete event at the end is dropped with its id, so the next request gets it again. */
+async function* eventsOf(read: () => Promise<string | undefined>): AsyncGenerator<ServerEvent> {
+  let rest = '';
+  for (let text = await read(); text !== undefined; text = await read()) {
+    const blocks = (rest + text).split('\n\n');
+    rest = blocks.pop() ?? '';
+    for (const block of blocks)
+      yield Object.fromEntries(block.split('\n').map((line) => line.split(/: (.*)/s))) as ServerEvent;
+  }
+}
+
+async function refusalOf(response: Response): Promise<Failure> {
+  const { status, url } = response;
+  // The response of a proxy may be no JSON.
+  const { error = `${url} responded with status ${status} and no events`, code = 'UNAVAILABLE' } = (await response
+    .json()
+    .catch(() => ({}))) as Partial<Failure>;
+  return { error, code, retriable: status >= 500 || status === 408 || status === 429 };
+}
+
+const failureEvent = (failure: Failure): ServerEvent => ({ event: 'failure', data: JSON.stringify(failure) });
+
+function pause(delayMs: number, signal: AbortSignal | undefined): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', end);
+      resolve();
+    };
+    const timer = setTimeout(end, signal?.aborted === true ? 0 : delayMs);
+    signal?.addEventListener('abort', end);
+  });
+}

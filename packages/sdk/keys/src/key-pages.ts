@@ -1,0 +1,98 @@
+import {
+  type ClientOptions,
+  Connection,
+  errorOfItem,
+  integerOption,
+  platformOf,
+  RequestFailedError,
+  resolveClientOptions,
+  textArgument,
+} from '@ottla/client-core';
+import { keysService } from '@ottla/rpc';
+import { aboutKey } from './encoding.ts';
+import { TopicLink } from './topic-link.ts';
+import type { KeyRecord } from './types.ts';
+
+/** Options of `new KeyPages`. */
+export interface KeyPagesOptions extends ClientOptions {
+  /** A later topic of the same name is never read. */
+  readonly topicId: string;
+  /** How long a read is repeated after errors that can pass. */
+  readonly timeoutMs: number;
+}
+
+/** What `KeyPages.read` reads. */
+export interface KeyPageRange {
+  readonly partition: number;
+  readonly startOffset: number;
+  readonly maxRecords: number;
+  readonly backwards: boolean;
+  /** The position of the consumer. A replaced leader may know less, and its response would leave a gap, so the read is repeated then. */
+  readonly endOffsetMin: number;
+}
+
+/** Committed records of a key, with the part of the partition that they cover. */
+export interface KeyPage {
+  readonly records: readonly KeyRecord<Uint8Array | null>[];
+  /** The key may have further records beyond the last one. Otherwise it has none up to `endOffset`. */
+  readonly isFull: boolean;
+  readonly endOffset: number;
+  /** The records of the partition below it are deleted. */
+  readonly logStartOffset: number;
+}
+
+/**
+ * Single pages of the index, for a server that feeds the readers of many keys from one consumer with `read_committed`. It must know the
+ * offset at which a reader can change from the index to that consumer. Applications use `KeyedTopic`.
+ */
+export class KeyPages {
+  readonly #link: TopicLink;
+  readonly #topicId: string;
+
+  constructor(topic: string, options: KeyPagesOptions) {
+    textArgument('topic', topic);
+    const timeoutMs = integerOption('timeoutMs', options.timeoutMs, 1);
+    this.#link = new TopicLink(topic, new Connection(resolveClientOptions(options), platformOf(options)), timeoutMs);
+    this.#topicId = options.topicId;
+  }
+
+  /** Rejects with an `OttlaClientError`. */
+  async read(
+    key: Uint8Array,
+    { partition, endOffsetMin, startOffset, maxRecords, backwards }: KeyPageRange,
+  ): Promise<KeyPage> {
+    const link = this.#link;
+    const read = { key, startOffset, maxRecords, backwards, maxWaitMs: 0, readUncommitted: false };
+    await link.partitionCount();
+    return link.repeating(async () => {
+      const { error, records, full, endOffset, logStartOffset } = await link.send({
+        method: keysService.readKey,
+        partition,
+        make: (correlationId, target) => ({ correlationId, target: { ...target, topicId: this.#topicId }, ...read }),
+        errorOf: (response) => response.error,
+      });
+      if (error !== undefined) throw errorOfItem(error, aboutKey(link.name, key));
+      if (endOffset < endOffsetMin)
+        throw new RequestFailedError(`the leader of ${link.name}-${partition} has not reached offset ${endOffsetMin}`, {
+          retriable: true,
+        });
+      return {
+        records: records.map(({ position, timestampMs, value, headers }) => ({
+          partition,
+          position,
+          timestamp: timestampMs,
+          value: value ?? null,
+          headers: headers.map((header) => ({ key: header.key, value: header.value ?? null })),
+        })),
+        isFull: full,
+        endOffset,
+        logStartOffset,
+      };
+    });
+  }
+
+  /** Ends all reads. */
+  close(): void {
+    this.#link.close();
+  }
+}

@@ -1,0 +1,14 @@
+/** Web pages follow keys on a cluster of three processes, in Chromium. */
+
+import { chosenVariants } from '../lib/settings.ts';
+import { followsThroughKills, guideWorks } from '../live/in-browser.ts';
+import { withStage } from '../live/stage.ts';
+
+const cases = { guide: guideWorks, kills: followsThroughKills };
+
+/** A case throws at its first problem. */
+export async function runLivePages(): Promise<string[]> {
+  const names = Object.keys(cases) as (keyof typeof cases)[];
+  for (const name of chosenVariants(names, names)) await withStage(cases[name]);
+  return [];
+}
