@@ -9,6 +9,7 @@ import { launchBrowser, savesPictures, until, Visitor } from '../console/browser
 import { decodingTasks } from '../console/decoding-tasks.ts';
 import { startDemo } from '../console/demo.ts';
 import { jobTasks } from '../console/job-tasks.ts';
+import { keyTasks } from '../console/key-tasks.ts';
 import { browseLargeRecords, followBursts, furnish, recordTasks } from '../console/record-tasks.ts';
 import { password, type Scene, startStage, type Tasks } from '../console/stage.ts';
 import { watchTasks } from '../console/watch-tasks.ts';
@@ -22,6 +23,7 @@ const withoutLogins: Tasks = {
   ...decodingTasks,
   ...watchTasks,
   ...jobTasks,
+  ...keyTasks,
   'a page of large records in many partitions': browseLargeRecords,
   'U2: a long list has one page of rows; the keyboard reaches them': async ({ visitor, admin }) => {
     await admin.createTopics(Array.from({ length: 60 }, (_, n) => ({ name: `many-${100 + n}`, replicationFactor: 1 })));
@@ -87,6 +89,7 @@ const withLogins: Tasks = {
   ...decodingTasks,
   ...watchTasks,
   ...jobTasks,
+  ...keyTasks,
   'a user has only their own rights, and their session ends with their password': async (scene) => {
     const { visitor, admin } = scene;
     await admin.users.create('bob', password);
@@ -181,6 +184,7 @@ async function runTasks(browser: Browser, hasLogins: boolean): Promise<string[]>
 const tour = {
   topics: 'revenue-by-customer',
   'topics/orders': /"product":/,
+  'topics/orders/key?key=ada': /"customer":"ada"/,
   'topics/orders/consumers': 'invoices',
   'topics/revenue-totals-changelog': /"revenue":/,
   'topics/orders/partitions': 'End offset',

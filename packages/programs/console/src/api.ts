@@ -9,11 +9,14 @@ export class ApiError extends Error {
   readonly status: number;
   /** The header `WWW-Authenticate`. */
   readonly challenge: string;
+  /** The name of the failure in the REST API, or empty. */
+  readonly code: string;
 
-  constructor(status: number, message: string, challenge = '') {
+  constructor(status: number, message: string, challenge = '', code = '') {
     super(message);
     this.status = status;
     this.challenge = challenge;
+    this.code = code;
   }
 }
 
@@ -42,10 +45,10 @@ export async function send<Answer>(method: string, target: string, sending: Send
   throw refusalOf(response, text);
 }
 
-function refusalOf({ status, headers }: Response, text: string): ApiError {
+export function refusalOf({ status, headers }: Response, text: string): ApiError {
   try {
-    const { error, message } = JSON.parse(text) as { readonly error?: string; readonly message?: string };
-    return new ApiError(status, message ?? error ?? `Status ${status}.`, headers.get('www-authenticate') ?? '');
+    const { error, message, code } = JSON.parse(text) as Partial<Record<'error' | 'message' | 'code', string>>;
+    return new ApiError(status, message ?? error ?? `Status ${status}.`, headers.get('www-authenticate') ?? '', code);
   } catch {
     // The answer is one of a proxy.
     return new ApiError(status >= 502 ? 0 : status, `The node does not answer; a proxy reports status ${status}.`);

@@ -22,5 +22,7 @@ export const resendCharsMax = 1_000_000;
 export const historyRefreshMs = 5_000;
 /** Milliseconds between two requests for the tiers and the backup. Each asks all brokers about all their partitions. */
 export const storageRefreshMs = 10_000;
+/** Milliseconds between two checks whether a topic still has its index by key. */
+export const indexRefreshMs = 60_000;
 /** Pairs of lines that a comparison tries. Above: all lines between the common start and end count as changed. */
 export const diffPairsMax = 4_000_000;

@@ -49,7 +49,11 @@ export async function openShop(client: Client, registry: string, defer: Defer): 
   const configs = { 'retention.ms': '86400000' };
   await admin
     .createTopics([
-      { name: 'orders', partitions: 3, configs: { ...configs, 'remote.storage.enable': 'true' } },
+      {
+        name: 'orders',
+        partitions: 3,
+        configs: { ...configs, 'remote.storage.enable': 'true', 'key.index.enable': 'true' },
+      },
       { name: 'orders-dead-letters', configs },
       { name: 'revenue-by-customer', partitions: 3, configs: { 'cleanup.policy': 'compact' } },
     ])

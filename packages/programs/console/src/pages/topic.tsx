@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react';
 import { go, link } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
+import { ByKey } from '../records/by-key.tsx';
 import { Produce } from '../records/produce.tsx';
 import { Records } from '../records/records.tsx';
 import { count, counted, size, sumOf } from '../text/format.ts';
@@ -31,6 +32,7 @@ interface Topic {
 
 const tabs = {
   records: 'Records',
+  key: 'By key',
   consumers: 'Consumers',
   partitions: 'Partitions',
   tiers: 'Tiers',
@@ -82,7 +84,8 @@ function View({ topic, view }: { readonly topic: Topic; readonly view: string })
     <Card>
       {view === 'partitions' && <Partitions topic={topic} />}
       {view === 'configs' && <Configs target={path`api/v1/topics/${name}/configs`} source="topic" />}
-      {view !== 'partitions' && view !== 'configs' && <Records topic={name} partitions={partitions.length} />}
+      {view === 'key' && <ByKey topic={name} partitions={partitions.length} />}
+      {!['partitions', 'configs', 'key'].includes(view) && <Records topic={name} partitions={partitions.length} />}
     </Card>
   );
 }

@@ -38,27 +38,33 @@ const filterHelp =
 
 export function Records({ topic, partitions }: { readonly topic: string; readonly partitions: number }): ReactNode {
   const { query } = useAddress();
-  const [round, setRound] = useState(0);
+  const [round, again] = useRound();
   const scope = { partition: query.get('partition') ?? '', filter: query.get('filter') ?? '', ...formatsIn(query) };
-  useEffect(() => {
-    const again = (): void => setRound((before) => before + 1);
-    addEventListener('produced', again);
-    return () => removeEventListener('produced', again);
-  }, []);
   return (
     <>
-      <Controls partitions={partitions} onSearch={() => setRound(round + 1)} />
+      <Controls partitions={partitions} onSearch={again} />
       {query.has('live') ? (
         <LiveView topic={topic} scope={scope} />
       ) : (
-        <PagedView topic={topic} scope={scope} round={round} retry={() => setRound(round + 1)} />
+        <PagedView topic={topic} scope={scope} round={round} retry={again} />
       )}
     </>
   );
 }
 
+/** Counts the reasons to read again: calls of the function, and records that the user has produced. */
+export function useRound(): readonly [number, () => void] {
+  const [round, setRound] = useState(0);
+  useEffect(() => {
+    const again = (): void => setRound((before) => before + 1);
+    addEventListener('produced', again);
+    return () => removeEventListener('produced', again);
+  }, []);
+  return [round, () => setRound(round + 1)];
+}
+
 /** A field that follows the address when that changes, as with the browser's Back button. */
-function useDraft(name: string, fallback = ''): readonly [string, (value: string) => void] {
+export function useDraft(name: string, fallback = ''): readonly [string, (value: string) => void] {
   const applied = useAddress().query.get(name) ?? fallback;
   const [draft, setDraft] = useState({ applied, value: applied });
   if (draft.applied !== applied) setDraft({ applied, value: applied });
@@ -111,12 +117,7 @@ function Controls({ partitions, onSearch }: { readonly partitions: number; reado
         value={query.get('partition') ?? ''}
         onChange={({ target }) => apply({ partition: target.value })}
       >
-        <Options
-          of={[
-            ['', 'All partitions'],
-            ...Array.from({ length: partitions }, (_, n) => [`${n}`, `Partition ${n}`] as const),
-          ]}
-        />
+        <PartitionOptions partitions={partitions} />
       </select>
       <input
         type="search"
@@ -139,7 +140,18 @@ function Controls({ partitions, onSearch }: { readonly partitions: number; reado
   );
 }
 
-function Formats(): ReactNode {
+export function PartitionOptions({ partitions }: { readonly partitions: number }): ReactNode {
+  return (
+    <Options
+      of={[
+        ['', 'All partitions'],
+        ...Array.from({ length: partitions }, (_, n) => [`${n}`, `Partition ${n}`] as const),
+      ]}
+    />
+  );
+}
+
+export function Formats(): ReactNode {
   const chosen = formatsIn(useAddress().query);
   return Object.entries({ keyFormat: 'Keys', valueFormat: 'Values' }).map(([name, parts]) => (
     <select
