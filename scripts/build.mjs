@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { entryPoints } from '../packages/programs/cli/entry-points.mjs';
 import { buildConsole } from './build-console.mjs';
+import { markInstalled } from './installed-lock.mjs';
 import { packageFolders } from './layers.mjs';
 import { writeBundle } from './package-bundle.mjs';
 import { compiler, compilerScript, root, run } from './run.mjs';
@@ -54,5 +55,9 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     console.error(
       'Ottla is not built: the compiler is a development dependency. Run `npm ci` without --omit=dev first.',
     );
-  } else process.exit(await build());
+  } else {
+    // Otherwise the first `npm test` after `npm ci` would install everything again.
+    if (process.env.npm_command === 'ci') markInstalled();
+    process.exit(await build());
+  }
 }

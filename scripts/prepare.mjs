@@ -3,12 +3,10 @@
  * packages.
  */
 
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { build } from './build.mjs';
 import { installPlatformatic } from './install-platformatic.mjs';
 import { reportInstallation } from './install-progress.mjs';
+import { isInstalled, markInstalled } from './installed-lock.mjs';
 import { npm, root, run } from './run.mjs';
 
 const [major, minor] = process.versions.node.split('.').map(Number);
@@ -19,11 +17,7 @@ if (major < 20 || (major === 20 && minor < 19)) {
   process.exit(1);
 }
 
-const marker = join(root, 'node_modules', '.cache', 'installed-lock');
-const lock = createHash('sha256')
-  .update(readFileSync(join(root, 'package-lock.json')))
-  .digest('hex');
-const installed = existsSync(marker) && readFileSync(marker, 'utf8') === lock;
+const installed = isInstalled();
 
 if (!installed) {
   console.error('Installing dependencies (once, a minute or more) …');
@@ -34,8 +28,7 @@ if (!installed) {
     console.error('npm ci failed: its output above says why. Correct that and run the command again.');
     process.exit(1);
   }
-  mkdirSync(join(root, 'node_modules', '.cache'), { recursive: true });
-  writeFileSync(marker, lock);
+  markInstalled();
 }
 
 const needsTestClients = !['prestart', 'prepack-client'].includes(process.env.npm_lifecycle_event);
