@@ -1,4 +1,5 @@
 /** `ottla apply` and `ottla export`: the objects of a cluster as a file. */
+import { existsSync } from 'node:fs';
 import {
   ApplyError,
   type ApplyResult,
@@ -30,6 +31,7 @@ interface ApplyFlags extends RegistryFlags {
 interface ExportFlags extends RegistryFlags {
   readonly prefix?: readonly string[];
   readonly only?: readonly Section[];
+  readonly force?: boolean;
 }
 
 export function addApplyCommand(program: Command): void {
@@ -51,6 +53,7 @@ export function addExportCommand(program: Command): void {
     .description('write the objects of the cluster as a file for apply; default: standard output')
     .option('--prefix <prefix>', 'only objects whose names begin with this; may be repeated', prefixesFrom)
     .option('--only <sections>', `several separated by commas: ${sections.join(', ')}`, sectionsFrom)
+    .option('--force', 'replace the file if it exists')
     .action(exportTo);
 }
 
@@ -133,6 +136,10 @@ async function exportTo(path: string | undefined, flags: ExportFlags): Promise<v
     return;
   }
   const text = /\.json$/i.test(path) ? `${JSON.stringify(content, undefined, 2)}\n` : yamlOf(content);
-  await replaceFile(homePath('the file', path), (append) => append(Buffer.from(text)));
+  const file = homePath('the file', path);
+  // It may be the file that the user has written for `apply`, with comments and objects that this cluster lacks.
+  if (flags.force !== true && existsSync(file))
+    throw new UsageError(`${path} exists already; name another file, or add --force to replace it`);
+  await replaceFile(file, (append) => append(Buffer.from(text)));
   say(flags, `wrote ${path}`, { file: path });
 }

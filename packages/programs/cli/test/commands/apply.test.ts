@@ -136,7 +136,8 @@ schemas:
       },
     },
   });
-  await run('export', path);
+  expect(await run('export', path)).toMatchObject({ code: 2, err: expect.stringContaining('add --force') as string });
+  expect(await run('export', path, '--force')).toMatchObject({ code: 0 });
   expect(await run('apply', path, '--prune', '*', '--delete-topics')).toEqual(unchanged);
 });
 
