@@ -106,3 +106,20 @@ it('does not advise to start a broker that runs with a hung disk', () => {
   expect(hung).toMatchObject({ found: 'out of service: 3', remedy: expect.stringContaining('row "disk"') });
   expect(quorum?.remedy).toBe(hung?.remedy);
 });
+
+it('does not advise to start or remove a further broker whose host runs', () => {
+  const brokers = [
+    { id: 1, fenced: false },
+    { id: 100_001, hostId: 1, fenced: true },
+    { id: 2, fenced: true },
+    { id: 100_002, hostId: 2, fenced: true },
+  ];
+  const members = brokers.map(({ id }) => ({ id, role: id === 1 ? 'voter' : 'learner' }));
+  const health = { quorum: { leaderId: 1, members }, brokers };
+
+  const [, down, supervised] = checkCluster(health as unknown as Parameters<typeof checkCluster>[0], []);
+
+  expect(down?.found).toBe('out of service: 2, 100002');
+  expect(supervised?.found).toBe('out of service: 100001');
+  expect(supervised?.remedy).toContain('the log of the host');
+});

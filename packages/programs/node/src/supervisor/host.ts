@@ -119,10 +119,10 @@ export class Host implements HostView {
   #failStart(broker: KeptBroker, { code, message }: NodeError): void {
     if (this.#phase !== 'starting' || broker.index >= this.#options.count || this.#marked.has(broker.index)) return;
     void broker.stop();
-    const name =
-      broker.index === 0
-        ? ''
-        : `broker ${broker.id}, whose data directory is only the subdirectory brokers/${broker.index}: `;
+    // Other errors can advise emptying "the data directory".
+    const directory =
+      code === 'portInUse' ? '' : `, whose data directory is only the subdirectory brokers/${broker.index}`;
+    const name = broker.index === 0 ? '' : `broker ${broker.id}${directory}: `;
     const advice = broker.index > 0 && code === 'portInUse' ? ', or change --brokers-port-step' : '';
     this.#settleStart(new NodeError(code, name + message + advice));
   }
@@ -223,6 +223,7 @@ export class Host implements HostView {
         reason: `the cluster does not know broker ${id}; delete the directory if you miss no records`,
       });
     for (const indexes of [this.#brokers, this.#marked, this.#drained]) indexes.delete(index);
+    this.#loggedAtMs.clear();
     logger.info('supervisor.broker_removed', { broker: id, brokersLeft: this.#brokers.size });
   }
 

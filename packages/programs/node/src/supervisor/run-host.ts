@@ -1,6 +1,6 @@
 /** `ottla start --brokers`: runs the supervisor until the process gets a signal. It handles signals and standard output. */
 import { randomBytes } from 'node:crypto';
-import { assert, printable } from '@ottla/base';
+import { assert, type Logger, printable } from '@ottla/base';
 import { createNodeFileSystem, createNodeRandomness, createPinoLogger, nodeClock } from '@ottla/platform-node';
 import { freePorts } from '../cluster/free-ports.ts';
 import { HttpSecurity } from '../http/http-security.ts';
@@ -12,10 +12,11 @@ import { Undo } from '../node/undo.ts';
 import { announce, stopSignal } from '../process-io.ts';
 import { runNode } from '../run-node.ts';
 import { openNodeTls } from '../security/node-tls.ts';
+import { wantedBrokers } from '../settings/host-settings.ts';
 import { grantedMemory, systemBytesOf } from '../settings/memory.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { resolveNodeSettings } from '../settings/resolve.ts';
-import { brokerCount, grantedCores } from './broker-count.ts';
+import { autoRule, brokerCount, grantedCores } from './broker-count.ts';
 import { brokerSource, checkLayout, type HostLayout } from './broker-settings.ts';
 import { Host } from './host.ts';
 import { type HostContent, HostDirectory } from './host-directory.ts';
@@ -40,7 +41,14 @@ export async function runHost(settings: NodeSettings, options: RunOptions): Prom
   const directory = new HostDirectory(createNodeFileSystem(), settings);
   const content = await directory.read();
   const staying = content.further.filter((index) => !content.leaving.includes(index));
-  const count = brokerCount(settings, { cores: grantedCores(), systemBytes: systemBytesOf(grantedMemory()) }, staying);
+  const resources = { cores: grantedCores(), systemBytes: systemBytesOf(grantedMemory()) };
+  const count = brokerCount(settings, resources, staying);
+  if (wantedBrokers(settings.resolved) === 'auto')
+    loggerOf(settings, options.json).info('supervisor.brokers_chosen', {
+      brokers: count,
+      ...resources,
+      rule: autoRule,
+    });
   if (count === 1 && content.further.length === 0) return runNode(settings, options);
   const layout = await layoutOf(settings, content, count);
   checkLayout(layout);
@@ -50,6 +58,10 @@ export async function runHost(settings: NodeSettings, options: RunOptions): Prom
   } finally {
     await undo.run();
   }
+}
+
+function loggerOf({ logLevel }: NodeSettings, json: boolean): Logger {
+  return createPinoLogger({ level: logLevel, pretty: process.stderr.isTTY && !json, destination: 'stderr' });
 }
 
 async function layoutOf(settings: NodeSettings, content: HostContent, count: number): Promise<HostLayout> {
@@ -69,8 +81,7 @@ async function layoutOf(settings: NodeSettings, content: HostContent, count: num
 async function supervise(plan: HostPlan, { json, program }: RunOptions, undo: Undo): Promise<number> {
   const { layout } = plan;
   const { settings, firstId } = layout;
-  const pretty = process.stderr.isTTY && !json;
-  const logger = createPinoLogger({ level: settings.logLevel, pretty, destination: 'stderr' });
+  const logger = loggerOf(settings, json);
   const signal = stopSignal();
   for (const message of settings.warnings ?? []) logger.warn('settings.of_kafka', { message });
   for (const message of securityWarnings(settings)) logger.warn('security.open', { message });

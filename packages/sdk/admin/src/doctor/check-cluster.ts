@@ -72,7 +72,10 @@ function checkBrokers(
     quorum?.members.some((one) => one.id === id && one.role === 'voter') === true;
   const hung = fenced.filter((id) => isMember(id) && hasHungDisk(nodes, id));
   const stopped = fenced.filter((id) => isMember(id) && !hung.includes(id));
-  const down = stopped.filter((id) => !replaced.includes(id));
+  const isSupervised = (id: number): boolean =>
+    brokers.some((one) => one.id === id && one.hostId !== undefined && !fenced.includes(one.hostId));
+  const supervised = stopped.filter((id) => !replaced.includes(id) && isSupervised(id));
+  const down = stopped.filter((id) => !replaced.includes(id) && !isSupervised(id));
   const spare = stopped.filter((id) => replaced.includes(id));
   const removed = fenced.filter((id) => !isMember(id));
   return [
@@ -81,6 +84,7 @@ function checkBrokers(
       down,
       quorum === undefined || down.some(isVoter) ? startThem : startLearners,
     ),
+    ...problemOf(`out of service: ${supervised.join(', ')}`, supervised, () => seeSupervisor),
     ...problemOf(`out of service: ${hung.join(', ')}`, hung, () => seeDisks),
     ...problemOf(`registered, but no members of this cluster: ${removed.join(', ')}`, removed, unregisterThem),
     ...problemOf(
@@ -96,6 +100,8 @@ function hasHungDisk(nodes: readonly ExaminedNode[], id: number): boolean {
 }
 
 const seeDisks = 'they run, and return by themselves when their disks work: see the row "disk"';
+const seeSupervisor =
+  'their host runs, and starts them again or removes them after a drain. If this lasts, the log of the host has the reason';
 const startThem = (id: string): string =>
   `start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
 const startLearners = (id: string): string =>
