@@ -12,7 +12,7 @@ interface Resources {
   readonly systemBytes: number;
 }
 
-export const autoRule = `each broker needs ${autoCoresPerBroker} cores and ${autoBytesPerBroker / 2 ** 30} GiB; those in the data directory stay`;
+export const autoRule: string = `each broker needs ${autoCoresPerBroker} cores and ${autoBytesPerBroker / 2 ** 30} GiB; those in the data directory stay`;
 
 /**
  * `staying` has the indexes of the further brokers in the directory that were not told to leave. `auto` keeps them all: a pod that

@@ -1,7 +1,13 @@
 /** `ottla start --brokers`: runs the supervisor until the process gets a signal. It handles signals and standard output. */
 import { randomBytes } from 'node:crypto';
-import { assert, type Logger, printable } from '@ottla/base';
-import { createNodeFileSystem, createNodeRandomness, createPinoLogger, nodeClock } from '@ottla/platform-node';
+import { assert, printable } from '@ottla/base';
+import {
+  createNodeFileSystem,
+  createNodeRandomness,
+  createPinoLogger,
+  type FlushingLogger,
+  nodeClock,
+} from '@ottla/platform-node';
 import { freePorts } from '../cluster/free-ports.ts';
 import { HttpSecurity } from '../http/http-security.ts';
 import { securityWarnings, singleNodeWarnings } from '../node/cluster-warnings.ts';
@@ -60,7 +66,7 @@ export async function runHost(settings: NodeSettings, options: RunOptions): Prom
   }
 }
 
-function loggerOf({ logLevel }: NodeSettings, json: boolean): Logger {
+function loggerOf({ logLevel }: NodeSettings, json: boolean): FlushingLogger {
   return createPinoLogger({ level: logLevel, pretty: process.stderr.isTTY && !json, destination: 'stderr' });
 }
 
