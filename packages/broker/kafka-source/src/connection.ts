@@ -197,7 +197,7 @@ export class Connection {
     if (this.#sentCount <= 1)
       return `Check that this is a Kafka port, and whether it needs ${tls === undefined ? 'TLS' : 'a client certificate'}.`;
     if (this.#sentCount === 2 && login === undefined)
-      return 'The port probably needs a login with SASL; give the link a user.';
+      return 'The port probably needs a login with SASL; give the link a user with --from-config.';
     return 'If this continues, check that broker and the network.';
   }
 

@@ -23,7 +23,7 @@ export async function logIn(
   if (errorCode !== ErrorCode.NONE)
     throw failed(
       connection,
-      `this port takes no login (${errorName(errorCode)}). Leave out the user, or use another port.`,
+      `this port takes no login (${errorName(errorCode)}). Remove the properties sasl.* and set security.protocol to PLAINTEXT or SSL, or use another port.`,
     );
   if (login.mechanism === 'OAUTHBEARER') return bearer(ports, connection, login);
   if (login.mechanism !== 'PLAIN') return scram(ports, connection, login);

@@ -168,6 +168,8 @@ test('M15, M18: a promotion refuses a source that grows, and afterwards only rep
   await source.ok('topic create orders');
   await source.produce('f');
   await eventually(async () => expect(await target.ok('mirror status')).toContain('partition 0 from offset 0'));
+  expect((await target.run('mirror update old --groups b.*')).err).toContain('copies no more offsets');
+  expect(await target.ok('mirror delete old')).toContain('partition 0 from offset 0');
 });
 
 test('M13: another broker continues the sync when its coordinator dies', { timeout }, async () => {
@@ -401,6 +403,9 @@ test('each mistake gets advice that works', { timeout }, async () => {
     'basic.auth.user.info',
   );
   await refuses(`create old ${from}`, '--exclude-topics');
+  expect(await target.ok(`mirror check ${from} --topics orders,bot --groups bill`)).toMatch(
+    /--topics leaves out both\n.*--groups leaves out the offsets of billing/s,
+  );
   await refuses('status old', 'no link old');
   await target.ok(`mirror create old ${from} --exclude-topics both`);
   await refuses(`create old ${from}`, 'mirror update');

@@ -5,7 +5,7 @@ import type { Submitted } from '@ottla/partitions';
 import { RegistryError } from '@ottla/registry';
 import * as rpc from '@ottla/rpc';
 import type { MirrorAdministration, MirrorAudit, MirrorCalls } from '@ottla/services';
-import { awaitsPromotion, Note } from '../plans/choice.ts';
+import { awaitsPromotion, isFinished, Note } from '../plans/choice.ts';
 import { promotionAttemptsMax, updateSyncMsMax } from '../plans/limits.ts';
 import { MirrorError, namesText, shownNotices } from '../plans/notices.ts';
 import { LinkSync, notCoordinator } from '../sync/link-sync.ts';
@@ -127,15 +127,18 @@ export class Links implements MirrorAdministration {
     audit: MirrorAudit,
   ): Promise<rpc.UpdateMirrorResponse> {
     const sync = this.#syncOf(name);
+    const beginsStage = (options?.topics ?? options?.excludeTopics) !== undefined;
+    if (options?.groups !== undefined && !beginsStage && isFinished(this.#context.metadata.image(), sync.link))
+      throw new MirrorError(
+        `all topics of link ${name} are promoted, so it copies no more offsets. Those of the source are valid here; set them with "ottla group reset-offsets"`,
+      );
     const { notices, ...changed } =
       options === undefined ? { notices: [] } : await changedDefinition(this.#context, sync.link, options);
     const definition = paused === undefined ? changed : { ...changed, isPaused: paused };
     await changeLink(this.#context, name, { kind: 'update', definition });
     const { source, ...choice } = options ?? noOptions;
     audit({ link: name, paused, connection: source.length > 0, ...choice });
-    // The next stage of a move begins.
-    if ((choice.topics ?? choice.excludeTopics) !== undefined)
-      await changeNotes(this.#context, name, 'remove', [Note.finished]);
+    if (beginsStage) await changeNotes(this.#context, name, 'remove', [Note.finished]);
     await sync.within(updateSyncMsMax, sync.syncAll());
     return { notices };
   }

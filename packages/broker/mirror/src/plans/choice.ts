@@ -45,12 +45,21 @@ export function changedChoice(before: Choice, options: Partial<MirrorOptions>): 
     syncIntervalMs: options.syncIntervalMs ?? before.syncIntervalMs,
   };
   for (const pattern of [choice.topics, choice.excludeTopics, choice.groups, choice.excludeSubjects])
-    matching(pattern, []);
+    checkPattern(pattern);
   if (choice.replicationFactor < 1 && choice.replicationFactor !== -1)
     throw invalid('the replication factor must be at least 1, or -1 for the default');
   if (choice.syncIntervalMs < syncIntervalMsMin || choice.syncIntervalMs > syncIntervalMsMax)
     throw invalid(`the sync interval must be from ${syncIntervalMsMin} to ${syncIntervalMsMax} ms`);
   return choice;
+}
+
+/** `orders*` is a valid expression, but is meant as in a shell, and would leave `orders-eu` behind. */
+function checkPattern(pattern: string): void {
+  matching(pattern, []);
+  if (/[\p{L}\d_-]\*/u.test(pattern.replace(/\\.|\[[^\]]*\]/g, '.')))
+    throw invalid(
+      `"${pattern.slice(0, 100)}" is a regular expression, where * repeats the character before it; write .* for any text, as in orders.*, or (s)* to repeat an s`,
+    );
 }
 
 function invalid(message: string): MirrorError {

@@ -3,7 +3,7 @@ import { ErrorCode, forEachParallel, messageOf } from '@ottla/base';
 import type { SourceClient } from '@ottla/kafka-source';
 import { matching } from '../plans/choice.ts';
 import { syncRequestsMax } from '../plans/limits.ts';
-import { blocker, type Notice, remark } from '../plans/notices.ts';
+import { blocker, type Notice, namesText, remark } from '../plans/notices.ts';
 import type { SourceGroup } from '../plans/plan-offsets.ts';
 import { responseText } from './read-source.ts';
 
@@ -36,6 +36,9 @@ export async function readGroups(
   const { listings, notices } = await listGroups(source);
   const chosen = matching(pattern, [...listings.keys(), ...(notices.length === 0 ? expected : [])]);
   chosen.delete('');
+  const others = [...listings.keys()].filter((groupId) => groupId !== '' && !chosen.has(groupId));
+  if (others.length > 0)
+    notices.push(remark('group', '', `--groups leaves out the offsets of ${namesText(others.sort())}`));
   // Otherwise each group of a broker that has just died would wait for its own timeout.
   const failures = new Map<number | undefined, string>();
   await forEachParallel(chosen, syncRequestsMax, async (groupId) => {

@@ -65,7 +65,8 @@ function unchosen({ context, link }: SyncRun, names: readonly string[], followed
       remark('topic', '', `no topic is chosen by the regular expression ${pattern} yet; the link's user sees ${seen}`),
     ];
   }
-  if (pattern !== defaultChoice.topics || others.length === 0) return [];
+  if (others.length === 0) return [];
+  if (pattern !== defaultChoice.topics) return [remark('topic', '', `--topics leaves out ${namesText(others)}`)];
   return [remark('topic', '', `internal topics are copied only if --topics names them: ${namesText(others)}`)];
 }
 

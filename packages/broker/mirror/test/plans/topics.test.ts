@@ -121,3 +121,13 @@ test('patterns match whole names, take lists, and choose internal topics only by
   expect(() => matching('[а-я]+', [])).toThrow('no ranges');
   expect(() => chosen({ topics: '*' })).toThrow('such as orders.*');
 });
+
+test.each(['topics', 'excludeTopics', 'groups', 'excludeSubjects'])(
+  'a star as in a shell is refused in %s',
+  (option) => {
+    for (const pattern of ['orders*', 'orders-*,payments', 'ap*x', 'menü*'])
+      expect(() => changedChoice(defaultChoice, { [option]: pattern })).toThrow('write .* for any text');
+    for (const pattern of ['orders.*', 'order(s)*', String.raw`v\d*`, '[a-z*]*'])
+      expect(changedChoice(defaultChoice, { [option]: pattern })).toMatchObject({ [option]: pattern });
+  },
+);

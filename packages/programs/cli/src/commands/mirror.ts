@@ -147,8 +147,14 @@ async function promote(name: string, topics: readonly string[], flags: PromoteFl
 }
 
 async function remove(name: string, flags: ClientFlags & { readonly deleteTopics?: boolean }): Promise<void> {
-  await withAdmin(flags, (admin) => admin.mirrors.delete(name, flags));
-  say(flags, `deleted link ${name}${flags.deleteTopics === true ? ' and its mirror topics' : ''}`, { name });
+  // Nothing reports the late writes to the source afterwards.
+  const notices = await withAdmin(flags, async ({ mirrors }) => {
+    const status = await mirrors.status(name);
+    await mirrors.delete(name, flags);
+    return status.notices.filter(({ kind }) => kind === 'write');
+  });
+  say(flags, `deleted link ${name}${flags.deleteTopics === true ? ' and its mirror topics' : ''}`, { name, notices });
+  if (flags.json !== true) printNotices(notices);
 }
 
 async function interruptible<Result>(
