@@ -1,4 +1,4 @@
-/** Following a key over HTTP, on one node with logins. The suite `live-pages` has a cluster and a browser. */
+/** Following a key over HTTP, on one node with logins. The suite `live-pages` has a cluster, a browser and 10,000 readers. */
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
 import { get as getWithTls } from 'node:https';
