@@ -206,6 +206,7 @@ export const layers = [
       'metadata-service',
       'schema-formats',
       'log',
+      'registry',
       'broker',
       'http',
       'http-guards',

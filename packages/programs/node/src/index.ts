@@ -17,6 +17,7 @@ export {
   type SecurityFile,
 } from './security/security-directory.ts';
 export type { TestSecurity } from './security/test-security.ts';
+export { configNameProblem } from './settings/config-names.ts';
 export { environmentWarnings } from './settings/environment-warnings.ts';
 export { hasDefaultMemory } from './settings/memory.ts';
 export { mirrorSettings } from './settings/mirror-settings.ts';
@@ -25,7 +26,7 @@ export * from './settings/resolve.ts';
 export * from './settings/sources.ts';
 export { hasBucket, storageSettings } from './settings/storage-settings.ts';
 export { tlsSettingDeclarations } from './settings/tls-settings.ts';
-export * from './settings/typed-configs.ts';
+export { typedConfig, typedConfigProblem } from './settings/typed-configs.ts';
 export type { BackupLocation } from './snapshot/backup-location.ts';
 export * from './snapshot/recover-node.ts';
 export * from './snapshot/restore-backup.ts';

@@ -17,8 +17,9 @@ import {
 } from '@ottla/base';
 import { type Caller, type Principal, withCaller } from '@ottla/broker';
 import type { MetadataAccess } from '@ottla/metadata-core';
-import { asRpcError, createMemoryRpc, diagnosisService, nodeIdKey } from '@ottla/rpc';
+import { createMemoryRpc, diagnosisService, nodeIdKey } from '@ottla/rpc';
 import { behalfChannelsPerNode, grpcMessageBytesMax } from '../limits.ts';
+import { decoding, encoding } from './coded-streams.ts';
 import type { CallHead } from './link-functions.ts';
 
 const asBytes: MessageCodec<Uint8Array> = { encode: (bytes) => bytes, decode: (bytes) => bytes };
@@ -60,44 +61,6 @@ export class BehalfServer {
     const handler = service.handler(encoding(stream, response), withCaller(call, caller));
     return decoding(handler, request, (error) => stream.abort(error));
   }
-}
-
-export function encoding<Message>(stream: RpcStream<Uint8Array>, codec: MessageCodec<Message>): RpcStream<Message> {
-  return {
-    write: (message, released) => {
-      const bytes = codec.encode(message);
-      released?.();
-      return stream.write(bytes);
-    },
-    pause: () => stream.pause(),
-    resume: () => stream.resume(),
-    end: () => stream.end(),
-    abort: (error) => stream.abort(error),
-  };
-}
-
-export function decoding<Message>(
-  handler: RpcStreamHandler<Message>,
-  codec: MessageCodec<Message>,
-  abort: (error: RpcError) => void,
-): RpcStreamHandler<Uint8Array> {
-  return {
-    message: (bytes) => {
-      let message: Message;
-      try {
-        message = codec.decode(bytes);
-      } catch (error) {
-        abort(asRpcError(error));
-        handler.failed(asRpcError(error));
-        return;
-      }
-      handler.message(message);
-    },
-    drained: () => handler.drained(),
-    ended: () => handler.ended(),
-    failed: (error) => handler.failed(error),
-    closing: () => handler.closing?.(),
-  };
 }
 
 /** With the mechanism, the id and the expiry, so that each node ends the calls of a deleted user and of an expired token. */

@@ -4,7 +4,7 @@
  */
 import { setImmediate } from 'node:timers';
 import { messageOf } from '@ottla/base';
-import { RegistryError } from '@ottla/broker';
+import { RegistryError } from '@ottla/registry';
 import { linkBatchesAheadMax, linkBatchWeightMax, linkCallWeight, linkHeavyCallsPerTurnMax } from './limits.ts';
 
 /** A call with the id 0 gets no reply. */

@@ -2,7 +2,7 @@
 import { type RpcChannel, RpcError, type RpcNetwork, type RpcStream, type RpcStreamHandler } from '@ottla/base';
 import type { Caller } from '@ottla/broker';
 import { unaryCall } from '@ottla/rpc';
-import { decoding, encoding } from './calls-on-behalf.ts';
+import { decoding, encoding } from './coded-streams.ts';
 import { linkCallWindowBytes } from './limits.ts';
 import type { Link } from './link.ts';
 import type { CallHead, NodeFunctions, RoutesFunctions } from './link-functions.ts';

@@ -1,14 +1,14 @@
 /** Decodes and encodes keys and values for the REST API, in threads of the process of the routes. */
 import { WorkerError } from '@ottla/base';
+import type { RegistryAccess } from '@ottla/http';
+import { RegistryCode } from '@ottla/metadata-core';
 import {
   type DecodedValue,
   type FramedValue,
   RegistryError,
   type SchemaWorkers,
   type ValidateJob,
-} from '@ottla/broker';
-import type { RegistryAccess } from '@ottla/http';
-import { RegistryCode } from '@ottla/metadata-core';
+} from '@ottla/registry';
 import type { RegistryFunctions } from './link-functions.ts';
 
 export function valueConversions(

@@ -3,9 +3,9 @@
  * producers nor the node's other worker tasks. A thread starts with its first job.
  */
 import { WorkerError, type WorkerPool, type WorkerTask } from '@ottla/base';
-import { RegistryError, type SchemaJobs, type SchemaWorkers } from '@ottla/broker';
 import { RegistryCode } from '@ottla/metadata-core';
 import { createNodeWorkerPool } from '@ottla/platform-node';
+import { RegistryError, type SchemaJobs, type SchemaWorkers } from '@ottla/registry';
 import { schemaJobHeapBytesMax, schemaJobMsMax, schemaThreadsMax } from '../limits.ts';
 import { workerEntry } from '../worker-entry.ts';
 import { jsonInTurns } from './json-in-turns.ts';

@@ -6,12 +6,10 @@
 import { formatSetting, parseSetting, parseTypedSetting } from '@ottla/base';
 import {
   brokerConfigsByName,
-  ConfigResourceType,
+  type ConfigResourceType,
   groupConfigsByName,
   topicConfigsByName,
-  unknownConfigAdvice,
 } from '@ottla/metadata-core';
-import { settingNames } from './resolve.ts';
 
 /**
  * Returns the text to send. Unknown or invalid input is not changed, so that the server refuses it by its own rules.
@@ -39,15 +37,6 @@ export function typedConfigProblem(
   return typed.problem.sentence;
 }
 
-/** Undefined if there is such a config, otherwise a sentence with a similar name. */
-export function configNameProblem(type: keyof typeof ConfigResourceType, name: string): string | undefined {
-  if (declarationsOf(type).has(name)) return undefined;
-  if (type === 'broker' && settingNames.has(name))
-    return `${name} is read only when a node starts; set it with --set or in the settings file, and restart the node`;
-  const advice = unknownConfigAdvice(ConfigResourceType[type], name);
-  return `there is no ${type} config "${name.slice(0, 100)}". ${advice}`;
-}
-
-function declarationsOf(type: keyof typeof ConfigResourceType): typeof topicConfigsByName {
+export function declarationsOf(type: keyof typeof ConfigResourceType): typeof topicConfigsByName {
   return { topic: topicConfigsByName, broker: brokerConfigsByName, group: groupConfigsByName }[type];
 }

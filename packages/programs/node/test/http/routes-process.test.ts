@@ -44,6 +44,18 @@ it.runIf(existsSync('/proc/self/oom_score_adj'))('is the first process that Linu
   expect(readFileSync(`/proc/${processIds()[0]!}/oom_score_adj`, 'utf8')).toBe('1000\n');
 });
 
+it('does not load the code of the broker', () => {
+  const files = new Set(['http-main.js']);
+  const packages = new Set<string>();
+  for (const file of files) {
+    const text = readFileSync(new URL(`../../../../../dist/${file}`, import.meta.url), 'utf8');
+    for (const [, imported] of text.matchAll(/"\.\/((?:chunk|serve-routes)-\w+\.js)"/g)) files.add(imported!);
+    for (const [, name] of text.matchAll(/^\/\/ packages\/broker\/([\w-]+)/gm)) packages.add(name!);
+  }
+
+  expect([...packages].sort()).toEqual(['login', 'registry']);
+});
+
 it('takes a doubled slash for one, and applies the same guards', async () => {
   const statusOf = (path: string, headers = {}): Promise<number | undefined> =>
     new Promise((resolve, reject) => {
