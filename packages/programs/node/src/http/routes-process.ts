@@ -76,9 +76,6 @@ function spawned({ heapBytes, unsentBytes }: RoutesMemory): Promise<ChildProcess
   const child = fork(program, [ottlaVersion, String(unsentBytes)], {
     execArgv: [
       `--max-old-space-size=${Math.floor(heapBytes / 2 ** 20)}`,
-      // By default, V8 keeps more garbage after a wave of requests than 10,000 live readers need.
-      '--max-semi-space-size=2',
-      '--heap-growing-percent=30',
       ...(isSource ? ['--conditions', '@ottla/source', '--import', 'tsx'] : []),
     ],
     cwd: isSource ? dirname(program) : undefined,

@@ -10,10 +10,12 @@ import { registryChecksAtOnceMax, registryReadsAtOnceMax } from './limits.ts';
 import { Link, type Send } from './link.ts';
 import type { NodeFunctions, RoutesFunctions } from './link-functions.ts';
 import { LinkedNetwork } from './linked-network.ts';
+import type { RoutesHeap } from './routes-heap.ts';
 import { ServedRequests } from './served-requests.ts';
 import { valueConversions } from './value-conversions.ts';
 
-export function serveRoutes(send: Send, unsentBytesMax: number): Link<NodeFunctions> {
+/** Without `heap` if the process is the node's own. */
+export function serveRoutes(send: Send, unsentBytesMax: number, heap?: RoutesHeap): Link<NodeFunctions> {
   const link = new Link<NodeFunctions>(send, ['openCall', 'readListing', 'sourcesOf']);
   const network = new LinkedNetwork(link);
   const requests = new ServedRequests(link, unsentBytesMax);
@@ -24,9 +26,15 @@ export function serveRoutes(send: Send, unsentBytesMax: number): Link<NodeFuncti
     link.serve<Omit<RoutesFunctions, 'start'>>({
       ...network.functions,
       probe,
-      respond: (request) => requests.respond(request, routes),
+      respond: (request) => {
+        heap?.requestBegan(request, requests.liveReaders);
+        return requests.respond(request, routes);
+      },
       readResponse: (id) => requests.read(id),
-      endRequest: (id) => requests.end(id),
+      endRequest: (id) => {
+        heap?.requestEnded(id);
+        requests.end(id);
+      },
       close: async () => {
         await Promise.all([routes.close(), threads.close()]);
       },

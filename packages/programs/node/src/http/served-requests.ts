@@ -33,6 +33,10 @@ export class ServedRequests {
     this.#link = link;
   }
 
+  get liveReaders(): number {
+    return this.#pulled.size;
+  }
+
   async respond(head: RequestHead, routes: HttpRoutes): Promise<ResponseHead> {
     const { id, method, url } = head;
     const ending = new AbortController();
