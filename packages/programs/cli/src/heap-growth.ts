@@ -2,6 +2,7 @@
 import { subscribe } from 'node:diagnostics_channel';
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 
 /** For Connect. Batches outlive the young generation. On a large machine, V8 would keep three times the live heap as garbage. */
 export function boundHeapGrowth(): void {
@@ -20,6 +21,8 @@ const tightPercent = 20;
 /** Full collections between two checks above which a tight heap costs too much time, as during bulk writes. It then gets room for a while. */
 const tightCollectionsMax = 15;
 const relaxedMs = 60_000;
+/** A larger heap is never collected by force, because that would pause the node for too long. */
+const forcedHeapBytesMax = 128 * 1024 * 1024;
 
 /**
  * For a node. Idle live readers leave garbage slowly, and V8 would let it grow to three times their own memory. So the heap of a node with
@@ -27,11 +30,16 @@ const relaxedMs = 60_000;
  */
 export function adaptHeapGrowth(needsRoomForBuffers: boolean): void {
   let hasManyReaders = false;
+  let readers = 0;
+  let readersAtLastCheck = 0;
   let collections = 0;
   let relaxedUntilMs = 0;
   let percent = 0;
   const adapt = (): void => {
-    if (collections > tightCollectionsMax) relaxedUntilMs = performance.now() + relaxedMs;
+    // On a fast machine, a wave of new readers causes that many collections by itself.
+    const isWave = readers - readersAtLastCheck >= manyReaders;
+    readersAtLastCheck = readers;
+    if (!isWave && collections > tightCollectionsMax) relaxedUntilMs = performance.now() + relaxedMs;
     collections = 0;
     const usual = needsRoomForBuffers ? percentForBuffers() : 0;
     const wanted = hasManyReaders && performance.now() >= relaxedUntilMs ? tightPercent : usual;
@@ -42,15 +50,26 @@ export function adaptHeapGrowth(needsRoomForBuffers: boolean): void {
     collections += list.getEntries().filter(isFullCollection).length;
   });
   subscribe('ottla.live.connections', (count) => {
-    const isMany = (count as number) >= manyReaders;
+    readers = count as number;
+    // One reader that comes and goes must not force a collection each time.
+    const isMany = readers >= (hasManyReaders ? manyReaders / 2 : manyReaders);
     if (isMany === hasManyReaders) return;
     hasManyReaders = isMany;
     if (isMany) observer.observe({ entryTypes: ['gc'] });
     else observer.disconnect();
     adapt();
+    if (percent === tightPercent) collectSmallHeap();
   });
   adapt();
   setInterval(adapt, checkMs).unref();
+}
+
+/** A new percentage applies from the next full collection. Until then, new sockets would lie scattered in garbage, whose pages they keep. */
+function collectSmallHeap(): void {
+  if (getHeapStatistics().used_heap_size > forcedHeapBytesMax) return;
+  setFlagsFromString('--expose-gc');
+  runInNewContext('globalThis.gc?.()');
+  setFlagsFromString('--no-expose-gc');
 }
 
 function isFullCollection(entry: object): boolean {

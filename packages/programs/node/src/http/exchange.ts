@@ -35,7 +35,7 @@ export class Exchange {
   async relay(id: number, link: Link<ResponseFunctions>): Promise<void> {
     const { method = 'GET', url = '/', headers, socket } = this.request;
     if (socket.destroyed) return;
-    const open = Exchange.#openOn(socket).add(this);
+    this.#watch(socket);
     const response = this.#response;
     let isHandedOver = false;
     try {
@@ -68,7 +68,7 @@ export class Exchange {
       // The client must not take a part of the response for all of it.
       response.destroy();
     } finally {
-      open.delete(this);
+      this.#unwatch(socket);
       if (!isHandedOver) link.tell('endRequest', id);
       void this.#dropBody();
     }
@@ -98,13 +98,26 @@ export class Exchange {
     });
   }
 
-  static #openOn(socket: Socket): Set<Exchange> {
+  #watch(socket: Socket): void {
     const open = ofSocket.get(socket) ?? new Set();
-    if (ofSocket.has(socket)) return open;
-    ofSocket.set(socket, open);
-    socket.once('close', () => {
-      for (const exchange of open) exchange.#giveUp();
-    });
-    return open;
+    if (open.size === 0) socket.on('close', socketClosed);
+    ofSocket.set(socket, open.add(this));
   }
+
+  /** Leaves nothing on the socket, because those of live readers outlive their exchanges by the thousand. */
+  #unwatch(socket: Socket): void {
+    const open = ofSocket.get(socket);
+    open?.delete(this);
+    if (open?.size !== 0) return;
+    ofSocket.delete(socket);
+    socket.off('close', socketClosed);
+  }
+
+  connectionEnded(): void {
+    this.#giveUp();
+  }
+}
+
+function socketClosed(this: Socket): void {
+  for (const exchange of ofSocket.get(this) ?? []) exchange.connectionEnded();
 }

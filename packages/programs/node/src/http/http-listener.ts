@@ -88,7 +88,10 @@ export async function openHttpListener(host: string, port: number, source: HttpL
     refuse: (request, response, reason) => send(request, response, unavailable(reason)),
   });
   const dropHandshakes = source.security.guard(server);
-  await listen(server, host, port);
+  await listen(server, host, port).catch((error: unknown) => {
+    live.close();
+    throw error;
+  });
   const address = server.address();
   return {
     port: typeof address === 'object' && address !== null ? address.port : port,

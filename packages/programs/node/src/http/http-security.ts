@@ -25,12 +25,12 @@ export class HttpSecurity {
   /** Call the result when the server closes. */
   guard(server: Server): () => void {
     if (this.#tls !== undefined) return this.#tls.guard(server);
-    server.on('connection', (socket) => {
-      socket.once('error', (error: Error & { rawPacket?: Uint8Array }) => {
-        if (error.rawPacket?.[0] === 0x16)
-          this.#warn(socket, 'the client began a TLS handshake, and this port has no TLS');
-      });
-    });
+    const warn = this.#warn.bind(this);
+    // One function for all connections, because live readers keep thousands open.
+    function warnOfTls(this: IncomingMessage['socket'], error: Error & { rawPacket?: Uint8Array }): void {
+      if (error.rawPacket?.[0] === 0x16) warn(this, 'the client began a TLS handshake, and this port has no TLS');
+    }
+    server.on('connection', (socket) => socket.on('error', warnOfTls));
     return () => undefined;
   }
 

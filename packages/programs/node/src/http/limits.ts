@@ -11,7 +11,7 @@ export const liveReadersMax = 20_000;
 export const liveStartsAtOnceMax = 32;
 /** Milliseconds after which such a reader does not count any more, so that one that waits for a dead node holds up no others. */
 export const liveStartMsMax = 500;
-/** Milliseconds in which the connection of a live reader must carry a byte. Then it is closed. */
+/** Milliseconds between two checks of the connection of a live reader. If the node has written nothing between them, it is closed. */
 export const liveSilenceMsMax = 60_000;
 /** The heap of the process of the HTTP routes, as a share of the size of the node's heap. */
 export const httpHeapShare = 0.25;

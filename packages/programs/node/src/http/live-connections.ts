@@ -6,7 +6,6 @@
 import { channel } from 'node:diagnostics_channel';
 import { IncomingMessage, type Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { Budget } from '@ottla/base';
 import { connectionsAllowed } from '@ottla/broker';
 import { createNodeFileSystem } from '@ottla/platform-node';
 import { httpConnectionsMax } from '../limits.ts';
@@ -19,12 +18,17 @@ const counts = channel('ottla.live.connections');
 
 const livePath = /^\/+api\/v1\/topics\/[^/?]+\/key\/events\/?\?/;
 
-/** The server hands over the connection of a request whose `upgrade` is true. Browsers cannot ask for that, so the path decides. */
+/**
+ * The server hands over the connection of a request whose `upgrade` is true. Browsers cannot ask for that, so the path decides. The option
+ * `shouldUpgradeCallback` cannot replace this: Node calls it only for a request with the header `Upgrade`.
+ */
 export class PortRequest extends IncomingMessage {
   get upgrade(): boolean {
     // The server closes the connection of a CONNECT.
     if (this.method !== 'GET') return this.method === 'CONNECT';
-    return livePath.test(this.url ?? '') && !('content-length' in this.headers || 'transfer-encoding' in this.headers);
+    if (!livePath.test(this.url ?? '')) return false;
+    // Some proxies add a length of 0.
+    return (this.headers['content-length'] ?? '0') === '0' && !('transfer-encoding' in this.headers);
   }
 
   set upgrade(_byHeader: boolean) {
@@ -51,63 +55,97 @@ interface Responder {
   refuse(request: IncomingMessage, response: ServerResponse, reason: string): void;
 }
 
+/** Thousands wait after the loss of a node, and the heap keeps the size that they give it. So they have neither a request nor a promise. */
+interface Waiting {
+  readonly socket: Socket;
+  /** The JSON of `url` and `headers`. */
+  readonly head: string;
+}
+
 export class LiveConnections {
   readonly #server: Server;
   readonly #responder: Responder;
   readonly #socketsMax = connectionsAllowed(liveReadersMax, createNodeFileSystem().handlesMax);
-  readonly #sockets = new Set<Socket>();
-  readonly #starts = new Budget(liveStartsAtOnceMax);
-  /** Requests that wait for their turn, also those whose client has gone. */
-  #waiting = 0;
+  /** Each with its written bytes at the last check; -1 before the first one. */
+  readonly #sockets = new Map<Socket, number>();
+  readonly #checks = setInterval(() => this.#closeSilent(), liveSilenceMsMax).unref();
+  /** Also those whose client has gone. Empty while fewer than `liveStartsAtOnceMax` start. */
+  readonly #waiting: Waiting[] = [];
+  #starting = 0;
 
   /** The server must use `PortRequest`. */
   constructor(server: Server, responder: Responder) {
     this.#server = server;
     this.#responder = responder;
     server.on('upgrade', (request: IncomingMessage) => {
-      // A socket refuses a response while it still has that of a pipelined request.
-      this.#admit(request).catch(() => request.socket.destroy());
+      try {
+        this.#admit(request);
+      } catch {
+        // A socket refuses a response while it still has that of a pipelined request.
+        request.socket.destroy();
+      }
     });
   }
 
   close(): void {
-    for (const socket of this.#sockets) socket.destroy();
+    clearInterval(this.#checks);
+    for (const socket of this.#sockets.keys()) socket.destroy();
   }
 
-  async #admit(request: IncomingMessage): Promise<void> {
-    const isFull = Math.max(this.#sockets.size, this.#waiting) >= this.#socketsMax;
-    this.#keep(request.socket);
+  #admit(request: IncomingMessage): void {
+    const { socket, url, headers } = request;
+    const isFull = Math.max(this.#sockets.size, this.#waiting.length) >= this.#socketsMax;
+    this.#keep(socket);
     if (isFull) {
-      this.#responder.refuse(
-        request,
-        responseTo(request),
-        `${this.#socketsMax} readers follow keys on this node; use another node`,
-      );
+      const reason = `${this.#socketsMax} readers follow keys on this node; use another node`;
+      this.#responder.refuse(request, responseTo(request), reason);
       return;
     }
-    // Thousands may wait, and `headers` has what the routes need.
-    request.rawHeaders = [];
-    this.#waiting += 1;
-    const release = await this.#starts.take(1);
-    this.#waiting -= 1;
+    this.#waiting.push({ socket, head: JSON.stringify({ url, headers }) });
+    if (this.#starting < liveStartsAtOnceMax) void this.#startWaiting();
+  }
+
+  async #startWaiting(): Promise<void> {
+    this.#starting += 1;
+    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
+      const { socket } = next;
+      if (!socket.destroyed) await this.#start(next).catch(() => socket.destroy());
+    }
+    this.#starting -= 1;
+  }
+
+  async #start({ socket, head }: Waiting): Promise<void> {
+    const request = Object.assign(new IncomingMessage(socket), JSON.parse(head) as object, {
+      method: 'GET',
+      complete: true,
+    });
+    request.push(null);
     let timer: NodeJS.Timeout | undefined;
     try {
       const late = new Promise((resolve) => (timer = setTimeout(resolve, liveStartMsMax)));
-      if (!request.socket.destroyed) await Promise.race([this.#responder.answer(request, responseTo(request)), late]);
+      await Promise.race([this.#responder.answer(request, responseTo(request)), late]);
     } finally {
       clearTimeout(timer);
-      release();
     }
   }
 
   #keep(socket: Socket): void {
-    this.#sockets.add(socket);
+    this.#sockets.set(socket, -1);
     this.#countChanged();
-    socket.on('error', destroy).on('end', destroy).on('timeout', destroy).setTimeout(liveSilenceMsMax).resume();
+    socket.on('error', destroy).on('end', destroy).resume();
     socket.on('close', () => {
       this.#sockets.delete(socket);
       this.#countChanged();
     });
+  }
+
+  /** The timeout of a socket would need a timer for each, and a client that reads nothing could postpone it by sending. */
+  #closeSilent(): void {
+    for (const [socket, before] of this.#sockets) {
+      const { bytesWritten } = socket;
+      if (bytesWritten === before) socket.destroy();
+      else this.#sockets.set(socket, bytesWritten);
+    }
   }
 
   #countChanged(): void {
@@ -134,7 +172,8 @@ function relayBody(socket: Socket, id: number, link: Link<ResponseFunctions>): v
   };
   const next = (): void => void link.ask('readResponse', id).then(write, end);
   // A copy, because the bytes are a part of their batch, which a slow reader must not keep in memory.
-  const write = ({ bytes, isLast }: BodyPart): void => void socket.write(Buffer.from(bytes), isLast ? end : next);
+  const write = ({ bytes, isLast }: BodyPart): void =>
+    void socket.write(Buffer.from(bytes), isLast ? () => socket.destroySoon() : next);
   socket.on('close', end);
   if (socket.destroyed) end();
   else next();

@@ -5,7 +5,7 @@ import { get as getWithTls } from 'node:https';
 import { Admin } from '@ottla/admin';
 import { type Logger, silentLogger } from '@ottla/base';
 import { Producer } from '@ottla/producer';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { followKey } from '../../../../sdk/keys/src/browser.ts';
 import { KeyTokens } from '../../../http/src/live/key-tokens.ts';
 import type { NodeAccess } from '../../../http/src/node-access.ts';
@@ -69,10 +69,13 @@ async function issue(topic: string, body: object, user = 'admin'): Promise<strin
   return token;
 }
 
-/** `take` returns the value of a record, the code of a failure, or the name of another event; fewer if the stream ends. */
 async function open(topic: string, query: Fields = {}, headers: Fields = 'token' in query ? {} : loginOf('admin')) {
   const target = `${url}/api/v1/topics/${topic}/key/events?${new URLSearchParams({ key: 'k', ...query }).toString()}`;
-  const [response] = (await once(get(target, { headers }), 'response')) as [IncomingMessage];
+  return streamOf((await once(get(target, { headers }), 'response'))[0]);
+}
+
+/** `take` returns the value of a record, the code of a failure, or the name of another event; fewer if the stream ends. */
+function streamOf(response: IncomingMessage) {
   responses.push(response);
   const parts = response.setEncoding('utf8')[Symbol.asyncIterator]();
   const events: Fields[] = [];
@@ -172,6 +175,30 @@ describe('the stream of a key', () => {
 
     expect(await stream.take(3)).toEqual(['live', 'behind', 'committed']);
     expect(await (await open('atomic')).take(3)).toEqual(['behind', 'committed', 'live']);
+  });
+
+  it('continues after a record that the index has, while a transaction of another key holds back the feed', async () => {
+    await create('held', 2);
+    const transactional = new Producer({ ...client(), transactionalId: 'y' });
+    const transaction = await transactional.beginTransaction();
+    await transaction.send({ topic: 'held', key: 'other', value: 'open', partition: 1 });
+    const { offset } = await write('held', 'a', 1);
+
+    const stream = await open('held', { after: `${offset}` });
+    await write('held', 'b', 1);
+    await transaction.commit();
+    await transactional.close();
+
+    expect(await stream.take(2)).toEqual(['live', 'b']);
+  });
+
+  it('leaves the HTTP server, which would send chunks, also if a proxy has added a length', async () => {
+    for (const added of [{}, { 'content-length': '0' }] as Fields[]) {
+      const { response, take } = await open('shop', {}, { ...loginOf('admin'), ...added });
+
+      expect(await take(1)).toEqual(['live']);
+      expect(response.headers['transfer-encoding']).toBeUndefined();
+    }
   });
 
   it.each([0, 1])('finds a new key in partition %i, and fails if another one gets it too', async (partition) => {
@@ -388,15 +415,23 @@ it('keeps nothing of readers that have gone, and shows no token or secret', asyn
   for (const secret of [...issued, newSecret, oldSecret]) expect(logged.join() + configs).not.toContain(secret);
 });
 
-it('responds over TLS on a connection that has left the HTTP server', async () => {
-  const secure = await startNode({ memory: true, security: true, settings: { 'http.api': 'off' } });
+it('sends a whole stream over TLS, up to its last event', async () => {
+  const secure = await startNode({ memory: true, security: true });
+  const options = { bootstrapServers: secure.grpcBootstrap, ...secure.security!.clientOptions };
+  const secureAdmin = new Admin(options);
+  const writer = new Producer(options);
+  onTestFinished(() => Promise.all([secureAdmin.close(), writer.close()]).then(() => secure.stop()));
+  await secureAdmin.createTopics([{ name: 't', configs: { 'key.index.enable': 'true' } }]);
+  await writer.send({ topic: 't', key: 'k', value: 'stored' });
   const target = `https://127.0.0.1:${secure.ports.http}/api/v1/topics/t/key/events?key=k`;
+  const request = getWithTls(target, { rejectUnauthorized: false, auth: `admin:${secure.security!.password}` });
+  const { take } = streamOf((await once(request, 'response'))[0]);
 
-  const [response] = await once(getWithTls(target, { rejectUnauthorized: false }), 'response');
-  const body = (await response.toArray()).join('');
-  await secure.stop();
+  await writer.send({ topic: 't', key: 'k', value: 'new'.padEnd(100_000) });
+  expect(await take(3)).toEqual(['stored', 'live', 'new']);
+  await secureAdmin.deleteTopics(['t']);
 
-  expect(body).toContain('http.api is off');
+  expect(await take(2)).toEqual(['UNKNOWN_TOPIC_ID']);
 });
 
 it.each([
