@@ -15,7 +15,7 @@ export interface Stage {
 
 export const topic = 'ledger';
 export const waitMs = 240_000;
-export const urlOf = ({ ports }: Member): string => `http://127.0.0.1:${ports.http}`;
+export const urlOf = ({ ports }: Pick<Member, 'ports'>): string => `http://127.0.0.1:${ports.http}`;
 
 export async function withStage(use: (stage: Stage) => Promise<void>): Promise<void> {
   const sitePort = await freePort();
@@ -32,7 +32,7 @@ export async function withStage(use: (stage: Stage) => Promise<void>): Promise<v
   }
 }
 
-export async function tokenFrom(member: Member, terms: object): Promise<string> {
+export async function tokenFrom(member: Pick<Member, 'ports'>, terms: object): Promise<string> {
   const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(terms) };
   const response = await fetch(`${urlOf(member)}/api/v1/topics/${topic}/key/tokens`, post);
   const { token, error } = (await response.json()) as { token?: string; error?: string };

@@ -1,15 +1,21 @@
-/** Web pages follow keys on a cluster of three processes: in Chromium, and by the thousand. */
+/** Web pages follow keys on real processes: in Chromium, through a supervisor, and by the thousand. */
 
 import { chosenVariants } from '../lib/settings.ts';
 import { followsThroughKills, guideWorks } from '../live/in-browser.ts';
 import { holdsManyReaders } from '../live/many-readers.ts';
 import { withStage } from '../live/stage.ts';
+import { followsThroughSupervisor } from '../live/through-supervisor.ts';
 
-const cases = { guide: guideWorks, kills: followsThroughKills, readers: holdsManyReaders };
+const cases = {
+  guide: () => withStage(guideWorks),
+  kills: () => withStage(followsThroughKills),
+  host: followsThroughSupervisor,
+  readers: () => withStage(holdsManyReaders),
+};
 
 /** A case throws at its first problem. */
 export async function runLivePages(): Promise<string[]> {
   const names = Object.keys(cases) as (keyof typeof cases)[];
-  for (const name of chosenVariants(names, names)) await withStage(cases[name]);
+  for (const name of chosenVariants(names, names)) await cases[name]();
   return [];
 }
