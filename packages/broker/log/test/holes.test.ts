@@ -47,3 +47,28 @@ it('a truncation over several segments keeps all records below some offset', asy
 
   await expectNoHole(rig, from);
 });
+
+it.each([
+  ['group', 3],
+  ['group', 4],
+  ['os', 3],
+  ['os', 4],
+] as const)(
+  'a deletion that a power loss has undone in part is no damage (%s, before %i)',
+  async (flushPolicy, start) => {
+    const rig = await recorded({ flushPolicy, segmentBytes: 150 });
+    const log = await rig.log();
+    for (let at = 0; at < 4; at += 1) await rig.store(log, batch({ values: ['x'.repeat(50)] }));
+    await rig.time.advance(10_000);
+    await rig.run(log.deleteRecordsBefore(start as Offset));
+    const from = rig.disk.boundary;
+
+    for (const point of enumerateCrashes(rig.disk, { unitsMax: 3, samples: 30, seed: 7, at: (at) => at >= from })) {
+      const next = Object.assign(rig.after(point.disk()), { time: rig.time });
+      const recovered = await next.log();
+      const offsets = (await readAll(next, recovered)).map(({ offset }) => offset);
+      expect([offsets, recovered.endOffset], point.description).toEqual([[0, 1, 2, 3].slice(start), 4]);
+      expect(next.events.filter(({ event }) => /missing|damage|lost/.test(event))).toEqual([]);
+    }
+  },
+);

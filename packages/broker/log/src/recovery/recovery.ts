@@ -304,6 +304,8 @@ function isBehindHole(core: LogCore, file: PartitionFile | undefined, baseOffset
       `${directory} has a segment that starts at ${baseOffset} while the one before ends at ${last.endOffset}; ` +
         'restore the partition from a replica',
     );
+  // Retention renames several files without a sync, so a power loss can bring back an older one alone. Maintenance deletes it again.
+  if (baseOffset <= core.offsets.start) return false;
   core.shared.ports.logger.error('log.offsets_missing', { topicId, partition, from: last.endOffset, to: baseOffset });
   if (file?.flushPolicy === 'os') return true;
   noteLostRecords(core, last, baseOffset, `the offsets from ${last.endOffset} to ${baseOffset} are missing after it`);
