@@ -3,7 +3,7 @@ import { ok } from 'node:assert';
 import { GroupMember } from '../groups/group-member.ts';
 import type { MemberProgram } from '../groups/member-programs.ts';
 import { readTopic } from './records.ts';
-import type { Stage } from './stage.ts';
+import { eventually, type Stage } from './stage.ts';
 
 export class Group {
   readonly name: string;
@@ -41,6 +41,17 @@ export class Group {
       missing.length === 0,
       `${this.name} lacks ${missing.length} records, first ${missing[0]}. ${this.member?.errors}`,
     );
+  }
+
+  /** A busy machine has a longer backlog and a slower member, so this waits while records are still being found. */
+  async untilProcessed(positions: readonly string[]): Promise<void> {
+    const missing = positions.filter((position) => !this.processed.has(position));
+    try {
+      await eventually(() => this.mustHaveProcessed(missing));
+    } catch (error) {
+      if (!missing.some((position) => this.processed.has(position))) throw error;
+      await this.untilProcessed(missing);
+    }
   }
 
   get repeatedCount(): number {

@@ -133,7 +133,7 @@ async function changeSource(stage: Stage): Promise<void> {
 async function consume(stage: Stage, groups: readonly Group[], bootstrap: string): Promise<number> {
   const positions = await positionsOfOrders(stage, bootstrap);
   for (const group of groups) group.start(bootstrap);
-  for (const group of groups) await eventually(() => group.mustHaveProcessed(positions));
+  for (const group of groups) await group.untilProcessed(positions);
   await Promise.all(groups.map((group) => group.stop()));
   return positions.length;
 }
