@@ -10,10 +10,11 @@ const helper = readFileSync(new URL(import.meta.resolve('ottla/browser')), 'utf8
 const page = `<!doctype html><h1>0</h1><button>deposit</button> <button>withdraw</button> <output></output>
 <script type="module">
   import { followKey } from '/ottla.js';
-  const post = async (path) => (await fetch(path, { method: 'POST' })).text();
+  const textOf = (response) => (response.ok ? response.text() : Promise.reject(new Error('the backend has failed')));
+  const post = (path) => fetch(path, { method: 'POST' }).then(textOf);
   const show = (tag, text) => (document.querySelector(tag).textContent = text);
   for (const button of document.querySelectorAll('button'))
-    button.onclick = async () => show('output', await post(button.textContent));
+    button.onclick = async () => show('output', await post(button.textContent).catch(String));
   const events = followKey({ urls: ['${node}'], topic: 'ledger', key: '${account}', token: () => post('token') });
   let balance = 0;
   for await (const event of events) show('h1', (balance += JSON.parse(event.value)));

@@ -36,10 +36,13 @@ export async function withToken(c: Context<HttpEnv>, next: Next): Promise<Respon
   return undefined;
 }
 
-function checkOwnOrigin(...request: Parameters<typeof checkOrigin>): void {
+function checkOwnOrigin(...[header, method]: Parameters<typeof checkOrigin>): void {
   try {
-    checkOrigin(...request);
+    checkOrigin(header, method);
   } catch {
-    throw new HttpError(403, 'pages of this origin may not follow keys; add it to the setting http.allowed.origins');
+    throw new HttpError(
+      403,
+      `pages of ${header('origin') ?? 'this origin'} may not follow keys; add it to the setting http.allowed.origins`,
+    );
   }
 }

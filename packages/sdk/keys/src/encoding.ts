@@ -100,7 +100,7 @@ export async function decodeRecord<Value>(
     return { partition, position, timestamp, value, headers };
   } catch (cause) {
     throw new DeserializationError(
-      `position ${position} of ${aboutKey(topic, key)} cannot be deserialized: ${messageOf(cause)}; pass another serde, or continue after it`,
+      `position ${position} of ${aboutKey(topic, key)} cannot be deserialized: ${messageOf(cause)}; pass another serde, such as serdes.string, or continue with after: ${position}`,
       { topic, partition, offset: position, key, value: bytes, headers, timestamp },
       { cause },
     );

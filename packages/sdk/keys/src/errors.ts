@@ -28,7 +28,7 @@ export class SplitKeyError extends OttlaClientError<'splitKey'> {
   constructor(about: string, partitions: readonly number[]) {
     super(
       'splitKey',
-      `${about} has records in the partitions ${partitions.join(', ')}, which have no common order. Give all producers the same partitioner (librdkafka: partitioner=murmur2_random), and use the option partition to read each part`,
+      `${about} has records in the partitions ${partitions.join(', ')}, which have no common order. Give all writers the partitioner that has placed the other keys of this topic, because another one would split these too, and use the option partition to read each part`,
     );
     this.partitions = partitions;
   }

@@ -55,7 +55,7 @@ export class KeyPosition implements Cursor {
     if (this.#partition === partition || this.isPinned) return;
     throw new HttpError(
       409,
-      `the key has records in the partitions ${this.#partition} and ${partition}, which have no common order; give all producers the same partitioner, and use the parameter partition to follow each part`,
+      `the key has records in the partitions ${this.#partition} and ${partition}, which have no common order; give all writers the partitioner that has placed the other keys, and use the parameter partition to follow each part`,
       { code: 'SPLIT_KEY' },
     );
   }

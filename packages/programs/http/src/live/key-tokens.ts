@@ -35,7 +35,7 @@ export class KeyTokens {
     if (key === undefined)
       throw new HttpError(
         409,
-        'this node has no secret for tokens; give all nodes the same http.token.secrets, such as the output of `openssl rand -hex 32`',
+        'this node has no secret for tokens; start all nodes with the same http.token.secrets (OTTLA_HTTP_TOKEN_SECRETS), such as the output of `openssl rand -hex 32`',
       );
     return new jose.EncryptJWT({ follow: token }).setProtectedHeader(header).encrypt(key);
   }

@@ -56,7 +56,7 @@ async function openStream(call: Call<Following>): Promise<PulledBody> {
     token !== undefined &&
     (token.topic !== topic || !(token.isPrefix ? key.startsWith(token.key) : key === token.key))
   )
-    throw new HttpError(403, 'the token is for another topic or another key');
+    throw new HttpError(403, 'the token is for another topic or another key; in a URL, write a + of the key as %2B');
   const access = await live.accessTo(topic, caller);
   if (token !== undefined && token.topicId !== access.topicId) throw topicDeleted(topic);
   const terms = { key, tokenId: token?.id, expiresAtMs: token?.expiresAtMs ?? Infinity };
