@@ -29,7 +29,8 @@ export async function runInstall(): Promise<string[]> {
     const packed = await run(root, ['npm', 'pack', '--ignore-scripts', '--silent', '--pack-destination', folder]);
     const sources = {
       'a tarball': join(folder, packed.trim().split('\n').at(-1) ?? ''),
-      'a git URL': `git+${pathToFileURL(root).href}`,
+      // It repeats the installation and the build of this clone, which take minutes.
+      ...(isSmall ? {} : { 'a git URL': `git+${pathToFileURL(root).href}` }),
     };
     const problems = await tryTools(folder, sources['a tarball']);
     for (const [name, source] of Object.entries(sources)) {
@@ -67,8 +68,6 @@ async function tryInstallation(project: string, source: string): Promise<string[
   if (!String(topics).includes('greetings')) problems.push(`the command listed ${String(topics)}`);
   if (!existsSync(join(project, 'node_modules/ottla/deploy/migration/compare.sh')))
     problems.push('compare.sh of the guide for moving from Kafka is missing');
-  // Both sources install the output of the same build script.
-  if (isSmall && source.startsWith('git+')) return problems;
   problems.push(...(await tryDemo(project)), ...(await tryPackageIndex(project, 'sendfile')));
   rmSync(join(project, 'node_modules/koffi'), { recursive: true });
   return [...problems, ...(await tryPackageIndex(project, 'copy'))];
