@@ -142,6 +142,10 @@ export class Machine {
     this.#life?.pause();
   }
 
+  get isPaused(): boolean {
+    return this.#life?.isHolding === true;
+  }
+
   resume(): void {
     this.#life?.resume(this.#options.time.timers);
   }
