@@ -1,6 +1,6 @@
 import { type LeaderEpoch, type Offset, silentMetrics } from '@ottla/base';
 import { keyHashOf } from '@ottla/record-batch';
-import { createSeededRandomness, enumerateCrashes, VirtualDisk } from '@ottla/testing';
+import { createSeededRandomness, enumerateCrashes, VirtualDisk, VirtualTime } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { KeyIndex, KeyIndexShared, type KeyRead, type LogSettings, readKey } from '../src/index.ts';
 import { committedRecords, compact, compactedSettings, endTransaction, keyedBatch } from './compacted.ts';
@@ -9,10 +9,13 @@ import { directory, Rig } from './rig.ts';
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const whole = { startOffset: 0, endOffset: Infinity, backwards: false, recordsMax: Infinity, readsCommitted: true };
 
-/** A log with an index. By default, each four records make a run. */
-async function indexed(settings: Partial<LogSettings> = {}, disk = new VirtualDisk()) {
-  const rig = new Rig(disk, { segmentIndexBytes: 64, retentionMs: -1, ...settings });
-  const { manager, log } = await rig.withManager();
+/** A log with an index. By default, each four records make a run. With `diskTime`, each read waits for the disk. */
+async function indexed(settings: Partial<LogSettings> = {}, disk = new VirtualDisk(), diskTime?: VirtualTime) {
+  const rig = Object.assign(
+    new Rig(disk, { segmentIndexBytes: 64, retentionMs: -1, ...settings }),
+    diskTime && { time: diskTime },
+  );
+  const { manager, log } = await rig.withManager(diskTime && { tailCacheBytesMax: 0 });
   const shared = new KeyIndexShared({ ...rig.options().ports, metrics: silentMetrics }, () => 1);
   const source = { log, records: log, isClosed: false };
   const world = {
@@ -198,6 +201,27 @@ test('a key whose indexed record was compacted away is found at its newer one', 
   await compact(world.rig, world.manager, world.log);
 
   expect(await world.offsets('a', { backwards: true, recordsMax: 1 })).toEqual([1]);
+});
+
+test('a history that compaction overtakes does not end at an older record', async () => {
+  const time = new VirtualTime();
+  const disk = new VirtualDisk({ timing: { timers: time.timers, delayMs: () => 0 } });
+  const world = await indexed({ ...compactedSettings, segmentBytes: 30_000 }, disk, time);
+  const { rig } = world;
+  const fillSegment = (key: string) => world.store(keyedBatch({ records: [[key, 'v'.repeat(20_000)]] }));
+  for (const key of 'aa') await fillSegment(key);
+  await world.catchUp();
+  for (const key of 'az') await fillSegment(key);
+  await rig.run(world.manager.upkeep());
+  disk.faults.add({ operation: 'read', effect: { kind: 'slow', delayMs: 500 }, on: (path) => path.endsWith('.log') });
+
+  const reading = readKey(world.index, { ...whole, key: bytesOf('a') });
+  await time.advance(1);
+  await compact(rig, world.manager, world.log);
+
+  const { records, isFull } = await rig.run(reading);
+  expect({ offsets: records.map(({ offset }) => offset), isFull }).toEqual({ offsets: [0], isFull: true });
+  expect(await world.offsets('a', { startOffset: 1 })).toEqual([2]);
 });
 
 test('an open transaction stops only the readers of its keys, and an aborted one is skipped', async () => {

@@ -19,7 +19,7 @@ export interface KeyPage {
   readonly records: readonly KeyRecord[];
   /** The approximate size of the records. */
   readonly bytes: number;
-  /** Whether the page is full, so that the range may have further records. */
+  /** Whether the range may have further records beyond the last one of the page. */
   readonly isFull: boolean;
   /** The end of what the reader may see of this key now. */
   readonly endOffset: number;
@@ -92,6 +92,7 @@ async function readRange(
   let startOffset = Math.max(read.startOffset, index.source.records.startOffset);
   let { endOffset } = read;
   let bytes = 0;
+  let hasSkipped = false;
   // A further round is needed only if rows have no visible record.
   for (let rowsMax = recordsMax; startOffset < endOffset; rowsMax = KEY_PAGE_RECORDS_MAX) {
     const rows = await index.find({ key, startOffset, endOffset, backwards, rowsMax });
@@ -100,6 +101,7 @@ async function readRange(
       if (backwards) endOffset = offset;
       else startOffset = offset + 1;
       const record = await stored.at(offset);
+      hasSkipped ||= record === undefined;
       if (record === undefined) continue;
       records.push(record);
       bytes += keyRecordBytes(record);
@@ -107,5 +109,7 @@ async function readRange(
     }
     if (rows.length < rowsMax) break;
   }
-  return { records, bytes, isFull: false };
+  // The key had 2 and 5. If 9 is written after 2 was read, and compaction removes 5, the history must not end at 2.
+  const mayBeOvertaken = hasSkipped && !backwards && index.source.log.settings.compacted;
+  return { records, bytes, isFull: mayBeOvertaken && records.length > 0 };
 }
