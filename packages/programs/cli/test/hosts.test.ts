@@ -52,6 +52,14 @@ it('a further broker leaves alone only when it is stopped, and never before its 
   expect((await run('remove', '12', '--execute')).out).toContain('is removed; keep the data directory of host 2');
 }, 60_000);
 
+it('the removal of a further broker without a registration warns of the shared directory', async () => {
+  const { further, admin, run } = await startHosts();
+  await further.stop();
+  await admin.unregisterBroker(12);
+
+  expect((await run('remove', '12', '--execute')).out).toContain('unless that is the directory of a host');
+}, 60_000);
+
 it('a host is shown, emptied and removed as a whole', async () => {
   const { cluster, further, admin, run } = await startHosts();
   await admin.createTopics([{ name: 't', partitions: 3 }]);

@@ -139,8 +139,10 @@ async function execute(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlag
   warnOfEvenVoters(ties, flags);
 }
 
-function adviceOf({ stayingHost }: Ties): string {
-  if (stayingHost === undefined) return 'stop it if it runs, and delete its data directory';
+function adviceOf({ stayingHost, isRegistered }: Ties): string {
+  // Only the registration of a broker names its host.
+  const exception = isRegistered ? '' : ', unless that is the directory of a host whose other brokers stay';
+  if (stayingHost === undefined) return `stop it if it runs, and delete its data directory${exception}`;
   return `keep the data directory of host ${stayingHost}, which has the records of its other brokers. Its supervisor starts an empty broker in place of this one, unless you lower --brokers`;
 }
 
