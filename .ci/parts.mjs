@@ -130,7 +130,8 @@ export const furtherParts = [
   suites('clients', 'clients', { needs: 'kcat python go' }),
   suites('groups', 'groups group-tool mirror-maker', { needs: 'kcat python kafka' }),
   suites('beside-kafka', 'beside-kafka', { needs: 'kafka' }),
-  suites('mirror', 'mirror', { needs: 'kcat python kafka go' }),
+  // Five brokers and five groups under a steady load. Beside other suites they fall behind, and starve those too.
+  suites('mirror', 'mirror', { needs: 'kcat python kafka go', uses: onlySuite }),
   suites('acls', 'beside-kafka-acls acl-tool', { needs: 'kafka' }),
   chaos('chaos-repair', 'self-repair'),
   chaos('chaos-machines', 'disconnect,one-way,slow-disk,full-disk,clock-skew'),
@@ -190,9 +191,7 @@ export const furtherParts = [
 furtherParts.push(part('other-suites', `${e2e} --all-except node-clients ${[...whole].join(' ')}`));
 
 /** Suites that would keep the run waiting if they started last. */
-const longParts = words(
-  'tiers mirror sql-connectors mysql restore install stops upgrade queues sql-crashes other-suites',
-);
+const longParts = words('tiers sql-connectors mysql restore install stops upgrade queues sql-crashes other-suites');
 
 /**
  * A part that needs all places for suites lets the running ones end first, which idles the machine. So these parts come at the start.

@@ -28,6 +28,9 @@ export interface StoredRecord {
 type Records = ReadonlyMap<string, StoredRecord>;
 type Isolation = 'committed' | 'uncommitted';
 
+/** The load runs for most of a case, which takes over ten minutes on a busy machine. */
+const loadMsMax = 30 * 60_000;
+
 /** Three idempotent producers and two transactional ones, with up to 2,900 records a second together. */
 export class Load {
   /** By topic, the acknowledged or committed records as `PARTITION OFFSET VALUE`. */
@@ -42,7 +45,7 @@ export class Load {
       const [topic = '', ...rest] = line.split(' ');
       this.acknowledged.get(topic)?.push(rest.join(' '));
     };
-    this.#finished = runToEnd([franzGo, 'load', bootstrap, name, this.#stopFile], { onLine });
+    this.#finished = runToEnd([franzGo, 'load', bootstrap, name, this.#stopFile], { onLine, timeoutMs: loadMsMax });
     void this.#finished.then(({ stderr }) => (this.#errors = stderr));
     atEnd(() => Promise.race([this.#end(), sleep(5_000)]));
   }
