@@ -20,6 +20,7 @@ export const cases: ReadonlyMap<string, (request: Structure) => boolean> = new M
   ['an entity twice', (request: Structure) => isRepeated(listAt(request, 'entries').map(nameOfEntity))],
   ['an entity type twice', (request: Structure) => listAt(request, 'entries').some(hasTypeTwice)],
   ['an empty name', (request: Structure) => listAt(request, 'topics').some(({ name }) => name === '')],
+  ['a name twice, and an id', (request: Structure) => hasIdAndRepeatedName(listAt(request, 'topics'))],
   ['a continued session', ({ sessionEpoch }: Structure) => Number(sessionEpoch) > 0],
   ['null as a name', (request: Structure) => listAt(request, 'topics').some(isNameless)],
   [
@@ -50,6 +51,11 @@ function isEmptyPolicy({ name, value }: Structure): boolean {
 
 function isWithoutId({ topicId }: Structure): boolean {
   return topicId === noId;
+}
+
+function hasIdAndRepeatedName(topics: readonly Structure[]): boolean {
+  const names = topics.flatMap(({ name }) => (typeof name === 'string' ? [name] : []));
+  return isRepeated(names) && !topics.every(isWithoutId);
 }
 
 function nameOfEntity(entry: Structure): string {
