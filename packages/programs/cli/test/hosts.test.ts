@@ -57,6 +57,7 @@ it('the removal of a further broker without a registration warns of the shared d
   await further.stop();
   await admin.unregisterBroker(12);
 
+  expect((await run('remove', '12')).out).toContain('unless that is the directory of a host');
   expect((await run('remove', '12', '--execute')).out).toContain('unless that is the directory of a host');
 }, 60_000);
 

@@ -113,7 +113,7 @@ async function preview(admin: Admin, nodeId: number, ties: Ties, flags: MoveFlag
   ];
   const lines = [`to remove ${subjectOf(ties)}, --execute would`, ...steps.map((step) => `- ${step}`)];
   const advice =
-    ties.stayingHost === undefined
+    ties.isRegistered && ties.stayingHost === undefined
       ? 'Its data directory cannot be used again afterwards.'
       : `Afterwards, ${adviceOf(ties)}.`;
   say(flags, [...lines, advice], { nodeId, removed: false, moves });
