@@ -1,12 +1,12 @@
 /** One stream of NATS JetStream with a sync for each write. The client speaks the text protocol itself, so it costs NATS next to nothing. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { gatherOutput } from '../../test-e2e/lib/node-process.ts';
-import { waitUntil } from '../../test-e2e/lib/processes.ts';
+import { hasProgram, waitUntil } from '../../test-e2e/lib/processes.ts';
 import { endWithUs, makeFolder, removeFolder } from '../lib/cleanup.ts';
 
 /** Resolves with the new position of the key. */
@@ -17,10 +17,14 @@ interface Reply {
   readonly error?: unknown;
 }
 
+/** The name and version of the `nats-server` in the path, if there is one. */
+export function installedNats(): string | undefined {
+  if (!hasProgram('nats-server')) return undefined;
+  return execFileSync('nats-server', ['--version'], { encoding: 'utf8' }).trim().replace('nats-server: v', 'NATS ');
+}
+
 /** Runs a function with a new `nats-server` from the path. */
-export async function withNatsStream<Result>(
-  use: (append: NatsAppend, version: string) => Promise<Result>,
-): Promise<Result> {
+export async function withNatsStream<Result>(use: (append: NatsAppend) => Promise<Result>): Promise<Result> {
   const folder = makeFolder('nats');
   const port = await freePort();
   writeFileSync(
@@ -43,7 +47,7 @@ export async function withNatsStream<Result>(
     );
     const append: NatsAppend = (key, expected, value) =>
       request(`keys.${key}`, `Nats-Expected-Last-Subject-Sequence: ${expected ?? 0}\r\n`, value);
-    return await use(append, /Version:\s+(\S+)/.exec(output())?.[1] ?? '');
+    return await use(append);
   } finally {
     socket?.destroy();
     server.kill();

@@ -2,11 +2,10 @@
 import { KeyedTopic, serdes } from '@ottla/keys';
 import { Producer } from '@ottla/producer';
 import { cpuSecondsOf, peakBytesOf } from '../../test-e2e/lib/process-stat.ts';
-import { hasProgram } from '../../test-e2e/lib/processes.ts';
 import { type BenchNode, withNode } from '../lib/nodes.ts';
 import { sleep } from '../lib/pace.ts';
 import { median, ratiosOf, spreadOf } from '../lib/statistics.ts';
-import { withNatsStream } from '../peers/nats-stream.ts';
+import { installedNats, withNatsStream } from '../peers/nats-stream.ts';
 import type { Measure } from '../report/result.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -20,8 +19,11 @@ const quickSizes = { few: 10_000, many: 150_000, probes: 20, roundMs: 300 };
 
 type Write = (key: string, expected: number | null, value: string) => Promise<number>;
 
+const peer = installedNats();
+
 export const keysScenario: Scenario = {
   name: 'keys',
+  ...(peer === undefined ? {} : { peer }),
   about:
     'the index with 10 million keys: histories, conditional appends beside plain ones and NATS JetStream, bulk writes',
   run: ({ options, progress }) =>
@@ -33,11 +35,11 @@ export const keysScenario: Scenario = {
           progress('the keys are written');
           await run.histories();
           progress('the histories are read');
-          await run.appends();
+          await (peer === undefined ? run.appends() : withNatsStream((append) => run.appends(append)));
         } finally {
           await run.close();
         }
-        const skipped = hasProgram('nats-server') ? [] : ['NATS JetStream: nats-server is not in the path'];
+        const skipped = peer === undefined ? ['NATS JetStream: nats-server is not in the path'] : [];
         return { measures: run.measures, tables: [], figures: [], skipped };
       },
       [],
@@ -96,44 +98,31 @@ class KeysRun {
         'ms',
         medians[topic],
       );
-    this.measures.push({
-      name: 'history, many keys / few',
-      unit: 'ratio',
-      value: ratiosOf(medians.many, medians.few),
-      wanted: '<= 2',
-    });
+    this.#addRatio('history, many keys / few', medians.many, medians.few, '<= 2');
   }
 
   /** Plain appends are single sends of a producer to the topic without an index. Each writer waits for its last write. */
-  async appends(): Promise<void> {
+  async appends(natsAppend?: Write): Promise<void> {
     const append: Write = async (key, expected) =>
       (await this.#keyed.many.append(key, [{ value }], { expected })).position;
-    const [plain = [], conditional = [], fresh = []] = await this.#rates([
+    const bothLoads = (write: Write): Write[] => [write, () => write(`new-${this.#serial++}`, null, value)];
+    const [plain = [], conditional = [], fresh = [], nats = [], natsFresh = []] = await this.#rates([
       async (key) => (await this.#producer.send({ topic: 'plain', key, value })).offset,
-      append,
-      () => append(`new-${this.#serial++}`, null, value),
+      ...bothLoads(append),
+      ...(natsAppend === undefined ? [] : bothLoads(natsAppend)),
     ]);
     this.#add(`plain appends, ${writers} writers`, 'appends/s', plain);
-    this.#add('conditional appends, a key for each writer', 'appends/s', conditional);
-    this.#add('conditional appends, a new key each time', 'appends/s', fresh);
-    this.measures.push({
-      name: 'conditional / plain',
-      unit: 'ratio',
-      value: ratiosOf(conditional, plain),
-      wanted: '>= 0.7',
-    });
+    for (const [load, ours, theirs] of [
+      ['a key for each writer', conditional, nats],
+      ['a new key each time', fresh, natsFresh],
+    ] as const) {
+      this.#add(`conditional appends, ${load}`, 'appends/s', ours);
+      this.#addRatio(`conditional / plain, ${load}`, ours, plain, '>= 0.7');
+      if (natsAppend === undefined) continue;
+      this.#add(`conditional appends of NATS, ${load}`, 'appends/s', theirs);
+      this.#addRatio(`conditional / NATS, ${load}`, ours, theirs, '>= 1');
+    }
     this.#add('resident memory of the node, most', 'MiB', [peakBytesOf(this.#node.process.pid) / 2 ** 20]);
-    if (!hasProgram('nats-server')) return;
-    await withNatsStream(async (natsAppend, version) => {
-      const [nats = []] = await this.#rates([natsAppend]);
-      this.#add(`conditional appends of NATS ${version}, empty stream`, 'appends/s', nats);
-      this.measures.push({
-        name: 'conditional / NATS',
-        unit: 'ratio',
-        value: ratiosOf(conditional, nats),
-        wanted: '>= 1',
-      });
-    });
   }
 
   async close(): Promise<void> {
@@ -183,6 +172,10 @@ class KeysRun {
 
   #add(name: string, unit: string, values: readonly number[]): void {
     this.measures.push({ name, unit, value: spreadOf(values) });
+  }
+
+  #addRatio(name: string, values: readonly number[], baseline: readonly number[], wanted: string): void {
+    this.measures.push({ name, unit: 'ratio', value: ratiosOf(values, baseline), wanted });
   }
 }
 
