@@ -112,6 +112,17 @@ function jobs(label: string, row: string): Comparison {
   };
 }
 
+function conditionalAppends(label: string): Comparison {
+  return {
+    label,
+    scenario: 'keys',
+    unit: 'appends/s',
+    ottla: measure(`conditional appends, ${label}`),
+    peer: measure(`conditional appends of NATS, ${label}`),
+    ratio: measure(`conditional / NATS, ${label}`),
+  };
+}
+
 function copying(label: string, unit: string, row: string, peer: string): Comparison {
   return {
     label,
@@ -126,10 +137,13 @@ function copying(label: string, unit: string, row: string, peer: string): Compar
 export const comparisonGroups: readonly ComparisonGroup[] = [
   {
     heading: 'Writing to one node',
-    text: 'Both servers have their default settings, so only Ottla syncs a record to disk before it acknowledges it.',
+    text:
+      'Both servers have their default settings, so only Ottla syncs a record to disk before it acknowledges it. ' +
+      'Two scenarios measure kcat with one partition. Their difference shows how far a ratio can vary beyond its range.',
     peerName: 'Kafka',
     rows: [
       ...writes('defaults'),
+      throughput('kcat produces, 1 partition, second scenario', 'kafka', 'produce 1024 B, acks=all, Ottla synced'),
       longWrites('Java producer', 'Java producer', 'Ottla', 'Java producer, defaults'),
       throughput('Java producer, 16 partitions', 'kafka-loads', 'Java producer, 16 partitions'),
       throughput('Java producer with keys, 16 partitions', 'kafka-loads', 'Java producer, keys, 16 partitions'),
@@ -220,6 +234,16 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
     ],
   },
   {
+    heading: 'Conditional appends',
+    text:
+      "64 writers append 100 bytes at a time. Ottla's topic has 10 million keys, and the stream of NATS JetStream starts empty. " +
+      'Ottla is called through its SDK, and NATS through a minimal client on one connection. ' +
+      "Both sync before they acknowledge, but Ottla's writers share syncs, so expect a lower ratio with fewer writers. " +
+      'By default, NATS does not wait for a sync. [All figures](tables.md#keys) include histories and the cost of the index.',
+    peerName: 'NATS',
+    rows: [conditionalAppends('a key for each writer'), conditionalAppends('a new key each time')],
+  },
+  {
     heading: 'Copying from Kafka',
     text: 'Both copy a backlog into an Ottla node. The costs of the link are those of the whole node; those of MirrorMaker 2 are only those of its JVM.',
     peerName: 'MirrorMaker',
@@ -236,6 +260,7 @@ export const headlineLabels: readonly string[] = [
   'memory under load',
   'failover after a leader is killed',
   'kcat produces, 1 partition',
+  'kcat produces, 1 partition, second scenario',
   'kcat consumes, 1 partition',
   'Java producer, 100 partitions',
 ];
