@@ -135,7 +135,6 @@ class AssembledBroker implements Broker {
       defaults,
       peers,
       server,
-      diskSpace: this.#diskSpace,
       restorePositions: (request) => services.groups.restorePositions(request),
     });
     this.#listener = this.#makeListener(settings);
@@ -304,6 +303,7 @@ class AssembledBroker implements Broker {
       producerIdExpirationMs: settings.producerIdExpirationMs,
       retentionCheckIntervalMs: settings.retentionCheckIntervalMs,
       traffic: this.metrics.traffic,
+      diskSpace: this.#diskSpace,
       soon: (task) => platform.timers.soon(task),
       nowMs: () => platform.clock.monotonicMs(),
       roleChanged: (partition) => {

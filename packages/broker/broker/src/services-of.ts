@@ -124,8 +124,8 @@ export function servicesOf(
   const machineClock = platform.clock instanceof NodeClock ? platform.clock.machine : platform.clock;
   const mirroring = new LazyMirroring(async () => {
     if (options.mirroring === undefined) throw new Error('this broker was assembled without mirroring');
-    const { clock, nodeId, metadata, defaults, partitions, diskSpace } = context;
-    return options.mirroring({ clock, nodeId, metadata, defaults, partitions, diskSpace, services, peers, server });
+    const { clock, nodeId, metadata, defaults, partitions } = context;
+    return options.mirroring({ clock, nodeId, metadata, defaults, partitions, services, peers, server });
   }, platform.logger);
   const services: BrokerServices = Object.freeze({
     groups,

@@ -11,7 +11,14 @@ export { countLed, countWithoutLeader, type LedPartitions } from './partition/le
 export { findPartition, findPermitted, type PartitionLookup, topicDenial, topicOf } from './partition/lookup.ts';
 export { Partition } from './partition/partition.ts';
 export { PartitionTable } from './partition/partition-table.ts';
-export type { AppendWaiter, PartitionTiers, ReadWaiter, StoredRecords } from './partition/partition-types.ts';
+export type {
+  AcceptedWrite,
+  AppendWaiter,
+  PartitionTiers,
+  ReadWaiter,
+  StoredRecords,
+  WriteOutcome,
+} from './partition/partition-types.ts';
 export type { SchemaRule } from './partition/schema-rule.ts';
 export { type TopicTraffic, TrafficMetrics } from './partition/topic-traffic.ts';
 export { type DamagedReplica, damagedReplicas } from './replication/damaged-replicas.ts';

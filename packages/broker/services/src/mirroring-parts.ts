@@ -1,4 +1,3 @@
-import type { DiskSpace } from '@ottla/admission';
 import type { BrokerId, Clock } from '@ottla/base';
 import type { MetadataAccess, NodeDefaults } from '@ottla/metadata-core';
 import type { PartitionTable } from '@ottla/partitions';
@@ -16,5 +15,4 @@ export interface MirroringParts {
   readonly services: BrokerServices;
   readonly peers: Pick<PeerCalls, 'call'>;
   readonly server: Pick<PeerCallServer, 'handle'>;
-  readonly diskSpace: Pick<DiskSpace, 'refusal'>;
 }

@@ -1,6 +1,5 @@
 /** How a broker and its bucket meet. The package `tiers` implements it, and is loaded only by a node with a bucket. */
 
-import type { DiskSpace } from '@ottla/admission';
 import type { BrokerId, Clock } from '@ottla/base';
 import type { GroupReplies } from '@ottla/coordinators';
 import type { MetadataAccess, NodeDefaults } from '@ottla/metadata-core';
@@ -18,7 +17,6 @@ export interface RemoteStorageParts {
   readonly defaults: NodeDefaults;
   readonly peers: Pick<PeerCalls, 'call'>;
   readonly server: Pick<PeerCallServer, 'handle'>;
-  readonly diskSpace: Pick<DiskSpace, 'refusal'>;
   /** To the coordinator of the group, which must be on this node. */
   readonly restorePositions: (
     request: GroupRequest<'restorePositions'>,

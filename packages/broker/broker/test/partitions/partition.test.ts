@@ -102,9 +102,8 @@ function listen(): Heard {
 
 function produce(partition: Partition, value: string, acks: 'all' | 'leader' = 'all'): Heard {
   const heard = listen();
-  const outcome = partition.append(batchOf({ values: [value], timestampMs: 0 }), 0);
+  const outcome = partition.append(batchOf({ values: [value], timestampMs: 0 }), 0, { acks, waiter: heard });
   if (outcome.kind === 'refused') throw new Error(outcome.message);
-  partition.noteAppended(outcome, acks, heard, 0);
   return heard;
 }
 
@@ -116,8 +115,7 @@ test('FAULT-130 readers advance past control batches at the end of the log', asy
     timestampMs: 0,
     crc32c: nodeCrc32c,
   });
-  const marked = partition.log.append(control, { leaderEpoch: partition.leaderEpoch, origin: 'coordinator', nowMs: 0 });
-  if (marked.kind !== 'refused') partition.noteAppended(marked, 'none', listen(), 0);
+  const marked = partition.append(control, 0, { writer: 'transactionMarker' });
   await node.time.advance(100);
   const ask = (fetchOffset: number): FetchAnswer['results'][number] => {
     let found: FetchAnswer | undefined;
@@ -156,9 +154,8 @@ function transact(partition: Partition, step: number | 'commit' | 'abort'): void
     typeof step === 'number'
       ? batchOf({ values: ['x'.repeat(1000)], producer: { id: 3, epoch: 0, sequence: step }, transactional: true })
       : buildEndTransactionBatch({ kind: step, coordinatorEpoch: 0 }, producer, { timestampMs: 0, crc32c: nodeCrc32c });
-  const outcome = partition.append(bytes, 0, { origin: 'coordinator' });
+  const outcome = partition.append(bytes, 0, { writer: 'coordinator' });
   if (outcome.kind === 'refused') throw new Error(outcome.message);
-  partition.noteAppended(outcome, 'none', listen(), 0);
 }
 
 /** Begins a read_committed fetch at offset 0. The list gets its result. */
@@ -314,13 +311,11 @@ test.each(['all', 'leader'] as const)(
         timestampMs: 0,
         producer: { id: 3, epoch: 0, sequence: 0 },
       });
-    const stored = partition.append(bytes(), 0);
     // The first request was cancelled: only the duplicate is waiting.
-    if (stored.kind === 'appended') partition.noteAppended(stored, 'none', listen(), 0);
-    const repeated = partition.append(bytes(), 0);
+    partition.append(bytes(), 0);
     const heard = listen();
+    const repeated = partition.append(bytes(), 0, { acks, waiter: heard });
     if (repeated.kind !== 'duplicate') throw new Error(repeated.kind);
-    partition.noteAppended(repeated, acks, heard, 0);
 
     const early = heard.outcomes.slice();
     const durable = partition.log.durableEndOffset;

@@ -109,7 +109,6 @@ async function setUp({ followers = [follower], minInsyncReplicas = 1 } = {}) {
 function append(partition: Partition): void {
   const appended = partition.append(batchOf({ values: ['a'], timestampMs: 0 }), 0);
   if (appended.kind === 'refused') throw new Error(appended.message);
-  partition.noteAppended(appended, 'none', { acknowledged: () => undefined, rejected: () => undefined }, 0);
 }
 
 /** The outcome of the first command is unknown, and it takes effect later. Its repetitions are refused. */
@@ -249,7 +248,7 @@ test.each([
     await time.advance(2 * isrCheckMs);
     const whileIdle = partition.state;
 
-    if (partition.replicas !== undefined) partition.replicas.hasRefusedWrites = true;
+    partition.replicas?.noteRefusedWrite();
     await time.advance(2 * isrCheckMs);
 
     expect(whileIdle).toMatchObject({ leader, isr: [leader, follower] });

@@ -41,7 +41,6 @@ async function lead(index: number, values: readonly string[]): Promise<Partition
 function append(partition: Partition, value: string): void {
   const outcome = partition.append(batchOf({ values: [value], timestampMs: 0 }), 0);
   if (outcome.kind === 'refused') throw new Error(outcome.message);
-  partition.noteAppended(outcome, 'none', { acknowledged: () => undefined, rejected: () => undefined }, 0);
 }
 
 /** A stream that has room for one message at a time. */

@@ -64,7 +64,6 @@ test('FAULT-59: a subscription that arrives late on a lost connection does not r
   lost.stream.failed(new RpcError('unavailable', 'the connection was lost'));
   const outcome = partition.append(batchOf({ values: ['a'], timestampMs: 0 }), 0);
   if (outcome.kind !== 'appended') throw new Error(outcome.kind);
-  partition.noteAppended(outcome, 'none', { acknowledged: () => undefined, rejected: () => undefined }, 0);
   await node.time.advance(100);
 
   expect(present.received).toEqual([2]);

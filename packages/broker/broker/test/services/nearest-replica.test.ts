@@ -135,11 +135,8 @@ function read(
 async function append(origin: 'client' | 'replica', offset = 0): Promise<void> {
   const batch = batchOf({ values: ['value'], timestampMs: 0 });
   new DataView(batch.buffer, batch.byteOffset).setBigInt64(0, BigInt(offset));
-  if (origin === 'client') {
-    const outcome = partition.append(batch, 0);
-    if (outcome.kind === 'appended')
-      partition.noteAppended(outcome, 'none', { acknowledged: () => undefined, rejected: () => undefined }, 0);
-  } else partition.log.append(batch, { leaderEpoch: 1 as LeaderEpoch, origin, nowMs: 0 });
+  if (origin === 'client') partition.append(batch, 0);
+  else partition.log.append(batch, { leaderEpoch: 1 as LeaderEpoch, origin, nowMs: 0 });
   await node.time.advance(100);
 }
 

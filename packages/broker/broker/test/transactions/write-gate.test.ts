@@ -37,9 +37,8 @@ function enter(bytes = 0, into = partition): void {
 }
 
 function append(batch: Uint8Array): void {
-  const outcome = partition.append(batch, 0, { origin: 'coordinator' });
+  const outcome = partition.append(batch, 0, { writer: 'coordinator' });
   if (outcome.kind === 'refused') throw new Error(outcome.message);
-  partition.noteAppended(outcome, 'none', { acknowledged: () => undefined, rejected: () => undefined }, 0);
 }
 
 async function respond(response: EnlistPartitionsResponse | undefined): Promise<void> {

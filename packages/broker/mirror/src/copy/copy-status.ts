@@ -75,7 +75,7 @@ export function describeOwnCopies(
   for (const { id, mirror } of topicsOfLink(metadata.image(), link))
     for (const partition of partitions.topicWithId(id)?.partitions ?? []) {
       if (partition?.isLeader !== true) continue;
-      const { index, records, highWatermark, whyReadOnly } = partition;
+      const { index, records, highWatermark, mode } = partition;
       const own = {
         ...unknownCopy,
         topicId: id,
@@ -86,8 +86,7 @@ export function describeOwnCopies(
       };
       const copier = copiers.get(partition);
       const sourceEndOffset = mirror.ends.get(index)?.sourceEndOffset ?? -1;
-      if (whyReadOnly === undefined)
-        copies.push({ ...own, sourceEndOffset, lagRecords: 0, lagMs: 0, isWritable: true });
+      if (mode.kind !== 'mirror') copies.push({ ...own, sourceEndOffset, lagRecords: 0, lagMs: 0, isWritable: true });
       else copies.push(copier === undefined ? own : { ...own, ...progressOf(copier) });
     }
   return copies;

@@ -48,7 +48,7 @@ export class Copying {
   }
 
   roleChanged(partition: Partition): void {
-    if (partition.whyReadOnly !== undefined) this.#reconcileSoon();
+    if (partition.mode.kind === 'mirror') this.#reconcileSoon();
   }
 
   /** Asks the leaders of all partitions of the link. Never rejects. */

@@ -34,7 +34,7 @@ function seal(context: CopyContext, copier: PartitionCopier): MirrorEndReport | 
   // A source that is gone no longer matters.
   copier.clearFailure();
   // The bucket may have copied records beyond the end of this log.
-  if (partition.tiers?.whyNoAppends !== undefined) return undefined;
+  if (partition.refusalOf('mirrorMarker') !== undefined) return undefined;
   if (log.state !== 'open') {
     copier.fail('The log of the leader takes no writes; see "ottla doctor".');
     return undefined;

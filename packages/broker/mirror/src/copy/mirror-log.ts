@@ -13,18 +13,19 @@ export function appendCopied(
   { clock }: MirrorContext,
   partition: Partition,
   batches: Uint8Array,
-  bufferRef?: BufferRef,
+  write: { readonly writer: 'mirror' | 'mirrorMarker'; readonly bufferRef?: BufferRef },
 ): Promise<void> {
   const { leaderEpoch } = partition;
   // Our followers and consumers compare logs by our epochs. The field is outside of the CRC.
   forEachBatch(batches, (at) => setBatchLeaderEpoch(batches, at, leaderEpoch));
-  const outcome = partition.append(batches, clock.wallMs(), { origin: 'replica', bufferRef });
-  // That origin makes the log forget that it leads.
-  partition.log.startEpoch(leaderEpoch);
-  if (outcome.kind === 'refused') throw new Error(outcome.message);
-  return new Promise((resolve) => {
-    partition.noteAppended(outcome, 'leader', { acknowledged: () => resolve(), rejected: () => resolve() }, 0);
+  let end = (): void => undefined;
+  const written = new Promise<void>((resolve) => {
+    end = resolve;
   });
+  const waiter = { acknowledged: end, rejected: end };
+  const outcome = partition.append(batches, clock.wallMs(), { ...write, acks: 'leader', waiter });
+  if (outcome.kind === 'refused') throw new Error(outcome.message);
+  return written;
 }
 
 /** Throws if the log refuses the marker. */
@@ -39,7 +40,7 @@ export function appendAbort(
     { producerId: producerId as ProducerId, producerEpoch },
     { timestampMs: context.clock.wallMs(), crc32c: context.crc32c, baseOffset: offset as Offset },
   );
-  void appendCopied(context, partition, marker);
+  void appendCopied(context, partition, marker, { writer: 'mirrorMarker' });
 }
 
 /** The header of the last batch, from the bucket if necessary; undefined if the partition has no records. */
@@ -59,11 +60,4 @@ export async function readLastHeader({ log, records }: Partition): Promise<Uint8
   releaseAll(read.bufferRefs);
   if (header === undefined) throw new Error('it is not written yet');
   return header;
-}
-
-/** Why the leader should not append now; undefined if it can. */
-export function whyNoAppends({ diskSpace }: MirrorContext, partition: Partition): string | undefined {
-  if (!partition.hasEnoughReplicas)
-    return 'The partition has fewer in-sync replicas than min.insync.replicas; see "ottla doctor".';
-  return diskSpace.refusal ?? partition.tiers?.whyNoAppends;
 }

@@ -18,7 +18,7 @@ import type { MirrorRules } from '../core/rules.ts';
 import { producerReset } from '../core/sealing.ts';
 import { stopReason } from '../core/stop-reasons.ts';
 import { retryMsMax, uncommittedBytesMax } from '../limits.ts';
-import { appendAbort, appendCopied, readLastHeader, whyNoAppends } from './mirror-log.ts';
+import { appendAbort, appendCopied, readLastHeader } from './mirror-log.ts';
 
 export interface CopyContext extends MirrorContext {
   readonly rules: MirrorRules;
@@ -101,7 +101,7 @@ export class PartitionCopier {
     const { mirror } = this;
     if (mirror?.phase === 'stopped') return mirror.reason;
     if (mirror?.phase === 'copying' && this.#isPaused) return '';
-    return this.#pendingStop?.reason ?? whyNoAppends(this.#context, this.partition) ?? this.#failure?.problem ?? '';
+    return this.#pendingStop?.reason ?? this.partition.refusalOf('mirror')?.message ?? this.#failure?.problem ?? '';
   }
 
   /** A new leader has no earlier measurement. Until it has caught up once, the age of its last records stands in. */
@@ -123,10 +123,7 @@ export class PartitionCopier {
       if (!this.#isReading && log.writtenEndOffset === log.endOffset) void this.#findPosition();
       return 'busy';
     }
-    // As after a refused produce request, a replica with free space then takes over.
-    if (this.#context.diskSpace.refusal !== undefined && partition.replicas !== undefined)
-      partition.replicas.hasRefusedWrites = true;
-    if (whyNoAppends(this.#context, partition) !== undefined) return 'idle';
+    if (partition.refusalOf('mirror') !== undefined) return 'idle';
     // The skip forgets the open transactions. Their records must be gone by then, or they would look committed.
     if (cursor.position.kind === 'skipping' && this.#hasUndecidedRecords) return 'idle';
     return highWatermark < log.endOffset && log.sizeFrom(highWatermark) > uncommittedBytesMax ? 'busy' : cursor;
@@ -253,7 +250,10 @@ export class PartitionCopier {
   #append(cursor: Cursor, { resetOffset, batches, position }: Append, buffer: BufferRef): Promise<void> | undefined {
     const { partition } = this;
     if (resetOffset !== undefined) appendAbort(this.#context, partition, producerReset, resetOffset);
-    const written = batches.length === 0 ? undefined : appendCopied(this.#context, partition, batches, buffer);
+    const written =
+      batches.length === 0
+        ? undefined
+        : appendCopied(this.#context, partition, batches, { writer: 'mirror', bufferRef: buffer });
     if (batches.length > 0) this.#timestampMs = batchMaxTimestamp(batches, 0);
     this.#counters.bytes.add(batches.length);
     // The first skip of a new mirror does not count.

@@ -2,7 +2,6 @@ import { type BrokerId, type Logger, messageOf, type PartitionIndex, type TopicI
 import type { LogManager, PartitionLog } from '@ottla/log';
 import {
   ConfigResourceType,
-  isRestoring,
   type MetadataAccess,
   type MetadataDelta,
   type MetadataImage,
@@ -10,7 +9,6 @@ import {
   type PartitionChange,
   partitionOf,
   wasDeleted,
-  whyReadOnly,
 } from '@ottla/metadata-core';
 import { Partition } from '../partition/partition.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
@@ -19,7 +17,7 @@ import type { TrafficMetrics } from '../partition/topic-traffic.ts';
 import { wasRemovedAfter } from './former-replica.ts';
 import { JobQueue } from './job-queue.ts';
 import { MissingReplicas } from './missing-replicas.ts';
-import { rememberedSettings, replicaLogSettings, type TopicSettings } from './topic-settings.ts';
+import { copyingModeOf, rememberedSettings, replicaLogSettings, type TopicSettings } from './topic-settings.ts';
 
 /** The collaborators of the publisher. */
 export interface PublisherContext extends PartitionContext<Partition> {
@@ -280,9 +278,7 @@ export class MetadataPublisher {
     const traffic = this.#context.traffic.of(topicName);
     const identity = { topicId: log.topicId, topicName, index: log.partition, log, traffic };
     const partition = new Partition(identity, state, this.#context);
-    partition.isRestoring = isRestoring(image.topics.get(log.topicId));
-    partition.schemaRule = settings.schemaRule;
-    partition.whyReadOnly = settings.whyReadOnly;
+    partition.takeMode(settings.mode);
     partition.takeRole(state, settings.minInsyncReplicas);
     for (const header of partitions.earlyWrites.take(log.topicId, log.partition)) log.producers.noteRefused(header);
     partitions.addTopic(log.topicId, topicName).partitions[log.partition] = partition;
@@ -310,12 +306,12 @@ export class MetadataPublisher {
   /** The end of a restore shows a topic to clients. A promotion lets them write, and turns its retention on. */
   #updateAccess({ topicsChanged }: MetadataDelta, image: MetadataImage): void {
     for (const topic of topicsChanged) {
-      const isHidden = isRestoring(topic);
-      const reason = whyReadOnly(topic);
+      const isOpen = copyingModeOf(topic) === undefined;
       for (const partition of this.#context.partitions.topicWithId(topic.id)?.partitions ?? []) {
-        if (partition === undefined) continue;
-        partition.isRestoring = isHidden;
-        if (partition.whyReadOnly !== reason) this.#apply(partition, this.#settings(image, topic.name));
+        if (partition === undefined || (isOpen && partition.mode.kind === 'open')) continue;
+        const settings = this.#settings(image, topic.name);
+        if (settings.mode.kind === partition.mode.kind) partition.takeMode(settings.mode);
+        else this.#apply(partition, settings);
       }
     }
   }
@@ -340,8 +336,7 @@ export class MetadataPublisher {
   #apply(partition: Partition, settings: TopicSettings): void {
     const { metadata, nodeId } = this.#context;
     partition.log.configure(replicaLogSettings(settings.log, metadata.image(), partition.state, nodeId));
-    partition.schemaRule = settings.schemaRule;
-    partition.whyReadOnly = settings.whyReadOnly;
+    partition.takeMode(settings.mode);
     partition.requireReplicas(settings.minInsyncReplicas);
   }
 

@@ -1,16 +1,19 @@
 import { type BrokerId, CodecId } from '@ottla/base';
 import type { LogSettings } from '@ottla/log';
 import {
+  isRestoring,
   type MetadataImage,
   type NodeDefaults,
   type PartitionState,
   resolveTopicConfig,
   siblingAmong,
   type TopicConfig,
+  type TopicState,
   topicByName,
   whyReadOnly,
 } from '@ottla/metadata-core';
-import { type SchemaRule, schemaRuleOf } from '../partition/schema-rule.ts';
+import { schemaRuleOf } from '../partition/schema-rule.ts';
+import type { PartitionMode } from '../partition/write-rule.ts';
 
 const storedCodecs = {
   producer: undefined,
@@ -25,8 +28,7 @@ const storedCodecs = {
 export interface TopicSettings {
   readonly log: LogSettings;
   readonly minInsyncReplicas: number;
-  readonly schemaRule: SchemaRule | undefined;
-  readonly whyReadOnly: string | undefined;
+  readonly mode: PartitionMode;
 }
 
 /** The settings of a node that apply to all of its logs. */
@@ -37,9 +39,9 @@ interface NodeLogSettings extends Pick<LogSettings, 'producerIdExpirationMs' | '
 /** The effective settings of a topic on this node. */
 export function topicSettings(image: MetadataImage, topic: string, node: NodeLogSettings): TopicSettings {
   const config = resolveTopicConfig(image, topic, node.defaults);
-  const readOnly = whyReadOnly(topicByName(image, topic));
+  const mode = copyingModeOf(topicByName(image, topic)) ?? { kind: 'open', schemaRule: schemaRuleOf(topic, config) };
   // A mirror follows the start of its source. Its segments end elsewhere, so the same limits would delete other records.
-  const expires = config.cleanupPolicy.includes('delete') && readOnly === undefined;
+  const expires = config.cleanupPolicy.includes('delete') && mode.kind !== 'mirror';
   const log: LogSettings = Object.freeze({
     segmentBytes: config.segmentBytes,
     segmentMs: config.segmentMs,
@@ -71,9 +73,15 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
   return {
     log,
     minInsyncReplicas: config.minInsyncReplicas,
-    schemaRule: schemaRuleOf(topic, config),
-    whyReadOnly: readOnly,
+    mode,
   };
+}
+
+/** The mode of a topic that a restore or a link fills; undefined if it is open to clients. */
+export function copyingModeOf(topic: TopicState | undefined): PartitionMode | undefined {
+  if (isRestoring(topic)) return { kind: 'restoring' };
+  const reason = whyReadOnly(topic);
+  return reason === undefined ? undefined : { kind: 'mirror', whyReadOnly: reason };
 }
 
 /**

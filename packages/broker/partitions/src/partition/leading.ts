@@ -1,11 +1,10 @@
-import { ErrorCode as Code, type Offset } from '@ottla/base';
-import type { AppendOutcome, PartitionLog } from '@ottla/log';
+import { assert, ErrorCode as Code, type Offset } from '@ottla/base';
+import type { PartitionLog } from '@ottla/log';
 import { hostCountOf, hostOf, type PartitionState, replicaCountOf } from '@ottla/metadata-core';
 import type { LeaderEffect, LeaderInput, LeaderState, ReplicationRules, WaitId } from '@ottla/replication';
-import type { Acks } from '../request-types.ts';
 import { AppendWaiters } from './append-waiters.ts';
 import type { Following } from './following.ts';
-import type { AppendWaiter, PartitionContext } from './partition-types.ts';
+import type { AcceptedWrite, AppendWaiter, PartitionContext, Write } from './partition-types.ts';
 import type { ReadWaiters } from './read-waiters.ts';
 import { isrOf, ReplicaTracker } from './replica-tracker.ts';
 
@@ -97,23 +96,18 @@ export class Leading {
     if (this.#leader !== undefined) this.#run(this.#rules.stepLeader(this.#leader, input));
   }
 
-  /** See `Partition.noteAppended`. */
-  noteAppended(
-    outcome: Exclude<AppendOutcome, { kind: 'refused' }>,
-    acks: Acks,
-    waiter: AppendWaiter,
-    slot: number,
-  ): WaitId | undefined {
+  /** Passes an append, and the request that waits for it, to the replication rules. */
+  noteAppended(outcome: AcceptedWrite, { acks = 'none', waiter, slot = 0 }: Write): void {
     const leader = this.#leader;
-    if (leader === undefined) return undefined;
-    const wait = acks === 'none' ? undefined : this.#appendWaiters.add(waiter, slot);
+    assert(leader !== undefined, 'only a leader admits writes');
+    const wait = acks === 'none' || waiter === undefined ? undefined : this.#appendWaiters.add(waiter, slot);
+    waiter?.accepted?.(slot, outcome, wait);
     const { endOffset } = outcome;
-    const awaited = acks === 'none' ? undefined : acks;
+    const awaited = acks === 'none' || wait === undefined ? undefined : acks;
     if (outcome.kind === 'appended')
       this.#run(this.#rules.stepLeader(leader, { kind: 'appended', endOffset, wait, acks: awaited }));
     else if (wait !== undefined && awaited !== undefined)
       this.#run(this.#rules.stepLeader(leader, { kind: 'awaited', endOffset, wait, acks: awaited }));
-    return wait;
   }
 
   whenCommitted(endOffset: Offset, waiter: AppendWaiter, slot: number): void {

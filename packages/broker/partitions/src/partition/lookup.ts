@@ -30,7 +30,7 @@ export function findPartition(
   if (local !== undefined && (topic.name === undefined || topic.name === local.name)) {
     const partition = local.partitions[index];
     // All clients repeat their request after this error. With a current leader, some would do so without a pause.
-    if (partition?.isRestoring === true)
+    if (partition?.mode.kind === 'restoring')
       return {
         topicName: local.name,
         partition: undefined,

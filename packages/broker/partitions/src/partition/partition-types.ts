@@ -1,11 +1,15 @@
 import type { BrokerId, ErrorCode, Offset, PartitionIndex, TopicId } from '@ottla/base';
-import type { AppendOptions, ArchiveFacts, PartitionLog } from '@ottla/log';
+import type { AppendOptions, AppendOutcome, ArchiveFacts, PartitionLog } from '@ottla/log';
 import type { MetadataAccess } from '@ottla/metadata-core';
-import type { ReplicationRules } from '@ottla/replication';
+import type { ReplicationRules, WaitId } from '@ottla/replication';
+import type { Acks } from '../request-types.ts';
 import type { TopicTraffic } from './topic-traffic.ts';
+import type { RefusedWrite, Writer } from './write-rule.ts';
 
 /** Receives the result of one append. */
 export interface AppendWaiter {
+  /** The batches have their offsets. `wait` is for `Partition.forget`; without it, no further call follows. */
+  accepted?(slot: number, outcome: AcceptedWrite, wait: WaitId | undefined): void;
   /** The append has the durability that `acks` demands. */
   acknowledged(slot: number): void;
   /** The append failed, or its result is unknown. */
@@ -23,8 +27,21 @@ export interface ReadWaiter {
   changed(): void;
 }
 
-/** What the caller knows about a batch: its origin, its pooled memory, and its timestamps if they were read. */
-export type KnownOfBatch = Partial<Pick<AppendOptions, 'origin' | 'bufferRef' | 'recordTimes' | 'keepsSequence'>>;
+/** The circumstances of an append. The options of the log have its pooled memory, and its timestamps if they were read. */
+export interface Write extends Partial<Pick<AppendOptions, 'bufferRef' | 'recordTimes' | 'keepsSequence'>> {
+  /** Default: `client`. */
+  readonly writer?: Writer;
+  /** Default: `none`. */
+  readonly acks?: Acks;
+  /** Is not called after a refusal. A repeated batch may be acknowledged before `append` returns. */
+  readonly waiter?: AppendWaiter | undefined;
+  /** Is passed to the waiter. Default: 0. */
+  readonly slot?: number;
+}
+
+export type WriteOutcome = AppendOutcome | RefusedWrite;
+
+export type AcceptedWrite = Exclude<WriteOutcome, { kind: 'refused' }>;
 
 /** The records of a partition as clients see them, in whichever tier they are. */
 export type StoredRecords = Pick<
@@ -55,6 +72,8 @@ export interface PartitionContext<Partition> {
   readonly nodeId: BrokerId;
   /** For the hosts of the replicas. Default: each broker is a host of its own. */
   readonly metadata?: Pick<MetadataAccess, 'image'>;
+  /** Default: the volume has enough space. */
+  readonly diskSpace?: { readonly refusal: string | undefined };
   /** Monotonic time. */
   readonly nowMs: () => number;
   /** The partition follows another broker, leads in another epoch, or is closed. */

@@ -7,7 +7,7 @@ import {
   type PartitionIndex,
   type TopicId,
 } from '@ottla/base';
-import type { AppendOutcome, ArchiveFacts, LogListener, LogOwner, PartitionLog } from '@ottla/log';
+import type { ArchiveFacts, LogListener, LogOwner, PartitionLog } from '@ottla/log';
 import type { PartitionState } from '@ottla/metadata-core';
 import {
   canCommit,
@@ -23,17 +23,25 @@ import { Following } from './following.ts';
 import { Leading } from './leading.ts';
 import type {
   AppendWaiter,
-  KnownOfBatch,
   PartitionContext,
   PartitionIdentity,
   PartitionTiers,
   ReadWaiter,
   StoredRecords,
+  Write,
+  WriteOutcome,
 } from './partition-types.ts';
 import { ReadWaiters } from './read-waiters.ts';
 import type { ReplicaTracker } from './replica-tracker.ts';
-import type { SchemaRule } from './schema-rule.ts';
 import type { TopicTraffic } from './topic-traffic.ts';
+import {
+  type PartitionMode,
+  type RefusedWrite,
+  refusalOf,
+  type WriteFacts,
+  type Writer,
+  writerRules,
+} from './write-rule.ts';
 
 /**
  * One partition that this broker stores. It connects the log with the replication rules. Each event is handled in one
@@ -42,7 +50,7 @@ import type { TopicTraffic } from './topic-traffic.ts';
  *
  *   following ── takeRole(leader = me) ──▶ leading ── takeRole(other) / close ──▶ following / closed
  */
-export class Partition implements LogListener, LogOwner {
+export class Partition implements LogListener, LogOwner, WriteFacts {
   readonly topicId: TopicId;
   readonly topicName: string;
   readonly index: PartitionIndex;
@@ -53,16 +61,11 @@ export class Partition implements LogListener, LogOwner {
   readonly rules: ReplicationRules;
   /** Undefined if the node has no bucket. */
   readonly tiers: PartitionTiers | undefined;
-  /** The validation that the topic demands of produced records; undefined if it demands none. */
-  schemaRule: SchemaRule | undefined;
-  /** While the topic is filled from a backup point, `findPartition` hides this partition from clients. Replication goes on. */
-  isRestoring = false;
-  /** Set while the topic is a mirror. Only batches that have their offsets already are appended then. */
-  whyReadOnly: string | undefined;
   readonly #context: PartitionContext<Partition>;
   readonly #readers = new ReadWaiters();
   readonly #leading: Leading;
   #state: PartitionState;
+  #mode: PartitionMode = { kind: 'open', schemaRule: undefined };
   #following: Following | undefined;
   /** A role that waits for the end of a truncation. */
   #nextRole: (() => void) | undefined;
@@ -233,40 +236,57 @@ export class Partition implements LogListener, LogOwner {
     return this.#leading.state !== undefined && canCommit(this.#leading.state);
   }
 
+  get mode(): PartitionMode {
+    return this.#mode;
+  }
+
+  /** Applies the mode that follows from the metadata. */
+  takeMode(mode: PartitionMode): void {
+    this.#mode = mode;
+  }
+
+  get whyNoSpace(): string | undefined {
+    return this.#context.diskSpace?.refusal;
+  }
+
   /**
-   * Appends a batch, usually of a client. The caller has checked `isLeader`. After the outcome `appended` it must call
-   * `noteAppended` in the same turn, also with acks `none`: the replication rules learn the new end of the log from it.
-   * After `duplicate` it calls `noteAppended` only if it waits.
+   * Why `append` would refuse this writer now; undefined if it would not. A writer may ask before it prepares or fetches its batches.
+   * A refusal on a volume that is short of space makes a replica with free space take over (`IsrKeeper`).
    */
-  append(batches: Uint8Array, nowMs: number, known: KnownOfBatch = {}): AppendOutcome {
-    if (this.whyReadOnly !== undefined && known.origin !== 'replica')
-      return { kind: 'refused', errorCode: Code.POLICY_VIOLATION, reason: 'invalid', message: this.whyReadOnly };
-    const message = this.tiers?.whyNoAppends;
-    if (message !== undefined)
-      return { kind: 'refused', errorCode: Code.KAFKA_STORAGE_ERROR, reason: 'closed', message };
+  refusalOf(writer: Writer, acks: Acks = 'none'): RefusedWrite | undefined {
+    const refusal = refusalOf(this, writer, acks);
+    if (refusal !== undefined && refusal.reason !== 'mode' && this.whyNoSpace !== undefined)
+      this.replicas?.noteRefusedWrite();
+    return refusal;
+  }
+
+  /** The only way for a leader to write: admits the batches, appends them, and informs the replication rules. */
+  append(batches: Uint8Array, nowMs: number, write: Write = {}): WriteOutcome {
+    const { writer = 'client', bufferRef, recordTimes, keepsSequence } = write;
+    const refusal = this.refusalOf(writer, write.acks);
+    if (refusal !== undefined) {
+      if (writer === 'client') this.noteRefused(batches);
+      return refusal;
+    }
     const bytes = batches.length;
     const { leaderEpoch } = this.#state;
-    const { origin = 'client', bufferRef, recordTimes, keepsSequence } = known;
+    const { origin } = writerRules[writer];
     const outcome = this.log.append(batches, { leaderEpoch, origin, nowMs, bufferRef, recordTimes, keepsSequence });
+    // That origin makes the log forget that it leads.
+    if (origin === 'replica') this.log.startEpoch(leaderEpoch);
+    if (outcome.kind === 'refused') return outcome;
     if (outcome.kind === 'appended') {
       this.#readers.appended(bytes);
       this.traffic.bytesIn.add(bytes);
       this.traffic.messagesIn.add(outcome.endOffset - outcome.startOffset);
     }
+    this.#leading.noteAppended(outcome, write);
     return outcome;
   }
 
-  /**
-   * Passes the append, and the request that waits for it, to the replication rules. The waiter may be called
-   * immediately.
-   */
-  noteAppended(
-    outcome: Exclude<AppendOutcome, { kind: 'refused' }>,
-    acks: Acks,
-    waiter: AppendWaiter,
-    slot: number,
-  ): WaitId | undefined {
-    return this.#leading.noteAppended(outcome, acks, waiter, slot);
+  /** Keeps a later batch of the same producer from passing this one. The producers of a mirror belong to another cluster. */
+  noteRefused(batch: Uint8Array): void {
+    if (this.#mode.kind === 'open') this.log.producers.noteRefused(batch);
   }
 
   /** Calls the waiter when everything below `endOffset` is committed. That may be immediately. */

@@ -49,8 +49,7 @@ export class ReplicaTracker {
   readonly #rules: ReplicationRules;
   readonly #isr: IsrState;
   readonly #readers = new Map<BrokerId, ReplicaReader>();
-  /** A client could not write because the volume of this leader has too little free space. */
-  hasRefusedWrites = false;
+  #hasRefusedWrites = false;
   /** Followers that need a batch which this leader cannot read. They can catch up only with another leader. */
   blocked: readonly BrokerId[] = [];
 
@@ -99,6 +98,15 @@ export class ReplicaTracker {
 
   setHandingOver(isHandingOver: boolean): void {
     if (isHandingOver !== this.#leader.isHandingOver) this.#step({ kind: 'handOverChanged', isHandingOver });
+  }
+
+  /** Whether a write was refused in this epoch while the volume of the leader had too little free space. */
+  get hasRefusedWrites(): boolean {
+    return this.#hasRefusedWrites;
+  }
+
+  noteRefusedWrite(): void {
+    this.#hasRefusedWrites = true;
   }
 
   /** Whether this member of the ISR, or of the next one, has every acknowledged record. */

@@ -7,8 +7,7 @@ import type {
   RequestId,
   TransactionEnd,
 } from '@ottla/coordinators';
-import type { AppendOutcome } from '@ottla/log';
-import type { AppendWaiter, Cancel, Deadline, Deadlines, Partition } from '@ottla/partitions';
+import type { AppendWaiter, Cancel, Deadline, Deadlines, Partition, WriteOutcome } from '@ottla/partitions';
 import { coordinatorCommitMsMax } from '../limits.ts';
 import { batchesOf } from './record-batches.ts';
 
@@ -124,14 +123,14 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
    * Appends a marker behind all records so far, and applies it to the machine. Later replies wait until it is committed.
    * Undefined if the coordinator was dropped.
    */
-  appendMarker(batch: Uint8Array, end: TransactionEnd): AppendOutcome | undefined {
+  appendMarker(batch: Uint8Array, end: TransactionEnd): WriteOutcome | undefined {
     this.#flush();
     if (this.#isClosed) return undefined;
-    const outcome = this.#partition.append(batch, this.#context.clock.wallMs(), { origin: 'coordinator' });
+    const write = { writer: 'transactionMarker', acks: 'all', waiter: this, slot: this.#appended + 1 } as const;
+    const outcome = this.#partition.append(batch, this.#context.clock.wallMs(), write);
     if (outcome.kind === 'refused') return outcome;
     this.#appended += 1;
     this.#machine.transactionEnded?.(end);
-    this.#partition.noteAppended(outcome, 'all', this, this.#appended);
     return outcome;
   }
 
@@ -293,12 +292,13 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
     this.#appended += 1;
     const batches = batchesOf(records, this.#context);
     for (const [index, batch] of batches.entries()) {
-      const outcome = this.#partition.append(batch, this.#context.clock.wallMs(), { origin: 'coordinator' });
+      const acks = index === batches.length - 1 ? 'all' : 'none';
+      const write = { writer: 'coordinator', acks, waiter: this, slot: this.#appended } as const;
+      const outcome = this.#partition.append(batch, this.#context.clock.wallMs(), write);
       if (outcome.kind === 'refused') {
         this.#onFailure(outcome.errorCode as ErrorCode);
         return;
       }
-      this.#partition.noteAppended(outcome, index === batches.length - 1 ? 'all' : 'none', this, this.#appended);
     }
   }
 

@@ -1,7 +1,6 @@
 import { ErrorCode, type LeaderEpoch, type Logger } from '@ottla/base';
 import type { CoordinatorMachine, RequestId, TransactionEnd } from '@ottla/coordinators';
-import type { AppendOutcome } from '@ottla/log';
-import { type Cancel, nothingToCancel, type Partition, type ReadWaiter } from '@ottla/partitions';
+import { type Cancel, nothingToCancel, type Partition, type ReadWaiter, type WriteOutcome } from '@ottla/partitions';
 import { coordinatorReloadMs } from '../limits.ts';
 import { type ActiveContext, ActiveCoordinator, type ReplyReceiver, type SendMessage } from './active-coordinator.ts';
 import type { LoadQueue } from './load-queue.ts';
@@ -58,7 +57,7 @@ export class CoordinatorPartition<Input, Reply, Message = never> implements Read
   }
 
   /** Appends a marker. Undefined unless the coordinator is loaded: a load would miss it. */
-  appendMarker(batch: Uint8Array, end: TransactionEnd): AppendOutcome | undefined {
+  appendMarker(batch: Uint8Array, end: TransactionEnd): WriteOutcome | undefined {
     return this.#active?.appendMarker(batch, end);
   }
 

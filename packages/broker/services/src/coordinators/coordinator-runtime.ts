@@ -1,6 +1,5 @@
 import { ErrorCode } from '@ottla/base';
 import type { RequestId, TransactionEnd } from '@ottla/coordinators';
-import type { AppendOutcome } from '@ottla/log';
 import type { MetadataAccess } from '@ottla/metadata-core';
 import {
   type Cancel,
@@ -9,6 +8,7 @@ import {
   type Partition,
   type PartitionTable,
   topicNamed,
+  type WriteOutcome,
 } from '@ottla/partitions';
 import { coordinatorLoadWaitMsMax } from '../limits.ts';
 import type { ReplyReceiver } from './active-coordinator.ts';
@@ -69,7 +69,7 @@ export class CoordinatorRuntime<Input, Reply, Message = never> {
   }
 
   /** Appends a marker through the coordinator of a partition. Undefined unless that is loaded on this node. */
-  appendMarker(index: number, batch: Uint8Array, end: TransactionEnd): AppendOutcome | undefined {
+  appendMarker(index: number, batch: Uint8Array, end: TransactionEnd): WriteOutcome | undefined {
     const { partition } = findPartition(this.#context, topicNamed(this.#context.topic), index);
     return partition && this.#of(partition).appendMarker(batch, end);
   }

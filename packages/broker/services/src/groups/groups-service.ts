@@ -24,7 +24,6 @@ import {
   type TopicsView,
   type TransactionEnd,
 } from '@ottla/coordinators';
-import type { AppendOutcome } from '@ottla/log';
 import { type Caller, clusterResource, type Operation } from '@ottla/login';
 import {
   ConfigResourceType,
@@ -37,7 +36,13 @@ import {
   type MetadataDelta,
   type NodeDefaults,
 } from '@ottla/metadata-core';
-import { type Cancel, nothingToCancel, type PartitionTable, type Readiness } from '@ottla/partitions';
+import {
+  type Cancel,
+  nothingToCancel,
+  type PartitionTable,
+  type Readiness,
+  type WriteOutcome,
+} from '@ottla/partitions';
 import type { ReplyReceiver } from '../coordinators/active-coordinator.ts';
 import type { CoordinatorContext } from '../coordinators/coordinator-partition.ts';
 import { CoordinatorRuntime } from '../coordinators/coordinator-runtime.ts';
@@ -247,7 +252,7 @@ export class GroupsService implements HostedCoordinator {
   }
 
   /** Appends the marker of a transaction that has written offsets. Undefined unless the coordinator is loaded on this node. */
-  endTransaction(partition: number, batch: Uint8Array, end: TransactionEnd): AppendOutcome | undefined {
+  endTransaction(partition: number, batch: Uint8Array, end: TransactionEnd): WriteOutcome | undefined {
     return this.#runtime.appendMarker(partition, batch, end);
   }
 

@@ -74,7 +74,8 @@ export class ConditionalWriter {
     const indexed = this.#indexed;
     const { partition } = indexed;
     const { endOffset } = partition.log;
-    if (partition.isLeader && !partition.hasEnoughReplicas) throw new KeyRefusal(ErrorCode.NOT_ENOUGH_REPLICAS);
+    const refusal = partition.refusalOf('client', 'all');
+    if (refusal !== undefined) throw new KeyRefusal(refusal.errorCode, refusal.message);
     // Other producers are not held while a replica is silent, or while the index is far behind.
     await indexed.committed(() => endOffset);
     await indexed.caughtUp();

@@ -78,9 +78,9 @@ export class KeysService {
       const replica = await this.#replicaFor(caller, 'write', target);
       checkRequestSize(appends);
       const { partition } = replica.indexed;
-      const { leaderEpoch, whyReadOnly } = partition;
+      const { leaderEpoch, mode } = partition;
       // A conflict would tell the writer to read and try again, which cannot succeed on a mirror.
-      if (whyReadOnly !== undefined) throw new KeyRefusal(ErrorCode.POLICY_VIOLATION, whyReadOnly);
+      if (mode.kind === 'mirror') throw new KeyRefusal(ErrorCode.POLICY_VIOLATION, mode.whyReadOnly);
       const index = await replica.indexed.caughtUp();
       const results = await Promise.all(appends.map((append) => this.#appendOne(replica, index, append)));
       if (results.every(({ kind }) => kind !== 'conflict') || (await this.#stillLeads(partition, leaderEpoch)))

@@ -96,7 +96,7 @@ export class OffsetsService {
     if ('error' in found) return { error: found.error, logStartOffset: -1 };
     const { partition } = found;
     const refusal =
-      partition.whyReadOnly !== undefined ? ErrorCode.POLICY_VIOLATION : this.#reasonToKeep(partition.topicName);
+      partition.mode.kind === 'mirror' ? ErrorCode.POLICY_VIOLATION : this.#reasonToKeep(partition.topicName);
     if (refusal !== ErrorCode.NONE) return { error: refusal, logStartOffset: -1 };
     const before = item.beforeOffset === -1 ? partition.highWatermark : (item.beforeOffset as Offset);
     if (before < 0 || before > partition.highWatermark)

@@ -15,10 +15,11 @@ const asItIs: CheckedBatch = { prepared: undefined };
 /** Prepares the batch, and validates its records if the topic demands that. A promise never rejects. */
 export function checkBatch(
   context: ValidationContext,
-  { log, schemaRule }: Partition,
+  { log, mode }: Partition,
   batch: Uint8Array,
 ): CheckedBatch | Promise<CheckedBatch> {
   const preparation = prepareBatch(context, batch, log.settings);
+  const schemaRule = mode.kind === 'open' ? mode.schemaRule : undefined;
   const rule = schemaRule !== undefined && isPreparable(batch, log.settings) ? schemaRule : undefined;
   if (preparation === undefined && rule === undefined) return asItIs;
   const validate = (prepared: PreparedBatch | undefined): CheckedBatch | Promise<CheckedBatch> => {

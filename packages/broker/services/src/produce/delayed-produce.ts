@@ -1,5 +1,5 @@
 import { ErrorCode as Code, describeError, type ErrorCode } from '@ottla/base';
-import type { Acks, AppendWaiter, Deadline, Partition } from '@ottla/partitions';
+import type { AcceptedWrite, Acks, AppendWaiter, Deadline, Partition } from '@ottla/partitions';
 import type { WaitId } from '@ottla/replication';
 import type { ProduceResult } from './produce-types.ts';
 
@@ -54,10 +54,19 @@ export class DelayedProduce implements AppendWaiter, Deadline {
     this.#close(slot);
   }
 
-  /** Stores the partition's id of the wait, if the slot is still waiting. */
-  setWait(slot: number, wait: WaitId | undefined): void {
+  accepted(slot: number, outcome: AcceptedWrite, wait: WaitId | undefined): void {
     const open = this.#open[slot];
-    if (open !== undefined) open.wait = wait;
+    if (open === undefined) return;
+    open.wait = wait;
+    this.results[slot] = {
+      error: Code.NONE,
+      message: '',
+      baseOffset: outcome.startOffset,
+      logAppendTimeMs: outcome.logAppendTimeMs,
+      logStartOffset: open.partition.tiers?.records?.startOffset ?? outcome.logStartOffset,
+      currentLeader: undefined,
+    };
+    if (wait === undefined) this.#close(slot);
   }
 
   /** All slots have begun. From this moment on, the last result or the deadline triggers the answer. */

@@ -1,6 +1,5 @@
-import type { Admission, DiskSpace } from '@ottla/admission';
+import type { Admission } from '@ottla/admission';
 import { type Clock, describeError, ErrorCode } from '@ottla/base';
-import type { AppendOutcome } from '@ottla/log';
 import type { Caller } from '@ottla/login';
 import { isInternalTopic, type MetadataAccess } from '@ottla/metadata-core';
 import {
@@ -40,7 +39,6 @@ export interface ProduceContext extends ValidationContext {
   readonly metadata: MetadataAccess;
   readonly partitions: PartitionTable;
   readonly admission: Admission;
-  readonly diskSpace: Pick<DiskSpace, 'refusal'>;
   readonly waiting: Purgatory;
   readonly refusals: RefusalMetrics;
   readonly gate: Pick<WriteGate, 'enter'>;
@@ -132,35 +130,24 @@ export class ProduceService {
   /** Appends immediately if the batch is ready and no earlier one waits. Otherwise the append waits for its turn. */
   #append(call: ProduceCall, partition: Partition, item: ProducePartition): ProduceResult {
     const { request, delayed, slot } = call;
-    const error = this.#reasonAgainst(request, partition, item);
     const { batches } = item;
-    if (batches === undefined) return failure(error);
-    if (partition.whyReadOnly !== undefined) return failure(ErrorCode.POLICY_VIOLATION, partition.whyReadOnly);
-    const { refusal: noSpace } = this.#context.diskSpace;
-    if (error !== ErrorCode.NONE || noSpace !== undefined) {
-      partition.log.producers.noteRefused(batches);
-      if (noSpace !== undefined && partition.replicas !== undefined) partition.replicas.hasRefusedWrites = true;
-      return error === ErrorCode.NONE ? failure(ErrorCode.KAFKA_STORAGE_ERROR, noSpace) : failure(error);
-    }
+    if (batches === undefined) return failure(ErrorCode.INVALID_RECORD);
+    const refusal = this.#refusalBeforeChecks(request, partition, batches);
+    if (refusal !== undefined) return noteRefused(partition, batches, refusal);
     if (isTransactional(batches)) return this.#appendInTransaction(call, partition, batches);
     const checked = checkBatch(this.#context, partition, batches);
     const queue = request.guard?.queue ?? partition.appendQueue;
-    if (!(checked instanceof Promise) && queue.isFree) {
-      const stored = this.#store(request, partition, { batches, checked }, call.nowMs);
-      if (stored.outcome === undefined) return stored.result;
-      delayed.results[slot] = stored.result;
-      if (request.acks !== 'none') delayed.beginWait(slot, partition, request.acks);
-      delayed.setWait(slot, partition.noteAppended(stored.outcome, request.acks, delayed, slot));
-      return delayed.results[slot] ?? stored.result;
-    }
     delayed.beginWait(slot, partition, request.acks);
-    request.bufferRef?.retain();
-    queue.add(checked, (ready) => {
-      this.#appendLater(call, partition, { batches, checked: ready });
-      request.bufferRef?.release();
-    });
-    // A placeholder: the result follows after the append.
-    return failure(ErrorCode.REQUEST_TIMED_OUT);
+    if (!(checked instanceof Promise) && queue.isFree) this.#store(call, partition, { batches, checked }, call.nowMs);
+    else {
+      request.bufferRef?.retain();
+      queue.add(checked, (ready) => {
+        this.#store(call, partition, { batches, checked: ready }, this.#context.clock.wallMs());
+        request.bufferRef?.release();
+      });
+    }
+    // The failure is a placeholder until the append.
+    return delayed.results[slot] ?? failure(ErrorCode.REQUEST_TIMED_OUT);
   }
 
   /** The gate decides in the turn of the append, because the transaction may end while the batch is prepared. */
@@ -178,7 +165,7 @@ export class ProduceService {
     request.bufferRef?.retain();
     this.#context.gate.enter(partition, { ...producer, transactionalId, verifyOnly }, batches.length, (pass) => {
       const append = (ready: CheckedBatch): void => {
-        this.#appendLater(call, partition, { batches, checked: ready, refusal: pass.use() });
+        this.#store(call, partition, { batches, checked: ready, refusal: pass.use() }, this.#context.clock.wallMs());
         request.bufferRef?.release();
       };
       const checked = checkBatch(this.#context, partition, batches);
@@ -189,63 +176,53 @@ export class ProduceService {
   }
 
   /** The batch is appended even if the client has disconnected or the request has timed out meanwhile. */
-  #appendLater({ request, delayed, slot }: ProduceCall, partition: Partition, batch: ReadyBatch): void {
-    const { result, outcome } = this.#storeIfLeading(request, partition, batch);
-    const acks = delayed.isWaiting(slot) ? request.acks : 'none';
-    if (outcome === undefined || acks === 'none') delayed.finish(slot, result);
-    else delayed.results[slot] = result;
-    if (outcome !== undefined) delayed.setWait(slot, partition.noteAppended(outcome, acks, delayed, slot));
-  }
-
-  #storeIfLeading(request: ProduceRequest, partition: Partition, batch: ReadyBatch): StoredBatch {
-    if (!partition.isLeader) {
-      const result = { ...failure(ErrorCode.NOT_LEADER_OR_FOLLOWER), currentLeader: partition.currentLeader };
-      return { result, outcome: undefined };
+  #store({ request, delayed, slot }: ProduceCall, partition: Partition, batch: ReadyBatch, nowMs: number): void {
+    const { batches, checked } = batch;
+    // A former leader cannot judge the batch, so the client must get the partition's refusal and try the new leader.
+    const fault = partition.isLeader ? faultInTurn(request, partition, batch) : undefined;
+    if (fault !== undefined) {
+      delayed.finish(slot, noteRefused(partition, batches, fault));
+      return;
     }
-    const { refusal = ErrorCode.NONE } = batch;
-    const lacksReplicas = request.acks === 'all' && !partition.hasEnoughReplicas;
-    if (refusal === ErrorCode.NONE && !lacksReplicas)
-      return this.#store(request, partition, batch, this.#context.clock.wallMs());
-    partition.log.producers.noteRefused(batch.batches);
-    const result =
-      refusal === ErrorCode.NONE ? failure(ErrorCode.NOT_ENOUGH_REPLICAS) : failure(refusal, gateMessages.get(refusal));
-    return { result, outcome: undefined };
+    const recompressed = checked.prepared?.recompressed;
+    const outcome = partition.append(recompressed ?? batches, nowMs, {
+      acks: request.acks,
+      waiter: delayed.isWaiting(slot) ? delayed : undefined,
+      slot,
+      recordTimes: checked.prepared,
+      bufferRef: recompressed === undefined ? request.bufferRef : undefined,
+      keepsSequence: request.addsPartitions,
+    });
+    if (outcome.kind !== 'refused') return;
+    const currentLeader = outcome.reason === 'role' ? partition.currentLeader : undefined;
+    delayed.finish(slot, { ...failure(safeCode(outcome.errorCode), outcome.message), currentLeader });
   }
 
-  #store(request: ProduceRequest, partition: Partition, { batches, checked }: ReadyBatch, nowMs: number): StoredBatch {
-    const { prepared, schemaFault } = checked;
-    let refused = prepared === undefined ? undefined : faultOf(prepared);
-    // A repeated batch is in the log already, even if its schema was deleted or the validation was turned on since then.
-    if (schemaFault !== undefined && !partition.log.producers.isRepeated(batches))
-      refused ??= { ...failure(schemaFault.code, schemaFault.message), recordFaults: schemaFault.recordFaults };
-    if (request.guard?.holds() === false) refused ??= failure(ErrorCode.OFFSET_NOT_AVAILABLE);
-    if (refused !== undefined) {
-      partition.log.producers.noteRefused(batches);
-      return { result: refused, outcome: undefined };
-    }
-    const recompressed = prepared?.recompressed;
-    const bufferRef = recompressed === undefined ? request.bufferRef : undefined;
-    const known = { recordTimes: prepared, bufferRef, keepsSequence: request.addsPartitions };
-    const outcome = partition.append(recompressed ?? batches, nowMs, known);
-    if (outcome.kind === 'refused')
-      return { result: failure(safeCode(outcome.errorCode), outcome.message), outcome: undefined };
-    const result: ProduceResult = {
-      error: ErrorCode.NONE,
-      message: '',
-      baseOffset: outcome.startOffset,
-      logAppendTimeMs: outcome.logAppendTimeMs,
-      logStartOffset: partition.tiers?.records?.startOffset ?? outcome.logStartOffset,
-      currentLeader: undefined,
-    };
-    return { result, outcome };
+  /** Saves the preparation of a batch that would be refused afterwards. */
+  #refusalBeforeChecks({ acks }: ProduceRequest, partition: Partition, batches: Uint8Array): ProduceResult | undefined {
+    if (!isAtMostOneBatch(batches)) return failure(ErrorCode.INVALID_RECORD);
+    const refusal = partition.refusalOf('client', acks);
+    if (refusal !== undefined) return failure(refusal.errorCode, refusal.message);
+    return acks !== 'none' && this.#context.waiting.isFull ? failure(ErrorCode.REQUEST_TIMED_OUT) : undefined;
   }
+}
 
-  #reasonAgainst(request: ProduceRequest, partition: Partition, item: ProducePartition): ErrorCode {
-    if (item.batches === undefined || !isAtMostOneBatch(item.batches)) return ErrorCode.INVALID_RECORD;
-    if (request.acks !== 'none' && this.#context.waiting.isFull) return ErrorCode.REQUEST_TIMED_OUT;
-    if (request.acks === 'all' && !partition.hasEnoughReplicas) return ErrorCode.NOT_ENOUGH_REPLICAS;
-    return ErrorCode.NONE;
-  }
+/** The verdicts on the batch itself, of its transaction and of its condition, at the moment of the append. */
+function faultInTurn(request: ProduceRequest, partition: Partition, batch: ReadyBatch): ProduceResult | undefined {
+  const { refusal = ErrorCode.NONE } = batch;
+  if (refusal !== ErrorCode.NONE) return failure(refusal, gateMessages.get(refusal));
+  const { prepared, schemaFault } = batch.checked;
+  const fault = prepared === undefined ? undefined : faultOf(prepared);
+  if (fault !== undefined) return fault;
+  // A repeated batch is in the log already, even if its schema was deleted or the validation was turned on since then.
+  if (schemaFault !== undefined && !partition.log.producers.isRepeated(batch.batches))
+    return { ...failure(schemaFault.code, schemaFault.message), recordFaults: schemaFault.recordFaults };
+  return request.guard?.holds() === false ? failure(ErrorCode.OFFSET_NOT_AVAILABLE) : undefined;
+}
+
+function noteRefused(partition: Partition, batches: Uint8Array, result: ProduceResult): ProduceResult {
+  partition.noteRefused(batches);
+  return result;
 }
 
 const noTransactionalId = {
@@ -274,12 +251,6 @@ interface ReadyBatch {
   readonly checked: CheckedBatch;
   /** The decision about the batch's transaction. Default: NONE. */
   readonly refusal?: ErrorCode;
-}
-
-/** The result so far. Without an outcome it is final. */
-interface StoredBatch {
-  readonly result: ProduceResult;
-  readonly outcome: Exclude<AppendOutcome, { kind: 'refused' }> | undefined;
 }
 
 interface ProduceCall {

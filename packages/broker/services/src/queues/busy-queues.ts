@@ -55,7 +55,7 @@ export class BusyQueues {
       for (const index of busyPartitions) {
         const partition = host.partitions.get(topicId as TopicId, index);
         const own = configOf(host.metadata.image(), { type: ConfigResourceType.group, name: groupId });
-        if (partition?.isLeader === true && !partition.isRestoring && hasBusyConfig(own))
+        if (partition?.isLeader === true && partition.mode.kind !== 'restoring' && hasBusyConfig(own))
           host.queueOf(groupId, partition);
       }
   }

@@ -31,7 +31,7 @@ export function servePermits(
   host.server.handle(peerSharesService.grantPermits, async ({ address, wanted }) => {
     const { groupId, topicId, partition } = addressOf(address);
     const first = host.partitions.get(topicId, 0);
-    if (first?.isLeader !== true || first.isRestoring || wanted < 1) return unavailable;
+    if (first?.isLeader !== true || first.mode.kind === 'restoring' || wanted < 1) return unavailable;
     const queue = host.queueOf(groupId, first);
     await queue.waitUntil(() => true, host.clock.monotonicMs() + queueMeasureMsMax);
     queue.core?.advance(momentOf(host));

@@ -120,7 +120,8 @@ export class Scheduler implements HostedCoordinator {
     const { partition: index } = placeOf(schedule);
     if (topic.partitions[index]?.leader !== nodeId) return Infinity;
     const partition = partitions.get(schedule.topicId, index);
-    if (partition?.isLeader !== true || !partition.knowsCommitted || partition.isRestoring) return scheduleRetryMs;
+    if (partition?.isLeader !== true || !partition.knowsCommitted || partition.mode.kind === 'restoring')
+      return scheduleRetryMs;
     const { last } = schedule;
     if (last !== null && last.isWritten !== true) {
       if (entry.writtenMs !== last.plannedMs) {

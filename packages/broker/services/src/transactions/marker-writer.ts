@@ -1,9 +1,15 @@
 /** Appends the markers that end a transaction to partitions that this broker leads. */
 import { type Clock, type Crc32c, ErrorCode, type ProducerId } from '@ottla/base';
 import type { TransactionEnd } from '@ottla/coordinators';
-import type { AppendOutcome } from '@ottla/log';
 import type { MetadataAccess } from '@ottla/metadata-core';
-import { type AppendWaiter, findPartition, type Partition, type PartitionTable, topicNamed } from '@ottla/partitions';
+import {
+  type AppendWaiter,
+  findPartition,
+  type Partition,
+  type PartitionTable,
+  topicNamed,
+  type WriteOutcome,
+} from '@ottla/partitions';
 import { buildEndTransactionBatch } from '@ottla/record-batch';
 import type { MarkedPartition, WriteMarkersRequest } from '@ottla/rpc';
 import { offsetsTopicName } from '../groups/groups-service.ts';
@@ -17,7 +23,7 @@ export interface MarkerWriterContext {
   readonly crc32c: Crc32c;
   readonly gate: WriteGate;
   /** Appends a marker to `__consumer_offsets` through its coordinator. Undefined if that is not loaded. */
-  readonly endOffsets: (partition: number, batch: Uint8Array, end: TransactionEnd) => AppendOutcome | undefined;
+  readonly endOffsets: (partition: number, batch: Uint8Array, end: TransactionEnd) => WriteOutcome | undefined;
 }
 
 /** Appends all markers before it returns. Resolves with a code for each partition when they are committed. */
@@ -45,7 +51,7 @@ function writeMarker(
 ): ErrorCode {
   // The transaction has no records in a mirror or in a topic that is being restored, and must not wait until that is writable.
   const local = context.partitions.topicNamed(marked.topic)?.partitions[marked.partition];
-  const isReadOnly = local !== undefined && (local.isRestoring || local.whyReadOnly !== undefined);
+  const isReadOnly = local !== undefined && local.mode.kind !== 'open';
   if (isReadOnly && local.checkEpoch(marked.leaderEpoch) === ErrorCode.NONE) {
     waiter.acknowledged(0);
     return ErrorCode.NONE;
@@ -66,12 +72,11 @@ function writeMarker(
   const isOffsets = partition.topicName === offsetsTopicName;
   const outcome = isOffsets
     ? context.endOffsets(partition.index, batch, { producerId, commit })
-    : partition.append(batch, timestampMs, { origin: 'coordinator' });
+    : partition.append(batch, timestampMs, { writer: 'transactionMarker', acks: 'all', waiter });
   if (outcome === undefined) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
   if (outcome.kind === 'refused') return outcome.errorCode as ErrorCode;
   context.gate.markerWritten(partition, marker);
   if (isOffsets) partition.whenCommitted(outcome.endOffset, waiter, 0);
-  else partition.noteAppended(outcome, 'all', waiter, 0);
   return ErrorCode.NONE;
 }
 
@@ -80,7 +85,6 @@ function reasonAgainst(partition: Partition, marker: WriteMarkersRequest, { lead
   // A marker that was delayed during two changes of the leader may have been written by the leader between them.
   const error = partition.checkEpoch(leaderEpoch);
   if (error !== ErrorCode.NONE) return error;
-  if (!partition.hasEnoughReplicas) return ErrorCode.NOT_ENOUGH_REPLICAS;
   const known = partition.log.producers.describeOne(marker.producerId);
   const isOpenInEpoch = known?.producerEpoch === marker.producerEpoch && known.transactionStartOffset >= 0;
   return marker.hasNextEpoch && isOpenInEpoch ? ErrorCode.INVALID_PRODUCER_EPOCH : ErrorCode.NONE;

@@ -16,8 +16,6 @@ import { filledChunksMax, fillPollMs, fillWaitMsMax, segmentsPerCommitMax } from
 import type { Part } from '../restore/open-point.ts';
 import type { PointReader } from './point-reader.ts';
 
-const noWaiter = { acknowledged: (): void => undefined, rejected: (): void => undefined };
-
 /**
  * One attempt of a leader to fill its partition from a point. Nothing else writes there, so each replica has a prefix of the same batches,
  * and the next attempt or the next leader continues at the end of its log. Followers and uploads treat the batches like any others.
@@ -119,18 +117,11 @@ export class PartitionFiller {
   }
 
   #append(batches: Uint8Array): void {
-    const { clock, crc32c, diskSpace } = this.#context;
-    const partition = this.#partition;
+    const { clock, crc32c } = this.#context;
     this.#mustBeCurrent();
-    if (diskSpace.refusal !== undefined) throw new Error(diskSpace.refusal);
-    if (!partition.hasEnoughReplicas) throw new Error('it has fewer in-sync replicas than min.insync.replicas');
-    // Only this origin keeps the offsets and the gaps of compaction. It makes the log forget that it leads.
-    const outcome = partition.append(restoredBatches(batches, this.#leaderEpoch, crc32c), clock.wallMs(), {
-      origin: 'replica',
-    });
-    partition.log.startEpoch(this.#leaderEpoch);
+    const restored = restoredBatches(batches, this.#leaderEpoch, crc32c);
+    const outcome = this.#partition.append(restored, clock.wallMs(), { writer: 'restore' });
     if (outcome.kind === 'refused') throw new Error(outcome.message);
-    partition.noteAppended(outcome, 'none', noWaiter, 0);
     this.#endOffset = outcome.endOffset;
   }
 
@@ -148,8 +139,9 @@ export class PartitionFiller {
   }
 
   #mustBeCurrent(): void {
-    const { isLeader, isRestoring, leaderEpoch, log } = this.#partition;
-    if (!isLeader || !isRestoring || leaderEpoch !== this.#leaderEpoch) throw new Error('its leader has changed');
+    const { isLeader, mode, leaderEpoch, log } = this.#partition;
+    if (!isLeader || mode.kind !== 'restoring' || leaderEpoch !== this.#leaderEpoch)
+      throw new Error('its leader has changed');
     if (log.endOffset !== this.#endOffset) throw new Error('the disk has not taken its last records');
   }
 }

@@ -1,7 +1,6 @@
 /** Writes and reads batches directly on a replica. A script can so leave any transaction open, and costs less than clients. */
 import { type Offset, type ProducerId, releaseAll } from '@ottla/base';
-import type { AppendOutcome } from '@ottla/log';
-import type { Partition } from '@ottla/partitions';
+import type { Partition, WriteOutcome } from '@ottla/partitions';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import {
   batchIsControl,
@@ -17,7 +16,6 @@ import {
 } from '@ottla/record-batch';
 
 const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
-const noWaiter = { acknowledged: (): void => undefined, rejected: (): void => undefined };
 
 export interface NewBatch {
   readonly records: readonly (readonly [key: string, value: string])[];
@@ -28,7 +26,7 @@ export interface NewBatch {
   readonly baseSequence?: number;
 }
 
-export function appendRecords(leader: Partition, batch: NewBatch): AppendOutcome {
+export function appendRecords(leader: Partition, batch: NewBatch): WriteOutcome {
   const { records, timestampMs, producerId, transactional = false } = batch;
   const baseSequence =
     batch.baseSequence ?? (leader.log.producers.describeOne(producerId ?? -1)?.lastSequence ?? -1) + 1;
@@ -37,7 +35,7 @@ export function appendRecords(leader: Partition, batch: NewBatch): AppendOutcome
   const builder = new RecordBatchBuilder({ producer, transactional });
   for (const [key, value] of records)
     builder.tryAppend({ key: Buffer.from(key), value: Buffer.from(value), timestampMs });
-  return noted(leader, leader.append(builder.build(tools.compression, tools.crc32c), timestampMs));
+  return leader.append(builder.build(tools.compression, tools.crc32c), timestampMs);
 }
 
 export function appendMarker(
@@ -45,14 +43,18 @@ export function appendMarker(
   producerId: number,
   kind: 'commit' | 'abort',
   timestampMs: number,
-): AppendOutcome {
+): WriteOutcome {
   const producer = { producerId: producerId as ProducerId, producerEpoch: 0 };
   const marker = buildEndTransactionBatch({ kind, coordinatorEpoch: 3 }, producer, { ...tools, timestampMs });
-  return noted(leader, leader.append(marker, timestampMs, { origin: 'coordinator' }));
+  return leader.append(marker, timestampMs, { writer: 'coordinator' });
 }
 
-function noted(leader: Partition, outcome: AppendOutcome): AppendOutcome {
-  if (outcome.kind === 'appended') leader.noteAppended(outcome, 'none', noWaiter, 0);
+/** Appends a batch at the offsets that it has, so that a topic reaches high offsets without that many records. */
+export function appendAtOffsets(leader: Partition, batch: Uint8Array, nowMs: number): WriteOutcome {
+  const { mode } = leader;
+  leader.takeMode({ kind: 'restoring' });
+  const outcome = leader.append(batch, nowMs, { writer: 'restore' });
+  leader.takeMode(mode);
   return outcome;
 }
 

@@ -213,7 +213,7 @@ class MirrorSimulation {
     await this.#until('mirror-liveness', () =>
       this.#firstProblem(({ topic, index }) => {
         const leader = this.#target.leader(topic, index);
-        return leader === undefined ? 'no leader' : (leader.whyReadOnly ?? leader.tiers?.whyNoAppends);
+        return leader === undefined ? 'no leader' : leader.refusalOf('client')?.message;
       }),
     );
     this.#mustNotBeStopped();

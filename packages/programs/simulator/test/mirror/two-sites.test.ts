@@ -10,7 +10,14 @@ import { RecordBatchBuilder, setBatchLeaderEpoch } from '@ottla/record-batch';
 import { createSeededRandomness } from '@ottla/testing';
 import { afterEach, beforeAll, expect, test } from 'vitest';
 import { drawClusterSwarm } from '../../src/cluster/swarm.ts';
-import { appendMarker, appendRecords, type Contents, type NewBatch, readContents } from '../../src/mirror/batches.ts';
+import {
+  appendAtOffsets,
+  appendMarker,
+  appendRecords,
+  type Contents,
+  type NewBatch,
+  readContents,
+} from '../../src/mirror/batches.ts';
 import { Site, tieredConfigs } from '../../src/mirror/site.ts';
 import { RunControl } from '../../src/run-control.ts';
 import type { Machine } from '../../src/world/machine.ts';
@@ -92,7 +99,7 @@ async function write(values: readonly string[], how: Partial<NewBatch> = {}, sit
 
 async function promote(): Promise<void> {
   await settle(target.change({ kind: 'promote', topicIds: [leader(target).topicId] }));
-  await until(() => leader(target).whyReadOnly === undefined);
+  await until(() => leader(target).mode.kind === 'open');
 }
 
 async function failOver(site: Site): Promise<void> {
@@ -341,7 +348,7 @@ test('the way back copies the markers of a promotion, and can be promoted again'
   await until(() => leader(source).highWatermark === 4);
   expect(await contents(source)).toEqual(await contents(target));
   await settle(source.change({ kind: 'promote', topicIds: [topicId] }));
-  await until(() => leader(source).whyReadOnly === undefined);
+  await until(() => leader(source).mode.kind === 'open');
   await write(['third'], { producerId: 1, baseSequence: 0 });
 
   expect([...(await contents(source)).visible]).toEqual([3, 5]);
@@ -351,7 +358,7 @@ test('a mirror can begin at an offset above 32 bits, and keeps it through a powe
   const sourceTopicId = await create(source);
   const batch = batchAt(2 ** 40);
   setBatchLeaderEpoch(batch, 0, leader(source).leaderEpoch);
-  leader(source).append(batch, nowMs(), { origin: 'replica' });
+  appendAtOffsets(leader(source), batch, nowMs());
   await write(['b']);
   await deleteBefore(2 ** 40);
 

@@ -99,7 +99,7 @@ test('a restore leaves the open transactions of a mirror to its source', async (
   await world.settle(world.node.metadata.submit({ kind: 'createTopics', topics: [topic], validateOnly: false }));
   await world.until(() => world.replicas('t').length === 3);
   // The test writes in place of the paused link.
-  world.leader('t').whyReadOnly = undefined;
+  world.leader('t').takeMode({ kind: 'open', schemaRule: undefined });
   await world.write('t', 2, { producerId: 7 });
 
   await backUp(world);

@@ -1,7 +1,6 @@
 /** Three whole nodes with a bucket on virtual time, for tests that tell one story. */
 import { ErrorCode, type ProducerId, type TopicId } from '@ottla/base';
 import { type BrokerServices, type FetchResult, nodeCaller, topicNamed } from '@ottla/broker';
-import type { AppendOrigin } from '@ottla/log';
 import { type ArchivePointer, archiveOf, type MetadataImage } from '@ottla/metadata-core';
 import type { AssembledNode } from '@ottla/node';
 import type { Partition } from '@ottla/partitions';
@@ -18,12 +17,12 @@ import { createSeededRandomness, VirtualObjectStore } from '@ottla/testing';
 import { NodeStorage } from '@ottla/tiers';
 import { Cluster } from '../../src/cluster/cluster.ts';
 import { drawClusterSwarm } from '../../src/cluster/swarm.ts';
+import { appendAtOffsets } from '../../src/mirror/batches.ts';
 import { RunControl } from '../../src/run-control.ts';
 import { livingStore } from '../../src/tiers/bucket.ts';
 
 export const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
 export const tiered = { 'remote.storage.enable': 'true', 'local.retention.ms': '100', 'segment.ms': '500' };
-const waiter = { acknowledged: (): void => undefined, rejected: (): void => undefined };
 
 export class TieredCluster {
   readonly control = new RunControl({ seed: 1 });
@@ -289,10 +288,11 @@ export class TieredCluster {
     return [...this.store.objects.keys()].filter((key) => key.includes(part)).sort();
   }
 
-  append(partition: Partition, batch: Uint8Array, origin: AppendOrigin): void {
-    const outcome = partition.append(batch, this.control.time.clock.wallMs(), { origin });
+  append(partition: Partition, batch: Uint8Array, writer: 'client' | 'coordinator' | 'replica'): void {
+    const nowMs = this.control.time.clock.wallMs();
+    const outcome =
+      writer === 'replica' ? appendAtOffsets(partition, batch, nowMs) : partition.append(batch, nowMs, { writer });
     if (outcome.kind === 'refused') throw new Error(outcome.message);
-    partition.noteAppended(outcome, 'none', waiter, 0);
   }
 }
 

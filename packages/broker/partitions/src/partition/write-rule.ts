@@ -1,0 +1,93 @@
+/** Decides whether a partition takes a write. `Partition.append` applies the rule, so no writer can forget a part of it. */
+import { describeError, ErrorCode } from '@ottla/base';
+import type { AppendOrigin } from '@ottla/log';
+import type { Acks } from '../request-types.ts';
+import type { SchemaRule } from './schema-rule.ts';
+
+/**
+ * The source of a partition's records. It follows from the topic in the metadata.
+ *
+ *   mirror ── promotion ──▶ open ◀── end of the restore ── restoring
+ */
+export type PartitionMode =
+  /** Clients and coordinators write. `schemaRule` is the validation that the topic demands of produced records. */
+  | { readonly kind: 'open'; readonly schemaRule: SchemaRule | undefined }
+  /** A link writes, and clients only read. */
+  | { readonly kind: 'mirror'; readonly whyReadOnly: string }
+  /** A backup point is copied in, and `findPartition` hides the partition from clients. */
+  | { readonly kind: 'restoring' };
+
+export type Writer = 'client' | 'coordinator' | 'transactionMarker' | 'mirror' | 'mirrorMarker' | 'restore';
+
+interface WriterRules {
+  readonly mode: PartitionMode['kind'];
+  /** Only `replica` keeps the offsets of the batches, and with them the gaps of compaction. */
+  readonly origin: AppendOrigin;
+  /** When the ISR must have `min.insync.replicas`. */
+  readonly needsReplicas: 'always' | 'withAcksAll' | 'never';
+  /** Whether the write may take from `log.min.free.bytes`. */
+  readonly usesReserve: boolean;
+}
+
+export const writerRules: Readonly<Record<Writer, WriterRules>> = {
+  client: { mode: 'open', origin: 'client', needsReplicas: 'withAcksAll', usesReserve: false },
+  // A coordinator has applied its records before it appends them, so a refusal would make it load its log again.
+  coordinator: { mode: 'open', origin: 'coordinator', needsReplicas: 'never', usesReserve: true },
+  // An open transaction holds back readers and deletions, so it must be able to end on a volume that is short of space.
+  transactionMarker: { mode: 'open', origin: 'coordinator', needsReplicas: 'always', usesReserve: true },
+  mirror: { mode: 'mirror', origin: 'replica', needsReplicas: 'always', usesReserve: false },
+  // A promotion appends a few of these, and then waits for their commit.
+  mirrorMarker: { mode: 'mirror', origin: 'replica', needsReplicas: 'never', usesReserve: true },
+  restore: { mode: 'restoring', origin: 'replica', needsReplicas: 'always', usesReserve: false },
+};
+
+export interface WriteFacts {
+  readonly isLeader: boolean;
+  readonly mode: PartitionMode;
+  readonly hasEnoughReplicas: boolean;
+  /** Set while the volume has less than `log.min.free.bytes`. */
+  readonly whyNoSpace: string | undefined;
+  readonly tiers: { readonly whyNoAppends: string | undefined } | undefined;
+}
+
+export interface RefusedWrite {
+  readonly kind: 'refused';
+  readonly reason: 'role' | 'mode' | 'replicas' | 'space' | 'bucket';
+  readonly errorCode: ErrorCode;
+  readonly message: string;
+}
+
+/** Undefined if the partition takes the write. A lasting reason comes before a passing one, so that a client does not retry in vain. */
+export function refusalOf(facts: WriteFacts, writer: Writer, acks: Acks): RefusedWrite | undefined {
+  const { mode, needsReplicas, usesReserve } = writerRules[writer];
+  if (!facts.isLeader) return refused('role', ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  if (facts.mode.kind !== mode) return refusedIn(facts.mode);
+  const awaitsReplicas = needsReplicas === 'always' || (needsReplicas === 'withAcksAll' && acks === 'all');
+  if (awaitsReplicas && !facts.hasEnoughReplicas)
+    return refused('replicas', ErrorCode.NOT_ENOUGH_REPLICAS, fewReplicas);
+  const whyNoSpace = usesReserve ? undefined : facts.whyNoSpace;
+  if (whyNoSpace !== undefined) return refused('space', ErrorCode.KAFKA_STORAGE_ERROR, whyNoSpace);
+  const whyNoAppends = facts.tiers?.whyNoAppends;
+  return whyNoAppends === undefined ? undefined : refused('bucket', ErrorCode.KAFKA_STORAGE_ERROR, whyNoAppends);
+}
+
+const fewReplicas = 'The partition has fewer in-sync replicas than min.insync.replicas; see "ottla doctor".';
+
+function refusedIn(mode: PartitionMode): RefusedWrite {
+  switch (mode.kind) {
+    case 'mirror':
+      return refused('mode', ErrorCode.POLICY_VIOLATION, mode.whyReadOnly);
+    case 'restoring':
+      return refused('mode', ErrorCode.NOT_LEADER_OR_FOLLOWER, 'The topic is being restored.');
+    case 'open':
+      return refused('mode', ErrorCode.POLICY_VIOLATION, 'The topic is open to clients, so it takes no more copies.');
+  }
+}
+
+function refused(
+  reason: RefusedWrite['reason'],
+  errorCode: ErrorCode,
+  message: string = describeError(errorCode).sentence,
+): RefusedWrite {
+  return { kind: 'refused', reason, errorCode, message };
+}
