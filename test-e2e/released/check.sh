@@ -29,7 +29,7 @@ members=1@127.0.0.1:39194,2@127.0.0.1:39294,3@127.0.0.1:39394
 # The system may have given one of these ports to an outgoing connection, which holds it for a minute after its end.
 await_ports() {
   for _ in $(seq 1 120); do
-    node -e 'for (const port of [39194, 39294, 39394]) net.createServer().listen(port, "127.0.0.1").unref()' 2>/dev/null && return
+    node -e 'for (const port of [39194, 39294, 39394, 39494, 39504]) net.createServer().listen(port, "127.0.0.1").unref()' 2>/dev/null && return
     sleep 1
   done
 }
@@ -40,6 +40,7 @@ start_kind() { # start_kind KIND DIR
     await_ports
     for i in 1 2 3; do start "$2/n$i" --node-id $i --cluster-id released --metadata-nodes $members --peer-port "39${i}94" "${bucket[@]}"; done
     ready "$2"/n1 "$2"/n2 "$2"/n3
+  elif [ "$1" = host ]; then await_ports; start "$2/n1" --peer-port 39494 --brokers 2 "${bucket[@]}"; ready "$2"/n1
   else start "$2/n1" --peer-port 0 "${bucket[@]}"; ready "$2"/n1; fi
 }
 stop() { # stop SIGNAL
@@ -55,6 +56,9 @@ apps() { # apps STEP DIR
 jobs_of() { # jobs_of STEP DIR
   node "$here/jobs.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")"
 }
+keys_of() { # keys_of STEP DIR [SOURCE…]
+  node "$here/keys.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")" "${@:3}"
+}
 restored() { # restored DIR: a node that is made from the bucket alone continues too
   node "$project/packages/programs/cli/bin/ottla.js" restore "file://$1/bucket" --data-dir "$1/copy/n1" >"$1/restore.log" 2>&1 ||
     { tail -n 2 "$1/restore.log" >&2; return 1; }
@@ -66,7 +70,7 @@ contents() { # contents KIND DIR: prints what must equal the stored JSON
 
 if [ -n "$write" ]; then
   mkdir -p "$here/$write"
-  for kind in ${KIND:-clean killed cluster streams}; do
+  for kind in ${KIND:-clean killed cluster host streams}; do
     dir=$work/$kind; mkdir -p "$dir"/n1
     [ "$kind" != cluster ] || mkdir "$dir"/n2 "$dir"/n3
     [ "$kind" = streams ] || mkdir "$dir"/bucket
@@ -75,6 +79,8 @@ if [ -n "$write" ]; then
     else
       node "$here/write.mjs" "$(grpc "$dir")" "$([ "$kind" = cluster ] && echo 3 || echo 1)"
       contents "$kind" "$dir" >"$here/$write/$kind.json"
+      source=$work/source-$kind; mkdir "$source"; start "$source" --peer-port 0; ready "$source"
+      keys_of write "$dir" "127.0.0.1:$(port "$source" kafka)" "127.0.0.1:$(port "$source" grpc)"
       apps write "$dir"
       jobs_of write "$dir"
     fi
@@ -92,7 +98,8 @@ check() { # check ARCHIVE [FOLDER]: without this folder of the archive
   tar -C "$dir" ${2:+--exclude="$2"} -xJf "$1"
   if { [ ! -d "$dir/bucket" ] || restored "$dir"; } &&
     start_kind "$kind" "$dir" && contents "$kind" "$dir" >"$dir.json" && diff -U 2 "${1%.tar.xz}.json" "$dir.json" >"$dir.diff" &&
-    { [ ! -d "$dir/apps" ] || apps continue "$dir"; } && { [ ! -d "$dir/bucket" ] || jobs_of continue "$dir"; }; then echo "$name: whole"
+    { [ ! -d "$dir/apps" ] || apps continue "$dir"; } && { [ ! -d "$dir/bucket" ] || jobs_of continue "$dir"; } &&
+    { [ "${name%/*}" -lt 5 ] || [ "$kind" = streams ] || keys_of continue "$dir"; }; then echo "$name: whole"
   else echo "$name: DIFFERS"; head -n 30 "$dir.diff" 2>/dev/null || true; failed=1; fi
   stop TERM
 }
