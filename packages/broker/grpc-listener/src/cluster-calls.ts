@@ -65,6 +65,7 @@ function metadataOf(topic: TopicDescription, why: TopicDescription['outcome']): 
     error: itemError(why.code, why.message),
     name: topic.name ?? '',
     topicId: topic.topicId,
+    life: topic.life,
     internal: topic.internal,
     partitions: topic.partitions.map((partition) => ({
       error: itemError(partition.error),

@@ -119,6 +119,7 @@ function described(parts: GrpcListenerParts, caller: Caller, topic: TopicDescrip
     error: itemError(topic.outcome.code, topic.outcome.message),
     name: topic.name ?? '',
     topicId: topic.topicId,
+    life: topic.life,
     internal: topic.internal,
     partitions: topic.partitions.map((partition) => {
       const storage = parts.services.topics.storageOf(topic.topicId, partition.index);

@@ -61,6 +61,7 @@ export * from './settings/resolve.ts';
 export * from './settings/text-encoding.ts';
 export * from './throttled-log.ts';
 export * from './throttled-repeater.ts';
+export * from './topic-life.ts';
 export * from './version.ts';
 export * from './workers/same-thread-pool.ts';
 export * from './workers/task-queue.ts';

@@ -97,6 +97,7 @@ export * from './state/revision.ts';
 export * from './state/session.ts';
 export * from './state/session-map.ts';
 export * from './state/topic.ts';
+export * from './state/topic-life.ts';
 export * from './state/topic-name.ts';
 export * from './topics/commands.ts';
 export { withReplication } from './topics/default-replication.ts';

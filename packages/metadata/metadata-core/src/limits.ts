@@ -224,3 +224,6 @@ export const loadGapShareMax = 0.1;
 export const loadGapShareMoved: number = 2 / 3;
 /** The share of that difference which an exchange of two replicas must shift, because it copies both. */
 export const swapGapShareMin = 0.1;
+
+/** The recent lives that a restored topic remembers, besides its source and its origin. Positions of older ones count as stale. */
+export const continuedLivesMax = 16;

@@ -5,7 +5,7 @@
 import type { BrokerEpoch, BrokerId, PartitionIndex, ProducerId, TopicId } from '@ottla/base';
 import type { FeatureLevelSet } from './features/feature.ts';
 import type { AclSet } from './records/acls.ts';
-import type { ArchiveSet, BucketSet, TopicRestoreAdvanced, TopicRestoreSet } from './records/archives.ts';
+import type { ArchiveSet, BucketSet, TopicLifeSet, TopicRestoreAdvanced, TopicRestoreSet } from './records/archives.ts';
 import type { CoordinationRecord } from './records/coordination.ts';
 import type { CredentialDeleted, CredentialSet } from './records/credentials.ts';
 import type { GenerationBegun, GenerationReached } from './records/generation.ts';
@@ -40,6 +40,7 @@ export type MetadataRecord =
   | RegistryRecord
   | ArchiveSet
   | BucketSet
+  | TopicLifeSet
   | TopicRestoreSet
   | TopicRestoreAdvanced
   | MirrorRecord

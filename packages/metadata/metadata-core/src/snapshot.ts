@@ -81,6 +81,7 @@ function* topicRecords(image: MetadataImage, topicId: TopicId): IterableIterator
   const topic = image.topics.get(topicId);
   if (topic === undefined) return;
   yield { kind: 'topicCreated', topicId, name: topic.name };
+  if (topic.life !== undefined) yield { kind: 'topicLifeSet', topicId, life: topic.life };
   if (topic.restore !== undefined) yield { kind: 'topicRestoreSet', topicId, restore: topic.restore };
   yield* topicMirrorRecords(topic);
   for (const [index, state] of topic.partitions.entries()) yield partitionRecord(topicId, index, state);

@@ -1,3 +1,4 @@
+export { type ContinuedLife, isValidPosition, type LifePosition, sharedEndOffset, type TopicLife } from '@ottla/base';
 export type { SaslOptions, TokenProvider } from '@ottla/client-core';
 export type { AbortOptions } from './abortable.ts';
 export type { AclAdmin } from './acl-admin.ts';

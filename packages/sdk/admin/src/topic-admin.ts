@@ -1,4 +1,6 @@
 /** The topics part of the admin client. */
+
+import { firstLife } from '@ottla/base';
 import { errorOfItem, integerOption, listArgument, objectArgument, textArgument } from '@ottla/client-core';
 import type { adminService as AdminService, TopicReference, NewTopic as WireTopic } from '@ottla/rpc';
 import type { Call } from './call.ts';
@@ -73,6 +75,7 @@ export class TopicAdmin {
       return {
         name: topic.name,
         topicId: topic.topicId,
+        life: topic.life ?? firstLife(topic.topicId),
         internal: topic.internal,
         partitions: topic.partitions,
         configs: new Map(topic.configs.map(({ name, value }) => [name, value])),

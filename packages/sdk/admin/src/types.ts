@@ -1,4 +1,5 @@
 /** The parameters and results of the admin client. */
+import type { TopicLife } from '@ottla/base';
 
 /** A topic to create. */
 export interface NewTopic {
@@ -35,6 +36,8 @@ export interface TopicListing extends CreatedTopic {
 export interface TopicDescription {
   readonly name: string;
   readonly topicId: string;
+  /** Store its id beside a position, and check that position with `isValidPosition`. */
+  readonly life: TopicLife;
   readonly internal: boolean;
   readonly partitions: readonly PartitionDescription[];
   /** The configs that are set on the topic itself. */

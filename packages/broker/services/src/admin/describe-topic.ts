@@ -1,5 +1,11 @@
 import { type BrokerId, ErrorCode, success } from '@ottla/base';
-import { isInternalTopic, type MetadataImage, type PartitionState, type TopicState } from '@ottla/metadata-core';
+import {
+  isInternalTopic,
+  lifeOf,
+  type MetadataImage,
+  type PartitionState,
+  type TopicState,
+} from '@ottla/metadata-core';
 import type { PartitionTable } from '@ottla/partitions';
 import type { PartitionDescription, TopicDescription } from './topics-types.ts';
 
@@ -11,10 +17,12 @@ interface Context {
 
 /** A topic in the form that clients see. */
 export function describeTopic(topic: TopicState, context: Context): TopicDescription {
+  const life = lifeOf(topic);
   return {
     outcome: success,
     name: topic.name,
     topicId: topic.id,
+    life: life.continues.length > 0 ? life : undefined,
     internal: isInternalTopic(topic.name),
     partitions: topic.partitions.map((state, index) => describePartition({ topic, state, index }, context)),
   };

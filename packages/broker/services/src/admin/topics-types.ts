@@ -1,4 +1,4 @@
-import type { ErrorCode, ProtocolOutcome, TopicId } from '@ottla/base';
+import type { ErrorCode, ProtocolOutcome, TopicId, TopicLife } from '@ottla/base';
 
 /** The result of the automatic creation of a topic. */
 export interface OnDemandOutcome extends ProtocolOutcome {
@@ -12,6 +12,8 @@ export interface TopicDescription {
   /** Undefined if the request contained an unknown id. */
   readonly name: string | undefined;
   readonly topicId: TopicId;
+  /** Missing in the first life of a topic. */
+  readonly life?: TopicLife | undefined;
   readonly internal: boolean;
   readonly partitions: readonly PartitionDescription[];
 }

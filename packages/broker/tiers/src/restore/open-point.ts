@@ -1,7 +1,9 @@
-import { assert, messageOf, ObjectStoreError } from '@ottla/base';
+import { assert, messageOf, ObjectStoreError, type TopicId } from '@ottla/base';
 import {
   decodeRecords,
   emptyImage,
+  type LifeAtPoint,
+  lifeOf,
   type MetadataImage,
   noBroker,
   replayAll,
@@ -101,4 +103,16 @@ export function partsOf({ image, partitions }: OpenPoint): Part[] {
     assert(config !== undefined, 'the partitions of a point are those of its metadata');
     return { ...part, topic: config.name, isTiered: config.remoteStorageEnable, segmentBytes: config.segmentBytes };
   });
+}
+
+/** The life and the end offsets of each topic at the point, by topic id. */
+export function livesAt({ image, partitions }: OpenPoint): ReadonlyMap<TopicId, LifeAtPoint> {
+  const lives = new Map(
+    [...image.topics].map(([id, topic]) => [id, { life: lifeOf(topic), endOffsets: topic.partitions.map(() => 0) }]),
+  );
+  for (const { topicId, partition, endOffset } of partitions) {
+    const endOffsets = lives.get(topicId as TopicId)?.endOffsets;
+    if (endOffsets !== undefined) endOffsets[partition] = endOffset;
+  }
+  return lives;
 }

@@ -1,7 +1,7 @@
 /** Builds the logs and the metadata of one node from a backup point. */
-import { type ObjectStore, type Offset, randomHex, type TopicId } from '@ottla/base';
+import { type ObjectStore, type Offset, randomHex, type TopicId, type TopicLife } from '@ottla/base';
 import type { LogManager } from '@ottla/log';
-import { type ArchivePointer, archiveKey, type BucketState } from '@ottla/metadata-core';
+import { type ArchivePointer, archiveKey, type BucketState, hasCapability, restoredLife } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
 import { Bucket, type RetryOptions } from '../bucket/bucket.ts';
 import { listPoints, type Point, readClaims } from '../bucket/catalog.ts';
@@ -9,7 +9,7 @@ import { objectName } from '../bucket/layout.ts';
 import type { StoragePorts } from '../context.ts';
 import { restoreOutageMsMax } from '../limits.ts';
 import { type CopyChoices, copyPartitions, forEachPart } from './copy-partitions.ts';
-import { type OffsetRange, type OpenPoint, openPoint, partsOf } from './open-point.ts';
+import { livesAt, type OffsetRange, type OpenPoint, openPoint, partsOf } from './open-point.ts';
 import type { PartitionCopy } from './partition-copy.ts';
 import { mustBeSafeToTakeOver, takeOver } from './take-over.ts';
 import { type EndedTransactions, TransactionOutcomes } from './transaction-outcomes.ts';
@@ -22,6 +22,8 @@ export interface RestoreOptions extends CopyChoices {
 
 export interface RestoredRecords extends EndedTransactions {
   readonly bytes: number;
+  /** The new life of each topic. Empty below the feature level of lives. */
+  readonly lives: ReadonlyMap<TopicId, TopicLife>;
   /** The offsets that were given up because of lost objects. */
   readonly skipped: readonly OffsetRange[];
   /** The offsets after the point, which a take-over deletes from the bucket. */
@@ -83,11 +85,22 @@ export class Backup {
       keptOffsets.set(copy, (await outcomes.take(topic, log)) ? endOffset : copy.startOffset);
     });
     const ended = await outcomes.end(open.image, logs);
+    const lives = this.#newLives(open);
     if (!takesOver)
-      return { ...ended, bytes, skipped, discarded: [], discardedPoints: [], bucket: undefined, pointers: new Map() };
+      return {
+        ...ended,
+        lives,
+        bytes,
+        skipped,
+        discarded: [],
+        discardedPoints: [],
+        bucket: undefined,
+        pointers: new Map(),
+      };
     const { state, discarded, discardedPoints } = await takeOver(taking);
     return {
       ...ended,
+      lives,
       bytes,
       skipped,
       discarded,
@@ -99,6 +112,14 @@ export class Backup {
 
   close(): void {
     this.#bucket.close();
+  }
+
+  /** The topics keep their ids, but the offsets after the point are used again. */
+  #newLives(open: OpenPoint): Map<TopicId, TopicLife> {
+    const sources = hasCapability(open.image, 'topicLives') ? [...livesAt(open)] : [];
+    return new Map(
+      sources.map(([topicId, source]) => [topicId, restoredLife(randomHex(this.#ports.randomness), source)]),
+    );
   }
 
   async #saveArchives(

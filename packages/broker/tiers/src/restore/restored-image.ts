@@ -46,6 +46,7 @@ export function restoredImage(
     for (const name of values.keys())
       if (isOfNode || needBucket.includes(name)) records.push({ kind: 'configSet', resource, name, value: undefined });
   }
+  for (const [topicId, life] of restored.lives) records.push({ kind: 'topicLifeSet', topicId, life });
   let turn = 0;
   for (const { id: topicId, name, partitions } of open.image.topics.values()) {
     const resource = { type: ConfigResourceType.topic, name };

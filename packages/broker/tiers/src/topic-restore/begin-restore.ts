@@ -6,6 +6,7 @@ import {
   ConfigResourceType,
   configOf,
   effectiveConfigOf,
+  hasCapability,
   isInternalTopic,
   isRestoring,
   type MetadataImage,
@@ -20,7 +21,7 @@ import { isLost } from '../bucket/bucket.ts';
 import type { StorageContext } from '../context.ts';
 import { isGivenUpPoint } from '../core/given-up.ts';
 import { namedLossesMax } from '../limits.ts';
-import { type OpenPoint, openPoint, type Part, partsOf, readOpenPoint } from '../restore/open-point.ts';
+import { livesAt, type OpenPoint, openPoint, type Part, partsOf, readOpenPoint } from '../restore/open-point.ts';
 import { withoutSkipped } from './point-reader.ts';
 import type { LostOffsets, SourceCheck } from './source-check.ts';
 
@@ -80,8 +81,11 @@ export async function prepareRestore(
     withGroups: groups,
     skipped,
   };
+  const sourceLife = hasCapability(metadata.image(), 'topicLives')
+    ? livesAt(found.open).get(found.topic.id)
+    : undefined;
   return {
-    command: { kind: 'beginTopicRestore', topic, source, coordinators },
+    command: { kind: 'beginTopicRestore', topic, source, sourceLife, coordinators },
     expiredOffsets: await check.offsetsBefore(own, retainedSinceMs(context, topic)),
   };
 }

@@ -2,7 +2,7 @@
 import type { MessageCodec, RpcMethod } from '@ottla/base';
 import { ProtoReader } from '../codec/proto-reader.ts';
 import { encodeWith, type ProtoWriter } from '../codec/proto-writer.ts';
-import { readItemError, writeItemError, type ItemError } from './common.ts';
+import { readItemError, writeItemError, readTopicLife, writeTopicLife, type ItemError, type TopicLife } from './common.ts';
 
 /** The kind of resource that a setting belongs to. */
 export const ConfigResourceType = {
@@ -855,6 +855,8 @@ export interface TopicDescription {
   readonly partitions: readonly PartitionDescription[];
   /** Settings that were set for this topic. */
   readonly configs: readonly ConfigEntry[];
+  /** Absent: the topic continues no other life, and the id of its life is topic_id. */
+  readonly life?: TopicLife | undefined;
 }
 
 /** Encodes and decodes {@link TopicDescription}. */
@@ -864,6 +866,12 @@ export const TopicDescription: MessageCodec<TopicDescription> = {
 };
 
 export function writeTopicDescription(writer: ProtoWriter, message: TopicDescription): void {
+  if (message.life !== undefined) {
+    const mark7 = writer.written;
+    writeTopicLife(writer, message.life);
+    writer.lengthSince(mark7);
+    writer.tag(58);
+  }
   for (let index = message.configs.length - 1; index >= 0; index -= 1) {
     const mark6 = writer.written;
     writeConfigEntry(writer, message.configs[index] as ConfigEntry);
@@ -903,6 +911,7 @@ export function readTopicDescription(reader: ProtoReader): TopicDescription {
   let internal: boolean = false;
   const partitions: PartitionDescription[] = [];
   const configs: ConfigEntry[] = [];
+  let life: TopicLife | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -935,11 +944,17 @@ export function readTopicDescription(reader: ProtoReader): TopicDescription {
         reader.leave(outer);
         break;
       }
+      case 58: {
+        const outer = reader.enter();
+        life = readTopicLife(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { error, name, topicId, internal, partitions, configs };
+  return { error, name, topicId, internal, partitions, configs, life };
 }
 
 /** The message PartitionDescription. */

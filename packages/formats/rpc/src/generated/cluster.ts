@@ -2,7 +2,7 @@
 import type { MessageCodec, RpcMethod } from '@ottla/base';
 import { ProtoReader } from '../codec/proto-reader.ts';
 import { encodeWith, type ProtoWriter } from '../codec/proto-writer.ts';
-import { readItemError, writeItemError, readNode, writeNode, type ItemError, type Node } from './common.ts';
+import { readItemError, writeItemError, readNode, writeNode, readTopicLife, writeTopicLife, type ItemError, type Node, type TopicLife } from './common.ts';
 
 /** The message GetMetadataRequest. */
 export interface GetMetadataRequest {
@@ -145,6 +145,8 @@ export interface TopicMetadata {
   readonly partitions: readonly PartitionMetadata[];
   /** True if this request has created the topic. Its name may be misspelled. */
   readonly created?: boolean | undefined;
+  /** Absent: the topic continues no other life, and the id of its life is topic_id. */
+  readonly life?: TopicLife | undefined;
 }
 
 /** Encodes and decodes {@link TopicMetadata}. */
@@ -154,6 +156,12 @@ export const TopicMetadata: MessageCodec<TopicMetadata> = {
 };
 
 export function writeTopicMetadata(writer: ProtoWriter, message: TopicMetadata): void {
+  if (message.life !== undefined) {
+    const mark7 = writer.written;
+    writeTopicLife(writer, message.life);
+    writer.lengthSince(mark7);
+    writer.tag(58);
+  }
   if (message.created !== undefined) {
     writer.bool(message.created);
     writer.tag(48);
@@ -191,6 +199,7 @@ export function readTopicMetadata(reader: ProtoReader): TopicMetadata {
   let internal: boolean = false;
   const partitions: PartitionMetadata[] = [];
   let created: boolean | undefined;
+  let life: TopicLife | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -219,11 +228,17 @@ export function readTopicMetadata(reader: ProtoReader): TopicMetadata {
       case 48:
         created = reader.bool();
         break;
+      case 58: {
+        const outer = reader.enter();
+        life = readTopicLife(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { error, name, topicId, internal, partitions, created };
+  return { error, name, topicId, internal, partitions, created, life };
 }
 
 /** The message PartitionMetadata. */

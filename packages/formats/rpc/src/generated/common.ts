@@ -206,3 +206,119 @@ export function readNode(reader: ProtoReader): Node {
   }
   return { id, host, port, rack };
 }
+
+/** Within one life of a topic, an offset names one record. A restore or a new creation uses offsets again, and so begins another life. */
+export interface TopicLife {
+  /** 32 hexadecimal digits. It is the id of the topic, except after a restore of the whole cluster. */
+  readonly id: string;
+  /** The life in which a chain of restores began. */
+  readonly originId: string;
+  /** The lives that this one was restored or mirrored from, and those that it has replaced. */
+  readonly continues: readonly ContinuedLife[];
+}
+
+/** Encodes and decodes {@link TopicLife}. */
+export const TopicLife: MessageCodec<TopicLife> = {
+  encode: (message) => encodeWith(message, writeTopicLife, 0),
+  decode: (bytes) => readTopicLife(new ProtoReader(bytes)),
+};
+
+export function writeTopicLife(writer: ProtoWriter, message: TopicLife): void {
+  for (let index = message.continues.length - 1; index >= 0; index -= 1) {
+    const mark3 = writer.written;
+    writeContinuedLife(writer, message.continues[index] as ContinuedLife);
+    writer.lengthSince(mark3);
+    writer.tag(26);
+  }
+  if (message.originId !== '') {
+    writer.string(message.originId);
+    writer.tag(18);
+  }
+  if (message.id !== '') {
+    writer.string(message.id);
+    writer.tag(10);
+  }
+}
+
+export function readTopicLife(reader: ProtoReader): TopicLife {
+  let id: string = '';
+  let originId: string = '';
+  const continues: ContinuedLife[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        id = reader.string();
+        break;
+      case 18:
+        originId = reader.string();
+        break;
+      case 26: {
+        const outer = reader.enter();
+        reader.element();
+        continues.push(readContinuedLife(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { id, originId, continues };
+}
+
+/** Another life, and the part that it has in common with the present one. */
+export interface ContinuedLife {
+  readonly id: string;
+  /** By partition. Below its end, each offset names the same record in both lives. A missing end is 0. */
+  readonly endOffsets: readonly number[];
+}
+
+/** Encodes and decodes {@link ContinuedLife}. */
+export const ContinuedLife: MessageCodec<ContinuedLife> = {
+  encode: (message) => encodeWith(message, writeContinuedLife, 0),
+  decode: (bytes) => readContinuedLife(new ProtoReader(bytes)),
+};
+
+export function writeContinuedLife(writer: ProtoWriter, message: ContinuedLife): void {
+  if (message.endOffsets.length > 0) {
+    const mark2 = writer.written;
+    for (let index = message.endOffsets.length - 1; index >= 0; index -= 1)
+      writer.int64(message.endOffsets[index] as number);
+    writer.lengthSince(mark2);
+    writer.tag(18);
+  }
+  if (message.id !== '') {
+    writer.string(message.id);
+    writer.tag(10);
+  }
+}
+
+export function readContinuedLife(reader: ProtoReader): ContinuedLife {
+  let id: string = '';
+  const endOffsets: number[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        id = reader.string();
+        break;
+      case 16:
+        reader.element();
+        endOffsets.push(reader.int64());
+        break;
+      case 18: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          endOffsets.push(reader.int64());
+        }
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { id, endOffsets };
+}

@@ -235,10 +235,12 @@ export {
   clusterService,
 } from './cluster.ts';
 export {
+  ContinuedLife,
   Header,
   ItemError,
   Node,
   PartitionLeader,
+  TopicLife,
 } from './common.ts';
 export {
   Age,

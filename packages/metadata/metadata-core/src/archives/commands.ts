@@ -2,6 +2,7 @@ import type { BrokerId, ProtocolOutcome, TopicId } from '@ottla/base';
 import type { TopicRestoreAdvanced } from '../records/archives.ts';
 import type { ArchivePointer, BucketState } from '../state/archive.ts';
 import type { RestoreSource } from '../state/topic.ts';
+import type { LifeAtPoint } from '../state/topic-life.ts';
 import type { NewTopic } from '../topics/commands.ts';
 
 /** A command that only the current leader of a partition may give. */
@@ -38,6 +39,8 @@ export interface BeginTopicRestore {
   /** A topic that is deleted in the same step, so that no client can create the name in between. */
   readonly replacedId: TopicId | undefined;
   readonly source: RestoreSource;
+  /** Missing below the feature level of lives. */
+  readonly sourceLife?: LifeAtPoint | undefined;
   /** See `TopicRestore`. */
   readonly coordinators: readonly number[];
 }

@@ -1,11 +1,13 @@
 /** Plans the restore of one topic from a backup point. */
-import { assert, ErrorCode, outcome, type ProtocolOutcome, succeeded, success } from '@ottla/base';
-import { levelProblem } from '../features/levels.ts';
+import { assert, ErrorCode, outcome, type ProtocolOutcome, succeeded, success, type TopicId } from '@ottla/base';
+import { hasCapability, levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
+import type { TopicLifeSet } from '../records/archives.ts';
 import { replayAll } from '../replay.ts';
 import { type BucketState, bucketFeature } from '../state/archive.ts';
 import { isRestoring, noRestoreCounts } from '../state/topic.ts';
+import { lifeOf, restoredLife } from '../state/topic-life.ts';
 import { planCreateTopics } from '../topics/plan-create.ts';
 import { planDeleteTopics } from '../topics/plan-delete.ts';
 import type { AdvanceTopicRestore, ArchiveReply, BeginTopicRestore } from './commands.ts';
@@ -31,9 +33,24 @@ export function planBeginTopicRestore(
   const partitions = Array.from({ length: created.partitions }, (_, index) => index);
   const restore = { source, coordinators, partitions, counts: noRestoreCounts };
   return {
-    records: [...deletion.records, ...creation.records, { kind: 'topicRestoreSet', topicId: created.topicId, restore }],
+    records: [
+      ...deletion.records,
+      ...creation.records,
+      ...lifeRecords(image, command, created.topicId),
+      { kind: 'topicRestoreSet', topicId: created.topicId, restore },
+    ],
     reply: { outcome: success },
   };
+}
+
+function lifeRecords(
+  image: MetadataImage,
+  { sourceLife, replacedId }: BeginTopicRestore,
+  topicId: TopicId,
+): TopicLifeSet[] {
+  if (sourceLife === undefined || !hasCapability(image, 'topicLives')) return [];
+  const replaced = replacedId === undefined ? undefined : image.topics.get(replacedId);
+  return [{ kind: 'topicLifeSet', topicId, life: restoredLife(topicId, sourceLife, replaced && lifeOf(replaced)) }];
 }
 
 /** Two leaders may report the same step. It is counted once. */

@@ -4,7 +4,7 @@ import type { RestoreCounts } from '../state/topic.ts';
 import { type FieldReader, FieldWriter } from './fields.ts';
 import type { RecordFormats } from './record-format.ts';
 
-export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestoreAdvanced'> = {
+export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestoreAdvanced' | 'topicLifeSet'> = {
   topicRestoreSet: {
     number: 55,
     write({ topicId, restore: { source, coordinators, partitions, counts } }, fields) {
@@ -53,6 +53,23 @@ export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestor
       topicId: fields.text(5) as TopicId,
       partition: fields.number(6),
       list: fields.flag(7) ? 'coordinators' : 'partitions',
+    }),
+  },
+  topicLifeSet: {
+    number: 57,
+    write({ topicId, life }, fields) {
+      fields.text(1, topicId).text(2, life.id).text(3, life.originId);
+      for (const { id, endOffsets } of life.continues)
+        fields.nested(4, new FieldWriter().text(1, id).numbers(2, endOffsets));
+    },
+    read: (fields) => ({
+      kind: 'topicLifeSet',
+      topicId: fields.text(1) as TopicId,
+      life: {
+        id: fields.text(2),
+        originId: fields.text(3),
+        continues: fields.nested(4).map((one) => ({ id: one.text(1), endOffsets: one.numbers(2) })),
+      },
     }),
   },
 };

@@ -48,6 +48,7 @@ const capabilities = {
   keyIndex: { level: 10, words: 'Indexes by key' },
   topicRestores: { level: 10, words: 'Restores of single topics' },
   jobOptions: { level: 10, words: 'Priorities, ids, results and limits of jobs' },
+  topicLives: { level: 11, words: 'Positions that are checked after a restore' },
   logComparisons: { level: 11, words: 'Elections that compare the logs of replicas' },
   metadataChecksums: { level: 11, words: 'Comparisons of the metadata between nodes' },
 } as const;

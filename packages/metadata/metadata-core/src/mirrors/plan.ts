@@ -1,13 +1,15 @@
 /** Plans the changes of links, and of the phases of their topics. */
 import { ErrorCode, outcome, type ProtocolOutcome, success, type TopicId, unreachable } from '@ottla/base';
-import { levelProblem } from '../features/levels.ts';
+import { hasCapability, levelProblem } from '../features/levels.ts';
 import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax, linkBytesMax, linksMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
+import type { TopicLifeSet } from '../records/archives.ts';
 import type { MirrorRecord } from '../records/mirrors.ts';
 import { replayAll } from '../replay.ts';
 import { isMirror, type LinkDefinition, type MirrorLink, type MirrorPhase } from '../state/mirror.ts';
+import { lifeOf } from '../state/topic-life.ts';
 import { weighLinkNote } from '../state/weights.ts';
 import type {
   ChangeMirror,
@@ -18,7 +20,7 @@ import type {
 } from './commands.ts';
 import { type LinkedTopic, topicsOfLink, unknownLink } from './read.ts';
 
-type Planned = MirrorRecord[] | ProtocolOutcome;
+type Planned = (MirrorRecord | TopicLifeSet)[] | ProtocolOutcome;
 
 export function planChangeMirror(
   image: MetadataImage,
@@ -93,12 +95,18 @@ function definitionProblem({ bytesPerSecond, settings, secrets }: LinkDefinition
 /** Without its link, a mirror topic could never become writable. */
 function planDelete(image: MetadataImage, name: string): Planned {
   const [first, ...others] = topicsOfLink(image, name).filter(isMirror);
-  if (first === undefined) return [{ kind: 'linkDeleted', name }];
+  if (first === undefined) return [...livesOfPromoted(image, name), { kind: 'linkDeleted', name }];
   const topics = others.length === 0 ? first.name : `${first.name} and ${others.length} more`;
   return outcome(
     ErrorCode.POLICY_VIOLATION,
     `Link ${name} still has mirror topics: ${topics}. Promote them, or pause the link and delete them.`,
   );
+}
+
+/** Positions from the source stay valid when the topic forgets that it was a mirror. */
+function livesOfPromoted(image: MetadataImage, link: string): TopicLifeSet[] {
+  if (!hasCapability(image, 'topicLives')) return [];
+  return topicsOfLink(image, link).map((topic) => ({ kind: 'topicLifeSet', topicId: topic.id, life: lifeOf(topic) }));
 }
 
 function planNotes(link: MirrorLink, notes: ReadonlyMap<string, string | null>, budget: HeapBudget): Planned {

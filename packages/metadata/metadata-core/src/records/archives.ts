@@ -1,4 +1,4 @@
-import type { TopicId } from '@ottla/base';
+import type { TopicId, TopicLife } from '@ottla/base';
 import type { ArchivePointer, BucketState } from '../state/archive.ts';
 import type { RestoreCounts, TopicRestore } from '../state/topic.ts';
 
@@ -28,4 +28,11 @@ export interface TopicRestoreAdvanced {
   readonly list: 'coordinators' | 'partitions';
   readonly partition: number;
   readonly counts: RestoreCounts;
+}
+
+/** The topic continues other lives. */
+export interface TopicLifeSet {
+  readonly kind: 'topicLifeSet';
+  readonly topicId: TopicId;
+  readonly life: TopicLife;
 }

@@ -1,6 +1,6 @@
 import type { MetadataImage } from '../image.ts';
 import type { TopicCreated, TopicDeleted } from '../record.ts';
-import type { TopicRestoreAdvanced, TopicRestoreSet } from '../records/archives.ts';
+import type { TopicLifeSet, TopicRestoreAdvanced, TopicRestoreSet } from '../records/archives.ts';
 import { archiveKey } from '../state/archive.ts';
 import { ConfigResourceType, configKey } from '../state/config-resource.ts';
 import { withDeleted } from '../state/deleted-topics.ts';
@@ -35,6 +35,11 @@ export function replayTopicDeleted(image: MetadataImage, record: TopicDeleted): 
     replicaCount: topic.partitions.reduce((count, { replicas }) => count - replicas.length, image.replicaCount),
     configs: image.configs.delete(configKey({ type: ConfigResourceType.topic, name: topic.name })),
   };
+}
+
+export function replayTopicLife(image: MetadataImage, { topicId, life }: TopicLifeSet): MetadataImage {
+  const topic = image.topics.get(topicId);
+  return topic === undefined ? image : { ...image, topics: image.topics.set(topicId, { ...topic, life }) };
 }
 
 export function replayTopicRestore(

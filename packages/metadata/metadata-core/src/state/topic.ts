@@ -1,4 +1,4 @@
-import type { TopicId } from '@ottla/base';
+import type { TopicId, TopicLife } from '@ottla/base';
 import type { TopicMirror } from './mirror.ts';
 import type { PartitionState } from './partition.ts';
 
@@ -7,6 +7,8 @@ export interface TopicState {
   readonly id: TopicId;
   readonly name: string;
   readonly partitions: readonly PartitionState[];
+  /** Missing in the first life of a topic. Read it with `lifeOf`. */
+  readonly life?: TopicLife;
   /** Missing unless the topic was made from a backup point. It stays after the end, so that a repeated request finds the result. */
   readonly restore?: TopicRestore;
   /** Missing unless a link has created the topic. It stays after a promotion, until the link is deleted. */

@@ -325,6 +325,13 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
     partition: 5,
     counts: { offsets: 1, markers: 2, groups: 3, skippedGroups: 4 },
   })),
+  topicLifeSet: [
+    {
+      kind: 'topicLifeSet',
+      topicId,
+      life: { id: 'b', originId: 'a', continues: [{ id: 'a', endOffsets: [0, Number.MAX_SAFE_INTEGER] }] },
+    },
+  ],
   linkSet: [
     {
       kind: 'linkSet',

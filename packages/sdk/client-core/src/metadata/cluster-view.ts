@@ -1,4 +1,6 @@
 /** A client's immutable snapshot of the cluster: nodes, topics and leaders. */
+
+import { firstLife, type TopicLife } from '@ottla/base';
 import type { GetMetadataResponse, TopicMetadata } from '@ottla/rpc';
 import type { ServerAddress } from '../address.ts';
 import type { OttlaClientError } from '../errors/client-error.ts';
@@ -17,6 +19,7 @@ export interface PartitionView {
 export interface TopicView {
   readonly name: string;
   readonly topicId: string;
+  readonly life: TopicLife;
   /** Sorted by partition number, without gaps. */
   readonly partitions: readonly PartitionView[];
   /** The numbers of the partitions with a leader. */
@@ -134,5 +137,5 @@ function newer(known: TopicView | undefined, topic: TopicMetadata): TopicView {
       : { partition, leaderId, leaderEpoch, replicaIds };
   });
   const led = partitions.filter(({ leaderId }) => leaderId >= 0).map(({ partition }) => partition);
-  return { name: topic.name, topicId: topic.topicId, partitions, led };
+  return { name: topic.name, topicId: topic.topicId, life: topic.life ?? firstLife(topic.topicId), partitions, led };
 }

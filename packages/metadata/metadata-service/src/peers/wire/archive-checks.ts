@@ -1,4 +1,6 @@
 /** The checks of the commands about the bucket. */
+
+import type { ContinuedLife, TopicLife } from '@ottla/base';
 import type {
   AdvanceTopicRestore,
   ArchivePointer,
@@ -7,6 +9,7 @@ import type {
   ChangeArchive,
   ChangeBucket,
   KeptPoint,
+  LifeAtPoint,
   RaiseArchiveStart,
   RestoreCounts,
   RestoreSource,
@@ -92,4 +95,13 @@ export const advanceTopicRestore: Check<AdvanceTopicRestore> = fields<AdvanceTop
   list: one('coordinators', 'partitions'),
   partition: integer,
   counts: fields<RestoreCounts>({ offsets: integer, markers: integer, groups: integer, skippedGroups: integer }),
+});
+
+export const lifeAtPoint: Check<LifeAtPoint> = fields<LifeAtPoint>({
+  life: fields<TopicLife>({
+    id: text,
+    originId: text,
+    continues: list(fields<ContinuedLife>({ id: text, endOffsets: list(integer) })),
+  }),
+  endOffsets: list(integer),
 });

@@ -56,6 +56,7 @@ import {
   advanceTopicRestore,
   changeArchive,
   changeBucket,
+  lifeAtPoint,
   raiseArchiveStart,
   restoreSource,
 } from './archive-checks.ts';
@@ -309,6 +310,7 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     topic: newTopic,
     replacedId: maybe(named<TopicId>),
     source: restoreSource,
+    sourceLife: maybe(lifeAtPoint),
     coordinators: list(integer),
   }),
   advanceTopicRestore,

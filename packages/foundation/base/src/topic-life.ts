@@ -1,0 +1,54 @@
+/**
+ * Within one life of a topic, an offset names one record. A restore or a new creation uses offsets again, and so begins another life. A
+ * program that stores a position stores the id of the life beside it.
+ */
+
+/** The present life of a topic. */
+export interface TopicLife {
+  /** 32 hexadecimal digits. It is the id of the topic, except after a restore of the whole cluster, which keeps the ids of topics. */
+  readonly id: string;
+  /** The life in which a chain of restores began. It equals `id` if the topic was never restored. */
+  readonly originId: string;
+  /** The lives that this one was restored or mirrored from, and those that it has replaced. The most recent ones come first. */
+  readonly continues: readonly ContinuedLife[];
+}
+
+/** Another life, and the part that it has in common with the present one. */
+export interface ContinuedLife {
+  readonly id: string;
+  /** By partition. Below its end, each offset names the same record in both lives. A missing end is 0. */
+  readonly endOffsets: readonly number[];
+}
+
+/** A stored position in a partition. */
+export interface LifePosition {
+  /** The life in which it was read. Undefined: it was stored without one, and belongs to the life `originId`. */
+  readonly lifeId: string | undefined;
+  readonly partition: number;
+  /** The offset after the last record that it covers: the next offset of a reader, or the offset of a record plus 1. */
+  readonly endOffset: number;
+}
+
+/** The life of a topic that was created empty. */
+export function firstLife(topicId: string): TopicLife {
+  return { id: topicId, originId: topicId, continues: [] };
+}
+
+/** The offset below which two lives have the same records: `Infinity` for the same life, and 0 for an unrelated one. */
+export function sharedEndOffset(life: TopicLife, lifeId: string | undefined, partition: number): number {
+  const otherId = lifeId ?? life.originId;
+  if (otherId === life.id) return Infinity;
+  return life.continues.find(({ id }) => id === otherId)?.endOffsets[partition] ?? 0;
+}
+
+/**
+ * Whether a position means the same in this life as in its own. Otherwise it is stale: it covers records that the topic has lost, and
+ * their offsets may belong to other records.
+ *
+ * @example
+ * const [{ life }] = await admin.describeTopics(['orders']);
+ * if (!isValidPosition(life, { lifeId: saved.lifeId, partition: 0, endOffset: saved.nextOffset })) await rebuild();
+ */
+export function isValidPosition(life: TopicLife, { lifeId, partition, endOffset }: LifePosition): boolean {
+  return endOffset <= sharedEndOffset(life, lifeId, partition);
+}
