@@ -37,6 +37,7 @@ import {
   TopicsService,
   Transactions,
   UsersService,
+  UsesService,
 } from '@ottla/services';
 import type { BrokerOptions } from './broker-options.ts';
 import { NodeClock } from './clock/node-clock.ts';
@@ -137,6 +138,7 @@ export function servicesOf(
     keys,
     offsets: new OffsetsService(context),
     topics: new TopicsService(context),
+    uses: new UsesService(queueOptions),
     replicas: new ReplicasService({ ...context, timers: platform.timers }),
     balancer: new BalancerService(context),
     mirrors: new MirrorsService({ ...context, mirroring: () => mirroring.load() }),

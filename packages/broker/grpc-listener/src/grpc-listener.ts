@@ -62,6 +62,7 @@ import { subscribe } from './subscription.ts';
 import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topic-calls.ts';
 import { transactionRegistrations } from './transactions/transaction-calls.ts';
 import { unary } from './unary-call.ts';
+import { useRegistrations } from './use-calls.ts';
 import { userRegistrations } from './user-calls.ts';
 
 /** The options of the caller; the other parts are derived from them. */
@@ -94,6 +95,7 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
     ...mirrorRegistrations(parts),
     ...diagnosisRegistrations(parts),
     ...storageRegistrations(parts),
+    ...useRegistrations(parts),
     ...groupRegistrations(parts),
     ...membershipRegistrations(parts),
     ...queueRegistrations(parts),

@@ -24,6 +24,7 @@ import type { SchedulesService } from './schedules/schedules-service.ts';
 import type { ProducersService } from './transactions/producers-service.ts';
 import type { TransactionAdminService } from './transactions/transaction-admin-service.ts';
 import type { TransactionsService } from './transactions/transactions-service.ts';
+import type { UsesService } from './uses/uses-service.ts';
 
 /**
  * The services that all listeners call. They use types of their own instead of protocol messages, and check the
@@ -39,6 +40,7 @@ export interface BrokerServices {
   readonly queues: Queues;
   readonly schedules: SchedulesService;
   readonly topics: TopicsService;
+  readonly uses: UsesService;
   readonly replicas: ReplicasService;
   readonly balancer: BalancerService;
   readonly mirrors: MirrorsService;

@@ -72,3 +72,4 @@ export { ProducersService } from './transactions/producers-service.ts';
 export { transactionTopicName } from './transactions/transaction-coordinators.ts';
 export { transactionSettingDeclarations } from './transactions/transaction-settings.ts';
 export { Transactions } from './transactions/transactions.ts';
+export { UsesService } from './uses/uses-service.ts';

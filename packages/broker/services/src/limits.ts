@@ -173,6 +173,12 @@ export const deadLettersAtOnceMax = 500;
 /** Bytes of a batch of dead letters, if the topic allows as many. A letter that is larger alone gets only the cause. */
 export const deadLetterBytesMax: number = 8 * 1024 * 1024;
 
+/** Uses of topics that stream applications and connectors have declared in a cluster. Above: POLICY_VIOLATION, and the application runs undeclared. */
+export const declaredUsesMax = 10_000;
+
+/** The name of an application in a declaration of its topics. Above: INVALID_REQUEST. */
+export const declaredNameCharsMax = 600;
+
 /** Schedules in a cluster. Above: POLICY_VIOLATION. */
 export const schedulesMax = 10_000;
 /** Runs per second of all schedules together, each averaged over its next ten, because each run is a change of the metadata. Above: POLICY_VIOLATION. */

@@ -17,11 +17,11 @@ import {
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Coordination } from '@ottla/coordination';
-import { adminService, clusterService, quorumService, replicasService } from '@ottla/rpc';
+import { adminService, quorumService, replicasService } from '@ottla/rpc';
 import { type AbortOptions, abortable } from './abortable.ts';
 import { AclAdmin } from './acl-admin.ts';
 import { BalancerAdmin } from './balancer-admin.ts';
-import { callOfBroker } from './call.ts';
+import { callOfBroker, describeCluster } from './call.ts';
 import { ConfigAdmin } from './config-admin.ts';
 import { diagnose } from './doctor/diagnose.ts';
 import type { Finding } from './doctor/finding.ts';
@@ -75,6 +75,7 @@ import type {
   TopicPartition,
 } from './types.ts';
 import { UserAdmin } from './user-admin.ts';
+import { UseAdmin } from './uses/use-admin.ts';
 
 /**
  * A client for administration.
@@ -106,6 +107,8 @@ export class Admin {
   readonly storage: StorageAdmin;
   /** Links that copy topics from Kafka or another Ottla. */
   readonly mirrors: MirrorAdmin;
+  /** What depends on a topic, and what an operation would do to it. */
+  readonly uses: UseAdmin;
   readonly #connection: Connection;
   readonly #topics: TopicAdmin;
   readonly #configs: ConfigAdmin;
@@ -138,6 +141,7 @@ export class Admin {
     this.schedules = new ScheduleAdmin(call);
     this.storage = new StorageAdmin(call, this.#connection.platform.timers);
     this.mirrors = new MirrorAdmin(this.#connection);
+    this.uses = new UseAdmin(call);
     this.#quotas = new QuotaAdmin(call, adminService);
     this.users = new UserAdmin(call);
     this.#quorum = new QuorumAdmin(call, quorumService);
@@ -317,15 +321,8 @@ export class Admin {
   }
 
   /** The id of the cluster, its nodes with their gRPC addresses, the id of the metadata leader, and the version of the asked node. */
-  async describeCluster(): Promise<ClusterDescription> {
-    const answer = await this.#connection.callAny(clusterService.describeCluster, {}, 'describe the cluster');
-    const nodes = answer.nodes.map(({ id, host, port, rack }) => ({
-      id,
-      host,
-      port,
-      rack: rack === '' ? undefined : rack,
-    }));
-    return { clusterId: answer.clusterId, controllerId: answer.controllerId, nodes, version: answer.version };
+  describeCluster(): Promise<ClusterDescription> {
+    return describeCluster(this.#connection);
   }
 
   /** Describes the quorum of the metadata service, as its leader and the asked node see it, and the brokers. */

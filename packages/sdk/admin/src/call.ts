@@ -1,4 +1,5 @@
 import type { Connection } from '@ottla/client-core';
+import { clusterService } from '@ottla/rpc';
 import type { ClusterDescription } from './types.ts';
 
 /** How the parts of the admin client send a call. */
@@ -9,4 +10,11 @@ export function callOfBroker(connection: Connection, { nodes }: ClusterDescripti
   const node = nodes.find(({ id, host }) => String(id) === brokerId && host !== '');
   if (node === undefined) return connection.callAny.bind(connection);
   return (method, request, about) => connection.callAt({ ...node, nodeId: node.id }, method, request, about);
+}
+
+/** The nodes that can be called, as any one of them knows them. */
+export async function describeCluster(connection: Connection): Promise<ClusterDescription> {
+  const response = await connection.callAny(clusterService.describeCluster, {}, 'describe the cluster');
+  const nodes = response.nodes.map(({ id, host, port, rack }) => ({ id, host, port, rack: rack || undefined }));
+  return { clusterId: response.clusterId, controllerId: response.controllerId, nodes, version: response.version };
 }

@@ -50,3 +50,5 @@ export type { TransactionAdmin } from './transaction-admin.ts';
 export * from './transaction-types.ts';
 export * from './types.ts';
 export type { UserAdmin, UserListing } from './user-admin.ts';
+export type { UseAdmin } from './uses/use-admin.ts';
+export type * from './uses/use-types.ts';

@@ -151,6 +151,11 @@ export const grpcRules: RequestRules = {
   'Admin/AlterConfigs': altersConfigs,
   'Admin/DescribeQuotas': needs('describeConfigs cluster'),
   'Admin/AlterQuotas': needs('alterConfigs cluster'),
+  'Uses/DeclareUses': { ...needs('write topic'), note: 'Read for a topic that is only read. Or delete on the topic.' },
+  'Uses/ListUses': {
+    ...lists('describe topic'),
+    note: 'The name of a queue or stream application needs describe on its group, and that of a schedule read on the topic.',
+  },
   'Acls/CreateAcls': needs('alter cluster'),
   'Acls/DeleteAcls': needs('alter cluster'),
   'Acls/ListAcls': needs('describe cluster'),

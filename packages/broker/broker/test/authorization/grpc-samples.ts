@@ -121,6 +121,8 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     }),
     sample(rpc.schedulesService.listSchedules),
     sample(rpc.schedulesService.deleteSchedule, { topic: 't', name: 'n' }),
+    sample(rpc.usesService.declareUses, { kind: 'streams', name: 'a', topics: [{ topic: 't', role: 'owns' }] }),
+    sample(rpc.usesService.listUses),
     sample(log.produce, produced(false)),
     sample(log.produce, produced(true), 'in a transaction'),
     sample(log.fetch, { maxBytes: 1000, partitions: [fetched] }),

@@ -7,6 +7,7 @@ import {
   type ElectionId,
   type ElectionSummary,
   electionsOf,
+  hasCapability,
   type KeyList,
   type KeyQuery,
   type KeyState,
@@ -26,6 +27,7 @@ import {
 import { isBrokerOwner, type Submitted } from '@ottla/partitions';
 import { requestIdUserCharsMax } from '../limits.ts';
 import { schedulesPrefix } from '../schedules/stored-schedule.ts';
+import { usesPrefix } from '../uses/declared-uses.ts';
 import {
   type CoordinationCommand,
   electionResource,
@@ -233,6 +235,8 @@ export class CoordinationService {
     if (command.kind === 'openSession') return isBrokerOwner(command.owner) ? reservedOwner : undefined;
     if (command.kind === 'transact') {
       const writes = [...command.operations, ...command.otherwise].filter(({ kind }) => kind !== 'get');
+      const changesUses = writes.some(({ path }) => path.startsWith(usesPrefix));
+      if (changesUses && hasCapability(this.#metadata.image(), 'declaredUses')) return reservedUse;
       return writes.some(({ path }) => path.startsWith(schedulesPrefix)) ? reservedKey : undefined;
     }
     return sessionsOf(command).some((session) => this.#isBrokers(session)) ? brokersSession : undefined;
@@ -289,6 +293,11 @@ const reservedOwner: ProtocolOutcome = {
 const reservedKey: ProtocolOutcome = {
   code: ErrorCode.INVALID_REQUEST,
   message: `keys below ${schedulesPrefix} are schedules; change them with "ottla schedule", or choose another path`,
+};
+
+const reservedUse: ProtocolOutcome = {
+  code: ErrorCode.INVALID_REQUEST,
+  message: `keys below ${usesPrefix} are uses of topics; remove them with "ottla topic forget-uses", or choose another path`,
 };
 
 const noLeader: ProtocolOutcome = {

@@ -59,7 +59,10 @@ export async function loadState(
 }
 
 /** The share groups of the whole cluster, or the one with this id. An error if a coordinator does not answer. */
-export async function listShares(context: QueuesContext, groupId = ''): Promise<ListedShare[] | ErrorCode> {
+export async function listShares(
+  context: Pick<QueuesContext, 'groups' | 'peers'>,
+  groupId = '',
+): Promise<ListedShare[] | ErrorCode> {
   const leaders = context.groups.coordinators;
   const byLeader = new Map<BrokerId, number[]>();
   for (const [index, leader] of leaders.entries()) {

@@ -580,6 +580,15 @@ export {
   usersService,
 } from './users.ts';
 export {
+  DeclareUsesRequest,
+  DeclareUsesResponse,
+  DeclaredTopic,
+  ListUsesRequest,
+  ListUsesResponse,
+  TopicUse,
+  usesService,
+} from './uses.ts';
+export {
   HealthCheckRequest,
   HealthCheckResponse,
   HealthCheckResponseServingStatus,

@@ -49,6 +49,8 @@ const capabilities = {
   topicRestores: { level: 10, words: 'Restores of single topics' },
   jobOptions: { level: 10, words: 'Priorities, ids, results and limits of jobs' },
   topicLives: { level: 11, words: 'Positions that are checked after a restore' },
+  declaredUses: { level: 11, words: 'Declared uses of topics' },
+  retentionPauses: { level: 11, words: 'Pauses of retention' },
   logComparisons: { level: 11, words: 'Elections that compare the logs of replicas' },
   metadataChecksums: { level: 11, words: 'Comparisons of the metadata between nodes' },
 } as const;

@@ -1,0 +1,36 @@
+/**
+ * The uses that applications declare. Each is a key without a value, which only brokers may write. It has the name of its topic
+ * and not the id: an application still needs a topic that was deleted or replaced.
+ */
+import { listKeys, type MetadataImage, topicNameProblem } from '@ottla/metadata-core';
+import type { DeclareUsesRequest, TopicUse } from '@ottla/rpc';
+import { declaredNameCharsMax, declaredUsesMax } from '../limits.ts';
+
+export const usesPrefix = '/__uses/';
+
+const kinds = ['streams', 'connector'];
+const roles = ['reads', 'writes', 'owns'];
+
+/** The name is last, because it may contain slashes. */
+export function usePath({ topic, kind, role, name }: TopicUse): string {
+  return `${usesPrefix}${topic}/${kind}/${role}/${name}`;
+}
+
+/** Keys of another form are skipped: clients may write below the prefix until the cluster has the feature level. */
+export function declaredUses(image: MetadataImage): TopicUse[] {
+  return listKeys(image, { prefix: usesPrefix, after: undefined, limit: declaredUsesMax }).keys.flatMap(({ path }) => {
+    const [topic = '', kind = '', role = '', ...name] = path.slice(usesPrefix.length).split('/');
+    return kinds.includes(kind) && roles.includes(role) && name.length > 0
+      ? { topic, kind, role, name: name.join('/') }
+      : [];
+  });
+}
+
+export function declarationProblem({ kind, name, topics }: DeclareUsesRequest): string | undefined {
+  if (!kinds.includes(kind)) return `The kind of a declaration is ${kinds.join(' or ')}.`;
+  if (name.length > declaredNameCharsMax || name.split('/').includes('') || /\p{Cc}/u.test(name))
+    return `The name in a declaration has 1 to ${declaredNameCharsMax} characters, no control characters, and text on both sides of each slash.`;
+  if (topics.length > declaredUsesMax) return `A declaration has at most ${declaredUsesMax} topics.`;
+  if (topics.some(({ role }) => !roles.includes(role))) return `The role of a topic is one of ${roles.join(', ')}.`;
+  return topics.map(({ topic }) => topicNameProblem(topic)).find((problem) => problem !== undefined);
+}
