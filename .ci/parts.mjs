@@ -146,7 +146,7 @@ export const furtherParts = [
     // All runs of this suite write the same files.
     uses: { suites: 1, engine: 1 },
   }),
-  suites('runbook', 'runbook'),
+  suites('runbook', 'runbook', { needs: 'helm' }),
   suites('deletion', 'deletion', { needs: 'faults kcat' }),
   suites('faults', 'faults'),
   suites('cluster', 'cluster frozen histories'),

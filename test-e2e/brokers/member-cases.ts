@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { nodeClock, nodeTimers } from '@ottla/platform-node';
 import { createGrpcNetwork, introductionService } from '@ottla/rpc';
-import { portStep, TestHost } from './test-host.ts';
+import { portStep } from '../lib/host-ports.ts';
+import { TestHost } from './test-host.ts';
 
 export async function removedBroker(host: TestHost): Promise<void> {
   await host.start(2);

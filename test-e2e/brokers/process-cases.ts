@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { portStep } from '../lib/host-ports.ts';
 import { childrenOf, residentBytesOf } from '../lib/process-stat.ts';
 import { runToEnd } from '../lib/processes.ts';
-import { eventually, ottla, portStep, type TestHost } from './test-host.ts';
+import { eventually, ottla, type TestHost } from './test-host.ts';
 
 export async function onePort(host: TestHost): Promise<void> {
   await host.start(3);

@@ -3,13 +3,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createNodeRandomness } from '@ottla/platform-node';
-import { freePorts } from '../../packages/programs/node/src/cluster/free-ports.ts';
+import { portStep, portsOfHost } from '../lib/host-ports.ts';
 import { type NodeOptions, type Ports, program, type RunningNode, startNodeProcess } from '../lib/node-process.ts';
 import { runToEnd, sleep, waitUntil } from '../lib/processes.ts';
-
-/** Four brokers with three ports each fill one block of `freePorts`. */
-export const portStep = 3;
 
 export class TestHost {
   readonly folder: string = mkdtempSync(join(tmpdir(), 'ottla-brokers-'));
@@ -113,14 +109,4 @@ export async function ottla(parameters: readonly string[], input = ''): Promise<
 /** Asks seldom, because the brokers need the cores. */
 export function eventually(sentence: string, condition: () => boolean | Promise<boolean>): Promise<void> {
   return waitUntil(sentence, withinMs, async () => (await condition()) || sleep(150).then(() => false));
-}
-
-async function portsOfHost(): Promise<Ports> {
-  const count = 4 * portStep;
-  for (;;) {
-    const ports = await freePorts('127.0.0.1', count + 1, createNodeRandomness());
-    const [kafka = 0] = ports;
-    if (ports[count - 1] === kafka + count - 1)
-      return { kafka, grpc: kafka + 1, peer: kafka + 2, http: ports[count] ?? 0 };
-  }
 }

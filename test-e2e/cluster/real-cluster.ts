@@ -31,6 +31,8 @@ export interface Surroundings {
   readonly dataOf?: ((id: number) => string) | undefined;
   /** Nodes connect to each other directly, so that nothing accepts connections for a dead one. They cannot be cut off. */
   readonly withoutProxies?: boolean;
+  /** Reserves the ports of a new member. */
+  readonly newPorts?: () => Promise<Member['ports']>;
   /** Default: `OTTLA_LOG_LEVEL`, or `warn`. */
   readonly logLevel?: string;
 }
@@ -72,20 +74,20 @@ export class RealCluster {
 
   /** A member that is not started. */
   async addMember(id: number, roles: string = bothRoles): Promise<Member> {
-    const ports = { kafka: await freePort(), grpc: await freePort(), peer: await freePort(), http: await freePort() };
+    const ports = await (this.#surroundings.newPorts ?? portsOfNode)();
     const member: Member = { id, roles, ports, cut: await Cut.before(ports.peer), program: undefined, node: undefined };
     this.members.push(member);
     return member;
   }
 
-  /** Resolves when the node is ready. */
-  async start(member: Member): Promise<void> {
+  /** Resolves when the node is ready. `env` is for this start only. */
+  async start(member: Member, env: Readonly<Record<string, string>> = {}): Promise<void> {
     member.node = await startNodeProcess({
       dataDir: this.directoryOf(member),
       ports: member.ports,
       flags: this.flagsOf(member),
       program: member.program,
-      env: this.#surroundings.envOf?.(member.id) ?? {},
+      env: { ...this.#surroundings.envOf?.(member.id), ...env },
       readyTimeoutMs,
       stopTimeoutMs: graceMs,
     });
@@ -129,7 +131,7 @@ export class RealCluster {
   /** A stopped member is lost, with its disk. */
   forget(lost: Member): void {
     lost.cut.close();
-    rmSync(this.directoryOf(lost), { recursive: true, force: true });
+    rmSync(this.directoryOf(lost), { recursive: true, force: true, maxRetries: 5 });
     this.members.splice(this.members.indexOf(lost), 1);
   }
 
@@ -177,13 +179,17 @@ export class RealCluster {
   async close(): Promise<void> {
     for (const { node } of this.members) await node?.kill();
     for (const { cut } of this.members) cut.close();
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
 /** The address of its peer listener for the other nodes. */
 export function addressOf({ cut }: Member): string {
   return `127.0.0.1:${cut.port}`;
+}
+
+async function portsOfNode(): Promise<Member['ports']> {
+  return { kafka: await freePort(), grpc: await freePort(), peer: await freePort(), http: await freePort() };
 }
 
 async function leaderId(bootstrapServers: string): Promise<number> {

@@ -24,7 +24,8 @@ export async function mustBeHealthy(cluster: RealCluster, warning?: RegExp): Pro
   const topic = `check-${count}`;
   await withAdmin(cluster, async (admin) => {
     await untilNone(() => missingReplicas(admin, replicas));
-    await admin.createTopics([{ name: topic, partitions: 2 }]);
+    // The chart's default.replication.factor is too high for one recovered node.
+    await admin.createTopics([{ name: topic, partitions: 2, ...(replicas < 3 && { replicationFactor: 1 }) }]);
     await write(cluster, topic, ['one', 'two']);
     await consumeAsGroup(cluster, topic);
     await untilNone(() => missingReplicas(admin, replicas));

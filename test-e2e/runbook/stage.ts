@@ -1,37 +1,140 @@
 /** The cluster on which the procedures run one after another, and the steps that several of them have. */
-import { rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { brokerDirectoryAt } from '../../packages/programs/node/src/node/further-brokers.ts';
+import { brokerIdAt } from '../../packages/programs/node/src/settings/host-settings.ts';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
-import { program } from '../lib/node-process.ts';
+import { preset } from '../kubernetes/helm.ts';
+import { portStep, portsOfHost } from '../lib/host-ports.ts';
+import { NodeDidNotStart, program } from '../lib/node-process.ts';
 import { runToEnd, waitUntil } from '../lib/processes.ts';
-import { mustEqual, read, stuckAfterMs, write } from './healthy.ts';
+import { chartSettings } from './chart-settings.ts';
+import { mustBeHealthy, mustEqual, read, stuckAfterMs, untilNone, withAdmin, write } from './healthy.ts';
 
-/** A procedure of the runbook. It begins and ends with a healthy cluster, and throws if a step fails. */
-export type Procedure = readonly [name: string, run: (stage: Stage) => Promise<void>];
+/**
+ * A procedure begins and ends with a healthy cluster, and throws if a step fails. `sections` are the headings in runbook.md and backup.md
+ * whose steps it follows.
+ */
+export type Procedure = readonly [name: string, run: (stage: Stage) => Promise<void>, ...sections: string[]];
 
-const orders = ['a', 'b', 'c'];
+export interface StageOptions {
+  /** `hosts` have two brokers each. */
+  readonly layout: 'nodes' | 'hosts';
+  /** The program. */
+  readonly helm: string;
+  /** One member with the chart's preset `single`, in place of three. */
+  readonly isSingle?: boolean;
+  readonly hasBucket?: boolean;
+}
+
+/** One broker of a member. */
+export interface StageBroker {
+  readonly id: number;
+  readonly member: Member;
+  readonly directory: string;
+  /** `host:port`. */
+  readonly grpc: string;
+}
+
+/** One for each partition. With six, each broker of three hosts has some. */
+const orders = ['a', 'b', 'c', 'd', 'e', 'f'];
 
 export class Stage {
   readonly cluster: RealCluster;
   /** The environment of the nodes that start from now on. */
   readonly settings: Record<string, string>;
+  /** For the bucket, for copies and for other files. */
+  readonly folder: string;
+  readonly brokersPerMember: number;
   #nextId = 4;
 
-  private constructor(cluster: RealCluster, settings: Record<string, string>) {
+  private constructor(cluster: RealCluster, settings: Record<string, string>, folder: string) {
     this.cluster = cluster;
     this.settings = settings;
+    this.folder = folder;
+    this.brokersPerMember = Number(settings['OTTLA_BROKERS'] ?? 1);
   }
 
-  static async started(): Promise<Stage> {
-    // The procedures stop the nodes that have certain partitions, so these must stay where they are.
-    const settings = { OTTLA_OFFSETS_TOPIC_NUM_PARTITIONS: '4', OTTLA_BALANCER_MODE: 'repair' };
-    const cluster = await RealCluster.started(undefined, undefined, { withoutProxies: true, envOf: () => settings });
-    return new Stage(cluster, settings);
+  static async started({ layout, helm, isSingle = false, hasBucket = false }: StageOptions): Promise<Stage> {
+    const settings = await chartSettings(helm, [
+      `--set=broker.perPod=${layout === 'hosts' ? 2 : 1}`,
+      // The procedures stop the nodes that have certain partitions, so these must stay where they are.
+      '--set=settings.balancer.mode=repair',
+      '--set=settings.offsets.topic.num.partitions=4,settings.transaction.state.log.num.partitions=2',
+      '--set=settings.group.initial.rebalance.delay.ms=0',
+      ...(isSingle ? [preset('single')] : []),
+      ...(hasBucket ? ['--set=bucket.url=s3://replaced/below,bucket.backup=true'] : []),
+    ]);
+    const folder = mkdtempSync(join(tmpdir(), 'ottla-stage-'));
+    mkdirSync(join(folder, 'bucket'));
+    if (hasBucket) settings['OTTLA_REMOTE_STORAGE_URL'] = `file://${folder}/bucket`;
+    settings['OTTLA_BROKERS_PORT_STEP'] = String(portStep);
+    const cluster = await RealCluster.started(undefined, undefined, {
+      nodes: isSingle ? 1 : 3,
+      withoutProxies: true,
+      envOf: () => settings,
+      newPorts: portsOfHost,
+    });
+    return new Stage(cluster, settings, folder);
   }
 
-  /** Creates the topic `orders`, which all procedures keep. */
+  async close(): Promise<void> {
+    await this.cluster.close();
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  /** Creates the topic `orders`, which all procedures keep, and the topic of the groups. */
   async fill(): Promise<void> {
-    await this.cluster.mustCli('topic', 'create', 'orders', '--partitions', '3');
+    await this.cluster.mustCli('topic', 'create', 'orders', '--partitions', String(orders.length));
     await write(this.cluster, 'orders', orders);
+    await mustBeHealthy(this.cluster);
+  }
+
+  /** The brokers of all members. */
+  get brokers(): readonly StageBroker[] {
+    return this.cluster.members.flatMap((member) => this.brokersOf(member));
+  }
+
+  brokersOf(member: Member): readonly StageBroker[] {
+    return Array.from({ length: this.brokersPerMember }, (_, index) => ({
+      id: brokerIdAt(member.id, index),
+      member,
+      directory: brokerDirectoryAt(this.cluster.directoryOf(member), index),
+      grpc: `127.0.0.1:${member.ports.grpc + index * portStep}`,
+    }));
+  }
+
+  /** The replicas of a partition, with the leader first. `path` is the directory of the log. */
+  async replicasOf(topic: string, partition = 0): Promise<readonly (StageBroker & { readonly path: string })[]> {
+    const [found] = await withAdmin(this.cluster, (admin) => admin.describeTopics([topic], { sizes: false }));
+    const { leaderId, replicaIds } = found!.partitions[partition]!;
+    return this.brokers
+      .filter(({ id }) => replicaIds.includes(id))
+      .sort((one, other) => Number(other.id === leaderId) - Number(one.id === leaderId))
+      .map((broker) => ({ ...broker, path: join(broker.directory, 'logs', found!.topicId, String(partition)) }));
+  }
+
+  /** The output of a node that must not start. */
+  async refusalOf(member: Member): Promise<string> {
+    try {
+      await this.cluster.start(member);
+    } catch (error) {
+      if (error instanceof NodeDidNotStart) return error.output;
+      throw error;
+    }
+    throw new Error(`node ${member.id} has started`);
+  }
+
+  /** Waits until all brokers of a member are out of service. */
+  untilFenced(member: Member): Promise<void> {
+    return withAdmin(this.cluster, (admin) =>
+      untilNone(async () =>
+        (await admin.describeQuorum()).brokers
+          .filter(({ id, hostId = id, fenced }) => hostId === member.id && !fenced)
+          .map(({ id }) => `broker ${id} is not fenced`),
+      ),
+    );
   }
 
   async mustHaveOrders(): Promise<void> {
@@ -62,16 +165,15 @@ export class Stage {
   /** Ends the node, and deletes its data directory. */
   async wipe(member: Member): Promise<void> {
     await this.cluster.kill(member);
-    rmSync(this.cluster.directoryOf(member), { recursive: true });
+    rmSync(this.cluster.directoryOf(member), { recursive: true, maxRetries: 5 });
   }
 
   /** The node never returns. It is fenced soon after its end or its removal. */
   async unregister(member: Member): Promise<void> {
     await this.cluster.kill(member);
     this.cluster.forget(member);
-    await waitUntil(`node ${member.id} is unregistered`, stuckAfterMs, async () => {
-      return (await this.cluster.cli('cluster', 'unregister', String(member.id))).code === 0;
-    });
+    await this.untilFenced(member);
+    await this.cluster.mustCli('cluster', 'unregister', String(member.id));
   }
 
   async #addWhenWaiting(added: readonly Member[], flags: readonly string[]): Promise<void> {

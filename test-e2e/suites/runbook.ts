@@ -1,43 +1,73 @@
 /**
- * The procedures of docs/operations, with their commands, one after another on one cluster. Each ends with all records of
- * a topic, a new topic, a working group and a clean `ottla doctor`. The suite `upgrade` has the upgrade.
+ * The procedures of docs/operations, with their commands and the settings of the Helm chart, on plain nodes and on hosts of two brokers. Each
+ * ends with all records of a topic, a new topic, a working group, a clean `ottla doctor`, and equal records and metadata on all brokers.
+ * The suite `upgrade` has the upgrade.
  */
 import { messageOf } from '@ottla/base';
-import { isChosen } from '../lib/settings.ts';
+import { findHelm } from '../kubernetes/programs.ts';
+import { skip } from '../lib/requirements.ts';
+import { chosenVariants, isChosen } from '../lib/settings.ts';
+import { mustHaveEqualBrokers } from '../runbook/equal-brokers.ts';
 import { mustBeHealthy } from '../runbook/healthy.ts';
 import { lostMajority } from '../runbook/lost-majority.ts';
 import { lostNodes } from '../runbook/lost-nodes.ts';
 import { maintenance } from '../runbook/maintenance.ts';
-import { type Procedure, Stage } from '../runbook/stage.ts';
+import { type Procedure, Stage, type StageOptions } from '../runbook/stage.ts';
+
+/** The procedures of a group run one after another on one cluster. */
+interface Group extends Pick<StageOptions, 'isSingle' | 'hasBucket'> {
+  readonly procedures: readonly Procedure[];
+}
+
+const groups: readonly Group[] = [
+  { procedures: maintenance },
+  { procedures: lostNodes },
+  // These replace the whole cluster.
+  { procedures: lostMajority },
+];
+
+const layouts = ['nodes', 'hosts'] as const;
 
 /** The problems that were found. */
 export async function runRunbook(): Promise<string[]> {
   const problems: string[] = [];
-  for (const group of [maintenance, lostNodes, lostMajority]) {
-    const chosen = group.filter(([name]) => isChosen(name));
-    if (chosen.length > 0) problems.push(...(await runInTurn(chosen)));
+  const helm = await findHelm();
+  if ('missing' in helm) {
+    skip(helm.missing);
+    return problems;
   }
+  for (const layout of chosenVariants(layouts, layouts))
+    for (const { procedures, ...options } of groups) {
+      const chosen = procedures.filter(([name]) => isChosen(name));
+      problems.push(...(await runInTurn(chosen, { ...options, layout, helm: `${helm.found}helm` })));
+    }
   return problems;
 }
 
-/** Ends at the first problem, because the next procedure needs a healthy cluster. */
-async function runInTurn(procedures: readonly Procedure[]): Promise<readonly string[]> {
-  const stage = await Stage.started();
-  let current = 'the start';
-  try {
-    await stage.fill();
-    await mustBeHealthy(stage.cluster);
-    for (const [name, run] of procedures) {
-      current = name;
+/** After a problem, the next procedure gets a new cluster. */
+async function runInTurn(procedures: readonly Procedure[], options: StageOptions): Promise<readonly string[]> {
+  const problems: string[] = [];
+  let stage: Stage | undefined;
+  for (const [name, run] of procedures) {
+    const beganMs = performance.now();
+    try {
+      if (stage === undefined) {
+        stage = await Stage.started(options);
+        await stage.fill();
+      }
       await run(stage);
       await mustBeHealthy(stage.cluster);
       await stage.mustHaveOrders();
-      console.log(`  ${name}`);
+      await mustHaveEqualBrokers(stage);
+      console.log(`  ${options.layout}, ${name}: ${((performance.now() - beganMs) / 1000).toFixed(0)} s`);
+    } catch (error) {
+      problems.push(`${options.layout}, ${name}: ${messageOf(error)}`);
+      console.log(`  ${options.layout}, ${name} has failed:`, error);
+      for (const { id, node } of stage?.cluster.members ?? []) console.log(`node ${id}:`, node?.output().slice(-1_500));
+      await stage?.close();
+      stage = undefined;
     }
-    return [];
-  } catch (error) {
-    return [`${current}: ${messageOf(error)}`];
-  } finally {
-    await stage.cluster.close();
   }
+  await stage?.close();
+  return problems;
 }
