@@ -29,8 +29,16 @@ export { tlsSettingDeclarations } from './settings/tls-settings.ts';
 export { typedConfig, typedConfigProblem } from './settings/typed-configs.ts';
 export type { BackupLocation } from './snapshot/backup-location.ts';
 export * from './snapshot/recover-node.ts';
-export * from './snapshot/restore-backup.ts';
-export * from './snapshot/restore-snapshot.ts';
+export {
+  type ListedBackupPoint,
+  listBackupPoints,
+  type RestoreBackupOptions,
+  type RestoredBackup,
+  type RestoredOffsets,
+  type RestoredSecurity,
+  restoreBackup,
+} from './snapshot/restore-backup.ts';
+export { type RestoredSnapshot, type RestoreSnapshotOptions, restoreSnapshot } from './snapshot/restore-snapshot.ts';
 export { type SnapshotDescription, type SnapshotWriter, snapshotWriter } from './snapshot/snapshot-file.ts';
 export * from './snapshot/verify-backup.ts';
 export * from './start-cluster.ts';

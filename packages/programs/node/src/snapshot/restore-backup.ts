@@ -110,7 +110,7 @@ export function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBa
 }
 
 /** Logs and metadata are built in a folder of their own, and the identity is written last. So a node never starts on a part of them. */
-async function restoreInto(
+export async function restoreInto(
   directory: string,
   backup: Backup,
   platform: Platform,
@@ -165,7 +165,7 @@ async function restoreInto(
     position,
     saved,
     amend,
-    nowMs: Date.now(),
+    nowMs: platform.clock.wallMs(),
   });
   const identity = await takeIdentity(
     files,

@@ -1,12 +1,13 @@
 /** Creates the data directory of a single node from a saved snapshot. */
 import { resolve } from 'node:path';
-import { messageOf } from '@ottla/base';
+import { messageOf, type Platform } from '@ottla/base';
 import { foundRestoredLog, MetadataLogError } from '@ottla/metadata-service';
 import {
   nodeCrc32c as crc32c,
   createNodeFileSystem,
   createNodeRandomness,
   levelKeyValueStores,
+  nodeClock,
 } from '@ottla/platform-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { markInitialised, takeIdentity } from '../node/identity.ts';
@@ -33,8 +34,20 @@ export interface RestoredSnapshot {
  * A node that starts on the directory is a cluster of its own, with the old cluster id. Throws a `NodeError`. A
  * directory with the data of a node is not changed. An incompletely restored directory is refused at the start.
  */
-export async function restoreSnapshot({ file, dataDir, nodeId }: RestoreSnapshotOptions): Promise<RestoredSnapshot> {
-  const files = createNodeFileSystem();
+export function restoreSnapshot(options: RestoreSnapshotOptions): Promise<RestoredSnapshot> {
+  const ports = {
+    files: createNodeFileSystem(),
+    keyValueStores: levelKeyValueStores,
+    randomness: createNodeRandomness(),
+    clock: nodeClock,
+  };
+  return restoreSnapshotOn(ports, options);
+}
+
+export async function restoreSnapshotOn(
+  { files, keyValueStores, randomness, clock }: Pick<Platform, 'files' | 'keyValueStores' | 'randomness' | 'clock'>,
+  { file, dataDir, nodeId }: RestoreSnapshotOptions,
+): Promise<RestoredSnapshot> {
   const directory = resolve(dataDir);
   const content = await files.readFile(resolve(file));
   const { clusterId, position, savedAtMs, parts, recordCount } = readSnapshotFile(file, content);
@@ -45,18 +58,18 @@ export async function restoreSnapshot({ file, dataDir, nodeId }: RestoreSnapshot
     const restore = async (): Promise<void> => {
       const path = `${directory}/metadata`;
       await foundRestoredLog({
-        stores: levelKeyValueStores,
+        stores: keyValueStores,
         path,
         crc32c,
         clusterId,
         nodeId,
         position,
         saved: { parts },
-        nowMs: Date.now(),
+        nowMs: clock.wallMs(),
       });
       found.isRestored = true;
     };
-    const identity = await takeIdentity(files, createNodeRandomness(), directory, { nodeId, clusterId }, restore);
+    const identity = await takeIdentity(files, randomness, directory, { nodeId, clusterId }, restore);
     if (!found.isRestored)
       throw new NodeError(
         'foreignDirectory',
