@@ -119,11 +119,11 @@ export class History {
     }
   }
 
-  /** After an unclean election, other records have the offsets from `nextOffset` on. */
+  /** After an unclean election or a restore, other records have the offsets from `nextOffset` on. */
   restoreEvents(page: StoredPage, nextOffset: number): boolean {
     const events = this.events.restore(page);
     for (const event of events ?? []) {
-      if (event.offset < nextOffset) this.#index(event);
+      if (Math.max(event.offset, event.duplicateOf) < nextOffset) this.#index(event);
       else this.events.update(event, expiredEvent);
     }
     return events !== undefined;

@@ -66,6 +66,7 @@ export type { Delivery, PartitionFailure, QueueSession, SessionPartition, Taken 
 export { isUnreadable } from './queues/queue-session.ts';
 export { Queues } from './queues/queues.ts';
 export type { RemoteStorage, RemoteStorageParts } from './remote-storage.ts';
+export { restoreSchedules } from './schedules/restored-schedules.ts';
 export { Scheduler } from './schedules/scheduler.ts';
 export { SchedulesService, scheduleProblem } from './schedules/schedules-service.ts';
 export { ProducersService } from './transactions/producers-service.ts';

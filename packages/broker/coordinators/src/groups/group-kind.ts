@@ -3,6 +3,7 @@ import type { DescribeGroupsResponseDescribedGroupInput, Reader } from '@ottla/k
 import type { CoordinatorRecord } from '../machine.ts';
 import type { CommitOffsetsInput, HeartbeatInput, LeaveInput, ListedGroup, SyncInput } from './messages.ts';
 import type { CommittedOffset } from './offsets/committed-offset.ts';
+import { type TopicsView } from './topics-view.ts';
 import type { Turn } from './turn.ts';
 
 /** The members of a group, whatever its kind. */
@@ -52,7 +53,7 @@ export interface GroupKind<State extends Members> {
   /** Topics of the cluster were created, deleted or extended. */
   topicsChanged?(state: State): void;
   /** Forgets a deleted topic. Returns the records of that change. */
-  topicDeleted?(state: State, topicId: TopicId): CoordinatorRecord[];
+  topicDeleted?(state: State, topicId: TopicId, topics: TopicsView): CoordinatorRecord[];
   /** Forgets the topics that were deleted while no coordinator was loaded. Returns the records of that change. */
   expireTopics?(turn: Turn, state: State): CoordinatorRecord[];
 

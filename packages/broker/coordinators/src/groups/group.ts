@@ -62,5 +62,6 @@ export function forgetTopics(
   );
   turn.append(records);
   const { membership } = group;
-  for (const { topicId } of topics) turn.append(kindOf(membership).topicDeleted?.(membership, topicId) ?? []);
+  for (const { topicId } of topics)
+    turn.append(kindOf(membership).topicDeleted?.(membership, topicId, turn.topics) ?? []);
 }

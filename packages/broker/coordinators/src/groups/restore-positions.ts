@@ -1,4 +1,5 @@
 /** The positions of groups in a topic that is restored from a backup point. */
+
 import type { TopicId } from '@ottla/base';
 import type { CoordinatorRecord, RequestId, TransactionEnd } from '../machine.ts';
 import { type Group, newGroup } from './group.ts';
@@ -11,6 +12,7 @@ import { offsetRecord } from './offsets/offset-records.ts';
 import { OpenTransactions } from './open-transactions.ts';
 import { readGroupRecord } from './records.ts';
 import { replayRecord } from './replay.ts';
+import { followReplacedTopics, restoredHead } from './share/replaced-topics.ts';
 import { ShareGroup } from './share/share-group.ts';
 import { deleteTopic, raiseEpoch, storeHead, storePage, storeTopic } from './share/share-records.ts';
 import type { Turn } from './turn.ts';
@@ -107,12 +109,15 @@ function restoreOffsets(turn: Turn, group: Group, input: Restoring<'offsets'>): 
 function restoreShare(turn: Turn, { membership }: Group, input: Restoring<'share'>): GroupReplies['restorePositions'] {
   const { topicId, positions } = input;
   if (membership.type !== 'share') return 'otherKind';
+  followReplacedTopics(turn, membership);
   if (membership.epoch === 0) turn.append([raiseEpoch(membership)]);
   turn.append([...deleteTopic(membership, topicId), storeTopic(membership, topicId, positions.addedFrom)]);
   for (const { partition, head, pages } of positions.partitions) {
     const id = { topicId, partition };
-    const unowned = { ...head, owner: '', leaderEpoch: -1, writtenEpoch: -1, sequence: 0 };
-    turn.append([...pages.map((page) => storePage(membership, id, page)), storeHead(membership, id, unowned)]);
+    turn.append([
+      ...pages.map((page) => storePage(membership, id, page)),
+      storeHead(membership, id, restoredHead(head)),
+    ]);
   }
   return 'restored';
 }

@@ -133,7 +133,8 @@ export class GroupOffsetsService {
   #awaitsRestore(groupId: string, found: readonly FoundTopic[]): boolean {
     const { metadata, groups } = this.#context;
     return found.some(({ topicId }) => {
-      const open = metadata.image().topics.get(topicId)?.restore?.coordinators ?? [];
+      const restore = metadata.image().topics.get(topicId)?.restore;
+      const open = restore?.source.withGroups === true ? restore.coordinators : [];
       return open.length > 0 && open.includes(partitionOfGroup(groupId, groups.coordinators.length));
     });
   }

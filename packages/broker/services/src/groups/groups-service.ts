@@ -35,6 +35,7 @@ import {
   type MetadataAccess,
   type MetadataDelta,
   type NodeDefaults,
+  replacementOf,
 } from '@ottla/metadata-core';
 import {
   type Cancel,
@@ -354,6 +355,11 @@ function topicsView(metadata: MetadataAccess): TopicsView {
     },
     nameOf: (id) => metadata.image().topics.get(id)?.name,
     names: () => metadata.image().topicIds.keys(),
+    continuationOf: (id) => {
+      const topic = replacementOf(metadata.image().topics.values(), id);
+      const endOffsets = topic?.restore?.replaced?.endOffsets ?? [];
+      return topic === undefined || endOffsets.length === 0 ? undefined : { id: topic.id, endOffsets };
+    },
   };
 }
 

@@ -1,14 +1,16 @@
 import { messageOf, ThrottledLog, type Timer } from '@ottla/base';
-import { hasCapability, keyAt, type MetadataDelta } from '@ottla/metadata-core';
+import { hasCapability, keyAt, type MetadataDelta, type MetadataImage, replacementOf } from '@ottla/metadata-core';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import { scheduleClockStepMsMax, scheduleRetryMs, wallClockCheckMs } from '../limits.ts';
 import type { QueuesContext, QueuesOptions } from '../queues/context.ts';
 import { dueRun, nextRunMs } from './planned-times.ts';
+import { scheduleFor } from './restored-schedules.ts';
 import {
   placeOf,
   readSchedule,
   type StoredSchedule,
   scheduleKeys,
+  schedulePath,
   schedulesPrefix,
   storeSchedule,
 } from './stored-schedule.ts';
@@ -116,7 +118,9 @@ export class Scheduler implements HostedCoordinator {
     }
     const topic = image.topics.get(schedule.topicId);
     if (topic === undefined)
-      return (await storeSchedule(metadata, entry.path, key, undefined)) === true ? 0 : scheduleRetryMs;
+      return (await storeSchedule(metadata, entry.path, key, afterDeletion(image, schedule))) === true
+        ? 0
+        : scheduleRetryMs;
     const { partition: index } = placeOf(schedule);
     if (topic.partitions[index]?.leader !== nodeId) return Infinity;
     const partition = partitions.get(schedule.topicId, index);
@@ -166,6 +170,13 @@ export class Scheduler implements HostedCoordinator {
       context.logger.warn('schedule.runs.missed', { topic: topic.name, schedule: schedule.name, missed, plannedMs });
     return stored ? 0 : scheduleRetryMs;
   }
+}
+
+/** A schedule ends with its topic, unless a restore has replaced that. A program may have set it there already. */
+function afterDeletion(image: MetadataImage, schedule: StoredSchedule): StoredSchedule | undefined {
+  const next = replacementOf(image.topics.values(), schedule.topicId);
+  if (next === undefined || keyAt(image, schedulePath(next.id, schedule.name)) !== undefined) return undefined;
+  return scheduleFor(next, schedule);
 }
 
 /** A clock that was 30 days ahead for a moment has planned the next run of an hourly schedule in 30 days. */

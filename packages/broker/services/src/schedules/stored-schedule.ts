@@ -63,7 +63,7 @@ export function readSchedule(key: KeyState | undefined): StoredSchedule | undefi
   }
 }
 
-/** Replaces or deletes the key, if it still is as `before`. False if it is not. */
+/** Replaces or deletes the key, if it still is as `before`. False if it is not. A schedule with another topic moves to a free path. */
 export async function storeSchedule(
   metadata: MetadataAccess,
   path: string,
@@ -71,13 +71,17 @@ export async function storeSchedule(
   after: StoredSchedule | undefined,
 ): Promise<boolean | ProtocolOutcome> {
   const value = after && new TextEncoder().encode(JSON.stringify(after));
+  const target = after === undefined ? path : schedulePath(after.topicId, after.name);
+  const isAt = (at: string, number: number) =>
+    ({ kind: 'number', path: at, of: 'modRevision', is: 'equal', number }) as const;
   const result = await submit(metadata, {
     kind: 'transact',
-    conditions: [{ kind: 'number', path, of: 'modRevision', is: 'equal', number: before?.modRevision ?? 0 }],
+    conditions: [isAt(path, before?.modRevision ?? 0), ...(target === path ? [] : [isAt(target, 0)])],
     operations: [
-      value === undefined
-        ? { kind: 'delete', path }
-        : { kind: 'put', path, value, sequential: false, session: undefined },
+      ...(value === undefined || target !== path ? [{ kind: 'delete', path } as const] : []),
+      ...(value === undefined
+        ? []
+        : [{ kind: 'put', path: target, value, sequential: false, session: undefined } as const]),
     ],
     otherwise: [],
   });

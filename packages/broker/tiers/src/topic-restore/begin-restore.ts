@@ -11,6 +11,7 @@ import {
   isRestoring,
   type MetadataImage,
   replicaCountOf,
+  shareConfigs,
   type TopicState,
   throttledReplicas,
   topicByName,
@@ -63,9 +64,10 @@ export async function prepareRestore(
   const { id: pointId, takenAtMs } = found.open.point;
   if (isDone(pointId)) return undefined;
   mustBeReplaceable(known, request, found.topic.id);
-  const coordinators = groups ? coordinatorsOf(found.open, metadata.image()) : [];
+  const readsGroups = groups || (name === request.topic && mayHaveQueues(found.open, metadata.image()));
+  const coordinators = readsGroups ? coordinatorsOf(found.open, metadata.image()) : [];
   check.pointId = pointId;
-  const needed = [request.topic, transactionTopicName, ...(groups ? [offsetsTopicName] : [])];
+  const needed = [request.topic, transactionTopicName, ...(readsGroups ? [offsetsTopicName] : [])];
   const parts = partsOf(found.open).filter(({ topic }) => needed.includes(topic));
   const losses = await check.losses(parts, replace || skipLost);
   if (losses.length > 0 && !skipLost) throw lossError(pointId, losses);
@@ -213,6 +215,13 @@ function newTopic({ open, topic }: Source, request: RestoreTopicRequest): NewTop
 
 function offsetsIn(ranges: readonly Pick<Part, 'startOffset' | 'endOffset'>[]): number {
   return ranges.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0);
+}
+
+/** A queue begins at the start of its topic, so without its state it would run all jobs again. Its group has a config that says so. */
+function mayHaveQueues(open: OpenPoint, image: MetadataImage): boolean {
+  const [before, now] = [open.image, image].map((one) => topicByName(one, offsetsTopicName)?.partitions.length);
+  const hasQueue = [...open.image.configs.values()].some((own) => own.has(shareConfigs.start.name));
+  return hasQueue && before === now && hasCapability(image, 'restoredQueues');
 }
 
 /** The partitions of `__consumer_offsets` that had records. A group must still belong to the same one. */

@@ -19,6 +19,7 @@ export async function restoreGroups(
   const counts = { ...noRestoreCounts };
   let hasRemovedMembers = false;
   for (const [groupId, positions] of scan.positions()) {
+    if (positions.kind !== 'share' && !reader.source.withGroups) continue;
     // An earlier leader may have finished this step during the download, and the group may have moved on.
     if (metadata.image().topics.get(topicId)?.restore?.coordinators.includes(coordinator) !== true) break;
     const result = await context.restorePositions({ groupId, topic, topicId, positions });

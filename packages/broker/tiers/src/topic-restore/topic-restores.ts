@@ -1,6 +1,7 @@
 import { type BrokerId, messageOf, type TopicId } from '@ottla/base';
 import {
   type AdvanceTopicRestore,
+  hasCapability,
   isRestoring,
   type MetadataImage,
   type TopicRestore,
@@ -9,10 +10,11 @@ import {
 } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import { peerBackupService, type RestoredTopic } from '@ottla/rpc';
-import { offsetsTopicName } from '@ottla/services';
+import { offsetsTopicName, restoreSchedules } from '@ottla/services';
 import { isLost } from '../bucket/bucket.ts';
 import type { StorageContext } from '../context.ts';
 import { failurePauseMsMax, failurePauseMsMin, filledPartitionsMax } from '../limits.ts';
+import { readOpenPoint } from '../restore/open-point.ts';
 import { PartitionFiller } from './partition-filler.ts';
 import { PointReader } from './point-reader.ts';
 import { restoreGroups } from './restore-groups.ts';
@@ -125,6 +127,12 @@ export class TopicRestores {
     attempts.isRunning = true;
     this.#running += 1;
     try {
+      if (list === 'partitions' && partition === 0 && needsSchedules(context.metadata.image(), topic))
+        await restoreSchedules(
+          context,
+          (await readOpenPoint(context.bucket, topic.restore.source.pointId)).image,
+          topic,
+        );
       const counts = await (list === 'coordinators'
         ? restoreGroups(context, work.reader, topic, partition)
         : new PartitionFiller(context, led).fill(work.reader, progressed));
@@ -183,6 +191,11 @@ export class TopicRestores {
       problem: reports.find(({ problem }) => problem !== '')?.problem ?? '',
     };
   }
+}
+
+/** A copy under another name gets no runs. If the replaced topic had the point, a schedule that it lacks was deleted on purpose. */
+function needsSchedules(image: MetadataImage, { name, restore: { source, replaced } }: Restored): boolean {
+  return hasCapability(image, 'restoredQueues') && name === source.name && (replaced?.endOffsets.length ?? 0) === 0;
 }
 
 function leaderOf({ of, partition }: Step): BrokerId {

@@ -1,12 +1,21 @@
 /** Plans the restore of one topic from a backup point. */
-import { assert, ErrorCode, outcome, type ProtocolOutcome, succeeded, success, type TopicId } from '@ottla/base';
+import {
+  assert,
+  ErrorCode,
+  isValidPosition,
+  outcome,
+  type ProtocolOutcome,
+  succeeded,
+  success,
+  type TopicId,
+} from '@ottla/base';
 import { hasCapability, levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { TopicLifeSet } from '../records/archives.ts';
 import { replayAll } from '../replay.ts';
 import { type BucketState, bucketFeature } from '../state/archive.ts';
-import { isRestoring, noRestoreCounts } from '../state/topic.ts';
+import { isRestoring, noRestoreCounts, type TopicRestore } from '../state/topic.ts';
 import { lifeOf, restoredLife } from '../state/topic-life.ts';
 import { planCreateTopics } from '../topics/plan-create.ts';
 import { planDeleteTopics } from '../topics/plan-delete.ts';
@@ -18,7 +27,7 @@ export function planBeginTopicRestore(
   command: BeginTopicRestore,
   context: PlanContext,
 ): Plan<ArchiveReply> {
-  const { topic, replacedId, source, coordinators } = command;
+  const { topic, replacedId, source } = command;
   const replaced = replacedId === undefined ? [] : [{ name: undefined, topicId: replacedId }];
   const deletion = planDeleteTopics(image, { kind: 'deleteTopics', topics: replaced }, context);
   const without = replayAll(image, deletion.records);
@@ -31,7 +40,7 @@ export function planBeginTopicRestore(
     [...deletion.reply.topics, created].find((one) => !succeeded(one.outcome))?.outcome;
   if (problem !== undefined) return { records: [], reply: { outcome: problem } };
   const partitions = Array.from({ length: created.partitions }, (_, index) => index);
-  const restore = { source, coordinators, partitions, counts: noRestoreCounts };
+  const restore = { source, partitions, counts: noRestoreCounts, ...groupSteps(image, command) };
   return {
     records: [
       ...deletion.records,
@@ -40,6 +49,29 @@ export function planBeginTopicRestore(
       { kind: 'topicRestoreSet', topicId: created.topicId, restore },
     ],
     reply: { outcome: success },
+  };
+}
+
+/** Queues that keep their present state need nothing from the point, unless the operator asks for its groups. */
+function groupSteps(
+  image: MetadataImage,
+  { sourceLife, replacedId, source, coordinators }: BeginTopicRestore,
+): Pick<TopicRestore, 'coordinators' | 'replaced'> {
+  const topic = replacedId === undefined ? undefined : image.topics.get(replacedId);
+  if (topic === undefined || sourceLife === undefined || !hasCapability(image, 'restoredQueues'))
+    return { coordinators };
+  const life = lifeOf(topic);
+  const hasPoint =
+    life.originId === sourceLife.life.originId &&
+    sourceLife.endOffsets.every((endOffset, partition) =>
+      isValidPosition(life, { lifeId: sourceLife.life.id, partition, endOffset }),
+    );
+  // A restore that begins again may not have reached its groups and schedules.
+  const isSettled = !isRestoring(topic) || (topic.restore?.replaced?.endOffsets.length ?? 0) > 0;
+  const keepsState = hasPoint && isSettled;
+  return {
+    coordinators: keepsState && !source.withGroups ? [] : coordinators,
+    replaced: { topicId: topic.id, endOffsets: keepsState ? sourceLife.endOffsets : [] },
   };
 }
 

@@ -1,13 +1,13 @@
 /** The formats of the records about the restore of a topic. The rules are in record-kinds.ts. */
 import type { TopicId } from '@ottla/base';
-import type { RestoreCounts } from '../state/topic.ts';
+import type { RestoreCounts, TopicRestore } from '../state/topic.ts';
 import { type FieldReader, FieldWriter } from './fields.ts';
 import type { RecordFormats } from './record-format.ts';
 
 export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestoreAdvanced' | 'topicLifeSet'> = {
   topicRestoreSet: {
     number: 55,
-    write({ topicId, restore: { source, coordinators, partitions, counts } }, fields) {
+    write({ topicId, restore: { source, coordinators, partitions, counts, replaced } }, fields) {
       writeCounts(counts, fields).text(5, topicId).numbers(6, coordinators).numbers(7, partitions);
       fields.number(8, source.pointId).number(9, source.takenAtMs).text(10, source.topicId).text(11, source.name);
       fields.number(12, source.offsets).flag(13, source.withGroups);
@@ -16,6 +16,8 @@ export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestor
           14,
           new FieldWriter().text(1, topic).number(2, partition).number(3, startOffset).number(4, endOffset),
         );
+      if (replaced !== undefined)
+        fields.nested(30, new FieldWriter().text(1, replaced.topicId).numbers(2, replaced.endOffsets));
     },
     read: (fields) => ({
       kind: 'topicRestoreSet',
@@ -24,6 +26,7 @@ export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestor
         counts: readCounts(fields),
         coordinators: fields.numbers(6),
         partitions: fields.numbers(7),
+        ...readReplaced(fields),
         source: {
           pointId: fields.number(8),
           takenAtMs: fields.number(9),
@@ -73,6 +76,11 @@ export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestor
     }),
   },
 };
+
+function readReplaced(fields: FieldReader): Pick<TopicRestore, 'replaced'> {
+  const [one] = fields.nested(30);
+  return one === undefined ? {} : { replaced: { topicId: one.text(1) as TopicId, endOffsets: one.numbers(2) } };
+}
 
 function writeCounts({ offsets, markers, groups, skippedGroups }: RestoreCounts, fields: FieldWriter): FieldWriter {
   return fields.number(1, offsets).number(2, markers).number(3, groups).number(4, skippedGroups);

@@ -48,6 +48,7 @@ const capabilities = {
   keyIndex: { level: 10, words: 'Indexes by key' },
   topicRestores: { level: 10, words: 'Restores of single topics' },
   jobOptions: { level: 10, words: 'Priorities, ids, results and limits of jobs' },
+  restoredQueues: { level: 11, words: 'Queues and schedules that outlast the restore of their topic' },
   topicLives: { level: 11, words: 'Positions that are checked after a restore' },
   declaredUses: { level: 11, words: 'Declared uses of topics' },
   retentionPauses: { level: 11, words: 'Pauses of retention' },

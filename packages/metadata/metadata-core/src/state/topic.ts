@@ -53,6 +53,21 @@ export interface TopicRestore {
   /** The partitions of the topic that lack records. */
   readonly partitions: readonly number[];
   readonly counts: RestoreCounts;
+  /** Missing if no topic was replaced, and below the feature level of `restoredQueues`. */
+  readonly replaced?: ReplacedTopic;
+}
+
+/** The topic that a restore has deleted. Its schedules go to the new one. */
+export interface ReplacedTopic {
+  readonly topicId: TopicId;
+  /** The ends of the point, by partition, up to which its queues keep their state. Empty if it did not have all these records. */
+  readonly endOffsets: readonly number[];
+}
+
+/** The topic that a restore has put in the place of a deleted one. */
+export function replacementOf(topics: Iterable<TopicState>, topicId: TopicId): TopicState | undefined {
+  for (const topic of topics) if (topic.restore?.replaced?.topicId === topicId) return topic;
+  return undefined;
 }
 
 /** Whether the topic is still being filled. Clients can neither read nor write it then. */

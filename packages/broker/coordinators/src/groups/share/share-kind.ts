@@ -3,6 +3,7 @@ import type { GroupKind } from '../group-kind.ts';
 import type { ShareGroupDescription, ShareInput } from '../share-messages.ts';
 import type { TopicsView } from '../topics-view.ts';
 import type { Turn } from '../turn.ts';
+import { followReplacedTopics, leaveTopic } from './replaced-topics.ts';
 import { ShareGroup } from './share-group.ts';
 import {
   assignedTopics,
@@ -12,7 +13,7 @@ import {
   refuseHeartbeat,
   shareHeartbeat,
 } from './share-members.ts';
-import { deleteGroup, deleteTopic, readShareRecord } from './share-records.ts';
+import { deleteGroup, readShareRecord } from './share-records.ts';
 import { deleteShareOffsets, loadShare, setShareOffsets, writeShare } from './share-state.ts';
 
 /** Share groups. They never expire and never change their kind, because their state says which work is undone. */
@@ -21,6 +22,7 @@ export const shareKind: GroupKind<ShareGroup> = {
   isStored: () => true,
   tombstones: deleteGroup,
   resume: (turn, group) => {
+    followReplacedTopics(turn, group);
     for (const member of group.members.values())
       member.expiresAtMs = turn.after(turn.shareTimesOf(group.id).sessionTimeoutMs);
   },
@@ -31,10 +33,10 @@ export const shareKind: GroupKind<ShareGroup> = {
       member.expiresAtMs = extended(member.expiresAtMs, turn.shareTimesOf(id).sessionTimeoutMs);
   },
   awaitsMembers: () => true,
-  topicDeleted: deleteTopic,
+  topicDeleted: leaveTopic,
   // As with committed offsets, this node knows every topic that an earlier coordinator has stored.
   expireTopics: ({ topics }, group) =>
-    [...group.topics.keys()].flatMap((id) => (topics.nameOf(id) === undefined ? deleteTopic(group, id) : [])),
+    [...group.topics.keys()].flatMap((id) => (topics.nameOf(id) === undefined ? leaveTopic(group, id, topics) : [])),
   heartbeat: (turn, _group, { to }) => {
     turn.reply('heartbeat', to, ErrorCode.UNKNOWN_MEMBER_ID);
     return false;
@@ -65,6 +67,7 @@ export function handleShare(
   obstacle: 'otherKind' | 'noMemory' | undefined,
 ): ShareGroup | undefined {
   const { to, groupId } = input;
+  if (known !== undefined) followReplacedTopics(turn, known);
   const creates = input.kind === 'setShareOffsets' || (input.kind === 'shareHeartbeat' && input.memberEpoch === 0);
   const group = known ?? (creates && obstacle === undefined ? new ShareGroup(groupId) : undefined);
   const absent = creates && obstacle === 'noMemory' ? noShareMemory[0] : ErrorCode.GROUP_ID_NOT_FOUND;

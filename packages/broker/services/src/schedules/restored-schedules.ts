@@ -1,0 +1,57 @@
+/** The schedules of a restored topic: those of the topic that it replaces, and those of the point if that topic was another one. */
+import { type Logger, partitionOfKey } from '@ottla/base';
+import {
+  keyAt,
+  type MetadataAccess,
+  type MetadataImage,
+  type TopicRestore,
+  type TopicState,
+} from '@ottla/metadata-core';
+import { limitProblem } from './schedule-problems.ts';
+import {
+  fromBase64,
+  readSchedule,
+  type StoredSchedule,
+  scheduleKeys,
+  schedulePath,
+  storeSchedule,
+} from './stored-schedule.ts';
+
+/** The same schedule for a restored topic, which may have fewer partitions. The offset of its last run means nothing there. */
+export function scheduleFor({ id, partitions }: TopicState, schedule: StoredSchedule): StoredSchedule {
+  const { key, name, last, partition } = schedule;
+  const keyBytes = fromBase64(key) ?? new TextEncoder().encode(name);
+  return {
+    ...schedule,
+    topicId: id,
+    partition: partition < partitions.length ? partition : partitionOfKey(keyBytes, partitions.length),
+    last: last && { ...last, isWritten: true },
+  };
+}
+
+/** Adds the schedules that the source had at the point, unless their names are taken. It can be repeated. */
+export async function restoreSchedules(
+  { metadata, logger }: { readonly metadata: MetadataAccess; readonly logger: Logger },
+  point: MetadataImage,
+  topic: TopicState & { readonly restore: TopicRestore },
+): Promise<void> {
+  const { source, replaced } = topic.restore;
+  const owners = replaced === undefined ? [topic.id] : [topic.id, replaced.topicId];
+  for (const stored of scheduleKeys(point).map(readSchedule)) {
+    if (stored?.topicId !== source.topicId) continue;
+    const image = metadata.image();
+    if (owners.some((id) => keyAt(image, schedulePath(id, stored.name)) !== undefined)) continue;
+    const schedule = scheduleFor(topic, stored);
+    const problem = limitProblem(image, schedule);
+    if (problem !== undefined) {
+      logger.warn('topic.restore.schedule.skipped', {
+        topic: topic.name,
+        schedule: stored.name,
+        reason: problem.message,
+      });
+      continue;
+    }
+    const result = await storeSchedule(metadata, schedulePath(topic.id, stored.name), undefined, schedule);
+    if (typeof result !== 'boolean') throw new Error(`schedule ${stored.name}: ${result.message}`);
+  }
+}
