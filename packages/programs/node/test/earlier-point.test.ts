@@ -103,6 +103,28 @@ test('later topics, partitions, points and eras are counted, tiered or not', asy
   expect(lossOf(await takeOver('newer', points.earlier))).toEqual([...loss, 'tiered/0 10-13'].sort());
 });
 
+test.each([1, 3])('the last point with a deleted topic outlasts a take-over after %i more points', async (count) => {
+  rmSync(bucket, { recursive: true });
+  mkdirSync(bucket);
+  let last = 0;
+  const history = async (admin: Admin, write: Write): Promise<void> => {
+    await admin.storage.backUp();
+    await admin.createTopics([{ name: 'gone' }]);
+    await write('gone', 10);
+    last = (await admin.storage.backUp()).id;
+    await admin.deleteTopics(['gone']);
+    for (let taken = 0; taken < count; taken += 1) await admin.storage.backUp();
+  };
+  await using('first', history, { 'backup.enable': true });
+  await takeOver('second');
+
+  const later = async (admin: Admin): Promise<void> => {
+    for (let taken = 0; taken < 3; taken += 1) await admin.storage.backUp();
+    expect((await admin.storage.describe()).points.map(({ id }) => id)).toContain(last);
+  };
+  await using('second', later, { 'backup.enable': true });
+});
+
 test('a later point is not the newest one any more, but can still be chosen before the first sweep', async () => {
   await takeOver('new', points.earlier);
 

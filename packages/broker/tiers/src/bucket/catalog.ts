@@ -1,6 +1,6 @@
 /** The objects that are about the whole cluster: claims and backup points. */
 import { ObjectStoreError } from '@ottla/base';
-import { type BucketState, hasCapability, type MetadataImage } from '@ottla/metadata-core';
+import { type BucketState, hasCapability, type KeptPoint, type MetadataImage } from '@ottla/metadata-core';
 import { takeOverDistance } from '../limits.ts';
 import { type Bucket, isLost } from './bucket.ts';
 import { numbered, numberInKey } from './layout.ts';
@@ -215,6 +215,30 @@ export async function stateAfterTakeOver(bucket: Bucket, owner: string, versionB
   }));
   const version = Math.max(versionBefore, newestNumber, points.at(-1)?.id ?? 0) + takeOverDistance;
   return { version, owner, claim: version, era: version, points };
+}
+
+/**
+ * Marks each point that has a topic which the next one lacks. A take-over cannot copy the marks from its metadata: a point is marked only
+ * after the metadata of the next one was read, and metadata from a copy does not know the later points.
+ */
+export async function withDeletionsMarked(bucket: Bucket, points: readonly KeptPoint[]): Promise<KeptPoint[]> {
+  const marked: KeptPoint[] = [];
+  let laterTopics: ReadonlySet<string> | undefined;
+  for (const point of points.toReversed()) {
+    const topics = await topicsOfPoint(bucket, point);
+    const precedesDeletion = topics === undefined || [...topics].some((id) => laterTopics?.has(id) === false);
+    marked.unshift(precedesDeletion ? { ...point, precedesDeletion } : point);
+    laterTopics = topics ?? new Set();
+  }
+  return marked;
+}
+
+/** Undefined if they are unknown. An old object that cannot be read, such as an archived one, must not stop new points. */
+export function topicsOfPoint(bucket: Bucket, { snapshot }: KeptPoint): Promise<ReadonlySet<string> | undefined> {
+  return readPointContent(bucket, snapshot).then(
+    ({ partitions }) => new Set(partitions.map(({ topicId }) => topicId)),
+    (error: unknown) => (isLost(error) ? new Set<string>() : undefined),
+  );
 }
 
 async function numbersIn(bucket: Bucket, folder: string): Promise<number[]> {

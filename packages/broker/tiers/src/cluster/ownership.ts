@@ -1,5 +1,5 @@
 import { messageOf, ObjectStoreError, randomHex, succeeded } from '@ottla/base';
-import { type BucketState, levelProblem, type MetadataImage } from '@ottla/metadata-core';
+import { type BucketState, hasCapability, levelProblem, type MetadataImage } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
 import {
   type Claim,
@@ -8,6 +8,7 @@ import {
   pointsInClaim,
   readClaims,
   stateAfterTakeOver,
+  withDeletionsMarked,
   writeClaim,
 } from '../bucket/catalog.ts';
 import { probeBucket } from '../bucket/probe.ts';
@@ -120,7 +121,9 @@ export class Ownership {
       );
     const before = image.bucket;
     const after = await stateAfterTakeOver(bucket, randomHex(randomness), before.version);
-    await this.#write(before, { ...after, points: inheritedPoints(after.points, before), restored: before.restored });
+    const inherited = inheritedPoints(after.points, before);
+    const points = hasCapability(image, 'topicRestores') ? await withDeletionsMarked(bucket, inherited) : inherited;
+    await this.#write(before, { ...after, points, restored: before.restored });
     return true;
   }
 

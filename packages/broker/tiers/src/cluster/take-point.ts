@@ -27,8 +27,7 @@ import {
   topicConfigSynonyms,
 } from '@ottla/metadata-core';
 import { type PartitionCut, peerBackupService } from '@ottla/rpc';
-import { isLost } from '../bucket/bucket.ts';
-import { type Point, type PointContent, type PointPartition, readPointContent } from '../bucket/catalog.ts';
+import { type Point, type PointContent, type PointPartition, topicsOfPoint } from '../bucket/catalog.ts';
 import { numbered } from '../bucket/layout.ts';
 import type { StorageContext } from '../context.ts';
 import { beginsPart, keptPoints } from '../core/points.ts';
@@ -113,11 +112,8 @@ async function withDeletionMarked(
 ): Promise<readonly KeptPoint[]> {
   const last = points.findLast(({ isComplete }) => isComplete);
   if (last === undefined || !hasCapability(image, 'topicRestores')) return points;
-  // An old object that cannot be read, such as an archived one, must not stop new points.
-  const content = await readPointContent(bucket, last.snapshot).catch((error: unknown) =>
-    isLost(error) ? { partitions: [] } : undefined,
-  );
-  if (content?.partitions.every(({ topicId }) => image.topics.has(topicId as TopicId)) === true) return points;
+  const topics = await topicsOfPoint(bucket, last);
+  if (topics !== undefined && [...topics].every((id) => image.topics.has(id as TopicId))) return points;
   return points.map((point) => (point === last ? { ...point, precedesDeletion: true } : point));
 }
 

@@ -2,7 +2,14 @@
 import { counted, ObjectStoreError, randomHex } from '@ottla/base';
 import type { BucketState } from '@ottla/metadata-core';
 import type { Bucket } from '../bucket/bucket.ts';
-import { newestClaim, type Point, pointsInClaim, stateAfterTakeOver, writeClaim } from '../bucket/catalog.ts';
+import {
+  newestClaim,
+  type Point,
+  pointsInClaim,
+  stateAfterTakeOver,
+  withDeletionsMarked,
+  writeClaim,
+} from '../bucket/catalog.ts';
 import type { StoragePorts } from '../context.ts';
 import { inheritedPoints, restoreAt } from '../core/given-up.ts';
 import { signOfLifeMs } from '../limits.ts';
@@ -55,9 +62,14 @@ export async function takeOver(taking: Taking): Promise<TakenOver> {
       'refused',
       `the old cluster has deleted point ${point.id} meanwhile; stop all of its nodes`,
     );
+  const inherited = inheritedPoints(found.points, image.bucket);
+  const earlier = await withDeletionsMarked(
+    bucket,
+    inherited.filter(({ id }) => id <= point.id),
+  );
   const state = {
     ...found,
-    points: inheritedPoints(found.points, image.bucket).filter(({ id, name }) => id <= point.id || name !== undefined),
+    points: [...earlier, ...inherited.filter(({ id, name }) => id > point.id && name !== undefined)],
     // Also below level 10, because the level of a point cannot be raised before its restore. Version 0.4.0 skips the field.
     restored: restoreAt(point.id, image.bucket, found.era),
   };
