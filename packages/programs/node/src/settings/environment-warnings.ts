@@ -4,11 +4,7 @@ import { isKafkaSetting, settingAdvice } from '@ottla/metadata-core';
 import { kafkaVariableWarning } from './kafka-settings.ts';
 import { environmentNameOf } from './node-settings.ts';
 import { allSettings, settingNames } from './resolve.ts';
-import { environmentSource } from './sources.ts';
-
-/** Variables of other Ottla programs, and those that Kubernetes sets for a service named ottla. */
-const foreignVariable =
-  /^OTTLA_(BOOTSTRAP_SERVER$|PROFILE$|(REGISTRY|IMPORT)_URL$|CONNECT_|TLS_|SASL_(USERNAME|PASSWORD|TOKEN)|SEEDS?$|E2E_|BENCH_)|_SERVICE_|_PORT_\d/;
+import { environmentSource, foreignVariable, settingNameOf } from './sources.ts';
 
 /** One sentence for each such variable. Values are left out, because they may be passwords. */
 export function environmentWarnings(environment: Readonly<Record<string, string | undefined>>): readonly string[] {
@@ -16,7 +12,7 @@ export function environmentWarnings(environment: Readonly<Record<string, string 
   const unknown = environmentSource(environment, allSettings).unknown.filter((name) => !foreignVariable.test(name));
   return [
     ...unknown.map((variable) => {
-      const name = variable.slice('OTTLA_'.length).toLowerCase().replaceAll('_', '.');
+      const name = settingNameOf(variable);
       const advice = isKafkaSetting(name) ? settingAdvice(name, known) : spellingAdvice(variable, known);
       return `the environment variable ${variable} names no setting and is ignored. ${advice}`;
     }),

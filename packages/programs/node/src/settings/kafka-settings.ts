@@ -54,7 +54,9 @@ export function translateKafkaSettings(given: readonly SettingSource[], known: R
     const ignored: string[] = [];
     for (const [name, text] of foreign) {
       const reason = reasonAgainst(name, text.trim(), lookup);
-      if (reason !== undefined) problems.push(`${name} in the ${source.name} is a setting of Apache Kafka. ${reason}`);
+      const written = source.name === 'environment' ? environmentNameOf(name) : name;
+      if (reason !== undefined)
+        problems.push(`${written} in the ${source.name} is a setting of Apache Kafka. ${reason}`);
       else if (!translatedNames.has(name)) ignored.push(name + counterpartHint(name));
     }
     if (ignored.length > 0)
@@ -66,6 +68,11 @@ export function translateKafkaSettings(given: readonly SettingSource[], known: R
     return { name: source.name, texts };
   });
   return { sources: [...sources, controllerPorts(lookup, warnings)], problems, warnings };
+}
+
+/** Whether this setting of Kafka has another name here, or is a protection. */
+export function needsTranslation(name: string): boolean {
+  return isKafkaSetting(name) && (translatedNames.has(name) || protecting.test(name));
 }
 
 /**

@@ -12,6 +12,7 @@ import {
   type SettingDeclaration,
   type SettingSource,
 } from '@ottla/base';
+import { needsTranslation } from './kafka-settings.ts';
 import { environmentNameOf } from './node-settings.ts';
 import { allSettings } from './resolve.ts';
 
@@ -38,11 +39,25 @@ export function environmentSource(
   for (const [variable, text] of Object.entries(environment)) {
     if (!variable.startsWith('OTTLA_') || text === undefined || variable === 'OTTLA_CONFIG') continue;
     if (isServiceLink(variable, text)) continue;
-    const name = byVariable.get(variable);
+    const name = byVariable.get(variable) ?? kafkaNameOf(variable);
     if (name === undefined) unknown.push(variable);
     else texts.set(name, text);
   }
   return { source: { name: 'environment', texts }, unknown };
+}
+
+/** Variables of other Ottla programs, and those that Kubernetes sets for a service named ottla. */
+export const foreignVariable: RegExp =
+  /^OTTLA_(BOOTSTRAP_SERVER$|PROFILE$|(REGISTRY|IMPORT)_URL$|CONNECT_|TLS_|SASL_(USERNAME|PASSWORD|TOKEN)|SEEDS?$|E2E_|TEST_|BENCH_)|_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP|SCTP)/;
+
+export function settingNameOf(variable: string): string {
+  return variable.slice('OTTLA_'.length).toLowerCase().replaceAll('_', '.');
+}
+
+/** A setting of Kafka must have the same effect as in a file. `OTTLA_SSL_CIPHER_SUITES` would otherwise count as a harmless typo. */
+function kafkaNameOf(variable: string): string | undefined {
+  const name = settingNameOf(variable);
+  return !foreignVariable.test(variable) && needsTranslation(name) ? name : undefined;
 }
 
 /** Kubernetes sets `OTTLA_KAFKA_PORT=tcp://10.0.0.1:9092` in containers if there is a service named ottla-kafka. */

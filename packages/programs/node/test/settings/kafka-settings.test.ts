@@ -3,7 +3,9 @@ import { settingValue } from '@ottla/base';
 import { clusterConfigDeclarations } from '@ottla/metadata-core';
 import { expect, test } from 'vitest';
 import {
+  allSettings,
   configNameProblem,
+  environmentSource,
   environmentWarnings,
   fileSource,
   type NodeSettings,
@@ -91,6 +93,29 @@ test.each([
   [`${kraft.replace('CONTROLLER:PLAINTEXT', 'CONTROLLER:SSL')}data.dir=d`, /needs a certificate/],
 ])('a node does not start with %s', async (content, message) => {
   await expect(settingsOf(content)).rejects.toThrow(message);
+});
+
+function settingsOfVariables(variables: Record<string, string>): NodeSettings {
+  return resolveNodeSettings([environmentSource(variables, allSettings).source]);
+}
+
+test.each([
+  'OTTLA_LISTENER_NAME_EXTERNAL_SSL_CLIENT_AUTH',
+  'OTTLA_LISTENER_NAME_MY_SERVICE_SSL_CLIENT_AUTH',
+  'OTTLA_SSL_CIPHER_SUITES',
+  'OTTLA_SSL_CLIENTAUTH',
+  'OTTLA_SASL_KERBEROS_SERVICE_NAME',
+  'OTTLA_CREATE_TOPIC_POLICY_CLASS_NAME',
+  'OTTLA_PRINCIPAL_BUILDER_CLASS',
+])('a node does not start as if the protection %s applied', (variable) => {
+  expect(() => settingsOfVariables({ [variable]: 'required' })).toThrow(`${variable} in the environment`);
+});
+
+test('variables are translated like a file, and those of clients and of Kubernetes are no protections', () => {
+  const variables = { OTTLA_BROKER_ID: '7', OTTLA_SASL_PASSWORD: 'secret', OTTLA_SSL_SERVICE_HOST: '10.0.0.1' };
+
+  expect(settingsOfVariables({ ...variables, OTTLA_LOG_DIRS: '/kafka' }).nodeId).toBe(7);
+  expect(environmentWarnings(variables)).toEqual([]);
 });
 
 test('variables of Kafka get a warning that names the variable of Ottla, and those of applications get none', () => {
