@@ -85,7 +85,7 @@ if [ -n "$write" ]; then
       jobs_of write "$dir"
     fi
     [ "$kind" = killed ] && stop KILL || stop TERM
-    (cd "$dir" && tar --sort=name --exclude=ports.json -cJf "$here/$write/$kind.tar.xz" -- */)
+    (cd "$dir" && tar --sort=name --exclude=ports.json --exclude=reserve -cJf "$here/$write/$kind.tar.xz" -- */)
     # Later builds must continue as the release itself does.
     [ "$kind" != streams ] || { start_kind "$kind" "$dir"; contents "$kind" "$dir" >"$here/$write/$kind.json"; stop TERM; }
   done

@@ -13,6 +13,7 @@ import type {
   DiskWatchOptions,
   Mirroring,
   MirroringParts,
+  NodeFinding,
   PeerCallServer,
   RemoteStorage,
   RemoteStorageParts,
@@ -76,6 +77,8 @@ export interface BrokerOptions {
   /** Measures some syncs in the log directory, in milliseconds. Undefined if the logs are in memory. */
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
   readonly probeDisk?: DiskWatchOptions['probeDisk'];
+  /** Further rows for `ottla doctor`. */
+  readonly findings?: () => readonly NodeFinding[];
   /** The ports that other machines can use without a login, for `ottla doctor`. */
   readonly openPorts?: readonly string[];
   /** Whether batches are sent by `sendfile`, or else why not, for `ottla doctor`. */

@@ -37,7 +37,13 @@ export {
   type SchemaWorkers,
   type ValidateJob,
 } from '@ottla/registry';
-export { type BrokerServices, type FetchResult, PeerCallServer, type ProduceResult } from '@ottla/services';
+export {
+  type BrokerServices,
+  type FetchResult,
+  type NodeFinding,
+  PeerCallServer,
+  type ProduceResult,
+} from '@ottla/services';
 export { createBroker } from './broker.ts';
 export type { Broker, BrokerOptions } from './broker-options.ts';
 export { NodeClock } from './clock/node-clock.ts';

@@ -117,6 +117,7 @@ class DiskLogManager implements LogManager {
       readAheadBudget: new ReadAheadBudget(options.readAheadBytesMax ?? READ_AHEAD_BYTES_MAX),
       readBuffers: new ReadBuffers(buffers, options.readBuffersBytes),
       trusted,
+      volume: options.volume,
       rangeBytesMin: { inFiles: rangeBytesMin ?? RANGE_BYTES_MIN, inTail: rangeBytesMin ?? RANGE_IN_TAIL_BYTES_MIN },
       metrics,
       deletion: { rule: options.deletionRule ?? decideStarts, defaultOwner: options.defaultOwner },
@@ -129,6 +130,10 @@ class DiskLogManager implements LogManager {
     const cores = () => [...this.logs.values()].map(({ core }) => core);
     this.#scrubber = options.scrub && new Scrubber({ ...options.scrub, ports, metrics: options.metrics, cores });
     if (options.metrics !== undefined) declareCaches(options.metrics, this.#shared, tailBytesMax);
+  }
+
+  get journalProblem(): LogManager['journalProblem'] {
+    return this.#journal?.problem;
   }
 
   get topicIds(): ReadonlySet<TopicId> {

@@ -26,6 +26,7 @@ import { beginLog, recoverLog } from './recovery/recovery.ts';
 import type { LogHistory } from './segments/log-history.ts';
 import type { LogSettings } from './settings.ts';
 import { LogCompaction } from './upkeep/compaction/log-compaction.ts';
+import { trimOf } from './upkeep/compaction/trim.ts';
 import { LogUpkeep, quietly } from './upkeep/log-upkeep.ts';
 import { deleteOnRequest, dropBelowLocalStart, reportAdvance, startsOf } from './upkeep/retention.ts';
 import { appendBatches } from './writing/append.ts';
@@ -102,6 +103,11 @@ export class DiskPartitionLog implements PartitionLog {
   get highWatermark(): Offset {
     return this.#core.offsets.highWatermark as Offset;
   }
+  get unfreed(): PartitionLog['unfreed'] {
+    const trim = trimOf(this.#core);
+    return trim?.isPossible === false ? { bytes: trim.deletedBytes, endOffset: trim.segment.endOffset } : undefined;
+  }
+
   get compactedOffset(): Offset {
     return this.#core.marks.compactedOffset as Offset;
   }

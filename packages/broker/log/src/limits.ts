@@ -324,3 +324,15 @@ export const KEY_LOOKUPS_BYTES_MAX: number = 1024 * 1024;
 export const KEY_PAGE_RECORDS_MAX = 500;
 /** Bytes of records after which a response to a read by key takes no further one. */
 export const KEY_PAGE_BYTES_MAX: number = 256 * 1024;
+
+/** On a volume that is short of space, retention deletes the oldest segment in this many steps. */
+export const SEGMENT_PIECES_MAX = 64;
+
+/** Fewer deleted bytes at the start of a segment are not worth a copy of the rest. */
+export const TRIM_BYTES_MIN: number = 64 * 1024;
+
+/** Neither are they if the rest is more than this many times as large. */
+export const TRIM_COPY_FACTOR_MAX = 8;
+
+/** The share of the free space that such a copy may take. The metadata needs the remainder meanwhile. */
+export const TRIM_FREE_SHARE_MAX = 0.75;

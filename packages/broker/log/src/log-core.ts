@@ -21,7 +21,7 @@ import type { ReadOutcome, ReadRequest } from './outcomes/read-outcome.ts';
 import type { LogListener } from './partition-log.ts';
 import { ProducerStates } from './producers/producer-states.ts';
 import { EpochCache } from './segments/epoch-cache.ts';
-import type { LogPorts, LogSettings } from './settings.ts';
+import type { LogPorts, LogSettings, LogVolume } from './settings.ts';
 import { CommitState } from './state/commit-state.ts';
 import { DamageRecord } from './state/damage-record.ts';
 import { DeletedFiles } from './state/deleted-files.ts';
@@ -46,6 +46,7 @@ export interface LogShared {
   readonly trusted: TrustedBytes | undefined;
   /** The smallest reads that are served as ranges, in bytes. */
   readonly rangeBytesMin: { readonly inFiles: number; readonly inTail: number };
+  readonly volume: LogVolume | undefined;
   readonly metrics: LogMetrics;
   readonly deletion: { readonly rule: DeletionRule; readonly defaultOwner: LogOwner | undefined };
   /** The maximum size of one log's entry in `clean-stop`, in bytes. */

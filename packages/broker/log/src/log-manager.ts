@@ -4,7 +4,7 @@ import type { DeletionRule } from './deletion/decide-starts.ts';
 import type { LogOwner } from './deletion/facts.ts';
 import type { CopyVerdict, OldFiles } from './outcomes/log-damage.ts';
 import type { PartitionLog } from './partition-log.ts';
-import type { JournalOptions, LogPorts, LogSettings } from './settings.ts';
+import type { JournalOptions, JournalProblem, LogPorts, LogSettings, LogVolume } from './settings.ts';
 import type { PendingWrites } from './state/pending-total.ts';
 
 /** The options for opening a manager. */
@@ -46,6 +46,8 @@ export interface LogManagerOptions {
   readonly rangeBytesMin?: number | undefined;
   /** Without it, each log syncs its own groups. The journal of an earlier process is replayed in both cases. */
   readonly journal?: JournalOptions | undefined;
+  /** Without it, the volume never counts as short of space. */
+  readonly volume?: LogVolume | undefined;
   /** The owner of logs that belong to no replica. Without it, they apply no retention. */
   readonly defaultOwner?: LogOwner;
   /** For simulations with planted bugs. Default: `decideStarts`. */
@@ -86,6 +88,8 @@ export interface LogManager {
    * that has called `noteLossReported`.
    */
   readonly isComplete: boolean;
+  /** The last failure of the journal; undefined if it has worked since. */
+  readonly journalProblem: JournalProblem | undefined;
   /** The cluster knows that these logs may lack records. */
   noteLossReported(): void;
   /** Queued bytes of all logs that are not durable yet. */

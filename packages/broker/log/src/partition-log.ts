@@ -98,6 +98,8 @@ export interface PartitionLog {
   readonly state: LogState;
   /** Damage that needs a copy from another replica. It survives restarts, and ends when the affected records are deleted. */
   readonly damage: LogDamage | undefined;
+  /** Deleted bytes that a volume which is short of space gets back only when the records up to `endOffset` are deleted too. */
+  readonly unfreed: { readonly bytes: number; readonly endOffset: number } | undefined;
   /** The first offset that can be read (Kafka's log start offset). */
   readonly startOffset: Offset;
   /** One after the last appended record, durable or not (Kafka's log end offset). */

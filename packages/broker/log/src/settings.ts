@@ -133,3 +133,18 @@ export interface LogPorts {
   readonly workerPool: WorkerPool;
   readonly logger: Logger;
 }
+
+/** The volume of the logs, as the node has last measured it. */
+export interface LogVolume {
+  /** While it is true, retention deletes parts of segments too, and deleted records give up their space at once. */
+  readonly isShort: boolean;
+  readonly freeBytes: number;
+  /** Frees a little space, for the small writes with which a deletion begins. */
+  makeRoom(): Promise<void>;
+}
+
+/** The event `journal.<event>` of the log, and its reason. */
+export interface JournalProblem {
+  readonly event: 'not_created' | 'failed' | 'stuck';
+  readonly reason: string;
+}

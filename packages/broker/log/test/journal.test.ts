@@ -241,6 +241,7 @@ describe('a disk error', () => {
     await storeRounds(story, 3, [0, 1]);
 
     expect(story.events('journal.')).toEqual(['journal.failed']);
+    expect(story.manager.journalProblem?.event).toBe('failed');
     expect(await story.journalFiles()).toEqual([]);
     expect(await story.afterPowerLoss()).toEqual(story.contents);
   });

@@ -42,6 +42,9 @@ export const reservedGrantShare: number = 1 / 16;
 /** Damaged and repaired replicas that a node describes for `ottla doctor`, the damaged ones first. The others are counted. */
 export const damagedReplicasShownMax = 20;
 
+/** The partitions with deleted but unfreed records that `ottla doctor` names for one node, the largest first. */
+export const unfreedLogsShownMax = 5;
+
 /** Milliseconds between two samples of a node's history. */
 export const historyStepMs = 10_000;
 /** Samples of that history. Above: the oldest one is dropped. */

@@ -115,3 +115,12 @@ export const brokerIdStep = 100_000;
 export const sourceRegistryMsMax = 10_000;
 /** Bytes of such a response. A larger one fails the sync too. */
 export const sourceRegistryBytesMax: number = 16 * 1024 * 1024;
+
+/** The time between two checks of the free space on the volumes of a node. */
+export const volumeCheckMs = 1000;
+
+/** The size of the reserve file of a volume. It covers a start and the first deletions. */
+export const reserveFileBytesMax: number = 32 * 1024 * 1024;
+
+/** On a small volume it has this share, which is half of the space that writes of clients must leave free. */
+export const reserveFileShare: number = 1 / 40;

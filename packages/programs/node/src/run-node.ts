@@ -7,6 +7,7 @@ import { isError, messageOf, printable } from '@ottla/base';
 import { createPinoLogger } from '@ottla/platform-node';
 import { NodeError } from './node-error.ts';
 import { announce, stopSignal } from './process-io.ts';
+import { environmentWarnings } from './settings/environment-warnings.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
 import { type Node, type PlatformChoice, startNodeWith } from './start-node.ts';
 
@@ -18,7 +19,12 @@ export async function runNode(settings: NodeSettings, output: { readonly json: b
   // Listen for signals from the beginning: a process that sees the node become ready may stop it at once, and the stop
   // must be clean.
   const signal = stopSignal();
-  const node = await startUnlessStopped(settings, { memory: false, logger, stopRequested: signal });
+  const node = await startUnlessStopped(settings, {
+    memory: false,
+    ignoredVariables: environmentWarnings(process.env),
+    logger,
+    stopRequested: signal,
+  });
   if (node === undefined) return 0;
   announce(node, settings, output.json);
   const reason = await Promise.race([signal, node.failed]);

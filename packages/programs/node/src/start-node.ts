@@ -37,6 +37,7 @@ import { mustBeOnlyBroker } from './node/further-brokers.ts';
 import { HttpApi } from './node/http-api.ts';
 import { NodeStatus, openHttp } from './node/node-status.ts';
 import { type NodePorts, writePortsFile } from './node/ports-file.ts';
+import { makeRoomForStart } from './node/reserve-file.ts';
 import { StartWatch } from './node/start-watch.ts';
 import { NodeError } from './node-error.ts';
 import { createSchemaThreads } from './schemas/schema-workers.ts';
@@ -132,6 +133,8 @@ export interface PlatformChoice {
   readonly logger: Logger;
   /** Cancels the start when it resolves, also while the node waits for others. */
   readonly stopRequested?: Promise<unknown>;
+  /** The result of `environmentWarnings`, for `ottla doctor`. */
+  readonly ignoredVariables?: readonly string[];
   /** Wraps the real timers, for example to count them. */
   readonly aroundTimers?: (timers: Timers) => Timers;
   /** Lets the caller end or pause the node as if it were a process of its own. */
@@ -185,6 +188,8 @@ async function startMeasured(
   const watch = new StartWatch(platform);
   void choice.stopRequested?.then(() => watch.stop());
   const state = new NodeStatus(settings, watch, metrics, new HttpSecurity(settings, tls, platform));
+  const watchesVolumes = choice.memory === false;
+  if (watchesVolumes) await makeRoomForStart(platform.files, directory);
   // Lock the directory before any listener opens. If a node is started twice, the error then names the directory and
   // not a port of the first process.
   const lock = await takeDataDirectory(platform.files, directory);
@@ -207,7 +212,11 @@ async function startMeasured(
       watch.giveUp(error);
     };
     const options = { settings, directory, lock, onFailure, watch, tls, hostSecret, schemaWorkers };
-    state.node = await assembleNode(platform, options);
+    state.node = await assembleNode(platform, {
+      ...options,
+      watchesVolumes,
+      ignoredVariables: choice.ignoredVariables,
+    });
     state.node.broker.keepHistory();
     if (settings.initialVoters.size > 0) state.node.peerChecks.begin();
     state.httpApi = new HttpApi(state.node, platform, settings);

@@ -73,6 +73,7 @@ function examinationOf(
     disk: { directory, freeBytes, volumeBytes, minFreeBytes, syncMs: syncMicros.map((micros) => micros / 1000) },
     partitions: partitions ?? { withoutLeader: 0, leading: 0, underReplicated: 0, underMinIsr: 0, failed: 0 },
     ...(response.hungDisks.length === 0 ? {} : { hungDisks: response.hungDisks }),
+    ...(response.findings.length === 0 ? {} : { findings: response.findings }),
     ...(openPorts.length === 0 ? {} : { openPorts }),
     ...(response.expiryPausedBecause === '' ? {} : { expiryPausedBecause: response.expiryPausedBecause }),
     ...(readPath === undefined ? {} : { readPath }),

@@ -290,6 +290,8 @@ export interface NodeExamination {
   readonly expiryPausedBecause?: string;
   /** The most files and connections that the process may open; undefined if unknown. */
   readonly openFilesMax: number | undefined;
+  /** Results that the node has judged itself, as rows of `diagnose`. Missing if there are none. */
+  readonly findings?: readonly Readonly<Record<'level' | 'check' | 'found' | 'remedy', string>>[];
   /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. Missing if there are none. */
   readonly openPorts?: readonly string[];
   /** Whether Kafka clients without TLS get stored batches by `sendfile`, or else why not. Missing for a node before 0.4.0. */

@@ -74,6 +74,10 @@ export class JournalCore<Segment extends JournalSegment> {
     return this.#active.isEmpty && this.#older.isEmpty;
   }
 
+  get isHealthy(): boolean {
+    return this.#phase === 'open' && !this.#isStuck;
+  }
+
   /** Whether a record or a task is in flight. */
   get isWorking(): boolean {
     return this.#storing !== undefined || this.#running !== undefined;

@@ -22,7 +22,7 @@ import {
   JOURNAL_PARALLEL_MAX,
 } from '../limits.ts';
 import type { LogMetrics } from '../log-metrics.ts';
-import type { JournalOptions } from '../settings.ts';
+import type { JournalOptions, JournalProblem } from '../settings.ts';
 import { type JournalEntry, RecordEncoder } from './format.ts';
 import type { Group } from './held-bytes.ts';
 import { JournalCore } from './journal-core.ts';
@@ -67,6 +67,7 @@ export class Journal implements SegmentJournal {
   #fullSinceMs: number | undefined;
   #lock: DirectoryLock | undefined;
   #notifyProgress: () => void = () => undefined;
+  #lastProblem: JournalProblem | undefined;
 
   constructor(parts: JournalParts) {
     this.#parts = parts;
@@ -184,6 +185,10 @@ export class Journal implements SegmentJournal {
     return this.#core.isEmpty;
   }
 
+  get problem(): JournalProblem | undefined {
+    return this.#core.isHealthy ? undefined : this.#lastProblem;
+  }
+
   /** After the logs are closed: closes the files that a failure has left open. */
   async abandon(): Promise<void> {
     for (const handle of this.#core.segments) await handle.discard();
@@ -220,6 +225,9 @@ export class Journal implements SegmentJournal {
         this.#closed?.();
         break;
       case 'report':
+        // A failed journal needs a restart, whatever follows.
+        if (this.#lastProblem?.event !== 'failed')
+          this.#lastProblem = { event: effect.event, reason: messageOf(effect.failure.error) };
         logger[effect.event === 'not_created' ? 'warn' : 'error'](`journal.${effect.event}`, {
           reason: messageOf(effect.failure.error),
         });

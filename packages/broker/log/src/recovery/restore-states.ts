@@ -36,7 +36,9 @@ export async function restoreStates(
     await loadProducers(core, offset, file === undefined ? offset : core.checkpoint.snapshotOffset),
   );
   // The log is a copy that began at a later offset than its leader's log, see `emptyLog`.
-  if (offset === 0 && (core.segments.all[0]?.baseOffset ?? 0) > 0) core.producers.noteMissingBatches();
+  const { baseOffset = 0, generation = 0 } = core.segments.all[0] ?? {};
+  const mayBeTrimmed = generation > 0 && core.offsets.start > 0;
+  if (offset === 0 && (baseOffset > 0 || mayBeTrimmed)) core.producers.noteMissingBatches();
   await scanInto(
     core,
     { epochs: core.epochs, producers: core.producers, onAborted: await abortedCollector(core) },

@@ -6,6 +6,7 @@ import { expiryMs, FileSystemError, messageOf, WorkerError } from '@ottla/base';
 import { makeCheckpoint, writePartitionFile } from '../checkpoints/checkpoint.ts';
 import { indexOf } from '../checkpoints/load-index.ts';
 import type { Advance, DeletionFacts, DeletionRequest, Starts } from '../deletion/facts.ts';
+import { piecesOf } from '../deletion/pieces.ts';
 import type { LogCore } from '../log-core.ts';
 import { findRecord, visitBatches } from '../reading/record-scan.ts';
 import type { Segment } from '../segments/segment.ts';
@@ -29,7 +30,7 @@ export function startsOf(
     localStart: offsets.start,
     durableEnd: offsets.durableEnd,
     highWatermark: offsets.highWatermark,
-    segments: core.segments.all,
+    segments: deletionSteps(core),
     recordTimesFrom: marks.recordTimesFrom,
     finishedEnd: marks.finishedEnd,
     archive: owner?.archive,
@@ -38,11 +39,28 @@ export function startsOf(
   });
 }
 
+/** The files of a tiered log must end where the bucket can take over, so they go only as a whole. */
+function deletionSteps({ segments, settings, shared }: LogCore): DeletionFacts['segments'] {
+  const [oldest] = segments.all;
+  if (shared.volume?.isShort !== true || settings.tiers !== undefined || oldest === undefined) return segments.all;
+  // The index has the timestamps of the headers, which may be too low in a segment whose records had to be read.
+  return oldest.hasRecordTimes ? segments.all : [...piecesOf(oldest), ...segments.all.slice(1)];
+}
+
+/** The oldest segment, if its index is needed to delete or to free a part of it. */
+function unindexedOldest({ segments, offsets, settings, shared }: LogCore): Segment | undefined {
+  const [oldest] = segments.all;
+  if (shared.volume?.isShort !== true || oldest === undefined || oldest.index !== undefined) return undefined;
+  const isTooLarge = settings.retentionBytes >= 0 && segments.sizeBytes > settings.retentionBytes;
+  const isOld = settings.retentionMs >= 0 && expiryMs(shared.ports.clock) - oldest.firstAppendMs > settings.retentionMs;
+  return isTooLarge || isOld || offsets.start > oldest.baseOffset ? oldest : undefined;
+}
+
 /** Whether `retain` has something to do. */
 export function isRetentionDue(core: LogCore): boolean {
   if (core.segments.all[0]?.sizeBytes === 0) return false;
   const { files, unread } = startsOf(core);
-  return files !== undefined || unread !== undefined || hasDeletedFile(core);
+  return files !== undefined || unread !== undefined || hasDeletedFile(core) || unindexedOldest(core) !== undefined;
 }
 
 /**
@@ -55,6 +73,8 @@ export async function retain(core: LogCore, writer: GroupWriter, isStopped: () =
   const { files } = startsOf(core);
   if (files !== undefined) await advanceFiles(core, writer, files);
   else if (hasDeletedFile(core)) await deleteBelow(core, writer, core.offsets.start);
+  const unindexed = unindexedOldest(core);
+  if (unindexed !== undefined) await indexOf(core, unindexed);
 }
 
 /** Runs in the log's serial queue. */
@@ -121,7 +141,9 @@ async function deleteBelow(core: LogCore, writer: GroupWriter, offset: number): 
   const isBehindCheckpoint = core.segments
     .below(offset)
     .some(({ baseOffset }) => baseOffset >= core.checkpoint.segment);
-  if (isBehindCheckpoint) await makeCheckpoint(core, writer);
+  // A checkpoint appends to the indexes of the later segments, so these must stay.
+  const withCompleteIndex = core.segments.below(Math.min(offset, core.checkpoint.segment));
+  if (isBehindCheckpoint) await makingRoom(core, withCompleteIndex, () => makeCheckpoint(core, writer));
   if (offset === core.offsets.end && core.segments.active.sizeBytes === 0) await createFile(core, core.segments.active);
   const gone = core.segments.below(offset);
   await makingRoom(core, gone, () => writePartitionFile(core, core.checkpoint, offset));

@@ -25,14 +25,16 @@ export async function renameSegment(core: LogCore, segment: Segment): Promise<vo
 }
 
 /**
- * Runs `work`, which must succeed before these segments are deleted or truncated. If the volume has no room for it, the indexes of the
- * segments are removed first. They can be built again. Otherwise a completely full volume would prevent the deletions that free it.
+ * Runs `work`, which must succeed before these segments are deleted or truncated. If the volume has no room for it, it draws on its reserve, and
+ * the indexes of the segments are removed. They can be built again.
+ * Otherwise a completely full volume would prevent the deletions that free it.
  */
 export async function makingRoom(core: LogCore, gone: readonly Segment[], work: () => Promise<void>): Promise<void> {
   try {
     await work();
   } catch (error) {
     if (!isNoSpace(error)) throw error;
+    await core.shared.volume?.makeRoom();
     for (const segment of gone)
       for (const suffix of [SegmentSuffix.offsets, SegmentSuffix.times])
         await removeIfPresent(core.shared.ports.files, segmentFile(core.place.directory, segment, suffix));
@@ -40,10 +42,11 @@ export async function makingRoom(core: LogCore, gone: readonly Segment[], work: 
   }
 }
 
-/** Removes files whose delay is over. */
+/** Removes files whose delay is over, or all if the volume is short of space. */
 export async function removeDue(core: LogCore): Promise<void> {
   const { files, clock } = core.shared.ports;
-  for (const { path } of core.deletedFiles.takeDue(clock.monotonicMs())) await quietly(core, () => files.remove(path));
+  const nowMs = core.shared.volume?.isShort === true ? Infinity : clock.monotonicMs();
+  for (const { path } of core.deletedFiles.takeDue(nowMs)) await quietly(core, () => files.remove(path));
 }
 
 /**

@@ -13,7 +13,7 @@ import {
   type ReplicaRepairs,
 } from '@ottla/partitions';
 import type { HungDisk } from '../disk/disk-watch.ts';
-import { damagedReplicasShownMax, diskExaminationMsMax } from '../limits.ts';
+import { damagedReplicasShownMax, diskExaminationMsMax, unfreedLogsShownMax } from '../limits.ts';
 import type { ClusterService } from './cluster-service.ts';
 
 /** The collaborators of the service. */
@@ -33,6 +33,7 @@ export interface DiagnosisContext {
   readonly version: string;
   /** Measures some syncs in the log directory, in milliseconds. Undefined if the logs are in memory. */
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
+  readonly findings?: () => readonly NodeFinding[];
   readonly openPorts?: readonly string[];
   readonly readPath?: NodeExamination['readPath'];
   readonly probePeers?: () => Promise<NodeExamination['peers']>;
@@ -46,6 +47,14 @@ export interface DiagnosisContext {
 export interface PartitionHealth extends Readonly<LedPartitions> {
   readonly withoutLeader: number;
   readonly failed: number;
+}
+
+/** One row of `ottla doctor`. `remedy` is empty if nothing needs to be done. */
+export interface NodeFinding {
+  readonly level: 'ok' | 'warning' | 'problem';
+  readonly check: string;
+  readonly found: string;
+  readonly remedy: string;
 }
 
 /** The state of a node and its machine. */
@@ -65,6 +74,7 @@ export interface NodeExamination {
   readonly hungDisks: readonly HungDisk[];
   readonly partitions: PartitionHealth;
   readonly kafka: Partial<NetworkAddress> | undefined;
+  readonly findings: readonly NodeFinding[];
   readonly openPorts: readonly string[];
   readonly readPath: { readonly usesSendfile: boolean; readonly reason: string } | undefined;
   /** The other members. `fault` is empty if this node reaches their peer port. */
@@ -104,6 +114,7 @@ export class DiagnosisService {
       ...this.#withHungDisks(nodeId, disk),
       partitions,
       kafka,
+      findings: [...(this.#context.findings?.() ?? []), ...this.#unfreed(caller)],
       openPorts,
       readPath,
       peers,
@@ -121,6 +132,24 @@ export class DiagnosisService {
       return { ...replica, topic: isVisible ? name : topicId };
     });
     return { damagedReplicas: shown, damagedReplicasOmitted: all.length - shown.length };
+  }
+
+  /** The operator has deleted records to make room, and must learn why the space is not back. */
+  #unfreed(caller: Caller): NodeFinding[] {
+    const { partitions, admission } = this.#context;
+    return [...partitions]
+      .flatMap(({ topicName: name, index, log: { unfreed } }) =>
+        unfreed === undefined ? [] : { name, index, ...unfreed },
+      )
+      .filter(({ name }) => admission.authorize(caller, 'describe', { kind: 'topic', name }))
+      .sort((one, other) => other.bytes - one.bytes)
+      .slice(0, unfreedLogsShownMax)
+      .map(({ name, index, bytes, endOffset }) => ({
+        level: 'warning',
+        check: 'deleted records',
+        found: `${(bytes / 2 ** 20).toFixed(1)} MiB of partition ${index} of ${name} are not free yet, because the rest of their file is too large to copy`,
+        remedy: `delete more of its records; the whole file goes with those before offset ${endOffset}`,
+      }));
   }
 
   /** Undefined if the disk takes too long. Without a response, the client would blame the address of this node. */

@@ -278,6 +278,8 @@ export interface ExamineNodeResponse {
   readonly hungDisks: readonly HungDisk[];
   /** The result of a new connection to the peer port of each other member. Empty if the node is of version 0.4.0 or earlier. */
   readonly peers: readonly PeerProbe[];
+  /** Results that the node has judged itself, such as those about its journal, its further volumes and ignored variables. */
+  readonly findings: readonly NodeFinding[];
 }
 
 /** Encodes and decodes {@link ExamineNodeResponse}. */
@@ -287,6 +289,12 @@ export const ExamineNodeResponse: MessageCodec<ExamineNodeResponse> = {
 };
 
 export function writeExamineNodeResponse(writer: ProtoWriter, message: ExamineNodeResponse): void {
+  for (let index = message.findings.length - 1; index >= 0; index -= 1) {
+    const mark50 = writer.written;
+    writeNodeFinding(writer, message.findings[index] as NodeFinding);
+    writer.lengthSince(mark50);
+    writer.tag(402);
+  }
   for (let index = message.peers.length - 1; index >= 0; index -= 1) {
     const mark31 = writer.written;
     writePeerProbe(writer, message.peers[index] as PeerProbe);
@@ -374,6 +382,7 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
   let expiryPausedBecause: string = '';
   const hungDisks: HungDisk[] = [];
   const peers: PeerProbe[] = [];
+  const findings: NodeFinding[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -444,11 +453,80 @@ export function readExamineNodeResponse(reader: ProtoReader): ExamineNodeRespons
         reader.leave(outer);
         break;
       }
+      case 402: {
+        const outer = reader.enter();
+        reader.element();
+        findings.push(readNodeFinding(reader));
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, damagedReplicas, damagedReplicasOmitted, readPath, expiryPausedBecause, hungDisks, peers };
+  return { nodeId, version, timeMs, openFilesMax, disk, partitions, kafka, openPorts, damagedReplicas, damagedReplicasOmitted, readPath, expiryPausedBecause, hungDisks, peers, findings };
+}
+
+/** One row of `ottla doctor`. */
+export interface NodeFinding {
+  /** `ok`, `warning` or `problem`. */
+  readonly level: string;
+  readonly check: string;
+  readonly found: string;
+  /** Empty if nothing needs to be done. */
+  readonly remedy: string;
+}
+
+/** Encodes and decodes {@link NodeFinding}. */
+export const NodeFinding: MessageCodec<NodeFinding> = {
+  encode: (message) => encodeWith(message, writeNodeFinding, 0),
+  decode: (bytes) => readNodeFinding(new ProtoReader(bytes)),
+};
+
+export function writeNodeFinding(writer: ProtoWriter, message: NodeFinding): void {
+  if (message.remedy !== '') {
+    writer.string(message.remedy);
+    writer.tag(34);
+  }
+  if (message.found !== '') {
+    writer.string(message.found);
+    writer.tag(26);
+  }
+  if (message.check !== '') {
+    writer.string(message.check);
+    writer.tag(18);
+  }
+  if (message.level !== '') {
+    writer.string(message.level);
+    writer.tag(10);
+  }
+}
+
+export function readNodeFinding(reader: ProtoReader): NodeFinding {
+  let level: string = '';
+  let check: string = '';
+  let found: string = '';
+  let remedy: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        level = reader.string();
+        break;
+      case 18:
+        check = reader.string();
+        break;
+      case 26:
+        found = reader.string();
+        break;
+      case 34:
+        remedy = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { level, check, found, remedy };
 }
 
 /** The message PeerProbe. */

@@ -300,6 +300,7 @@ export {
   HungDisk,
   KafkaAddress,
   LogDisk,
+  NodeFinding,
   PartitionHealth,
   PeerProbe,
   ReadPath,

@@ -63,6 +63,8 @@ export interface FileStat {
    * value, and a file system may change it without a reason. Empty for a directory.
    */
   readonly identity: string;
+  /** Equal for all directories on one volume. Missing for a file, and if there are no volumes. */
+  readonly device?: string;
 }
 
 export interface DirectoryLock {

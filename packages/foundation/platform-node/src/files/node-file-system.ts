@@ -102,7 +102,7 @@ class NodeFileSystem implements FileSystem {
   async stat(path: string): Promise<FileStat | undefined> {
     try {
       const found = await fsPromises.stat(path, { bigint: true });
-      if (found.isDirectory()) return { kind: 'directory', size: 0, identity: '' };
+      if (found.isDirectory()) return { kind: 'directory', size: 0, identity: '', device: String(found.dev) };
       return { kind: 'file', size: Number(found.size), identity: `${found.ino}.${found.ctimeNs}` };
     } catch (thrown) {
       const error = fileSystemError('get the status of', path, thrown);

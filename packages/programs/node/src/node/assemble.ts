@@ -37,7 +37,7 @@ import { openPorts } from '../settings/security.ts';
 import { advertisable, openClientListeners } from './client-listeners.ts';
 import { logClusterWarnings } from './cluster-warnings.ts';
 import { takeDataDirectory } from './data-directory.ts';
-import { probeDisk, probedDirectories } from './disk-probe.ts';
+import { ownJournalDirectory, probeDisk, probedDirectories } from './disk-probe.ts';
 import { createFirstUser } from './first-user.ts';
 import { amendIdentity, type NodeIdentity, takeIdentity } from './identity.ts';
 import { compareWithLastTime, keepLastTime } from './last-time.ts';
@@ -54,11 +54,13 @@ import {
   startMetadata,
 } from './metadata.ts';
 import { mirroringOf } from './mirroring.ts';
+import { nodeFindings } from './node-findings.ts';
 import { explainedStorageError, mustNeedNoBucket, remoteStorageOf } from './remote-storage.ts';
 import { checkRestoredSecurity } from './restored-security.ts';
 import { StartWatch } from './start-watch.ts';
 import { syncTimes } from './sync-times.ts';
 import { Undo } from './undo.ts';
+import { Volumes } from './volumes.ts';
 
 /** A node with open listeners. */
 export interface AssembledNode {
@@ -96,6 +98,10 @@ export interface AssembleOptions {
   readonly hostSecret?: string | undefined;
   /** Without them, the node accepts no schemas. They are closed when it stops. */
   readonly schemaWorkers?: SchemaThreads | undefined;
+  /** Set on real disks, which other programs can fill. */
+  readonly watchesVolumes?: boolean;
+  /** Sentences for `ottla doctor`. */
+  readonly ignoredVariables?: readonly string[] | undefined;
   /** Default: whether the files are volatile. */
   readonly isInMemory?: boolean;
   /** For simulations with planted bugs. */
@@ -193,8 +199,15 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   const resolved = settings.resolved;
   const reason = await whyReadsAreCopied(platform, resolved, directory);
   const usesSendfile = reason === undefined;
+  const volumes = new Volumes(platform, {
+    dataDirectory: directory,
+    journalDirectory: ownJournalDirectory(resolved),
+    minFreeBytes: brokerSettings(resolved).minFreeBytes,
+  });
+  const logDirectory = `${directory}/logs`;
   const logs = await openLogs(platform, {
-    directory: `${directory}/logs`,
+    volume: options.watchesVolumes === true ? volumes : undefined,
+    directory: logDirectory,
     metadata,
     resolved,
     nodeId,
@@ -204,7 +217,9 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   });
   undo.add(() => logs.close());
   undo.add(async () => options.schemaWorkers?.close());
-  const probed = probedDirectories(directory, resolved);
+  undo.add(() => volumes.close());
+  if (options.watchesVolumes === true) await volumes.start();
+  const probed = probedDirectories(directory, resolved, volumes.hasOwnVolumeForLogs);
   const broker = createBroker({
     platform,
     rpc: platform.rpc,
@@ -221,13 +236,16 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     metadata,
     logManager: logs,
     settings: resolved,
-    logDirectory: `${directory}/logs`,
-    freeBytes: () => platform.files.freeBytes(directory),
+    logDirectory,
+    freeBytes: () => platform.files.freeBytes(logDirectory),
     handlesMax: platform.files.handlesMax,
-    volumeBytes: () => platform.files.volumeBytes(directory),
-    usedBytes: platform.files.occupiedBytes?.bind(platform.files, directory),
-    measureSyncs: () => syncTimes(platform.files, platform.clock, directory),
+    volumeBytes: () => platform.files.volumeBytes(logDirectory),
+    usedBytes: platform.files.occupiedBytes?.bind(platform.files, logDirectory),
+    measureSyncs: () =>
+      syncTimes(platform.files, platform.clock, volumes.hasOwnVolumeForLogs ? logDirectory : directory),
     probeDisk: platform.files.isVolatile === true ? undefined : (calling) => probeDisk(platform.files, probed, calling),
+    findings: () =>
+      nodeFindings({ logs, otherVolumes: volumes.others, ignoredVariables: options.ignoredVariables ?? [] }),
     openPorts: openPorts(settings),
     probePeers: () => made.peerChecks.probeAll(),
     readPath: { usesSendfile, reason: reason ?? '' },

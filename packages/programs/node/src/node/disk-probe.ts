@@ -5,10 +5,21 @@ import { brokerSettings } from '@ottla/broker';
 const probeBytes = 512;
 
 /** The directories of a node that may each be on a volume of their own. */
-export function probedDirectories(dataDirectory: string, resolved: ResolvedSettings): readonly string[] {
+export function probedDirectories(
+  dataDirectory: string,
+  resolved: ResolvedSettings,
+  hasOwnVolumeForLogs = false,
+): readonly string[] {
+  const logs = hasOwnVolumeForLogs ? `${dataDirectory}/logs` : undefined;
+  return [dataDirectory, `${dataDirectory}/metadata`, logs, ownJournalDirectory(resolved)].filter(
+    (one) => one !== undefined,
+  );
+}
+
+/** Undefined if there is no journal, or if it is in `logs/`. */
+export function ownJournalDirectory(resolved: ResolvedSettings): string | undefined {
   const { journalBytes, journalDirectory } = brokerSettings(resolved);
-  const journal = journalBytes === 0 || journalDirectory === '' ? [] : [resolve(journalDirectory)];
-  return [dataDirectory, `${dataDirectory}/metadata`, ...journal];
+  return journalBytes === 0 || journalDirectory === '' ? undefined : resolve(journalDirectory);
 }
 
 /** Overwrites and syncs a small file in each directory. The files stay. Throws only at the end, so that a full volume hides no hung one. */

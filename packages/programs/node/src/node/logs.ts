@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { BrokerId, Platform, ResolvedSettings } from '@ottla/base';
 import { brokerSettings, logSettingsOf, scrubSettings } from '@ottla/broker';
-import { type DeletionRule, JournalError, type LogManager, openLogManager } from '@ottla/log';
+import { type DeletionRule, JournalError, type LogManager, type LogVolume, openLogManager } from '@ottla/log';
 import { hasCapability, type MetadataAccess } from '@ottla/metadata-core';
 import { NodeError } from '../node-error.ts';
 
@@ -13,6 +13,7 @@ interface LogsOptions {
   readonly nodeId: BrokerId;
   readonly usesSendfile: boolean;
   readonly deletionRule: DeletionRule | undefined;
+  readonly volume: LogVolume | undefined;
   readonly rangeBytesMin: number | undefined;
 }
 
@@ -28,7 +29,7 @@ export async function whyReadsAreCopied(
 
 export function openLogs(
   platform: Platform,
-  { directory, metadata, resolved, nodeId, rangeBytesMin, usesSendfile, deletionRule }: LogsOptions,
+  { directory, metadata, resolved, nodeId, rangeBytesMin, usesSendfile, deletionRule, volume }: LogsOptions,
 ): Promise<LogManager> {
   const { memory: shares, journalBytes, journalDirectory, readTrustMs } = brokerSettings(resolved);
   const mayUseDirectory = (): boolean => hasCapability(metadata.image(), 'journalDirectory');
@@ -58,6 +59,7 @@ export function openLogs(
     trustMs: usesSendfile ? readTrustMs : 0,
     rangeBytesMin,
     deletionRule,
+    volume,
     scrub: {
       ...scrubSettings(resolved),
       randomness: platform.randomness.stream('scrub'),

@@ -6,6 +6,7 @@ import { writeFileAtomically } from '@ottla/raft-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { brokerDirectoryAt, brokersFolderOf, furtherBrokersIn } from '../node/further-brokers.ts';
 import { matchingIdentity, type NodeIdentity } from '../node/identity.ts';
+import { makeRoomForStart } from '../node/reserve-file.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 
 /** This file tells a later start that the supervisor, and no operator, has cordoned the broker, and may have removed it. */
@@ -35,6 +36,7 @@ export class HostDirectory {
   /** Throws a `NodeError` if a node uses the directory, or if it is not that of the settings. */
   async read(): Promise<HostContent> {
     const files = this.#files;
+    await makeRoomForStart(files, this.#path);
     const lock = await takeDataDirectory(files, this.#path);
     try {
       const further = await furtherBrokersIn(files, this.#path);

@@ -6,6 +6,7 @@ import { isBatch, Link } from '../http/link.ts';
 import type { AssembledNode } from '../node/assemble.ts';
 import type { NodeStatus } from '../node/node-status.ts';
 import { NodeError } from '../node-error.ts';
+import { environmentWarnings } from '../settings/environment-warnings.ts';
 import { type NodeSettings, nodeSettings } from '../settings/node-settings.ts';
 import { resolveNodeSettings } from '../settings/resolve.ts';
 import { startNodeWith } from '../start-node.ts';
@@ -56,6 +57,7 @@ async function run(
   const logger = createPinoLogger({ level: settings.logLevel, destination: 'stderr' });
   const node = await startNodeWith(settings, {
     memory: false,
+    ignoredVariables: environmentWarnings(process.env),
     logger: logger.child({ fromBroker: settings.nodeId }),
     stopRequested,
     hostSecret,

@@ -26,6 +26,7 @@ export async function checkNode(node: ExaminedNode, tryAddress: TryAddress): Pro
     await checkKafkaAddress(id, examination, tryAddress),
     checkSyncs(id, examination),
     checkSpace(id, examination),
+    ...ownFindings(id, examination),
     checkOpenFiles(id, examination),
     checkPartitions(id, examination),
     ...checkExpiry(id, examination),
@@ -46,6 +47,14 @@ async function checkKafkaAddress(
   if (reason === undefined) return fine(check, node, kafkaAddress);
   const remedy = 'Kafka clients get this address from the cluster: set advertised.listeners to one that they can reach';
   return { level: 'problem', check, node, found: `${kafkaAddress}: ${reason}`, remedy };
+}
+
+function ownFindings(node: number, { findings = [] }: NodeExamination): readonly Finding[] {
+  return findings.map(({ level, check, found, remedy }) =>
+    level === 'ok'
+      ? fine(check, node, found)
+      : { level: level === 'problem' ? level : 'warning', check, node, found, remedy },
+  );
 }
 
 function checkExpiry(node: number, { expiryPausedBecause }: NodeExamination): readonly Finding[] {

@@ -5,13 +5,14 @@
  * INV-PLOG-10: a tombstone is removed only after all older records of its key. So the oldest segments come first.
  */
 import { FileSystemError, messageOf, WorkerError } from '@ottla/base';
-import { writePartitionFile } from '../../checkpoints/checkpoint.ts';
+import { makeCheckpoint, writePartitionFile } from '../../checkpoints/checkpoint.ts';
 import { abortedBetween } from '../../checkpoints/transaction-index.ts';
 import { checkLog } from '../../damage/check-batches.ts';
 import { damageOf } from '../../damage/damage-file.ts';
 import { COMPACTION_RETRY_MS, RELATIVE_OFFSET_MAX, UPKEEP_INTERVAL_MS } from '../../limits.ts';
 import type { LogCore } from '../../log-core.ts';
 import type { Segment } from '../../segments/segment.ts';
+import { removeDue } from '../../writing/deletion.ts';
 import type { GroupWriter } from '../../writing/group-writer.ts';
 import { rollSegment } from '../../writing/roll.ts';
 import { quietly } from '../log-upkeep.ts';
@@ -23,6 +24,7 @@ import { removeUnused, replaceSegments } from './replace-segments.ts';
 import { CompactionError, CompactionRun, CompactionStopped } from './run.ts';
 import { SegmentWriter } from './segment-writer.ts';
 import { Transactions } from './transactions.ts';
+import { type Trim, trimOf, writeTrimmed } from './trim.ts';
 
 /** The options of a run. */
 export interface CompactionOptions {
@@ -50,7 +52,10 @@ export class LogCompaction {
   /** The share of uncompacted bytes if the log must be compacted; otherwise undefined. Closes an old active segment. */
   dirtyRatio(nowMs: number): number | undefined {
     const core = this.#core;
-    if (!this.#isPossible || core.shared.ports.clock.monotonicMs() < this.#retryAtMs) return undefined;
+    const isTrimDue = this.#isOpen && trimOf(core)?.isPossible === true;
+    if (!isTrimDue && !this.#isPossible) return undefined;
+    if (core.shared.ports.clock.monotonicMs() < this.#retryAtMs) return undefined;
+    if (isTrimDue) return 1;
     const { settings } = core;
     const { active } = core.segments;
     const isOld = active.firstAppendMs >= 0 && Math.abs(nowMs - active.firstAppendMs) >= settings.maxCompactionLagMs;
@@ -75,9 +80,12 @@ export class LogCompaction {
   }
 
   get #isPossible(): boolean {
-    const { settings } = this.#core;
+    return this.#isOpen && this.#core.settings.compacted;
+  }
+
+  get #isOpen(): boolean {
     const { state, rewinding } = this.#core.status;
-    return state === 'open' && !rewinding && settings.compacted;
+    return state === 'open' && !rewinding;
   }
 
   async #run(options: CompactionOptions): Promise<void> {
@@ -89,6 +97,11 @@ export class LogCompaction {
     const { sizeBytes } = core.segments;
     const { compactedOffset } = core.marks;
     try {
+      const trim = trimOf(core);
+      if (trim?.isPossible === true) {
+        await this.#trim(new CompactionRun(core, () => options.isStopped() || !this.#isOpen), trim);
+        return;
+      }
       const isDone = await this.#compact(run, options.keysMax);
       this.#retryAtMs = clock.monotonicMs() + (isDone ? 0 : UPKEEP_INTERVAL_MS);
       this.#noteOutcome(false);
@@ -167,16 +180,41 @@ export class LogCompaction {
     return true;
   }
 
-  /** Writes a group of segments again. */
-  async #clean(run: CompactionRun, rules: CleaningRules, group: readonly Segment[]): Promise<boolean> {
+  #clean(run: CompactionRun, rules: CleaningRules, group: readonly Segment[]): Promise<boolean> {
+    return this.#rewrite(run, group, async (writer) => {
+      const cleaner = new SegmentCleaner(run, rules, writer);
+      for (const segment of group) await cleaner.add(segment, segment === group.at(-1));
+      return !cleaner.isChanged && group.length === 1 ? undefined : writer.finish(group, cleaner.aborted);
+    });
+  }
+
+  async #trim(run: CompactionRun, { segment, deletedBytes }: Trim): Promise<void> {
+    const core = this.#core;
+    const { clock, logger } = core.shared.ports;
+    this.#retryAtMs = clock.monotonicMs() + UPKEEP_INTERVAL_MS;
+    // Only a closed segment below the checkpoint can be replaced, and only if no new leader can truncate it.
+    if (segment === core.segments.active) rollSegment(core, this.#writer, core.offsets.end);
+    if (segment.endOffset > core.offsets.highWatermark) return;
+    await core.tasks.run(() => makeCheckpoint(core, this.#writer));
+    if (!(await this.#rewrite(run, [segment], (writer) => writeTrimmed(run, segment, writer)))) return;
+    // The next log plans its copy with the same figure of the free space.
+    await removeDue(core);
+    this.#noteOutcome(false);
+    logger.info('log.trimmed', { topicId: core.place.topicId, partition: core.place.partition, deletedBytes });
+  }
+
+  /** Replaces a group of segments by the one that `write` returns, if any. */
+  async #rewrite(
+    run: CompactionRun,
+    group: readonly Segment[],
+    write: (writer: SegmentWriter) => Promise<Segment | undefined>,
+  ): Promise<boolean> {
     const core = this.#core;
     this.#generation = 1 + Math.max(this.#generation, ...core.segments.all.map(({ generation }) => generation));
     const writer = new SegmentWriter(core, group[0]?.baseOffset ?? 0, this.#generation);
     try {
-      const cleaner = new SegmentCleaner(run, rules, writer);
-      for (const segment of group) await cleaner.add(segment, segment === group.at(-1));
-      if (!cleaner.isChanged && group.length === 1) return true;
-      return await replaceSegments(run, group, await writer.finish(group, cleaner.aborted));
+      const written = await write(writer);
+      return written === undefined || (await replaceSegments(run, group, written));
     } finally {
       await writer.close();
       if (!core.segments.has(writer.segment)) await this.#remove(writer.segment);

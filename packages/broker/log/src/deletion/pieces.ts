@@ -1,0 +1,43 @@
+/** Lets retention delete a part of a segment. A partition with one segment of 1 GiB could otherwise free nothing on a full volume. */
+import type { SparseIndex } from '../indexes/sparse-index.ts';
+import { SEGMENT_PIECES_MAX } from '../limits.ts';
+import type { Segment } from '../segments/segment.ts';
+import type { LocalSegment } from './facts.ts';
+
+/** The segment as if it had been rolled at entries of its index. It stays whole if the index is not loaded. */
+export function piecesOf(segment: Segment): LocalSegment[] {
+  const { index, lastAppendMs, hasRecordTimes } = segment;
+  if (index === undefined) return [segment];
+  const pieces: LocalSegment[] = [];
+  let position = 0;
+  const endPiece = (endOffset: number, endPosition: number, maxTimestampMs: number): void => {
+    const baseOffset = pieces.at(-1)?.endOffset ?? segment.baseOffset;
+    pieces.push({
+      baseOffset,
+      endOffset,
+      sizeBytes: endPosition - position,
+      maxTimestampMs,
+      lastAppendMs,
+      hasRecordTimes,
+    });
+    position = endPosition;
+  };
+  const { offsets, times } = index;
+  const step = Math.ceil(offsets.count / SEGMENT_PIECES_MAX);
+  for (let entry = step; entry < offsets.count; entry += step)
+    endPiece(offsets.key(entry), offsets.position(entry), largestTimeBefore(times, offsets.position(entry)));
+  endPiece(segment.endOffset, segment.sizeBytes, segment.maxTimestampMs);
+  return pieces;
+}
+
+/** An entry of the time index has the largest timestamp of all batches before its position. */
+function largestTimeBefore(times: SparseIndex, position: number): number {
+  let low = 0;
+  let high = times.count;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (times.position(middle) <= position) low = middle + 1;
+    else high = middle;
+  }
+  return low === 0 ? -1 : times.key(low - 1);
+}

@@ -1,0 +1,39 @@
+/** Rows of `ottla doctor` that the node words itself, because they are about its own files and settings. */
+import type { NodeFinding } from '@ottla/broker';
+import type { LogManager } from '@ottla/log';
+import { reserveFileBytesMax, reserveFileShare } from '../limits.ts';
+import type { VolumeSpace } from './volumes.ts';
+
+interface Sources {
+  readonly logs: Pick<LogManager, 'journalProblem'>;
+  readonly otherVolumes: readonly VolumeSpace[];
+  /** One sentence for each variable of the environment that has no effect. */
+  readonly ignoredVariables: readonly string[];
+}
+
+export function nodeFindings({ logs, otherVolumes, ignoredVariables }: Sources): NodeFinding[] {
+  const remedy = 'correct or remove the variable, and restart the node';
+  return [
+    ...journalFindings(logs.journalProblem),
+    ...otherVolumes.map(volumeFinding),
+    ...ignoredVariables.map((found) => ({ level: 'warning', check: 'variables', found, remedy }) as const),
+  ];
+}
+
+function journalFindings(problem: LogManager['journalProblem']): NodeFinding[] {
+  if (problem === undefined) return [];
+  const { event, reason } = problem;
+  const found = `journal.${event}: ${reason}; small appends are slower`;
+  const then = event === 'failed' ? 'then restart the node' : 'the journal then continues by itself';
+  const remedy = `make room on that volume or repair it; ${then}`;
+  return [{ level: event === 'not_created' ? 'warning' : 'problem', check: 'journal', found, remedy }];
+}
+
+function volumeFinding({ directory, freeBytes, volumeBytes, isShort }: VolumeSpace): NodeFinding {
+  const inMebibytes = (bytes: number): number => Math.floor(bytes / 2 ** 20);
+  const found = `${inMebibytes(freeBytes)} of ${inMebibytes(volumeBytes)} MiB at ${directory}`;
+  if (!isShort) return { level: 'ok', check: 'free space', found, remedy: '' };
+  const remedy = 'this volume has no records, so enlarge it, or delete files of other programs there';
+  const isFull = freeBytes <= Math.min(reserveFileBytesMax, volumeBytes * reserveFileShare);
+  return { level: isFull ? 'problem' : 'warning', check: 'free space', found, remedy };
+}
