@@ -8,6 +8,7 @@ import { findHelm } from '../kubernetes/programs.ts';
 import { skip } from '../lib/requirements.ts';
 import { chosenVariants, isChosen } from '../lib/settings.ts';
 import { mustHaveEqualBrokers } from '../runbook/equal-brokers.ts';
+import { fullDisk } from '../runbook/full-disk.ts';
 import { mustBeHealthy } from '../runbook/healthy.ts';
 import { lostMajority } from '../runbook/lost-majority.ts';
 import { lostNodes } from '../runbook/lost-nodes.ts';
@@ -21,6 +22,7 @@ interface Group extends Pick<StageOptions, 'isSingle' | 'hasBucket'> {
 
 const groups: readonly Group[] = [
   { procedures: maintenance },
+  { procedures: fullDisk, isSingle: true },
   { procedures: lostNodes },
   // These replace the whole cluster.
   { procedures: lostMajority },

@@ -120,7 +120,7 @@ test.each([1, 3])('the last point with a deleted topic outlasts a take-over afte
 
   const later = async (admin: Admin): Promise<void> => {
     for (let taken = 0; taken < 3; taken += 1) await admin.storage.backUp();
-    expect((await admin.storage.describe()).points.map(({ id }) => id)).toContain(last);
+    expect((await admin.storage.describe()).backup.points.map(({ id }) => id)).toContain(last);
   };
   await using('second', later, { 'backup.enable': true });
 });
