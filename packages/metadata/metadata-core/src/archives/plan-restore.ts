@@ -17,7 +17,7 @@ import { replayAll } from '../replay.ts';
 import { type BucketState, bucketFeature } from '../state/archive.ts';
 import { isRestoring, noRestoreCounts, type TopicRestore } from '../state/topic.ts';
 import { lifeOf, restoredLife } from '../state/topic-life.ts';
-import { planCreateTopics } from '../topics/plan-create.ts';
+import { planTopicsAsGiven } from '../topics/plan-create.ts';
 import { planDeleteTopics } from '../topics/plan-delete.ts';
 import type { AdvanceTopicRestore, ArchiveReply, BeginTopicRestore } from './commands.ts';
 
@@ -31,7 +31,7 @@ export function planBeginTopicRestore(
   const replaced = replacedId === undefined ? [] : [{ name: undefined, topicId: replacedId }];
   const deletion = planDeleteTopics(image, { kind: 'deleteTopics', topics: replaced }, context);
   const without = replayAll(image, deletion.records);
-  const creation = planCreateTopics(without, { kind: 'createTopics', topics: [topic], validateOnly: false }, context);
+  const creation = planTopicsAsGiven(without, { kind: 'createTopics', topics: [topic], validateOnly: false }, context);
   const [created] = creation.reply.topics;
   assert(created !== undefined, 'each new topic has a reply');
   const problem =

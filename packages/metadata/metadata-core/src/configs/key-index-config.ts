@@ -8,10 +8,18 @@ export const keyIndexEnable: BooleanSetting = {
   kind: 'boolean',
   name: 'key.index.enable',
   documentation:
-    'Whether the brokers index the records by key, for reads of one key and conditional appends. Such a topic can get no more partitions.',
+    'Whether the brokers index the records by key, for reads of one key and conditional appends. Such a topic can get no more partitions. If it is created without retention.ms and retention.bytes, both are set to -1.',
   default: false,
   applies: 'dynamic',
 };
+
+/** The configs of a new topic. A history that has lost its first records adds up to a wrong state, so a topic with an index keeps them. */
+export function withKeptHistories(configs: ReadonlyMap<string, string | null>): ReadonlyMap<string, string | null> {
+  const limits = ['retention.ms', 'retention.bytes'];
+  const isIndexed = configs.get(keyIndexEnable.name)?.trim().toLowerCase() === 'true';
+  if (!isIndexed || limits.some((name) => configs.has(name))) return configs;
+  return new Map([...configs, ...limits.map((name) => [name, '-1'] as const)]);
+}
 
 /** The reason to refuse the config while a node of an older version could lead the topic or add partitions, or undefined. */
 export function keyIndexConfigProblem(

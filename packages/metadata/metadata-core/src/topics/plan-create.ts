@@ -14,7 +14,7 @@ import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { configConflict, configValueProblem } from '../configs/check-config.ts';
 import { storageConfigProblem } from '../configs/check-storage.ts';
 import { brokerConfigValue } from '../configs/effective-config.ts';
-import { keyIndexConfigProblem } from '../configs/key-index-config.ts';
+import { keyIndexConfigProblem, withKeptHistories } from '../configs/key-index-config.ts';
 import { schemaConfigProblem } from '../configs/schema-configs.ts';
 import { shareConfigProblem } from '../configs/share-configs.ts';
 import type { MetadataImage } from '../image.ts';
@@ -32,7 +32,7 @@ import { weighConfig, weighTopic } from '../state/weights.ts';
 import type { CreatedTopic, CreateTopics, CreateTopicsReply, NewTopic } from './commands.ts';
 import { withReplication } from './default-replication.ts';
 
-export function planCreateTopics(
+export function planTopicsAsGiven(
   image: MetadataImage,
   command: CreateTopics,
   context: PlanContext,
@@ -67,6 +67,18 @@ export function planCreateTopics(
     replies.push(reply(working, topic.name, command.validateOnly));
   }
   return { records, reply: { topics: replies } };
+}
+
+/** Like `planTopicsAsGiven`, with the defaults of topics that begin empty. A mirror or a restored topic keeps the retention of its source. */
+export function planCreateTopics(
+  image: MetadataImage,
+  command: CreateTopics,
+  context: PlanContext,
+): Plan<CreateTopicsReply> {
+  const topics = command.topics.map((topic) =>
+    topic.mirror === undefined ? { ...topic, configs: withKeptHistories(topic.configs) } : topic,
+  );
+  return planTopicsAsGiven(image, { ...command, topics }, context);
 }
 
 /** The name of the metadata log in Kafka. */

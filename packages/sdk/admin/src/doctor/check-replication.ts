@@ -45,6 +45,7 @@ export function checkReplication(
     ...checkMinInsync(brokers, topics, configs),
     ...checkBatchSizes(topics, configs),
     ...checkLocalRetention(topics, configs),
+    ...checkKeyHistories(topics, configs),
   ];
   return [
     checkSingleReplicas(brokers, topics),
@@ -146,6 +147,27 @@ function checkLocalRetention(topics: readonly TopicDescription[], configs: Broke
       'set segment.bytes to a fraction of local.retention.bytes',
     ),
   ];
+}
+
+/** A retention on the topic itself is a decision. One from the brokers cuts histories although nobody has chosen that. */
+function checkKeyHistories(topics: readonly TopicDescription[], configs: BrokerConfigs): readonly Finding[] {
+  const isCutBy = (own: ReadonlyMap<string, string>, broker: ReadonlyMap<string, string>): boolean => {
+    const time = ['ms', 'minutes', 'hours'].map((unit) => broker.get(`log.retention.${unit}`)).find(Boolean);
+    const byTime = !own.has('retention.ms') && Number(time ?? 0) >= 0;
+    const bySize = !own.has('retention.bytes') && Number(broker.get('log.retention.bytes') ?? -1) >= 0;
+    return (
+      (own.get('cleanup.policy') ?? broker.get('log.cleanup.policy') ?? 'delete').includes('delete') &&
+      (byTime || bySize)
+    );
+  };
+  const names = topics
+    .filter((topic) => topic.configs.get('key.index.enable')?.toLowerCase() === 'true')
+    .filter((topic) => [...configs.values()].some((broker) => isCutBy(topic.configs, broker)))
+    .map(({ name }) => name);
+  if (names.length === 0) return [];
+  const found = `${topicsText(names)}: the default retention deletes the first records of each key's history`;
+  const remedy = `run "ottla config set topic ${names.length === 1 ? names.join() : 'TOPIC'} retention.ms=-1 retention.bytes=-1", or set the limits that you intend`;
+  return [finding('warning', found, remedy)];
 }
 
 /** A value of a setting, and a text with the brokers that have it. */
