@@ -1,6 +1,6 @@
 /** The output of `ottla consume` in a cluster with one unavailable broker. */
 import { Admin } from '@ottla/admin';
-import { Consumer, serdes, type TopicPartition } from '@ottla/consumer';
+import { Consumer, LastRecords, serdes, type TopicPartition } from '@ottla/consumer';
 import { type Cluster, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -43,7 +43,9 @@ async function run(range: ReadingRange): Promise<{ readonly values: readonly Tex
   });
   const values: Text[] = [];
   const partitions: readonly TopicPartition[] = await consumer.partitionsFor(topic);
-  const reading = new Reading(consumer, partitions, range, giveUpMs);
+  const counter = new Consumer({ bootstrapServers: cluster.grpcBootstrap, fetchMaxWaitMs: 10 });
+  const lastRecords = (range.offset ?? 0) < 0 ? new LastRecords(counter) : undefined;
+  const reading = new Reading(consumer, partitions, { ...range, lastRecords }, giveUpMs);
   try {
     while (!reading.isDone()) {
       const polled = await consumer.poll(100);
@@ -54,7 +56,7 @@ async function run(range: ReadingRange): Promise<{ readonly values: readonly Tex
   } catch (failure) {
     return { values: values.sort(), failure };
   } finally {
-    await consumer.close();
+    await Promise.all([consumer.close(), counter.close()]);
   }
 }
 

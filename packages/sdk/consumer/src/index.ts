@@ -15,6 +15,7 @@ export * from './consumer.ts';
 export type { GroupMetadata } from './groups/consumer-group.ts';
 export type { CommittedOffset } from './groups/coordinator-calls.ts';
 export type { RebalanceListener } from './groups/subscription.ts';
+export * from './last-records.ts';
 export * from './options.ts';
 export * from './record.ts';
 export type { RecordBatch, RunOptions } from './running/run-options.ts';

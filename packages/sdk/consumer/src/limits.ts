@@ -56,3 +56,9 @@ export const coordinatorAnswerMsMax = 5_000;
 
 /** The successful loads of deserializers for one record. After that many, the record is deserialized without a further one. */
 export const loadsOfRecordMax = 3;
+
+/** The records that `LastRecords` counts by reading them. A larger number counts offsets. */
+export const lastRecordsMax = 10_000;
+
+/** A poll that passes only markers returns after this time. */
+export const lastRecordsPollMs = 10;

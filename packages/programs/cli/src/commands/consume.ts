@@ -1,7 +1,7 @@
 /** `ottla consume`: prints records of a topic, from the beginning, an offset, a time, or the end. */
 
 import { silentLogger } from '@ottla/base';
-import { Consumer, type TopicPartition } from '@ottla/consumer';
+import { Consumer, LastRecords, type TopicPartition } from '@ottla/consumer';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { timeFrom } from '../input/time.ts';
 import { wholeNumber } from '../input/typed-values.ts';
@@ -38,7 +38,7 @@ export function addConsumeCommand(program: Command): void {
     .option('--from-beginning', 'start with the first record; with --group only where no offset is committed')
     .option(
       '--offset <number>',
-      'start with this offset in every partition; also earliest, latest, or -5 for the last 5 records of each',
+      'start with this offset in every partition; also earliest, latest, or -5 for the last 5 records of each (beyond -10000: offsets)',
       offsetFrom,
     )
     .option(
@@ -82,6 +82,17 @@ async function consume(topic: string, flags: ConsumeFlags): Promise<void> {
     // The command reports faults itself.
     logger: silentLogger,
   });
+  const counter =
+    typeof flags.offset === 'number' && flags.offset < 0
+      ? new Consumer({
+          ...clientOptionsOf(flags),
+          autoOffsetReset: 'earliest',
+          isolationLevel: flags.isolationLevel,
+          fetchMaxWaitMs: 10,
+          requestTimeoutMs,
+          logger: silentLogger,
+        })
+      : undefined;
   const stop = (): void => {
     void consumer.close();
   };
@@ -90,6 +101,7 @@ async function consume(topic: string, flags: ConsumeFlags): Promise<void> {
     const partitions = await chosenPartitions(consumer, topic, flags.partition);
     const range = {
       offset: typeof flags.offset === 'number' ? flags.offset : undefined,
+      lastRecords: counter && new LastRecords(counter),
       timestamp,
       exitAtEnd: flags.exitAtEnd === true,
       notify: notice,
@@ -99,7 +111,7 @@ async function consume(topic: string, flags: ConsumeFlags): Promise<void> {
     if (!(error instanceof Error && 'code' in error && error.code === 'closed')) throw error;
   } finally {
     process.off('SIGINT', stop);
-    await consumer.close();
+    await Promise.all([consumer.close(), counter?.close()]);
   }
 }
 

@@ -6,7 +6,7 @@
  *         `──── not known in time ────▶ abandoned ◀──── unreachable for too long ────'
  */
 import { messageOf } from '@ottla/base';
-import type { Consumer, OffsetAndTimestamp, TopicPartition } from '@ottla/consumer';
+import type { Consumer, LastRecords, OffsetAndTimestamp, TopicPartition } from '@ottla/consumer';
 import { brokersText, byBrokers, partitionsText } from '../output/partition-list.ts';
 import { UsageError } from '../usage-error.ts';
 
@@ -14,6 +14,8 @@ import { UsageError } from '../usage-error.ts';
 export interface ReadingRange {
   /** A negative offset counts records back from the end of each partition. */
   readonly offset: number | undefined;
+  /** Given exactly with a negative offset. It has a consumer of its own. */
+  readonly lastRecords?: LastRecords | undefined;
   readonly timestamp: number | undefined;
   /** Stop at the end offset that each partition had at the start. */
   readonly exitAtEnd: boolean;
@@ -39,7 +41,7 @@ export class Reading {
   readonly #begun = new Set<number>();
   readonly #ends = new Map<number, number>();
   readonly #failures = new Map<number, string>();
-  #mistake: UsageError | undefined;
+  #mistake: Error | undefined;
   /** Partitions whose first record is after the offset, and that were not reported yet. */
   #later: TopicPartition[] = [];
 
@@ -118,7 +120,7 @@ export class Reading {
       const [endsAt, startsAt] = await Promise.all([end, start]);
       if (endsAt !== undefined) this.#ends.set(place.partition, endsAt.offset);
       if (offset !== undefined)
-        this.#seek(place, offset, { first: startsAt?.offset ?? 0, end: endsAt?.offset ?? offset });
+        await this.#seek(place, offset, { first: startsAt?.offset ?? 0, end: endsAt?.offset ?? offset });
       else if (startsAt !== undefined) this.#consumer.seek(place, startsAt.offset);
       else if (timestamp !== undefined) this.#consumer.seekToEnd([place]);
       this.#begun.add(place.partition);
@@ -130,9 +132,23 @@ export class Reading {
   }
 
   /** A partition that ends before the offset is read from its end. If all do, the offset is a usage error. */
-  #seek(place: TopicPartition, offset: number, { first, end }: { readonly first: number; readonly end: number }): void {
+  async #seek(
+    place: TopicPartition,
+    offset: number,
+    { first, end }: { readonly first: number; readonly end: number },
+  ): Promise<void> {
     if (offset >= 0 && offset < first) this.#later.push(place);
-    this.#consumer.seek(place, Math.max(first, Math.min(offset < 0 ? end + offset : offset, end)));
+    const { lastRecords, exitAtEnd } = this.#range;
+    const untilMs = exitAtEnd ? performance.now() + this.#giveUpMs : Infinity;
+    const range = { ...place, startOffset: first, endOffset: end };
+    const start = await lastRecords
+      ?.startOf(range, -offset, () => performance.now() > untilMs)
+      .catch((error: unknown) => {
+        // Without an end, no failure is reported later, and the partition would stay paused.
+        if (!exitAtEnd) this.#mistake = error as Error;
+        throw error;
+      });
+    this.#consumer.seek(place, start ?? Math.max(first, Math.min(offset, end)));
   }
 
   #reportLater(): void {
