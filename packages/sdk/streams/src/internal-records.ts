@@ -37,7 +37,7 @@ export async function internalRecordsOf(
   topic: string,
   client: ClientOptions = {},
 ): Promise<InternalRecords | undefined> {
-  const manifest = await readManifest(client, textArgument('applicationId', applicationId));
+  const { topics: manifest } = await readManifest(client, textArgument('applicationId', applicationId));
   const entry = Object.hasOwn(manifest, topic) ? manifest[topic] : undefined;
   const [, shape, keys = '', values] =
     /^(.*) \(keys: (\w+)(?:, values: (\w+))?\)$/.exec(entry?.was ?? entry?.shape ?? '') ?? [];

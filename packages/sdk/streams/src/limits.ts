@@ -130,3 +130,6 @@ export const cloneHolesMax = 10_000;
 
 /** The spans of results that wait for the commit. With more, the oldest end at once, since an SDK drops spans that end in a burst. */
 export const openSendSpansMax = 256;
+
+/** How often an instance checks that its topics are still the same ones. A task also checks that before it starts. */
+export const topicCheckMs = 5_000;

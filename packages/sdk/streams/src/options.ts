@@ -49,6 +49,8 @@ export interface StreamsOptions extends ClientOptions {
   readonly address?: string;
   /** Stores that an earlier topology had and this one replaces, or `NAME-repartition` for a topic whose unprocessed records may be left. Default: none. */
   readonly retired?: readonly string[];
+  /** The ids of restored or newly created topics with which the application keeps its state, and continues at the offsets of its group. Default: none. */
+  readonly acceptedTopicIds?: readonly string[];
   /** Makes the instance a static member, which keeps its tasks over a restart within the session timeout. Default: none. */
   readonly groupInstanceId?: string;
   /**
@@ -84,7 +86,7 @@ export const streamsOptionNames: KnownOptions<StreamsOptions> = {
   names: {
     ...clientOptionNames.names,
     ...{ applicationId: true, guarantee: true, stateDirectory: true, cacheBytes: true, commitIntervalMs: true },
-    ...{ onError: true, standbys: true, address: true, retired: true, groupInstanceId: true },
+    ...{ onError: true, standbys: true, address: true, retired: true, acceptedTopicIds: true, groupInstanceId: true },
     ...{ sessionTimeoutMs: true, transactionTimeoutMs: true, replicationFactor: true, compressionType: true },
     ...{ maxRequestSize: true, stateCleanupDelayMs: true, onMissedInput: true },
     ...{ partitionIdleMs: true, maxAheadMs: true, onAhead: true },
@@ -129,6 +131,7 @@ export function resolveStreamsOptions(options: StreamsOptions): StreamsSettings 
     }),
     onMissedInput: wordArgument('onMissedInput', options.onMissedInput ?? 'warn', ['warn', 'stop']),
     standbys: integerOption('standbys', options.standbys ?? 0, 0),
+    acceptedTopicIds: [options.acceptedTopicIds ?? []].flat(),
     retired: [options.retired ?? []].flat(),
     sessionTimeoutMs: integerOption('sessionTimeoutMs', options.sessionTimeoutMs ?? 10_000, 1),
     transactionTimeoutMs,

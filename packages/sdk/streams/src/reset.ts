@@ -29,7 +29,7 @@ export async function resetApplication(
       throw new InvalidOptionError(
         `there is no stream application ${applicationId}: topic ${manifestTopic} does not exist`,
       );
-    const topics = Object.keys(await readManifest(client, applicationId)).filter((name) => existing.has(name));
+    const topics = Object.keys((await readManifest(client, applicationId)).topics).filter((name) => existing.has(name));
     const [group] = await admin.describeGroups([applicationId], { lag: false }).catch((error: unknown) => {
       if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return [];
       throw error;
@@ -44,6 +44,7 @@ export async function resetApplication(
       // The manifest goes last. After a reset that has failed halfway, it makes the application refuse to start.
       if (topics.length > 0) await admin.deleteTopics(topics);
       if (group !== undefined) await admin.deleteGroups([applicationId]);
+      await admin.uses.withdraw({ kind: 'streams', name: applicationId });
       await admin.deleteTopics([manifestTopic]);
     }
     return { applicationId, topics: [...topics, manifestTopic], inputs };

@@ -205,7 +205,12 @@ export class Streams {
   }
 
   #shelvesOf(spec: StoreSpec, packedKey: string | undefined): Shelf[] {
-    const { member, parts } = this.#started();
+    const { member, parts, globals } = this.#started();
+    if (spec.global !== undefined && globals.isReloading)
+      throw new StreamsError(
+        'notHere',
+        `a replaced topic is being loaded again, so table ${spec.name} may be incomplete; try again`,
+      );
     if (spec.global !== undefined) return [parts.setup.shelfOf(spec, 0)];
     const own = member?.assigned.filter(({ stage }) => stage.stores.includes(spec));
     const wanted = packedKey === undefined ? undefined : this.#partitionOf(spec, packedKey);

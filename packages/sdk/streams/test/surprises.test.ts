@@ -285,7 +285,12 @@ test('an application that has begun with keys of version 1 keeps them', async ()
   await settle(
     admin.createTopics([{ name: 'former-topology', partitions: 1, configs: { 'cleanup.policy': 'compact' } }]),
   );
-  await settle(writeManifest(client, 'former', { 'former-old-changelog': { name: 'old', shape: 'retired' } }));
+  await settle(
+    writeManifest(client, 'former', {
+      topics: { 'former-old-changelog': { name: 'old', shape: 'retired' } },
+      topicIds: {},
+    }),
+  );
   await send('former', '9 10');
   const topology = new Topology();
   const counts = topology

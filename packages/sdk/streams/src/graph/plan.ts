@@ -42,6 +42,15 @@ export class Plan {
       .map(({ topic }) => this.topicOf(topic));
   }
 
+  /** The topics of the user that the stages write. */
+  outputs(): string[] {
+    return [...new Set(this.graph.nodes.flatMap(({ sink }) => (sink?.isInternal === false ? [sink.name] : [])))];
+  }
+
+  changelogs(): string[] {
+    return this.stages.flatMap(({ stores }) => stores.map((spec) => this.changelogOf(spec)));
+  }
+
   /** The internal topics to which records of these topics lead directly. */
   topicsAfter(topics: readonly string[]): string[] {
     const sources = this.graph.sources.filter(({ topic }) => topics.includes(this.topicOf(topic)));

@@ -7,7 +7,7 @@ import type { Change, Shelf, Storage } from '../state/storage.ts';
 export type RawRecord = ConsumerRecord<Uint8Array | null, Uint8Array | null>;
 
 export interface Followed extends TopicPartition {
-  readonly topicId: string;
+  readonly lifeId: string;
   readonly shelf: Shelf;
   /** Whether all records of the topic are written in transactions. */
   readonly hasMarkers: boolean;
@@ -61,6 +61,13 @@ export class Follower {
     this.#release();
   }
 
+  /** Stops following the partitions whose topic is in another life. Returns whether there were any. */
+  removeOtherLives(lifeIds: ReadonlyMap<string, string>): boolean {
+    const stale = this.places.filter(({ topic, lifeId }) => lifeIds.get(topic) !== lifeId);
+    for (const place of stale) this.remove(place);
+    return stale.length > 0;
+  }
+
   /** Resolves when the shelf has all records below the offset, or the partition is not followed. */
   reached(place: Followed, offset: number): Promise<void> {
     return new Promise((resolve) => {
@@ -112,7 +119,7 @@ export class Follower {
   #write(records: readonly RawRecord[], positions: readonly { place: Followed; offset: number | undefined }[]): void {
     const { storage, platform, counts } = this.#parts;
     const moved = positions.flatMap(({ place, offset = 0 }) => {
-      if (offset <= offsetOf(place) || this.#isClosed) return [];
+      if (offset <= offsetOf(place) || this.#followed.get(partitionKey(place)) !== place) return [];
       const changes: Change[] = [];
       for (const record of records) {
         const change = record.partition === place.partition && record.topic === place.topic && place.changeOf(record);
@@ -135,17 +142,17 @@ export function offsetOf({ shelf, partition }: Followed): number {
 
 /** Only within a transaction of the storage. */
 export function advance(place: Followed, changes: readonly Change[], offset: number, wallMs: number): void {
-  const { shelf, topicId, partition } = place;
-  shelf.write(changes, { topicId, offsets: { ...shelf.checkpoint?.offsets, [partition]: offset }, wallMs });
+  const { shelf, lifeId, partition } = place;
+  shelf.write(changes, { topicId: lifeId, offsets: { ...shelf.checkpoint?.offsets, [partition]: offset }, wallMs });
 }
 
 /**
- * Empties a shelf that cannot continue at its checkpoint: its topic was created again, or compaction may have removed deletions that it has
+ * Empties a shelf that cannot continue at its checkpoint: its topic is in another life, or compaction may have removed deletions that it has
  * not seen. With transactions, a single offset behind the checkpoint is a marker.
  */
 export function clearIfStale(place: Followed, endOffset: number, wallMs: number): void {
   const { checkpoint } = place.shelf;
   const behind = endOffset - offsetOf(place);
   const isOld = wallMs - (checkpoint?.wallMs ?? 0) > deletionsKeptMs && behind > (place.hasMarkers ? 1 : 0);
-  if (checkpoint?.topicId !== place.topicId || behind < 0 || isOld) place.shelf.clear();
+  if (checkpoint?.topicId !== place.lifeId || behind < 0 || isOld) place.shelf.clear();
 }

@@ -9,6 +9,8 @@ import type { Layout } from './topics.ts';
 export class GlobalTables {
   readonly #parts: InstanceParts;
   readonly #follower: Follower;
+  #lifeIds: Layout['lifeIds'] = new Map();
+  #isReloading = false;
 
   constructor(parts: InstanceParts, failed: (error: unknown) => void) {
     this.#parts = parts;
@@ -21,16 +23,30 @@ export class GlobalTables {
     });
   }
 
+  /** Whether a table is incomplete, because its topic was replaced. */
+  get isReloading(): boolean {
+    return this.#isReloading;
+  }
+
+  /** No task may run meanwhile, because the table of a topic in another life is emptied first. */
+  async load({ topics, lifeIds }: Layout): Promise<void> {
+    this.#lifeIds = lifeIds;
+    this.#isReloading = this.#follower.removeOtherLives(lifeIds);
+    await this.#follow(topics);
+    this.#isReloading = false;
+  }
+
   /** Follows all partitions that are not followed yet. Resolves when the tables have all records that were written before. */
-  async load({ topics }: Pick<Layout, 'topics'>): Promise<void> {
+  async #follow(topics: Layout['topics']): Promise<void> {
     const { plan, setup, admin, platform } = this.#parts;
     const places = plan.globals
       .flatMap((spec) => {
-        const { topicId = '', partitions = 0 } = topics.get(spec.name) ?? {};
+        const partitions = topics.get(spec.name)?.partitions ?? 0;
+        const lifeId = this.#lifeIds.get(spec.name) ?? '';
         return Array.from(
           { length: partitions },
           (_, partition): Followed => ({
-            ...{ topic: spec.name, partition, topicId, shelf: setup.shelfOf(spec, 0), hasMarkers: false },
+            ...{ topic: spec.name, partition, lifeId, shelf: setup.shelfOf(spec, 0), hasMarkers: false },
             changeOf: (record) => globalChange(spec, record, setup),
           }),
         );
@@ -56,7 +72,7 @@ export class GlobalTables {
   /** Finds partitions that were added. */
   async refresh(): Promise<void> {
     const listed = await persistently(this.#parts, () => this.#parts.admin.listTopics());
-    await this.load({ topics: new Map(listed.map((topic) => [topic.name, topic])) });
+    await this.#follow(new Map(listed.map((topic) => [topic.name, topic])));
   }
 
   close(): Promise<void> {

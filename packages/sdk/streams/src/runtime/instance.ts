@@ -3,7 +3,7 @@ import { Admin } from '@ottla/admin';
 import { messageOf, randomUuid, type Timer } from '@ottla/base';
 import { type ClientPlatform, OttlaClientError, wait } from '@ottla/client-core';
 import type { Plan } from '../graph/plan.ts';
-import { noticeIntervalMs, purgeIntervalMs, recordReserveBytes, rejoinPauseMs } from '../limits.ts';
+import { noticeIntervalMs, purgeIntervalMs, recordReserveBytes, rejoinPauseMs, topicCheckMs } from '../limits.ts';
 import { openDiskStorage } from '../main.ts';
 import type { StreamsSettings } from '../options.ts';
 import { memoryStorage } from '../state/storage.ts';
@@ -20,6 +20,7 @@ import { isRefusal, refreshRules } from './output-rules.ts';
 import { type InstanceParts, isPassing, persistently, type StreamsCounts } from './parts.ts';
 import { Progress } from './progress.ts';
 import { loadToEncode } from './schemas.ts';
+import { changeOfLives, OutputWatch } from './topic-watch.ts';
 import { type Layout, prepareTopics } from './topics.ts';
 
 export interface InstanceInput {
@@ -37,6 +38,9 @@ export class Instance {
   member: Member | undefined;
   /** Set when the topics are checked and the global tables are loaded. */
   layout: Layout | undefined;
+  readonly #outputs: OutputWatch;
+  /** Makes an instance without stages load its global tables again. */
+  #reload: (() => void) | undefined;
   #isClosing = false;
   #stopMember: (() => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
@@ -81,6 +85,7 @@ export class Instance {
     this.state = new LocalState(this.parts, failed);
     this.globals = new GlobalTables(this.parts, failed);
     this.progress = new Progress(this.parts);
+    this.#outputs = new OutputWatch(this.parts);
   }
 
   /** Whether all tasks that the instance has now are running. */
@@ -97,12 +102,14 @@ export class Instance {
       if (plan.globals.length > 0 && this.layout !== undefined) await this.globals.refresh();
       if (this.layout !== undefined) await refreshRules(this.parts);
     });
+    const stopWatch = repeat(this.parts, topicCheckMs, () => this.#checkTopics());
     const stopSummaries = repeat(this.parts, noticeIntervalMs, async () => setup.notices.summarize());
     try {
       await this.#serve();
     } finally {
       this.stop();
       stopRefresh();
+      stopWatch();
       stopSummaries();
       setup.notices.summarize();
       await Promise.all([this.state.close(), this.globals.close(), this.progress.close(), admin.close()]);
@@ -123,7 +130,11 @@ export class Instance {
       const layout = await Promise.race([this.#prepare(isFirst), this.#stopping]);
       if (layout === undefined || this.parts.isClosing()) return;
       this.layout = layout;
-      if (plan.stages.length === 0) return this.#stopping;
+      if (plan.stages.length === 0) {
+        await Promise.race([this.#stopping, new Promise<void>((resolve) => (this.#reload = resolve))]);
+        if (this.parts.isClosing()) return;
+        continue;
+      }
       const member = new Member(this.parts, this.state, layout);
       const stopChores = startChores(this.parts, member, this.state, this.progress);
       this.member = member;
@@ -136,8 +147,7 @@ export class Instance {
         await member.run();
         return;
       } catch (thrown) {
-        // With the present rules of the topic, the task finds the record that was refused.
-        const isKnownNow = isRefusal(thrown) && (await refreshRules(this.parts).catch(() => false));
+        const isKnownNow = await this.#isExplained(thrown, layout).catch(() => false);
         if (!isKnownNow && !isPassing(thrown) && (limit === undefined || !(thrown instanceof OttlaClientError)))
           throw thrown;
         platform.logger.warn('streams.work.discarded', { reason: messageOf(thrown) });
@@ -153,10 +163,28 @@ export class Instance {
     }
   }
 
+  async #checkTopics(): Promise<void> {
+    const { layout, member } = this;
+    if (layout === undefined) return;
+    const change = await changeOfLives(this.parts.admin, layout, [...layout.lifeIds.keys()]);
+    if (change === undefined) return this.#outputs.check();
+    member?.request(() => Promise.reject(change));
+    this.#reload?.();
+  }
+
+  /** Whether the next membership knows more about this failure. */
+  async #isExplained(thrown: unknown, layout: Layout): Promise<boolean> {
+    // With the present rules of the topic, the task finds the record that was refused.
+    if (isRefusal(thrown)) return refreshRules(this.parts);
+    if (!(thrown instanceof OttlaClientError) || isPassing(thrown) || this.#isClosing) return false;
+    return (await changeOfLives(this.parts.admin, layout, [...layout.lifeIds.keys()])) !== undefined;
+  }
+
   async #prepare(isFirst: boolean): Promise<Layout> {
     const layout = await persistently(this.parts, () => prepareTopics(this.parts, isFirst));
     if (isFirst) await persistently(this.parts, () => checkOffsets(this.parts, layout, this.progress));
     await persistently(this.parts, () => refreshRules(this.parts));
+    await this.#outputs.check();
     await loadToEncode(this.parts);
     await this.globals.load(layout);
     return layout;

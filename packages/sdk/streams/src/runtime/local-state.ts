@@ -46,7 +46,7 @@ export class LocalState {
     const { plan, setup, settings } = this.#parts;
     const topic = plan.changelogOf(spec);
     return {
-      ...{ topic, partition, topicId: layout.topics.get(topic)?.topicId ?? '', shelf: setup.shelfOf(spec, partition) },
+      ...{ topic, partition, lifeId: layout.lifeIds.get(topic) ?? '', shelf: setup.shelfOf(spec, partition) },
       hasMarkers: settings.guarantee === 'exactlyOnce',
       changeOf: ({ key, value }) =>
         key === null ? undefined : [binaryOf(key), value === null ? undefined : binaryOf(value)],
@@ -59,6 +59,7 @@ export class LocalState {
    */
   restore(stage: Stage, partition: number, layout: Layout): Restore {
     const places = stage.stores.map((spec) => this.placeOf(spec, partition, layout));
+    this.#follower.removeOtherLives(layout.lifeIds);
     let ends: number[] | undefined;
     let isReleased = false;
     for (const place of places) {

@@ -1,8 +1,9 @@
 /** What an application has stored in the cluster, by its own record in a compacted topic. A new topology is compared with it. */
-import { type ClientOptions, TimedOutError } from '@ottla/client-core';
-import { Consumer, serdes } from '@ottla/consumer';
+import { type ClientOptions, platformOf, TimedOutError } from '@ottla/client-core';
+import { Consumer, LastRecords, serdes, type TopicPartition } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
 import { resetCommand, StreamsError } from '../errors.ts';
+import { markerPollMs } from '../limits.ts';
 import type { StreamsSettings } from '../options.ts';
 import type { TimePlan } from '../time/time-plan.ts';
 
@@ -13,6 +14,15 @@ import type { TimePlan } from '../time/time-plan.ts';
 export type Manifest = Readonly<
   Record<string, { readonly name: string; readonly shape: string; readonly was?: string; readonly inputs?: string }>
 >;
+
+/** The record of an application. */
+export interface StoredManifest {
+  readonly topics: Manifest;
+  /** The ids of the topics to which its state and offsets belong, by name. Versions up to 0.5.0 neither read nor write them. */
+  readonly topicIds: Readonly<Record<string, string>>;
+}
+
+export const noManifest: StoredManifest = { topics: {}, topicIds: {} };
 
 /** A new topology beside the stored one. */
 export interface ManifestChange {
@@ -111,18 +121,19 @@ function shownShape(shape: string): string {
 }
 
 /** The topic must exist. */
-export async function readManifest(client: ClientOptions, applicationId: string): Promise<Manifest> {
-  const consumer = new Consumer({ ...client, autoOffsetReset: 'earliest', valueDeserializer: serdes.json });
+export async function readManifest(client: ClientOptions, applicationId: string): Promise<StoredManifest> {
+  const consumer = new Consumer({
+    ...client,
+    autoOffsetReset: 'earliest',
+    fetchMaxWaitMs: markerPollMs,
+    valueDeserializer: serdes.json,
+  });
   try {
     const place = { topic: manifestTopicOf(applicationId), partition: 0 };
-    const [end] = await consumer.endOffsets([place]);
-    if (end === undefined || end.offset <= 0) return {};
-    consumer.assign([place]);
-    consumer.seek(place, end.offset - 1);
-    const [last] = await consumer.poll(client.requestTimeoutMs ?? 30_000);
-    if (last === undefined) throw new TimedOutError(`the last record of topic ${place.topic} was not read in time`);
-    const { topics } = Object(last.value) as { topics?: Manifest };
-    if (topics !== undefined) return topics;
+    const last = await lastRecordOf(consumer, place, client);
+    if (last === undefined) return noManifest;
+    const { topics, topicIds = {} } = Object(last.value) as Partial<StoredManifest>;
+    if (topics !== undefined) return { topics, topicIds };
     throw new StreamsError(
       'incompatibleTopology',
       `the last record of topic ${place.topic} is no topology, or cannot be read`,
@@ -132,10 +143,36 @@ export async function readManifest(client: ClientOptions, applicationId: string)
   }
 }
 
-export async function writeManifest(client: ClientOptions, applicationId: string, topics: Manifest): Promise<void> {
+/** The promotion of a mirror ends a partition with markers, also one that has no record. */
+async function lastRecordOf(
+  consumer: Consumer<unknown, unknown>,
+  place: TopicPartition,
+  client: ClientOptions,
+): Promise<{ readonly value: unknown } | undefined> {
+  const { clock } = platformOf(client);
+  const [end] = await consumer.endOffsets([place]);
+  const endOffset = end?.offset ?? 0;
+  const untilMs = clock.monotonicMs() + (client.requestTimeoutMs ?? 30_000);
+  const isLate = (): boolean => clock.monotonicMs() > untilMs;
+  const offset = await new LastRecords(consumer).startOf({ ...place, startOffset: 0, endOffset }, 1, isLate);
+  consumer.assign([place]);
+  consumer.seek(place, offset);
+  while ((consumer.positionNow(place) ?? 0) < endOffset) {
+    const last = (await consumer.poll(markerPollMs)).at(-1);
+    if (last !== undefined) return last;
+    if (isLate()) throw new TimedOutError(`the last record of topic ${place.topic} was not read in time`);
+  }
+  return undefined;
+}
+
+export async function writeManifest(
+  client: ClientOptions,
+  applicationId: string,
+  manifest: StoredManifest,
+): Promise<void> {
   const producer = new Producer(client);
   try {
-    await producer.send({ topic: manifestTopicOf(applicationId), key: 'topology', value: JSON.stringify({ topics }) });
+    await producer.send({ topic: manifestTopicOf(applicationId), key: 'topology', value: JSON.stringify(manifest) });
   } finally {
     await producer.close();
   }

@@ -20,8 +20,9 @@ import type { Task } from '../task/task.ts';
 import { AssignedTask } from './assigned-task.ts';
 import type { RawRecord } from './follower.ts';
 import type { LocalState } from './local-state.ts';
-import type { InstanceParts } from './parts.ts';
+import { type InstanceParts, persistently } from './parts.ts';
 import { decodingLoader } from './schemas.ts';
+import { changeOfLives } from './topic-watch.ts';
 import type { Layout } from './topics.ts';
 import { Writer } from './writer.ts';
 
@@ -171,7 +172,7 @@ export class Member {
       this.request(() => {
         if (this.assigned.includes(assigned) && !this.#parts.isClosing()) work();
       });
-    assigned.prepare().then(
+    this.#restore(assigned).then(
       () =>
         ifAssigned(() => {
           this.#checkOwned();
@@ -184,6 +185,18 @@ export class Member {
           throw thrown;
         }),
     );
+  }
+
+  /** The group assigns a replaced input as new partitions. Their task must not add those records to the state of the old ones. */
+  async #restore(assigned: AssignedTask): Promise<void> {
+    const { admin, plan } = this.#parts;
+    await assigned.prepare();
+    const names = [
+      ...assigned.places.map(({ topic }) => topic),
+      ...assigned.stage.stores.map((spec) => plan.changelogOf(spec)),
+    ];
+    const change = await persistently(this.#parts, () => changeOfLives(admin, this.layout, names));
+    if (change !== undefined) throw change;
   }
 
   async #release(places: readonly TopicPartition[]): Promise<void> {

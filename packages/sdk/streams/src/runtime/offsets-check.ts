@@ -8,7 +8,7 @@ import { type Layout, partitionsOf } from './topics.ts';
 /** Throws if the application has state and no offsets. Without transactions, that is also normal before the first commit. */
 export async function checkOffsets(parts: InstanceParts, layout: Layout, progress: Progress): Promise<void> {
   const { plan, settings, admin } = parts;
-  const changelogs = plan.stages.flatMap(({ stores }) => stores.map((spec) => plan.changelogOf(spec)));
+  const changelogs = plan.changelogs();
   if (settings.guarantee !== 'exactlyOnce' || changelogs.length === 0 || (await progress.hasBegun(layout))) return;
   const ends = (await admin.listOffsets(partitionsOf(changelogs, layout), 'latest')).filter(({ offset }) => offset > 0);
   // Another instance may have made the first commit meanwhile.

@@ -10,8 +10,7 @@ const refusals: readonly (string | undefined)[] = ['INVALID_TIMESTAMP', 'INVALID
 export async function refreshRules(parts: InstanceParts): Promise<boolean> {
   const { plan, rules } = parts;
   const before = JSON.stringify([...rules]);
-  const outputs = plan.graph.nodes.flatMap(({ sink }) => (sink?.isInternal === false ? [sink.name] : []));
-  for (const topic of new Set(outputs)) {
+  for (const topic of plan.outputs()) {
     const found = await rulesOf(parts, topic);
     if (found === undefined) rules.delete(topic);
     else rules.set(topic, found);

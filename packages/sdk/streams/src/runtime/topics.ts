@@ -1,5 +1,5 @@
 /** Creates and checks the internal topics of an application. */
-import type { Admin, NewTopic, TopicListing } from '@ottla/admin';
+import type { Admin, NewTopic, TopicDescription, TopicListing } from '@ottla/admin';
 import { OttlaClientError, RequestFailedError } from '@ottla/client-core';
 import type { TopicPartition } from '@ottla/consumer';
 import { resetCommand, StreamsError } from '../errors.ts';
@@ -7,14 +7,26 @@ import type { Plan } from '../graph/plan.ts';
 import { deletionsKeptMs } from '../limits.ts';
 import type { StreamsSettings } from '../options.ts';
 import { TimePlan } from '../time/time-plan.ts';
+import { checkChangedTopics } from './changed-topics.ts';
 import { countCommitted } from './committed-records.ts';
-import { type Manifest, manifestOf, manifestTopicOf, nextManifest, readManifest, writeManifest } from './manifest.ts';
+import {
+  type Manifest,
+  manifestOf,
+  manifestTopicOf,
+  nextManifest,
+  noManifest,
+  readManifest,
+  type StoredManifest,
+  writeManifest,
+} from './manifest.ts';
 import type { InstanceParts } from './parts.ts';
 
 /** The topics of an application, as they were when it joined its group. */
 export interface Layout {
   readonly taskCounts: readonly number[];
   readonly topics: ReadonlyMap<string, TopicListing>;
+  /** The lives of the topics that it reads, changelogs included, by name. */
+  readonly lifeIds: ReadonlyMap<string, string>;
   readonly times: TimePlan;
 }
 
@@ -44,16 +56,24 @@ export async function prepareTopics(parts: InstanceParts, isFirst: boolean): Pro
     throw incompatible(`the input topic ${absent.join(', ')} does not exist; create it with "ottla topic create"`);
   const taskCounts = plan.taskCounts((name) => topics.get(name)?.partitions ?? 0);
   const times = new TimePlan(plan, taskCounts);
-  if (plan.stages.length === 0) return { taskCounts, topics, times };
-  const stored = topics.has(manifestTopicOf(applicationId)) ? await readManifest(client, applicationId) : {};
-  const manifest = isFirst ? await adopt(parts, stored, { topics, times }) : stored;
+  const read = [...plan.inputs('all'), ...plan.changelogs(), ...plan.globals.map(({ name }) => name)];
+  if (plan.stages.length === 0)
+    return { taskCounts, topics, times, lifeIds: lifeIdsOf(await describe(admin, read), read) };
+  const stored = topics.has(manifestTopicOf(applicationId)) ? await readManifest(client, applicationId) : noManifest;
+  const manifest = isFirst ? await adopt(parts, stored.topics, { topics, times }) : stored.topics;
   const wanted = internalTopics(plan, taskCounts, settings);
   // Another instance may have created topics and stored its manifest since the first list.
   topics = await listTopics(admin);
   const missing = wanted.filter(({ name }) => !topics.has(name));
-  const deleted = missing.find(({ name }) => name in stored || !isFirst);
+  const deleted = missing.find(({ name }) => name in stored.topics || !isFirst);
+  if (deleted?.name === manifestTopicOf(applicationId))
+    throw incompatible(
+      `the internal topic ${deleted.name} was deleted; start the application again, which writes it anew`,
+    );
   if (deleted !== undefined)
-    throw incompatible(`the internal topic ${deleted.name} was deleted; run ${resetCommand(applicationId)}`);
+    throw incompatible(
+      `the internal topic ${deleted.name} was deleted; stop all instances and run ${resetCommand(applicationId)}`,
+    );
   const unlessExisting = (error: unknown): void => {
     if (!(error instanceof OttlaClientError) || error.kafkaError !== 'TOPIC_ALREADY_EXISTS') throw error;
   };
@@ -61,16 +81,39 @@ export async function prepareTopics(parts: InstanceParts, isFirst: boolean): Pro
   topics = await listTopics(admin);
   if (wanted.some(({ name }) => !topics.has(name)))
     throw new RequestFailedError('a node does not know the internal topics yet', { retriable: true });
+  const present = await describe(admin, [...read, ...plan.outputs().filter((name) => topics.has(name))]);
+  const next = { topics: manifest, topicIds: adoptTopicIds(parts, stored, present) };
   await checkTopics(admin, wanted, applicationId);
-  if (JSON.stringify(manifest) !== JSON.stringify(stored)) await writeManifest(client, applicationId, manifest);
-  return { taskCounts, topics, times };
+  if (JSON.stringify(next) !== JSON.stringify(stored)) await writeManifest(client, applicationId, next);
+  return { taskCounts, topics, times, lifeIds: lifeIdsOf(present, read) };
+}
+
+function describe(admin: Admin, names: readonly string[]): Promise<readonly TopicDescription[]> {
+  return admin.describeTopics([...new Set(names)], { sizes: false });
+}
+
+function lifeIdsOf(present: readonly TopicDescription[], names: readonly string[]): Layout['lifeIds'] {
+  return new Map(present.filter(({ name }) => names.includes(name)).map(({ name, life }) => [name, life.id]));
+}
+
+/** The ids to store, if the state fits these topics. Global tables need none, because they are loaded again. */
+function adoptTopicIds(
+  { plan, settings, platform }: InstanceParts,
+  stored: StoredManifest,
+  present: readonly TopicDescription[],
+): StoredManifest['topicIds'] {
+  const names = [...plan.inputs('all'), ...plan.changelogs(), ...plan.outputs()];
+  const used = present.filter(({ name }) => names.includes(name));
+  const known = { topicIds: new Map(Object.entries(stored.topicIds)), acceptedTopicIds: settings.acceptedTopicIds };
+  for (const reason of checkChangedTopics(plan, used, known)) platform.logger.warn('streams.topic.changed', { reason });
+  return { ...stored.topicIds, ...Object.fromEntries(used.map(({ name, topicId }) => [name, topicId])) };
 }
 
 /** The manifest to store, if the topology may replace the stored one. */
 async function adopt(
   parts: InstanceParts,
   stored: Manifest,
-  { topics, times }: Omit<Layout, 'taskCounts'>,
+  { topics, times }: Pick<Layout, 'topics' | 'times'>,
 ): Promise<Manifest> {
   const { admin, plan, settings, platform } = parts;
   const { manifest, keyVersion, unread, warnings } = nextManifest(stored, manifestOf(times), settings);
@@ -132,6 +175,12 @@ async function checkTopics(admin: Admin, wanted: readonly NewTopic[], applicatio
         `the internal topic ${name} has ${partitions.length} partitions, and the inputs now need ${topic?.partitions ?? 0}, so keys would not find their state; run ${resetCommand(applicationId)}`,
       );
     const policy = topic.configs?.['cleanup.policy'] ?? '';
+    // A producer has created this changelog after a deletion, or retention has cut it. Another policy would not bring the state back.
+    const isCut = !configs.has('cleanup.policy') || partitions.some(({ logStartOffset }) => logStartOffset > 0);
+    if (name.endsWith('-changelog') && configs.get('cleanup.policy') !== policy && isCut)
+      throw incompatible(
+        `the internal topic ${name} is not compacted, and may have lost state; run ${resetCommand(applicationId)}`,
+      );
     if ((configs.get('cleanup.policy') ?? 'delete') !== policy)
       throw incompatible(`the internal topic ${name} would lose records; set its cleanup.policy to ${policy}`);
     // The option maxRequestSize may have been raised.

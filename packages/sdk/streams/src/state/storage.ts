@@ -12,6 +12,7 @@ export type Change = readonly [id: string, stored: string | undefined];
 
 /** How far a shelf has followed its topic. */
 export interface Checkpoint {
+  /** The id of the topic's life. */
   readonly topicId: string;
   /** The offset of the next record, by partition. */
   readonly offsets: Readonly<Record<number, number>>;
