@@ -3,7 +3,7 @@ import { ConflictError, KeyedTopic } from 'ottla/keys';
 
 const connection = { bootstrapServers: '127.0.0.1:9093' };
 const admin = new Admin(connection);
-await admin.createTopics([{ name: 'accounts', configs: { 'key.index.enable': 'true', 'retention.ms': '-1' } }]);
+await admin.createTopics([{ name: 'accounts', configs: { 'key.index.enable': 'true' } }]);
 const accounts = new KeyedTopic<{ amount: number }>('accounts', connection);
 
 async function book(account: string, amount: number): Promise<string> {

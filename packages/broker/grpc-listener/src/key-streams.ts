@@ -173,6 +173,6 @@ function wireResult(result: KeyAppendResult): ConditionalAppendResult {
   };
 }
 
-function partitionOf({ topic, topicId, partition, currentLeaderEpoch = -1 }: KeyedPartition): KeyPartition {
-  return { topic: topicReference(topic, topicId), partition, currentLeaderEpoch };
+function partitionOf({ topic, topicId, lifeId, partition, currentLeaderEpoch = -1 }: KeyedPartition): KeyPartition {
+  return { topic: topicReference(topic, topicId), lifeId, partition, currentLeaderEpoch };
 }

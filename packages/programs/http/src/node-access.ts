@@ -1,7 +1,7 @@
 /** What the routes get from their node. They run in another process, so everything that reads its state is asynchronous. */
 // oxlint-disable-next-line no-restricted-imports -- only a type is imported
 import type { IncomingHttpHeaders } from 'node:http';
-import type { RpcNetwork } from '@ottla/base';
+import type { RpcNetwork, TopicLife } from '@ottla/base';
 import type { ClientPlatform } from '@ottla/client-core';
 import type { Caller } from '@ottla/login';
 import type { TopicConfig } from '@ottla/metadata-core';
@@ -47,6 +47,7 @@ export interface ReadRefusal {
 export interface TopicAccess {
   /** Empty if there is no such topic. */
   readonly topicId: string;
+  readonly life: TopicLife;
   readonly partitionCount: number;
   readonly hasKeyIndex: boolean;
   /** For each caller. */

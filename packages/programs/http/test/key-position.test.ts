@@ -14,7 +14,7 @@ const steps = [
   'reconnect',
 ] as const;
 const positionAt = (offset: number | undefined) =>
-  new KeyPosition({ topicId: 't', partition: 0, offset, isPinned: false, skipsDeleted: false });
+  new KeyPosition({ lifeId: 't', partition: 0, offset, isPinned: false, skipsDeleted: false });
 
 it('a reader gets each record once and in order, however pages, the feed and reconnects interleave', () => {
   const property = fc.property(fc.array(fc.constantFrom(...steps), { maxLength: 80, size: 'max' }), (drawn) => {

@@ -13,7 +13,7 @@ async function started(expiresAtMs = Infinity) {
   const reader = new LiveReader(
     { clock, unsent, offsets, catchUp: async () => undefined, remove: (_, cutOff) => void removals.push(cutOff) },
     { key: 'k', tokenId: undefined, expiresAtMs },
-    { topicId: 't', partition: 0, offset: 0, isPinned: false, skipsDeleted: false },
+    { lifeId: 't', partition: 0, offset: 0, isPinned: false, skipsDeleted: false },
   );
   reader.position.paged({ records: [], isFull: false, endOffset: 0, logStartOffset: 0 });
   reader.announceIfLive();

@@ -13,6 +13,7 @@ import { type ConditionalAppend, type ConditionalAppendResult, keysService, type
 import { aboutKey, bytesOfText, recordBytes } from './encoding.ts';
 import { ConflictError } from './errors.ts';
 import { appendBytesMax, appendsPerRequestMax, requestBytesMax } from './limits.ts';
+import type { PositionGuard } from './position-guard.ts';
 import type { TopicLink } from './topic-link.ts';
 import type { Appended, AppendOptions } from './types.ts';
 
@@ -24,12 +25,14 @@ interface OpenRequest {
 
 export class Appender {
   readonly #link: TopicLink;
+  readonly #guard: PositionGuard;
   /** The requests that still take appends, by partition. */
   readonly #open = new Map<number, OpenRequest>();
   readonly #idPrefix: string;
   #serial = 0;
 
-  constructor(link: TopicLink) {
+  constructor(link: TopicLink, guard: PositionGuard) {
+    this.#guard = guard;
     this.#link = link;
     this.#idPrefix = randomHex(link.connection.platform.randomness).slice(0, 16);
   }
@@ -51,20 +54,24 @@ export class Appender {
       );
     this.#serial += 1;
     const id = bytesOfText(options.id ?? this.#idPrefix + this.#serial.toString(36));
-    const { expected } = options;
+    const { expected, lifeId } = options;
     let mayBeStored = false;
     for (const attempts = link.newAttempts(); ; ) {
-      const request = this.#requestFor(partition, bytes);
       const firstAttempt = !mayBeStored && options.id === undefined;
-      const slot = request.appends.push({ key, expectedPosition: expected ?? -1, records, id, firstAttempt }) - 1;
       let error: OttlaClientError;
       try {
+        const { life } = link;
+        if (expected !== null) this.#guard.check(life, { key, partition, position: expected, lifeId });
+        const request = this.#requestFor(partition, bytes, life.id);
+        const slot = request.appends.push({ key, expectedPosition: expected ?? -1, records, id, firstAttempt }) - 1;
         const result = (await request.results)[slot] as ConditionalAppendResult;
         const { position } = result;
+        if (position >= 0) this.#guard.returned(life, { key, partition, position });
         if (result.conflict) {
           const outcome = result.mayBeStored ? 'unknown' : 'definitelyFailed';
           error = new ConflictError(aboutKey(link.name, key), expected, position < 0 ? null : position, outcome);
-        } else if (result.error === undefined) return { partition, position, isRepeated: result.duplicate };
+        } else if (result.error === undefined)
+          return { partition, position, isRepeated: result.duplicate, lifeId: life.id };
         else error = errorOfItem(result.error, aboutKey(link.name, key));
         mayBeStored ||= result.mayBeStored;
       } catch (thrown) {
@@ -80,21 +87,28 @@ export class Appender {
     }
   }
 
-  #requestFor(partition: number, bytes: number): OpenRequest {
+  #requestFor(partition: number, bytes: number, lifeId: string): OpenRequest {
     const open = this.#open.get(partition);
     if (open !== undefined && open.appends.length < appendsPerRequestMax && open.bytes + bytes <= requestBytesMax) {
       open.bytes += bytes;
       return open;
     }
     const appends: ConditionalAppend[] = [];
-    const request = { appends, bytes, results: this.#sendSoon(partition, appends) };
+    const request = { appends, bytes, results: this.#sendSoon(partition, appends, lifeId) };
     this.#open.set(partition, request);
     return request;
   }
 
-  async #sendSoon(partition: number, appends: ConditionalAppend[]): Promise<readonly ConditionalAppendResult[]> {
+  async #sendSoon(
+    partition: number,
+    appends: ConditionalAppend[],
+    lifeId: string,
+  ): Promise<readonly ConditionalAppendResult[]> {
     await new Promise<void>((resolve) => this.#link.connection.platform.timers.soon(resolve));
     if (this.#open.get(partition)?.appends === appends) this.#open.delete(partition);
+    // The positions were checked against the life that the topic had in the turn before.
+    if (this.#link.life.id !== lifeId)
+      throw new RequestFailedError(`topic ${this.#link.name} was restored or created again`, { retriable: true });
     const response = await this.#link.send({
       method: keysService.appendToKeys,
       partition,

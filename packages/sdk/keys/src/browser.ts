@@ -33,7 +33,9 @@ export interface FollowKeyOptions {
   readonly token: () => string | Promise<string>;
   /** Only records after this position. Default, and null: all that are stored. */
   readonly after?: number | null | undefined;
-  /** Continues after the record with this cursor. Unlike `after`, it also names the topic's id. */
+  /** The `lifeId` that came with `after`. Default: the present life of the topic. */
+  readonly lifeId?: string | undefined;
+  /** Continues after the record with this cursor, which names its position and its life. */
   readonly cursor?: string | undefined;
   /** Follows only this partition, for a key that several have. Default: the partition of the key. */
   readonly partition?: number | undefined;
@@ -115,13 +117,13 @@ export async function* followKey(options: FollowKeyOptions): AsyncGenerator<Live
 }
 
 /** Checks the options, whose mistakes would otherwise look like a network that is down. */
-function urlsOf({ urls, topic, key, token, after, partition, skipDeleted }: FollowKeyOptions): string[] {
+function urlsOf({ urls, topic, key, token, after, lifeId, partition, skipDeleted }: FollowKeyOptions): string[] {
   if (!Array.isArray(urls) || urls.length === 0 || !urls.every((url: string) => /^(https?:\/)?\//i.test(url)))
     throw new TypeError("urls must be a list of addresses, such as ['https://ottla.example.com']");
   if (typeof topic !== 'string' || typeof key !== 'string') throw new TypeError('topic and key must be text');
   if (typeof token !== 'function') throw new TypeError('token must be a function that gets a new token');
   const query = new URLSearchParams({ key });
-  for (const [name, value] of Object.entries({ after, partition, skipDeleted }))
+  for (const [name, value] of Object.entries({ after, lifeId, partition, skipDeleted }))
     if (value !== undefined && value !== null) query.set(name, String(value));
   return urls.map(
     (url: string) =>

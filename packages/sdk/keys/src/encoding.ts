@@ -35,6 +35,11 @@ export function bytesOfKey(key: Key): Uint8Array {
   throw new InvalidOptionError(`key is ${shown(key)}; it must be text or bytes`);
 }
 
+/** A key as the key of a `Map`. */
+export function nameOfKey(key: Uint8Array): string {
+  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
+}
+
 /** The subject of an error message. */
 export function aboutKey(topic: string, key: Uint8Array): string {
   return `key ${JSON.stringify(new TextDecoder().decode(key.subarray(0, 100)))} of topic ${topic}`;
@@ -85,7 +90,12 @@ export function recordBytes({ value, headers }: NewKeyedRecord): number {
 /** Rejects with a `DeserializationError`, or with the error of a load. */
 export async function decodeRecord<Value>(
   serde: Serde<Value>,
-  { topic, partition, key }: { readonly topic: string; readonly partition: number; readonly key: Uint8Array },
+  {
+    topic,
+    partition,
+    key,
+    lifeId,
+  }: { readonly topic: string; readonly lifeId: string; readonly partition: number; readonly key: Uint8Array },
   record: KeyedRecord,
 ): Promise<KeyRecord<Value>> {
   const { position, timestampMs: timestamp, value: bytes = null } = record;
@@ -97,7 +107,7 @@ export async function decodeRecord<Value>(
       serde.deserializeWith === undefined
         ? serde.deserialize(bytes, topic)
         : serde.deserializeWith(bytes, topic, context);
-    return { partition, position, timestamp, value, headers };
+    return { partition, position, lifeId, timestamp, value, headers };
   } catch (cause) {
     throw new DeserializationError(
       `position ${position} of ${aboutKey(topic, key)} cannot be deserialized: ${messageOf(cause)}; pass another serde, such as serdes.string, or continue with after: ${position}`,

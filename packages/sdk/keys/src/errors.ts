@@ -1,4 +1,4 @@
-import { type FailureOutcome, OttlaClientError } from '@ottla/client-core';
+import { type FailureOutcome, OffsetOutOfRangeError, OttlaClientError } from '@ottla/client-core';
 
 /**
  * The key has another position than the append expected. Read the records after the expected position, and decide again. `outcome` is
@@ -33,3 +33,9 @@ export class SplitKeyError extends OttlaClientError<'splitKey'> {
     this.partitions = partitions;
   }
 }
+
+/**
+ * The topic was restored or created again, so a position may name another record than it did. Discard what you have read of the key, and
+ * read it from its beginning. The client stays usable.
+ */
+export class StalePositionError extends OffsetOutOfRangeError {}

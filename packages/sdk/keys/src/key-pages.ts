@@ -33,7 +33,7 @@ export interface KeyPageRange {
 
 /** Committed records of a key, with the part of the partition that they cover. */
 export interface KeyPage {
-  readonly records: readonly KeyRecord<Uint8Array | null>[];
+  readonly records: readonly Omit<KeyRecord<Uint8Array | null>, 'lifeId'>[];
   /** The key may have further records beyond the last one. Otherwise it has none up to `endOffset`. */
   readonly isFull: boolean;
   readonly endOffset: number;
@@ -65,6 +65,10 @@ export class KeyPages {
     const read = { key, startOffset, maxRecords, backwards, maxWaitMs: 0, readUncommitted: false };
     await link.partitionCount();
     return link.repeating(async () => {
+      if (link.hasChangedTopic)
+        throw new RequestFailedError(`topic ${link.name} was restored or created again`, {
+          kafkaError: 'UNKNOWN_TOPIC_ID',
+        });
       const { error, records, full, endOffset, logStartOffset } = await link.send({
         method: keysService.readKey,
         partition,

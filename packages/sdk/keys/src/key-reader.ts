@@ -1,9 +1,12 @@
 /** Reads pages of a key, and finds its partition. */
+
+import type { TopicLife } from '@ottla/base';
 import { errorOfItem, integerArgument, partitionOfKey } from '@ottla/client-core';
 import { keysService, type ReadKeyRequest, type ReadKeyResponse } from '@ottla/rpc';
-import { aboutKey } from './encoding.ts';
+import { aboutKey, nameOfKey } from './encoding.ts';
 import { SplitKeyError } from './errors.ts';
 import { locatedKeysMax } from './limits.ts';
+import type { PositionGuard } from './position-guard.ts';
 import type { TopicLink } from './topic-link.ts';
 import type { KeyedTopicOptions, KeyOptions } from './types.ts';
 
@@ -11,38 +14,54 @@ export type PageRange = Partial<
   Pick<ReadKeyRequest, 'startOffset' | 'endOffset' | 'backwards' | 'maxRecords' | 'maxWaitMs'>
 >;
 
+/** A response, and the life of its positions. */
+export interface ReadPage extends ReadKeyResponse {
+  readonly life: TopicLife;
+}
+
 export interface Location {
   readonly partition: number;
   /** The last record in that partition, if the key was searched. */
-  readonly last?: ReadKeyResponse | undefined;
+  readonly last?: ReadPage | undefined;
 }
 
-export const lastRecord: PageRange = { backwards: true, maxRecords: 1 };
+export const lastRecord = (): PageRange => ({ backwards: true, maxRecords: 1 });
 
 export class KeyReader {
   readonly link: TopicLink;
+  readonly guard: PositionGuard;
   readonly #partitioner: KeyedTopicOptions<unknown>['partitioner'];
   readonly #readUncommitted: boolean;
   /** The partitions in which keys were last seen, the least recent one first. */
   readonly #located = new Map<string, number>();
+  /** The start of each partition at its last warning. */
+  readonly #warnedStarts = new Map<number, number>();
 
-  constructor(link: TopicLink, partitioner: KeyedTopicOptions<unknown>['partitioner'], readUncommitted: boolean) {
+  constructor(
+    link: TopicLink,
+    guard: PositionGuard,
+    partitioner: KeyedTopicOptions<unknown>['partitioner'],
+    readUncommitted: boolean,
+  ) {
     this.link = link;
+    this.guard = guard;
     this.#partitioner = partitioner;
     this.#readUncommitted = readUncommitted;
   }
 
-  page(key: Uint8Array, partition: number, range: PageRange): Promise<ReadKeyResponse> {
-    const read = {
-      key,
-      startOffset: 0,
-      backwards: false,
-      maxRecords: 0,
-      maxWaitMs: 0,
-      readUncommitted: this.#readUncommitted,
-      ...range,
-    };
+  /** `rangeIn` is called for each attempt, because the topic may be replaced between two. */
+  page(key: Uint8Array, partition: number, rangeIn: (life: TopicLife) => PageRange): Promise<ReadPage> {
     return this.link.repeating(async () => {
+      const { life } = this.link;
+      const read = {
+        key,
+        startOffset: 0,
+        backwards: false,
+        maxRecords: 0,
+        maxWaitMs: 0,
+        readUncommitted: this.#readUncommitted,
+        ...rangeIn(life),
+      };
       const response = await this.link.send({
         method: keysService.readKey,
         partition,
@@ -50,12 +69,21 @@ export class KeyReader {
         errorOf: ({ error }) => error,
       });
       if (response.error !== undefined) throw errorOfItem(response.error, aboutKey(this.link.name, key));
-      return response;
+      return { ...response, life };
+    });
+  }
+
+  /** Logs that histories may be cut, once for each new start of a partition. */
+  warnOfDeleted(partition: number, logStartOffset: number): void {
+    if (logStartOffset === 0 || this.#warnedStarts.get(partition) === logStartOffset) return;
+    this.#warnedStarts.set(partition, logStartOffset);
+    this.link.connection.platform.logger.warn('keys.history.cut', {
+      reason: `the offsets below ${logStartOffset} of ${this.link.name}-${partition} are deleted, so the history of a key may lack its first records. To keep records, set retention.ms=-1 on the topic; if this is intended, pass skipDeleted: true`,
     });
   }
 
   /** The last record of the key in each partition. */
-  async search(key: Uint8Array): Promise<ReadKeyResponse[]> {
+  async search(key: Uint8Array): Promise<ReadPage[]> {
     const length = await this.link.partitionCount();
     return Promise.all(Array.from({ length }, (_, partition) => this.page(key, partition, lastRecord)));
   }
@@ -66,7 +94,7 @@ export class KeyReader {
     if (given !== undefined) return { partition: given };
     const pages = await this.search(key);
     const found = partitionsWithKey(pages);
-    const name = nameOf(key);
+    const name = nameOfKey(key);
     this.#located.delete(name);
     if (found.length > 1) throw new SplitKeyError(aboutKey(this.link.name, key), found);
     const partition = found[0] ?? partitionOfKey(key, pages.length);
@@ -83,7 +111,7 @@ export class KeyReader {
   ): number | undefined {
     return (
       this.#given(key, options, partitionCount) ??
-      (options.expected === null ? undefined : this.#located.get(nameOf(key)))
+      (options.expected === null ? undefined : this.#located.get(nameOfKey(key)))
     );
   }
 
@@ -97,8 +125,4 @@ export class KeyReader {
 /** For the result of `search`. A record of an open transaction counts. */
 export function partitionsWithKey(pages: readonly ReadKeyResponse[]): number[] {
   return pages.flatMap(({ records, blocked }, partition) => (records.length > 0 || blocked ? [partition] : []));
-}
-
-function nameOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }

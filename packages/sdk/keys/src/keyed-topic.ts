@@ -21,6 +21,7 @@ import { Appender } from './appender.ts';
 import { bytesOfKey, decodeRecord, encodeRecord, loaded } from './encoding.ts';
 import { KeyReader, lastRecord, partitionsWithKey } from './key-reader.ts';
 import { followedPages, historyPages, type Page } from './pages.ts';
+import { PositionGuard } from './position-guard.ts';
 import { TopicLink } from './topic-link.ts';
 import type {
   Appended,
@@ -39,18 +40,34 @@ const optionNames: KnownOptions<KeyedTopicOptions<unknown>> = {
   ...clientOptionNames,
   event,
   of: 'new KeyedTopic',
-  names: { ...clientOptionNames.names, serde: true, isolationLevel: true, partitioner: true, timeoutMs: true },
+  names: {
+    ...clientOptionNames.names,
+    serde: true,
+    isolationLevel: true,
+    partitioner: true,
+    timeoutMs: true,
+    onAmbiguousPosition: true,
+  },
   renamed: { ...clientOptionNames.renamed, valueSerializer: 'serde', valueDeserializer: 'serde' },
 };
 const historyNames: KnownOptions<HistoryOptions> = {
   event,
   of: 'history',
-  names: { partition: true, after: true, skipDeleted: true, before: true, backwards: true, limit: true },
+  names: {
+    partition: true,
+    after: true,
+    lifeId: true,
+    skipDeleted: true,
+    onDeleted: true,
+    before: true,
+    backwards: true,
+    limit: true,
+  },
 };
 const followNames: KnownOptions<FollowOptions> = {
   event,
   of: 'follow',
-  names: { partition: true, after: true, skipDeleted: true, signal: true },
+  names: { partition: true, after: true, lifeId: true, skipDeleted: true, onDeleted: true, signal: true },
 };
 
 /**
@@ -71,9 +88,15 @@ export class KeyedTopic<Value = unknown> {
     textArgument('topic', topic);
     const settings = resolveClientOptions(options);
     const platform = platformOf(options);
-    const { partitioner, isolationLevel = 'read_committed', timeoutMs = 60_000 } = options;
+    const {
+      partitioner,
+      isolationLevel = 'read_committed',
+      timeoutMs = 60_000,
+      onAmbiguousPosition = 'refuse',
+    } = options;
     warnOfUnknownOptions(platform.logger, options, optionNames);
     wordArgument('isolationLevel', isolationLevel, ['read_committed', 'read_uncommitted']);
+    wordArgument('onAmbiguousPosition', onAmbiguousPosition, ['refuse', 'warn']);
     integerOption('timeoutMs', timeoutMs, 1);
     if (partitioner !== undefined && typeof partitioner !== 'function')
       throw new InvalidOptionError(
@@ -81,16 +104,20 @@ export class KeyedTopic<Value = unknown> {
       );
     this.#serde = objectOption('serde', options.serde, ['serialize', 'deserialize']) ?? (serdes.json as Serde<Value>);
     this.#link = new TopicLink(topic, new Connection(settings, platform), timeoutMs);
-    this.#reader = new KeyReader(this.#link, partitioner, isolationLevel === 'read_uncommitted');
-    this.#appender = new Appender(this.#link);
+    const guard = new PositionGuard(topic, platform.logger, onAmbiguousPosition === 'refuse');
+    this.#reader = new KeyReader(this.#link, guard, partitioner, isolationLevel === 'read_uncommitted');
+    this.#appender = new Appender(this.#link, guard);
   }
 
   /** The last record of a key, which may be a tombstone; undefined if it has none. */
   async last(key: Key, options: KeyOptions = {}): Promise<KeyRecord<Value> | undefined> {
     const bytes = bytesOfKey(key);
     const { partition, last } = await this.#reader.locate(bytes, options);
-    const [record] = (last ?? (await this.#reader.page(bytes, partition, lastRecord))).records;
-    return record && decodeRecord(this.#serde, { topic: this.#link.name, partition, key: bytes }, record);
+    const { records, life } = last ?? (await this.#reader.page(bytes, partition, lastRecord));
+    const [record] = records;
+    if (record === undefined) return undefined;
+    this.#reader.guard.returned(life, { key: bytes, partition, position: record.position });
+    return decodeRecord(this.#serde, { topic: this.#link.name, partition, key: bytes, lifeId: life.id }, record);
   }
 
   /** The stored records of a key, the oldest first. They are requested in pages while the loop runs. */
@@ -161,10 +188,10 @@ export class KeyedTopic<Value = unknown> {
     pages: AsyncIterable<Page>,
     signal?: AbortSignal,
   ): AsyncGenerator<KeyRecord<Value>, void> {
-    for await (const { partition, records } of pages) {
+    for await (const { partition, lifeId, records } of pages) {
       for (const record of records) {
         if (signal?.aborted === true) return;
-        yield await decodeRecord(this.#serde, { topic: this.#link.name, partition, key }, record);
+        yield await decodeRecord(this.#serde, { topic: this.#link.name, partition, key, lifeId }, record);
       }
     }
   }
@@ -174,7 +201,8 @@ export class KeyedTopic<Value = unknown> {
 function checkAppend(records: readonly unknown[], options: AppendOptions): void {
   if (listArgument('records', records).length === 0)
     throw new InvalidOptionError('records is empty; an append needs at least one');
-  const { expected, id } = objectArgument('options', options, 'an object with expected');
+  const { expected, id, lifeId } = objectArgument('options', options, 'an object with expected');
+  if (lifeId !== undefined) textArgument('lifeId', lifeId);
   if (id !== undefined) textArgument('id', id);
   if (expected === null || (Number.isSafeInteger(expected) && expected >= 0)) return;
   throw new InvalidOptionError(

@@ -16,3 +16,6 @@ export const followWaitMsMax = 5000;
 export const searchWaitMsMax = 1000;
 /** Bytes of the blocks that short texts share. An allocation for each would be a large part of an append. */
 export const textBlockBytes = 8192;
+
+/** The keys of a restored topic for which a client remembers the positions that it has returned. Those of older keys need their `lifeId`. */
+export const confirmedKeysMax = 100_000;

@@ -1,5 +1,5 @@
 /** The way to the leaders of one topic: its metadata, the streams, and the pauses between attempts. */
-import { ErrorCode, type RpcMethod } from '@ottla/base';
+import { ErrorCode, type RpcMethod, type TopicLife } from '@ottla/base';
 import {
   addressText,
   asClientError,
@@ -20,6 +20,7 @@ import {
   type TopicView,
 } from '@ottla/client-core';
 import type { ItemError, KeyedPartition } from '@ottla/rpc';
+import { StalePositionError } from './errors.ts';
 import { requestsPerStreamMax } from './limits.ts';
 
 /** The attempts of one request. */
@@ -48,8 +49,8 @@ export class TopicLink {
   readonly #streams = new Map<string, RequestStream<Correlated, Correlated>[]>();
   /** Each function ends a pause. */
   readonly #pauses = new Set<() => void>();
-  /** The id of the topic at the first use. Positions mean nothing in a later topic of the same name. */
-  #topicId: string | undefined;
+  /** The topic at the first use. */
+  #first: TopicView | undefined;
 
   constructor(name: string, connection: Connection, timeoutMs: number) {
     this.name = name;
@@ -69,6 +70,16 @@ export class TopicLink {
       await this.#metadata.refresh();
       return this.#topic().partitions.length;
     });
+  }
+
+  /** The life to which a `send` in the same turn goes. A leader refuses the request if that is outdated. Throws a client error. */
+  get life(): TopicLife {
+    return this.#topic().life;
+  }
+
+  /** Whether the name belongs to another topic than at the first use. Throws a client error. */
+  get hasChangedTopic(): boolean {
+    return this.#topic().topicId !== this.#first?.topicId;
   }
 
   newAttempts(): Attempts {
@@ -92,7 +103,9 @@ export class TopicLink {
     const { kafkaError, message } = error;
     this.ensureOpen();
     attempts.count += 1;
-    if (!error.retriable) throw error;
+    // The position may come from a client that knows a newer life than this one does.
+    const mayBeNewer = error instanceof StalePositionError && attempts.count === 1;
+    if (!error.retriable && !mayBeNewer) throw error;
     if (kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION' && attempts.count >= missingTopicAttemptsMax)
       throw new RequestFailedError(message, { kafkaError });
     const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax } = settings;
@@ -113,14 +126,14 @@ export class TopicLink {
     const { method, partition, make, errorOf } = request;
     return new Promise((resolve, reject) => {
       this.ensureOpen();
-      const { topicId, partitions } = this.#topic();
+      const { topicId, life, partitions } = this.#topic();
       if (partitions[partition] === undefined)
         throw new InvalidOptionError(
           `partition is ${partition}; topic ${topic} has the partitions 0 to ${partitions.length - 1}`,
         );
       const leader = leaderOf(this.#metadata.view, topic, partition);
       if (leader === undefined) throw leaderlessError(this.#metadata.view, topic, partition);
-      const target = { topic, topicId, partition, currentLeaderEpoch: leader.leaderEpoch };
+      const target = { topic, topicId, lifeId: life.id, partition, currentLeaderEpoch: leader.leaderEpoch };
       const stream = this.#streamTo(leader.address, method);
       stream.send((correlationId) => make(correlationId, target), connection.settings.requestTimeoutMs, {
         answered: (response) => {
@@ -150,10 +163,12 @@ export class TopicLink {
   #topic(): TopicView {
     const topic = this.#metadata.topic(this.name);
     if (topic === undefined) throw leaderlessError(this.#metadata.view, this.name, 0);
-    this.#topicId ??= topic.topicId;
-    if (topic.topicId === this.#topicId) return topic;
+    this.#first ??= topic;
+    // A call in flight has chosen its partition by the old number, and would split its key.
+    if (topic.topicId === this.#first.topicId || topic.partitions.length === this.#first.partitions.length)
+      return topic;
     throw new RequestFailedError(
-      `topic ${this.name} was deleted and created again, so its old positions are invalid; use a new KeyedTopic`,
+      `topic ${this.name} was deleted and created again with another number of partitions, so its old positions are invalid; use a new KeyedTopic`,
       { kafkaError: 'UNKNOWN_TOPIC_ID' },
     );
   }

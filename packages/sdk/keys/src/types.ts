@@ -14,6 +14,8 @@ export interface KeyedTopicOptions<Value> extends ClientOptions {
   readonly partitioner?: (key: Uint8Array, partitionCount: number) => number;
   /** How long a request is repeated after errors that can pass. `follow` has no limit after its first response. Default: 60 000. */
   readonly timeoutMs?: number;
+  /** After a restore: what happens to a position without `lifeId` that may be of an earlier life. Default: `refuse`, with a `StalePositionError`. */
+  readonly onAmbiguousPosition?: 'refuse' | 'warn';
 }
 
 /** Options of each call. */
@@ -28,6 +30,10 @@ export interface KeyReadOptions extends KeyOptions {
   readonly after?: number | null | undefined;
   /** Continues if retention has deleted unread offsets, which may have had records of the key. Default: an `OffsetOutOfRangeError`. */
   readonly skipDeleted?: boolean | undefined;
+  /** The `lifeId` that came with the positions in these options. Default: see `onAmbiguousPosition`. */
+  readonly lifeId?: string | undefined;
+  /** Called if the history may be cut, because the offsets below this one are deleted. Its error ends the loop. Default: a warning, unless `skipDeleted` is set. */
+  readonly onDeleted?: ((logStartOffset: number) => void) | undefined;
 }
 
 /** Options of `history`. */
@@ -50,6 +56,8 @@ export interface FollowOptions extends KeyReadOptions {
 export interface AppendOptions extends KeyOptions {
   /** The position of the key's last record, from a read, an append or a conflict; null if the key must have no record. */
   readonly expected: number | null;
+  /** The `lifeId` that came with `expected`. Default: see `onAmbiguousPosition`. */
+  readonly lifeId?: string | undefined;
   /** With the same id and the same `expected`, a repetition by any process returns the first result. Default: a new id for each call. */
   readonly id?: string | undefined;
 }
@@ -71,6 +79,8 @@ export interface KeyRecord<Value> {
   readonly partition: number;
   /** Its offset in the partition. The positions of a key ascend, but are not consecutive. */
   readonly position: number;
+  /** The life of the topic. If you store the position, store this beside it, and pass both. */
+  readonly lifeId: string;
   /** Milliseconds since 1970, or -1. */
   readonly timestamp: number;
   readonly value: Value;
@@ -82,6 +92,8 @@ export interface Appended {
   readonly partition: number;
   /** The position of the last record of the append. */
   readonly position: number;
+  /** The life of the topic. If you store the position, store this beside it, and pass both. */
+  readonly lifeId: string;
   /** Whether an earlier attempt had stored the records. */
   readonly isRepeated: boolean;
 }

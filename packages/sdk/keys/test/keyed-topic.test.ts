@@ -78,7 +78,8 @@ test('reads, appends and conflicts return the same position (FAULT-805)', async 
     keyed.append('k', [{ value: 'a' }, { value: 'b', headers: { h: '1' }, timestamp: 5 }], { expected: null }),
   );
 
-  expect(appended).toEqual({ partition: 0, position: 2, isRepeated: false });
+  const [described] = await settle(admin.describeTopics([topic]));
+  expect(appended).toEqual({ partition: 0, position: 2, isRepeated: false, lifeId: described?.life.id });
   expect(await settle(keyed.last('k'))).toMatchObject({
     position: 2,
     value: 'b',
@@ -253,6 +254,38 @@ test('deleted records make a key new, and a reader that needed them learns of it
   expect(await failure(valuesOf(keyed.follow('k', { after: 0 })))).toMatchObject({ code: 'offsetOutOfRange' });
   expect(await settle(valuesOf(keyed.history('k', { after: 0, skipDeleted: true })))).toEqual(['c']);
   await expect(settle(valuesOf(keyed.follow('k', { after: 50 })))).rejects.toThrow('beyond the end');
+});
+
+test('a new topic keeps its records unless it has a retention, and the doctor names one with the default', async () => {
+  const retention = async () => (await settle(admin.describeTopics([topic])))[0]?.configs.get('retention.ms');
+  const findings = async () => JSON.stringify(await settle(admin.diagnose()));
+  await created({ 'retention.ms': '86400000' });
+  expect(await retention()).toBe('86400000');
+  await created();
+  expect(await retention()).toBe('-1');
+  expect(await findings()).not.toMatch(new RegExp(`${topic}[^"]*default retention`));
+
+  await settle(admin.alterConfigs({ type: 'topic', name: topic }, [{ name: 'retention.ms', operation: 'delete' }]));
+
+  expect(await findings()).toMatch(new RegExp(`${topic}[^"]*default retention`));
+});
+
+test('a reader from the beginning learns that the history may be cut', async () => {
+  const told: unknown[] = [];
+  await settle((await created()).append('k', records('a', 'b'), { expected: null }));
+  const keyed = open({ logger: { ...silentLogger, warn: (event) => void told.push(event) } });
+  await settle(valuesOf(keyed.history('k')));
+  await settle(admin.deleteRecords({ topic, partition: 0 }, 1));
+
+  for (const options of [
+    { skipDeleted: true },
+    { backwards: true, onDeleted: (offset: number) => told.push(offset) },
+    {},
+    {},
+  ])
+    expect(await settle(valuesOf(keyed.history('k', options)))).toEqual(['b']);
+
+  expect(told).toEqual([1, 'keys.history.cut']);
 });
 
 test('the position of a key that compaction has removed is no longer valid', async () => {

@@ -123,6 +123,13 @@ export class KeysService {
     if (error === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
       throw new KeyRefusal(error, topicDenial(admission, caller, operation, target.topic).message);
     if (partition === undefined) throw new KeyRefusal(error);
+    // A restore of the whole cluster keeps the id of the topic.
+    const lifeId = metadata.image().topics.get(partition.topicId)?.life?.id ?? partition.topicId;
+    if ((target.lifeId ?? lifeId) !== lifeId)
+      throw new KeyRefusal(
+        ErrorCode.UNKNOWN_TOPIC_ID,
+        'The topic is in another life; read its metadata, and check the position.',
+      );
     // The client may have switched the index on through another node a moment ago.
     const isConfigKnown = this.indexes.of(partition) !== undefined || (await metadata.caughtUp());
     const epochError = partition.checkEpoch(target.currentLeaderEpoch);

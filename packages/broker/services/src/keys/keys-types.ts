@@ -12,6 +12,7 @@ export const appendIdHeader = 'ottla-append-id';
 
 export interface KeyPartition {
   readonly topic: TopicReference;
+  readonly lifeId?: string | undefined;
   readonly partition: number;
   /** -1 if the client knows none. */
   readonly currentLeaderEpoch: number;

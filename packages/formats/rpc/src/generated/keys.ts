@@ -15,6 +15,8 @@ export interface KeyedPartition {
   readonly partition: number;
   /** The leader epoch that the client knows. A leader with another one refuses the request. */
   readonly currentLeaderEpoch?: number | undefined;
+  /** The life of the topic to which the positions belong; see TopicLife. In another life, the leader responds with UNKNOWN_TOPIC_ID. */
+  readonly lifeId?: string | undefined;
 }
 
 /** Encodes and decodes {@link KeyedPartition}. */
@@ -24,6 +26,10 @@ export const KeyedPartition: MessageCodec<KeyedPartition> = {
 };
 
 export function writeKeyedPartition(writer: ProtoWriter, message: KeyedPartition): void {
+  if (message.lifeId !== undefined) {
+    writer.string(message.lifeId);
+    writer.tag(42);
+  }
   if (message.currentLeaderEpoch !== undefined) {
     writer.int32(message.currentLeaderEpoch);
     writer.tag(32);
@@ -47,6 +53,7 @@ export function readKeyedPartition(reader: ProtoReader): KeyedPartition {
   let topicId: string = '';
   let partition: number = 0;
   let currentLeaderEpoch: number | undefined;
+  let lifeId: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -62,11 +69,14 @@ export function readKeyedPartition(reader: ProtoReader): KeyedPartition {
       case 32:
         currentLeaderEpoch = reader.int32();
         break;
+      case 42:
+        lifeId = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { topic, topicId, partition, currentLeaderEpoch };
+  return { topic, topicId, partition, currentLeaderEpoch, lifeId };
 }
 
 /** The message ReadKeyRequest. */

@@ -12,7 +12,7 @@ import { notice, noticeJson } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { counted, repeated, say } from './client-options.ts';
 import type { ProduceSchemaFlags } from './produce-schema.ts';
-import { type Bytes, type KeyFlags, keyBytes, keyCommand, withKeyedTopic } from './record-key.ts';
+import { type Bytes, type KeyFlags, keyBytes, keyCommand, lifeIdHelp, withKeyedTopic } from './record-key.ts';
 
 interface AppendFlags extends KeyFlags, ProduceSchemaFlags {
   readonly expected: number | 'none';
@@ -33,6 +33,7 @@ export function addRecordAppendCommand(record: Command): void {
       "the position of the key's last record; none if the key must be new",
       expectedFrom,
     )
+    .option('--life-id <id>', lifeIdHelp)
     .option('--id <text>', 'with the same id and the same --expected, a repetition stores nothing and succeeds')
     .option('--file <path>', 'read this file instead of standard input', pathOption('--file'))
     .option('--delimiter <text>', 'separator of records in the input', '\\n')
@@ -61,6 +62,7 @@ async function append(name: string, typedKey: string, typed: readonly string[], 
   if (records.length === 0) throw new UsageError('the input has no record; nothing was stored');
   const options = {
     expected: flags.expected === 'none' ? null : flags.expected,
+    lifeId: flags.lifeId,
     id: flags.id,
     partition: flags.partition,
   };

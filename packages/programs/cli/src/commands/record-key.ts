@@ -1,4 +1,6 @@
 /** What the commands of `ottla record` share: the key as it is typed, and the client of its topic. */
+
+import { type Logger, silentLogger } from '@ottla/base';
 import {
   KeyedTopic,
   type KeyedTopicOptions,
@@ -9,6 +11,7 @@ import {
 import { type Command, Option } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { keyRequestMsMax } from '../limits.ts';
+import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, clientOptionsOf, withAdmin } from './client-options.ts';
 import { type RegistryFlags, withRegistryFlag } from './registry-flags.ts';
@@ -18,6 +21,25 @@ export type Bytes = Uint8Array | null;
 export interface KeyFlags extends RegistryFlags {
   readonly keyEncoding: 'text' | 'base64' | 'hex';
   readonly partition?: number;
+  readonly lifeId?: string;
+}
+
+export const lifeIdHelp =
+  'refuse the position if a restore has made it stale; --json prints the lifeId of each position';
+
+/** The warnings about positions and cut histories. A command has returned no position before, so it cannot refuse ambiguous ones. */
+const warnings: Logger = {
+  ...silentLogger,
+  warn: (event, fields) => {
+    const reason = fields?.['reason'];
+    notice(typeof reason === 'string' ? withFlags(reason) : `${event} ${JSON.stringify(fields)}`);
+  },
+};
+
+function withFlags(advice: string): string {
+  return advice
+    .replace('pass skipDeleted: true', 'give --skip-deleted')
+    .replace('Pass the lifeId', 'Give the --life-id');
 }
 
 /** Adds a command whose first arguments are a topic and a key. */
@@ -52,7 +74,13 @@ export async function withKeyedTopic<Result>(
 ): Promise<Result> {
   // The client would wait for a cluster that is not running. This request fails immediately.
   await withAdmin(flags, (admin) => admin.describeCluster());
-  const topic = new KeyedTopic(name, { ...clientOptionsOf(flags), timeoutMs: keyRequestMsMax, ...options });
+  const topic = new KeyedTopic(name, {
+    ...clientOptionsOf(flags),
+    timeoutMs: keyRequestMsMax,
+    onAmbiguousPosition: 'warn',
+    logger: warnings,
+    ...options,
+  });
   const stop = (): void => void topic.close(0);
   process.once('SIGINT', stop);
   try {
@@ -69,7 +97,7 @@ export async function withKeyedTopic<Result>(
 /** The advice of the SDK names its options. */
 function messageWithFlags(error: OttlaClientError, topic: string): string {
   const { message, kafkaError } = error;
-  if (error instanceof OffsetOutOfRangeError) return message.replace('pass skipDeleted: true', 'give --skip-deleted');
+  if (error instanceof OffsetOutOfRangeError) return withFlags(message);
   if (error instanceof SplitKeyError) return message.replace('the option partition', '--partition');
   if (kafkaError !== 'INVALID_CONFIG') return message;
   return `topic ${topic} has no index by key; switch it on with: ottla config set topic ${topic} key.index.enable=true`;

@@ -7,7 +7,7 @@ import { notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import type { Decoding } from '../reading/decoding.ts';
 import { addRecordAppendCommand } from './record-append.ts';
-import { type Bytes, type KeyFlags, keyBytes, keyCommand, withKeyedTopic } from './record-key.ts';
+import { type Bytes, type KeyFlags, keyBytes, keyCommand, lifeIdHelp, withKeyedTopic } from './record-key.ts';
 import { registryOf } from './registry-flags.ts';
 
 interface ReadFlags extends KeyFlags {
@@ -59,6 +59,7 @@ function withRangeFlags(command: Command): Command {
   return withOutputFlags(command)
     .option('--limit <count>', 'stop after this many records', wholeNumber(1))
     .option('--after <position>', 'only records after this position', wholeNumber(0))
+    .option('--life-id <id>', lifeIdHelp)
     .option('--skip-deleted', 'continue if retention has deleted offsets that were not read');
 }
 
@@ -69,15 +70,17 @@ async function last(name: string, key: string, flags: ReadFlags): Promise<void> 
 }
 
 async function history(name: string, key: string, flags: ReadFlags): Promise<void> {
-  const { partition, after, before, backwards, skipDeleted, limit } = flags;
-  const range = { partition, after, before, backwards, skipDeleted, limit };
+  const { partition, after, before, lifeId, backwards, skipDeleted, limit } = flags;
+  const range = { partition, after, before, lifeId, backwards, skipDeleted, limit };
   const count = await printRecords(name, key, flags, (topic, bytes) => topic.history(bytes, range));
   if (count === 0 && flags.json !== true) notice(noRecord(name, key, flags));
 }
 
 async function follow(name: string, key: string, flags: ReadFlags): Promise<void> {
-  const { partition, after, skipDeleted } = flags;
-  await printRecords(name, key, flags, (topic, bytes) => topic.follow(bytes, { partition, after, skipDeleted }));
+  const { partition, after, lifeId, skipDeleted } = flags;
+  await printRecords(name, key, flags, (topic, bytes) =>
+    topic.follow(bytes, { partition, after, lifeId, skipDeleted }),
+  );
 }
 
 function noRecord(name: string, key: string, { partition, after, before }: ReadFlags): string {

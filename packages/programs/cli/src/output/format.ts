@@ -9,6 +9,7 @@ export interface FormattedRecord {
   readonly offset: number;
   /** The offset again, if the record was read by its key. */
   readonly position?: number;
+  readonly lifeId?: string;
   /** Milliseconds since the epoch. */
   readonly timestamp: number;
   readonly key: Uint8Array | null;
@@ -57,12 +58,12 @@ export function recordFormat(text: string): RecordFormat {
 
 /** A record as one line of JSON. A key or value that `isJson` is embedded with all its digits. */
 export function recordJson(record: FormattedRecord, isJson?: (bytes: Uint8Array) => boolean): string {
-  const { topic, partition, offset, position, timestamp } = record;
+  const { topic, partition, offset, position, lifeId, timestamp } = record;
   const members = (object: object): string => JSON.stringify(object).slice(1, -1);
   const part = (name: string, bytes: Uint8Array | null): string =>
     bytes !== null && isJson?.(bytes) === true ? `"${name}":${textOf(bytes)}` : members(jsonField(name, bytes));
   const headers = record.headers.map(({ key, value }) => ({ key, ...jsonField('value', value) }));
-  const place = members({ topic, partition, offset, position, timestamp });
+  const place = members({ topic, partition, offset, position, lifeId, timestamp });
   return `${printableJson(`{${place},${part('key', record.key)},${part('value', record.value)},${members({ headers })}}`)}\n`;
 }
 

@@ -166,6 +166,9 @@ function History({ topic, round, retry }: HistoryProps): ReactNode {
       </div>
       {page === undefined && (error === undefined ? <Loading /> : <Failure error={error} retry={retry} />)}
       {page && error !== undefined && <Notice>This may be out of date. {sentence(messageOf(error))}</Notice>}
+      {page?.mayBeCut === true && (
+        <Notice>Older records of this partition are deleted, so the key may have had more.</Notice>
+      )}
       {last && records.length === 0 && <Empty title="No records here">There are records in the other direction.</Empty>}
       {page && !last && (
         <Empty title={lookup.isLive ? 'Waiting for records' : 'This key has no record'}>

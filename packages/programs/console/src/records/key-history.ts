@@ -23,6 +23,7 @@ export interface Lookup {
 export interface KeyPage {
   readonly records: readonly ShownRecord[];
   readonly isAtEnd: boolean;
+  readonly mayBeCut?: boolean;
   /** Of the key, also if it is on another page. */
   readonly last?: ShownRecord | undefined;
 }

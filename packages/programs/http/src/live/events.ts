@@ -3,23 +3,23 @@ import { HttpError } from '@ottla/http-guards';
 
 /** Where a reader continues. A key that has no record yet has no partition. */
 export interface Cursor {
-  readonly topicId: string;
+  readonly lifeId: string;
   readonly partition: number | undefined;
   /** The lowest offset that the reader still needs. Undefined: the first one that is stored. */
   readonly offset: number | undefined;
 }
 
-export function cursorText({ topicId, partition, offset }: Cursor): string {
-  return partition === undefined || offset === undefined ? `${topicId}.` : `${topicId}.${partition}:${offset}`;
+export function cursorText({ lifeId, partition, offset }: Cursor): string {
+  return partition === undefined || offset === undefined ? `${lifeId}.` : `${lifeId}.${partition}:${offset}`;
 }
 
 export function cursorOf(text: string): Cursor {
-  const [, topicId, partition, offset] = /^([\w-]{1,64})\.(?:(\d{1,9}):(\d{1,15}))?$/.exec(text.trim()) ?? [];
-  if (topicId === undefined)
+  const [, lifeId, partition, offset] = /^([\w-]{1,64})\.(?:(\d{1,9}):(\d{1,15}))?$/.exec(text.trim()) ?? [];
+  if (lifeId === undefined)
     throw new HttpError(400, 'the cursor is not the id of an event of a key; pass a position as the parameter after');
   return partition === undefined
-    ? { topicId, partition, offset: undefined }
-    : { topicId, partition: Number(partition), offset: Number(offset) };
+    ? { lifeId, partition, offset: undefined }
+    : { lifeId, partition: Number(partition), offset: Number(offset) };
 }
 
 /** Records have no name. Without data, it is a keep-alive, which only moves the cursor of the client. */
@@ -43,7 +43,7 @@ export const tokenExpired = (): HttpError =>
 export const topicDeleted = (topic: string): HttpError =>
   new HttpError(
     409,
-    `topic ${topic} was deleted, so its positions and tokens are invalid; if it exists again, begin without them`,
+    `topic ${topic} was deleted or restored, so its tokens and later positions are invalid; if it exists again, begin without them`,
     { code: 'UNKNOWN_TOPIC_ID' },
   );
 

@@ -19,7 +19,7 @@ export interface KeyStart extends Cursor {
 
 /** Methods throw an `HttpError` if the stream cannot continue. */
 export class KeyPosition implements Cursor {
-  readonly topicId: string;
+  readonly lifeId: string;
   readonly isPinned: boolean;
   readonly #skipsDeleted: boolean;
   /** Never changes once it is known. */
@@ -30,7 +30,7 @@ export class KeyPosition implements Cursor {
   #missed = -1;
 
   constructor(start: KeyStart) {
-    this.topicId = start.topicId;
+    this.lifeId = start.lifeId;
     this.isPinned = start.isPinned;
     this.#skipsDeleted = start.skipsDeleted;
     this.#partition = start.partition;

@@ -42,6 +42,7 @@ export class TopicFeed implements ReaderSource {
   readonly clock: Clock;
   readonly unsent: Unsent;
   readonly lookUps: Budget = new Budget(liveLookUpsMax);
+  readonly #lifeId: string;
   readonly #owner: FeedOwner;
   readonly #partitions: readonly TopicPartition[];
   readonly #byKey = new Map<string, Set<LiveReader>>();
@@ -55,10 +56,11 @@ export class TopicFeed implements ReaderSource {
   #openings = 0;
   #isClosed = false;
 
-  constructor(owner: FeedOwner, topic: string, { topicId, partitionCount }: TopicAccess) {
+  constructor(owner: FeedOwner, topic: string, { topicId, life, partitionCount }: TopicAccess) {
     this.#owner = owner;
     this.topic = topic;
     this.topicId = topicId;
+    this.#lifeId = life.id;
     this.clock = owner.node.platform.clock;
     this.unsent = owner.unsent;
     this.#partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition }));
@@ -107,7 +109,7 @@ export class TopicFeed implements ReaderSource {
 
   eventOf(record: FedRecord): string {
     const { partition, offset } = record;
-    return eventText({ topicId: this.topicId, partition, offset: offset + 1 }, undefined, {
+    return eventText({ lifeId: this.#lifeId, partition, offset: offset + 1 }, undefined, {
       position: offset,
       ...this.#owner.jsonOf(record),
     });

@@ -1,5 +1,5 @@
 /** Follows one key as server-sent events, and issues the tokens with which web pages do that. */
-import { parseTypedSetting, randomHex } from '@ottla/base';
+import { isValidPosition, parseTypedSetting, randomHex } from '@ottla/base';
 import { HttpError } from '@ottla/http-guards';
 import { cursorOf, failureText, isRetriable, topicDeleted } from '../live/events.ts';
 import type { KeyStart } from '../live/key-position.ts';
@@ -12,6 +12,7 @@ import { bytesFrom } from './write-records.ts';
 
 interface Following extends NamedKey {
   readonly after?: number;
+  readonly lifeId?: string;
   readonly cursor?: string;
   readonly skipDeleted?: boolean;
 }
@@ -27,6 +28,7 @@ export const followKey: Operation<Following> = {
   query: {
     ...keyMembers,
     'after?': integer('Only records after this position.', 0, Number.MAX_SAFE_INTEGER - 1),
+    'lifeId?': text('The `lifeId` that came with `after`. Default: the present life of the topic.'),
     'cursor?': text('The id of an event. It replaces `after`, and `Last-Event-ID` replaces both.'),
     'skipDeleted?': flag('Continues if offsets after the position are deleted.'),
     'token?': text('In place of a login. The header `Ottla-Token` keeps it out of the logs of proxies.'),
@@ -63,14 +65,24 @@ async function openStream(call: Call<Following>): Promise<PulledBody> {
   return live.open({ caller, topic, access, terms, start: startOf(call, access) });
 }
 
-function startOf({ c, input, param }: Call<Following>, { topicId, partitionCount }: TopicAccess): KeyStart {
+function startOf({ c, input, param }: Call<Following>, { life, partitionCount }: TopicAccess): KeyStart {
   const id = [c.req.header('last-event-id'), input.cursor].find((one) => one !== undefined && one !== '');
   const cursor =
     id === undefined
-      ? { topicId, partition: undefined, offset: input.after === undefined ? undefined : input.after + 1 }
+      ? {
+          lifeId: input.lifeId ?? life.id,
+          partition: undefined,
+          offset: input.after === undefined ? undefined : input.after + 1,
+        }
       : cursorOf(id);
-  if (cursor.topicId !== topicId) throw topicDeleted(param('topic'));
   const partition = cursor.partition ?? input.partition ?? (partitionCount === 1 ? 0 : undefined);
+  // Until the key is found, its position must be valid in each partition.
+  const candidates =
+    partition === undefined ? Array.from({ length: partitionCount }, (_, index) => index) : [partition];
+  const { lifeId, offset: endOffset = 0 } = cursor;
+  const isRelated = [life, ...life.continues].some((one) => one.id === lifeId);
+  if (!isRelated || !candidates.every((one) => isValidPosition(life, { lifeId, partition: one, endOffset })))
+    throw topicDeleted(param('topic'));
   if (input.partition !== undefined && input.partition !== partition)
     throw new HttpError(400, `the cursor is not of partition ${input.partition}; begin without it`);
   if (partition !== undefined && partition >= partitionCount)
@@ -79,7 +91,7 @@ function startOf({ c, input, param }: Call<Following>, { topicId, partitionCount
       `topic ${param('topic')} has no partition ${partition}; its last one is ${partitionCount - 1}`,
     );
   return {
-    topicId,
+    lifeId: life.id,
     partition,
     offset: cursor.offset,
     isPinned: input.partition !== undefined,

@@ -1,6 +1,16 @@
 /** The records of one key in a topic with an index: the last one, pages of the history, and conditional appends. */
+
+import { silentLogger } from '@ottla/base';
 import { HttpError } from '@ottla/http-guards';
-import { ConflictError, KeyedTopic, type KeyRecord, OttlaClientError, SplitKeyError, serdes } from '@ottla/keys';
+import {
+  ConflictError,
+  KeyedTopic,
+  type KeyRecord,
+  OttlaClientError,
+  SplitKeyError,
+  StalePositionError,
+  serdes,
+} from '@ottla/keys';
 import { browseDecodedCharsMax, httpReadBytesMax, httpRecordsMax, httpRecordsMsMax } from '../limits.ts';
 import { routeRefusalOf } from '../refusal.ts';
 import { decoded, decodeRecords, type Format, format } from './decoding.ts';
@@ -34,12 +44,14 @@ interface Paging extends Reading {
   readonly direction?: 'forward' | 'backward';
   readonly after?: number;
   readonly before?: number;
+  readonly lifeId?: string;
   readonly limit?: number;
   readonly skipDeleted?: boolean;
 }
 
 interface Appending extends NamedKey {
   readonly expected: number | null;
+  readonly lifeId?: string;
   readonly id?: string;
   readonly records: readonly GivenRecord[];
 }
@@ -54,6 +66,19 @@ const readingQuery = {
 
 const positionOrNull = (description: string): Shape => ({ ...integer(description, 0), type: ['integer', 'null'] });
 
+/** Members that a response gets while its request runs. */
+interface Remarks {
+  mayBeStale?: true;
+  mayBeCut?: true;
+}
+
+const lifeOfResponse = text('The life of the topic. Store it beside a position.');
+const lifeOfRequest: Shape = {
+  ...text('The `lifeId` that came with the position. If that is stale, the code is `STALE_POSITION`.'),
+  minLength: 1,
+};
+const mayBeStale = flag('The request had no `lifeId`, and a restore has used its position a second time.');
+
 const keyRecord = members({
   ...recordMembers,
   position: integer('The same as `offset`.', 0),
@@ -67,13 +92,17 @@ const readLast: Operation<Reading> = {
   path: '/topics/{topic}/key',
   summary: 'Reads the last record of a key. The topic needs the config `key.index.enable`.',
   query: readingQuery,
-  answer: members({ position: positionOrNull('Null if the key has no record.'), 'record?': keyRecord }),
+  answer: members({
+    position: positionOrNull('Null if the key has no record.'),
+    'record?': keyRecord,
+    'lifeId?': lifeOfResponse,
+  }),
   run: async (call) => {
     const key = keyInQuery(call);
     const last = await withTopic(call, (topic) => topic.last(key, { partition: call.input.partition }));
     if (last === undefined) return { position: null };
     const [record] = await shown(call, [storedOf(call, key, last)]);
-    return { position: last.position, record };
+    return { position: last.position, record, lifeId: last.lifeId };
   },
 };
 
@@ -88,20 +117,27 @@ const readHistory: Operation<Paging> = {
     'direction?': choice(['forward', 'backward'], 'Default: forward, with the oldest record first.'),
     'after?': integer('Only records after this position.', 0),
     'before?': integer('Only records before this position.', 0),
+    'lifeId?': lifeOfRequest,
     'limit?': integer('Default: 100.', 1, httpRecordsMax),
     'skipDeleted?': flag('Continue if offsets beyond `after` are deleted. Default: the status is 409.'),
   },
-  answer: members({ records: list(keyRecord), isAtEnd: flag('Whether the range has no further record.') }),
-  run: (call) => withTopic(call, (topic) => readPage(topic, call)),
+  answer: members({
+    records: list(keyRecord),
+    isAtEnd: flag('Whether the range has no further record.'),
+    'lifeId?': lifeOfResponse,
+    'mayBeStale?': mayBeStale,
+    'mayBeCut?': flag('Older offsets are deleted, so the key may have had more records.'),
+  }),
+  run: (call) => withTopic(call, (topic, remarks) => readPage(topic, call, remarks)),
 };
 
-async function readPage(topic: KeyedTopic<Bytes>, call: Call<Paging>): Promise<Uint8Array> {
-  const { partition, after, before, skipDeleted, direction, limit = 100 } = call.input;
+async function readPage(topic: KeyedTopic<Bytes>, call: Call<Paging>, remarks: Remarks): Promise<Uint8Array> {
+  const { partition, after, before, lifeId, skipDeleted, direction, limit = 100 } = call.input;
   const { pages, node } = call.c.var;
   const key = keyInQuery(call);
-  const range = { partition, after, before, skipDeleted, backwards: direction === 'backward' };
+  const range = { partition, after, before, lifeId, skipDeleted, backwards: direction === 'backward' };
   // The record beyond the limit shows whether another page follows.
-  const history = topic.history(key, { ...range, limit: limit + 1 });
+  const history = topic.history(key, { ...range, limit: limit + 1, onDeleted: () => (remarks.mayBeCut = true) });
   // A request that waits for a leader or an index must not hold up the pages of other topics.
   let next = await history.next();
   return pages.with(1, async () => {
@@ -109,14 +145,21 @@ async function readPage(topic: KeyedTopic<Bytes>, call: Call<Paging>): Promise<U
     const deadlineMs = clock.monotonicMs() + httpRecordsMsMax;
     const found: StoredRecord[] = [];
     let bytes = 0;
+    let foundLifeId: string | undefined;
     while (next.done !== true && found.length < limit && bytes < httpReadBytesMax && clock.monotonicMs() < deadlineMs) {
       const record = storedOf(call, key, next.value);
       found.push(record);
+      foundLifeId = next.value.lifeId;
       bytes += bytesOf(record);
       next = await history.next();
     }
     const records = await shown(call, found);
-    return jsonBytes({ records, isAtEnd: next.done === true && records.length === found.length });
+    return jsonBytes({
+      records,
+      isAtEnd: next.done === true && records.length === found.length,
+      ...(foundLifeId !== undefined && { lifeId: foundLifeId }),
+      ...remarks,
+    });
   });
 }
 
@@ -146,6 +189,7 @@ const append: Operation<Appending> = {
   body: members({
     ...keyMembers,
     expected: positionOrNull("The position of the key's last record; null if the key must have none."),
+    'lifeId?': lifeOfRequest,
     'id?': { ...text('With the same id and the same `expected`, a repetition gets the first result.'), minLength: 1 },
     records: { ...list(members(contentMembers)), minItems: 1, maxItems: httpRecordsMax },
   }),
@@ -153,35 +197,46 @@ const append: Operation<Appending> = {
     partition: partitionNumber,
     position: integer('Of the last record of the append.', 0),
     isRepeated: flag('Whether an earlier attempt had stored the records.'),
+    lifeId: lifeOfResponse,
+    'mayBeStale?': mayBeStale,
   }),
   run: (call) => {
     const { c, param, input } = call;
-    const { expected, id, partition } = input;
+    const { expected, lifeId, id, partition } = input;
     const key = bytesFrom(input.key, input.keyEncoding, 'key') as Buffer;
     const texts = [...partsOf(partsOf(call.text).get('records') ?? '').values()];
     const common = { topic: param('topic'), trace: traceHeadersOf(c, texts.length) };
     const records = input.records.map((given, index) =>
       recordOf(common, given, texts[index] ?? '', `records/${index}/`),
     );
-    return withTopic(call, (topic) => topic.append(key, records, { expected, id, partition }));
+    return withTopic(call, async (topic, remarks) => {
+      const appended = await topic.append(key, records, { expected, lifeId, id, partition });
+      return { ...appended, ...remarks };
+    });
   },
 };
 
-/** Each request has its own client, because a client refuses a topic that was deleted and created again. */
+/** Each request has its own client. That has returned no position before, so it cannot refuse ambiguous ones. */
 async function withTopic<Result>(
   { c, param, input }: Call<Reading>,
-  use: (topic: KeyedTopic<Bytes>) => Promise<Result>,
+  use: (topic: KeyedTopic<Bytes>, remarks: Remarks) => Promise<Result>,
 ): Promise<Result> {
+  const remarks: Remarks = {};
+  const warn = (event: string): void => {
+    if (event === 'keys.position.ambiguous') remarks.mayBeStale = true;
+  };
   const topic = new KeyedTopic(param('topic'), {
     ...c.var.clients.options,
     serde: serdes.bytes,
+    onAmbiguousPosition: 'warn',
+    logger: { ...silentLogger, warn },
     isolationLevel: input.isolation ?? 'read_committed',
     requestTimeoutMs: httpRecordsMsMax / 2,
     timeoutMs: httpRecordsMsMax,
   });
   c.env.incoming.ended.addEventListener('abort', () => void topic.close(0));
   try {
-    return await use(topic);
+    return await use(topic, remarks);
   } catch (error) {
     throw keyRefusalOf(error, c.req.method === 'POST') ?? error;
   } finally {
@@ -198,6 +253,7 @@ function keyRefusalOf(error: unknown, isAppend: boolean): HttpError | undefined 
     return new HttpError(409, message, { more: { position: error.position, ...more } });
   if (error instanceof SplitKeyError)
     return new HttpError(409, message, { code: 'SPLIT_KEY', more: { partitions: error.partitions } });
+  if (error instanceof StalePositionError) return new HttpError(409, message, { code: 'STALE_POSITION' });
   if (code === 'OFFSET_OUT_OF_RANGE')
     return new HttpError(409, message.replace('skipDeleted: true', 'skipDeleted=true'), { code });
   return new HttpError(status, message, { code, more });

@@ -1,9 +1,9 @@
 /** Where a request begins to read. */
-import { parseTime } from '@ottla/base';
-import type { Consumer, TopicPartition } from '@ottla/consumer';
+import { isValidPosition, parseTime, type TopicLife } from '@ottla/base';
+import { type Consumer, LastRecords, type PartitionRange, type TopicPartition } from '@ottla/consumer';
 import { HttpError } from '@ottla/http-guards';
 import { httpPartitionsMax, httpRecordsMsMax } from '../limits.ts';
-import type { NodeAccess } from '../node-access.ts';
+import type { NodeAccess, TopicAccess } from '../node-access.ts';
 import { list, partitionNumber, type Shape, text } from './operation.ts';
 
 export interface Start {
@@ -15,7 +15,9 @@ export interface Start {
 
 export const startQuery: Readonly<Record<string, Shape>> = {
   'partition?': list(partitionNumber, 'Only this partition; may be repeated. Default: all.'),
-  'offset?': text('Begin each partition at `earliest`, `latest`, an offset, or with -N that many before its end.'),
+  'offset?': text(
+    'Begin each partition at `earliest`, `latest`, an offset, or with -N at its last N records (above 10,000: offsets).',
+  ),
   'time?': text(
     'Begin at this time: a date, in UTC unless it has a zone, milliseconds since 1970, or an age such as `2h`.',
   ),
@@ -25,31 +27,41 @@ export const startQuery: Readonly<Record<string, Shape>> = {
 /** The next offset to read, by partition. */
 export type Offsets = Map<number, number>;
 
-/** Writes and reads the cursors of one topic. They name its id, because a topic that is created again has other records at the same offsets. */
+/** Writes and reads the cursors of one topic. They name its life, because a topic that is restored or created again has other records at the same offsets. */
 export class Cursors {
   readonly #node: NodeAccess;
   readonly #topic: string;
   readonly #topicId: string;
+  readonly #life: TopicLife;
 
-  constructor(node: NodeAccess, topic: string, topicId: string) {
+  constructor(node: NodeAccess, topic: string, { topicId, life }: TopicAccess) {
     this.#node = node;
     this.#topic = topic;
     this.#topicId = topicId;
+    this.#life = life;
   }
 
   textOf(offsets: Offsets): string {
-    return `${this.#topicId}.${[...offsets].map(([partition, offset]) => `${partition}:${offset}`).join(',')}`;
+    return `${this.#life.id}.${[...offsets].map(([partition, offset]) => `${partition}:${offset}`).join(',')}`;
   }
 
   /** A cursor that a user has written needs no id. */
   offsetsOf(cursor: string): Offsets {
-    const [, topicId = this.#topicId, positions = ''] = /^(?:([\w-]+)\.)?(.*)$/s.exec(cursor) ?? [];
+    const [, lifeId = this.#life.id, positions = ''] = /^(?:([\w-]+)\.)?(.*)$/s.exec(cursor) ?? [];
     const pairs = positions.split(',').map((pair) => /^(\d{1,9}):(\d{1,15})$/.exec(pair));
     if (pairs.includes(null))
       throw new HttpError(400, 'the cursor is neither one of an answer, nor partitions with offsets such as 0:12,1:7');
-    if (topicId !== this.#topicId)
-      throw new HttpError(409, `the cursor is of another topic, or ${this.#topic} was created again; begin without it`);
-    return new Map(pairs.map((pair) => [Number(pair?.[1]), Number(pair?.[2])]));
+    const offsets = new Map(pairs.map((pair) => [Number(pair?.[1]), Number(pair?.[2])]));
+    const isRelated = [this.#life, ...this.#life.continues].some(({ id }) => id === lifeId);
+    if (
+      isRelated &&
+      [...offsets].every(([partition, endOffset]) => isValidPosition(this.#life, { lifeId, partition, endOffset }))
+    )
+      return offsets;
+    throw new HttpError(
+      409,
+      `the cursor is of another topic, or ${this.#topic} was created again or restored to an earlier point; begin without it`,
+    );
   }
 
   /** Throws if the topic has been deleted or replaced since the request began. */
@@ -91,20 +103,26 @@ export async function begin(
     (await Promise.all(reader.lookUp(places, { at, timeoutMs: httpRecordsMsMax }))).map((found) => found?.offset);
   // `placesOf` has checked the caller's right to see the topic.
   const topic = places[0]?.topic ?? '';
-  const cursors = new Cursors(node, topic, await node.topicId(topic));
+  const cursors = new Cursors(node, topic, await node.topicAccess(topic, [], false));
   const cursor = start.cursor === undefined ? undefined : cursors.offsetsOf(start.cursor);
   const offset = offsetOf(start.offset ?? start.fallback);
   const at = start.time === undefined || cursor !== undefined ? 'earliest' : { timestamp: timeOf(start.time, node) };
   // The end is looked up first, so that no record is skipped that is written between the two answers.
   const lasts = await lookUp('latest');
   const firsts = await lookUp(at);
+  const ranges = places.map((place, index) => ({
+    ...place,
+    startOffset: firsts[index] ?? 0,
+    endOffset: lasts[index] ?? 0,
+  }));
+  const tails = offset < 0 && cursor === undefined ? await startsOfLast(reader, ranges, -offset, node) : [];
   const next: Offsets = new Map();
   const ends: Offsets = new Map();
   reader.assign(places);
   for (const [index, place] of places.entries()) {
     const end = lasts[index] ?? 0;
     const first = firsts[index] ?? end;
-    const asked = at === 'earliest' ? Math.min(offset < 0 ? end + offset : offset, end) : first;
+    const asked = at === 'earliest' ? Math.min(tails[index] ?? offset, end) : first;
     // A partition that the cursor does not know was added later.
     const from = Math.max(first, cursor === undefined ? asked : (cursor.get(place.partition) ?? 0));
     reader.seek(place, from);
@@ -114,11 +132,23 @@ export async function begin(
   return { places, next, ends, cursors };
 }
 
+function startsOfLast(
+  reader: Consumer,
+  ranges: readonly PartitionRange[],
+  count: number,
+  node: NodeAccess,
+): Promise<number[]> {
+  const { clock } = node.platform;
+  const deadlineMs = clock.monotonicMs() + httpRecordsMsMax;
+  const lastRecords = new LastRecords(reader);
+  return Promise.all(ranges.map((range) => lastRecords.startOf(range, count, () => clock.monotonicMs() > deadlineMs)));
+}
+
 function offsetOf(given: string): number {
   if (given === 'earliest') return 0;
   if (given === 'latest') return Infinity;
   if (/^-?\d{1,15}$/.test(given)) return Number(given);
-  throw new HttpError(400, 'offset must be earliest, latest or an integer; -10 is ten before the end');
+  throw new HttpError(400, 'offset must be earliest, latest or an integer; -10 begins with the last ten records');
 }
 
 /** Milliseconds since 1970. */

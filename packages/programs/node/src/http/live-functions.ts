@@ -1,8 +1,8 @@
 /** What a node does for the live readers in the process of its HTTP routes: it checks their rights, and has their metrics. */
-import type { Metrics } from '@ottla/base';
+import { firstLife, type Metrics } from '@ottla/base';
 import type { Broker, Caller } from '@ottla/broker';
 import type { NodeAccess, ReadRefusal, TopicAccess } from '@ottla/http';
-import type { MetadataAccess, TopicConfig } from '@ottla/metadata-core';
+import { lifeOf, type MetadataAccess, type TopicConfig, topicByName } from '@ottla/metadata-core';
 
 export function topicAccessOf(
   admission: Broker['admission'],
@@ -10,12 +10,12 @@ export function topicAccessOf(
   configOf: (topic: string) => TopicConfig,
 ): NodeAccess['topicAccess'] {
   const accessNow = (topic: string, callers: readonly Caller[]): TopicAccess => {
-    const { topicIds, topics } = metadata.image();
-    const topicId = topicIds.get(topic);
+    const state = topicByName(metadata.image(), topic);
     return {
-      topicId: topicId ?? '',
-      partitionCount: topicId === undefined ? 0 : (topics.get(topicId)?.partitions.length ?? 0),
-      hasKeyIndex: topicId !== undefined && configOf(topic).keyIndexEnable,
+      topicId: state?.id ?? '',
+      life: state === undefined ? firstLife('') : lifeOf(state),
+      partitionCount: state?.partitions.length ?? 0,
+      hasKeyIndex: state !== undefined && configOf(topic).keyIndexEnable,
       refusals: callers.map((caller) => refusalOf(admission, caller, topic)),
     };
   };
