@@ -4,7 +4,7 @@ import { brokerSettings, memoryBytesMax } from '@ottla/broker';
 import { brokerIdStep } from '../limits.ts';
 import { brokerDirectoryAt } from '../node/further-brokers.ts';
 import { NodeError } from '../node-error.ts';
-import { isWildcard } from '../settings/client-listeners.ts';
+import { isWildcard, peerHost as reachablePeerHost } from '../settings/client-listeners.ts';
 import { brokerIdAt, hostSettings } from '../settings/host-settings.ts';
 import { type GrantedMemory, systemBytesOf, withinGrantedMemory } from '../settings/memory.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
@@ -95,6 +95,9 @@ function ofFurtherBroker({ settings, firstId }: HostLayout, index: number): Valu
     'metadata.standby': false,
     'data.dir': brokerDirectoryAt(settings.dataDir, index),
   };
+  // All nodes of the setting may have been replaced since. The first broker knows the present members.
+  if (settings.initialVoters.size > 0 && !settings.initialVoters.has(firstId))
+    values['metadata.nodes'] = [`${firstId}@${hostAndPort(reachablePeerHost(settings), settings.peerPort)}`];
   if (journalDirectory !== '') values['log.journal.dir'] = brokerDirectoryAt(journalDirectory, index);
   for (const file of [tlsSettings.keystore, tlsSettings.key, tlsSettings.truststore]) {
     const path = settingValue(settings.resolved, file);

@@ -1,6 +1,6 @@
 /** The data directory of a host, as far as the supervisor reads and changes it. */
 import { resolve } from 'node:path';
-import type { DirectoryLock, FileSystem } from '@ottla/base';
+import { type DirectoryLock, type FileSystem, FileSystemError } from '@ottla/base';
 import { brokerSettings } from '@ottla/broker';
 import { writeFileAtomically } from '@ottla/raft-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
@@ -63,6 +63,23 @@ export class HostDirectory {
   async markStaying(index: number): Promise<void> {
     const path = `${this.#at(index)}/${leavingName}`;
     if ((await this.#files.stat(path)) !== undefined) await this.#files.remove(path);
+  }
+
+  /** Counts also the segments of orphaned and damaged logs, and records that were set aside. */
+  segmentCount(index: number): Promise<number> {
+    return this.#segmentsBelow(`${this.#at(index)}/logs`);
+  }
+
+  async #segmentsBelow(path: string): Promise<number> {
+    const entries = await this.#files.list(path).catch((error: unknown) => {
+      // A running broker deletes the directories of moved replicas meanwhile.
+      if (error instanceof FileSystemError && error.code === 'notFound') return [];
+      throw error;
+    });
+    let count = entries.filter(({ name }) => name.endsWith('.log')).length;
+    for (const { name, kind } of entries)
+      if (kind === 'directory' && name !== 'lost+found') count += await this.#segmentsBelow(`${path}/${name}`);
+    return count;
   }
 
   /** Renames first, so that no later start finds a part of a broker. */

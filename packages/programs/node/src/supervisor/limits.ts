@@ -22,6 +22,8 @@ export const scrapeMsMax = 8_000;
 export const furtherStopMsMax = 12_000;
 /** Milliseconds between two steps of a change of the number of brokers. */
 export const resizeStepMs = 250;
+/** Such steps for which a drained broker may keep the same number of segments. Then its subdirectory is set aside with them. */
+export const leftoverRoundsMax = 40;
 /** Milliseconds between two log events about such a change. */
 export const resizeLogMs = 10_000;
 /** Replicas that a leaving broker moves at a time. The others wait. */

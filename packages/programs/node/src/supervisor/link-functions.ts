@@ -26,10 +26,12 @@ export interface BrokerTies {
 export interface ResizeFunctions {
   mustAllowFurtherBrokers(ids: readonly number[]): Promise<void>;
   tiesOf(id: number): Promise<BrokerTies>;
-  setCordoned(ids: readonly number[], isCordoned: boolean): Promise<void>;
+  cordon(ids: readonly number[]): Promise<void>;
+  /** Does nothing on a host whose brokers are all cordoned, because that is the work of an operator. */
+  uncordon(id: number): Promise<void>;
   /** Begins the next moves of the called broker's replicas to these brokers. */
   moveReplicasTo(targets: readonly number[]): Promise<void>;
-  /** Removes a stopped broker without replicas from the members and the brokers. */
+  /** Removes a stopped broker without replicas from the members and the brokers, with its configs. */
   remove(id: number): Promise<void>;
 }
 

@@ -4,6 +4,7 @@ import { brokerSettings, defaultReserveBytes } from '@ottla/broker';
 import {
   ConfigResourceType,
   configOf,
+  hostOf,
   isActive,
   levelProblem,
   type MetadataAccess,
@@ -23,13 +24,17 @@ export function resizeSteps(node: () => AssembledNode, settings: NodeSettings): 
   return {
     mustAllowFurtherBrokers: (ids) => mustAllowFurtherBrokers(node(), ids),
     tiesOf: (id) => tiesOf(node().metadata, id),
-    setCordoned: (ids, isCordoned) => setCordoned(node().metadata, ids, isCordoned),
+    cordon: (ids) => cordon(node().metadata, ids),
+    uncordon: (id) => uncordon(node(), id),
     moveReplicasTo: (targets) => moveReplicas(node(), settings, targets as readonly BrokerId[]),
     remove: (id) => remove(node().metadata, id),
   };
 }
 
-/** A new broker would replace a stopped node with its id, and a lower number would later drain and remove that node. */
+/**
+ * Below the feature level, a new member would keep the earlier version from opening the directory again. A new broker would also replace a
+ * stopped node with its id, and a lower number would later drain and remove that node.
+ */
 async function mustAllowFurtherBrokers({ metadata, identity }: AssembledNode, ids: readonly number[]): Promise<void> {
   mustSucceed(levelProblem(metadata.image(), 'hosts'));
   const quorum = await metadata.quorum.describe();
@@ -54,21 +59,38 @@ async function tiesOf(metadata: MetadataAccess, id: number): Promise<BrokerTies>
   };
 }
 
-async function setCordoned(metadata: MetadataAccess, ids: readonly number[], isCordoned: boolean): Promise<void> {
+async function cordon(metadata: MetadataAccess, ids: readonly number[]): Promise<void> {
   const image = metadata.image();
-  const change = isCordoned
-    ? ({ name: cordonConfig, operation: 'set', value: '*' } as const)
-    : ({ name: cordonConfig, operation: 'delete', value: undefined } as const);
-  const resources = ids
-    .filter((id) => image.brokers.has(id as BrokerId) && hasCordon(image, id) !== isCordoned)
-    .map((id) => ({ type: ConfigResourceType.broker, name: String(id), changes: [change] }));
-  if (resources.length === 0) return;
+  for (const id of ids)
+    if (image.brokers.has(id as BrokerId) && !hasCordon(image, id)) await setConfigs(metadata, id, [cordonConfig], '*');
+}
+
+async function uncordon({ metadata, identity }: AssembledNode, id: number): Promise<void> {
+  const image = metadata.image();
+  const onHost = [...image.brokers.keys()].filter((other) => hostOf(image, other) === identity.nodeId);
+  if (hasCordon(image, id) && !onHost.every((other) => hasCordon(image, other)))
+    await setConfigs(metadata, id, [cordonConfig], undefined);
+}
+
+async function setConfigs(
+  metadata: MetadataAccess,
+  id: number,
+  names: readonly string[],
+  value: string | undefined,
+): Promise<void> {
+  if (names.length === 0) return;
+  const changes = names.map((name) => ({ name, operation: value === undefined ? 'delete' : 'set', value }) as const);
+  const resources = [{ type: ConfigResourceType.broker, name: String(id), changes }];
   const reply = replyOf(await metadata.submit({ kind: 'incrementalAlterConfigs', resources, validateOnly: false }));
   for (const { outcome } of reply.resources) mustSucceed(outcome);
 }
 
+function configsOf(image: MetadataImage, id: number): ReturnType<typeof configOf> {
+  return configOf(image, { type: ConfigResourceType.broker, name: String(id) });
+}
+
 function hasCordon(image: MetadataImage, id: number): boolean {
-  return (configOf(image, { type: ConfigResourceType.broker, name: String(id) }).get(cordonConfig) ?? '') !== '';
+  return (configsOf(image, id).get(cordonConfig) ?? '') !== '';
 }
 
 async function moveReplicas(
@@ -96,19 +118,15 @@ async function moveReplicas(
   for (const { outcome } of replyOf(await metadata.submit(command)).partitions) mustSucceed(outcome);
 }
 
-/** A person can assign a replica to a cordoned broker until it is unregistered. So the replicas are counted again at the end. */
 async function remove(metadata: MetadataAccess, id: number): Promise<void> {
-  const { isMember, isRegistered } = await tiesWithoutReplicas(metadata, id);
+  const { isMember, isRegistered, replicas } = await tiesOf(metadata, id);
+  if (replicas > 0) throw new Error(`broker ${id} has got replicas again`);
   if (isMember) mustSucceed(await metadata.quorum.changeMembers({ add: [], remove: [id] }));
-  if (isRegistered)
-    mustSucceed(replyOf(await metadata.submit({ kind: 'unregisterBroker', brokerId: id as BrokerId })).outcome);
-  await tiesWithoutReplicas(metadata, id);
-}
-
-async function tiesWithoutReplicas(metadata: MetadataAccess, id: number): Promise<BrokerTies> {
-  const ties = await tiesOf(metadata, id);
-  if (ties.replicas > 0) throw new Error(`broker ${id} has got replicas again`);
-  return ties;
+  if (!isRegistered) return;
+  // A later broker with this id takes the configs that its host has then. The cordon ends with the registration.
+  const names = [...configsOf(metadata.image(), id).keys()].filter((name) => name !== cordonConfig);
+  await setConfigs(metadata, id, names, undefined);
+  mustSucceed(replyOf(await metadata.submit({ kind: 'unregisterBroker', brokerId: id as BrokerId })).outcome);
 }
 
 function replyOf<Reply>(result: SubmitResult<Reply>): Reply {

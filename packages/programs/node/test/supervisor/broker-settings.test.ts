@@ -44,7 +44,7 @@ test('a further broker has its own id, ports and directories, the certificate of
     'node.id': '200012',
     'broker.host.id': '12',
     roles: 'broker',
-    'metadata.nodes': '10@a:9094',
+    'metadata.nodes': '12@127.0.0.1:9094',
     'data.dir': '/data/brokers/2',
     'log.journal.dir': '/journal/brokers/2',
     'grpc.port': '9113',
