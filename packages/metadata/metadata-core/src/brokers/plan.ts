@@ -20,6 +20,7 @@ import type {
   UnregisterBroker,
   UnregisterBrokerReply,
 } from './commands.ts';
+import { inheritedConfigs } from './host-configs.ts';
 import { registrationProblem } from './registration-problem.ts';
 
 export function planRegisterBroker(
@@ -76,7 +77,7 @@ function registrationRecords(
     !again && mayKeepLeading && leadsAnything(image, broker)
       ? [{ kind: 'leadershipsRenewed', brokerId: broker.id }]
       : [];
-  const records = [registered, ...renewed];
+  const records = [registered, ...inheritedConfigs(image, broker), ...renewed];
   const isComplete = incomplete.topics === 'none' && incomplete.missingLogs === undefined;
   return [...records, ...electionRecords(replayAll(image, records), context, isComplete ? undefined : incomplete)];
 }

@@ -2,7 +2,7 @@
 import { type BrokerId, ErrorCode, type PartitionIndex } from '@ottla/base';
 import { createSeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
-import { type MoveAim, proposeMoves, replicationUpgrade } from '../../src/index.ts';
+import { ConfigResourceType, configOf, type MoveAim, proposeMoves, replicationUpgrade } from '../../src/index.ts';
 import { gigabyte, World } from '../balancer/world.ts';
 import { createTopics, newTopic, node } from '../cluster-of-tests.ts';
 
@@ -209,4 +209,32 @@ test('on random hosts and racks, no plan puts two replicas on a host, and the ba
     const sharing = lists.filter((ids) => new Set(ids.map((id) => id % 10)).size < ids.length);
     expect([seed, sharing, lostReplicas]).toEqual([seed, [], 0]);
   }
+});
+
+const configsOf = (world: World, id: number): object =>
+  Object.fromEntries(configOf(world.image, { type: ConfigResourceType.broker, name: String(id) }));
+
+test('the new broker of a cordoned host gets no replicas', () => {
+  const world = hosts(2, 1);
+  for (const id of ['1', '11']) world.configure('cordoned.log.dirs', '*', id);
+
+  world.joinHost(21, 1);
+  world.run(createTopics(newTopic('t', { partitions: 8, replicationFactor: 1 })));
+
+  expect(hostSets(world)).toEqual(['2']);
+});
+
+test('a new broker takes the configs on which its host agrees, and a returning one keeps its own', () => {
+  const world = hosts(2, 1);
+  world.place('t', [[11]]);
+  world.configure('log.retention.ms', '1000', '1');
+  world.run({ kind: 'unregisterBroker', brokerId: 11 as BrokerId });
+  world.joinHost(11, 1);
+  for (const id of ['1', '11']) world.configure('log.retention.bytes', '-1', id);
+
+  world.joinHost(21, 1);
+  world.joinHost(12, 2);
+
+  const agreed = { 'log.retention.bytes': '-1' };
+  expect([11, 21, 12].map((id) => configsOf(world, id))).toEqual([agreed, agreed, {}]);
 });

@@ -46,7 +46,7 @@ export async function foundRestoredLog(options: RestoredLogOptions): Promise<voi
   const { stores, path, crc32c, clusterId, position, nowMs } = options;
   const nodeId = options.nodeId as NodeId;
   const [voter = options.nodeId, ...learners] = options.host ?? [];
-  const image = soleMemberImage(imageOf(options), voter as BrokerId, nowMs, learners as BrokerId[]);
+  const image = soleMemberImage(savedImageOf(options), voter as BrokerId, nowMs, learners as BrokerId[]);
   const pieces = framePieces(partsOf(options.amend?.(image) ?? image));
   const last = { index: Math.max(1, position) as LogIndex, term: 1 as Term };
   const opening = await openRaftStorage({
@@ -69,7 +69,12 @@ export async function foundRestoredLog(options: RestoredLogOptions): Promise<voi
   await storage.close();
 }
 
-function imageOf({ path, clusterId, saved }: RestoredLogOptions): MetadataImage {
+/** Throws a `MetadataLogError` if records cannot be decoded or belong to another cluster. */
+export function savedImageOf({
+  path,
+  clusterId,
+  saved,
+}: Pick<RestoredLogOptions, 'path' | 'clusterId' | 'saved'>): MetadataImage {
   let image = 'image' in saved ? saved.image : emptyImage;
   try {
     for (const part of 'parts' in saved ? saved.parts : []) image = replayAll(image, decodeRecords(part));

@@ -47,7 +47,7 @@ async function withoutEarlierBroker(
   { image, unregister }: LearnerAdmissionOptions,
 ): Promise<ProtocolOutcome> {
   const { brokers, coordination, topics } = image();
-  const sole = soleReplicas({ topics }, brokerId);
+  const sole = soleReplicas({ topics, brokers }, brokerId);
   if (sole.length > 0) return lostReplicas(brokerId, sole);
   const earlier = brokers.get(brokerId);
   if (earlier === undefined) return success;
@@ -60,12 +60,17 @@ async function withoutEarlierBroker(
 }
 
 /** The partitions of which no other replica has all acknowledged records, as `topic-0`. */
-function soleReplicas({ topics }: Pick<MetadataImage, 'topics'>, brokerId: BrokerId): readonly string[] {
+function soleReplicas(
+  { topics, brokers }: Pick<MetadataImage, 'topics' | 'brokers'>,
+  brokerId: BrokerId,
+): readonly string[] {
   const names: string[] = [];
   for (const { name, partitions } of topics.values()) {
     let index = 0;
-    for (const { isr, eligibleLeaders } of partitions) {
-      if ([...isr, ...eligibleLeaders].every((id) => id === brokerId)) names.push(`${name}-${index}`);
+    for (const { replicas, isr, eligibleLeaders } of partitions) {
+      // An operator who unregisters the broker accepts the loss, and there is no other replica to elect.
+      const isGivenUp = replicas.length === 1 && !brokers.has(brokerId);
+      if (!isGivenUp && [...isr, ...eligibleLeaders].every((id) => id === brokerId)) names.push(`${name}-${index}`);
       index += 1;
     }
   }

@@ -13,6 +13,7 @@ import { type ReadmitFlags, readmit } from './member-readmission.ts';
 import { addThrottle } from './moves.ts';
 import { queryServers, quorumOf, serversBut } from './query-servers.ts';
 import { type ReplaceFlags, replaceReplicas } from './replace-replicas.ts';
+import { furtherBrokersOf } from './whole-host.ts';
 
 interface ChangeFlags extends ReplaceFlags {
   readonly remove?: readonly string[];
@@ -88,7 +89,8 @@ async function readmitMember(text: string, flags: ReadmitFlags): Promise<void> {
   say(flags, outcome, await quorumOf(flags));
 }
 
-async function change(given: ChangeFlags, wanted: Required<MemberChange>): Promise<void> {
+async function change(given: ChangeFlags, named: Required<MemberChange>): Promise<void> {
+  const wanted = await withWholeHosts(given, named);
   const flags = await withOtherServers(given, wanted.remove);
   const { left, done } = await undone(flags, wanted);
   if (left.add.length + left.remove.length === 0) await takeBack(flags, wanted.remove);
@@ -105,6 +107,14 @@ async function change(given: ChangeFlags, wanted: Required<MemberChange>): Promi
       `${voters.length} voters tolerate the failure of ${voters.length / 2 - 1}, as many as ${voters.length - 1} would; an odd number is better`,
     );
   await replaceReplicas(flags, wanted);
+}
+
+async function withWholeHosts(flags: ChangeFlags, named: Required<MemberChange>): Promise<Required<MemberChange>> {
+  if (named.remove.length === 0) return named;
+  const { health } = await queryServers(flags, () => Promise.resolve());
+  const further = furtherBrokersOf(health, named.remove).filter((id) => !named.remove.includes(id));
+  if (further.length > 0) notice(`a host leaves as a whole, so this change also covers ${nodesText(further)}`);
+  return { ...named, remove: [...named.remove, ...further] };
 }
 
 function untilDone(flags: ChangeFlags, change: Required<MemberChange>): Promise<void> {

@@ -13,6 +13,7 @@ import { addUpgradeCommand } from './cluster-upgrade.ts';
 import { addThrottle, type HostFlags, type MoveFlags, planOrMove, showMoves, uncordonCommand } from './moves.ts';
 import { queryServers } from './query-servers.ts';
 import { addRemoveCommand } from './remove-node.ts';
+import { unregisteredWith } from './whole-host.ts';
 
 /** Adds the commands. */
 export function addClusterCommands(program: Command): void {
@@ -114,8 +115,18 @@ async function transferLeader(id: number, flags: ClientFlags): Promise<void> {
 }
 
 async function unregister(id: number, flags: ClientFlags): Promise<void> {
-  await withAdmin(flags, (admin) => admin.unregisterBroker(id));
-  say(flags, `removed the registration of broker ${id}`, { id, unregistered: true });
+  const ids = await withAdmin(flags, async (admin) => {
+    const leaving = unregisteredWith(await admin.describeQuorum(), id);
+    for (const one of leaving) await admin.unregisterBroker(one);
+    return leaving;
+  });
+  const further = ids.filter((one) => one !== id);
+  const rest = further.length === 0 ? '' : `, and of ${nodesText(further)} on its host`;
+  say(flags, `removed the registration of broker ${id}${rest}`, {
+    id,
+    unregistered: true,
+    ...(further.length > 0 && { further }),
+  });
 }
 
 async function decommission(nodeId: number, flags: HostFlags): Promise<void> {

@@ -13,6 +13,7 @@ import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, withAdmin } from './client-options.ts';
 import { changeUntilDone } from './member-change.ts';
 import { quorumOf } from './query-servers.ts';
+import { furtherBrokersOf } from './whole-host.ts';
 
 export interface ReadmitFlags extends ClientFlags {
   readonly timeout: number;
@@ -31,7 +32,7 @@ export async function readmit(flags: ReadmitFlags, id: number, given: string | u
   if (member?.role === 'voter' && hasContact)
     return `node ${id} votes and responds, so it needs no readmission; nothing was changed`;
   await withAdmin(flags, async (admin) => {
-    if (!hasContact) await refuseLoss(admin, id, flags.force === true);
+    if (!hasContact) await settleLoss(admin, id, flags.force === true);
     const options = { timeoutMs: endMs - performance.now(), showsProgress: false };
     if (member !== undefined && member.role !== 'outgoing' && !hasContact)
       await changeUntilDone(admin, { add: [], remove: [id] }, options);
@@ -71,11 +72,13 @@ async function responds(flags: ClientFlags, id: number, endMs: number): Promise<
   return true;
 }
 
-/** The node would lead its partitions with empty logs if no other replica is complete. */
-async function refuseLoss(admin: Admin, id: number, isForced: boolean): Promise<void> {
+/** The brokers of the host would lead their partitions with empty logs if no other replica is complete. Refuses that, or accepts it. */
+async function settleLoss(admin: Admin, id: number, isForced: boolean): Promise<void> {
+  const further = furtherBrokersOf(await admin.describeQuorum(), [id]);
+  const isOnHost = (holder: number): boolean => holder === id || further.includes(holder);
   const topics = await admin.describeTopics([], { sizes: false });
   const lost = topics.flatMap(({ name: topic, partitions }) =>
-    partitions.filter((one) => completeOf(one).every((holder) => holder === id)).map((one) => ({ topic, ...one })),
+    partitions.filter((one) => completeOf(one).every(isOnHost)).map((one) => ({ topic, ...one })),
   );
   const replicated = lost.filter(({ replicaIds }) => replicaIds.length > 1);
   if (replicated.length > 0)
@@ -86,6 +89,9 @@ async function refuseLoss(admin: Admin, id: number, isForced: boolean): Promise<
     throw new Error(
       `node ${id} had the only replica of ${placesText(lost)}; add --force to accept that these start again without records. Nothing was changed`,
     );
+  // While it is registered, the cluster refuses a further broker that returns without the only replica of a partition.
+  for (const broker of further)
+    if (lost.some(({ replicaIds }) => replicaIds.includes(broker))) await admin.unregisterBroker(broker);
 }
 
 /** The leader refuses a node that does not run yet. */

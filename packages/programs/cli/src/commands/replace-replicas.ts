@@ -1,6 +1,6 @@
 /** After the removal of nodes from the quorum: their replicas are copied to other nodes, or the operator learns how. */
 
-import type { MemberChange, NodeReplicas, Replacement } from '@ottla/admin';
+import type { ClusterHealth, MemberChange, NodeReplicas, Replacement } from '@ottla/admin';
 import { messageOf, nodesText } from '@ottla/base';
 import { notice } from '../output/print.ts';
 import { counted, withAdmin } from './client-options.ts';
@@ -19,18 +19,33 @@ export interface ReplaceFlags extends MoveFlags {
 export async function replaceReplicas(given: ReplaceFlags, { add, remove }: Required<MemberChange>): Promise<void> {
   const copies = add.length > 0 && given.copy !== false;
   if (remove.length === 0 || (!copies && given.json === true)) return;
-  const { server, result } = await queryServers(given, (admin) =>
+  const { server, health, result } = await queryServers(given, (admin) =>
     Promise.all([admin.describeCluster(), admin.moves.replicasOn(remove)]),
   );
   const [cluster, held] = result;
   // A removed node that still runs answers with old metadata.
   const flags = { ...given, bootstrapServer: [...new Set([server, ...serversBut(remove, cluster)])].join(',') };
-  if (copies) await copyFrom(flags, held, { added: add.map(({ id }) => id), removed: remove });
+  if (copies) await copyFrom(flags, byHost(held, health, remove), { added: add.map(({ id }) => id), removed: remove });
   else
     for (const { nodeId, partitions } of held)
       notice(
         `${counted(partitions, 'partition')} had a replica on node ${nodeId}; "ottla cluster decommission ${nodeId} --execute" copies them to other nodes`,
       );
+}
+
+/** `ottla cluster unregister` covers a whole host, so a removed one is named once, by its first node. */
+function byHost(
+  held: readonly NodeReplicas[],
+  { brokers }: ClusterHealth,
+  removed: readonly number[],
+): readonly NodeReplicas[] {
+  const counts = new Map<number, number>();
+  for (const { nodeId, partitions } of held) {
+    const hostId = brokers.find(({ id }) => id === nodeId)?.hostId;
+    const named = removed.find((id) => id === hostId) ?? nodeId;
+    counts.set(named, (counts.get(named) ?? 0) + partitions);
+  }
+  return [...counts].map(([nodeId, partitions]) => ({ nodeId, partitions }));
 }
 
 async function copyFrom(flags: ReplaceFlags, held: readonly NodeReplicas[], replacement: Replacement): Promise<void> {

@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { replaceFile } from '../files/replace-file.ts';
 import { pathOption } from '../input/home-path.ts';
 import { wholeNumber } from '../input/typed-values.ts';
-import { progressOutput } from '../output/print.ts';
+import { notice, progressOutput } from '../output/print.ts';
 import { startProgress } from '../output/progress.ts';
 import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
 
@@ -28,6 +28,7 @@ export function addSnapshotCommands(program: Command): void {
       pathOption('--data-dir'),
     )
     .option('--node-id <id>', 'the id of the node', wholeNumber(0), 1)
+    .option('--host', 'with the further brokers of this node, whose logs you then copy in too')
     .option('--json', 'print JSON for programs')
     .action(restore);
 }
@@ -81,16 +82,22 @@ async function saveTo(file: string, admin: Admin): Promise<Saved> {
 interface RestoreFlags {
   readonly dataDir: string;
   readonly nodeId: number;
+  readonly host?: boolean;
   readonly json?: boolean;
 }
 
-async function restore(file: string, { dataDir, nodeId, json = false }: RestoreFlags): Promise<void> {
-  const restored = await restoreSnapshot({ file, dataDir, nodeId });
-  const { clusterId, records, savedAtMs } = restored;
+async function restore(file: string, { dataDir, nodeId, host = false, json = false }: RestoreFlags): Promise<void> {
+  const restored = await restoreSnapshot({ file, dataDir, nodeId, host });
+  const { clusterId, records, savedAtMs, hostBrokers } = restored;
+  if (hostBrokers !== undefined && !host)
+    notice(
+      `node ${nodeId} had further brokers, whose partitions and committed offsets this directory lacks. If their logs have survived, restore into another directory with --host`,
+    );
+  const count = hostBrokers !== undefined && host ? ` --brokers ${hostBrokers}` : '';
   const saved = new Date(savedAtMs).toISOString();
   say(
     { bootstrapServer: '', json },
-    `${dataDir} has the metadata of cluster ${clusterId} as it was at ${saved}: ${counted(records, 'record')}. Stop every node of the old cluster and never start one again; then run: ottla start --data-dir ${dataDir}`,
+    `${dataDir} has the metadata of cluster ${clusterId} as it was at ${saved}: ${counted(records, 'record')}. Stop every node of the old cluster and never start one again; then run: ottla start --data-dir ${dataDir}${count}`,
     { ...restored, dataDir },
   );
 }

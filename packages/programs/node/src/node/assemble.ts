@@ -191,7 +191,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
 
   const { clock } = platform;
   if (clock instanceof NodeClock && clock.state.limits.waitMs > 0) {
-    await compareWithLastTime({ ...platform, clock }, directory);
+    await compareWithLastTime({ ...platform, clock }, directory, made.self.hostId !== undefined);
     undo.add(keepLastTime({ ...platform, clock }, directory, () => hasCapability(metadata.image(), 'clockChecks')));
   }
 

@@ -12,6 +12,11 @@ export function brokerDirectoryAt(directory: string, index: number): string {
   return index === 0 ? directory : `${brokersFolderOf(directory)}/${index}`;
 }
 
+/** The reverse of `brokerDirectoryAt`. */
+export function hostDirectoryOf(directory: string): string {
+  return directory.replace(/[\\/]brokers[\\/]\d+$/, '');
+}
+
 /** The indexes of the further brokers that have a subdirectory, in ascending order. */
 export async function furtherBrokersIn(files: FileSystem, directory: string): Promise<readonly number[]> {
   const folder = brokersFolderOf(directory);

@@ -6,13 +6,23 @@ import { FileSystemError, messageOf, type Platform } from '@ottla/base';
 import type { NodeClock } from '@ottla/broker';
 import { replaceFile } from '@ottla/log';
 import { lastTimeRetryMs, lastTimeSaveMs, unsuspiciousStopMsMax } from '../limits.ts';
+import { hostDirectoryOf } from './further-brokers.ts';
 
 type Ports = Pick<Platform, 'files' | 'timers' | 'logger'> & { readonly clock: NodeClock };
 
 const fileName = 'last-time';
 
+/**
+ * A further broker also reads the file of its host. A new one has none of its own, and would delete the records that are moved to it, while
+ * the first broker waits because of the same clock.
+ */
+export async function compareWithLastTime(ports: Ports, directory: string, isFurtherBroker: boolean): Promise<void> {
+  await compareWithFile(ports, directory);
+  if (isFurtherBroker) await compareWithFile(ports, hostDirectoryOf(directory));
+}
+
 /** A file that cannot be read counts as a time long ago. */
-export async function compareWithLastTime({ files, clock }: Ports, directory: string): Promise<void> {
+async function compareWithFile({ files, clock }: Ports, directory: string): Promise<void> {
   const lastMs = await files.readFile(`${directory}/${fileName}`).then(
     (bytes) => Date.parse(new TextDecoder().decode(bytes).trim()) || 0,
     (error: unknown) => (error instanceof FileSystemError && error.code === 'notFound' ? undefined : 0),

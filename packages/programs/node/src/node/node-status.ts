@@ -6,6 +6,7 @@ import type { HttpSecurity } from '../http/http-security.ts';
 import { NodeError } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { AssembledNode } from './assemble.ts';
+import { absentReplicasText } from './host-replicas.ts';
 import { type HttpApi, httpApiOffBecause } from './http-api.ts';
 import { outOfSyncText } from './not-ready-text.ts';
 import type { StartWatch } from './start-watch.ts';
@@ -48,7 +49,8 @@ export class NodeStatus implements HttpListenerSource {
     const reason = this.notReadyBecause();
     if (reason !== undefined || node === undefined) return reason;
     const image = node.metadata.image();
-    return outOfSyncText(image.topics.values(), node.identity.nodeId, (id) => hostOf(image, id));
+    const { nodeId } = node.identity;
+    return absentReplicasText(image, nodeId) ?? outOfSyncText(image.topics.values(), nodeId, (id) => hostOf(image, id));
   }
 
   async scrape(): Promise<string> {

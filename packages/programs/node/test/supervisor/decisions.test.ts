@@ -1,6 +1,7 @@
 import type { BrokerId, TopicId } from '@ottla/base';
 import { createMemoryFileSystem } from '@ottla/platform-node';
 import { expect, test } from 'vitest';
+import { absentReplicasText } from '../../src/node/host-replicas.ts';
 import { outOfSyncText } from '../../src/node/not-ready-text.ts';
 import { resolveNodeSettings } from '../../src/settings/resolve.ts';
 import { planDrain } from '../../src/supervisor/drain-plan.ts';
@@ -78,4 +79,19 @@ test('a host is in sync during a move within it, if the old replica is', () => {
 
   expect(textWith([2, 11])).toBeUndefined();
   expect(textWith([2])).toContain('not in sync');
+});
+
+test('a host is not in sync while a broker that does not run has one of its replicas', () => {
+  const textWith = (further: object | undefined, isr: number[]): string | undefined => {
+    const brokers = new Map<number, object>([1, 2].map((id) => [id, { fenced: false }]));
+    if (further !== undefined) brokers.set(100_001, further);
+    const topics = [{ partitions: [{ replicas: [100_001, ...isr], isr }] }];
+    return absentReplicasText({ brokers, topics } as never, 1);
+  };
+
+  expect(textWith({ hostId: 1, fenced: true }, [2])).toContain('ottla cluster remove 100001 --execute');
+  expect(textWith(undefined, [2])).toContain('broker 100001 of this host has 1 replica');
+  expect(textWith({ hostId: 1, fenced: true }, [2, 1])).toBeUndefined();
+  expect(textWith({ hostId: 1, fenced: false }, [2])).toBeUndefined();
+  expect(textWith({ fenced: true }, [2])).toBeUndefined();
 });

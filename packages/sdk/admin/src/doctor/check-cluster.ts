@@ -84,7 +84,7 @@ function checkBrokers(
       down,
       quorum === undefined || down.some(isVoter) ? startThem : startLearners,
     ),
-    ...problemOf(`out of service: ${supervised.join(', ')}`, supervised, () => seeSupervisor),
+    ...problemOf(`out of service: ${supervised.join(', ')}`, supervised, seeSupervisor),
     ...problemOf(`out of service: ${hung.join(', ')}`, hung, () => seeDisks),
     ...problemOf(`registered, but no members of this cluster: ${removed.join(', ')}`, removed, unregisterThem),
     ...problemOf(
@@ -100,8 +100,8 @@ function hasHungDisk(nodes: readonly ExaminedNode[], id: number): boolean {
 }
 
 const seeDisks = 'they run, and return by themselves when their disks work: see the row "disk"';
-const seeSupervisor =
-  'their host runs, and starts them again or removes them after a drain. If this lasts, the log of the host has the reason';
+const seeSupervisor = (id: string): string =>
+  `their host runs, and starts them again or removes them after a drain. If this lasts, the log of the host has the reason. If the host has lost its disk and has returned with fewer brokers, run "ottla cluster remove ${id} --execute"`;
 const startThem = (id: string): string =>
   `start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
 const startLearners = (id: string): string =>

@@ -1,0 +1,16 @@
+/** A command that takes the first node of a host out of the cluster means the whole host, which cannot start without that node. */
+import type { ClusterHealth } from '@ottla/admin';
+
+/** The registered further brokers of these nodes. */
+export function furtherBrokersOf({ brokers }: ClusterHealth, ids: readonly number[]): readonly number[] {
+  return brokers.filter(({ hostId }) => hostId !== undefined && ids.includes(hostId)).map(({ id }) => id);
+}
+
+/** The brokers to unregister. `id` comes last, so that an interrupted command can be repeated. */
+export function unregisteredWith(health: ClusterHealth, id: number): readonly number[] {
+  const host = [...furtherBrokersOf(health, [id]), id];
+  const isActive = (one: number): boolean => health.brokers.some((broker) => broker.id === one && !broker.fenced);
+  const isMember = (one: number): boolean => health.quorum?.members.some((member) => member.id === one) ?? true;
+  // A removed broker that runs is fenced only a moment later. The cluster refuses it until then, so it is not left behind.
+  return isActive(id) || host.some((one) => isActive(one) && isMember(one)) ? [id] : host;
+}
