@@ -146,7 +146,7 @@ export const furtherParts = [
     // All runs of this suite write the same files.
     uses: { suites: 1, engine: 1 },
   }),
-  suites('runbook', 'runbook', { needs: 'helm' }),
+  suites('runbook', 'runbook', { needs: 'helm faults' }),
   suites('deletion', 'deletion', { needs: 'faults kcat' }),
   suites('faults', 'faults'),
   suites('cluster', 'cluster frozen histories'),
@@ -154,7 +154,7 @@ export const furtherParts = [
   suites('roles', 'roles moves', { needs: 'faults python' }),
   suites('kubernetes', 'kubernetes', { needs: 'kubectl helm image minio' }),
   suites('stops', 'stops', { needs: 'python' }),
-  suites('brokers', 'brokers', { needs: 'namespaces' }),
+  suites('brokers', 'brokers', { needs: 'namespaces faults' }),
   suites('hand-over', 'hand-over hung-disk'),
   suites('secure', 'secure secure-compose tls-scan', { needs: 'testssl' }),
   suites('transactions', 'transactions', { needs: 'kcat python kafka' }),
@@ -191,7 +191,9 @@ export const furtherParts = [
 furtherParts.push(part('other-suites', `${e2e} --all-except node-clients ${[...whole].join(' ')}`));
 
 /** Suites that would keep the run waiting if they started last. */
-const longParts = words('tiers sql-connectors mysql restore install stops upgrade queues sql-crashes other-suites');
+const longParts = words(
+  'runbook tiers sql-connectors mysql restore install stops upgrade queues sql-crashes other-suites',
+);
 
 /**
  * A part that needs all places for suites lets the running ones end first, which idles the machine. So these parts come at the start.

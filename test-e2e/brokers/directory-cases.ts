@@ -1,7 +1,9 @@
 /** What happens to a data directory: changes of the number of brokers, and a recovery. */
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync } from 'node:fs';
+import { cpSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { findEarlierVersion } from '../lib/earlier-version.ts';
+import { filesBelow } from '../lib/node-process.ts';
 import { childrenOf } from '../lib/process-stat.ts';
 import { skip } from '../lib/requirements.ts';
 import { nodePrograms } from '../load/writers.ts';
@@ -80,6 +82,24 @@ export async function interruptedDrain(host: TestHost): Promise<void> {
   cpSync(`${host.folder}/copy`, subdirectory, { recursive: true });
   await host.start(2);
   await host.untilLogged('supervisor.directory_kept');
+  await host.checkNumbers();
+}
+
+/** The metadata does not know a topic of the leaving broker, as after the restore of an older copy. */
+export async function orphanedLog(host: TestHost): Promise<void> {
+  await host.start(2);
+  await host.writeNumbers();
+  await host.stop();
+  const segment = filesBelow(`${host.dataDir}/brokers/1/logs`, '.log').find((path) => statSync(path).size > 0)!;
+  const orphan = `logs/${'ab'.repeat(16)}`;
+  cpSync(join(segment, '../..'), `${host.dataDir}/brokers/1/${orphan}`, { recursive: true });
+
+  await host.start(1);
+  await host.untilLogged('supervisor.broker_removed');
+
+  const [kept] = host.events('supervisor.directory_kept');
+  assert(kept !== undefined, 'the subdirectory was deleted');
+  assert.notDeepEqual(filesBelow(`${String(kept['directory'])}/${orphan}`, '.log'), []);
   await host.checkNumbers();
 }
 

@@ -34,7 +34,10 @@ export async function mustBeHealthy(cluster: RealCluster, warning?: RegExp): Pro
   });
 }
 
-export async function withAdmin<Result>(cluster: RealCluster, use: (admin: Admin) => Promise<Result>): Promise<Result> {
+export async function withAdmin<Result>(
+  cluster: Pick<RealCluster, 'bootstrap'>,
+  use: (admin: Admin) => Promise<Result>,
+): Promise<Result> {
   const admin = new Admin({ bootstrapServers: cluster.bootstrap() });
   try {
     return await use(admin);

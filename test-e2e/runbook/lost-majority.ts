@@ -1,6 +1,6 @@
 /** The procedures for a lost majority: a restart, `ottla recover`, copies of the directories, and a saved snapshot. */
 import { cpSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { Coordination } from '@ottla/coordination';
 import type { RealCluster } from '../cluster/real-cluster.ts';
 import { mustBeHealthy, mustEqual } from './healthy.ts';
@@ -10,10 +10,10 @@ import { mustContain, offline, type Procedure, type Stage } from './stage.ts';
 const timeBehind = /"lagMs":[\d.-]+/g;
 
 export const lostMajority: readonly Procedure[] = [
-  ['a lost majority starts again', restartMajority],
-  ['a lost majority is recovered from one node', recover],
-  ['a restored copy, after a recovery', restoreCopies],
-  ['save and restore the metadata', restoreSnapshot],
+  ['a lost majority starts again', restartMajority, 'A lost majority'],
+  ['a lost majority is recovered from one node', recover, 'Recover from one member', 'Grow from one node'],
+  ['a restored copy, after a recovery', restoreCopies, 'A restored copy'],
+  ['save and restore the metadata', restoreSnapshot, 'Save and restore the metadata'],
 ];
 
 async function restartMajority(stage: Stage): Promise<void> {
@@ -43,7 +43,7 @@ async function recover(stage: Stage): Promise<void> {
 
 /** The single node is healthy, and gets two others. The offsets of groups get their replicas without a command. */
 async function growBack(stage: Stage): Promise<void> {
-  await mustBeHealthy(stage.cluster, /min\.insync\.replicas is above the replicas of topic orders:/);
+  await mustBeHealthy(stage.cluster, /min\.insync\.replicas is above the replicas of |default\.replication\.factor/);
   await stage.addVoters(2);
   await stage.cluster.mustCli('topic', 'alter', 'orders', '--replication-factor', '3');
 }
@@ -92,16 +92,17 @@ async function nextRevision(cluster: RealCluster): Promise<number> {
 
 async function restoreSnapshot(stage: Stage): Promise<void> {
   const { cluster } = stage;
-  const [file, logs] = [join(cluster.folder, 'metadata.snapshot'), join(cluster.folder, 'logs')];
+  const file = join(stage.folder, 'metadata.snapshot');
+  const old = join(stage.folder, 'old');
   await cluster.mustCli('snapshot', 'save', file);
   await Promise.all(cluster.members.map((member) => cluster.kill(member)));
   const restored = stage.member(-1);
   const directory = cluster.directoryOf(restored);
-  renameSync(join(directory, 'logs'), logs);
-  rmSync(directory, { recursive: true });
+  renameSync(directory, old);
   cluster.loseAllBut(restored);
-  await offline('snapshot', 'restore', file, '--data-dir', directory, '--node-id', String(restored.id));
-  renameSync(logs, join(directory, 'logs'));
+  await offline('snapshot', 'restore', file, '--data-dir', directory, '--node-id', String(restored.id), '--host');
+  for (const broker of stage.brokersOf(restored))
+    renameSync(join(old, relative(directory, broker.directory), 'logs'), join(broker.directory, 'logs'));
   await cluster.start(restored);
   await growBack(stage);
 }

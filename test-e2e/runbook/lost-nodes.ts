@@ -1,56 +1,81 @@
-/** The procedures for one node that is lost, or whose disk is wiped, damaged or full. */
-import { cpSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+/** The procedures for one node that is lost, or whose disk is wiped, damaged, hung or full. */
+import { cpSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Member } from '../cluster/real-cluster.ts';
-import { NodeDidNotStart } from '../lib/node-process.ts';
-import { mustEqual, read, untilNone, withAdmin, write } from './healthy.ts';
-import { mustContain, type Procedure, type Stage, untilStatus } from './stage.ts';
+import { SlowDisks } from '../cluster/slow-disk.ts';
+import { skip } from '../lib/requirements.ts';
+import { mustEqual, read, write } from './healthy.ts';
+import { mustContain, type Procedure, type Stage, untilInSync, untilStatus } from './stage.ts';
+
+const withoutSpare = 'A lost node without a spare machine';
 
 export const lostNodes: readonly Procedure[] = [
-  ['a wiped disk: the metadata leader is readmitted', async (stage) => readmit(stage, await stage.cluster.leader())],
-  ['a damaged metadata store: the node is replaced', replaceDamaged],
-  ['a wiped disk: a voter that was added later is readmitted', (stage) => readmit(stage, stage.member(-1))],
-  ['one node is restored from a copy', restoreNode],
-  ['a lost node without a spare machine', shrink],
-  ['a partition without a leader', restorePartition],
-  ['a full disk', fillDisk],
+  [
+    'a wiped disk: the metadata leader is readmitted',
+    async (stage) => readmit(stage, await stage.cluster.leader()),
+    'A wiped disk',
+  ],
+  ['a lost node is replaced', replace, 'A lost node'],
+  [
+    'a wiped disk: a voter that was added later is readmitted',
+    (stage) => readmit(stage, stage.member(-1)),
+    'A wiped disk',
+  ],
+  ['a wiped disk with the only replica of a partition', readmitWithLoss, 'A wiped disk'],
+  ['a damaged store beside a leader: the node is readmitted', readmitDamaged, 'A damaged metadata store'],
+  ['one node is restored from a copy', restoreNode, 'Copy a node', 'Restore one node'],
+  ['a lost node without a spare machine: three of four remain', removeFourth, withoutSpare],
+  ['a lost node without a spare machine: two of three remain', shrink, withoutSpare],
+  ['a hung disk', hangDisk, 'A hung disk'],
+  ['a full disk', fillDisk, 'A full disk'],
 ];
 
 async function readmit(stage: Stage, member: Member): Promise<void> {
-  const { cluster } = stage;
   await stage.wipe(member);
-  mustContain(await refusalOf(stage, member), 'ottla cluster members readmit');
-  const readmission = cluster.mustCli('cluster', 'members', 'readmit', String(member.id));
-  // A supervisor starts the node again until it is accepted.
-  const starts = untilNone(() =>
-    cluster.start(member).then(
-      () => [],
-      (error: unknown) => [String(error)],
-    ),
-  );
-  await Promise.all([readmission, starts]);
+  mustContain(await stage.refusalOf(member), 'ottla cluster members readmit');
+  await stage.readmit(member);
+  await untilInSync(member);
 }
 
-/** The output of a node that must not start. */
-async function refusalOf({ cluster }: Stage, member: Member): Promise<string> {
-  try {
-    await cluster.start(member);
-  } catch (error) {
-    if (error instanceof NodeDidNotStart) return error.output;
-    throw error;
-  }
-  throw new Error(`node ${member.id} has started`);
+async function readmitWithLoss(stage: Stage): Promise<void> {
+  const { cluster } = stage;
+  const { member } = await stage.createOn('single', [stage.member(1)]);
+  await write(cluster, 'single', ['lost']);
+  await stage.wipe(member);
+  await stage.untilFenced(member);
+  const refusal = await cluster.cli('cluster', 'members', 'readmit', String(member.id), '--timeout', '30');
+  mustContain(refusal.stderr, 'add --force');
+  await stage.readmit(member, ['--force']);
+  await write(cluster, 'single', ['new']);
+  mustEqual('the records of the partition that began again', await read(cluster, 'single'), ['new']);
+  await cluster.mustCli('topic', 'delete', 'single');
 }
 
-/** The steps after the refusal are those for a lost node. */
-async function replaceDamaged(stage: Stage): Promise<void> {
+async function readmitDamaged(stage: Stage): Promise<void> {
   const damaged = stage.member(1);
   await stage.cluster.kill(damaged);
   const store = join(stage.cluster.directoryOf(damaged), 'metadata');
   for (const name of readdirSync(store)) writeFileSync(join(store, name), 'damaged');
-  mustContain(await refusalOf(stage, damaged), 'The metadata log at');
-  await stage.addVoters(1, '--remove', String(damaged.id));
-  await stage.unregister(damaged);
+  mustContain(await stage.refusalOf(damaged), 'The metadata log at');
+  await stage.wipe(damaged);
+  await stage.readmit(damaged);
+}
+
+async function replace(stage: Stage): Promise<void> {
+  const lost = stage.member(1);
+  await stage.cluster.kill(lost);
+  await stage.addVoters(1, '--remove', String(lost.id));
+  await stage.unregister(lost);
+}
+
+async function removeFourth(stage: Stage): Promise<void> {
+  const { cluster } = stage;
+  await stage.addVoters(1);
+  const lost = stage.member(2);
+  await cluster.kill(lost);
+  await stage.untilFenced(lost);
+  await cluster.mustCli('cluster', 'remove', String(lost.id), '--host', '--execute');
+  cluster.forget(lost);
 }
 
 /** The node gets the topic and the records that are newer than its copy, and then leads with them. */
@@ -60,7 +85,7 @@ async function restoreNode(stage: Stage): Promise<void> {
   const directory = cluster.directoryOf(member);
   const startInSync = async (): Promise<void> => {
     await cluster.start(member);
-    await untilStatus(member, '/readyz/replicas', '"status":"ready"');
+    await untilInSync(member);
   };
   await cluster.stop(member);
   cpSync(directory, `${directory}.copy`, { recursive: true });
@@ -84,50 +109,37 @@ async function shrink(stage: Stage): Promise<void> {
       await cluster.mustCli('topic', 'alter', topic, '--replication-factor', count);
   };
   await cluster.kill(lost);
-  await untilNone(async () => ((await cluster.cli('cluster', 'status')).stdout.includes('FENCED') ? [] : ['no fence']));
+  await stage.untilFenced(lost);
   await setReplicas('2');
   await cluster.mustCli('cluster', 'members', 'remove', String(lost.id));
   await stage.unregister(lost);
   await stage.mustHaveOrders();
+  await cluster.mustCli('topic', 'create', 'pair', '--replication-factor', '2');
+  await write(cluster, 'pair', ['written']);
   await stage.addVoters(1);
   await setReplicas('3');
+  await stage.replicate('pair');
 }
 
-/** The node with the only replica is replaced. Its disk is intact, so the log is copied to the new replica. */
-async function restorePartition(stage: Stage): Promise<void> {
+/** Each sync takes twice the timeout. The suite `hung-disk` freezes a real volume. */
+async function hangDisk(stage: Stage): Promise<void> {
   const { cluster } = stage;
-  await cluster.mustCli('topic', 'create', 'single', '--partitions', '1', '--replication-factor', '1');
-  await write(cluster, 'single', ['kept']);
-  const {
-    topicId,
-    holders: [lost],
-  } = await singleTopic(stage);
-  if (lost === undefined) throw new Error('the partition has no replica');
-  await cluster.kill(lost);
-  await stage.addVoters(1, '--remove', String(lost.id), '--force', '--no-copy');
-  mustContain((await cluster.cli('cluster', 'decommission', String(lost.id), '--execute')).stderr, 'single');
-  const heir = (await singleTopic(stage)).holders.find((member) => member !== lost);
-  if (heir === undefined) throw new Error('the partition has got no other replica');
-  await cluster.stop(heir);
-  const [from, to] = [lost, heir].map((member) => join(cluster.directoryOf(member), 'logs', topicId, '0')) as [
-    string,
-    string,
-  ];
-  rmSync(to, { recursive: true, force: true });
-  cpSync(from, to, { recursive: true });
-  await cluster.start(heir);
-  await cluster.mustCli('topic', 'elect-leaders', 'single', '--unclean');
-  mustEqual('the records of the restored partition', await read(cluster, 'single'), ['kept']);
-  await stage.unregister(lost);
-  await cluster.mustCli('topic', 'alter', 'single', '--replication-factor', '3');
-}
-
-async function singleTopic({
-  cluster,
-}: Stage): Promise<{ readonly topicId: string; readonly holders: readonly Member[] }> {
-  const [topic] = await withAdmin(cluster, (admin) => admin.describeTopics(['single'], { sizes: false }));
-  const holders = cluster.members.filter(({ id }) => topic?.partitions[0]?.replicaIds.includes(id));
-  return { topicId: topic?.topicId ?? '', holders };
+  const disks = await SlowDisks.in(stage.folder);
+  if ('missing' in disks) {
+    skip(disks.missing);
+    return;
+  }
+  const member = stage.member(1);
+  await cluster.stop(member);
+  await cluster.start(member, { ...disks.found.envOf(member.id), OTTLA_DISK_HANG_TIMEOUT_MS: '4000' });
+  await cluster.mustCli('topic', 'create', 'beside', '--partitions', '3');
+  disks.found.slow(member.id, 8000);
+  await untilStatus(member, '/readyz', `the disk of ${cluster.directoryOf(member)}`);
+  await stage.untilFenced(member);
+  await write(cluster, 'beside', ['a', 'b', 'c']);
+  disks.found.heal(member.id);
+  await untilInSync(member);
+  mustEqual('the records that were written meanwhile', await read(cluster, 'beside'), ['a', 'b', 'c']);
 }
 
 /** One node needs more free space than its volume has. The suite `chaos` fills a real volume. */

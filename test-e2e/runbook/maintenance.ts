@@ -1,11 +1,14 @@
 /** The procedures for a cluster whose nodes all work. */
+
+import { existsSync } from 'node:fs';
 import { Coordination } from '@ottla/coordination';
-import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
-import { mustBeHealthy, mustEqual } from './healthy.ts';
-import { mustContain, type Procedure, placeOf, type Stage, untilStatus } from './stage.ts';
+import { portsOfHost } from '../lib/host-ports.ts';
+import { waitUntil } from '../lib/processes.ts';
+import { mustBeHealthy, mustEqual, stuckAfterMs } from './healthy.ts';
+import { mustContain, type Procedure, placeOf, type Stage, untilInSync, untilStatus } from './stage.ts';
 
 export const maintenance: readonly Procedure[] = [
-  ['a lock that is not released', closeSession],
+  ['a lock that is not released', closeSession, 'A lock that is not released'],
   ['restart all nodes in turn, after Raft snapshots', restartInTurn],
   ['add and remove nodes, and move replicas', addAndRemove],
   ['separate roles', separateRoles],
@@ -30,7 +33,7 @@ async function restartInTurn({ cluster }: Stage): Promise<void> {
     await cluster.mustCli('cluster', 'snapshot');
     mustEqual(`the exit code of node ${member.id}`, await cluster.stop(member), 0);
     await cluster.start(member);
-    await untilStatus(member, '/readyz/replicas', '"status":"ready"');
+    await untilInSync(member);
   }
 }
 
@@ -39,7 +42,7 @@ async function addAndRemove(stage: Stage): Promise<void> {
   const added = await stage.addVoters(2);
   await cluster.mustCli('cluster', 'rebalance', '--execute');
   await mustBeHealthy(cluster);
-  for (const { id } of added) await cluster.mustCli('cluster', 'remove', String(id), '--execute');
+  for (const { id } of added) await cluster.mustCli('cluster', 'remove', String(id), '--host', '--execute');
   for (const member of added) await untilStatus(member, '/readyz', 'was removed');
   await Promise.all(added.map((member) => cluster.kill(member)));
   for (const member of added) cluster.forget(member);
@@ -50,19 +53,23 @@ async function separateRoles(stage: Stage): Promise<void> {
   const { cluster } = stage;
   const [voter, broker] = [stage.member(0), await stage.newMember('broker')];
   await cluster.start(broker);
-  await cluster.mustCli('cluster', 'decommission', String(voter.id), '--execute');
-  const restartWith = async (roles: string): Promise<void> => {
+  await cluster.mustCli('cluster', 'decommission', String(voter.id), '--host', '--execute');
+  const restartWith = async (roles: string, brokers: number): Promise<void> => {
     await cluster.stop(voter);
     voter.roles = roles;
-    await cluster.start(voter);
+    await cluster.start(voter, { OTTLA_BROKERS: String(brokers) });
   };
-  await restartWith('metadata');
+  for (const { directory } of stage.brokersOf(voter).slice(1)) {
+    await restartWith(voter.roles, 1);
+    await waitUntil('the further broker has left', stuckAfterMs, () => !existsSync(directory));
+  }
+  await restartWith('metadata', 1);
   await cluster.mustCli('cluster', 'unregister', String(voter.id));
   await stage.wipe(broker);
   await cluster.start(broker);
   await mustBeHealthy(cluster);
-  await restartWith('metadata,broker');
-  await cluster.mustCli('cluster', 'decommission', String(broker.id), '--execute');
+  await restartWith('metadata,broker', stage.brokersPerMember);
+  await cluster.mustCli('cluster', 'decommission', String(broker.id), '--host', '--execute');
   await cluster.mustCli('cluster', 'members', 'remove', String(broker.id));
   await stage.unregister(broker);
 }
@@ -71,7 +78,7 @@ async function moveNode(stage: Stage): Promise<void> {
   const { cluster } = stage;
   const moved = stage.member(-1);
   mustEqual('the exit code of the node', await cluster.stop(moved), 0);
-  moved.ports = { kafka: await freePort(), grpc: await freePort(), peer: await freePort(), http: await freePort() };
+  moved.ports = await portsOfHost();
   await cluster.start(moved);
   await cluster.mustCli('cluster', 'members', 'add', placeOf(moved));
 }

@@ -37,6 +37,11 @@ export interface StageBroker {
   readonly grpc: string;
 }
 
+interface StageReplica extends StageBroker {
+  /** The directory of the log. */
+  readonly path: string;
+}
+
 /** One for each partition. With six, each broker of three hosts has some. */
 const orders = ['a', 'b', 'c', 'd', 'e', 'f'];
 
@@ -105,14 +110,63 @@ export class Stage {
     }));
   }
 
-  /** The replicas of a partition, with the leader first. `path` is the directory of the log. */
-  async replicasOf(topic: string, partition = 0): Promise<readonly (StageBroker & { readonly path: string })[]> {
+  /** The replicas of a partition, with the leader first. */
+  async replicasOf(topic: string, partition = 0): Promise<readonly StageReplica[]> {
     const [found] = await withAdmin(this.cluster, (admin) => admin.describeTopics([topic], { sizes: false }));
     const { leaderId, replicaIds } = found!.partitions[partition]!;
     return this.brokers
       .filter(({ id }) => replicaIds.includes(id))
       .sort((one, other) => Number(other.id === leaderId) - Number(one.id === leaderId))
       .map((broker) => ({ ...broker, path: join(broker.directory, 'logs', found!.topicId, String(partition)) }));
+  }
+
+  /** Creates a topic with one partition, on the last broker of each of these members. Returns its replica on the first of them. */
+  async createOn(topic: string, members: readonly Member[]): Promise<StageReplica> {
+    const replicaIds = members.map((member) => this.brokersOf(member).at(-1)!.id);
+    await withAdmin(this.cluster, async (admin) => {
+      await admin.createTopics([{ name: topic, partitions: 1, replicationFactor: members.length }]);
+      await admin.reassignPartitions([{ topic, partition: 0, replicaIds }]);
+      await untilNone(async () => (await admin.moves.status()).ongoing.map((move) => `${move.topic} is being moved`));
+    });
+    return (await this.replicasOf(topic)).find(({ id }) => id === replicaIds[0])!;
+  }
+
+  /** Gives a topic the three replicas that the final comparison expects. */
+  async replicate(topic: string): Promise<void> {
+    await this.cluster.mustCli('topic', 'alter', topic, '--replication-factor', '3');
+  }
+
+  async whileStopped(member: Member, work: () => void): Promise<void> {
+    mustEqual(`the exit code of node ${member.id}`, await this.cluster.stop(member), 0);
+    work();
+    await this.cluster.start(member);
+  }
+
+  /** Runs `ottla cluster members readmit`, and starts the wiped member when it has lost its vote. */
+  async readmit(
+    member: Member,
+    flags: readonly string[] = [],
+    env: Readonly<Record<string, string>> = {},
+  ): Promise<void> {
+    const start = async (): Promise<void> => {
+      await withAdmin(this.cluster, (admin) =>
+        untilNone(async () => {
+          const { quorum } = await admin.describeQuorum();
+          const isOut = quorum?.changing === false && quorum.members.every(({ id }) => id !== member.id);
+          return isOut ? [] : [`node ${member.id} still votes`];
+        }),
+      );
+      await this.cluster.start(member, env);
+    };
+    await Promise.all([this.cluster.mustCli('cluster', 'members', 'readmit', String(member.id), ...flags), start()]);
+  }
+
+  /** Repeats a command until its output matches, whatever its exit code is. */
+  untilPrinted(pattern: RegExp, ...parameters: readonly string[]): Promise<void> {
+    return untilNone(async () => {
+      const { stdout, stderr } = await this.cluster.cli(...parameters);
+      return pattern.test(stdout + stderr) ? [] : [`${String(pattern)} is missing in: ${stdout}${stderr}`];
+    });
   }
 
   /** The output of a node that must not start. */
@@ -128,7 +182,12 @@ export class Stage {
 
   /** Waits until all brokers of a member are out of service. */
   untilFenced(member: Member): Promise<void> {
-    return withAdmin(this.cluster, (admin) =>
+    // A member that runs may not learn of it.
+    const others = {
+      bootstrap: () =>
+        this.cluster.bootstrap(this.cluster.members.find((one) => one !== member && one.node !== undefined)),
+    };
+    return withAdmin(others, (admin) =>
       untilNone(async () =>
         (await admin.describeQuorum()).brokers
           .filter(({ id, hostId = id, fenced }) => hostId === member.id && !fenced)
@@ -195,7 +254,11 @@ export function untilStatus({ id, ports }: Member, path: string, text: string): 
   });
 }
 
-/** Runs a command that connects to no node, and must succeed. */
+export function untilInSync(member: Member): Promise<void> {
+  return untilStatus(member, '/readyz/replicas', '"status":"ready"');
+}
+
+/** Runs a command that does not connect to the cluster, and must succeed. */
 export async function offline(...parameters: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await runToEnd([process.execPath, program, ...parameters]);
   if (code !== 0) throw new Error(`ottla ${parameters.join(' ')} ended with ${code}: ${stderr}${stdout}`);

@@ -1,7 +1,8 @@
 /** Several brokers from one command: the supervisor, changes of their number, and the loss of a host. */
 
+import { hostConfigs, wrongClock } from '../brokers/added-broker.ts';
 import { connect } from '../brokers/connect-case.ts';
-import { interruptedDrain, recovery, resizeUnderLoad } from '../brokers/directory-cases.ts';
+import { interruptedDrain, orphanedLog, recovery, resizeUnderLoad } from '../brokers/directory-cases.ts';
 import { otherNodes, removedBroker } from '../brokers/member-cases.ts';
 import { hungBroker, onePort, orphans, refusals, restarts, secure } from '../brokers/process-cases.ts';
 import { TestHost } from '../brokers/test-host.ts';
@@ -19,6 +20,9 @@ const cases: Readonly<Record<string, (host: TestHost) => Promise<void>>> = {
   'interrupted-drain': interruptedDrain,
   'removed-broker': removedBroker,
   'other-nodes': otherNodes,
+  'orphaned-log': orphanedLog,
+  'wrong-clock': wrongClock,
+  'host-configs': hostConfigs,
   connect,
   resize: resizeUnderLoad,
   'host-loss': hostLoss,

@@ -7,24 +7,33 @@ import { messageOf } from '@ottla/base';
 import { findHelm } from '../kubernetes/programs.ts';
 import { skip } from '../lib/requirements.ts';
 import { chosenVariants, isChosen } from '../lib/settings.ts';
+import { backups } from '../runbook/backups.ts';
 import { mustHaveEqualBrokers } from '../runbook/equal-brokers.ts';
 import { fullDisk } from '../runbook/full-disk.ts';
 import { mustBeHealthy } from '../runbook/healthy.ts';
+import { lostCluster } from '../runbook/lost-cluster.ts';
 import { lostMajority } from '../runbook/lost-majority.ts';
 import { lostNodes } from '../runbook/lost-nodes.ts';
 import { maintenance } from '../runbook/maintenance.ts';
+import { partitions } from '../runbook/partitions.ts';
+import { sectionProblems } from '../runbook/sections.ts';
 import { type Procedure, Stage, type StageOptions } from '../runbook/stage.ts';
+import { wholeHosts } from '../runbook/whole-hosts.ts';
 
 /** The procedures of a group run one after another on one cluster. */
 interface Group extends Pick<StageOptions, 'isSingle' | 'hasBucket'> {
   readonly procedures: readonly Procedure[];
+  readonly needsHosts?: boolean;
 }
 
 const groups: readonly Group[] = [
   { procedures: maintenance },
   { procedures: fullDisk, isSingle: true },
   { procedures: lostNodes },
-  // These replace the whole cluster.
+  { procedures: partitions },
+  { procedures: wholeHosts, needsHosts: true },
+  { procedures: backups, hasBucket: true },
+  { procedures: lostCluster, hasBucket: true },
   { procedures: lostMajority },
 ];
 
@@ -32,14 +41,15 @@ const layouts = ['nodes', 'hosts'] as const;
 
 /** The problems that were found. */
 export async function runRunbook(): Promise<string[]> {
-  const problems: string[] = [];
+  const problems = sectionProblems(groups.flatMap(({ procedures }) => procedures));
   const helm = await findHelm();
   if ('missing' in helm) {
     skip(helm.missing);
     return problems;
   }
   for (const layout of chosenVariants(layouts, layouts))
-    for (const { procedures, ...options } of groups) {
+    for (const { procedures, needsHosts = false, ...options } of groups) {
+      if (needsHosts && layout !== 'hosts') continue;
       const chosen = procedures.filter(([name]) => isChosen(name));
       problems.push(...(await runInTurn(chosen, { ...options, layout, helm: `${helm.found}helm` })));
     }
