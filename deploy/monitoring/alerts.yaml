@@ -121,6 +121,20 @@ groups:
         annotations:
           summary: 'Partitions without a leader, which cannot be written or read: {{ $value }}.'
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaPartitionsAwaitReplicas
+        expr: ottla_partitions_comparing_logs > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'Partitions on {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} that may lose records unless their other replicas return: {{ $value }}.'
+          runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaRecordsSetAside
+        expr: ottla_diverged_ranges > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} has committed records that their partition has lost.'
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaPartitionsUnderMinIsr
         expr: ottla_partitions_under_min_isr > 0
         for: 1m

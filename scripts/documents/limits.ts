@@ -20,7 +20,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/metadata-core': 'plannedMovesMax reportedLogsMax stuckIntervals diskMarginPercent repairDiskPercent',
   },
   'Changes of leaders': {
-    'broker/partitions': 'stopAwaitsAllMsMax stopAwaitsAnyMsMax',
+    'broker/partitions': 'stopAwaitsAllMsMax stopAwaitsAnyMsMax setAsideFilesMax unconfirmedKeptMs',
     'broker/services': 'electionWaitMsMax diskCalmTimeoutsMax',
   },
   Schemas: {

@@ -14,6 +14,7 @@ import { mustBeHealthy } from '../runbook/healthy.ts';
 import { lostCluster } from '../runbook/lost-cluster.ts';
 import { lostMajority } from '../runbook/lost-majority.ts';
 import { lostNodes } from '../runbook/lost-nodes.ts';
+import { lostRecords } from '../runbook/lost-records.ts';
 import { maintenance } from '../runbook/maintenance.ts';
 import { partitions } from '../runbook/partitions.ts';
 import { sectionProblems } from '../runbook/sections.ts';
@@ -34,6 +35,7 @@ const groups: readonly Group[] = [
   { procedures: wholeHosts, needsHosts: true },
   { procedures: backups, hasBucket: true },
   { procedures: lostCluster, hasBucket: true },
+  { procedures: lostRecords },
   { procedures: lostMajority },
 ];
 

@@ -106,6 +106,7 @@ class AssembledBroker implements Broker {
       readiness: this.#readiness,
       refusals: this.metrics.refusals,
       repairs: this.#replication?.repairs,
+      setAside: this.#replication?.setAside,
       isSilent: () => this.#registration.isSilent,
       clockProblem: () => this.#clockChecks?.problem,
       hungDisks: () => this.#diskWatch.hungDisks,
@@ -282,6 +283,8 @@ class AssembledBroker implements Broker {
     return new Replication({
       ...parts,
       replicaLagMsMax,
+      logDirectory: this.#options.logDirectory,
+      isRegistered: () => this.#isRegistered,
       defaults: nodeDefaults(settings, nodeId),
       logManager: this.#options.logManager,
       spareBytes: () =>
@@ -330,7 +333,6 @@ class AssembledBroker implements Broker {
 
   #makeRegistration({ rack, hostId, sessionTimeoutMs, heartbeatIntervalMs }: BrokerSettings): Registration {
     const { nodeId, directoryId, metadata, platform, logManager, settings } = this.#options;
-    const flushPolicy = nodeDefaults(settings, nodeId).texts.get('log.flush.policy');
     return new Registration({
       self: { id: nodeId, directoryId, incarnationId: this.#incarnationId },
       metadata,
@@ -344,7 +346,7 @@ class AssembledBroker implements Broker {
         return this.#publisher.through();
       },
       missingLogs: () => this.#publisher.missingLogs,
-      flushPolicy: flushPolicy as 'group' | 'os' | undefined,
+      settings: nodeDefaults(settings, nodeId).texts,
       hasBucket: this.#options.remoteStorage !== undefined,
       stoppedCleanly: logManager.isComplete,
       registered: () => logManager.noteLossReported(),

@@ -1,5 +1,12 @@
 import type { Admission, DiskSpace } from '@ottla/admission';
-import { Deadlines, type PartitionTable, type Purgatory, type Readiness, type ReplicaRepairs } from '@ottla/partitions';
+import {
+  Deadlines,
+  type PartitionTable,
+  type Purgatory,
+  type Readiness,
+  type ReplicaRepairs,
+  type SetAsideRecords,
+} from '@ottla/partitions';
 import { SchemasService } from '@ottla/registry';
 import {
   AclsService,
@@ -54,6 +61,7 @@ interface ServiceParts {
   readonly refusals: BrokerMetrics['refusals'];
   /** Undefined if the broker follows no other. */
   readonly repairs: ReplicaRepairs | undefined;
+  readonly setAside: SetAsideRecords | undefined;
   readonly clockProblem: () => string | undefined;
   readonly isSilent: () => boolean;
   readonly hungDisks: () => readonly HungDisk[];
@@ -74,7 +82,7 @@ interface AssembledServices {
 export function servicesOf(
   { platform, ...options }: BrokerOptions,
   settings: BrokerSettings,
-  { repairs, ...parts }: ServiceParts,
+  { repairs, setAside, ...parts }: ServiceParts,
 ): AssembledServices {
   const context = {
     ...options,
@@ -155,7 +163,14 @@ export function servicesOf(
     schemas: new SchemasService(context),
     storage: new StorageService(context),
     quorum: new QuorumService(context),
-    diagnosis: new DiagnosisService({ ...context, clock: machineClock, timers: platform.timers, cluster, repairs }),
+    diagnosis: new DiagnosisService({
+      ...context,
+      clock: machineClock,
+      timers: platform.timers,
+      cluster,
+      repairs,
+      setAside,
+    }),
   });
   return {
     services,

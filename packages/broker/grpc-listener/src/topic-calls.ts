@@ -131,6 +131,7 @@ function described(parts: GrpcListenerParts, caller: Caller, topic: TopicDescrip
         inSyncReplicaIds: partition.isr,
         offlineReplicaIds: partition.offlineReplicas,
         eligibleLeaderReplicaIds: partition.eligibleLeaders,
+        awaitedReplicaIds: partition.awaitedReplicas ?? [],
         logStartOffset: storage?.logStartOffset ?? -1,
         highWatermark: storage?.highWatermark ?? -1,
         sizeBytes: storage?.sizeBytes ?? -1,

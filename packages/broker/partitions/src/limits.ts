@@ -95,3 +95,14 @@ export const parkedRequestsMax = 100_000;
  * is not read for `unparkedFetchPauseMs`.
  */
 export const parkedFetchesShare = 0.9;
+
+/** Files of one kind that a replica sets aside. With more committed records it stops following; other records replace the oldest file. */
+export const setAsideFilesMax = 8;
+/** Milliseconds for which a process keeps records that it has set aside without a sign that they were committed. */
+export const unconfirmedKeptMs = 86_400_000;
+/** Milliseconds until a broker notices that such a file was removed. */
+export const setAsideCheckMs = 5_000;
+/** Bytes of one read while records are set aside. */
+export const setAsideReadBytes = 1_048_576;
+/** Files with unconfirmed records that `doctor` names, the newest ones. A crash under load leaves one for each partition. */
+export const unconfirmedShownMax = 5;

@@ -1,4 +1,5 @@
 export * from './follower/compare-logs.ts';
+export * from './follower/removed-records.ts';
 export * from './leader/isr.ts';
 export * from './leader/leader-state.ts';
 export * from './leader/messages.ts';

@@ -35,6 +35,8 @@ import type {
 import type {
   BalanceLeaders,
   BalanceLeadersReply,
+  CompareLogs,
+  CompareLogsReply,
   ContinueElections,
   ContinueElectionsReply,
   ElectLeaders,
@@ -60,6 +62,7 @@ export type MetadataCommand =
   | ElectLeaders
   | BalanceLeaders
   | ContinueElections
+  | CompareLogs
   | ReassignPartitions
   | IncrementalAlterConfigs
   | AlterConfigs
@@ -97,6 +100,7 @@ export interface RepliesByKind {
   readonly electLeaders: ElectLeadersReply;
   readonly balanceLeaders: BalanceLeadersReply;
   readonly continueElections: ContinueElectionsReply;
+  readonly compareLogs: CompareLogsReply;
   readonly reassignPartitions: ReassignPartitionsReply;
   readonly incrementalAlterConfigs: AlterConfigsReply;
   readonly alterConfigs: AlterConfigsReply;

@@ -46,6 +46,10 @@ export const electionsPerBalanceMax = 1_000;
  * planning blocks other requests, and the size of the log entry. The metadata leader then continues with the others.
  */
 export const electionsPerCommandMax = 10_000;
+/** Partitions in one command for comparisons of logs. The others follow in the next one. */
+export const comparisonStepsMax = 1_000;
+/** Leader epochs in the report of a log. Records of earlier ones count as equal on all replicas. */
+export const reportedEpochsMax = 16;
 /** Consumer groups with configs of their own. Above: POLICY_VIOLATION, until the configs of other groups are deleted. */
 export const configuredGroupsMax = 10_000;
 /** Characters of the name of a consumer group with configs. Above: INVALID_REQUEST. */

@@ -19,6 +19,7 @@ import { planTransact } from './keys/plan.ts';
 import { planChangeMirror } from './mirrors/plan.ts';
 import { planContinueElections } from './partitions/elect.ts';
 import { planChangePartition } from './partitions/plan-change.ts';
+import { planCompareLogs } from './partitions/plan-compare.ts';
 import { planCreatePartitions } from './partitions/plan-create.ts';
 import { planBalanceLeaders, planElectLeaders } from './partitions/plan-elect.ts';
 import { planReassignPartitions } from './partitions/plan-reassign.ts';
@@ -66,6 +67,7 @@ const planners: Planners = {
   electLeaders: planElectLeaders,
   balanceLeaders: planBalanceLeaders,
   continueElections: planContinueElections,
+  compareLogs: planCompareLogs,
   reassignPartitions: planReassignPartitions,
   incrementalAlterConfigs: planIncrementalAlterConfigs,
   alterConfigs: planAlterConfigs,
@@ -89,3 +91,6 @@ const planners: Planners = {
   changeRegistry: planChangeRegistry,
   beginGeneration: planBeginGeneration,
 };
+
+/** Simulations replace `plan` to plant bugs. */
+export type MetadataPlanner = typeof plan;

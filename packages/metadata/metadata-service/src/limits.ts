@@ -226,3 +226,6 @@ export const peerCheckMs = 3_000;
 
 /** Failed checks in a row after which the node is not ready. A single one may have met a pause of the process. */
 export const peerCheckFailuresMax = 3;
+
+/** Milliseconds between two checks of the waits for absent replicas, while there are any. */
+export const comparisonCheckMs = 1_000;

@@ -28,6 +28,7 @@ export { hasBucket, storageSettings } from './settings/storage-settings.ts';
 export { tlsSettingDeclarations } from './settings/tls-settings.ts';
 export { typedConfig, typedConfigProblem } from './settings/typed-configs.ts';
 export type { BackupLocation } from './snapshot/backup-location.ts';
+export { readLogFile } from './snapshot/log-file.ts';
 export * from './snapshot/recover-node.ts';
 export {
   type ListedBackupPoint,

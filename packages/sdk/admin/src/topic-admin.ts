@@ -77,7 +77,9 @@ export class TopicAdmin {
         topicId: topic.topicId,
         life: topic.life ?? firstLife(topic.topicId),
         internal: topic.internal,
-        partitions: topic.partitions,
+        partitions: topic.partitions.map(({ awaitedReplicaIds, ...partition }) =>
+          awaitedReplicaIds.length === 0 ? partition : { ...partition, awaitedReplicaIds },
+        ),
         configs: new Map(topic.configs.map(({ name, value }) => [name, value])),
       };
     });

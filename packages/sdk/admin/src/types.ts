@@ -54,6 +54,8 @@ export interface PartitionDescription {
   readonly inSyncReplicaIds: readonly number[];
   /** Replicas that are not in sync, but have all committed records, so that they can lead (KIP-966). */
   readonly eligibleLeaderReplicaIds: readonly number[];
+  /** Set while an election waits for the logs of these replicas, to compare them. */
+  readonly awaitedReplicaIds?: readonly number[];
   readonly logStartOffset: number;
   readonly highWatermark: number;
   readonly sizeBytes: number;
@@ -322,6 +324,7 @@ export interface NodeExamination {
     readonly topic: string;
     readonly partition: number;
     /**
+     * With records that the leader lacks: `diverged`, `setAside` or `unconfirmed`.
      * Damaged: `noSource`, `level`, `space` or `waiting`. Set aside: `copying` or `oldFilesKept`. Repaired: `rebuilt` or `copied`.
      * `diagnosis.proto` explains them.
      */

@@ -1,5 +1,5 @@
 /** A follower that receives the messages of its leader repeatedly or out of order, as after a reconnect. FAULT-59. */
-import { ErrorCode, type Offset, ThrottledLog } from '@ottla/base';
+import { type BrokerId, ErrorCode, type Offset, ThrottledLog } from '@ottla/base';
 import type { ReplicaSubscription } from '@ottla/rpc';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { FollowedReplica } from '../../../partitions/src/replication/followed-replica.ts';
@@ -25,6 +25,8 @@ async function follow(): Promise<{ readonly replica: FollowedReplica; readonly r
   const retries = new Set<FollowedReplica>();
   const { clock } = node.time;
   const replica = new FollowedReplica(await testPartition(node, other), {
+    nodeId: 2 as BrokerId,
+    setAside: () => Promise.resolve(),
     nextId: () => subscriptions.length + 1,
     subscribe: (subscription) => void subscriptions.push(subscription),
     unsubscribe: () => undefined,

@@ -82,6 +82,7 @@ async function setUp({ followers = [follower], minInsyncReplicas = 1 } = {}) {
   partitions.addTopic(state.id, 't').partitions[index] = partition;
   const keeperWith = (access: MetadataAccess, lacksSpace = false): IsrKeeper =>
     new IsrKeeper({
+      longerFollowers: { successorOf: () => undefined },
       nodeId: leader,
       metadata: access,
       partitions,

@@ -75,6 +75,7 @@ function feedOf(sharesMessages = true, messages: number[][] = []): ReplicaFeed {
     nowMs,
     throttle,
     sharesMessages: () => sharesMessages,
+    yieldsTo: () => false,
     mayJoin: (one) => void joining.push(one),
   });
 }

@@ -21,7 +21,16 @@ beforeEach(async () => {
   const image = () => node.metadata.image();
   const defaults = { brokerId: self, texts: new Map<string, string>() };
   const throttle = new ReplicationThrottle({ nodeId: self, image, defaults, nowMs });
-  server.attach({ nodeId: self, image, partitions, timers, nowMs, throttle, mayJoin: () => undefined });
+  server.attach({
+    nodeId: self,
+    image,
+    partitions,
+    timers,
+    nowMs,
+    throttle,
+    yieldsTo: () => false,
+    mayJoin: () => undefined,
+  });
 });
 afterEach(() => node.stop());
 

@@ -15,6 +15,7 @@ export class Following {
   /** The end of what readers knew when they were last woken. */
   #readableEnd = 0;
   #isConnected = false;
+  #hasFollowed = false;
 
   constructor(log: PartitionLog, wakeReaders: () => void) {
     this.#log = log;
@@ -32,6 +33,11 @@ export class Following {
     return this.#isConnected;
   }
 
+  /** Whether a leader has accepted this log since it was opened. */
+  get hasFollowed(): boolean {
+    return this.#hasFollowed;
+  }
+
   /** This broker has led the partition until now. */
   led(highWatermark: Offset): void {
     this.#leaderHighWatermark = highWatermark;
@@ -40,6 +46,7 @@ export class Following {
   /** The leader has accepted the subscription of this follower, or has advanced. */
   progressed(highWatermark: Offset): void {
     this.#isConnected = true;
+    this.#hasFollowed = true;
     this.#leaderHighWatermark = Math.max(this.#leaderHighWatermark, highWatermark);
     this.#advanced();
   }

@@ -102,6 +102,10 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
     return this.log.damage !== undefined;
   }
 
+  get isTruncating(): boolean {
+    return this.#isTruncating;
+  }
+
   get isLeader(): boolean {
     return this.#leading.state?.resigned === false;
   }

@@ -1,5 +1,6 @@
 import {
   assert,
+  type BrokerId,
   type BufferRef,
   describeError,
   ErrorCode,
@@ -10,7 +11,7 @@ import {
   type ThrottledLog,
 } from '@ottla/base';
 import { isInternalTopic } from '@ottla/metadata-core';
-import { type Divergence, replicaEndOf } from '@ottla/replication';
+import { type Divergence, type RemovedRecords, replicaEndOf } from '@ottla/replication';
 import type { ReplicaBatches, ReplicaProgress, ReplicaSubscription } from '@ottla/rpc';
 import { leaderUnreadyMsMax, replicaRefusalsUnloggedMax } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
@@ -28,6 +29,9 @@ export interface ReplicaLink {
   retryLater(replica: FollowedReplica): void;
   /** Whether the leader is told to send no records of clients. */
   readonly lacksSpace: () => boolean;
+  /** See `SetAsideRecords.store`. */
+  readonly setAside: (partition: Partition, records: RemovedRecords) => Promise<void>;
+  readonly nodeId: BrokerId;
   readonly wallMs: () => number;
   readonly logger: Logger;
   /** For problems that may repeat. */
@@ -211,7 +215,7 @@ export class FollowedReplica {
     if (this.#refusals > replicaRefusalsUnloggedMax) this.#warn(`the leader refused: ${describeError(code).name}`);
   }
 
-  /** The logs differ. Removes what the leader does not have, and subscribes again. */
+  /** The logs differ. Sets aside and removes what the leader does not have, and subscribes again. */
   async diverged(divergence: Divergence): Promise<void> {
     if (this.#phase !== 'subscribed') return;
     this.#dropPending();
@@ -219,20 +223,32 @@ export class FollowedReplica {
     const isNew = divergence.leaderEpoch < 0;
     const offset = isNew ? divergence.endOffset : this.partition.rules.truncationOffset(log, divergence);
     const fields = { topic, partition, from: log.endOffset, to: offset, highWatermark, leaderEpoch: this.#leaderEpoch };
-    this.#link.logger.info('replica.truncated', fields);
-    await this.#changeLog(() => (isNew ? log.startAt(offset) : log.truncateTo(offset)));
+    const { isr, uncleanEpoch } = this.partition.state;
+    const isInSync = this.partition.following.hasFollowed && isr.includes(this.#link.nodeId);
+    const removed = this.partition.rules.recordsToSetAside(log, {
+      divergence,
+      offset,
+      highWatermark,
+      isInSync,
+      uncleanEpoch,
+    });
+    await this.#changeLog(async () => {
+      if (removed !== undefined) await this.#link.setAside(this.partition, removed);
+      // The next leader may have these records, or this replica may be elected because of them.
+      if (this.#isClosed) return;
+      this.#link.logger.info('replica.truncated', fields);
+      await (isNew ? log.startAt(offset) : log.truncateTo(offset));
+    });
   }
 
   async #changeLog(change: () => Promise<unknown>): Promise<void> {
     this.#phase = 'truncating';
-    try {
-      await this.partition.truncateWith(change);
-    } catch (error) {
-      this.#warn(messageOf(error));
-    }
+    const problem = await this.partition.truncateWith(change).then(() => undefined, messageOf);
+    if (problem !== undefined) this.#warn(problem);
     if (this.#isClosed) return;
     this.#phase = 'idle';
-    this.subscribe();
+    if (problem === undefined) this.subscribe();
+    else this.#link.retryLater(this);
   }
 
   /** Returns the reason if the log does not accept the batches. */

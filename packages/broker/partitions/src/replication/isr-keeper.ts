@@ -1,4 +1,5 @@
 import {
+  type BrokerEpoch,
   type BrokerId,
   type Counter,
   describeError,
@@ -12,6 +13,7 @@ import { isrCheckMs, replicaAbsenceMsMax } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
 import { HandOvers, type IsrProposal } from './hand-overs.ts';
+import type { LongerFollowers } from './longer-followers.ts';
 import { OfflineLeaders } from './offline-leaders.ts';
 import type { ReplicationTimers } from './replication-types.ts';
 
@@ -23,6 +25,7 @@ export interface IsrKeeperOptions {
   readonly nowMs: () => number;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  readonly longerFollowers: Pick<LongerFollowers, 'successorOf'>;
   /** `replica.lag.time.max.ms` */
   readonly lagMsMax: number;
   /** Whether clients cannot write because the volume of the logs has too little free space. */
@@ -75,7 +78,12 @@ export class IsrKeeper {
   check(partition: Partition): void {
     const { replicas, state } = partition;
     if (replicas === undefined || this.#isClosed || this.#open.has(partition) || this.#refused.has(partition)) return;
-    const { metadata, lagMsMax, nowMs } = this.#options;
+    const { metadata, lagMsMax, nowMs, longerFollowers } = this.#options;
+    const longer = longerFollowers.successorOf(partition)?.id;
+    if (longer !== undefined) {
+      void this.#propose(partition, { isr: state.isr.includes(longer) ? [longer] : [...state.isr, longer] });
+      return;
+    }
     const { brokers } = metadata.image();
     const next = replicas.nextIsr({
       replicas: state.replicas,
@@ -164,7 +172,7 @@ export class IsrKeeper {
       topic,
       partition: index,
       leader: state.leader,
-      reason: reasonFor(partition),
+      reason: reasonFor(partition, this.#options.lacksSpace()),
     });
   }
 
@@ -179,6 +187,8 @@ export class IsrKeeper {
     const brokerEpoch = metadata.image().brokers.get(nodeId)?.epoch;
     const { replicas, topicId, index, state } = partition;
     if (brokerEpoch === undefined || replicas === undefined) return undefined;
+    const longer = this.#options.longerFollowers.successorOf(partition);
+    const epochOf = (id: BrokerId): BrokerEpoch => (id === longer?.id ? longer.epoch : replicas.brokerEpochOf(id));
     return {
       kind: 'changePartition',
       topicId,
@@ -187,7 +197,7 @@ export class IsrKeeper {
       brokerEpoch,
       leaderEpoch: state.leaderEpoch,
       partitionEpoch: state.partitionEpoch,
-      isr: isr.map((id) => ({ brokerId: id, brokerEpoch: id === nodeId ? brokerEpoch : replicas.brokerEpochOf(id) })),
+      isr: isr.map((id) => ({ brokerId: id, brokerEpoch: id === nodeId ? brokerEpoch : epochOf(id) })),
       recovering: false,
       ...(isHandedOver && { isHandedOver }),
     };
@@ -201,7 +211,8 @@ export class IsrKeeper {
 }
 
 /** Why a leader has handed the partition over. */
-function reasonFor({ log, isDamaged }: Partition): string {
+function reasonFor({ log, isDamaged }: Partition, lacksSpace: boolean): string {
   if (log.state !== 'open') return `the log is ${log.state}`;
-  return isDamaged ? 'the log is damaged' : 'the volume has too little free space';
+  if (isDamaged) return 'the log is damaged';
+  return lacksSpace ? 'the volume has too little free space' : 'a follower has more records';
 }

@@ -44,7 +44,7 @@ export interface LeaderAddress {
   readonly hello: ReplicationHello;
 }
 
-export interface LeaderStreamOptions {
+export interface LeaderStreamOptions extends Pick<ReplicaLink, 'nodeId' | 'setAside'> {
   readonly to: BrokerId;
   /** The registered address of the leader. Undefined while one of the two brokers is not registered. */
   readonly address: () => LeaderAddress | undefined;
@@ -65,6 +65,8 @@ export class LeaderStream implements ReplicaLink {
   readonly wallMs: () => number;
   readonly logger: Logger;
   readonly problems: ThrottledLog;
+  readonly nodeId: BrokerId;
+  readonly setAside: ReplicaLink['setAside'];
   readonly #options: LeaderStreamOptions;
   readonly #replicas = new Map<Partition, FollowedReplica>();
   readonly #subscribed = new Map<number, FollowedReplica>();
@@ -89,6 +91,8 @@ export class LeaderStream implements ReplicaLink {
     this.#options = options;
     this.to = options.to;
     this.lacksSpace = options.lacksSpace;
+    this.nodeId = options.nodeId;
+    this.setAside = options.setAside;
     this.wallMs = options.wallMs;
     this.logger = options.logger;
     this.problems = new ThrottledLog(options.logger, { monotonicMs: options.nowMs });

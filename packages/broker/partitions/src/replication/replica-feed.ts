@@ -1,6 +1,7 @@
 import { type BrokerEpoch, type BrokerId, ErrorCode, type Offset, type RpcStream, releaseAll } from '@ottla/base';
 import type { ReadOutcome } from '@ottla/log';
 import { isInternalTopic } from '@ottla/metadata-core';
+import type { ReplicaEnd } from '@ottla/replication';
 import type {
   ReplicaBatches,
   ReplicaProgress,
@@ -26,6 +27,8 @@ export interface FeedContext {
   readonly sharesMessages: () => boolean;
   /** A follower outside the ISR has everything that a member must have. */
   readonly mayJoin: (partition: Partition) => void;
+  /** See `LongerFollowers.yieldsTo`. */
+  readonly yieldsTo: (partition: Partition, follower: FollowerIdentity, end: ReplicaEnd) => boolean;
 }
 
 /**
@@ -132,13 +135,16 @@ export class ReplicaFeed {
       this.#write({ refusals: [{ subscription: id, code }] });
       return;
     }
-    const divergence = partition.rules.findDivergence(partition.log, {
+    const end = {
       endOffset: endOffset as Offset,
       lastEpoch: request.lastEpoch as never,
       removedTombstonesEnd: request.removedTombstonesEnd as Offset,
-    });
+    };
+    const divergence = partition.rules.findDivergence(partition.log, end);
     if (divergence !== undefined) {
-      this.#write({ divergences: [{ subscription: id, ...divergence }] });
+      if (this.#context.yieldsTo(partition, this.#follower, { ...end, endOffset: durableEndOffset as Offset }))
+        this.#write({ refusals: [{ subscription: id, code: ErrorCode.NOT_LEADER_OR_FOLLOWER }] });
+      else this.#write({ divergences: [{ subscription: id, ...divergence }] });
       return;
     }
     const subscription = new FeedSubscription({ id, partition, replicas, feed: this, follower: this.#follower });

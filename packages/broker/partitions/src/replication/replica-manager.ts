@@ -2,6 +2,7 @@ import type { BrokerId, Platform, RpcNetwork } from '@ottla/base';
 import type { MetadataDelta, MetadataImage } from '@ottla/metadata-core';
 import { replicationMessageBytesMax, replicationSilenceMsMax } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
+import type { ReplicaLink } from './followed-replica.ts';
 import { type LeaderAddress, LeaderStream } from './leader-stream.ts';
 
 export interface ReplicaManagerOptions {
@@ -9,6 +10,7 @@ export interface ReplicaManagerOptions {
   readonly image: () => MetadataImage;
   readonly rpc: Pick<RpcNetwork, 'channel'>;
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'randomness' | 'logger'>;
+  readonly setAside: ReplicaLink['setAside'];
   readonly lacksSpace: () => boolean;
 }
 
@@ -71,9 +73,11 @@ export class ReplicaManager {
   #streamTo(leader: BrokerId): LeaderStream {
     const known = this.#streams.get(leader);
     if (known !== undefined) return known;
-    const { platform, rpc, lacksSpace } = this.#options;
+    const { platform, rpc, lacksSpace, nodeId, setAside } = this.#options;
     const stream = new LeaderStream({
       to: leader,
+      nodeId,
+      setAside,
       address: () => this.#addressOf(leader),
       connect: ({ host, port }) =>
         rpc.channel({

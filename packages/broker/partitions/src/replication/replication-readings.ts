@@ -2,9 +2,15 @@
 import type { BrokerId, Metrics } from '@ottla/base';
 import { countLed, type LedPartitions } from '../partition/led-partitions.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
+import type { SetAsideRecords } from './set-aside-records.ts';
 
 /** Declares these metrics. */
-export function declareReplicationReadings(metrics: Metrics, partitions: PartitionTable, nowMs: () => number): void {
+export function declareReplicationReadings(
+  metrics: Metrics,
+  partitions: PartitionTable,
+  nowMs: () => number,
+  setAside: SetAsideRecords,
+): void {
   const led = (name: string, help: string, of: keyof LedPartitions): void => {
     metrics.reading({ name, help }, (report) => report(countLed(partitions)[of]));
   };
@@ -22,6 +28,19 @@ export function declareReplicationReadings(metrics: Metrics, partitions: Partiti
   metrics.reading({ name: 'ottla_partitions_damaged', help }, (report) => {
     report([...partitions].filter(({ isDamaged }) => isDamaged).length);
   });
+  const count = (name: string, text: string, read: () => number): void => {
+    metrics.reading({ name, help: text }, (report) => report(read()));
+  };
+  count(
+    'ottla_partitions_comparing_logs',
+    'Replicas on this node whose partition has no leader until other replicas have reported their logs.',
+    () => [...partitions].filter(({ state }) => state.comparison !== undefined).length,
+  );
+  count(
+    'ottla_diverged_ranges',
+    'Ranges of committed records on this node that their leader lacks: files that were set aside, and logs that wait for room to do so.',
+    () => setAside.files.filter(({ isCommitted }) => isCommitted).length + setAside.blocked.size,
+  );
   const lag = (name: string, help: string, of: 'records' | 'seconds'): void => {
     metrics.reading({ name, help, labels: ['follower'] }, (report) => {
       for (const [follower, lags] of largestLags(partitions, nowMs())) report(lags[of], String(follower));

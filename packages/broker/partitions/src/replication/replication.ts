@@ -3,17 +3,23 @@ import type { MetadataAccess, MetadataDelta, NodeDefaults } from '@ottla/metadat
 import type { Partition } from '../partition/partition.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
 import { IsrKeeper } from './isr-keeper.ts';
+import { LogReporter } from './log-reporter.ts';
+import { LongerFollowers } from './longer-followers.ts';
 import { ReplicaManager } from './replica-manager.ts';
 import { type RepairParts, ReplicaRepairs } from './replica-repairs.ts';
 import { declareReplicationReadings } from './replication-readings.ts';
 import type { ReplicationServer } from './replication-server.ts';
 import { ReplicationThrottle } from './replication-throttle.ts';
+import { SetAsideRecords } from './set-aside-records.ts';
 
 export interface ReplicationOptions extends RepairParts {
   readonly rpc: Pick<RpcNetwork, 'channel'>;
   readonly nodeId: BrokerId;
   readonly metadata: MetadataAccess;
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'randomness' | 'logger' | 'metrics'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'randomness' | 'logger' | 'metrics' | 'files'>;
+  readonly logDirectory: string;
+  /** Whether the metadata has the registration of this process. */
+  readonly isRegistered: () => boolean;
   readonly partitions: PartitionTable;
   /** Serves the followers. Undefined: this broker has no peer port, so no other broker can replicate from it. */
   readonly server: ReplicationServer | undefined;
@@ -27,6 +33,9 @@ export interface ReplicationOptions extends RepairParts {
 /** The replication of one broker: its replicas follow their leaders, and the followers of its partitions are served. */
 export class Replication {
   readonly repairs: ReplicaRepairs;
+  readonly setAside: SetAsideRecords;
+  readonly #reporter: LogReporter;
+  readonly #longerFollowers: LongerFollowers;
   readonly #manager: ReplicaManager;
   readonly #isr: IsrKeeper;
   readonly #server: ReplicationServer | undefined;
@@ -40,12 +49,18 @@ export class Replication {
     const nowMs = (): number => platform.clock.monotonicMs();
     const { timers } = platform;
     const logger = platform.logger.child({ component: 'replication' });
-    this.#manager = new ReplicaManager({ nodeId, image, rpc, platform, lacksSpace });
     const { metrics } = platform;
     const common = { nodeId, metadata, partitions, timers, nowMs, logger, metrics };
-    this.#isr = new IsrKeeper({ ...common, lagMsMax: replicaLagMsMax, lacksSpace });
+    this.setAside = new SetAsideRecords({ ...options, ...common, files: platform.files });
+    const setAside = this.setAside.store.bind(this.setAside);
+    this.#manager = new ReplicaManager({ nodeId, image, rpc, platform, lacksSpace, setAside });
+    this.#reporter = new LogReporter({ ...options, ...common });
+    const requestComparison = (partition: Partition): void => this.#reporter.requestComparison(partition);
+    const longerFollowers = new LongerFollowers({ image, logger, requestComparison });
+    this.#longerFollowers = longerFollowers;
+    this.#isr = new IsrKeeper({ ...common, longerFollowers, lagMsMax: replicaLagMsMax, lacksSpace });
     this.repairs = new ReplicaRepairs({ ...options, ...common });
-    declareReplicationReadings(metrics, partitions, nowMs);
+    declareReplicationReadings(metrics, partitions, nowMs, this.setAside);
     this.#nodeId = nodeId;
     this.#uncleanElections = metrics.counter({
       name: 'ottla_unclean_elections_total',
@@ -55,12 +70,15 @@ export class Replication {
     const throttle = new ReplicationThrottle({ nodeId, image, defaults, nowMs });
     this.#throttle = throttle;
     const mayJoin = (partition: Partition): void => this.#isr.check(partition);
-    server?.attach({ nodeId, image, partitions, timers, nowMs, throttle, mayJoin });
+    const yieldsTo = longerFollowers.yieldsTo.bind(longerFollowers);
+    server?.attach({ nodeId, image, partitions, timers, nowMs, throttle, mayJoin, yieldsTo });
     this.#isr.start();
     this.repairs.start();
+    this.setAside.start();
   }
 
   roleChanged(partition: Partition): void {
+    this.#longerFollowers.roleChanged(partition);
     this.#manager.update(partition);
     this.#isr.handOvers.follow(partition);
   }
@@ -72,6 +90,7 @@ export class Replication {
 
   follow(delta: MetadataDelta): void {
     this.#manager.follow(delta);
+    this.#reporter.follow(delta);
     this.#throttle.follow(delta);
     for (const { before, after } of delta.partitions)
       if (before?.recovering === false && after?.recovering === true && after.leader === this.#nodeId)
@@ -86,6 +105,8 @@ export class Replication {
   close(): void {
     this.#isr.close();
     this.repairs.close();
+    this.setAside.close();
+    this.#reporter.close();
     this.#manager.close();
     this.#server?.close();
   }

@@ -31,12 +31,21 @@ export interface ReplicaEnd {
 
 /** The place up to which the leader's log agrees with the follower's, as far as one round can tell. */
 export interface Divergence {
-  /** -1: the logs have nothing in common. The follower removes everything and begins at `endOffset`. */
+  /** Negative: the logs have nothing in common, or `missedTombstones`. The follower removes everything and begins at `endOffset`. */
   readonly leaderEpoch: LeaderEpoch;
   readonly endOffset: Offset;
 }
 
 const noEpoch = -1 as LeaderEpoch;
+
+/** The follower copies the log again, although the leader lacks none of its records. Earlier versions treat it like -1. */
+export const missedTombstones: LeaderEpoch = -2 as LeaderEpoch;
+
+/** Whether the log of a follower may continue that of its leader. */
+export function mayHaveMore(follower: ReplicaEnd, leader: ReplicaEnd): boolean {
+  if (follower.lastEpoch < 0 || follower.lastEpoch < leader.lastEpoch) return false;
+  return follower.endOffset > leader.endOffset || (leader.lastEpoch >= 0 && follower.lastEpoch > leader.lastEpoch);
+}
 
 /** An epoch in which this log got no record does not count, because the leader may not know it. */
 export function replicaEndOf(log: EpochHistory): ReplicaEnd {
@@ -52,7 +61,7 @@ export function findDivergence(leader: EpochHistory, follower: ReplicaEnd): Dive
     if (follower.endOffset <= leader.endOffset) return undefined;
     return { leaderEpoch: noEpoch, endOffset: leader.startOffset };
   }
-  if (lacksTombstones(leader, follower)) return { leaderEpoch: noEpoch, endOffset: leader.startOffset };
+  if (lacksTombstones(leader, follower)) return { leaderEpoch: missedTombstones, endOffset: leader.startOffset };
   const known = leader.endOffsetForEpoch(follower.lastEpoch);
   if (known.leaderEpoch < 0) return lastBefore(follower.lastEpoch, leader);
   if (known.leaderEpoch === follower.lastEpoch && follower.endOffset <= known.endOffset) return undefined;

@@ -112,7 +112,7 @@ test('a follower that ends before a removed tombstone copies the whole log again
   const informed = new EpochLog([0, 0]);
   informed.removedTombstonesEnd = 3 as Offset;
 
-  expect(findDivergence(leader, replicaEndOf(follower))).toEqual({ leaderEpoch: -1, endOffset: 0 });
+  expect(findDivergence(leader, replicaEndOf(follower))).toEqual({ leaderEpoch: -2, endOffset: 0 });
   expect(findDivergence(leader, replicaEndOf(informed))).toBeUndefined();
   expect(findDivergence(leader, replicaEndOf(new EpochLog([0, 0, 0])))).toBeUndefined();
   expect(findDivergence(leader, replicaEndOf(new EpochLog([])))).toBeUndefined();

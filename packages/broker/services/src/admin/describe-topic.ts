@@ -1,5 +1,6 @@
 import { type BrokerId, ErrorCode, success } from '@ottla/base';
 import {
+  awaitedReplicas,
   isInternalTopic,
   lifeOf,
   type MetadataImage,
@@ -49,5 +50,6 @@ function describePartition(
     isr: state.isr,
     offlineReplicas: state.replicas.filter((id) => context.image.brokers.get(id)?.fenced ?? true),
     eligibleLeaders: state.eligibleLeaders,
+    ...(state.comparison !== undefined && { awaitedReplicas: awaitedReplicas(state, context.image.brokers) }),
   };
 }

@@ -11,6 +11,7 @@ import {
   type LedPartitions,
   type PartitionTable,
   type ReplicaRepairs,
+  type SetAsideRecords,
 } from '@ottla/partitions';
 import type { HungDisk } from '../disk/disk-watch.ts';
 import { damagedReplicasShownMax, diskExaminationMsMax, unfreedLogsShownMax } from '../limits.ts';
@@ -41,6 +42,7 @@ export interface DiagnosisContext {
   readonly logManager: Pick<LogManager, 'logs' | 'offline' | 'setAsideLogs'>;
   /** Undefined if the broker does not replicate. */
   readonly repairs?: ReplicaRepairs | undefined;
+  readonly setAside?: SetAsideRecords | undefined;
 }
 
 /** Numbers of partitions. All but the first count partitions of this node. */
@@ -125,7 +127,7 @@ export class DiagnosisService {
   /** A topic has its id instead of its name if the caller may not describe it. */
   #damage(caller: Caller): Pick<NodeExamination, 'damagedReplicas' | 'damagedReplicasOmitted'> {
     const { logManager, repairs, clock, metadata, admission } = this.#context;
-    const all = damagedReplicas(logManager, repairs, clock.wallMs());
+    const all = damagedReplicas(logManager, repairs, clock.wallMs(), this.#context.setAside);
     const shown = all.slice(0, damagedReplicasShownMax).map(({ topicId, ...replica }) => {
       const name = metadata.image().topics.get(topicId)?.name;
       const isVisible = name !== undefined && admission.authorize(caller, 'describe', { kind: 'topic', name });

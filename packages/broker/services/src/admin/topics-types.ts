@@ -30,6 +30,8 @@ export interface PartitionDescription {
   readonly isr: readonly number[];
   readonly offlineReplicas: readonly number[];
   readonly eligibleLeaders: readonly number[];
+  /** Set during a comparison of logs. */
+  readonly awaitedReplicas?: readonly number[];
 }
 
 /** The offsets and the size of a partition that this broker stores. */

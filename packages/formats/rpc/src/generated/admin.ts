@@ -973,6 +973,8 @@ export interface PartitionDescription {
   readonly highWatermark: number;
   /** Bytes on the disk of the responding node, or -1 if it does not store the partition. */
   readonly sizeBytes: number;
+  /** The replicas whose logs an election waits for, to compare them. */
+  readonly awaitedReplicaIds: readonly number[];
 }
 
 /** Encodes and decodes {@link PartitionDescription}. */
@@ -982,6 +984,13 @@ export const PartitionDescription: MessageCodec<PartitionDescription> = {
 };
 
 export function writePartitionDescription(writer: ProtoWriter, message: PartitionDescription): void {
+  if (message.awaitedReplicaIds.length > 0) {
+    const mark11 = writer.written;
+    for (let index = message.awaitedReplicaIds.length - 1; index >= 0; index -= 1)
+      writer.int32(message.awaitedReplicaIds[index] as number);
+    writer.lengthSince(mark11);
+    writer.tag(90);
+  }
   if (message.sizeBytes !== 0) {
     writer.int64(message.sizeBytes);
     writer.tag(80);
@@ -1047,6 +1056,7 @@ export function readPartitionDescription(reader: ProtoReader): PartitionDescript
   let logStartOffset: number = 0;
   let highWatermark: number = 0;
   let sizeBytes: number = 0;
+  const awaitedReplicaIds: number[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1120,11 +1130,24 @@ export function readPartitionDescription(reader: ProtoReader): PartitionDescript
       case 80:
         sizeBytes = reader.int64();
         break;
+      case 88:
+        reader.element();
+        awaitedReplicaIds.push(reader.int32());
+        break;
+      case 90: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          awaitedReplicaIds.push(reader.int32());
+        }
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { partition, leaderId, leaderEpoch, replicaIds, inSyncReplicaIds, offlineReplicaIds, eligibleLeaderReplicaIds, logStartOffset, highWatermark, sizeBytes };
+  return { partition, leaderId, leaderEpoch, replicaIds, inSyncReplicaIds, offlineReplicaIds, eligibleLeaderReplicaIds, logStartOffset, highWatermark, sizeBytes, awaitedReplicaIds };
 }
 
 /** The message CreatePartitionsRequest. */

@@ -675,6 +675,10 @@ export interface DamagedReplica {
    * The damage was repaired:
    * `rebuilt`: a file was built again from the segments;
    * `copied`: the log was copied from another replica.
+   * The replica had records that its leader lacks:
+   * `diverged`: they are committed and cannot be set aside, so the replica does not follow;
+   * `setAside`: they are committed, and are in the file;
+   * `unconfirmed`: nothing shows that they were committed, and the file expires.
    */
   readonly state: string;
   /** The damaged file or directory on the node. */

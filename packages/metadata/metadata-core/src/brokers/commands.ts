@@ -32,9 +32,9 @@ export interface RegisterBroker {
    * replicas of them lack all records. Default: none.
    */
   readonly missingLogs?: readonly MissingLogs[];
-  /** `log.flush.policy` in the settings of this node. Default: that of the metadata leader. */
+  /** `log.flush.policy` in the settings of this node, for a metadata leader that does not read it from `features`. */
   readonly flushPolicy?: 'group' | 'os';
-  /** The supported feature levels. Default: up to the current level of the cluster. */
+  /** The supported feature levels, and `electionFeatures`. Default: up to the current level of the cluster. */
   readonly features?: readonly FeatureRange[];
 }
 

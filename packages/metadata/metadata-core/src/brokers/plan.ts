@@ -1,11 +1,12 @@
 /** Plans registrations and state changes of brokers, with the leader elections that follow from them. */
 import { type BrokerEpoch, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { cordonedLogDirs } from '../configs/cordon-config.ts';
+import { registeredSettings } from '../configs/election-settings.ts';
 import type { FeatureRange } from '../features/feature.ts';
 import { metadataFeature } from '../features/levels.ts';
 import { configOf, type MetadataImage } from '../image.ts';
 import { electionsPerCommandMax } from '../limits.ts';
-import { electionRecords, type IncompleteBroker } from '../partitions/elect.ts';
+import { electionRecords, eligibilityRecords, type IncompleteBroker } from '../partitions/elect.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replay, replayAll } from '../replay.ts';
@@ -45,15 +46,20 @@ export function planRegisterBroker(
     sessionId,
     features,
   };
-  const isCrashed = before?.incarnationId !== command.incarnationId && command.stoppedCleanly !== true;
+  const hasRestarted = before?.incarnationId !== command.incarnationId;
+  const isCrashed = hasRestarted && command.stoppedCleanly !== true;
   const incomplete = {
     brokerId: broker.id,
     topics: isCrashed ? 'unsynced' : 'none',
     missingLogs: command.missingLogs,
-    flushPolicy: command.flushPolicy,
+    flushPolicy: registeredSettings(image, broker.id).texts.get('log.flush.policy') ?? command.flushPolicy,
+    hasRestarted,
   } as const;
   const records = registrationRecords(image, broker, { context, again, incomplete });
-  return { records, reply: { outcome: success, brokerEpoch: broker.epoch } };
+  return {
+    records: [...records, ...eligibilityRecords(image, records, context)],
+    reply: { outcome: success, brokerEpoch: broker.epoch },
+  };
 }
 
 /** Brokers of version 0.1.0 name no features. Such a broker has replayed the metadata, so it supports the current level. */
@@ -78,7 +84,7 @@ function registrationRecords(
       ? [{ kind: 'leadershipsRenewed', brokerId: broker.id }]
       : [];
   const records = [registered, ...inheritedConfigs(image, broker), ...renewed];
-  const isComplete = incomplete.topics === 'none' && incomplete.missingLogs === undefined;
+  const isComplete = incomplete.hasRestarted !== true && incomplete.missingLogs === undefined;
   return [...records, ...electionRecords(replayAll(image, records), context, isComplete ? undefined : incomplete)];
 }
 

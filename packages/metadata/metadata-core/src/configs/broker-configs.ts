@@ -61,9 +61,10 @@ export interface ClusterConfigDeclarations {
   readonly autoLeaderRebalanceEnable: BooleanSetting;
   readonly leaderImbalanceCheckIntervalSeconds: NumberSetting;
   readonly leaderImbalancePercentage: NumberSetting;
+  readonly uncleanRecoveryTimeoutMs: NumberSetting;
 }
 
-/** The configs for the creation and deletion of topics, and for the election of preferred leaders. */
+/** The configs for the creation and deletion of topics, and for the election of leaders. */
 export const clusterConfigDeclarations: ClusterConfigDeclarations = {
   numPartitions: {
     kind: 'int',
@@ -124,6 +125,15 @@ export const clusterConfigDeclarations: ClusterConfigDeclarations = {
     default: 10,
     min: 0,
     max: 100,
+    applies: 'dynamic',
+  },
+  uncleanRecoveryTimeoutMs: {
+    kind: 'long',
+    name: 'unclean.recovery.timeout.ms',
+    documentation:
+      'How long a partition waits for absent replicas if its last in-sync replica may have lost records. The most complete of the present replicas leads afterwards. The highest value of all brokers applies.',
+    default: 300_000,
+    min: 0,
     applies: 'dynamic',
   },
 };

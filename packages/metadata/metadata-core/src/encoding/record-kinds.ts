@@ -7,6 +7,7 @@ import { type ConfigResource, ConfigResourceType } from '../state/config-resourc
 import { moveReasons, type PartitionState, type Reassignment } from '../state/partition.ts';
 import type { QuotaEntity, QuotaPart } from '../state/quota-entity.ts';
 import { archiveFormats } from './archive-kinds.ts';
+import { readComparison, writeComparison } from './comparison-fields.ts';
 import { coordinationFormats, readSession } from './coordination-kinds.ts';
 import { type FieldReader, FieldWriter } from './fields.ts';
 import { mirrorFormats } from './mirror-kinds.ts';
@@ -229,6 +230,7 @@ function writePartition(fields: FieldWriter, state: PartitionState): void {
   fields.numbers(3, state.replicas).numbers(4, state.isr).numbers(5, state.eligibleLeaders).orNone(6, state.leader);
   fields.number(7, state.leaderEpoch).number(8, state.partitionEpoch).flag(9, state.recovering);
   fields.flag(12, state.placedByHand === true).flag(14, state.electsPreferred === true);
+  writeComparison(fields, state);
 }
 
 function readPartition(fields: FieldReader): PartitionState {
@@ -247,6 +249,7 @@ function readPartition(fields: FieldReader): PartitionState {
     recovering: fields.flag(9),
     ...(fields.flag(12) ? { placedByHand: true } : {}),
     ...(fields.flag(14) ? { electsPreferred: true } : {}),
+    ...readComparison(fields),
   };
 }
 

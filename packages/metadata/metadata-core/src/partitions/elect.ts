@@ -1,9 +1,10 @@
 /**
  * Elects partition leaders when the state of brokers changes. Only members of the ISR and eligible leaders can lead.
  * The last members stay in the ISR even if they are fenced. Otherwise a replica without the acknowledged records could
- * become the leader.
+ * become the leader. If the last one may have lost records itself, the logs of all replicas are compared (`comparison.ts`).
  */
 import type { BrokerId, PartitionIndex } from '@ottla/base';
+import { registeredSettings } from '../configs/election-settings.ts';
 import { topicConfigDeclarations } from '../configs/topic-configs.ts';
 import { hasCapability } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
@@ -12,7 +13,8 @@ import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
 import { isActive, type MissingLogs, noBroker } from '../state/broker.ts';
-import { isSoleInSync, type PartitionState, replicaCountOf } from '../state/partition.ts';
+import { completeReplicas, isSoleInSync, type PartitionState, replicaCountOf } from '../state/partition.ts';
+import { awaitedReplicas } from './comparison.ts';
 import type { ContinueElections, ContinueElectionsReply } from './election-commands.ts';
 import { type ElectionContext, ElectionRules } from './election-rules.ts';
 import { nextState } from './next-state.ts';
@@ -27,8 +29,9 @@ export interface IncompleteBroker {
   readonly topics: 'all' | 'unsynced' | 'none';
   /** Also these partitions, because their logs are missing. */
   readonly missingLogs?: readonly MissingLogs[] | undefined;
-  /** The broker's own default for topics, if it is known. */
-  readonly flushPolicy?: 'group' | 'os' | undefined;
+  /** The default for topics in the process that wrote the logs, if it is known. */
+  readonly flushPolicy?: string | undefined;
+  readonly hasRestarted?: boolean;
 }
 
 /**
@@ -61,14 +64,16 @@ export function planContinueElections(
 /** Whether a partition is led by a broker that is not active, or has no leader although one could lead it. Then elections are missing. */
 export function lacksElections(image: MetadataImage): boolean {
   const active = (id: BrokerId): boolean => isActive(image.brokers.get(id));
-  const lacks = ({ leader, isr, eligibleLeaders }: PartitionState): boolean =>
-    leader === noBroker ? isr.some(active) || eligibleLeaders.some(active) : !active(leader);
+  const lacks = (state: PartitionState): boolean => {
+    if (state.comparison !== undefined) return awaitedReplicas(state, image.brokers).length === 0;
+    return state.leader === noBroker ? completeReplicas(state).some(active) : !active(state.leader);
+  };
   for (const { partitions } of image.topics.values()) if (partitions.some(lacks)) return true;
   return false;
 }
 
 /**
- * The changes of partitions with eligible leaders after these changes of configs. With a lower `min.insync.replicas`,
+ * The changes of partitions with eligible leaders after these changes of configs or registrations. With a lower `min.insync.replicas`,
  * the leader may commit records that the eligible leaders do not have.
  */
 export function eligibilityRecords(
@@ -76,34 +81,53 @@ export function eligibilityRecords(
   changes: readonly MetadataRecord[],
   context: ElectionContext,
 ): MetadataRecord[] {
-  if (!changes.some((record) => record.kind === 'configSet' && record.name === minInsyncReplicas.name)) return [];
+  const { name } = minInsyncReplicas;
   const changed = replayAll(image, changes);
+  const settingOf = (of: MetadataImage, id: BrokerId): string | undefined =>
+    of.brokers.has(id) ? (registeredSettings(of, id).texts.get(name) ?? '') : undefined;
+  const mayLower = (record: MetadataRecord): boolean =>
+    record.kind === 'brokerRegistered'
+      ? settingOf(image, record.broker.id) !== settingOf(changed, record.broker.id)
+      : record.kind === 'configSet' && record.name === name;
+  if (!changes.some(mayLower)) return [];
   const rules = new ElectionRules(changed, context);
   return changeRecords(changed, (state, topic) =>
     state.eligibleLeaders.length === 0 ? state : nextState(state, {}, rules.of(topic)),
   );
 }
 
-/** Removes the replicas of an incomplete broker from ISRs and eligible leaders if other replicas have all records. */
+/**
+ * Removes the replicas of an incomplete broker from ISRs and eligible leaders. If no other replica has all records, their logs are compared.
+ * Any restart may be one from an older copy of the files. So a restarted replica that would lead is compared with those in service too.
+ */
 function removalRecords(
   image: MetadataImage,
   context: ElectionContext,
   incomplete: IncompleteBroker,
 ): MetadataRecord[] {
-  const { brokerId, topics, missingLogs = [], flushPolicy } = incomplete;
-  const own = flushPolicy === undefined ? [] : [['log.flush.policy', flushPolicy] as const];
-  const texts = new Map([...context.node.texts, ...own]);
-  const rules = new ElectionRules(image, { ...context, node: { ...context.node, texts } });
+  const { brokerId, topics, missingLogs = [], flushPolicy, hasRestarted = false } = incomplete;
+  const rules = new ElectionRules(image, context);
+  const comparesLogs = hasCapability(image, 'logComparisons');
   const missing = new Map(missingLogs.map(({ topicId, partitions }) => [image.topics.get(topicId)?.name, partitions]));
   const lacksRecords = (topic: string, index: number): boolean =>
     topics === 'all' ||
     missing.get(topic)?.includes(index as PartitionIndex) === true ||
-    (topics === 'unsynced' && rules.losesRecords(topic, brokerId));
+    (topics === 'unsynced' && rules.losesRecords(topic, brokerId, flushPolicy));
+  const isOtherActive = (id: BrokerId): boolean => id !== brokerId && rules.isActive(id);
+  const compared = (state: PartitionState, topic: string, awaitsAbsent: boolean): PartitionState =>
+    comparesLogs
+      ? nextState(state, { comparison: { awaitsAbsent, logs: state.comparison?.logs ?? [] } }, rules.of(topic))
+      : state;
   return changeRecords(image, (state, topic, index) => {
-    const complete = [...state.isr, ...state.eligibleLeaders];
-    if (!complete.includes(brokerId) || complete.length === 1 || !lacksRecords(topic, index)) return state;
+    const complete = completeReplicas(state);
+    if (state.replicas.length === 1 || !complete.includes(brokerId)) return state;
+    if (!lacksRecords(topic, index)) {
+      const wouldLead = hasRestarted && state.comparison === undefined && !complete.some(isOtherActive);
+      return wouldLead && state.replicas.some(isOtherActive) ? compared(state, topic, false) : state;
+    }
+    if (complete.length === 1) return compared(state, topic, true);
     const isr = state.isr.filter((id) => id !== brokerId);
-    return nextState(state, { isr: isr.length > 0 ? isr : state.eligibleLeaders, lost: brokerId }, rules.of(topic));
+    return nextState(state, { isr: isr.length > 0 ? isr : state.eligibleLeaders, lost: [brokerId] }, rules.of(topic));
   });
 }
 
@@ -131,6 +155,7 @@ function soleElectionRecords(image: MetadataImage): MetadataRecord[] {
  * changes.
  */
 function electLeader(state: PartitionState, topic: string, rules: ElectionRules): PartitionState {
+  if (state.comparison !== undefined) return nextState(state, {}, rules.of(topic));
   const next = withoutInactive(state, topic, rules);
   return next.leader === noBroker ? next : withoutHoldUps(next, topic, rules);
 }

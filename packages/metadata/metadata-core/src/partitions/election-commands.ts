@@ -1,5 +1,6 @@
 /** The commands that elect partition leaders on request, and periodically. */
-import type { BrokerId, ProtocolOutcome } from '@ottla/base';
+import type { BrokerId, LeaderEpoch, PartitionIndex, ProtocolOutcome, TopicId } from '@ottla/base';
+import type { ReportedLog } from '../state/partition.ts';
 
 /** One partition of a topic. */
 export interface PartitionName {
@@ -52,4 +53,22 @@ export interface ContinueElections {
 export interface ContinueElectionsReply {
   /** The number of changes. 0: the elections are complete. */
   readonly changed: number;
+}
+
+/** Advances comparisons of logs. The sender sees the effects in the metadata, and repeats a step that is still due. */
+export interface CompareLogs {
+  readonly kind: 'compareLogs';
+  readonly steps: readonly ComparisonStep[];
+}
+
+export interface ComparisonStep {
+  readonly topicId: TopicId;
+  readonly partition: PartitionIndex;
+  readonly leaderEpoch: LeaderEpoch;
+  /** `begin`: a restarted leader has found a follower with a longer log. `timeOut`: the metadata leader ends the timed wait. */
+  readonly step: 'begin' | ReportedLog | 'timeOut';
+}
+
+export interface CompareLogsReply {
+  readonly outcome: ProtocolOutcome;
 }

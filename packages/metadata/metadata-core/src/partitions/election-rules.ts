@@ -1,15 +1,17 @@
 /** The configs of topics that decide which replicas can lead. */
 
-import type { BrokerId } from '@ottla/base';
+import type { BrokerId, NumberSetting } from '@ottla/base';
 import { parseSetting } from '@ottla/base';
-import { topicConfigValue } from '../configs/effective-config.ts';
+import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
+import { brokerConfigValue, type NodeDefaults, topicConfigValue } from '../configs/effective-config.ts';
+import { registeredSettings } from '../configs/election-settings.ts';
 import { topicConfigDeclarations } from '../configs/topic-configs.ts';
 import { hasCapability } from '../features/levels.ts';
 import { configOf, type MetadataImage } from '../image.ts';
 import type { PlanContext } from '../plan-context.ts';
-import { isActive } from '../state/broker.ts';
+import { isActive, noBroker } from '../state/broker.ts';
 import { hostCountOf } from '../state/broker-hosts.ts';
-import { allBrokers, ConfigResourceType } from '../state/config-resource.ts';
+import { ConfigResourceType } from '../state/config-resource.ts';
 import type { PartitionState } from '../state/partition.ts';
 import type { PartitionRules } from './next-state.ts';
 
@@ -55,6 +57,9 @@ export class ElectionRules {
           hostCountOf: this.hostCountOf,
           minInsyncReplicas: this.#minOf(topic),
           awaitsHandOvers,
+          comparesLogs: hasCapability(this.#image, 'logComparisons'),
+          brokers: this.#image.brokers,
+          allowsUnclean: () => this.allowsUnclean(topic),
         },
       };
     }
@@ -62,39 +67,48 @@ export class ElectionRules {
   }
 
   /** Whether a crash of this broker can lose acknowledged records of the topic, because they are not synced. */
-  losesRecords(topic: string, brokerId: BrokerId): boolean {
-    return topicConfigValue(this.#image, topic, { ...this.#context.node, brokerId }, flushPolicy) === 'os';
+  losesRecords(topic: string, brokerId: BrokerId, ownPolicy?: string): boolean {
+    const texts = new Map(this.#settingsOf(brokerId).texts);
+    if (ownPolicy !== undefined) texts.set('log.flush.policy', ownPolicy);
+    return topicConfigValue(this.#image, topic, { brokerId, texts }, flushPolicy) === 'os';
   }
 
-  /** Whether the operator prefers availability to durability for this topic. */
+  /** Whether the operator prefers availability to durability for this topic. Without a value of the topic, all brokers must agree. */
   allowsUnclean(topic: string): boolean {
-    return topicConfigValue(this.#image, topic, this.#context.node, uncleanLeaderElectionEnable);
+    const allows = (id: BrokerId): boolean =>
+      topicConfigValue(this.#image, topic, this.#settingsOf(id), uncleanLeaderElectionEnable);
+    return [...this.#image.brokers.keys()].every(allows);
+  }
+
+  /** Below the level, a broker may be of a version that registers no settings. It probably has those of this node. */
+  #settingsOf(brokerId: BrokerId): NodeDefaults {
+    const own = registeredSettings(this.#image, brokerId);
+    if (hasCapability(this.#image, 'logComparisons')) return own;
+    return { brokerId, texts: new Map([...this.#context.node.texts, ...own.texts]) };
   }
 
   /**
-   * The lowest value of `min.insync.replicas` that the leader of a partition may use. The settings of nodes are unknown
-   * here, so without a value in the metadata this is 1, and the partition has no eligible leaders.
+   * The lowest value of `min.insync.replicas` that the leader of a partition may use. It is never guessed: with too high a value, a
+   * replica would be an eligible leader although records were committed without it.
    */
   #minOf(topic: string): number {
-    if (!hasCapability(this.#image, 'replication')) return 1;
-    const own = this.#minIn({ type: ConfigResourceType.topic, name: topic });
-    if (own !== undefined) return own;
-    this.#minOfBrokers ??= this.#lowestMinOfBrokers();
+    const image = this.#image;
+    if (!hasCapability(image, 'replication')) return 1;
+    const text = configOf(image, { type: ConfigResourceType.topic, name: topic }).get(minInsyncReplicas.name);
+    const own = text === undefined ? undefined : parseSetting(minInsyncReplicas, text);
+    if (own?.ok === true) return own.value;
+    this.#minOfBrokers ??= Math.min(...valuesOfBrokers(image, minInsyncReplicas));
     return this.#minOfBrokers;
   }
+}
 
-  #lowestMinOfBrokers(): number {
-    let lowest = this.#minIn(allBrokers) ?? 1;
-    for (const id of this.#image.brokers.keys()) {
-      const own = this.#minIn({ type: ConfigResourceType.broker, name: String(id) });
-      if (own !== undefined && own < lowest) lowest = own;
-    }
-    return lowest;
-  }
+/** How long a comparison of logs waits for absent replicas. */
+export function comparisonWaitMs(image: MetadataImage): number {
+  return Math.max(...valuesOfBrokers(image, clusterConfigDeclarations.uncleanRecoveryTimeoutMs));
+}
 
-  #minIn(resource: Parameters<typeof configOf>[1]): number | undefined {
-    const text = configOf(this.#image, resource).get(minInsyncReplicas.name);
-    const parsed = text === undefined ? undefined : parseSetting(minInsyncReplicas, text);
-    return parsed?.ok === true ? parsed.value : undefined;
-  }
+/** Never empty. Without brokers, it has the value that one without settings would get. */
+function valuesOfBrokers(image: MetadataImage, declaration: NumberSetting): readonly number[] {
+  const ids = image.brokers.size === 0 ? [noBroker] : [...image.brokers.keys()];
+  return ids.map((id) => brokerConfigValue(image, registeredSettings(image, id), declaration));
 }

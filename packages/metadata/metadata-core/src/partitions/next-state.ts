@@ -3,8 +3,17 @@
  * computed here: the end of a reassignment, the eligible leaders (KIP-966), the leader and the epochs.
  */
 import type { BrokerId, LeaderEpoch } from '@ottla/base';
+import type { MetadataImage } from '../image.ts';
 import { noBroker } from '../state/broker.ts';
-import { isMoveComplete, type PartitionState, type Reassignment, replicaCountOf } from '../state/partition.ts';
+import {
+  completeReplicas,
+  isMoveComplete,
+  type LogComparison,
+  type PartitionState,
+  type Reassignment,
+  replicaCountOf,
+} from '../state/partition.ts';
+import { type ComparisonWait, comparisonResult } from './comparison.ts';
 
 /**
  * The leader that is elected if several can lead. `online`: the current one. `preferred`: the first replica. `unclean`:
@@ -24,8 +33,12 @@ export interface PartitionChangeWanted {
   readonly election?: Election;
   /** See `ChangePartition.isHandedOver`. */
   readonly isHandedOver?: boolean | undefined;
-  /** A replica that may have lost acknowledged records. It does not become or remain an eligible leader. */
-  readonly lost?: BrokerId | undefined;
+  /** Replicas that may have lost acknowledged records. They do not become or remain eligible leaders. */
+  readonly lost?: readonly BrokerId[];
+  /** Begins or continues a comparison of logs. */
+  readonly comparison?: LogComparison;
+  /** The timed wait of the comparison has ended. */
+  readonly isWaitOver?: boolean;
 }
 
 /** The facts outside of the partition on which its next state depends. */
@@ -39,6 +52,10 @@ export interface PartitionRules {
   readonly minInsyncReplicas: number;
   /** Whether all brokers are of a version that hands a partition over on request. */
   readonly awaitsHandOvers: boolean;
+  /** Whether the feature level allows the fields for comparisons of logs. */
+  readonly comparesLogs: boolean;
+  readonly brokers: MetadataImage['brokers'];
+  readonly allowsUnclean: () => boolean;
 }
 
 /**
@@ -49,19 +66,25 @@ export function nextState(state: PartitionState, wanted: PartitionChangeWanted, 
   const reassignment = wanted.reassignment === undefined ? state.reassignment : (wanted.reassignment ?? undefined);
   const requested = { replicas: wanted.replicas ?? state.replicas, isr: wanted.isr ?? state.isr, reassignment };
   const canLead = (id: BrokerId): boolean => requested.isr.includes(id) && rules.isActive(id) && !rules.isSilent(id);
-  const keepsLeader = rules.awaitsHandOvers && wanted.isHandedOver !== true && canLead(state.leader);
+  const comparison = wanted.comparison ?? state.comparison;
+  const keepsLeader =
+    comparison === undefined && rules.awaitsHandOvers && wanted.isHandedOver !== true && canLead(state.leader);
   const isRemoved = reassignment?.removing.includes(state.leader) === true;
   const placed = keepsLeader && isRemoved ? requested : withoutFinishedReassignment(requested);
   const hasMovedByHand = reassignment?.origin === 'hand' && placed.reassignment === undefined;
   const placedByHand = hasMovedByHand || (wanted.placedByHand ?? state.placedByHand === true);
-  const eligibleLeaders = eligibleAfter(state, placed, { ...rules, lost: wanted.lost });
+  const eligibleLeaders = eligibleAfter(state, placed, { ...rules, lost: wanted.lost ?? none });
   const wantsPreferred = wanted.election === 'preferred' || state.electsPreferred === true;
   const election = wanted.election ?? (wantsPreferred ? 'preferred' : 'online');
-  const elected = elect({ ...placed, eligibleLeaders, leader: state.leader }, keepsLeader ? 'online' : election, rules);
+  const elected =
+    comparison !== undefined
+      ? electByLogs({ ...state, comparison }, { ...placed, eligibleLeaders }, waitOf(wanted, rules), rules)
+      : elect({ ...placed, eligibleLeaders, leader: state.leader }, keepsLeader ? 'online' : election, rules);
   const [preferred = noBroker] = placed.replicas;
   const electsPreferred = keepsLeader && wantsPreferred && preferred !== state.leader && canLead(preferred);
   const recovering = elected.isUnclean || (wanted.recovering ?? state.recovering);
-  return numbered(state, { ...placed, ...elected, recovering, placedByHand, electsPreferred });
+  const next = numbered(state, { ...placed, ...elected, recovering, placedByHand, electsPreferred });
+  return next !== state && rules.comparesLogs ? withHistory(state, next, elected.isUnclean) : next;
 }
 
 interface Placement {
@@ -82,15 +105,15 @@ function withoutFinishedReassignment(placed: Placement): Placement {
  * have all committed records, and can lead without data loss.
  */
 function eligibleAfter(
-  before: PartitionState,
+  before: Pick<PartitionState, 'isr' | 'eligibleLeaders'>,
   placed: Placement,
-  { minInsyncReplicas, hostCountOf, lost }: PartitionRules & { readonly lost: BrokerId | undefined },
+  { minInsyncReplicas, hostCountOf, lost }: PartitionRules & { readonly lost: readonly BrokerId[] },
 ): readonly BrokerId[] {
   const { replicas, isr } = placed;
   const copies = placed.reassignment === undefined ? isr.length : hostCountOf(isr);
   if (copies >= Math.min(minInsyncReplicas, replicaCountOf(placed))) return none;
-  const wereComplete = [...before.isr, ...before.eligibleLeaders];
-  return replicas.filter((id) => wereComplete.includes(id) && !isr.includes(id) && id !== lost);
+  const wereComplete = completeReplicas(before);
+  return replicas.filter((id) => wereComplete.includes(id) && !isr.includes(id) && !lost.includes(id));
 }
 
 interface Candidates {
@@ -105,6 +128,29 @@ interface Elected {
   readonly isr: readonly BrokerId[];
   readonly eligibleLeaders: readonly BrokerId[];
   readonly isUnclean: boolean;
+  readonly comparison?: LogComparison | undefined;
+}
+
+function waitOf({ election, isWaitOver }: PartitionChangeWanted, { allowsUnclean }: PartitionRules): ComparisonWait {
+  if (election === 'unclean') return 'nobody';
+  if (isWaitOver === true) return 'lastComplete';
+  return allowsUnclean() ? 'active' : 'all';
+}
+
+function electByLogs(
+  state: PartitionState,
+  placed: Placement & Pick<Candidates, 'eligibleLeaders'>,
+  wait: ComparisonWait,
+  rules: PartitionRules,
+): Elected {
+  const { replicas, isr, eligibleLeaders } = placed;
+  const result = comparisonResult({ ...state, replicas, isr, eligibleLeaders }, rules.brokers, wait);
+  const leader = result?.leader ?? (wait === 'nobody' ? replicas.find(rules.isActive) : undefined);
+  if (leader === undefined)
+    return { leader: noBroker, isr, eligibleLeaders, isUnclean: false, comparison: state.comparison };
+  if (result?.isUnclean !== false) return { leader, isr: [leader], eligibleLeaders: none, isUnclean: true };
+  const others = eligibleAfter(placed, { ...placed, isr: [leader] }, { ...rules, lost: result.behind });
+  return { leader, isr: [leader], eligibleLeaders: others, isUnclean: false };
 }
 
 function elect(candidates: Candidates, election: Election, { isActive, isSilent }: PartitionRules): Elected {
@@ -147,6 +193,7 @@ function numbered(
   const { replicas, isr, eligibleLeaders, leader, recovering, reassignment, placedByHand, electsPreferred } = next;
   const isSame =
     leader === state.leader &&
+    next.comparison === state.comparison &&
     recovering === state.recovering &&
     placedByHand === (state.placedByHand === true) &&
     electsPreferred === (state.electsPreferred === true) &&
@@ -169,6 +216,22 @@ function numbered(
     ...(reassignment === undefined ? {} : { reassignment }),
     ...(placedByHand ? { placedByHand } : {}),
     ...(electsPreferred ? { electsPreferred } : {}),
+    ...(next.comparison === undefined ? {} : { comparison: next.comparison }),
+  };
+}
+
+/** Adds the facts by which a later comparison tells committed records from others, see `mostComplete`. */
+function withHistory(before: PartitionState, next: PartitionState, isUnclean: boolean): PartitionState {
+  const complete = completeReplicas(next);
+  const members = completeReplicas(before).map((brokerId) => ({ brokerId, leaderEpoch: before.leaderEpoch }));
+  const formerMembers = [...(before.formerMembers ?? []), ...members].filter(
+    ({ brokerId }) => next.replicas.includes(brokerId) && !complete.includes(brokerId),
+  );
+  const uncleanEpoch = isUnclean ? next.leaderEpoch : before.uncleanEpoch;
+  return {
+    ...next,
+    ...(formerMembers.length > 0 && { formerMembers }),
+    ...(uncleanEpoch !== undefined && { uncleanEpoch }),
   };
 }
 

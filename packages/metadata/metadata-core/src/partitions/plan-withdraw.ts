@@ -25,7 +25,7 @@ export function planWithdrawReplica(
   if (!hasSource(state, { topic: topic.name, brokerId }, rules)) return refuse(outcome(ErrorCode.LEADER_NOT_AVAILABLE));
   const isr = state.isr.filter((id) => id !== brokerId);
   const next = {
-    ...nextState(state, { isr, lost: brokerId }, rules.of(topic.name)),
+    ...nextState(state, { isr, lost: [brokerId] }, rules.of(topic.name)),
     leaderEpoch: (state.leaderEpoch + 1) as LeaderEpoch,
     partitionEpoch: state.partitionEpoch + 1,
   };

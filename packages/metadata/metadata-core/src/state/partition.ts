@@ -1,4 +1,4 @@
-import type { BrokerId, LeaderEpoch } from '@ottla/base';
+import type { BrokerEpoch, BrokerId, LeaderEpoch } from '@ottla/base';
 
 /**
  * The state of one partition. INV-META-1: the ISR is a subset of the replicas, without repetition. INV-META-2: the
@@ -29,6 +29,41 @@ export interface PartitionState {
   readonly placedByHand?: true;
   /** The preferred leader is elected when the current one has handed over. Set only while it is another, active member of the ISR. */
   readonly electsPreferred?: true;
+  /** Set while the replicas report their logs for an election. There is no leader meanwhile. */
+  readonly comparison?: LogComparison;
+  /** The replicas that were in the ISR or eligible, with the leader epoch in which that ended, in the order of their leaving. */
+  readonly formerMembers?: readonly { readonly brokerId: BrokerId; readonly leaderEpoch: number }[];
+  /** The leader epoch that the last unclean election began. Logs that end before it may have committed records that the leader lacks. */
+  readonly uncleanEpoch?: number;
+}
+
+/** An election of the replica with the most complete log. */
+export interface LogComparison {
+  /** True if the last complete replica is known to have had a loss, or a crash without syncs. Otherwise only brokers in service are awaited. */
+  readonly awaitsAbsent: boolean;
+  /** At most one of each broker. */
+  readonly logs: readonly ReportedLog[];
+}
+
+/** The log of a replica, which does not change while its partition has no leader. */
+export interface ReportedLog {
+  readonly brokerId: BrokerId;
+  readonly brokerEpoch: BrokerEpoch;
+  /** -1 if the log cannot be opened. */
+  readonly endOffset: number;
+  /** After a crash it is lower than what was committed. */
+  readonly highWatermark: number;
+  readonly isDamaged: boolean;
+  /** The last leader epochs with records, the oldest first. */
+  readonly epochs: readonly { readonly leaderEpoch: number; readonly startOffset: number }[];
+}
+
+/** The replicas that have confirmed all committed records. */
+export function completeReplicas({
+  isr,
+  eligibleLeaders,
+}: Pick<PartitionState, 'isr' | 'eligibleLeaders'>): readonly BrokerId[] {
+  return eligibleLeaders.length === 0 ? isr : [...isr, ...eligibleLeaders];
 }
 
 /** Why the balancer moves a replica, the most urgent first. The position of a reason is stored in records. */
@@ -82,7 +117,7 @@ export function awaitsHandOver(
   return reassignment?.removing.includes(leader) === true && isMoveComplete(replicas, reassignment, isr);
 }
 
-/** Whether the ISR has one member. */
-export function isSoleInSync({ isr }: PartitionState): boolean {
-  return isr.length === 1;
+/** Whether the ISR has one member, which leads whenever it is in service. */
+export function isSoleInSync({ isr, comparison }: PartitionState): boolean {
+  return isr.length === 1 && comparison === undefined;
 }

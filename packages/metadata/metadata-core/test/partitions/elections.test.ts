@@ -5,13 +5,19 @@
 import { type BrokerEpoch, type BrokerId, ErrorCode, type PartitionIndex, type TopicId } from '@ottla/base';
 import { expect, test } from 'vitest';
 import {
+  awaitedReplicas,
+  type ComparisonStep,
+  decodeRecords,
+  electionFeatures,
   electionsPerCommandMax,
+  encodeRecords,
   lacksElections,
   levelOf,
   type MetadataCommand,
   type MetadataImage,
   type PartitionState,
   type RegisterBroker,
+  supportedFeatures,
   topicByName,
 } from '../../src/index.ts';
 import { clusterOf, context, createTopics, incarnation, newTopic, run } from '../cluster-of-tests.ts';
@@ -58,7 +64,7 @@ function restart(
   image: MetadataImage,
   broker: number,
   stoppedCleanly = false,
-  more: Pick<RegisterBroker, 'missingLogs' | 'flushPolicy'> = {},
+  more: Pick<RegisterBroker, 'missingLogs' | 'flushPolicy' | 'features'> = {},
 ): MetadataImage {
   process += 1;
   return run(image, {
@@ -130,7 +136,10 @@ test('the last member does not lead if its log is missing on the disk and anothe
   const back = restart(none, 3, true, missing(0));
 
   expect(partition(back)).toMatchObject({ leader: -1, isr: [2], eligibleLeaders: [] });
-  expect(partition(restart(back, 2, true, missing(0)))).toMatchObject({ leader: 2, isr: [2] });
+  expect(partition(restart(back, 2, true, missing(0)))).toMatchObject({
+    leader: -1,
+    comparison: { awaitsAbsent: true },
+  });
   expect(partition(restart(none, 3, true, missing(1)))).toMatchObject({ leader: 3, isr: [3], eligibleLeaders: [2] });
 });
 
@@ -140,17 +149,152 @@ test('with flush.policy=group, a crash loses no acknowledged record, so the last
   expect(partition(restart(none, 3))).toMatchObject({ leader: 3, isr: [3], eligibleLeaders: [2] });
 });
 
-test('a replica that is the only one with all records leads again after any crash', () => {
-  const none = fence(
+const level10 = (image: MetadataImage): MetadataImage => ({
+  ...image,
+  cluster: { ...image.cluster, metadataLevel: levelOf('logComparisons') - 1 },
+});
+
+const withSettings = (settings: Record<string, string>): Pick<RegisterBroker, 'features'> => ({
+  features: [...supportedFeatures, ...electionFeatures({ texts: new Map(Object.entries(settings)) })],
+});
+
+/** Topic `t` without configs, on brokers with these settings. */
+function onNodesWith(settings: Record<string, string>, start = three): MetadataImage {
+  const image = [1, 2, 3].reduce((before, broker) => restart(before, broker, true, withSettings(settings)), start);
+  return run(image, createTopics(newTopic('t', { replicationFactor: 3 }))).image;
+}
+
+test.each([three, level10(three)])(
+  'min.insync.replicas in the settings of the brokers gives eligible leaders (%#)',
+  (start) => {
+    const one = fence(onNodesWith({ 'min.insync.replicas': '2' }, start), 1, 2);
+
+    expect(partition(one)).toMatchObject({ isr: [3], eligibleLeaders: [2] });
+    // The leader returns without the setting, and commits alone.
+    expect(partition(restart(one, 3, true)).eligibleLeaders).toEqual([]);
+  },
+);
+
+test('the flush policy of the crashed process counts, not that of the next one', () => {
+  const none = fence(onNodesWith({ 'log.flush.policy': 'os' }), 1, 2, 3);
+
+  expect(partition(restart(none, 3, false, { flushPolicy: 'group' })).leader).toBe(-1);
+});
+
+test('the settings of all brokers allow unclean elections, and those of the metadata leader do not', () => {
+  const unclean = { 'unclean.leader.election.enable': 'true' };
+  const leaderless = unfence(fence(onNodesWith({}), 1, 2, 3), 1);
+
+  expect(partition(unfence(fence(onNodesWith(unclean), 1, 2, 3), 1)).leader).toBe(1);
+  expect(run(leaderless, { kind: 'continueElections' }, context(new Map(Object.entries(unclean)))).records).toEqual([]);
+});
+
+/** Brokers 1, 2 and 3 have led in epochs 0, 1 and 2, and are down. */
+const unsynced = (): MetadataImage =>
+  fence(
     replicated([
       ['flush.policy', 'os'],
       ['min.insync.replicas', '1'],
     ]),
-    ...[1, 2, 3],
+    1,
+    2,
+    3,
   );
+const awaited = (image: MetadataImage): readonly number[] => awaitedReplicas(partition(image), image.brokers);
 
-  expect(partition(none)).toMatchObject({ leader: -1, isr: [3], eligibleLeaders: [] });
-  expect(partition(restart(none, 3))).toMatchObject({ leader: 3, isr: [3] });
+function compare(image: MetadataImage, step: ComparisonStep['step']): MetadataImage {
+  const { leaderEpoch } = partition(image);
+  const steps = [{ topicId: topicByName(image, 't')!.id, partition: 0 as PartitionIndex, leaderEpoch, step }];
+  const result = run(image, { kind: 'compareLogs', steps });
+  expect([...decodeRecords(encodeRecords(result.records))]).toEqual(result.records);
+  return result.image;
+}
+
+/** The broker returns after a crash. `log` has the leader epoch of each record. */
+function report(before: MetadataImage, broker: number, log: string, highWatermark = 0): MetadataImage {
+  const image = restart(before, broker);
+  const epochs = [...new Set(log)].map((epoch) => ({ leaderEpoch: Number(epoch), startOffset: log.indexOf(epoch) }));
+  const brokerEpoch = image.brokers.get(id(broker))!.epoch;
+  return compare(image, {
+    brokerId: id(broker),
+    brokerEpoch,
+    endOffset: log.length,
+    highWatermark,
+    isDamaged: false,
+    epochs,
+  });
+}
+
+test.each([
+  ['the last member, if all are equal', ['00', '00', '00'], 3],
+  ['the longest log', ['0000', '000', '0'], 1],
+  ['a log that continues in a later epoch', ['00', '0011', ''], 2],
+  ['not the longer log of an old leader', ['00000', '001', '00'], 2],
+  ['not a later epoch that the last member contradicts', ['000', '01', '00'], 1],
+] as const)('a comparison elects %s', (_, [first, second, third], leader) => {
+  const two = report(report(unsynced(), 3, third), 2, second);
+
+  expect([partition(two).leader, awaited(two), lacksElections(two)]).toEqual([-1, [1], false]);
+  expect(partition(report(two, 1, first))).toMatchObject({ leader, isr: [leader], recovering: false });
+});
+
+test('of two logs that differ, that of the replica which left the ISR later wins, unless the other one is known to be committed', () => {
+  const none = unsynced();
+  const formerMembers = [
+    { brokerId: id(2), leaderEpoch: 1 },
+    { brokerId: id(1), leaderEpoch: 2 },
+  ];
+  const topic = topicByName(none, 't')!;
+  const image = {
+    ...none,
+    topics: none.topics.set(topic.id, { ...topic, partitions: [{ ...partition(none), formerMembers }] }),
+  };
+  const two = report(report(image, 3, ''), 1, '00');
+
+  expect(partition(none).formerMembers).toEqual([
+    { brokerId: 1, leaderEpoch: 0 },
+    { brokerId: 2, leaderEpoch: 1 },
+  ]);
+  expect(partition(report(two, 2, '011')).leader).toBe(1);
+  expect(partition(report(two, 2, '011', 2)).leader).toBe(2);
+});
+
+test('after the wait, the most complete of the present replicas leads, and that counts as unclean', () => {
+  const after = partition(compare(report(report(unsynced(), 3, '0'), 2, '00'), 'timeOut'));
+
+  expect(after).toMatchObject({ leader: 2, recovering: true, uncleanEpoch: after.leaderEpoch });
+});
+
+test('only an operator ends the wait for the last member, and gets the most complete of the others', () => {
+  const others = report(report(fence(restart(unsynced(), 3), 3), 1, '0'), 2, '00');
+
+  expect(awaited(compare(others, 'timeOut'))).toEqual([3]);
+  expect(partition(run(others, elect('unclean', 't')).image)).toMatchObject({ leader: 2, recovering: true });
+});
+
+test('a report does not outlast its process, and an unregistered broker is not awaited', () => {
+  const two = report(report(unsynced(), 3, '0'), 2, '00');
+
+  expect(awaited(restart(two, 2))).toEqual([1, 2]);
+  expect(partition(run(two, { kind: 'unregisterBroker', brokerId: id(1) }).image).leader).toBe(2);
+});
+
+test('a restart without a sign of loss is compared only with the replicas in service', () => {
+  const none = fence(replicated([['min.insync.replicas', '1']]), 1, 2, 3);
+
+  expect(partition(restart(none, 3)).leader).toBe(3);
+  expect(awaited(restart(unfence(none, 2), 3))).toEqual([2, 3]);
+});
+
+test('a single replica leads at once after any crash, and so does the last member below the level', () => {
+  const single = run(
+    clusterOf([undefined]),
+    createTopics(newTopic('t', { configs: new Map([['flush.policy', 'os']]) })),
+  ).image;
+  const old = partition(restart(fence(onNodesWith({ 'log.flush.policy': 'os' }, level10(three)), 1, 2, 3), 3));
+
+  expect(partition(restart(fence(single, 1), 1)).leader).toBe(1);
+  expect([old.leader, old.formerMembers, old.comparison]).toEqual([3, undefined, undefined]);
 });
 
 test('a controlled shutdown moves leaders, and removes the broker from the ISR of partitions with others', () => {

@@ -49,6 +49,8 @@ export interface CommandGateOptions {
   readonly log: ReplicatedLog;
   readonly committed: CommittedState;
   readonly context: PlanContext;
+  /** Default: `plan`. */
+  readonly planner?: typeof plan | undefined;
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly logger: Logger;
   /** The commands of one turn share a log entry up to this many bytes. */
@@ -149,7 +151,7 @@ export class CommandGate {
     let bytes: Uint8Array;
     let step: ReplayedStep;
     try {
-      planned = plan(this.#speculative, command, this.#options.context);
+      planned = (this.#options.planner ?? plan)(this.#speculative, command, this.#options.context);
       bytes = encodeRecords(this.#withRequestId(planned, requestId));
       // Every node will decode these bytes. A record that cannot be decoded must not get into the log.
       const records = decodeRecords(bytes);

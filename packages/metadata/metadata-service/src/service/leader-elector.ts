@@ -6,8 +6,10 @@ import type { BrokerId, Clock, Logger, Timer, Timers } from '@ottla/base';
 import {
   type BalanceLeaders,
   brokerConfigValue,
+  type CompareLogs,
   type ContinueElections,
   clusterConfigDeclarations,
+  electionFeatures,
   electionsPerCommandMax,
   lacksElections,
   type MetadataDelta,
@@ -18,6 +20,7 @@ import {
 } from '@ottla/metadata-core';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
 import { SilenceWatch } from '../sessions/silence-watch.ts';
+import { ComparisonWaits } from './comparison-waits.ts';
 
 export interface LeaderElectorOptions {
   readonly platform: { readonly timers: Timers; readonly clock: Clock; readonly logger: Logger };
@@ -25,7 +28,7 @@ export interface LeaderElectorOptions {
   readonly node: NodeDefaults;
   readonly log: Pick<ReplicatedLog, 'member'>;
   /** Never rejects. */
-  readonly submit: <Command extends BalanceLeaders | ContinueElections>(
+  readonly submit: <Command extends BalanceLeaders | ContinueElections | CompareLogs>(
     command: Command,
   ) => Promise<SubmitResult<ReplyTo<Command>>>;
 }
@@ -35,13 +38,16 @@ const { autoLeaderRebalanceEnable, leaderImbalanceCheckIntervalSeconds } = clust
 export class LeaderElector {
   readonly #options: LeaderElectorOptions;
   readonly #silence: SilenceWatch;
+  readonly #comparisons: ComparisonWaits;
   #timer: Timer | undefined;
   #isElecting = false;
+  #hasWarned = false;
   /** Silent brokers that have to leave the ISRs. */
   #leaving: readonly BrokerId[] = [];
 
   constructor(options: LeaderElectorOptions) {
     this.#options = options;
+    this.#comparisons = new ComparisonWaits(options);
     this.#silence = new SilenceWatch({ ...options, elect: (leaving) => this.#elect(leaving) });
   }
 
@@ -54,6 +60,8 @@ export class LeaderElector {
   begin(): void {
     this.#arm();
     this.#silence.begin();
+    this.#comparisons.begin();
+    this.#warnOfOwnSettings();
     this.#continueIfNeeded();
   }
 
@@ -63,11 +71,14 @@ export class LeaderElector {
     this.#timer = undefined;
     this.#leaving = [];
     this.#silence.end();
+    this.#comparisons.end();
   }
 
   /** Called with committed changes. */
   follow({ brokers, partitions }: MetadataDelta): void {
     if (brokers.length > 0 && partitions.length >= electionsPerCommandMax) this.#elect();
+    if (this.#timer !== undefined) this.#comparisons.follow(partitions);
+    if (brokers.length > 0) this.#warnOfOwnSettings();
     const unclean = partitions.filter(
       ({ before, after }) => after?.recovering === true && before?.recovering === false,
     );
@@ -78,6 +89,24 @@ export class LeaderElector {
       count: unclean.length,
       first: { topic, partition, leader: after?.leader ?? -1 },
       hint: 'records that the new leader does not have are lost',
+    });
+  }
+
+  /** In Kafka, a controller's own `unclean.leader.election.enable` decides, so operators may set it only there. */
+  #warnOfOwnSettings(): void {
+    const { image, node, platform } = this.#options;
+    const { brokers } = image();
+    if (this.#hasWarned || this.#timer === undefined || brokers.size === 0 || brokers.has(node.brokerId)) return;
+    const isRegistered = (setting: string): boolean =>
+      [...brokers.values()].some(({ features }) => features.some(({ name }) => name === setting));
+    const settings = electionFeatures(node)
+      .map(({ name }) => name)
+      .filter((name) => !isRegistered(name));
+    if (settings.length === 0) return;
+    this.#hasWarned = true;
+    platform.logger.warn('partitions.settings_not_registered', {
+      settings,
+      hint: `elections follow the settings of brokers, and none has registered these; run "ottla config set broker all ${settings.join(' ')}"`,
     });
   }
 

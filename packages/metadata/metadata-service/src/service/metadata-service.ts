@@ -92,6 +92,7 @@ export class MetadataService implements MetadataAccess {
       clock: platform.clock,
       closed: () => this.#closed(),
       entryBytesWanted: options.entryBytesWanted ?? entryBytesWanted,
+      planner: options.metadataPlanner,
       context: {
         randomTopicId: () => randomTopicId(platform.randomness),
         placementStart: () => platform.randomness.uint32(),

@@ -1,5 +1,5 @@
 import type { Platform, RpcNetwork } from '@ottla/base';
-import type { BalancerPlanner, NodeDefaults } from '@ottla/metadata-core';
+import type { BalancerPlanner, MetadataPlanner, NodeDefaults } from '@ottla/metadata-core';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
 import type { Removal } from '../probes/removal-check.ts';
 
@@ -20,6 +20,7 @@ export interface MetadataServiceOptions {
   readonly snapshotAfterBytes?: number;
   /** For simulations with planted bugs. Default: `planRound`. */
   readonly balancerPlanner?: BalancerPlanner | undefined;
+  readonly metadataPlanner?: MetadataPlanner | undefined;
   /** Called once when the service cannot go on; the node should stop. */
   readonly onFailure: (error: Error) => void;
 }

@@ -135,6 +135,26 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
     partitions: maybe(list(fc.record({ topic: text, partition: int }))),
   }),
   balanceLeaders: fc.constant({}),
+  compareLogs: fc.record({
+    steps: list(
+      fc.record({
+        topicId: text,
+        partition: int,
+        leaderEpoch: int,
+        step: fc.oneof(
+          fc.constantFrom('begin' as const, 'timeOut' as const),
+          fc.record({
+            brokerId: int,
+            brokerEpoch: int,
+            endOffset: int,
+            highWatermark: int,
+            isDamaged: fc.boolean(),
+            epochs: list(fc.record({ leaderEpoch: int, startOffset: int })),
+          }),
+        ),
+      }),
+    ),
+  }),
   continueElections: fc.record({ leaving: maybe(list(int)) }),
   reassignPartitions: fc.record({
     partitions: list(fc.record({ topic: text, partition: int, replicas: maybe(list(int)) })),
@@ -296,6 +316,7 @@ const replies: { readonly [Of in Kind]: Arbitrary<FieldsOf<RepliesByKind[Of]>> }
   withdrawReplica: fc.record({ outcome }),
   electLeaders: fc.record({ partitions: itemsWith({ topic: text, partition: int }) }),
   balanceLeaders: fc.record({ elected: int }),
+  compareLogs: fc.record({ outcome }),
   continueElections: fc.record({ changed: int }),
   reassignPartitions: fc.record({ partitions: itemsWith({ topic: text, partition: int }) }),
   incrementalAlterConfigs: fc.record({ resources: itemsWith({ type: int, name: text }) }),

@@ -7,6 +7,7 @@ import { notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import type { Decoding } from '../reading/decoding.ts';
 import { addRecordAppendCommand } from './record-append.ts';
+import { addRecordDumpCommand } from './record-dump.ts';
 import { type Bytes, type KeyFlags, keyBytes, keyCommand, lifeIdHelp, withKeyedTopic } from './record-key.ts';
 import { registryOf } from './registry-flags.ts';
 
@@ -27,7 +28,9 @@ const defaultFormat = '%o %s\\n';
 export function addRecordCommands(program: Command): void {
   const record = program
     .command('record')
-    .description('the records of one key, in a topic with key.index.enable=true: read, follow and append them');
+    .description(
+      'the records of one key, in a topic with key.index.enable=true: read, follow and append them; or those of a file',
+    );
   withOutputFlags(keyCommand(record, 'last', 'print the position and the value of the last record of a key')).action(
     last,
   );
@@ -39,6 +42,7 @@ export function addRecordCommands(program: Command): void {
     keyCommand(record, 'follow', 'print the records of a key, and then each new one; stop with Ctrl-C'),
   ).action(follow);
   addRecordAppendCommand(record);
+  addRecordDumpCommand(record);
 }
 
 function withOutputFlags(command: Command): Command {

@@ -21,7 +21,13 @@ import {
   ReplicationServer,
 } from '@ottla/broker';
 import type { DeletionRule, LogManager } from '@ottla/log';
-import { type BalancerPlanner, type BrokerEndpoint, hasCapability, type MetadataImage } from '@ottla/metadata-core';
+import {
+  type BalancerPlanner,
+  type BrokerEndpoint,
+  hasCapability,
+  type MetadataImage,
+  type MetadataPlanner,
+} from '@ottla/metadata-core';
 import type { MetadataService, PeerChecks } from '@ottla/metadata-service';
 import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
 import { BehalfServer } from '../http/calls-on-behalf.ts';
@@ -108,6 +114,7 @@ export interface AssembleOptions {
   readonly replicationRules?: BrokerOptions['replicationRules'];
   readonly deletionRule?: DeletionRule | undefined;
   readonly balancerPlanner?: BalancerPlanner | undefined;
+  readonly metadataPlanner?: MetadataPlanner | undefined;
   /** For simulations, in place of the bucket that the settings name. */
   readonly remoteStorage?: BrokerOptions['remoteStorage'];
   /** For simulations, in which a lazy import would end at an unrepeatable moment. */

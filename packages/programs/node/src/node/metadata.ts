@@ -1,7 +1,7 @@
 /** Opens the metadata of a node, and waits until the node has joined the cluster and has all acknowledged metadata. */
 import { type BrokerId, ErrorCode, messageOf, type Platform, type RpcRegistration } from '@ottla/base';
 import { brokerSettings, nodeDefaults } from '@ottla/broker';
-import type { BalancerPlanner } from '@ottla/metadata-core';
+import type { BalancerPlanner, MetadataPlanner } from '@ottla/metadata-core';
 import {
   declareBalancerMetrics,
   declareCoordinationMetrics,
@@ -53,6 +53,7 @@ export interface MetadataOptions {
   /** Called when other members report that this node is no longer a member. */
   readonly onRemoved: () => void;
   readonly balancerPlanner?: BalancerPlanner | undefined;
+  readonly metadataPlanner?: MetadataPlanner | undefined;
 }
 
 /** A metadata service before its start. */
@@ -93,6 +94,7 @@ export function makeMetadata(platform: Platform, options: MetadataOptions): Node
     ...(quorum.peers === undefined ? {} : { peers: quorum.peers }),
     snapshotAfterBytes: metadataLogBytes / 2,
     watchHistoryBytesMax: watchHistoryBytes,
+    metadataPlanner: options.metadataPlanner,
     balancerPlanner: options.balancerPlanner,
     onFailure,
   });

@@ -3,13 +3,14 @@ import type { NodeExamination } from '../types.ts';
 import type { Finding } from './finding.ts';
 
 interface Texts {
-  readonly level: 'warning' | 'problem';
+  readonly level: Finding['level'];
   readonly what: string;
-  readonly remedy: string;
+  readonly remedy: string | undefined;
 }
 
 const check = 'damage';
 const runbook = '"A damaged partition" in docs/operations/runbook.md';
+const setAside = '"Records that were set aside" in docs/operations/runbook.md';
 const checkDisk = 'check the disk of the node, because damage often comes before a failure';
 
 /** For states of later versions too. */
@@ -54,6 +55,30 @@ const textsByState: ReadonlyMap<string, Texts> = new Map<string, Texts>([
       level: 'problem',
       what: 'was damaged, and its copy lacks committed records that the old files may have',
       remedy: `save the old files or delete them while the node is stopped; see ${runbook}`,
+    },
+  ],
+  [
+    'diverged',
+    {
+      level: 'problem',
+      what: 'has committed records that its leader lacks, and cannot follow until they are set aside',
+      remedy: `free space, or remove the files that were set aside earlier; see ${setAside}`,
+    },
+  ],
+  [
+    'setAside',
+    {
+      level: 'problem',
+      what: 'has lost committed records, which this node has set aside',
+      remedy: `read them with "ottla record dump FILE", and then move or delete the file; see ${setAside}`,
+    },
+  ],
+  [
+    'unconfirmed',
+    {
+      level: 'ok',
+      what: 'had unconfirmed records at a change of its leader, which are kept for a day',
+      remedy: undefined,
     },
   ],
   ['rebuilt', { level: 'warning', what: 'had a damaged or missing file, which was built again', remedy: checkDisk }],

@@ -13,12 +13,23 @@ export function checkLeaders(health: ClusterHealth, topics: readonly TopicDescri
   if (leaderless.length === 0) return [fine('leaders', undefined, 'every partition has one')];
   const active = new Set(health.brokers.filter(({ fenced }) => !fenced).map(({ id }) => id));
   const isHeld = (one: Leaderless): boolean => completeOf(one).some((id) => active.has(id));
-  const held = leaderless.filter(isHeld);
-  const lost = leaderless.filter((one) => !isHeld(one));
+  const comparing = leaderless.filter((one) => one.awaitedReplicaIds !== undefined && isHeld(one));
+  const others = leaderless.filter((one) => one.awaitedReplicaIds === undefined || !isHeld(one));
+  const held = others.filter(isHeld);
+  const lost = others.filter((one) => !isHeld(one));
   return [
+    ...(comparing.length > 0 ? [awaiting(comparing)] : []),
     ...(held.length > 0 ? [unopened(held, active)] : []),
     ...(lost.length > 0 ? [away(lost, active, health)] : []),
   ];
+}
+
+function awaiting(comparing: readonly Leaderless[]): Finding {
+  const nodes = nodesText(comparing.flatMap(({ awaitedReplicaIds = [] }) => awaitedReplicaIds));
+  return problem(
+    `none for ${placesText(comparing)}: the election compares the logs of the replicas, and waits for ${nodes}`,
+    `start ${nodes}, or see "partition.offline" in the log there. After unclean.recovery.timeout.ms, or with "ottla topic elect-leaders TOPIC --unclean", the most complete of the others leads, which may lose records: see "A partition that waits for replicas" in docs/operations/runbook.md`,
+  );
 }
 
 /** A node that runs has all records, and cannot lead. */

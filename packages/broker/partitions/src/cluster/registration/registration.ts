@@ -16,6 +16,7 @@ import {
 import {
   type BrokerEndpoint,
   bucketFeature,
+  electionFeatures,
   levelProblem,
   type MetadataAccess,
   type MetadataCommand,
@@ -51,8 +52,8 @@ export interface RegistrationOptions {
   readonly stoppedCleanly: boolean;
   /** The partitions whose logs are missing. `logsOpen` creates these logs. Default: none. */
   readonly missingLogs?: () => readonly MissingLogs[] | undefined;
-  /** `log.flush.policy` in the settings of the node, if it is set. */
-  readonly flushPolicy?: 'group' | 'os' | undefined;
+  /** The broker configs in the settings of the node. Default: none. */
+  readonly settings?: ReadonlyMap<string, string>;
   /** Whether the node has `remote.storage.url`. */
   readonly hasBucket?: boolean;
   /** Called when the metadata contains the registration of this process, and with it `stoppedCleanly`. */
@@ -289,10 +290,12 @@ export class Registration {
   }
 
   #register(sessionId: SessionId | undefined): Promise<Done> {
-    const { self, rack, platform, stoppedCleanly, flushPolicy, metadata, hostId = self.id } = this.#options;
+    const { self, rack, platform, stoppedCleanly, metadata, hostId = self.id } = this.#options;
     // A metadata leader of an earlier version knows no hosts, and would put several replicas on this one.
     const problem = hostId === self.id ? undefined : levelProblem(metadata.image(), 'hosts');
     if (problem !== undefined) return Promise.resolve({ kind: 'refused', outcome: problem });
+    const { settings = new Map<string, string>() } = this.#options;
+    const flushPolicy = settings.get('log.flush.policy') as 'group' | 'os' | undefined;
     const missingLogs = this.#options.missingLogs?.();
     const command = {
       kind: 'registerBroker',
@@ -300,10 +303,11 @@ export class Registration {
       incarnationId: self.incarnationId,
       endpoints: this.#endpoints,
       rack,
-      features:
-        this.#options.hasBucket === true
-          ? [...supportedFeatures, { name: bucketFeature, min: 0, max: 0 }]
-          : supportedFeatures,
+      features: [
+        ...supportedFeatures,
+        ...(this.#options.hasBucket === true ? [{ name: bucketFeature, min: 0, max: 0 }] : []),
+        ...electionFeatures({ texts: settings }),
+      ],
       fenced: true,
       stoppedCleanly,
       ...(sessionId === undefined ? {} : { sessionId }),

@@ -13,6 +13,8 @@ import type {
   BrokerEndpoint,
   Campaign,
   ChangePartition,
+  CompareLogs,
+  ComparisonStep,
   ContinueElections,
   CreateAcls,
   CreatePartitions,
@@ -41,6 +43,7 @@ import type {
   ReassignPartitions,
   RegisterBroker,
   ReplicaAssignment,
+  ReportedLog,
   Resign,
   Revision,
   SessionId,
@@ -101,6 +104,22 @@ const newTopic = fields<NewTopic>({
 });
 
 const missingLogs = fields<MissingLogs>({ topicId: named<TopicId>, partitions: list(integer<PartitionIndex>) });
+
+const reportedLog = fields<ReportedLog>({
+  brokerId: integer,
+  brokerEpoch: integer,
+  endOffset: integer,
+  highWatermark: integer,
+  isDamaged: flag,
+  epochs: list(fields({ leaderEpoch: integer, startOffset: integer })),
+});
+
+const comparisonStep = fields<ComparisonStep>({
+  topicId: named,
+  partition: integer,
+  leaderEpoch: integer,
+  step: either(one('begin', 'timeOut'), reportedLog),
+});
 
 const topic = fields<TopicReference>({ name: maybe(text), topicId: maybe(named<TopicId>) });
 
@@ -235,6 +254,7 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     kind: one('continueElections'),
     leaving: maybe(list(integer<BrokerId>)),
   }),
+  compareLogs: fields<CompareLogs>({ kind: one('compareLogs'), steps: list(comparisonStep) }),
   reassignPartitions: fields<ReassignPartitions>({
     kind: one('reassignPartitions'),
     partitions: list(

@@ -1,0 +1,135 @@
+/** Reports the logs of this broker to the metadata leader while their partitions compare them, and requests such comparisons. */
+import type { BrokerId, LeaderEpoch, Offset, PartitionIndex, Timer, TopicId } from '@ottla/base';
+import type { PartitionLog } from '@ottla/log';
+import {
+  type ComparisonStep,
+  comparisonStepsMax,
+  currentReport,
+  isActive,
+  type MetadataAccess,
+  type MetadataDelta,
+  type PartitionState,
+  partitionOf,
+  type ReportedLog,
+  reportedEpochsMax,
+} from '@ottla/metadata-core';
+import { isrCheckMs } from '../limits.ts';
+import type { Partition } from '../partition/partition.ts';
+import type { PartitionTable } from '../partition/partition-table.ts';
+import type { ReplicationTimers } from './replication-types.ts';
+
+interface LogReporterOptions {
+  readonly nodeId: BrokerId;
+  readonly metadata: MetadataAccess;
+  readonly partitions: PartitionTable;
+  readonly timers: ReplicationTimers;
+  readonly isRegistered: () => boolean;
+}
+
+interface Due {
+  readonly topicId: TopicId;
+  readonly partition: PartitionIndex;
+  /** The work ends with this epoch, because each comparison begins and ends with a change of the leader. */
+  readonly leaderEpoch: LeaderEpoch;
+}
+
+export class LogReporter {
+  readonly #options: LogReporterOptions;
+  readonly #due = new Map<string, Due>();
+  #timer: Timer | undefined;
+  #isSending = false;
+  #isClosed = false;
+
+  constructor(options: LogReporterOptions) {
+    this.#options = options;
+  }
+
+  follow({ partitions, brokers }: MetadataDelta): void {
+    for (const { topicId, index, after } of partitions)
+      if (after?.comparison !== undefined) this.#add({ topicId, partition: index, leaderEpoch: after.leaderEpoch });
+    if (partitions.length + brokers.length > 0) this.#sendAfter(0);
+  }
+
+  /** This broker gives up its leadership for a comparison. */
+  requestComparison({ topicId, index, leaderEpoch }: Partition): void {
+    this.#add({ topicId, partition: index, leaderEpoch });
+    this.#sendAfter(0);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  #add(due: Due): void {
+    this.#due.set(`${due.topicId}/${due.partition}`, due);
+  }
+
+  #sendAfter(delayMs: number): void {
+    if (this.#due.size === 0 || this.#isSending || this.#isClosed) return;
+    this.#timer?.cancel();
+    this.#timer = this.#options.timers.after(delayMs, () => void this.#send());
+  }
+
+  async #send(): Promise<void> {
+    const { metadata } = this.#options;
+    const before = metadata.image();
+    const steps = this.#steps();
+    this.#isSending = true;
+    if (steps.length > 0) await metadata.submit({ kind: 'compareLogs', steps });
+    this.#isSending = false;
+    this.#sendAfter(metadata.image().topics === before.topics ? isrCheckMs : 0);
+  }
+
+  #steps(): readonly ComparisonStep[] {
+    const { metadata, nodeId } = this.#options;
+    const steps: ComparisonStep[] = [];
+    for (const [key, due] of this.#due) {
+      if (steps.length === comparisonStepsMax) break;
+      const state = partitionOf(metadata.image(), due.topicId, due.partition);
+      if (state?.leaderEpoch !== due.leaderEpoch || !state.replicas.includes(nodeId)) {
+        this.#due.delete(key);
+        continue;
+      }
+      const step = state.comparison === undefined ? 'begin' : this.#reportOf(due, state);
+      if (step !== undefined) steps.push({ ...due, step });
+    }
+    return steps;
+  }
+
+  /** Undefined if the metadata has the report, or while the log may still change. */
+  #reportOf({ topicId, partition: index }: Due, state: PartitionState): ReportedLog | undefined {
+    const { metadata, nodeId: brokerId, partitions, isRegistered } = this.#options;
+    const { brokers } = metadata.image();
+    const broker = brokers.get(brokerId);
+    if (!isRegistered() || !isActive(broker)) return undefined;
+    const partition = partitions.get(topicId, index);
+    if (partition === undefined ? !partitions.isOffline(topicId, index) : !isAtRest(partition)) return undefined;
+    const log = partition?.log;
+    const endOffset = log?.durableEndOffset ?? -1;
+    if (currentReport(state, brokers, brokerId)?.endOffset === endOffset) return undefined;
+    return {
+      brokerId,
+      brokerEpoch: broker.epoch,
+      endOffset,
+      highWatermark: partition?.highWatermark ?? 0,
+      isDamaged: log?.state !== 'open' || log.damage !== undefined,
+      epochs: log === undefined ? [] : lastEpochs(log),
+    };
+  }
+}
+
+function isAtRest({ log, isTruncating, state }: Partition): boolean {
+  return state.leader < 0 && !isTruncating && (log.state !== 'open' || log.durableEndOffset === log.endOffset);
+}
+
+function lastEpochs(log: PartitionLog): ReportedLog['epochs'] {
+  const epochs = [];
+  for (let end: number = log.durableEndOffset; end > log.startOffset && epochs.length < reportedEpochsMax; ) {
+    const leaderEpoch = log.epochOfOffset((end - 1) as Offset);
+    if (leaderEpoch < 0) break;
+    end = Math.max(log.startOffset, log.endOffsetForEpoch((leaderEpoch - 1) as LeaderEpoch).endOffset);
+    epochs.unshift({ leaderEpoch, startOffset: end });
+  }
+  return epochs;
+}

@@ -1,0 +1,108 @@
+/** On the metadata leader, logs the comparisons of logs and ends their timed waits. A new metadata leader begins each wait again. */
+import type { Clock, Logger, PartitionIndex, Timer, Timers, TopicId } from '@ottla/base';
+import {
+  awaitedReplicas,
+  type CompareLogs,
+  type ComparisonStep,
+  comparisonStepsMax,
+  comparisonWaitMs,
+  isWaitTimed,
+  type MetadataImage,
+  type PartitionChange,
+  partitionOf,
+} from '@ottla/metadata-core';
+import { comparisonCheckMs } from '../limits.ts';
+
+interface ComparisonWaitsOptions {
+  readonly platform: { readonly timers: Timers; readonly clock: Clock; readonly logger: Logger };
+  readonly image: () => MetadataImage;
+  /** Never rejects. */
+  readonly submit: (command: CompareLogs) => Promise<unknown>;
+}
+
+interface Wait {
+  readonly topicId: TopicId;
+  readonly topic: string;
+  readonly partition: PartitionIndex;
+  /** Monotonic time. Undefined while the wait has no limit. */
+  sinceMs?: number | undefined;
+}
+
+export class ComparisonWaits {
+  readonly #options: ComparisonWaitsOptions;
+  readonly #waits = new Map<string, Wait>();
+  /** Set exactly while there are waits. */
+  #timer: Timer | undefined;
+
+  constructor(options: ComparisonWaitsOptions) {
+    this.#options = options;
+  }
+
+  /** This node has become the metadata leader. */
+  begin(): void {
+    for (const { id, name, partitions } of this.#options.image().topics.values())
+      for (const [index, { comparison }] of partitions.entries())
+        if (comparison !== undefined) this.#add({ topicId: id, topic: name, partition: index as PartitionIndex });
+  }
+
+  end(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#waits.clear();
+  }
+
+  /** Call it only between `begin` and `end`. */
+  follow(changes: readonly PartitionChange[]): void {
+    for (const { topicId, topicName: topic, index: partition, before, after } of changes) {
+      const isNew = before?.comparison === undefined || before.leaderEpoch !== after?.leaderEpoch;
+      if (after?.comparison !== undefined && isNew) this.#add({ topicId, topic, partition });
+    }
+    const ended = changes.filter(({ before, after }) => before?.comparison !== undefined && (after?.leader ?? -1) >= 0);
+    const [first] = ended;
+    if (first === undefined) return;
+    this.#options.platform.logger.info('partitions.logs_compared', {
+      count: ended.length,
+      first: { topic: first.topicName, partition: first.index, leader: first.after?.leader ?? -1 },
+    });
+  }
+
+  #add(wait: Wait): void {
+    this.#waits.set(`${wait.topicId}/${wait.partition}`, wait);
+    this.#arm();
+  }
+
+  #arm(): void {
+    this.#timer ??= this.#options.platform.timers.after(comparisonCheckMs, () => {
+      this.#timer = undefined;
+      this.#check();
+      if (this.#waits.size > 0) this.#arm();
+    });
+  }
+
+  #check(): void {
+    const { platform, submit } = this.#options;
+    const image = this.#options.image();
+    const nowMs = platform.clock.monotonicMs();
+    const waitMs = comparisonWaitMs(image);
+    const steps: ComparisonStep[] = [];
+    const begun = [];
+    for (const [key, wait] of this.#waits) {
+      const { topicId, topic, partition } = wait;
+      const state = partitionOf(image, topicId, partition);
+      if (state?.comparison === undefined) this.#waits.delete(key);
+      else if (!isWaitTimed(state, image.brokers)) wait.sinceMs = undefined;
+      else if (wait.sinceMs === undefined) {
+        wait.sinceMs = nowMs;
+        begun.push({ topic, partition, awaited: awaitedReplicas(state, image.brokers) });
+      } else if (nowMs - wait.sinceMs >= waitMs)
+        steps.push({ topicId, partition, leaderEpoch: state.leaderEpoch, step: 'timeOut' });
+    }
+    const [first] = begun;
+    if (first !== undefined)
+      platform.logger.warn('partitions.await_replicas', { count: begun.length, first, waitMs, hint });
+    if (steps.length > 0) void submit({ kind: 'compareLogs', steps: steps.slice(0, comparisonStepsMax) });
+  }
+}
+
+const hint =
+  'the last in-sync replica may have lost records; start the awaited brokers, or the most complete of the other replicas leads after the wait';

@@ -1,0 +1,58 @@
+/** `ottla record dump`: prints the records in a file of a data directory. */
+import { resolve } from 'node:path';
+import { type Command, Option } from 'commander';
+import { defaultFormat, type RecordFormat, recordFormat, recordJson } from '../output/format.ts';
+import { notice } from '../output/print.ts';
+import { writeOut } from '../output/standard-streams.ts';
+import { counted } from './client-options.ts';
+
+interface DumpFlags {
+  readonly isolationLevel: 'read_committed' | 'read_uncommitted';
+  readonly format?: string;
+  readonly json?: boolean;
+}
+
+/** Adds the command. */
+export function addRecordDumpCommand(record: Command): void {
+  record
+    .command('dump <file>')
+    .description('print the records that a replica has set aside, or those of a segment; needs no running node')
+    .addOption(
+      new Option(
+        '--isolation-level <level>',
+        'read_uncommitted also prints the records of open and aborted transactions',
+      )
+        .choices(['read_committed', 'read_uncommitted'])
+        .default('read_committed'),
+    )
+    .option('--format <text>', `as for ottla consume; %t is the id of the topic (default: "${defaultFormat}")`)
+    .option('--json', 'print each record as one line of JSON')
+    .action(dump);
+}
+
+async function dump(file: string, flags: DumpFlags): Promise<void> {
+  const format: RecordFormat =
+    flags.json === true ? (record) => Buffer.from(recordJson(record)) : recordFormat(flags.format ?? defaultFormat);
+  const { readLogFile } = await import('@ottla/node');
+  // Only the path names the partition.
+  const [, topic = '', partition = -1] =
+    /(?:([0-9a-f]{32})[\\/])?(\d+)(?:\.[a-z]+-[-\d]+|[\\/][.\d]+)\.log$/.exec(resolve(file)) ?? [];
+  const skipped = { abort: 0, open: 0 };
+  try {
+    for await (const { records, transaction } of readLogFile(file)) {
+      if (flags.isolationLevel === 'read_committed' && (transaction === 'abort' || transaction === 'open')) {
+        skipped[transaction] += records.length;
+        continue;
+      }
+      const lines = records.map((record) =>
+        format({ ...record, topic, partition: Number(partition), timestamp: record.timestampMs }),
+      );
+      await writeOut(Buffer.concat(lines));
+    }
+  } finally {
+    if (skipped.abort + skipped.open > 0)
+      notice(
+        `skipped ${counted(skipped.abort, 'record')} of aborted transactions, and ${skipped.open} of transactions that do not end in this file; --isolation-level read_uncommitted prints them`,
+      );
+  }
+}
