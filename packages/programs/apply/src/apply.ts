@@ -3,6 +3,7 @@ import { messageOf } from '@ottla/base';
 import { ApplyError, type Problem } from './apply-error.ts';
 import { type Clients, collect, retrying } from './cluster/clients.ts';
 import { readState } from './cluster/read-state.ts';
+import { singleCopyNotes } from './cluster/single-copies.ts';
 import { performStep, validateStep } from './cluster/steps.ts';
 import type { ClusterFile } from './model.ts';
 import type { Change, ChangeDescription, Step } from './plan/change.ts';
@@ -31,13 +32,17 @@ export async function applyFile(clients: Clients, file: ClusterFile, options: Ap
   if (problems.length + refusals.size > 0)
     throw new ApplyError('refused', file.path, [...problems, ...refusals.values()]);
   const result = { changes: changes.map(describe), notes };
-  if (options.planOnly === true || changes.length === 0) return result;
+  if (options.planOnly === true || changes.length === 0)
+    return { ...result, notes: [...notes, ...(await singleCopyNotes(clients, file))] };
   for (const batch of batchesOf(changes)) {
     const failure = await attempt(clients, batch[0], stepsOf(batch), performStep);
     if (failure !== undefined) throw new ApplyError('incomplete', file.path, [failure]);
     for (const change of batch) options.onChange?.(describe(change));
   }
-  return { ...result, notes: [...notes, ...(await compareAgain(clients, file, options))] };
+  return {
+    ...result,
+    notes: [...notes, ...(await singleCopyNotes(clients, file)), ...(await compareAgain(clients, file, options))],
+  };
 }
 
 async function readAndPlan(

@@ -32,7 +32,16 @@ function found(brokers: readonly Configs[], ...topics: readonly TopicDescription
 test('a topic with one replica is reported from three brokers on', () => {
   expect(found([{}], topic('a', 1))).toEqual([]);
   expect(found([{}, {}], topic('a', 1))).toEqual([]);
-  expect(found([{}, {}, {}], topic('a', 1), topic('b', 3))).toEqual(['warning: only one for topic a']);
+  expect(found([{}, {}, {}], topic('a', 1), topic('b', 2))).toEqual(['warning: only one for topic a']);
+});
+
+test('three replicas with min.insync.replicas=1 are reported, unless the topic has chosen that', () => {
+  const two = { 'min.insync.replicas': '2' };
+
+  expect(found([two, two, {}], topic('a', 3), topic('b', 3, { 'min.insync.replicas': '1' }))).toEqual([
+    expect.stringContaining('warning: min.insync.replicas=1 for topic a:'),
+  ]);
+  expect(found([two, two, two], topic('a', 3))).toEqual([]);
 });
 
 test('three brokers on one host cannot have three replicas', () => {

@@ -78,6 +78,9 @@ async function create(name: string, flags: CreateFlags): Promise<void> {
       ...created,
       created: true,
     });
+    // The user may lack the right to read configs, and the topic exists all the same.
+    if ((created?.replicationFactor ?? 1) >= 3)
+      await warnOfMinIsr(admin, name, created?.replicationFactor ?? 1).catch(() => undefined);
   });
 }
 
@@ -162,10 +165,14 @@ async function alter(name: string, flags: AlterFlags): Promise<void> {
   say(flags, `altered topic ${name}`, { name, altered: true });
 }
 
-/** With as many required replicas as there are replicas, each node that is away stops the writes with `acks=all`. */
+/** With one required replica, a single disk may hold acknowledged records. With as many required replicas as there are replicas, each node that is away stops the writes with `acks=all`. */
 async function warnOfMinIsr(admin: Admin, name: string, replicas: number): Promise<void> {
   const [config] = await admin.describeConfigs({ type: 'topic', name }, ['min.insync.replicas']);
   const required = Number(config?.value ?? 1);
+  if (replicas >= 3 && required === 1 && config?.source !== 'topic')
+    notice(
+      `topic ${name} has ${replicas} replicas and min.insync.replicas=1, so acks=all is acknowledged with one copy while the others are away; only a topic without a replication factor gets 2 by itself; "ottla topic alter ${name} --config min.insync.replicas=2" changes that`,
+    );
   if (replicas === 1 || required < replicas) return;
   notice(
     `topic ${name} has min.insync.replicas=${required} and ${counted(replicas, 'replica')}, so writes with acks=all are refused while one node is away; "ottla topic alter ${name} --config min.insync.replicas=${replicas - 1}" changes that`,

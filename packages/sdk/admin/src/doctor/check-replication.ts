@@ -43,6 +43,7 @@ export function checkReplication(
   const settings = [
     ...checkFactors(brokers, topics, configs),
     ...checkMinInsync(brokers, topics, configs),
+    ...checkSingleCopies(topics, configs),
     ...checkBatchSizes(topics, configs),
     ...checkLocalRetention(topics, configs),
     ...checkKeyHistories(topics, configs),
@@ -103,6 +104,19 @@ function checkMinInsync(
   const found = `${name} is above the replicas of ${topicsText(short.map((topic) => topic.name))}: ${effect}`;
   const remedy = `run "ottla topic alter TOPIC" with a higher --replication-factor, or with a lower --config ${name}`;
   return [...findings, finding('warning', found, remedy)];
+}
+
+/** A topic that has the value 1 itself has chosen it. The cluster sets the value of its internal topics. */
+function checkSingleCopies(topics: readonly TopicDescription[], configs: BrokerConfigs): readonly Finding[] {
+  const name = 'min.insync.replicas';
+  if (!valuesOf(name, configs).some(({ value }) => value === 1)) return [];
+  const weak = topics
+    .filter((topic) => !topic.internal && replicasOf(topic) >= replicatingHostsMin && !topic.configs.has(name))
+    .map((topic) => topic.name);
+  if (weak.length === 0) return [];
+  const found = `${name}=1 for ${topicsText(weak)}: while the other replicas are away, acks=all is acknowledged with one copy`;
+  const remedy = `only a topic without a replication factor gets 2 by itself; run "ottla topic alter ${weak.length === 1 ? weak.join() : 'TOPIC'} --config ${name}=2", or set 1 to accept that`;
+  return [finding('warning', found, remedy)];
 }
 
 /** A batch must fit into one request. */
