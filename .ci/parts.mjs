@@ -108,6 +108,7 @@ const chaos = (name, scenarios) =>
 export const furtherParts = [
   part('searches', 'npm run -s verify -- searches', { uses: alone }),
   simulation('cluster', '1-16'),
+  simulation('elections', '1-40'),
   simulation('transactions', '1-4'),
   simulation('schemas', '1-4'),
   simulation('queues', '1-16'),

@@ -13,6 +13,7 @@ import type { ClusterSwarm } from './swarm.ts';
 
 /** The nodes that bootstrap the cluster. A further one can join them. */
 export const foundersCount = 3;
+const firstMetadataNode = 10;
 const peerPort = 9094;
 
 export interface ClusterOptions {
@@ -59,6 +60,8 @@ export class Cluster {
   readonly spares: readonly Member[];
   /** All machines, including one that has not joined yet or has left. */
   readonly all: readonly Member[];
+  /** Those of them that are brokers. */
+  readonly brokers: readonly Member[];
   /** The id of a node that is being removed. Nobody moves replicas to it. */
   leaving: number | undefined;
   #members: readonly Member[];
@@ -93,8 +96,10 @@ export class Cluster {
     this.spares = Array.from({ length: running + later }, (_, index) =>
       this.#member(others.length + 1 + index, options),
     );
-    this.all = [...others, ...this.spares];
-    this.#members = [...this.#members, ...this.spares.slice(0, running)];
+    const voters = metadataNodeIds(swarm).map((id) => this.#member(id, options));
+    this.brokers = [...others, ...this.spares];
+    this.all = [...this.brokers, ...voters];
+    this.#members = [...this.#members, ...this.spares.slice(0, running), ...voters];
   }
 
   /** The machines that should run. */
@@ -216,15 +221,21 @@ function hostOf(id: number, { hostPrefix = 'n' }: ClusterOptions): string {
   return `${hostPrefix}${id}`;
 }
 
+function metadataNodeIds({ metadataNodes = 0 }: ClusterSwarm): readonly number[] {
+  return Array.from({ length: metadataNodes }, (_, index) => firstMetadataNode + index);
+}
+
 function settingsOf(id: number, options: ClusterOptions): ReadonlyMap<string, string> {
   const { swarm } = options;
-  const founders = Array.from(
-    { length: foundersCount },
-    (_, index) => `${index + 1}@${hostOf(index + 1, options)}:${peerPort}`,
-  );
+  const separate = metadataNodeIds(swarm);
+  const voters = separate.length > 0 ? separate : Array.from({ length: foundersCount }, (_, index) => index + 1);
+  const founders = voters.map((voter) => `${voter}@${hostOf(voter, options)}:${peerPort}`);
+  const isBroker = !separate.includes(id);
+  const votes = voters.includes(id) || (swarm.newcomer === 'voter' && id === foundersCount + 1);
+  const brokerRoles = votes ? 'metadata,broker' : 'broker';
   return new Map([
     ['node.id', String(id)],
-    ['roles', id <= foundersCount + Number(swarm.newcomer === 'voter') ? 'metadata,broker' : 'broker'],
+    ['roles', isBroker ? brokerRoles : 'metadata'],
     ['broker.rack', swarm.racks ? `rack-${id % swarm.racks}` : ''],
     ['broker.host.id', String(swarm.hostIds?.[id] ?? -1)],
     // The runs move replicas themselves, and compare the replicas at their end.
@@ -251,5 +262,6 @@ function settingsOf(id: number, options: ClusterOptions): ReadonlyMap<string, st
     ['group.consumer.session.timeout.ms', String(groupSessionMs)],
     ['group.consumer.heartbeat.interval.ms', String(groupSessionMs / 4)],
     ...Object.entries(swarm.settings ?? {}),
+    ...(isBroker ? Object.entries(swarm.brokerSettings ?? {}) : []),
   ]);
 }

@@ -114,22 +114,15 @@ export class Crashes {
     return restarted;
   }
 
-  /**
-   * Whether another running replica has all acknowledged records of each partition of this broker. A paused one does not make up for two
-   * crashes: if it is fenced first, the two others are enough for `min.insync.replicas`, so it is no eligible leader.
-   */
+  /** Whether another running replica has all acknowledged records of each partition of this broker. */
   #hasCopies({ id }: Member): boolean {
     const { cluster, states, keys } = this.#options;
     const running = new Set<number>(
       cluster.members.filter(({ machine }) => machine.node !== undefined).map((one) => one.id),
     );
-    const paused = new Set<number>(cluster.members.filter(({ machine }) => machine.isPaused).map((one) => one.id));
     return keys().every((key) => {
       const isr = states.of(key)?.isr ?? [];
-      const others = isr.filter((member) => member !== id);
-      const isFirstCrash = others.every((member) => running.has(member));
-      const survives = (member: number): boolean => running.has(member) && (isFirstCrash || !paused.has(member));
-      return others.length === isr.length || others.some(survives);
+      return !isr.some((member) => member === id) || isr.some((member) => member !== id && running.has(member));
     });
   }
 }

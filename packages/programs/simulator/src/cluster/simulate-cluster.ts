@@ -241,7 +241,8 @@ class ClusterSimulation {
   #contextOf(randomness: SeededRandomness): Context {
     const { time, timeline } = this.#control;
     const cluster = this.#cluster;
-    const { hosts, bootstrapServers } = cluster;
+    const { bootstrapServers } = cluster;
+    const hosts = cluster.brokers.map(({ host }) => host);
     return {
       history: this.#history,
       timeline,
@@ -250,7 +251,13 @@ class ClusterSimulation {
       timers: time.timers,
       network: cluster.network,
       rpcOf: (host) => cluster.links.of(host, clientLife),
-      brokers: { hosts, bootstrapServers, replicationFactor: foundersCount, isLeaving: (id) => id === cluster.leaving },
+      brokers: {
+        hosts,
+        bootstrapServers,
+        replicationFactor: foundersCount,
+        setMinInsync: this.#swarm.settings?.['min.insync.replicas'] !== undefined,
+        isLeaving: (id) => id === cluster.leaving,
+      },
       tools: { compression: createNodeCompression(), crc32c: nodeCrc32c },
       swarm: this.#swarm,
       catalog: new Catalog(),

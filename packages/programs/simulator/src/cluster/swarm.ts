@@ -72,6 +72,10 @@ export interface ClusterSwarm extends WorkloadSwarm {
   readonly racks?: number;
   /** Further settings of all nodes. */
   readonly settings?: Readonly<Record<string, string>>;
+  /** Further settings of the nodes that are brokers. */
+  readonly brokerSettings?: Readonly<Record<string, string>>;
+  /** Voters that are no brokers, with ids from 10 on. No broker votes then. Default: none. */
+  readonly metadataNodes?: number;
 }
 
 const slow = { syncMs: [2, 60], wireMs: [1, 30] } as const;

@@ -1,8 +1,9 @@
 import { createSeededRandomness } from '@ottla/testing';
+import { drawPreset } from '../cluster/deployments.ts';
 import { HostsWorkload } from '../cluster/hosts-workload.ts';
 import { clusterPlants, findClusterPlant, findingSeeds } from '../cluster/plants/plants.ts';
 import { type ClusterSimulationResult, simulateCluster } from '../cluster/simulate-cluster.ts';
-import { plannedChanges } from '../cluster/swarm.ts';
+import { type ClusterSwarm, plannedChanges } from '../cluster/swarm.ts';
 import { clusterSeedsToFindPlant } from '../limits.ts';
 import type { Scenario, ScenarioRun } from './scenario.ts';
 
@@ -10,6 +11,8 @@ import type { Scenario, ScenarioRun } from './scenario.ts';
 const plannedEvery = 5;
 /** The share of the other seeds that has hosts with several brokers. A run with a plant has none, so its finding seed stays valid. */
 const hostsShare = 0.3;
+/** The share of the remaining seeds with the settings and roles of the chart or an overlay. */
+const presetShare = 0.5;
 
 /** Three to seven whole nodes that replicate partitions. */
 export const clusterScenario: Scenario = {
@@ -23,7 +26,14 @@ export const clusterScenario: Scenario = {
     const chance = createSeededRandomness(seed).stream('hosts');
     const hasHosts = plant === undefined && swarm !== plannedChanges && chance.chance(hostsShare);
     const hosts = hasHosts ? { extension: new HostsWorkload(chance) } : {};
-    return clusterRun(seed, await simulateCluster({ seed, plant, swarm, stopAtFirst, keepAll, ...hosts }));
+    const hasPreset = plant === undefined && !hasHosts && chance.chance(presetShare);
+    const preset: Partial<ClusterSwarm> = hasPreset ? drawPreset(chance) : {};
+    // The node that leaves may be any member, and is removed as a broker.
+    const roles = preset.metadataNodes ? { shrinks: false } : {};
+    return clusterRun(
+      seed,
+      await simulateCluster({ seed, plant, swarm: { ...swarm, ...preset, ...roles }, stopAtFirst, keepAll, ...hosts }),
+    );
   },
 };
 

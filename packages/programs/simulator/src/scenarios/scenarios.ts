@@ -2,6 +2,7 @@
 import { balancerScenario } from './balancer-scenario.ts';
 import { clusterScenario } from './cluster-scenario.ts';
 import { deletionScenario } from './deletion-scenario.ts';
+import { electionsScenario } from './elections-scenario.ts';
 import { keysScenario } from './keys-scenario.ts';
 import { metadataScenario, votersScenario } from './metadata-scenario.ts';
 import { mirrorScenario } from './mirror-scenario.ts';
@@ -19,6 +20,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   metadataScenario,
   votersScenario,
   clusterScenario,
+  electionsScenario,
   transactionsScenario,
   schemasScenario,
   queuesScenario,

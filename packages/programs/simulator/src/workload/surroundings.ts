@@ -50,6 +50,8 @@ export interface Brokers {
   /** For the SDK. */
   readonly bootstrapServers: string;
   readonly replicationFactor: number;
+  /** Whether the nodes have `min.insync.replicas` in their settings, so that topics need none. */
+  readonly setMinInsync?: boolean;
   /** Whether this broker is being removed. Nobody moves replicas to it. */
   readonly isLeaving?: (id: number) => boolean;
 }

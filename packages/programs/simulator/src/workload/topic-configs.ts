@@ -16,6 +16,11 @@ export function topicConfigs({ swarm, brokers }: Pick<Context, 'swarm' | 'broker
 }
 
 /** The configs that a topic needs for its replicas. */
-export function replicationConfigs({ replicationFactor }: Context['brokers']): ReadonlyMap<string, string> {
-  return replicationFactor > 1 ? new Map([['min.insync.replicas', String(minInsyncReplicas)]]) : new Map();
+export function replicationConfigs({
+  replicationFactor,
+  setMinInsync = false,
+}: Context['brokers']): ReadonlyMap<string, string> {
+  return replicationFactor > 1 && !setMinInsync
+    ? new Map([['min.insync.replicas', String(minInsyncReplicas)]])
+    : new Map();
 }

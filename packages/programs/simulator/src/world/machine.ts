@@ -110,6 +110,10 @@ export class Machine {
     return this.#disk;
   }
 
+  get settings(): ReadonlyMap<string, string> {
+    return this.#options.settings;
+  }
+
   get stores(): VirtualKeyValueStores {
     return this.#stores;
   }
@@ -263,6 +267,7 @@ export class Machine {
         directory,
         replicationRules: this.#options.rules ?? this.#options.plant?.rules,
         deletionRule: this.#options.plant?.deletionRule,
+        metadataPlanner: this.#options.plant?.metadataPlanner,
         balancerPlanner: this.#options.plant?.planner,
         // Most reads of Kafka clients are then ranges of files, and some are copies.
         rangeBytesMin: 200,

@@ -4,7 +4,7 @@
  */
 import type { BufferPool, ByteNetwork, FileSystem, KeyValueStores, RpcNetwork } from '@ottla/base';
 import type { DeletionRule } from '@ottla/log';
-import type { BalancerPlanner } from '@ottla/metadata-core';
+import type { BalancerPlanner, MetadataPlanner } from '@ottla/metadata-core';
 import type { ReplicationRules } from '@ottla/replication';
 import type { SeededRandomness } from '@ottla/testing';
 
@@ -22,5 +22,6 @@ export interface Plant {
   readonly rpc?: (rpc: RpcNetwork) => RpcNetwork;
   readonly rules?: ReplicationRules;
   readonly deletionRule?: DeletionRule;
+  readonly metadataPlanner?: MetadataPlanner;
   readonly planner?: BalancerPlanner;
 }

@@ -10,6 +10,7 @@ import { Cluster, clientLife } from '../../src/cluster/cluster.ts';
 import { type ClusterSwarm, drawClusterSwarm } from '../../src/cluster/swarm.ts';
 import { RunControl } from '../../src/run-control.ts';
 import type { Machine } from '../../src/world/machine.ts';
+import type { Plant } from '../../src/world/plant.ts';
 
 const stepMsMax = 60_000;
 
@@ -44,7 +45,7 @@ export class ScriptedCluster {
   readonly #infos: string[] = [];
   #clients = 0;
 
-  constructor(seed: number, swarm: Partial<ClusterSwarm>) {
+  constructor(seed: number, swarm: Partial<ClusterSwarm>, plant?: Plant) {
     const chance = createSeededRandomness(seed);
     const control = new RunControl({ seed, keepAll: true });
     this.control = control;
@@ -53,7 +54,7 @@ export class ScriptedCluster {
       chance,
       timeline: control.timeline,
       swarm: { ...drawClusterSwarm(chance.stream('swarm')), ...calm, ...swarm },
-      plant: undefined,
+      plant,
       pause: (delayMs) => control.pause(delayMs),
       onStep: () => undefined,
       onError: () => undefined,

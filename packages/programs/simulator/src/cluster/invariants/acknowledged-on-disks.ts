@@ -62,11 +62,12 @@ function check({ send, down, replicas: before }: Open, { members, states, histor
   });
 }
 
-/** The value that is stored with the topic. Automatically created topics can have none. */
+/** The value of the topic, or else that of the nodes. */
 function minInsyncReplicasOf(members: readonly Member[], name: string): number {
   const image = members.find(({ machine }) => machine.node !== undefined)?.machine.node?.metadata.image();
   if (image === undefined) return 1;
-  return Number(configOf(image, { type: ConfigResourceType.topic, name }).get('min.insync.replicas') ?? 1);
+  const ofNodes = members[0]?.machine.settings.get('min.insync.replicas');
+  return Number(configOf(image, { type: ConfigResourceType.topic, name }).get('min.insync.replicas') ?? ofNodes ?? 1);
 }
 
 /** Whether the machine was down during the whole send, so that it cannot have the records. */
