@@ -9,6 +9,7 @@ import type { Logger } from '@ottla/base';
 import { type Cluster, type StartClusterOptions, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { SchemaRegistry } from '@ottla/schemas';
+import { Streams, Topology } from '@ottla/streams';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { type Ended, ottla } from './typed.ts';
 
@@ -135,6 +136,38 @@ test('M17, M21: a move is three commands, and takes the last commits and schemas
   expect(await target.registry.register('orders-value', avro('double'))).toMatchObject({ id: id + 1 });
   expect(await target.ok('mirror verify old')).toContain('the copy equals the source: 4 offsets in 4 batches');
   expect(await target.ok(promote!)).toContain('promoted earlier: topic orders');
+});
+
+test('after a promotion, the last record is found, and a stream application continues without its link', {
+  timeout,
+}, async () => {
+  const [source, target] = await twoSites();
+  const countOn = async ({ cluster }: Site): Promise<unknown> => {
+    const topology = new Topology();
+    topology
+      .stream('orders')
+      .groupBy(() => 'all')
+      .count('counts');
+    const streams = new Streams(topology, { bootstrapServers: cluster.grpcBootstrap, applicationId: 'app' });
+    try {
+      await streams.start();
+      await streams.waitFor();
+      return streams.view('counts').get('all');
+    } finally {
+      await streams.close();
+    }
+  };
+  expect(await countOn(source)).toBe(3);
+  await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap}`);
+
+  await target.ok('mirror promote old --quiet-time 0');
+  await target.admin.mirrors.delete('old');
+
+  expect(await target.ok('consume orders --offset -1 --exit-at-end')).toBe('c\n');
+  const page = await fetch(`${target.registryUrl}/api/v1/topics/orders/records?offset=-2`);
+  expect(await page.json()).toMatchObject({ records: [{ value: 'b' }, { value: 'c' }] });
+  await target.produce('d');
+  expect(await countOn(target)).toBe(4);
 });
 
 test('M15, M18: a promotion refuses a source that grows, and afterwards only reports its changes', {
