@@ -4,6 +4,7 @@
  *
  * INV-MIRROR-3: a skip, and a new source epoch of a compacted partition, are in the checkpoint before their batches are in the log.
  */
+import { assert } from '@ottla/base';
 import type { MirrorCheckpoint } from '@ottla/metadata-core';
 import { checkpointsPerRetention, compactedLagMsMin } from '../limits.ts';
 import type { Append, Position } from './position.ts';
@@ -34,6 +35,7 @@ export function checkpointBefore(
   { lastBatch }: Pick<Append, 'lastBatch'>,
 ): MirrorCheckpoint | undefined {
   const { stored = blank, startOffset, endOffset, wallMs } = facts;
+  assert(startOffset <= endOffset, 'the copy begins before it ends');
   let next = from.kind === 'skipping' ? withSkip(facts, from.sourceStart) : stored;
   // A tracked epoch must stay true if the topic is not compacted for a while.
   if (lastBatch !== undefined && (facts.isCompacted || stored.sourceEpoch >= 0)) {
@@ -43,6 +45,13 @@ export function checkpointBefore(
     const beginsAnew = from.kind === 'skipping' || startOffset === endOffset;
     if (stored.completeAtMs < 0 || (beginsAnew && isOutdated(facts, wallMs))) next = completeAt(next, facts, wallMs);
   }
+  assert(next.sourceEpoch >= stored.sourceEpoch, 'the stored epoch of the source does not go back');
+  assert(next.skippedOffsets >= stored.skippedOffsets, 'no skipped offset is forgotten');
+  if (from.kind === 'skipping')
+    assert(
+      Math.max(endOffset, next.skippedEndOffset) >= from.sourceStart,
+      'a skip is stored before its batches (INV-MIRROR-3)',
+    );
   return next === stored ? undefined : next;
 }
 

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/base';
 import { lagSamplesMax, silenceMsMax } from '../limits.ts';
 
 /**
@@ -31,6 +32,7 @@ export class Lag {
     while ((this.#samples.at(-1)?.endOffset ?? -Infinity) >= endOffset) this.#samples.pop();
     if (this.#samples.length === lagSamplesMax) this.#samples = this.#samples.filter((_, index) => index % 2 === 0);
     this.#samples.push({ endOffset, atMs });
+    assert(this.#samples.length <= lagSamplesMax, 'the samples are bounded');
   }
 
   /** -1 before the first response. */

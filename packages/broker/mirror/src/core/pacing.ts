@@ -1,4 +1,5 @@
 /** When the next request to the source may be sent. */
+import { assert } from '@ottla/base';
 import { fetchBytesMax, rateWindowMs, retryMsMax, retryMsMin } from '../limits.ts';
 
 /** The time whose bytes one request may ask for, and the most that an idle link saves up. */
@@ -36,6 +37,7 @@ export class RateLimit {
 
   noteReceived(bytes: number, nowMs: number): void {
     if (this.share === 0) return;
+    assert(this.share > 0, 'a limited link has a rate');
     this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs - burstMs) + (1000 * bytes) / (this.share + this.#borrowed);
     this.#window.bytes += bytes;
     this.#window.hasWaited ||= this.#paidUntilMs > nowMs;

@@ -86,6 +86,7 @@ export function fetchOffsetOf(position: Position, endOffset: number): number {
 
 export function decideFetched(facts: CopyFacts, { records, highWatermark, divergingOffset }: Fetched): Decision {
   const { position, endOffset } = facts;
+  assertPosition(position, endOffset);
   if (divergingOffset >= 0) return { kind: 'stop', cause: 'diverged', offset: divergingOffset };
   if (records.length > BatchField.magic && batchMagic(records, 0) < batchMagic2)
     return { kind: 'stop', cause: 'oldFormat', offset: batchBaseOffset(records, 0) };
@@ -128,6 +129,12 @@ export function startToFollow(sourceStart: number, highWatermark: number): numbe
   return Math.min(sourceStart, highWatermark);
 }
 
+function assertPosition(position: Position, endOffset: number): void {
+  if (position.kind === 'skipping') assert(position.sourceStart > endOffset, 'a skip leads beyond the end of the copy');
+  if (position.kind === 'comparing')
+    assert(batchBaseOffset(position.lastHeader, 0) < endOffset, 'the compared batch is in the copy');
+}
+
 const noBatches = new Uint8Array(0);
 
 function withoutBatches({ position, endOffset }: CopyFacts, highWatermark: number): Decision {
@@ -135,7 +142,6 @@ function withoutBatches({ position, endOffset }: CopyFacts, highWatermark: numbe
   if (position.kind === 'following') return { kind: 'append', batches: noBatches, position };
   if (position.kind === 'comparing' || highWatermark !== position.sourceStart) return { kind: 'repeat' };
   // The source has no records and ends at 500. Only a batch moves the end of all replicas, so a marker takes offset 499, and is deleted.
-  assert(position.sourceStart > endOffset, 'a skip has room for a marker');
   const resetOffset = position.sourceStart - 1;
   return { kind: 'append', resetOffset, batches: noBatches, position: { kind: 'following', sourceEpoch: -1 } };
 }

@@ -6,6 +6,7 @@
  *
  * INV-MIRROR-2: a partition takes its first write only when it has no open transaction and no state of a producer of the source.
  */
+import { assert } from '@ottla/base';
 import { type ProducerDescription, resetProducerId } from '@ottla/log';
 import type { MirrorEnd } from '@ottla/metadata-core';
 
@@ -32,8 +33,13 @@ export const producerReset: MarkedProducer = Object.freeze({ producerId: resetPr
 
 export function decideSealing(facts: SealingFacts): SealingStep {
   const { stored, endOffset, sourceEndOffset, producers, hadProducers } = facts;
+  assert(facts.highWatermark <= endOffset, 'only copied batches are committed');
   if (stored?.isSealed === true || facts.highWatermark < endOffset) return { kind: 'wait' };
   const open = producers.filter(({ transactionStartOffset }) => transactionStartOffset >= 0);
+  assert(
+    hadProducers || open.length === 0,
+    'a partition that is sealed without markers has no open transaction (INV-MIRROR-2)',
+  );
   if (stored === undefined)
     return {
       kind: 'report',
