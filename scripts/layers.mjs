@@ -22,7 +22,7 @@ export const layers = [
     imports: ['base', 'rpc', 'metadata-core', 'raft-core', 'raft-node'],
   },
   { path: 'broker/replication', pure: true, imports: ['base'] },
-  { path: 'broker/queue-core', pure: true, imports: [] },
+  { path: 'broker/queue-core', pure: true, imports: ['base'] },
   { path: 'broker/coordinators', pure: true, imports: ['base', 'kafka-protocol'] },
   { path: 'broker/log', pure: false, imports: ['base', 'record-batch'] },
   { path: 'broker/kafka-source', pure: false, imports: ['base', 'kafka-protocol'] },

@@ -1,4 +1,5 @@
 /** Selects the records of a delivery. */
+import { assert } from '@ottla/base';
 import type { QueueParts } from './changes.ts';
 import { dyingRecordsMax, recordsPerStepMax } from './limits.ts';
 import { newLock } from './locks.ts';
@@ -15,13 +16,14 @@ export function obstacleOf({ records, locks, intake }: QueueParts): WaitReason |
   if (locks.size >= rules.locksMax) return 'locks';
   // The records that workers hold from the last leader count for their keys.
   if (rules.keyConcurrency > 0 && !intake.knowsHeldKeys) return 'read';
-  return records.limiter.isReached ? 'rate' : undefined;
+  return records.limiter.rate.isReached ? 'rate' : undefined;
 }
 
-/** The highest priority with a record for this holder. */
+/** The highest priority with a record for this holder, which may still have to wait for the rate of the queue. */
 export function levelFor(parts: QueueParts, holder: Holder, mayBegin: boolean): Level | undefined {
   const { ready } = parts.records;
-  if (obstacleOf(parts) !== undefined) return undefined;
+  const obstacle = obstacleOf(parts);
+  if (obstacle !== undefined && obstacle !== 'rate') return undefined;
   return ready.levels.find(
     (level) => ready.firstOffset(level, mayBegin, false) < Infinity || takesSuspects(parts, level, holder),
   );
@@ -33,13 +35,14 @@ export function levelFor(parts: QueueParts, holder: Holder, mayBegin: boolean): 
  */
 export function acquire(parts: QueueParts, holder: Holder, recordsMax: number, mayBegin: boolean): AcquiredRange[] {
   const level = levelFor(parts, holder, mayBegin);
-  if (level === undefined) return [];
+  if (level === undefined || parts.records.limiter.rate.isReached) return [];
   const { records, locks } = parts;
   const { table, rules, ready, limiter } = records;
   if (limiter.rate.room <= 0) limiter.rate.want(recordsMax, ready.size);
   const lock = newLock(holder, records.now.monotonicMs + rules.lockMs, takesSuspects(parts, level, holder));
-  const room = Math.min(recordsMax, rules.locksMax - locks.size, limiter.room);
+  const room = Math.min(recordsMax, rules.locksMax - locks.size, limiter.rate.room);
   for (let sizeMax = room, skipped = 0; lock.size < sizeMax && skipped < dyingRecordsMax; ) {
+    limiter.unparkWindowless();
     const heap = lock.hasSuspects ? level.suspects : ready.lowest(level, mayBegin);
     const offset = ready.first(heap);
     if (offset === Infinity) break;
@@ -59,6 +62,8 @@ export function acquire(parts: QueueParts, holder: Holder, recordsMax: number, m
     locks.add(offset, lock);
     limiter.acquired(offset);
   }
+  assert(lock.size <= recordsMax, 'a holder gets no more records than it has asked for');
+  assert(locks.size <= rules.locksMax, 'a delivery keeps the limit of locks');
   return rangesOf(records, lock.offsets);
 }
 
@@ -70,7 +75,10 @@ export function parkLimited({ ready, limiter }: Records): boolean {
   let left = recordsPerStepMax;
   for (const { fresh, retries, suspects } of ready.levels)
     for (const heap of [fresh, retries, suspects])
-      for (; left > 0 && ready.first(heap) < Infinity && limiter.tryPark(heap.firstRank); left -= 1) heap.pop();
+      for (; left > 0 && ready.first(heap) < Infinity && limiter.tryPark(heap.firstRank); left -= 1) {
+        heap.pop();
+        limiter.unparkWindowless();
+      }
   return left > 0;
 }
 

@@ -1,4 +1,5 @@
 /** The changes of single records that come from outside of a queue: stored pages and acknowledgements. */
+import { assert } from '@ottla/base';
 import type { Intake } from './intake.ts';
 import { pageOffsets } from './limits.ts';
 import { type Lock, type Locks, newLock } from './locks.ts';
@@ -93,6 +94,7 @@ function undoDelivery(
   { verdict, delayMs = 0 }: Acknowledgement,
 ): void {
   const { table } = records;
+  assert(table.phase(offset) === Phase.held, 'only a delivery can be undone');
   const isPostponed = verdict === 'postpone';
   records.limiter.release(offset, isPostponed);
   table.setPhase(offset, Phase.available);

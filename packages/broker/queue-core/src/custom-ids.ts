@@ -1,3 +1,4 @@
+import { assert } from '@ottla/base';
 import { endedIdsMax, estimatedBytes } from './limits.ts';
 
 /**
@@ -55,6 +56,7 @@ export class CustomIds {
   }
 
   add(offset: number, id: string): void {
+    assert(!this.#ids.has(offset), 'the id of a record is added once');
     this.#ids.set(offset, id);
     this.#offsets.set(id, this.offsetsOf(id).concat(offset));
     this.#bytes += bytesOf(id);

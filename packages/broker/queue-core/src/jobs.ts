@@ -29,6 +29,16 @@ export class Jobs {
     return this.#parts.records.history.events.nextSequence;
   }
 
+  /** Whether records of further keys wait, because too many keys are in a window of their rate limit. */
+  get hasTooManyKeys(): boolean {
+    return this.#parts.records.limiter.hasTooManyKeys;
+  }
+
+  /** The wall time at which the longest delay or back-off ends; -Infinity if no record waits. */
+  lastDueMs(): number {
+    return this.#parts.records.lastDueMs();
+  }
+
   events(fromSequence: number, bytesMax: number): EventPage {
     return this.#parts.records.history.read(fromSequence, bytesMax);
   }
@@ -178,6 +188,7 @@ export class Jobs {
     if ((table.state(offset) & Flag.blocked) !== 0) return { waitsFor: 'key' };
     if (ids.mustWait(offset)) return { waitsFor: 'customId' };
     const key = table.key(offset);
+    if (limiter.lacksWindow(key)) return { waitsFor: 'keyWindows' };
     const waitsFor = limiter.limitOf(key) ?? (table.has(offset, Trait.parked) ? 'key' : obstacleOf(this.#parts));
     if (waitsFor === 'keyRate') return { waitsFor, untilMs: this.#wallMsOf(limiter.keyWindows.of(key)?.endMs) };
     if (waitsFor === 'rate') return { waitsFor, untilMs: this.#wallMsOf(limiter.rate.reachedUntilMs) };

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/base';
 import { estimatedBytes } from './limits.ts';
 import { Flag, Phase, phaseMask, type RecordTable } from './record-table.ts';
 
@@ -29,6 +30,7 @@ export class KeyChains {
     const state = table.state(offset);
     if ((state & Flag.linked) !== 0) return;
     const tail = this.#tails.get(key);
+    assert(tail === undefined || table.link(tail) === -1 - key, 'the last record of a chain names its key');
     this.#tails.set(key, offset);
     table.setState(offset, state | Flag.linked | (tail === undefined ? 0 : Flag.blocked));
     table.setLink(offset, -1 - key);
@@ -49,6 +51,7 @@ export class KeyChains {
         this.#tails.delete(-1 - link);
         return undefined;
       }
+      assert((table.state(link) & Flag.blocked) !== 0, 'only the first record of a key is free');
       const phase = table.phase(link);
       if (phase !== Phase.finished && phase !== Phase.dead) {
         table.setState(link, table.state(link) & ~Flag.blocked);

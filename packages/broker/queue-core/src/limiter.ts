@@ -1,3 +1,4 @@
+import { assert } from '@ottla/base';
 import { estimatedBytes, keyWindowsMax } from './limits.ts';
 import { PairHeap } from './pair-heap.ts';
 import { QueueRate } from './queue-rate.ts';
@@ -9,6 +10,7 @@ import type { Moment, QueueRules } from './types.ts';
 /** The records, as their limiter sees them. */
 export interface LimitedRecords {
   readonly table: RecordTable;
+  readonly ready: { isReady(offset: number): boolean };
   readonly rules: QueueRules;
   readonly now: Moment;
   unpark(offset: number): void;
@@ -25,6 +27,8 @@ interface Charge {
  * The rate of the queue, and the rate and concurrency of each key. A record whose key is at a limit is parked when its turn
  * comes, so other keys pass it. Whenever a key with parked records is below its limits, one of its records is ready: each
  * change of the key unparks one, and the delivery of that one unparks the next.
+ *
+ * At `keyWindowsMax`, the records of keys without a window are parked together, and unparked one by one in the same way.
  */
 export class Limiter {
   readonly rate: QueueRate;
@@ -36,6 +40,10 @@ export class Limiter {
   readonly #held = new Map<number, number>();
   /** For each key, by priority and offset. An entry is outdated if its record has ended. */
   readonly #parked = new Map<number, PairHeap>();
+  /** The same for all keys that could not get a window. */
+  readonly #windowless = new PairHeap();
+  /** The last record that has left `#windowless`; -1 if one has entered since. No other one leaves while it is ready. */
+  #unparkedOffset = -1;
 
   constructor(records: LimitedRecords, partitionCount: () => number) {
     this.#records = records;
@@ -47,14 +55,13 @@ export class Limiter {
     return this.keyWindows.list.bytes + this.#parked.size * estimatedBytes.parkedKey + 32 * this.#records.table.parked;
   }
 
-  /** The number of deliveries that may begin now. */
-  get room(): number {
-    return Math.min(this.#keyWindowsLeft, this.rate.room);
+  /** Whether no further key can get a window. */
+  get hasTooManyKeys(): boolean {
+    return this.keyWindows.list.size >= keyWindowsMax && this.#records.rules.keyRate.max > 0;
   }
 
-  /** Whether only time can make room. */
-  get isReached(): boolean {
-    return this.#keyWindowsLeft <= 0 || this.rate.isReached;
+  lacksWindow(key: number): boolean {
+    return key >= 0 && this.hasTooManyKeys && this.keyWindows.of(key) === undefined;
   }
 
   wakeInMs(now: Moment): number {
@@ -73,18 +80,30 @@ export class Limiter {
   tryPark(offset: number): boolean {
     const { table } = this.#records;
     const key = table.key(offset);
-    if (this.limitOf(key) === undefined) return false;
-    const parked = this.#parked.get(key) ?? new PairHeap();
+    const isAtLimit = this.limitOf(key) !== undefined;
+    if (!isAtLimit && !this.lacksWindow(key)) return false;
+    const parked = isAtLimit ? (this.#parked.get(key) ?? new PairHeap()) : this.#windowless;
     parked.push(offset - table.priority(offset) * 2 ** 50, offset);
-    this.#parked.set(key, parked);
+    if (isAtLimit) this.#parked.set(key, parked);
+    else this.#unparkedOffset = -1;
     table.setTrait(offset, Trait.parked, true);
     return true;
+  }
+
+  /** Gives the next record without a window its turn, if there is room. It may add to the heaps of ready records. */
+  unparkWindowless(): void {
+    const records = this.#records;
+    while (this.#windowless.size > 0 && !this.hasTooManyKeys && !records.ready.isReady(this.#unparkedOffset)) {
+      this.#unparkedOffset = this.#windowless.pop();
+      records.unpark(this.#unparkedOffset);
+    }
   }
 
   acquired(offset: number): void {
     const { table, rules, now } = this.#records;
     const key = table.key(offset);
     if (key < 0 && rules.rate.max === 0) return;
+    assert(this.limitOf(key) === undefined, 'no record is delivered while its key is at a limit');
     const undoRate = rules.rate.max > 0 ? this.rate.take() : undefined;
     const keyWindow = key >= 0 && rules.keyRate.max > 0 ? this.keyWindows.take(key, now) : undefined;
     this.hold(offset, { key, undoRate, keyWindow });
@@ -93,6 +112,7 @@ export class Limiter {
 
   /** Counts a held record for its key. One of the last leader is in the stored windows already. */
   hold(offset: number, charge: Charge): void {
+    assert(!this.#charges.has(offset), 'a held record counts once');
     this.#charges.set(offset, charge);
     this.#count(charge.key, 1);
   }
@@ -113,14 +133,12 @@ export class Limiter {
   advance(monotonicMs: number): void {
     this.rate.windows.expire(monotonicMs);
     for (const key of this.keyWindows.expire(monotonicMs)) this.#unparkOne(key);
-  }
-
-  get #keyWindowsLeft(): number {
-    return this.#records.rules.keyRate.max === 0 ? Infinity : keyWindowsMax - this.keyWindows.list.size;
+    this.unparkWindowless();
   }
 
   #count(key: number, change: number): void {
     const count = (this.#held.get(key) ?? 0) + change;
+    assert(count >= 0, 'a key is released only for a record that it was charged for');
     if (count === 0) this.#held.delete(key);
     else this.#held.set(key, count);
   }

@@ -65,7 +65,7 @@ export const historyMemoryShare = 0.125;
 /** The estimated memory that the events of a partition, and again its last errors, keep while memory is short. */
 export const historyBytesMin: number = 256 * 1024;
 
-/** Keys of a partition that have had a job within the window of their rate limit. At this number, deliveries wait until a window ends. */
+/** Keys of a partition that have had a job within the window of their rate limit. At this number, jobs of further keys wait until a window ends. */
 export const keyWindowsMax = 200_000;
 
 /** The number of entries in a stored page of a list. It is part of the stored format, and never changes. */

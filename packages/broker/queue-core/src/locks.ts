@@ -1,3 +1,4 @@
+import { assert } from '@ottla/base';
 import type { Holder } from './types.ts';
 
 /** The holder of records whose connection or leader is gone. Only the number of their delivery can acknowledge them. */
@@ -40,6 +41,7 @@ export class Locks {
 
   /** Puts a record that has no lock under this one. */
   add(offset: number, lock: Lock): void {
+    const { size } = this;
     if (lock.size === 0) {
       this.#firstEndMs = Math.min(this.firstEndMs, lock.untilMs);
       this.#locks.add(lock);
@@ -48,6 +50,7 @@ export class Locks {
     this.#count(lock.holder, 1);
     lock.offsets.push(offset);
     this.#byOffset.set(offset, lock);
+    assert(this.size > size, 'a record has one holder at a time');
   }
 
   remove(offset: number): void {
@@ -92,6 +95,7 @@ export class Locks {
 
   #count(holder: Holder, change: number): void {
     const count = this.countOf(holder) + change;
+    assert(count >= 0, 'a holder gives up only its own records');
     if (count === 0) this.#counts.delete(holder);
     else this.#counts.set(holder, count);
   }

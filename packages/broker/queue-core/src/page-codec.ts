@@ -104,6 +104,7 @@ export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefine
     endOffset = startOffset + length;
     const fits = endOffset <= (index + 1) * pageOffsets && deliveries <= 255 && wallMs >= 0 && traits < Trait.parked;
     if (!fits || phase < Phase.available || phase > Phase.dead) return undefined;
+    if (phase === Phase.held && deliveries === 0) return undefined;
     runs.push({ startOffset, length, state, deliveries, traits, wallMs, cause });
   }
   return runs;

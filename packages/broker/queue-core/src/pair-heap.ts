@@ -1,3 +1,5 @@
+import { assert } from '@ottla/base';
+
 const chunkBits = 12;
 const chunkPairs = 1 << chunkBits;
 const chunkMask = chunkPairs - 1;
@@ -23,6 +25,14 @@ export class PairHeap {
     return this.#size === 0 ? Infinity : this.#rank(0);
   }
 
+  /** The highest rank among the pairs whose offset passes the test; -Infinity if there is none. It reads all pairs. */
+  lastRank(test: (offset: number) => boolean): number {
+    let rank = -Infinity;
+    for (let place = this.#size - 1; place >= 0; place -= 1)
+      if (this.#rank(place) > rank && test(this.#offset(place))) rank = this.#rank(place);
+    return rank;
+  }
+
   push(rank: number, offset: number): void {
     this.#grow();
     let place = this.#size;
@@ -38,6 +48,7 @@ export class PairHeap {
 
   /** Removes the pair with the lowest rank, and returns its offset. The heap must not be empty. */
   pop(): number {
+    assert(this.#size > 0, 'a heap has a pair to remove');
     const first = this.#offset(0);
     this.#size -= 1;
     const size = this.#size;

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/base';
 import { permitBatchShare, permitRetryMs, permitTurnMs } from './limits.ts';
 import { RateWindows } from './rate-windows.ts';
 import { ListKind } from './stored-list.ts';
@@ -84,12 +85,23 @@ export class QueueRate {
     // Workers may have put records back since the request.
     const returned = this.#unused;
     this.#wanted = 0;
+    // A refusal does not say when the permits at hand expire.
+    if (permits === 0 && returned > 0) return;
     this.#permits = { count: permits + returned, endMs: this.#nowMs + endsInMs };
     this.#retryAtMs = permits > 0 ? -Infinity : this.#nowMs + Math.min(endsInMs, permitRetryMs.usedUp);
   }
 
+  /** Takes the unused permits of another partition on this node, if it has none itself. */
+  takeFrom(other: QueueRate): void {
+    if (this.room > 0 || other.#permits.count === 0 || other.#permits.endMs <= this.#nowMs) return;
+    this.#permits = { ...other.#permits };
+    this.#retryAtMs = -Infinity;
+    other.#permits.count = 0;
+  }
+
   /** Counts a delivery. Returns the function that undoes that, if the delivery does not begin after all. */
   take(): () => void {
+    assert(this.room > 0, 'a delivery is within the rate of the queue');
     if (!this.#needsPermits) {
       const window = this.windows.take(windowKey, this.#records.now);
       return () => this.windows.giveBack(window);
@@ -115,6 +127,7 @@ export class QueueRate {
     if (permits <= 0) return { permits: 0, endsInMs: permitRetryMs.othersFirst };
     this.#applicants.delete(partition);
     this.windows.take(windowKey, this.#records.now, permits);
+    assert(this.#free >= 0, 'the permits of a window are within the rate of the queue');
     return { permits, endsInMs: this.#endsInMs };
   }
 

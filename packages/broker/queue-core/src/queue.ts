@@ -69,8 +69,8 @@ export class Queue {
   /** Set by the shell while the store has no memory for more pages. */
   isStoreFull = false;
   readonly jobs: Jobs;
-  /** The shell calls `advance` before `grant`. */
-  readonly rate: Pick<QueueRate, 'wanted' | 'grant'>;
+  /** The shell calls `advance` before `grant` and `takeFrom`. */
+  readonly rate: QueueRate;
   readonly #records: Records;
   readonly #pages: StoredPages;
   readonly #intake: Intake;
@@ -208,7 +208,7 @@ export class Queue {
     this.#intake.failed(read);
   }
 
-  /** The priority of the records that the holder would get; -Infinity if there are none. */
+  /** The priority of the records that the holder would get, now or when the rate allows it; -Infinity if there are none. */
   nextPriority(holder: Holder): number {
     return levelFor(this.#parts, holder, this.mayBegin)?.priority ?? -Infinity;
   }

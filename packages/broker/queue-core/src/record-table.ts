@@ -7,6 +7,7 @@
  *                 └───── back-off ────┴── release, expiry ──┘                                                    │
  *                                     └────────────────────────────── redrive ───────────────────────────────────┘
  */
+import { assert } from '@ottla/base';
 import { estimatedBytes, pageOffsets } from './limits.ts';
 
 /** The numbers are stored. */
@@ -159,6 +160,7 @@ export class RecordTable {
   setDeliveries(offset: number, deliveries: number): void {
     const page = this.#find(offset) as Page;
     const at = pageOffsets + offset - page.startOffset;
+    assert(deliveries >= 0 && deliveries <= 255, 'the number of deliveries fits into a byte');
     this.#begun += Number(deliveries > 0) - Number(page.bytes[at] !== 0);
     page.bytes[at] = deliveries;
   }

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/base';
 import { CustomIds } from './custom-ids.ts';
 import { History } from './history.ts';
 import { KeyChains } from './key-chains.ts';
@@ -96,6 +97,11 @@ export class Records {
     return Math.min(this.#waiting.firstRank - wallMs, this.#dead.firstRank - expiryMs, this.limiter.wakeInMs(now));
   }
 
+  /** The wall time at which the longest delay or back-off ends; -Infinity if no record waits. */
+  lastDueMs(): number {
+    return this.#waiting.lastRank((offset) => this.table.phase(offset) === Phase.waiting);
+  }
+
   deliveriesMax(offset: number): number {
     return this.table.traits(offset) & Trait.deliveriesMask || this.rules.deliveriesMax;
   }
@@ -121,6 +127,7 @@ export class Records {
 
   /** The record must be available. */
   offerAfter(offset: number, waitMs: number): void {
+    assert(this.table.phase(offset) === Phase.available, 'a back-off begins for an available record');
     if (waitMs > 0) this.wait(offset, Math.ceil(this.now.wallMs + waitMs));
     else this.offer(offset);
   }
@@ -183,6 +190,7 @@ export class Records {
   /** A delivery has failed. The record comes again, unless that was its last delivery. */
   retry(offset: number, how: Failure): void {
     const { table, rules } = this;
+    assert(table.phase(offset) === Phase.held, 'only a delivery can fail');
     const deliveries = table.deliveries(offset);
     if (deliveries >= this.deliveriesMax(offset)) {
       this.fail(offset, how.cause);
@@ -198,6 +206,7 @@ export class Records {
 
   /** The record has failed for good. Its key stays blocked until the dead letter is written. */
   fail(offset: number, cause: Cause): void {
+    assert(this.table.phase(offset) < Phase.dying, 'a record fails for good once');
     this.totals.failed += 1;
     const error = errorOf(cause);
     this.addEvent(offset, { kind: 'failed', error });
@@ -232,6 +241,7 @@ export class Records {
   }
 
   #end(offset: number, phase: number): void {
+    assert(this.table.phase(offset) !== Phase.finished, 'a record is finished once');
     this.table.setTrait(offset, Trait.parked, false);
     this.limiter.release(offset);
     this.#releaseId(offset, false);

@@ -3,6 +3,7 @@
  * stored together with its acceptance. A page is JSON: an array with the values of each entry. Its index is that of its
  * sequences plus the base of the list, which is above the pages of all offsets.
  */
+import { assert } from '@ottla/base';
 import { estimatedBytes, listPageBytesMax, listPageEntries } from './limits.ts';
 import type { StoredPage } from './types.ts';
 import { decoder, encoder } from './utf8.ts';
@@ -82,8 +83,10 @@ export class StoredList<Entry extends Sequenced> {
 
   delete(entry: Entry): void {
     const index = this.#indexOf(entry.sequence);
-    const page = this.#pages.get(index) as Entry[];
-    page.splice(page.indexOf(entry), 1);
+    const page = this.#pages.get(index) ?? [];
+    const position = page.indexOf(entry);
+    assert(position >= 0, 'a deleted entry is in its list');
+    page.splice(position, 1);
     if (page.length === 0) this.#pages.delete(index);
     this.#size -= 1;
     this.#bytes -= bytesOf(entry);

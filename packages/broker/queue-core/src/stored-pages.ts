@@ -1,8 +1,9 @@
+import { assert } from '@ottla/base';
 import { type QueueParts, restorePage } from './changes.ts';
 import { pageOffsets, pagesPerWriteMax, writeBytesMax } from './limits.ts';
 import type { Lock } from './locks.ts';
 import { encodePage } from './page-codec.ts';
-import { Phase } from './record-table.ts';
+import { Phase, phaseMask } from './record-table.ts';
 import { ListKind, listKindOf, type StoredList } from './stored-list.ts';
 import type { QueueWrite, StoredPage } from './types.ts';
 
@@ -49,6 +50,7 @@ export class StoredPages {
   /** The lists come first. If a leader dies between two writes, a job may run again, but no finished job lacks its result. */
   take(hasRoom: boolean): QueueWrite {
     const { records, intake } = this.#parts;
+    assertCounts(this.#parts);
     const pages: StoredPage[] = [];
     let size = 0;
     const isFull = (): boolean => pages.length === pagesPerWriteMax || size >= writeBytesMax;
@@ -73,6 +75,8 @@ export class StoredPages {
   }
 
   written({ nextOffset }: QueueWrite): void {
+    assert(nextOffset >= this.#storedOffset, 'writes are stored in their order');
+    assert(nextOffset <= this.#parts.intake.nextOffset, 'a write covers only known records');
     this.#storedOffset = nextOffset;
   }
 
@@ -83,4 +87,12 @@ export class StoredPages {
       else list.dirty.add(index);
     }
   }
+}
+
+/** A held record without a lock, or a dying one without a cause, would never end. Such a state must not be stored. */
+function assertCounts({ records: { table, causes }, locks }: QueueParts): void {
+  const inPhase = (phase: number): number => table.count((state) => (state & phaseMask) === phase);
+  assert(inPhase(Phase.held) === locks.size, 'exactly the held records have a lock');
+  assert(inPhase(Phase.dying) === causes.size, 'exactly the dying records have a cause');
+  assert(table.parked <= inPhase(Phase.available), 'only available records are parked');
 }

@@ -244,6 +244,7 @@ export type WaitReason =
   | 'customId'
   | 'keyConcurrency'
   | 'keyRate'
+  | 'keyWindows'
   | 'rate'
   | 'resume'
   | 'locks'

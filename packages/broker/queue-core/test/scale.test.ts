@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { Queue } from '../src/index.ts';
+import { keyWindowsMax } from '../src/limits.ts';
 import { offsetsOf, plainRules, Rig } from './rig.ts';
 
 it('five million delayed records need less than 128 MiB, and delay no new record after a failover (FAULT-213)', () => {
@@ -51,4 +52,24 @@ it('an urgent record passes a backlog of two million, and reading ahead leaves h
   expect([1, 2].map((holder) => offsetsOf(rig.queue.acquire(holder, 2, rig.now)))).toEqual([[2_000_000], [0, 1]]);
   expect(rig.queue.nextOffset).toBeGreaterThan(3_000_000);
   expect(rig.memory.usedBytes).toBeLessThan(65 * 2 ** 20);
+});
+
+it('with too many keys in their windows, only the records of further keys wait', () => {
+  const rig = new Rig({ keyRate: { max: 2, windowMs: 1_000 }, locksMax: 1e6 });
+  rig.readOffsets = 10_000;
+  for (let key = 0; key < keyWindowsMax + 3; key += 1) rig.append(1, { key });
+  expect(rig.take(1, 2)).toHaveLength(2);
+  rig.nowMs += 500;
+  expect(rig.take(1, 1e6)).toHaveLength(keyWindowsMax - 2);
+  const take = (): number[] => rig.take(1).map((offset) => offset - keyWindowsMax);
+
+  rig.append(1);
+  rig.append(1, { key: 7 });
+
+  expect(take()).toEqual([3, 4]);
+  expect(rig.queue.jobs.status(keyWindowsMax)).toMatchObject({ state: 'blocked', waitsFor: 'keyWindows' });
+  rig.nowMs += 500;
+  expect([take(), rig.queue.jobs.hasTooManyKeys]).toEqual([[0, 1], true]);
+  rig.nowMs += 500;
+  expect([take(), rig.queue.jobs.hasTooManyKeys]).toEqual([[2], false]);
 });

@@ -64,6 +64,7 @@ export { ProduceService } from './produce/produce-service.ts';
 export type { ProducePartition, ProduceResult } from './produce/produce-types.ts';
 export type { Delivery, PartitionFailure, QueueSession, SessionPartition, Taken } from './queues/queue-session.ts';
 export { isUnreadable } from './queues/queue-session.ts';
+export { lifeProblem } from './queues/queue-topics.ts';
 export { Queues } from './queues/queues.ts';
 export type { RemoteStorage, RemoteStorageParts } from './remote-storage.ts';
 export { restoreSchedules } from './schedules/restored-schedules.ts';

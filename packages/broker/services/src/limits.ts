@@ -253,3 +253,6 @@ export const appendIdBytesMax = 128;
 export const conditionChecksMax = 8;
 /** Bytes up to which conditional appends share a batch. A read of one record reads its whole batch. */
 export const sharedBatchBytesMax: number = 32 * 1024;
+
+/** The share of a topic's retention, by age or size, above which its unfinished jobs are reported as expiring. */
+export const expiringJobsShare = 0.5;

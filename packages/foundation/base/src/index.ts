@@ -17,6 +17,7 @@ export * from './errors/worker-error.ts';
 export * from './exact-json.ts';
 export * from './host-and-port.ts';
 export * from './ids.ts';
+export * from './job-id.ts';
 export { workerTasksWaitingMax } from './limits.ts';
 export * from './memory/buffer-pool.ts';
 export * from './memory/buffer-ref.ts';

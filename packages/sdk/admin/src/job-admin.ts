@@ -1,5 +1,5 @@
 /** The jobs part of the admin client. Its calls go to the leaders of the topic. */
-import type { RpcMethod } from '@ottla/base';
+import { isJobOf, type JobPosition, jobIdOf, parseJobId, type RpcMethod, type TopicLife } from '@ottla/base';
 import {
   type Connection,
   flagOption,
@@ -10,10 +10,11 @@ import {
   type MetadataView,
   objectArgument,
   shown,
+  type TopicView,
   textArgument,
   wordArgument,
 } from '@ottla/client-core';
-import { JobChange, type JobDetails, type JobPartition, jobsService } from '@ottla/rpc';
+import { type DrainJobsResponse, JobChange, type JobDetails, type JobPartition, jobsService } from '@ottla/rpc';
 import {
   describedEvent,
   describedJob,
@@ -33,10 +34,16 @@ export interface LeaderAccess {
   readonly leaders: LeaderCalls;
 }
 
-interface JobName {
-  readonly partition: number;
-  readonly offset: number;
+interface JobName extends JobPosition {
   readonly customId?: string;
+}
+
+/** A response, with the life of the topic that its offsets belong to. */
+type InLife<Response> = Response & { readonly lifeId: string; readonly idOf: (offset: number) => string };
+
+export interface JobAdminOptions {
+  /** As the option of `new Queue`. */
+  readonly uniqueIds?: boolean | undefined;
 }
 
 const unfinishedStates: readonly string[] = ['ready', 'active', 'delayed', 'blocked'];
@@ -46,8 +53,10 @@ export class JobAdmin {
   readonly #access: LeaderAccess;
   readonly #group: string;
   readonly #topic: string;
+  readonly #hasUniqueIds: boolean;
 
-  constructor(access: LeaderAccess, group: string, topic: string) {
+  constructor(access: LeaderAccess, group: string, topic: string, { uniqueIds = false }: JobAdminOptions = {}) {
+    this.#hasUniqueIds = flagOption('uniqueIds', uniqueIds);
     this.#access = access;
     this.#group = textArgument('group', group);
     this.#topic = textArgument('topic', topic);
@@ -56,14 +65,14 @@ export class JobAdmin {
   /** Undefined if there is no such job. With `record: false` the fields from the record may be missing, which saves a read of the log. */
   async get(id: string, { record = true }: { readonly record?: boolean } = {}): Promise<JobDescription | undefined> {
     const found = await Promise.all(
-      (await this.#namesOf(id)).map(async ({ partition, ...name }) => {
-        const { job } = await this.#call(
-          partition,
+      (await this.#namesOf(id)).map(async (name) => {
+        const { job, idOf } = await this.#call(
+          name.partition,
           jobsService.getJob,
-          { ...name, omitsRecord: !record },
+          (life) => ({ ...nameIn(life, name), omitsRecord: !record }),
           `get job ${id}`,
         );
-        return job === undefined ? [] : [describedJob(partition, job)];
+        return job === undefined ? [] : [describedJob(idOf, job)];
       }),
     );
     const jobs = found.flat();
@@ -79,7 +88,7 @@ export class JobAdmin {
     const { cursor = '0-0', limit = 100 } = objectArgument('options', options, 'an object, for example { limit: 10 }');
     wordArgument('state', state, listedJobStates);
     integerOption('limit', limit, 1, listedJobsMax);
-    const start = positionOf(cursor);
+    const start = parseJobId(cursor);
     if (start === undefined)
       throw new InvalidOptionError(`cursor is ${shown(cursor)}; it must be that of the last page`);
     let { partition, offset } = start;
@@ -88,8 +97,8 @@ export class JobAdmin {
     let bytes = 0;
     while (partition < count && jobs.length < limit && bytes < listedJobBytesMax) {
       const request = { state, startOffset: offset, jobsMax: limit - jobs.length };
-      const page = await this.#call(partition, jobsService.listJobs, request, 'list the jobs');
-      for (const job of page.jobs) jobs.push(describedJob(partition, job));
+      const page = await this.#call(partition, jobsService.listJobs, () => request, 'list the jobs');
+      for (const job of page.jobs) jobs.push(describedJob(page.idOf, job));
       bytes += page.jobs.reduce((sum, job) => sum + bytesOf(job), 0);
       if (page.nextOffset === undefined) partition += 1;
       offset = page.nextOffset ?? 0;
@@ -124,14 +133,15 @@ export class JobAdmin {
         range.startOffset !== range.endOffset;
       ) {
         if (range.startOffset > 0) onProgress?.(count);
-        const { jobs, ...rest } = await this.#call(
+        const request = { ...range, delayed };
+        const { jobs, startOffset, endOffset }: DrainJobsResponse = await this.#call(
           partition,
           jobsService.drainJobs,
-          { ...range, delayed },
+          () => request,
           'drain the jobs',
         );
         count += jobs;
-        range = rest;
+        range = { startOffset, endOffset };
       }
     };
     await Promise.all(Array.from({ length: await this.partitionCount() }, (_, partition) => drainPartition(partition)));
@@ -140,13 +150,13 @@ export class JobAdmin {
 
   /** Waits up to 2 s for the events of a partition from `sequence` on; 0 is the oldest. Without one, it only returns the current sequence. */
   async events(partition: number, sequence?: number): Promise<JobEventPage> {
-    const { events, nextSequence, hasMissed } = await this.#call(
+    const { events, nextSequence, hasMissed, idOf, lifeId } = await this.#call(
       partition,
       jobsService.readJobEvents,
-      { sequence },
+      () => ({ sequence }),
       'read the events',
     );
-    return { events: events.map((event) => describedEvent(partition, event)), sequence: nextSequence, hasMissed };
+    return { events: events.map((event) => describedEvent(idOf, event)), sequence: nextSequence, lifeId, hasMissed };
   }
 
   /** Rejects unless the feature level of the cluster has priorities, ids and attempts of single jobs. */
@@ -156,18 +166,46 @@ export class JobAdmin {
 
   /** The current number of the topic's partitions. */
   async partitionCount(): Promise<number> {
+    return (await this.#currentTopic()).partitions.length;
+  }
+
+  /** The life of the topic at the last call. */
+  get knownLife(): TopicLife | undefined {
+    return this.#access.metadata.view.topics.get(this.#topic)?.life;
+  }
+
+  /** The current life of the topic. */
+  async life(): Promise<TopicLife> {
+    return (await this.#currentTopic()).life;
+  }
+
+  /** A sentence if this is the id of a job that a restore or a deletion of the topic has removed; otherwise undefined. */
+  async whyGone(id: string): Promise<string | undefined> {
+    const position = parseJobId(id);
+    if (position === undefined) return undefined;
+    const life = await this.life();
+    if (isJobOf(life, position)) return undefined;
+    return `job ${id} is gone: topic ${this.#topic} was restored from a point before it, or was created again. Add the job again if it must run`;
+  }
+
+  async #currentTopic(): Promise<TopicView> {
     const { metadata } = this.#access;
     metadata.want([this.#topic]);
     await metadata.refresh();
     const topic = metadata.view.topics.get(this.#topic);
     if (topic === undefined) throw leaderlessError(metadata.view, this.#topic, 0);
-    return topic.partitions.length;
+    return topic;
   }
 
   async #change(id: string, change: 'cancel' | 'promote'): Promise<boolean> {
     const responses = await Promise.all(
-      (await this.#namesOf(id)).map(({ partition, ...name }) =>
-        this.#call(partition, jobsService.changeJob, { ...name, change: JobChange[change] }, `${change} job ${id}`),
+      (await this.#namesOf(id)).map((name) =>
+        this.#call(
+          name.partition,
+          jobsService.changeJob,
+          (life) => ({ ...nameIn(life, name), change: JobChange[change] }),
+          `${change} job ${id}`,
+        ),
       ),
     );
     return responses.some(({ changed }) => changed);
@@ -175,7 +213,7 @@ export class JobAdmin {
 
   /** A job with a `customId` is in the partition of its key, so all partitions are asked. */
   async #namesOf(id: string): Promise<JobName[]> {
-    const position = positionOf(textArgument('the id of a job', id));
+    const position = parseJobId(textArgument('the id of a job', id));
     if (position === undefined)
       return Array.from({ length: await this.partitionCount() }, (_, partition) => ({
         partition,
@@ -189,26 +227,35 @@ export class JobAdmin {
   #call<Request extends { readonly queue?: JobPartition | undefined }, Response>(
     partition: number,
     method: RpcMethod<Request, Response>,
-    request: NoInfer<Request>,
+    requestIn: (life: TopicLife) => NoInfer<Request>,
     action: string,
-  ): Promise<Response> {
-    const { connection, leaders } = this.#access;
+  ): Promise<InLife<Response>> {
+    const { connection, leaders, metadata } = this.#access;
     const queue = { groupId: this.#group, topic: this.#topic, partition };
     const about = `${action} of queue ${this.#group}`;
     const timeoutMs = connection.settings.requestTimeoutMs + jobCallWaitMs;
     // After an unknown outcome, a repeated change would report that it has found nothing to change.
     const isChange = method.path === jobsService.changeJob.path || method.path === jobsService.drainJobs.path;
-    const [response] = leaders.each<JobPartition, Response>([queue], {
+    const [response] = leaders.each<JobPartition, InLife<Response>>([queue], {
       about,
       aboutOne: () => about,
       timeoutMs: leadersTimeoutMsDefault,
       mayRepeat: ({ retriable, outcome }) => retriable && (!isChange || outcome === 'definitelyFailed'),
-      ask: async (leader) => [
-        { ok: true, answer: await connection.callAt(leader, method, { ...request, queue }, about, timeoutMs) },
-      ],
+      ask: async (leader) => {
+        const { life } = metadata.view.topics.get(this.#topic) ?? (await this.#currentTopic());
+        const request = { ...requestIn(life), queue: { ...queue, lifeId: life.id } };
+        const answer = await connection.callAt(leader, method, request, about, timeoutMs);
+        const idOf = (offset: number): string => jobIdOf(life, partition, offset, this.#hasUniqueIds);
+        return [{ ok: true, answer: { ...answer, lifeId: life.id, idOf } }];
+      },
     });
-    return response as Promise<Response>;
+    return response as Promise<InLife<Response>>;
   }
+}
+
+/** The leader is also asked for a job that is gone, with an offset that has none. Only it knows whether this life is the present one. */
+function nameIn(life: TopicLife, name: JobName): { readonly offset: number; readonly customId: string | undefined } {
+  return { offset: isJobOf(life, name) ? name.offset : -1, customId: name.customId };
 }
 
 /** The end of a job stands in for that time if retention has deleted its record. */
@@ -220,10 +267,4 @@ function addedMsOf({ addedAt, finishedAt }: JobDescription): number {
 function bytesOf({ record, progress = '' }: JobDetails): number {
   const parts = record === undefined ? [] : [record, ...record.headers];
   return parts.reduce((sum, { key, value }) => sum + 8 + (key?.length ?? 0) + (value?.length ?? 0), progress.length);
-}
-
-/** Undefined unless the id is a partition and an offset. */
-export function positionOf(id: string): { readonly partition: number; readonly offset: number } | undefined {
-  const [, partition, offset] = /^(\d{1,9})-(\d{1,15})$/.exec(id) ?? [];
-  return offset === undefined ? undefined : { partition: Number(partition), offset: Number(offset) };
 }

@@ -17,6 +17,7 @@ export const jobWaitReasons = {
   customId: 'an earlier job with its id',
   keyConcurrency: 'the end of an active job with its key',
   keyRate: 'the rate limit of its key',
+  keyWindows: 'fewer keys within their rate limit',
   rate: 'the rate limit of the queue',
   resume: 'the end of the pause',
   locks: 'the limit of active jobs',
@@ -28,7 +29,7 @@ export const jobWaitReasons = {
 
 /** A job as one group sees it. */
 export interface JobStatus {
-  /** Partition and offset, such as "0-42". */
+  /** Partition and offset, such as "0-42". A job that was added after a restore also names the life of its topic: "0-42@1a2b3c4d5e6f". */
   readonly id: string;
   /** The option of `add`. */
   readonly customId: string | undefined;
@@ -98,6 +99,8 @@ export interface JobEventPage {
   readonly events: readonly JobEvent[];
   /** For the next call. */
   readonly sequence: number;
+  /** The life of the topic. A sequence of another life may have skipped events. */
+  readonly lifeId: string;
   /** Events were dropped before they were read. */
   readonly hasMissed: boolean;
 }
@@ -105,13 +108,13 @@ export interface JobEventPage {
 const decoder = new TextDecoder();
 const dateOf = (ms: number | undefined): Date | undefined => (ms === undefined ? undefined : new Date(ms));
 
-export function describedJob(partition: number, { record, ...job }: JobDetails): JobDescription {
+export function describedJob(idOf: (offset: number) => string, { record, ...job }: JobDetails): JobDescription {
   const header = (name: string): string | undefined => {
     const value = record?.headers.findLast(({ key }) => key === name)?.value;
     return value && decoder.decode(value);
   };
   return {
-    id: `${partition}-${job.offset}`,
+    id: idOf(job.offset),
     customId: header('ottla-job-id'),
     name: header('ottla-job-name') ?? header('ottla-schedule'),
     priority: header('ottla-priority') ?? 'normal',
@@ -123,7 +126,7 @@ export function describedJob(partition: number, { record, ...job }: JobDetails):
     error: job.error,
     progress: valueOf(job.progress),
     result: valueOf(job.result),
-    duplicateOf: job.duplicateOf === undefined ? undefined : `${partition}-${job.duplicateOf}`,
+    duplicateOf: job.duplicateOf === undefined ? undefined : idOf(job.duplicateOf),
     addedAt: dateOf(record?.timestampMs),
     finishedAt: dateOf(job.finishedMs),
     record: record && {
@@ -135,18 +138,18 @@ export function describedJob(partition: number, { record, ...job }: JobDetails):
   };
 }
 
-export function describedEvent(partition: number, event: JobEventDetails): JobEvent {
+export function describedEvent(idOf: (offset: number) => string, event: JobEventDetails): JobEvent {
   const type = event.kind as JobEvent['type'];
   return {
     type,
-    id: `${partition}-${event.offset}`,
+    id: idOf(event.offset),
     customId: event.customId || undefined,
     attempts: event.attempts,
     at: new Date(event.atMs),
     error: event.error || undefined,
     progress: type === 'progress' ? valueOf(event.value) : undefined,
     result: type === 'completed' ? valueOf(event.value) : undefined,
-    duplicateOf: event.duplicateOf < 0 ? undefined : `${partition}-${event.duplicateOf}`,
+    duplicateOf: event.duplicateOf < 0 ? undefined : idOf(event.duplicateOf),
   };
 }
 

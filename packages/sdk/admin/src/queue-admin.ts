@@ -1,9 +1,10 @@
 /** The queues part of the admin client. */
+import { isJobOf, parseJobId } from '@ottla/base';
 import { InvalidOptionError, RequestFailedError, shown, textArgument } from '@ottla/client-core';
 import { queuesService, type QueueDescription as WireQueue } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import type { ConfigAdmin } from './config-admin.ts';
-import { JobAdmin, type LeaderAccess, positionOf } from './job-admin.ts';
+import { JobAdmin, type JobAdminOptions, type LeaderAccess } from './job-admin.ts';
 
 /** The unfinished and dead records of a queue, or of one partition. */
 export interface QueueCounts {
@@ -27,6 +28,10 @@ export interface QueueCounts {
   readonly oldestReadyMs: number;
   /** A node has no memory for more unfinished records, so newer ones are not delivered. */
   readonly full: boolean;
+  /** Jobs of further keys wait, because a partition has too many keys in a window of `keyRateLimit`. */
+  readonly tooManyKeys?: boolean | undefined;
+  /** The retention of the topic may delete unfinished jobs before their turn. */
+  readonly expiring?: boolean | undefined;
 }
 
 export interface QueuePartition extends QueueCounts {
@@ -47,6 +52,8 @@ export interface QueueDescription extends QueueCounts {
   readonly workers: number;
   readonly paused: boolean;
   readonly deadLetterTopic: string | undefined;
+  /** That topic deletes its letters, by a retention that is not set on the topic itself. */
+  readonly deadLettersExpire?: boolean | undefined;
   readonly partitions: readonly QueuePartition[];
 }
 
@@ -63,8 +70,8 @@ export class QueueAdmin {
   }
 
   /** The single jobs of a queue: look them up, list, cancel and promote them. */
-  jobs(group: string, topic: string): JobAdmin {
-    return new JobAdmin(this.#leaders, group, topic);
+  jobs(group: string, topic: string, options?: JobAdminOptions): JobAdmin {
+    return new JobAdmin(this.#leaders, group, topic, options);
   }
 
   /** All queues that the user may see, by group and topic. */
@@ -106,13 +113,16 @@ export class QueueAdmin {
 
   /** Gives the dead records to this group again, or only the one with an id such as "0-42". Resolves with their number. */
   async redrive(group: string, topic: string, jobId?: string): Promise<number> {
-    const one = jobId === undefined ? {} : positionOf(jobId);
-    if (one === undefined)
+    const one = jobId === undefined ? undefined : parseJobId(jobId);
+    if (jobId !== undefined && one === undefined)
       throw new InvalidOptionError(
         `the id of the job is ${shown(jobId)}; it must be partition and offset, such as 0-42. For a customId, look the job up and use its id`,
       );
-    const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic), ...one };
-    return (await this.#call(queuesService.redrive, request, `redrive queue ${group}`)).records;
+    const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic) };
+    const life = one && (await this.jobs(group, topic).life());
+    if (one !== undefined && life !== undefined && !isJobOf(life, one)) return 0;
+    const job = { partition: one?.partition, offset: one?.offset, lifeId: life?.id };
+    return (await this.#call(queuesService.redrive, { ...request, ...job }, `redrive queue ${group}`)).records;
   }
 
   async #describe(groupId: string, about: string): Promise<QueueDescription[]> {
@@ -126,8 +136,16 @@ function notFound(message: string): Error {
   return new RequestFailedError(message, { kafkaError: 'GROUP_ID_NOT_FOUND' });
 }
 
-function described({ groupId, topic, workers, paused, deadLetterTopic, partitions }: WireQueue): QueueDescription {
-  const sum = (name: Exclude<keyof QueueCounts, 'full'>): number =>
+function described({
+  groupId,
+  topic,
+  workers,
+  paused,
+  deadLetterTopic,
+  deadLettersExpire,
+  partitions,
+}: WireQueue): QueueDescription {
+  const sum = (name: Exclude<keyof QueueCounts, 'full' | 'tooManyKeys' | 'expiring'>): number =>
     partitions.reduce((total, one) => total + one[name], 0);
   return {
     group: groupId,
@@ -135,6 +153,7 @@ function described({ groupId, topic, workers, paused, deadLetterTopic, partition
     workers,
     paused,
     deadLetterTopic: deadLetterTopic === '' ? undefined : deadLetterTopic,
+    deadLettersExpire,
     ready: sum('ready'),
     active: sum('active'),
     delayed: sum('delayed'),
@@ -145,6 +164,8 @@ function described({ groupId, topic, workers, paused, deadLetterTopic, partition
     lost: sum('lost'),
     oldestReadyMs: partitions.reduce((most, { oldestReadyMs }) => Math.max(most, oldestReadyMs), 0),
     full: partitions.some(({ full }) => full),
+    tooManyKeys: partitions.some(({ tooManyKeys }) => tooManyKeys === true),
+    expiring: partitions.some(({ expiring }) => expiring === true),
     partitions: partitions.map((one) => ({ ...one, error: one.error?.message })),
   };
 }

@@ -3,13 +3,14 @@ import { messageOf } from '@ottla/base';
 import { isBytes, SerializationError, type Serializer, type SerializerContext, shown } from '@ottla/client-core';
 import { type NewRecord, noHeaders, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
 import { packedTextLengthMax, recordOverheadBytesMax, textBlockBytes } from './limits.ts';
-import type { HeadersInput, ProducerRecord } from './record.ts';
+import { type HeadersInput, type ProducerRecord, type Receipt, receiptKey } from './record.ts';
 
 /** A serialized record with its topic and partition. */
 export interface PreparedRecord {
   readonly topic: string;
   readonly partition: number | undefined;
   readonly record: NewRecord;
+  readonly receipt?: Receipt | undefined;
 }
 
 export interface Preparing<Key, Value> {
@@ -61,7 +62,7 @@ export function prepare<Key, Value>(
   const checked = headers?.map((header) => headerOf([header.key, header.value], topic));
   const record: NewRecord = { key, value, timestampMs, headers: checked ?? given };
   checkSize(record, topic, how.recordBytesMax);
-  return { topic, partition, record };
+  return { topic, partition, record, receipt: input[receiptKey] };
 }
 
 /** The default serializer: strings are encoded as UTF-8, bytes stay unchanged. */

@@ -304,6 +304,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     }
     const { batch, index, startedBatch } = this.#accumulator.append(topic, chosen, record);
     owner.appended(batch.waiters, index);
+    if (prepared.receipt !== undefined) (batch.receipts ??= [])[index] = prepared.receipt;
     this.#sender.wake();
     if (startedBatch) this.#reportFull(topic, chosen);
     return undefined;

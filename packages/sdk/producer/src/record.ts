@@ -1,4 +1,5 @@
 /** Records and their results, as applications see them. */
+import { type TopicLife } from '@ottla/base';
 import type { OttlaClientError } from '@ottla/client-core';
 
 /** The headers of a record: an object, or pairs if a name occurs repeatedly. Strings are encoded as UTF-8. */
@@ -20,6 +21,17 @@ export interface ProducerRecord<Key, Value> {
   readonly headers?: HeadersInput;
   /** Milliseconds since 1970. Undefined: the current time. */
   readonly timestamp?: number;
+  /** An object that gets the position of this record when it is stored, also with `sendMany`. */
+  readonly [receiptKey]?: Receipt | undefined;
+}
+
+/** A symbol, because a program may send objects with any further fields. */
+export const receiptKey: unique symbol = Symbol.for('ottla.receipt');
+
+/** Empty until its record is stored. */
+export interface Receipt {
+  /** `offset` is -1 as in `RecordMetadata`. It belongs to this life of the topic. */
+  position?: { readonly partition: number; readonly offset: number; readonly life: TopicLife };
 }
 
 /** The position of a record in the log. */

@@ -59,6 +59,7 @@ function callHandler(host: AttemptHost, job: HeldJob): unknown {
 function fail(host: AttemptHost, job: HeldJob, thrown: unknown): void {
   const postponedMs = postponementMsOf(thrown);
   if (postponedMs !== undefined && job.lock.group.readsOptions) {
+    reportExpiry(host, job, postponedMs);
     host.finish(job, WorkVerdict.postpone, { delayMs: postponedMs });
     return;
   }
@@ -69,7 +70,17 @@ function fail(host: AttemptHost, job: HeldJob, thrown: unknown): void {
   host.report(error, job);
   const delayMs =
     postponedMs ?? backoffMsOf(job.options, job.attempt, () => host.platform.randomness.uint32() / 2 ** 32);
+  if (delayMs !== undefined && !isRejection(error) && !job.isLastAttempt) reportExpiry(host, job, delayMs);
   host.finish(job, isRejection(error) ? WorkVerdict.reject : WorkVerdict.retry, { reason: reasonOf(error), delayMs });
+}
+
+/** The job still waits, so it runs if the operator follows the advice in time. */
+function reportExpiry(host: AttemptHost, job: HeldJob, delayMs: number): void {
+  const { retentionMs = Infinity } = job.lock.group;
+  if (host.platform.clock.wallMs() + delayMs < job.timestamp + retentionMs) return;
+  const { name } = host.topic;
+  const message = `job ${job.id} may be lost: it waits for ${delayMs} ms, and topic ${name} deletes records after ${retentionMs} ms. Keep it with "ottla config set topic ${name} retention.keep.unfinished=true"`;
+  host.report(new InvalidStateError(message), job);
 }
 
 /** The work is done, so a result that cannot be kept must not make it run again. */

@@ -4,7 +4,7 @@ import type { ClientPlatform } from '@ottla/client-core';
 import { leaderCheckMs, partitionCountAgeMsMax } from './limits.ts';
 import { reasonOf } from './thrown.ts';
 
-/** `missed`: the queue has dropped events before this process has read them. */
+/** `missed`: the queue has dropped events before this process has read them, or its topic was restored. */
 export type QueueEvent = JobEvent | { readonly type: 'missed' };
 export type QueueListener = (event: QueueEvent) => unknown;
 
@@ -62,7 +62,7 @@ export class EventFeed {
       const pages = await Promise.all(
         Array.from({ length: reading.partitions }, (_, partition) => this.#jobs.events(partition)),
       );
-      for (const [partition, { sequence }] of pages.entries()) void this.#follow(reading, partition, sequence);
+      for (const [partition, page] of pages.entries()) void this.#follow(reading, partition, page);
       this.#checkLater(reading);
     } catch (error) {
       this.stop();
@@ -81,26 +81,31 @@ export class EventFeed {
   async #followNewPartitions(reading: Reading): Promise<void> {
     // The loops of the known partitions report a cluster that does not answer.
     const count = await this.#jobs.partitionCount().catch(() => 0);
-    for (; reading.partitions < count; reading.partitions += 1) void this.#follow(reading, reading.partitions, 0);
+    for (; reading.partitions < count; reading.partitions += 1)
+      void this.#follow(reading, reading.partitions, { sequence: 0 });
     this.#checkLater(reading);
   }
 
-  async #follow(reading: Reading, partition: number, fromSequence: number): Promise<void> {
-    let sequence = fromSequence;
+  async #follow(
+    reading: Reading,
+    partition: number,
+    from: { readonly sequence: number; readonly lifeId?: string | undefined },
+  ): Promise<void> {
+    let { sequence, lifeId } = from;
     try {
       while (this.#reading === reading) {
         const page = await this.#jobs.events(partition, sequence);
         if (this.#reading !== reading) return;
-        if (page.hasMissed) this.#emit({ type: 'missed' });
+        if (page.hasMissed || page.lifeId !== (lifeId ?? page.lifeId)) this.#emit({ type: 'missed' });
         for (const event of page.events) this.#emit(event);
-        ({ sequence } = page);
+        ({ sequence, lifeId } = page);
       }
     } catch (error) {
       if (this.#reading !== reading) return;
       this.#warn('queue.events.failed', error);
       const timer = this.#platform.timers.after(leaderCheckMs.usual, () => {
         this.#pauses.delete(timer);
-        void this.#follow(reading, partition, sequence);
+        void this.#follow(reading, partition, { sequence, lifeId });
       });
       this.#pauses.add(timer);
     }

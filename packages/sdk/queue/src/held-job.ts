@@ -44,11 +44,11 @@ export class HeldJob implements Job<unknown, unknown> {
   #controller: AbortController | undefined;
   readonly #lock: JobLock;
 
-  constructor(place: { partition: number; offset: number; attempt: number }, lock: JobLock) {
+  constructor(place: { id: string; partition: number; offset: number; attempt: number }, lock: JobLock) {
     this.partition = place.partition;
     this.offset = place.offset;
     this.attempt = place.attempt;
-    this.id = `${place.partition}-${place.offset}`;
+    this.id = place.id;
     this.timestamp = lock.record?.timestampMs ?? -1;
     this.headers = textsOf(lock.record?.headers ?? []);
     this.customId = this.headers[jobHeaders.customId];
@@ -94,7 +94,7 @@ export interface JobLock {
   readonly fault: string | undefined;
   readonly receivedMs: number;
   /** The rules at the time of the delivery. */
-  readonly group: Pick<WorkResponse, 'attemptsMax' | 'readsOptions' | 'keepsResults'>;
+  readonly group: Pick<WorkResponse, 'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs'>;
   /** The JSON of the last progress. Earlier ones are not sent any more. */
   progress?: string;
   lockMs: number;
@@ -117,22 +117,22 @@ export function lockEndMs(fromMs: number, lockMs: number): number {
 
 /** One job for each acquired offset. */
 export function jobsOf(
-  { lockMs, attemptsMax, readsOptions, keepsResults }: WorkResponse,
-  delivery: WorkDelivery,
+  { lockMs, attemptsMax, readsOptions, keepsResults, retentionMs }: WorkResponse,
+  delivery: WorkDelivery & { readonly idOf: (offset: number) => string },
   lockedAtMs: number,
   platform: ClientPlatform,
 ): HeldJob[] {
-  const { partition, batches, ranges } = delivery;
+  const { partition, batches, ranges, idOf } = delivery;
   const receivedMs = platform.clock.monotonicMs();
   const untilMs = lockEndMs(lockedAtMs, lockMs);
-  const group = { attemptsMax, readsOptions, keepsResults };
+  const group = { attemptsMax, readsOptions, keepsResults, retentionMs };
   const jobs: HeldJob[] = [];
   let place = 0;
   let next = ranges[0]?.startOffset ?? Infinity;
   const add = (record: BatchRecord | undefined, fault?: string): void => {
     const { attempt = 0, endOffset = 0 } = ranges[place] ?? {};
     const lock: JobLock = { record, fault, receivedMs, group, lockMs, untilMs, renewal: 'none', isOver: false };
-    jobs.push(new HeldJob({ partition, offset: next, attempt }, lock));
+    jobs.push(new HeldJob({ id: idOf(next), partition, offset: next, attempt }, lock));
     next = next + 1 < endOffset ? next + 1 : (ranges[++place]?.startOffset ?? Infinity);
   };
   forEachBatch(batches, (at) => {

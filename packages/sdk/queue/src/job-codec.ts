@@ -1,7 +1,7 @@
 /** The key and the data of a job as the bytes of a record, and back. */
 import type { JobDescription, JobStatus } from '@ottla/admin';
 import { type Deserializer, InvalidOptionError, SerializationError, type Serializer } from '@ottla/client-core';
-import type { ProducerRecord } from '@ottla/producer';
+import { type ProducerRecord, type Receipt, receiptKey } from '@ottla/producer';
 import type { BatchRecord } from '@ottla/record-batch';
 import { RejectJobError } from './job.ts';
 import { reasonOf } from './thrown.ts';
@@ -24,6 +24,7 @@ export interface JobInfo<Data = unknown, Key = string | null> extends JobStatus 
 export type AnyTopic = QueueTopic<unknown, unknown, unknown, unknown>;
 export type JobRecord = ProducerRecord<Uint8Array, Uint8Array> & {
   readonly headers: readonly (readonly [string, Uint8Array | null])[];
+  [receiptKey]?: Receipt | undefined;
 };
 type Content = Pick<BatchRecord, 'key' | 'value' | 'headers'>;
 type Header = { readonly key: string; readonly value: Uint8Array | null };
@@ -94,4 +95,10 @@ export async function decodeJob(
     // Such a job is dead for that reason, and must not keep the dead ones from being listed.
     return { ...status, error: status.error ?? reasonOf(error), key: undefined, data: undefined };
   }
+}
+
+/** The producer will write the position of the record into the receipt. */
+export function withReceipt(record: JobRecord, receipt: Receipt): JobRecord {
+  record[receiptKey] = receipt;
+  return record;
 }

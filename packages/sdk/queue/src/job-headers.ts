@@ -1,4 +1,5 @@
 /** The options of a job as the headers of its record. Nodes follow its time, priority, id and attempts; workers the others. */
+import { parseJobId } from '@ottla/base';
 import { flagOption, InvalidOptionError, shown, textArgument, wordArgument } from '@ottla/client-core';
 import { msOf } from './duration.ts';
 import { customIdBytesMax, delayMsMax, timeoutMsMax } from './limits.ts';
@@ -46,7 +47,7 @@ export function headersOf(options: AddOptions<unknown>, dueMs: number | undefine
 }
 
 function checkCustomId(id: string): string {
-  if (/^\d+-\d+$/.test(textArgument('customId', id)))
+  if (/^\d+-\d+$/.test(textArgument('customId', id)) || parseJobId(id) !== undefined)
     throw new InvalidOptionError(
       `customId is ${shown(id)}, which looks like a partition and an offset; put a word before it`,
     );

@@ -13,6 +13,8 @@ type Waiter = (outcome?: Outcome) => void;
 /** One call of `result`. */
 interface Wait {
   isOver: boolean;
+  /** The first life of the topic at the first lookup. A topic that is created again has another one, and the same ids. */
+  originId?: string | undefined;
   wake: Waiter | undefined;
   reject(error: unknown): void;
 }
@@ -33,6 +35,8 @@ export class JobResults {
   /** By the id of the job. No set is empty. */
   readonly #waiters = new Map<string, Set<Waiter>>();
   readonly #listener = (event: QueueEvent): void => {
+    // The topic may be another one, whose next events have the ids of the awaited jobs.
+    if (event.type === 'missed') for (const { wake } of this.#waits) wake?.();
     if (event.type === 'missed' || event.type === 'progress') return;
     for (const waiter of this.#waiters.get(event.id) ?? []) waiter({ ...event, state: event.type });
   };
@@ -92,8 +96,14 @@ export class JobResults {
     this.#waiters.set(id, waiters.add(waiter));
     try {
       const job = await jobs.get(id, { record: false }).catch(unknownDuringOutage);
+      wait.originId ??= jobs.knownLife?.originId;
+      if (job !== 'unknown' && wait.originId !== (jobs.knownLife?.originId ?? wait.originId))
+        throw new JobFailedError('missing', `job ${id} is gone: its topic was deleted and created again`);
       if (job === undefined)
-        throw new JobFailedError('missing', `there is no job ${id}, or its outcome is not kept any more`);
+        throw new JobFailedError(
+          'missing',
+          (await jobs.whyGone(id)) ?? `there is no job ${id}, or its outcome is not kept any more`,
+        );
       if (job !== 'unknown' && (job.id !== id || !unfinished.includes(job.state))) return job;
       return await within(timers, resultCheckMs, event, () => undefined);
     } finally {

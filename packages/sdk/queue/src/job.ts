@@ -3,7 +3,7 @@ import { delayMsMax } from './limits.ts';
 
 /** One attempt at a job, as its handler sees it. */
 export interface Job<Data = unknown, Key = string | null> {
-  /** Partition and offset, such as "0-42". It is the same in all attempts, and unique only within this topic. */
+  /** Partition and offset, such as "0-42", after a restore also the life of the topic. It is the same in all attempts. Without `uniqueIds`, other topics have it too. */
   readonly id: string;
   /** The option of `add`. */
   readonly customId?: string | undefined;

@@ -1,4 +1,4 @@
-import { ErrorCode, errorByCode, type RpcError, type Timer } from '@ottla/base';
+import { ErrorCode, errorByCode, type RpcError, type Timer, type TopicLife } from '@ottla/base';
 import {
   type Connection,
   errorOfItem,
@@ -14,6 +14,7 @@ import { type Outcome, type OutcomeDetails, WorkStream, type WorkStreamEvents } 
 
 /** The calls from the streams to their worker. */
 export interface WorkerEvents {
+  idOf(life: TopicLife, partition: number, offset: number): string;
   /** How many more jobs the worker can take. */
   credit(): number;
   delivered(jobs: readonly HeldJob[]): void;
@@ -44,7 +45,8 @@ export class LeaderStreams implements WorkStreamEvents {
   #toRetry: Outcome[] = [];
   /** The leader of each partition by the last metadata; -1 if it has none. Each stream goes to one of them. */
   #leaders: readonly number[] = [];
-  #topicId: string | undefined;
+  /** Of the topic, for all streams. Undefined until the first one is opened. */
+  #life: TopicLife | undefined;
   /** When the topic was replaced by another one of its name. */
   #topicReplacedMs = -Infinity;
   #refreshedMs = -Infinity;
@@ -119,7 +121,8 @@ export class LeaderStreams implements WorkStreamEvents {
     if (response.leadersChanged) this.#refreshSoon();
     for (const problem of response.problems) this.#events.problem(errorOfItem(problem, `queue ${this.#start.topic}`));
     for (const delivery of response.deliveries) {
-      const jobs = jobsOf(response, delivery, stream.lockedAtMs(response), this.#connection.platform);
+      const idOf = (offset: number): string => this.#events.idOf(this.#life as TopicLife, delivery.partition, offset);
+      const jobs = jobsOf(response, { ...delivery, idOf }, stream.lockedAtMs(response), this.#connection.platform);
       stream.received += jobs.length;
       this.#events.delivered(jobs);
     }
@@ -234,8 +237,12 @@ export class LeaderStreams implements WorkStreamEvents {
     if (topic === undefined)
       throw new RequestFailedError(`topic ${name}: ${view.problems.get(name)?.message ?? 'it is unknown'}`);
     // The offsets of a deleted topic mean nothing in a new one of the same name.
-    if (this.#topicId !== undefined && this.#topicId !== topic.topicId) this.#topicReplacedMs = this.#nowMs;
-    this.#topicId = topic.topicId;
+    if (this.#life !== undefined && this.#life.id !== topic.life.id) {
+      this.#topicReplacedMs = this.#nowMs;
+      for (const stream of [...this.#streams.values()]) stream.drop();
+    }
+    this.#life = topic.life;
+    const start = { ...this.#start, lifeId: topic.life.id };
     const leaders = topic.partitions.map(({ partition }) => leaderOf(view, name, partition));
     const before = this.#leaders;
     this.#leaders = leaders.map((leader) => leader?.nodeId ?? -1);
@@ -243,7 +250,7 @@ export class LeaderStreams implements WorkStreamEvents {
     for (const stream of [...this.#streams.values()]) if (!this.#leaders.includes(stream.nodeId)) stream.drop();
     for (const leader of leaders)
       if (leader !== undefined && !this.#streams.has(leader.nodeId))
-        this.#streams.set(leader.nodeId, new WorkStream(this.#connection, leader, this.#start, this));
+        this.#streams.set(leader.nodeId, new WorkStream(this.#connection, leader, start, this));
     this.#events.locksMayBeLost((partition) => before[partition] !== this.#leaders[partition]);
     this.flushSoon();
   }

@@ -49,6 +49,8 @@ export interface QueueOptions extends ClientOptions {
   readonly partitions?: number;
   /** How long `add` and `schedule` try while the cluster does not answer. Default: 30 s. */
   readonly addTimeout?: Duration;
+  /** Whether ids always name the life of the topic, as in "0-42@1a2b3c4d5e6f". A topic that is created again then has other ids. Default: false. */
+  readonly uniqueIds?: boolean;
   /** How often a job is tried, from 1 to 255. Default: 5. */
   readonly attempts?: number;
   /** Default: exponential, from 1 s. */
@@ -139,6 +141,7 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
     group: true,
     partitions: true,
     addTimeout: true,
+    uniqueIds: true,
     attempts: true,
     backoff: true,
     lockDuration: true,

@@ -7,6 +7,7 @@ import {
   type QueueDescription,
   type ScheduleDescription,
 } from '@ottla/admin';
+import { jobIdOf } from '@ottla/base';
 import {
   type ClientOptions,
   type ClientPlatform,
@@ -21,10 +22,11 @@ import {
   timeoutArgument,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
+import { type Receipt } from '@ottla/producer';
 import { type Duration, msOf } from './duration.ts';
 import { EventFeed, type QueueListener } from './event-feed.ts';
 import type { JobHandler } from './job.ts';
-import { type AnyTopic, decodeJob, type JobInfo, type JobRecord, type QueueTopic } from './job-codec.ts';
+import { type AnyTopic, decodeJob, type JobInfo, type JobRecord, type QueueTopic, withReceipt } from './job-codec.ts';
 import { headersOf } from './job-headers.ts';
 import { JobResults } from './job-results.ts';
 import { JobSender } from './job-sender.ts';
@@ -60,6 +62,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** The name of the share group. */
   readonly group: string;
   readonly #topic: AnyTopic;
+  readonly #hasUniqueIds: boolean;
   readonly #client: ClientOptions;
   readonly #platform: ClientPlatform;
   readonly #admin: Admin;
@@ -85,6 +88,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       group = this.name,
       partitions,
       addTimeout = addMsDefault,
+      uniqueIds = false,
     } = objectArgument('options', options, 'an object, for example { attempts: 3 }');
     this.group = textArgument('group', group);
     const timeoutMs = msOf('addTimeout', addTimeout, 100, 86_400_000);
@@ -112,7 +116,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       setUp: this.#setUp,
       timeoutMs,
     });
-    this.#jobs = this.#admin.queues.jobs(this.group, this.name);
+    this.#jobs = this.#admin.queues.jobs(this.group, this.name, { uniqueIds });
+    this.#hasUniqueIds = uniqueIds;
     this.#feed = new EventFeed(this.#jobs, this.#platform, this.name);
     const setUp = (): Promise<void> => this.#withJobs(() => Promise.resolve());
     this.#results = new JobResults({ jobs: this.#jobs, feed: this.#feed, timers: this.#platform.timers, setUp });
@@ -123,10 +128,12 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
     checkNoSurplus(arguments.length - 2, 'add has no third argument; the call is add(data, { name, delay, … })');
     objectArgument('options', options, "an object, for example { delay: '5m' }");
+    const receipt: Receipt = {};
     const { partition, offset } = await this.#sender.send([{ ...options, data }], ([record]) =>
-      (options.transaction ?? this.#sender.producer).send(record as JobRecord),
+      (options.transaction ?? this.#sender.producer).send(withReceipt(record as JobRecord, receipt)),
     );
-    return `${partition}-${offset}`;
+    // The transaction may come from the producer of an earlier release.
+    return jobIdOf(receipt.position?.life ?? (await this.#jobs.life()), partition, offset, this.#hasUniqueIds);
   }
 
   /** Adds many jobs with one promise, which is much cheaper. After a rejection some may be stored, unless they are in a transaction. */
@@ -153,6 +160,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       client: this.#client,
       topic: this.#topic,
       group: this.group,
+      hasUniqueIds: this.#hasUniqueIds,
       concurrency: integerOption('concurrency', concurrency, 1),
       timeoutMs: timeout === undefined ? Infinity : msOf('timeout', timeout, 1, timeoutMsMax),
       checkConcurrency: (count) => this.#setUp.checkConcurrency(count),

@@ -31,6 +31,8 @@ interface Keeping {
 }
 
 const locksConfig = 'share.partition.max.record.locks';
+const keepConfig = 'retention.keep.unfinished';
+const retentionConfigs = [keepConfig, 'retention.ms', 'retention.bytes'];
 
 const hasError = (error: unknown, ...names: readonly string[]): boolean =>
   error instanceof OttlaClientError && names.includes(error.kafkaError ?? '');
@@ -173,14 +175,48 @@ export class SetUp {
   async #ensureTopic(): Promise<Keeping & { readonly isNew: boolean }> {
     const { admin, topic, partitions } = this.#parts;
     try {
-      return { ...keepingOf(await admin.describeConfigs({ type: 'topic', name: topic })), isNew: false };
+      const described = await admin.describeConfigs({ type: 'topic', name: topic });
+      const keeping = keepingOf(described);
+      const isKept = await this.#replaceDefaultRetention(topic, described, [keepConfig, 'true']);
+      return { ...keeping, retentionMs: isKept ? Infinity : keeping.retentionMs, isNew: false };
     } catch (error) {
       if (isDenied(error)) return { retentionMs: Number.NaN, isNew: false };
       if (!hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
     }
-    const configs = { 'retention.keep.unfinished': 'true' };
+    const configs = { [keepConfig]: 'true' };
     await admin.createTopics([{ name: topic, configs, ...(partitions === undefined ? {} : { partitions }) }]);
     return { retentionMs: Infinity, isNew: true };
+  }
+
+  /** Sets the config unless somebody has chosen a retention, and resolves with whether it has. Otherwise `ottla doctor` names the risk. */
+  async #replaceDefaultRetention(
+    topic: string,
+    configs: readonly ConfigDescription[],
+    [name, value]: readonly [string, string],
+  ): Promise<boolean> {
+    const { admin, platform } = this.#parts;
+    const isChosen = configs.some((one) => retentionConfigs.includes(one.name) && one.source !== 'default');
+    if (isChosen || keepingOf(configs).isCompacted === true) return false;
+    try {
+      await admin.alterConfigs({ type: 'topic', name: topic }, [{ name, operation: 'set', value }]);
+      platform.logger.info('queue.retention.set', { topic, config: `${name}=${value}` });
+      return true;
+    } catch (error) {
+      if (isRetriable(error)) throw error;
+      const hint = `the default retention deletes jobs; run "ottla config set topic ${topic} ${name}=${value}"`;
+      platform.logger.warn('queue.retention.not_set', { topic, reason: messageOf(error), hint });
+      return false;
+    }
+  }
+
+  /** For a topic that an administrator or an earlier release has created. */
+  async #keepDeadLetters(name: string): Promise<void> {
+    try {
+      const configs = await this.#parts.admin.describeConfigs({ type: 'topic', name });
+      await this.#replaceDefaultRetention(name, configs, ['retention.ms', '-1']);
+    } catch (error) {
+      if (!isDenied(error) && !hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
+    }
   }
 
   /** Resolves with the configs before the change. */
@@ -198,6 +234,8 @@ export class SetUp {
     const changed = Object.entries(wanted).filter(([name, value]) => own.get(name) !== value);
     const deadLetterTopic = changed.find(([name]) => name === deadLetterConfig)?.[1] ?? '';
     if (deadLetterTopic !== '') await this.#ensureDeadLetterTopic(deadLetterTopic);
+    const lettersTopic = wanted[deadLetterConfig] ?? '';
+    if (lettersTopic !== '' && deadLetterConfig in defaults) await this.#keepDeadLetters(lettersTopic);
     if (changed.length > 0)
       await admin.alterConfigs(
         resource,
@@ -208,7 +246,12 @@ export class SetUp {
 
   async #ensureDeadLetterTopic(name: string): Promise<void> {
     // A letter is larger than its job.
-    const configs = { 'errors.deadletterqueue.group.enable': 'true', 'max.message.bytes': String(2 * 1024 * 1024) };
+    const configs = {
+      'errors.deadletterqueue.group.enable': 'true',
+      'max.message.bytes': String(2 * 1024 * 1024),
+      'retention.ms': '-1',
+      'retention.bytes': '-1',
+    };
     await this.#parts.admin.createTopics([{ name, partitions: 1, configs }]).catch((error: unknown) => {
       if (!hasError(error, 'TOPIC_ALREADY_EXISTS')) throw error;
     });
@@ -246,6 +289,6 @@ function isRetriable(error: unknown): boolean {
 function keepingOf(configs: readonly ConfigDescription[]): Keeping {
   const valueOf = (config: string): string => configs.find(({ name }) => name === config)?.value ?? '';
   const retentionMs = Number(valueOf('retention.ms'));
-  const isKept = valueOf('retention.keep.unfinished') === 'true' || retentionMs < 0;
+  const isKept = valueOf(keepConfig) === 'true' || retentionMs < 0;
   return { retentionMs: isKept ? Infinity : retentionMs, isCompacted: valueOf('cleanup.policy').includes('compact') };
 }

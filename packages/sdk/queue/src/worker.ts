@@ -1,4 +1,4 @@
-import { randomUuid, type Timer } from '@ottla/base';
+import { jobIdOf, randomUuid, type Timer } from '@ottla/base';
 import {
   type ClientOptions,
   type ClientPlatform,
@@ -35,6 +35,7 @@ interface WorkerParts {
   readonly client: ClientOptions;
   readonly topic: AnyTopic;
   readonly group: string;
+  readonly hasUniqueIds: boolean;
   readonly concurrency: number;
   /** Of an attempt. Infinity: none. */
   readonly timeoutMs: number;
@@ -191,6 +192,7 @@ export class Worker {
       };
       this.#timer = undefined;
       this.#streams = new LeaderStreams(this.#connection, start, {
+        idOf: (life, partition, offset) => jobIdOf(life, partition, offset, this.#parts.hasUniqueIds),
         credit: () => (this.#isPaused ? 0 : Math.max(0, this.#concurrency + this.#prefetch - this.#heldCount)),
         delivered: (jobs) => this.#take(jobs),
         locksMayBeLost: (isAffected) => this.#renewLocksOf(isAffected),

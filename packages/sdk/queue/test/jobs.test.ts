@@ -320,3 +320,22 @@ test("BullMQ's forms of add and schedule are refused, and misplaced options get 
 
   expect(warnings).toEqual(['work ignores this option; use the option rateLimit of new Queue']);
 });
+
+test('under a rate limit, urgent jobs pass the background jobs of other partitions, and the rate is used', async () => {
+  await start();
+  const queue = queueOf({ partitions: 4, rateLimit: { max: 4, per: '10s' }, orderByKey: false });
+  await settle(
+    queue.addMany(
+      Array.from({ length: 40 }, (_, key) => ({ data: 'b', key: String(key), priority: 'background' as const })),
+    ),
+  );
+  const seen = collect(queue, undefined, 2);
+  await advance(5_000);
+
+  await settle(
+    queue.addMany(Array.from({ length: 10 }, () => ({ data: 'u', key: 'one', priority: 'urgent' as const }))),
+  );
+  await advance(33_000);
+
+  expect(seen.map((one) => one[0]).join('')).toBe('bbbbuuuuuuuuuubb');
+});

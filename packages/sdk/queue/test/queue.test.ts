@@ -266,7 +266,7 @@ test('a job with a delay of 30 days outlasts the default retention, which delete
 
 test('a delay beyond the retention of another topic is refused, until the topic keeps unfinished records', async () => {
   await start();
-  await settle(admin.createTopics([{ name: 'jobs' }]));
+  await settle(admin.createTopics([{ name: 'jobs', configs: { 'retention.ms': String(7 * dayMs) } }]));
   const queue = queueOf();
 
   await expect(settle(queue.add('x', { delay: '8d' }))).rejects.toThrow('set retention.keep.unfinished=true');
@@ -315,7 +315,7 @@ test('each run of a schedule is written once while leaders die, and missed runs 
 
 test('doctor names jobs that another topic has deleted unfinished', async () => {
   await start();
-  await settle(admin.createTopics([{ name: 'jobs' }]));
+  await settle(admin.createTopics([{ name: 'jobs', configs: { 'retention.ms': String(7 * dayMs) } }]));
   const queue = queueOf();
   await settle(queue.add('never', { delay: '6d' }));
   const worker = queue.work(() => undefined);

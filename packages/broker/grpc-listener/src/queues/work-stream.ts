@@ -17,7 +17,14 @@ import {
 import type { Caller } from '@ottla/login';
 import { ConfigResourceType, configOf, topicByName } from '@ottla/metadata-core';
 import { queuesService, type WorkOutcome, type WorkRequest, type WorkResponse, type WorkStart } from '@ottla/rpc';
-import { isUnreadable, type QueueSession, type SessionPartition, type Taken, type Verdict } from '@ottla/services';
+import {
+  isUnreadable,
+  lifeProblem,
+  type QueueSession,
+  type SessionPartition,
+  type Taken,
+  type Verdict,
+} from '@ottla/services';
 import { joined } from '../bytes.ts';
 import { giveUpCall } from '../guarded.ts';
 import { workOutcomesMax, workProblemMs, workRetryMs } from '../limits.ts';
@@ -62,6 +69,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   #leaders: string | undefined;
   /** As the last response has said. */
   #keepsResults = false;
+  #retentionMs: number | undefined;
   #recordsMax = 0;
   #sent = 0;
   #problemMs = -Infinity;
@@ -124,7 +132,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const { services, metadata } = this.#parts;
     const check = (): ProtocolOutcome | undefined =>
       services.queues.groups.refusal(this.#caller, groupId, 'read', [name]);
-    const refusal = check();
+    const refusal = check() ?? lifeProblem(metadata.image(), name, start.lifeId);
     if (refusal !== undefined) return refusal;
     const topic = topicByName(metadata.image(), name);
     if (topic === undefined) return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}.`);
@@ -158,6 +166,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       this.#abort(outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${name} was deleted.`));
       return;
     }
+    this.#retentionMs = services.queues.retentionMsOf(name);
     const { nodeId } = metadata.quorum.local();
     this.#partitions = leaders.flatMap((leader, partition) => (leader === nodeId ? [{ topicId, partition }] : []));
     if (this.#isMember && this.#leaders !== leaders.join()) this.#write({ leadersChanged: true });
@@ -297,6 +306,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
         attemptsMax: deliveriesMax,
         readsOptions,
         keepsResults: this.#keepsResults,
+        retentionMs: this.#retentionMs,
         deliveries: [],
         problems: [],
         leadersChanged: false,

@@ -1,7 +1,7 @@
 /** Writes records that have failed for good to the topic of their group, with Kafka's headers (KIP-1191). */
 import { nodeCaller } from '@ottla/admission';
-import { describeError, ErrorCode, releaseAll } from '@ottla/base';
-import { topicByName, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
+import { describeError, ErrorCode, jobIdOf, releaseAll, type TopicLife } from '@ottla/base';
+import { lifeOf, topicByName, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
 import { type Partition, topicNamed } from '@ottla/partitions';
 import type { DeadLetterIntent } from '@ottla/queue-core';
 import { type BatchRecord, type NewRecord, RecordBatchBuilder } from '@ottla/record-batch';
@@ -16,6 +16,7 @@ interface LetterSource {
   readonly groupId: string;
   readonly partition: Partition;
   readonly rules: ShareRules;
+  readonly life: TopicLife;
   readonly bytesPerOffset: number;
 }
 
@@ -29,7 +30,7 @@ const sentences = {
 /** Writes one batch with the first letters, and returns their offsets. Throws with the reason if it cannot. */
 export async function writeDeadLetters(
   context: QueuesContext,
-  source: LetterSource,
+  source: Omit<LetterSource, 'life'>,
   intents: readonly DeadLetterIntent[],
 ): Promise<number[]> {
   const { deadLetterTopic: topic } = source.rules;
@@ -41,7 +42,14 @@ export async function writeDeadLetters(
   if (partitions.length === 0 || !topicConfigValue(image, topic, context.defaults, takesDeadLetters))
     throw new Error(`topic ${topic} must exist and have ${takesDeadLetters.name}=true`);
   const allowedBytes = topicConfigValue(image, topic, context.defaults, topicConfigDeclarations.maxMessageBytes);
-  const { batch, offsets } = await lettersOf(context, source, intents, Math.min(allowedBytes, deadLetterBytesMax));
+  const own = image.topics.get(source.partition.topicId);
+  if (own === undefined) throw new Error('the topic of the jobs was deleted');
+  const { batch, offsets } = await lettersOf(
+    context,
+    { ...source, life: lifeOf(own) },
+    intents,
+    Math.min(allowedBytes, deadLetterBytesMax),
+  );
   const partition = source.partition.index % partitions.length;
   const leader = partitions[partition]?.leader;
   const result =
@@ -106,7 +114,7 @@ async function lettersOf(
 }
 
 function letterOf(
-  { groupId, partition }: LetterSource,
+  { groupId, partition, life }: LetterSource,
   { offset, deliveries, cause }: DeadLetterIntent,
   original: BatchRecord | undefined,
   omitted: 'unreadable' | 'too-large' | undefined,
@@ -118,6 +126,7 @@ function letterOf(
     group: groupId,
     'delivery.count': deliveries,
     cause: cause.kind,
+    ...(life.id === life.originId ? {} : { id: jobIdOf(life, partition.index, offset) }),
     ...(omitted === undefined ? {} : { omitted }),
   };
   const headers = [

@@ -10,6 +10,7 @@ import { shareRulesOf } from '../groups/share-rules.ts';
 import { queuesMeasuredMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
 import { unmeasured } from './measure-queue.ts';
+import { deadLettersExpire } from './queue-topics.ts';
 
 const tooMany = `One description measures at most ${queuesMeasuredMax} partitions; describe a single group.`;
 
@@ -39,7 +40,17 @@ export async function describeQueues(
       byLeader.set(leader, asked);
     }
     const { isPaused: paused, deadLetterTopic } = shareRulesOf(context, groupId);
-    return [{ groupId, topic: topic.name, workers: members, paused, deadLetterTopic, partitions: results }];
+    return [
+      {
+        groupId,
+        topic: topic.name,
+        workers: members,
+        paused,
+        deadLetterTopic,
+        deadLettersExpire: deadLettersExpire(context, deadLetterTopic),
+        partitions: results,
+      },
+    ];
   });
   await Promise.all(
     [...byLeader].map(async ([leader, asked]) => {

@@ -22,6 +22,7 @@ import { momentOf, pause } from './context.ts';
 import { detailsOf, readDetails } from './job-details.ts';
 import type { LedQueue } from './led-queue.ts';
 import type { SessionHost } from './queue-session.ts';
+import { lifeProblem } from './queue-topics.ts';
 import type { ShareGroupsService } from './share-groups-service.ts';
 
 type JobName = Pick<GetJobRequest, 'offset' | 'customId'>;
@@ -178,6 +179,8 @@ export class JobsService {
     const { groupId = '', topic = '', partition: index = 0 } = name ?? {};
     const refusal = this.#refusal(caller, groupId, topic);
     if (refusal !== undefined) return refusal;
+    const otherLife = lifeProblem(host.metadata.image(), topic, name?.lifeId);
+    if (otherLife !== undefined) return refusedWith(otherLife);
     const { partition, error } = findPartition(host, topicNamed(topic), index);
     if (partition?.isLeader !== true)
       return refused(partition === undefined ? error : ErrorCode.NOT_LEADER_OR_FOLLOWER);

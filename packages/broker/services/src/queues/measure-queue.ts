@@ -1,9 +1,9 @@
 /** What the leader of a partition does for descriptions and redrives. Both load the queue if necessary. */
 import { describeError, ErrorCode, type Offset, releaseAll } from '@ottla/base';
-import { findPartition, topicWithId } from '@ottla/partitions';
+import { findPartition, type Partition, topicWithId } from '@ottla/partitions';
 import { RecordBatchError } from '@ottla/record-batch';
 import { peerSharesService, type QueuePartition, type ShareAddress } from '@ottla/rpc';
-import { queueMeasureMsMax, queuesMeasuredPerTurnMax } from '../limits.ts';
+import { expiringJobsShare, queueMeasureMsMax, queuesMeasuredPerTurnMax } from '../limits.ts';
 import { pause } from './context.ts';
 import { dueMsOf } from './job-headers.ts';
 import type { LedQueue } from './led-queue.ts';
@@ -74,8 +74,21 @@ async function measure(host: SessionHost, address: ShareAddress): Promise<QueueP
     lost,
     lostAgoMs: lost === 0 ? 0 : Math.max(0, Math.floor(host.clock.wallMs()) - lostAtMs),
     full: (core.isFull && backlog > 0) || (!core.mayBegin && ready > 0),
-    oldestReadyMs: firstOffset === Infinity ? 0 : await ageOf(host, queue, firstOffset as Offset),
+    tooManyKeys: core.jobs.hasTooManyKeys,
+    oldestReadyMs: firstOffset === Infinity ? 0 : await ageOf(host, partition, firstOffset, rules.readsDelays),
+    expiring: await isExpiring(host, queue),
   };
+}
+
+/** An estimate that warns early: the age of the oldest unfinished record at the end of the longest wait, and the size from it on. */
+async function isExpiring(host: SessionHost, { core, partition, readEnd, bytesPerOffset }: LedQueue): Promise<boolean> {
+  const { keepsUnfinished, retentionMs, retentionBytes } = partition.log.settings;
+  if (core === undefined || keepsUnfinished === true || core.startOffset >= readEnd) return false;
+  if (retentionBytes >= 0 && (readEnd - core.startOffset) * bytesPerOffset > expiringJobsShare * retentionBytes)
+    return true;
+  if (retentionMs < 0) return false;
+  const waitMs = Math.max(0, core.jobs.lastDueMs() - host.clock.wallMs());
+  return waitMs + (await ageOf(host, partition, core.startOffset, false)) > expiringJobsShare * retentionMs;
 }
 
 /** The queue with the stored state that the asker has seen, or a later one. */
@@ -96,10 +109,10 @@ async function currentQueue(host: SessionHost, address: ShareAddress): Promise<L
 }
 
 /** The time since the record was added or due. */
-async function ageOf(host: SessionHost, { partition, rules }: LedQueue, offset: Offset): Promise<number> {
+async function ageOf(host: SessionHost, partition: Partition, offset: number, countsFromDue: boolean): Promise<number> {
   const read = await partition.records.read({
     waitsForBucket: false,
-    startOffset: offset,
+    startOffset: offset as Offset,
     endOffsetMax: partition.log.writtenEndOffset,
     bytesMax: 1,
     minOneBatch: true,
@@ -108,7 +121,7 @@ async function ageOf(host: SessionHost, { partition, rules }: LedQueue, offset: 
   try {
     for (const cursor = await openBatch(host, read.chunks[0]); cursor.next(); ) {
       if (cursor.offset < offset) continue;
-      const sinceMs = Math.max(cursor.timestampMs, (rules.readsDelays && dueMsOf(cursor.headers())) || 0);
+      const sinceMs = Math.max(cursor.timestampMs, (countsFromDue && dueMsOf(cursor.headers())) || 0);
       return sinceMs <= 0 ? 0 : Math.max(0, Math.round(host.clock.wallMs() - sinceMs));
     }
     return 0;

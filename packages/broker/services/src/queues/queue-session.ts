@@ -113,9 +113,11 @@ export class QueueSession {
       else queues.push(queue);
     }
     // An urgent record also passes the backlog of other partitions. The sort keeps the order among equals.
-    const ranked = queues.map((queue) => ({ queue, priority: queue.core?.nextPriority(this.#holder) ?? -Infinity }));
-    for (const { queue } of ranked.sort((one, other) => other.priority - one.priority || 0)) {
+    const ranked = queues.map((queue) => ({ queue, priority: this.#priorityOf(queue) }));
+    ranked.sort((one, other) => other.priority - one.priority || 0);
+    for (const { queue, priority } of ranked) {
       if (left === 0) break;
+      if (queue.rules.rate.max > 0 && priority > -Infinity && !this.#claimRate(queue, priority, ranked)) continue;
       const at = { topicId: queue.partition.topicId, partition: queue.partition.index };
       queue.dropDeletedRecords();
       const { core, waiters } = queue;
@@ -156,6 +158,29 @@ export class QueueSession {
     }
     this.#queues.clear();
     this.changed();
+  }
+
+  #priorityOf({ core }: LedQueue): number {
+    return core?.nextPriority(this.#holder) ?? -Infinity;
+  }
+
+  /**
+   * The partitions of a topic share its rate. A background record must not use a permit while an urgent one of another partition waits
+   * for one. False if this partition must wait for that reason; otherwise it gets the permits of those with lower priorities.
+   */
+  #claimRate(
+    queue: LedQueue,
+    priority: number,
+    ranked: readonly { readonly queue: LedQueue; readonly priority: number }[],
+  ): boolean {
+    queue.core?.advance(momentOf(this.#host));
+    for (const other of ranked) {
+      const { core, partition } = other.queue;
+      if (core === undefined || partition.topicId !== queue.partition.topicId) continue;
+      if (other.priority > priority && this.#priorityOf(other.queue) > priority) return false;
+      if (other.priority < priority) queue.core?.rate.takeFrom(core.rate);
+    }
+    return true;
   }
 
   #find(caller: Caller, at: SessionPartition): LedQueue | PartitionFailure {

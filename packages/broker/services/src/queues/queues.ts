@@ -14,6 +14,7 @@ import { QueueMetrics } from './queue-metrics.ts';
 import { QueueRetention } from './queue-retention.ts';
 import { QueueSession, type SessionHost } from './queue-session.ts';
 import { serveStore } from './queue-store.ts';
+import { jobRetentionMs } from './queue-topics.ts';
 import { servePermits } from './rate-permits.ts';
 import { ShareGroupsService } from './share-groups-service.ts';
 
@@ -78,6 +79,11 @@ export class Queues implements HostedCoordinator {
 
   rulesOf(groupId: string): ShareRules {
     return shareRulesOf(this.#host, groupId);
+  }
+
+  /** The age at which the topic deletes an unfinished job; undefined if it does not. */
+  retentionMsOf(topic: string): number | undefined {
+    return jobRetentionMs(this.#host, topic);
   }
 
   /** Calls the function after changes of partitions or configs, and when the broker stops. Returns the function that ends that. */

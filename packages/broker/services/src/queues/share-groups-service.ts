@@ -10,6 +10,7 @@ import { shareRulesOf } from '../groups/share-rules.ts';
 import type { QueuesContext } from './context.ts';
 import { describeQueues } from './describe-queues.ts';
 import { callCoordinator, listedShares, listShares } from './queue-store.ts';
+import { lifeProblem } from './queue-topics.ts';
 
 /** A member whose heartbeats this node sends. */
 export interface Worker {
@@ -188,8 +189,12 @@ export class ShareGroupsService {
   }
 
   /** Returns the number of records. After an error some may be redriven, and a repetition does the rest. */
-  async redrive(caller: Caller, { groupId, topic, partition, offset }: RedriveRequest): Promise<Submitted<number>> {
-    const refusal = this.refusal(caller, groupId, 'read', [topic]);
+  async redrive(
+    caller: Caller,
+    { groupId, topic, partition, offset, lifeId }: RedriveRequest,
+  ): Promise<Submitted<number>> {
+    const refusal =
+      this.refusal(caller, groupId, 'read', [topic]) ?? lifeProblem(this.#context.metadata.image(), topic, lifeId);
     if (refusal !== undefined) return refused(refusal);
     const state = topicByName(this.#context.metadata.image(), topic);
     if (state?.partitions[partition ?? 0] === undefined) return refused(noTopic(topic, partition));

@@ -25,6 +25,8 @@ export interface JobPartition {
   readonly groupId: string;
   readonly topic: string;
   readonly partition: number;
+  /** The id of the topic's life that the offsets belong to. With another one, the call fails with NOT_LEADER_OR_FOLLOWER. */
+  readonly lifeId?: string | undefined;
 }
 
 /** Encodes and decodes {@link JobPartition}. */
@@ -34,6 +36,10 @@ export const JobPartition: MessageCodec<JobPartition> = {
 };
 
 export function writeJobPartition(writer: ProtoWriter, message: JobPartition): void {
+  if (message.lifeId !== undefined) {
+    writer.string(message.lifeId);
+    writer.tag(34);
+  }
   if (message.partition !== 0) {
     writer.int32(message.partition);
     writer.tag(24);
@@ -52,6 +58,7 @@ export function readJobPartition(reader: ProtoReader): JobPartition {
   let groupId: string = '';
   let topic: string = '';
   let partition: number = 0;
+  let lifeId: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -64,11 +71,14 @@ export function readJobPartition(reader: ProtoReader): JobPartition {
       case 24:
         partition = reader.int32();
         break;
+      case 34:
+        lifeId = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, topic, partition };
+  return { groupId, topic, partition, lifeId };
 }
 
 /** Times are milliseconds since the epoch. */
@@ -84,6 +94,7 @@ export interface JobDetails {
    * worker: none is free. time: its delay. backoff: the wait after a failure. key, customId: an earlier job with the same.
    * keyConcurrency, keyRate, rate, locks: a limit of the group. resume: the group is paused. deadLetters: they are not
    * written yet. memory: the coordinator has none. read: the leader has not read the job yet. transaction: an open one.
+   * keyWindows: too many other keys are in a window of their rate limit.
    */
   readonly waitsFor?: string | undefined;
   /** The end of that wait if it is known, of the lock of an active job, or of the time in which a dead one can be redriven. */

@@ -128,6 +128,8 @@ export interface WorkStart {
    * worker sends an outcome for each record: some libraries end their side of a call before they cancel it.
    */
   readonly keepsLocks?: boolean | undefined;
+  /** The id of the topic's life that the offsets belong to. With another one, the call fails with NOT_LEADER_OR_FOLLOWER. */
+  readonly lifeId?: string | undefined;
 }
 
 /** Encodes and decodes {@link WorkStart}. */
@@ -137,6 +139,10 @@ export const WorkStart: MessageCodec<WorkStart> = {
 };
 
 export function writeWorkStart(writer: ProtoWriter, message: WorkStart): void {
+  if (message.lifeId !== undefined) {
+    writer.string(message.lifeId);
+    writer.tag(50);
+  }
   if (message.keepsLocks !== undefined) {
     writer.bool(message.keepsLocks);
     writer.tag(40);
@@ -165,6 +171,7 @@ export function readWorkStart(reader: ProtoReader): WorkStart {
   let memberId: string = '';
   const requiredConfigs: string[] = [];
   let keepsLocks: boolean | undefined;
+  let lifeId: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -184,11 +191,14 @@ export function readWorkStart(reader: ProtoReader): WorkStart {
       case 40:
         keepsLocks = reader.bool();
         break;
+      case 50:
+        lifeId = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, topic, memberId, requiredConfigs, keepsLocks };
+  return { groupId, topic, memberId, requiredConfigs, keepsLocks, lifeId };
 }
 
 /** The outcome of successive records. It is valid on any stream to the leader of the partition, also to a new leader. */
@@ -319,6 +329,8 @@ export interface WorkResponse {
   readonly readsOptions: boolean;
   /** The group keeps results. */
   readonly keepsResults: boolean;
+  /** The age at which the topic deletes a record although it is unfinished. Absent: it does not. */
+  readonly retentionMs?: number | undefined;
 }
 
 /** Encodes and decodes {@link WorkResponse}. */
@@ -329,6 +341,10 @@ export const WorkResponse: MessageCodec<WorkResponse> = {
 };
 
 export function writeWorkResponse(writer: ProtoWriter, message: WorkResponse): void {
+  if (message.retentionMs !== undefined) {
+    writer.int64(message.retentionMs);
+    writer.tag(80);
+  }
   if (message.keepsResults) {
     writer.bool(message.keepsResults);
     writer.tag(72);
@@ -389,6 +405,7 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
   const problems: ItemError[] = [];
   let readsOptions: boolean = false;
   let keepsResults: boolean = false;
+  let retentionMs: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -430,11 +447,14 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
       case 72:
         keepsResults = reader.bool();
         break;
+      case 80:
+        retentionMs = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults };
+  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults, retentionMs };
 }
 
 /** The message WorkDelivery. */
@@ -752,6 +772,8 @@ export interface QueueDescription {
   /** Empty: none. */
   readonly deadLetterTopic: string;
   readonly partitions: readonly QueuePartition[];
+  /** The topic for dead letters deletes them, by a retention that is not set on the topic itself. */
+  readonly deadLettersExpire?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link QueueDescription}. */
@@ -761,6 +783,10 @@ export const QueueDescription: MessageCodec<QueueDescription> = {
 };
 
 export function writeQueueDescription(writer: ProtoWriter, message: QueueDescription): void {
+  if (message.deadLettersExpire !== undefined) {
+    writer.bool(message.deadLettersExpire);
+    writer.tag(56);
+  }
   for (let index = message.partitions.length - 1; index >= 0; index -= 1) {
     const mark6 = writer.written;
     writeQueuePartition(writer, message.partitions[index] as QueuePartition);
@@ -796,6 +822,7 @@ export function readQueueDescription(reader: ProtoReader): QueueDescription {
   let paused: boolean = false;
   let deadLetterTopic: string = '';
   const partitions: QueuePartition[] = [];
+  let deadLettersExpire: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -821,11 +848,14 @@ export function readQueueDescription(reader: ProtoReader): QueueDescription {
         reader.leave(outer);
         break;
       }
+      case 56:
+        deadLettersExpire = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, topic, workers, paused, deadLetterTopic, partitions };
+  return { groupId, topic, workers, paused, deadLetterTopic, partitions, deadLettersExpire };
 }
 
 /** The message QueuePartition. */
@@ -857,6 +887,10 @@ export interface QueuePartition {
   readonly lostAgoMs: number;
   /** Offsets from the first record of an open transaction on. They wait for its end, and are in no other count. */
   readonly uncommitted: number;
+  /** Records of further keys wait, because too many keys are in a window of their rate limit. */
+  readonly tooManyKeys?: boolean | undefined;
+  /** The retention of the topic may delete unfinished records before their turn. */
+  readonly expiring?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link QueuePartition}. */
@@ -866,6 +900,14 @@ export const QueuePartition: MessageCodec<QueuePartition> = {
 };
 
 export function writeQueuePartition(writer: ProtoWriter, message: QueuePartition): void {
+  if (message.expiring !== undefined) {
+    writer.bool(message.expiring);
+    writer.tag(128);
+  }
+  if (message.tooManyKeys !== undefined) {
+    writer.bool(message.tooManyKeys);
+    writer.tag(120);
+  }
   if (message.uncommitted !== 0) {
     writer.int64(message.uncommitted);
     writer.tag(112);
@@ -941,6 +983,8 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
   let full: boolean = false;
   let lostAgoMs: number = 0;
   let uncommitted: number = 0;
+  let tooManyKeys: boolean | undefined;
+  let expiring: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -989,11 +1033,17 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
       case 112:
         uncommitted = reader.int64();
         break;
+      case 120:
+        tooManyKeys = reader.bool();
+        break;
+      case 128:
+        expiring = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full, lostAgoMs, uncommitted };
+  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full, lostAgoMs, uncommitted, tooManyKeys, expiring };
 }
 
 /** The message RedriveRequest. */
@@ -1004,6 +1054,8 @@ export interface RedriveRequest {
   readonly partition?: number | undefined;
   /** Only the record at this offset of the topic. It needs `partition`. */
   readonly offset?: number | undefined;
+  /** The id of the topic's life that the offsets belong to. With another one, the call fails with NOT_LEADER_OR_FOLLOWER. */
+  readonly lifeId?: string | undefined;
 }
 
 /** Encodes and decodes {@link RedriveRequest}. */
@@ -1013,6 +1065,10 @@ export const RedriveRequest: MessageCodec<RedriveRequest> = {
 };
 
 export function writeRedriveRequest(writer: ProtoWriter, message: RedriveRequest): void {
+  if (message.lifeId !== undefined) {
+    writer.string(message.lifeId);
+    writer.tag(42);
+  }
   if (message.offset !== undefined) {
     writer.int64(message.offset);
     writer.tag(32);
@@ -1036,6 +1092,7 @@ export function readRedriveRequest(reader: ProtoReader): RedriveRequest {
   let topic: string = '';
   let partition: number | undefined;
   let offset: number | undefined;
+  let lifeId: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1051,11 +1108,14 @@ export function readRedriveRequest(reader: ProtoReader): RedriveRequest {
       case 32:
         offset = reader.int64();
         break;
+      case 42:
+        lifeId = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, topic, partition, offset };
+  return { groupId, topic, partition, offset, lifeId };
 }
 
 /** The message RedriveResponse. */

@@ -122,7 +122,10 @@ async function drain(
 
 async function existing(jobs: JobAdmin, group: string, id: string): Promise<JobDescription> {
   const job = await jobs.get(id);
-  if (job === undefined) throw new Error(`queue ${group} has no job ${id}; "ottla queue jobs ${group}" lists its jobs`);
+  if (job === undefined)
+    throw new Error(
+      (await jobs.whyGone(id)) ?? `queue ${group} has no job ${id}; "ottla queue jobs ${group}" lists its jobs`,
+    );
   return job;
 }
 

@@ -1,5 +1,7 @@
 /** `ottla queue list, describe, pause, resume, redrive`. */
-import type { QueueCounts, QueueDescription, QueuePartition } from '@ottla/admin';
+
+import { type QueueCounts, type QueueDescription, type QueuePartition, queueRisks } from '@ottla/admin';
+import { parseJobId } from '@ottla/base';
 import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { notice, printJson, printLines } from '../output/print.ts';
@@ -80,6 +82,7 @@ async function describe(group: string, flags: ClientFlags): Promise<void> {
 }
 
 function reportUnknown(queues: readonly QueueDescription[], flags: ClientFlags): void {
+  if (flags.json !== true) for (const { found, remedy } of queues.flatMap(queueRisks)) notice(`${found}; ${remedy}`);
   for (const { group, topic, partitions, uncommitted } of queues) {
     if (uncommitted > 0 && flags.json !== true)
       notice(
@@ -109,7 +112,7 @@ async function redrive(
   group: string,
   flags: ClientFlags & { readonly topic?: string; readonly job?: string },
 ): Promise<void> {
-  if (flags.job !== undefined && !/^\d+-\d+$/.test(flags.job))
+  if (flags.job !== undefined && parseJobId(flags.job) === undefined)
     throw new UsageError(
       `--job is a partition and an offset, such as 0-42; "ottla queue job ${group} ID" shows them for a customId`,
     );

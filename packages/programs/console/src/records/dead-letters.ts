@@ -36,7 +36,7 @@ export function deadJobOf({ headers }: Letter): Readonly<Record<'queue' | 'id' |
     headers.findLast(({ key }) => key === `__dlq.errors.${name}`)?.value ?? undefined;
   const [queue, partition, offset] = [of('group'), of('partition'), of('offset')];
   if (queue === undefined || partition === undefined || offset === undefined) return undefined;
-  return { queue, id: `${partition}-${offset}`, error: of('message') ?? of('cause') ?? '' };
+  return { queue, id: of('id') ?? `${partition}-${offset}`, error: of('message') ?? of('cause') ?? '' };
 }
 
 /** Throws for a record that names no topic. */

@@ -68,7 +68,12 @@ const getJob: Operation = {
   answer: job,
   run: async (call) => {
     const found = await jobsOf(call).get(call.param('job'));
-    if (found === undefined) throw new HttpError(404, `queue ${call.param('queue')} has no job ${call.param('job')}`);
+    if (found === undefined)
+      throw new HttpError(
+        404,
+        (await jobsOf(call).whyGone(call.param('job'))) ??
+          `queue ${call.param('queue')} has no job ${call.param('job')}`,
+      );
     return jobJson(found);
   },
 };

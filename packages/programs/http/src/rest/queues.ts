@@ -16,6 +16,8 @@ const counts = {
   lost: integer('Removed from the topic while they were unfinished.'),
   oldestReadyMs: integer('The time for which the first ready job has waited.'),
   full: flag('A node has no memory for more unfinished jobs, so newer ones are not delivered.'),
+  'tooManyKeys?': flag('Jobs of further keys wait, because too many keys are in a window of their rate limit.'),
+  'expiring?': flag('The retention of the topic may delete unfinished jobs before their turn.'),
 };
 
 const queues = members({
@@ -26,6 +28,7 @@ const queues = members({
       workers: integer(),
       paused: flag(),
       'deadLetterTopic?': text(),
+      'deadLettersExpire?': flag('The topic for dead letters deletes them, by a retention that is not its own.'),
       ...counts,
       partitions: list(
         members({

@@ -222,6 +222,61 @@ test('a queue runs only the jobs that were unfinished at the point', async () =>
   expect(done).toEqual([1, 3, 5, 0, 2, 4]);
 });
 
+test.each([
+  { how: 'replaced', groups: false, runs: ['waits', 'new'], schedules: ['later'] },
+  { how: 'replaced', groups: true, runs: ['waits', 'cancelled later', 'new'], schedules: ['later'] },
+  { how: 'deleted', groups: false, runs: ['waits', 'cancelled later', 'new'], schedules: ['early'] },
+])(
+  'a queue that is $how (groups: $groups) has its states, results and schedules, and no id means another job',
+  async ({ how, groups, runs, schedules }) => {
+    const world = await World.started({ 'auto.create.topics.enable': 'false' });
+    const queue = new Queue<string>('jobs', { ...world.client(), keepResults: '1h', attempts: 1, partitions: 1 });
+    const ran: string[] = [];
+    queue.work(({ data, id }) => {
+      ran.push(data);
+      if (data === 'dead') throw new Error('no');
+      return `${data} ${id}`;
+    });
+    const add = (data: string, delay = 0): Promise<string> => world.settle(queue.add(data, { delay }));
+    const result = (id: string): Promise<unknown> => world.settle(queue.result(id).catch(String));
+    const hourMs = 3_600_000;
+    const ended = [await add('done'), await add('dead'), await add('cancelled', hourMs)];
+    const waiting = [await add('waits', hourMs), await add('cancelled later', hourMs)];
+    await world.settle(queue.cancel('0-2'));
+    await world.settle(queue.schedule('early', { every: '1h' }, 'run'));
+    await result('0-1');
+    const point = await world.point();
+    await world.settle(
+      Promise.all([queue.cancel('0-4'), queue.unschedule('early'), queue.schedule('later', { every: '1h' }, 'run')]),
+    );
+    const gone = await add('gone');
+    await result(gone);
+    ran.length = 0;
+
+    if (how === 'deleted') await world.settle(world.admin.deleteTopics(['jobs']));
+    await world.restore('jobs', { point, groups, replace: true });
+
+    const added = await add('new', hourMs);
+    expect(added).toMatch(`${gone}@`);
+    expect(await world.settle(Promise.all([queue.cancel(gone), queue.getJob(gone), queue.redrive(gone)]))).toEqual([
+      false,
+      undefined,
+      0,
+    ]);
+    for (const id of [...waiting, added]) await world.settle(queue.promote(id));
+    expect([await result(added), await result('0-0')]).toEqual([`new ${added}`, 'done 0-0']);
+    expect(await result(gone)).toContain('was restored from a point before it');
+    expect(ran).toEqual(runs);
+    const jobs = await world.settle(Promise.all(ended.map((id) => queue.getJob(id))));
+    expect(jobs.map((job) => job?.state)).toEqual(['completed', 'dead', 'cancelled']);
+
+    await world.restore('jobs', { point: await world.point(), replace: true });
+
+    expect(await world.settle(queue.getJob(added))).toMatchObject({ id: added, state: 'completed' });
+    expect((await world.settle(queue.schedules())).map(({ name }) => name)).toEqual(schedules);
+  },
+);
+
 test('a refused restore deletes nothing, and one with a lost object stays closed and out of new points until the object is back', async () => {
   const world = await World.started({ 'remote.sweep.interval.ms': '3600000' });
   await world.create('t', {});

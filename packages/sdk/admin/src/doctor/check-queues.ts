@@ -8,7 +8,7 @@ const check = 'queues';
 
 /** A cluster without queues has no finding. */
 export function checkQueues(queues: readonly QueueDescription[]): readonly Finding[] {
-  const findings = queues.flatMap(findingsOf);
+  const findings = queues.flatMap((queue) => [...findingsOf(queue), ...queueRisks(queue)]);
   return findings.length > 0 || queues.length === 0
     ? findings
     : [fine(check, undefined, `${counted(queues.length, 'queue')}, none is stuck`)];
@@ -24,6 +24,13 @@ function findingsOf(queue: QueueDescription): Finding[] {
       'warning',
       `has lost ${counted(lost, 'unfinished record')} that topic ${topic} has deleted`,
       'set retention.keep.unfinished=true on the topic, and do not compact it; this warning ends a week after the last loss',
+    );
+  const unknown = queue.partitions.filter(({ error }) => error !== undefined);
+  if (unknown.length > 0)
+    add(
+      'warning',
+      `could not be checked in ${counted(unknown.length, 'partition')} of ${topic}: ${unknown[0]?.error}`,
+      `look again with "ottla queue describe ${group}"`,
     );
   if (full)
     add(
@@ -49,5 +56,32 @@ function findingsOf(queue: QueueDescription): Finding[] {
       remedy,
     );
   }
+  return findings;
+}
+
+/** The dangers that the counts of a queue do not show. */
+export function queueRisks(queue: QueueDescription): Finding[] {
+  const { group, topic, deadLetterTopic } = queue;
+  const findings: Finding[] = [];
+  const add = (level: Finding['level'], found: string, remedy: string): void =>
+    void findings.push({ level, check, node: undefined, found: `group ${group} ${found}`, remedy });
+  if (queue.tooManyKeys === true)
+    add(
+      'problem',
+      `gets no records of ${topic} with further keys, because a partition has too many keys in a window of keyRateLimit`,
+      `shorten the window with "ottla config set group ${group} share.key.rate.window.ms=…" and in the workers, or use fewer keys`,
+    );
+  if (queue.expiring === true)
+    add(
+      'warning',
+      `has unfinished records that the retention of topic ${topic} may delete before their turn`,
+      `keep them with "ottla config set topic ${topic} retention.keep.unfinished=true"`,
+    );
+  if (queue.deadLettersExpire === true)
+    add(
+      'warning',
+      `loses its dead letters to the default retention of topic ${deadLetterTopic}`,
+      `keep them with "ottla config set topic ${deadLetterTopic} retention.ms=-1", or set a time there`,
+    );
   return findings;
 }

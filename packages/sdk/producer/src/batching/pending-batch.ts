@@ -1,6 +1,9 @@
 /** A batch until its result is known. It collects records, is encoded once, and informs its waiters once. */
+
+import { type TopicLife } from '@ottla/base';
 import type { OttlaClientError } from '@ottla/client-core';
 import type { BatchProducer, NewRecord, RecordBatchBuilder } from '@ottla/record-batch';
+import { type Receipt } from '../record.ts';
 
 /** The position of a stored batch. */
 export interface BatchResult {
@@ -46,6 +49,8 @@ export class PendingBatch {
   readonly createdAtMs: number;
   readonly builder: RecordBatchBuilder;
   readonly waiters: BatchWaiter[] = [];
+  /** By the index in this batch. Only the records that have one. */
+  receipts: Receipt[] | undefined;
   /** The encoded batch, after the first attempt to send it. */
   bytes: Uint8Array | undefined;
   /** The producer's id, its epoch and the first sequence number, once they are assigned. */
@@ -88,10 +93,13 @@ export class PendingBatch {
     return false;
   }
 
-  stored(result: Omit<BatchResult, 'firstIndex'>): void {
+  stored(result: Omit<BatchResult, 'firstIndex'>, life: TopicLife): void {
     const { topic, partition, baseOffset, logAppendTimeMs } = result;
     // All waiters share one object: with single sends, a batch has as many waiters as records.
     const shared: BatchResult = { topic, partition, baseOffset, logAppendTimeMs, firstIndex: this.firstIndex };
+    this.receipts?.forEach((receipt, index) => {
+      receipt.position = { partition, offset: offsetOf(shared, this.firstIndex + index), life };
+    });
     for (const waiter of this.waiters) waiter.stored(shared);
   }
 

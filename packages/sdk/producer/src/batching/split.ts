@@ -33,6 +33,7 @@ export function splitBatch(
       half.producer = { ...producer, baseSequence: (producer.baseSequence + from) % sequenceCount };
       builder.setProducer(half.producer);
     }
+    half.receipts = whole.receipts?.slice(from, from + half.recordCount);
     takeWaiters(whole.waiters, half);
     return half;
   });

@@ -1,5 +1,5 @@
 /** Selects the batches for the next requests. It removes them from their queues and sends nothing. */
-import type { ClusterView, ServerAddress } from '@ottla/client-core';
+import { type ClusterView, type ServerAddress, type TopicView } from '@ottla/client-core';
 import type { PartitionQueue } from '../batching/partition-queue.ts';
 import type { PendingBatch } from '../batching/pending-batch.ts';
 import { recordOverheadBytesMax } from '../limits.ts';
@@ -10,7 +10,7 @@ import type { ProduceStream } from './node-lane.ts';
 export interface Collected {
   readonly nodeId: number;
   readonly stream: ProduceStream;
-  readonly batches: { readonly queue: PartitionQueue; readonly batch: PendingBatch; readonly topicId: string }[];
+  readonly batches: { readonly queue: PartitionQueue; readonly batch: PendingBatch; readonly topic: TopicView }[];
 }
 
 export interface Collecting {
@@ -73,7 +73,7 @@ class Round implements Collecting {
       const request = this.#requestFor(queue, this.#laneOf(leader.nodeId, leader.address));
       const batch = request === undefined ? undefined : queue.take();
       if (request === undefined || batch === undefined) return;
-      request.batches.push({ queue, batch, topicId: leader.topicId });
+      request.batches.push({ queue, batch, topic: leader.topic });
     }
   }
 
@@ -111,10 +111,10 @@ class Round implements Collecting {
 
   #leaderOf(
     queue: PartitionQueue,
-  ): { readonly nodeId: number; readonly address: ServerAddress; readonly topicId: string } | undefined {
+  ): { readonly nodeId: number; readonly address: ServerAddress; readonly topic: TopicView } | undefined {
     const topic = this.#view.topics.get(queue.topic);
     const nodeId = topic?.partitions[queue.partition]?.leaderId ?? -1;
     const address = this.#view.nodes.get(nodeId);
-    return topic === undefined || address === undefined ? undefined : { nodeId, address, topicId: topic.topicId };
+    return topic === undefined || address === undefined ? undefined : { nodeId, address, topic };
   }
 }

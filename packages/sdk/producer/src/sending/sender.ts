@@ -34,7 +34,7 @@ export interface SenderEvents {
   loginRefused(error: OttlaClientError): void;
 }
 
-type Sent = { readonly queue: PartitionQueue; readonly batch: PendingBatch };
+type Sent = Collected['batches'][number];
 
 export class Sender {
   readonly #connection: Connection;
@@ -202,7 +202,7 @@ export class Sender {
   #send(collected: Collected, nowMs: number): void {
     const { nodeId, stream, batches } = collected;
     for (const { queue, batch } of batches) this.#finish(queue, batch);
-    const partitions = batches.map(({ batch, topicId }) => ({
+    const partitions = batches.map(({ batch, topic: { topicId } }) => ({
       topic: batch.topic,
       topicId,
       partition: batch.partition,
@@ -275,10 +275,13 @@ export class Sender {
     if (batch.attempts === 0) batch.builder.release();
     // On Node 20, a spread with further fields is slow, and this runs for each batch.
     const { topic, partition } = batch;
-    batch.stored({ topic, partition, baseOffset: result.baseOffset, logAppendTimeMs: result.logAppendTimeMs });
+    batch.stored(
+      { topic, partition, baseOffset: result.baseOffset, logAppendTimeMs: result.logAppendTimeMs },
+      sent.topic.life,
+    );
   }
 
-  #retryOrFail({ queue, batch }: Sent, failure: Failure, reason: string, result?: ProducePartitionResult): void {
+  #retryOrFail({ queue, batch, topic }: Sent, failure: Failure, reason: string, result?: ProducePartitionResult): void {
     const nowMs = this.#nowMs();
     const plan = planAnswer(failure, {
       attempts: batch.attempts + 1,
@@ -297,11 +300,14 @@ export class Sender {
       case 'stored':
         queue.stored(batch);
         this.#accumulator.release(queue, batch);
-        batch.stored({
-          ...place(batch),
-          baseOffset: result?.baseOffset ?? -1,
-          logAppendTimeMs: result?.logAppendTimeMs ?? -1,
-        });
+        batch.stored(
+          {
+            ...place(batch),
+            baseOffset: result?.baseOffset ?? -1,
+            logAppendTimeMs: result?.logAppendTimeMs ?? -1,
+          },
+          topic.life,
+        );
         return;
       case 'behind':
         batch.attempts += 1;

@@ -1,0 +1,37 @@
+/** What the metadata says about the topics of a queue. */
+import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import {
+  ConfigResourceType,
+  configOf,
+  lifeOf,
+  type MetadataImage,
+  resolveTopicConfig,
+  topicByName,
+} from '@ottla/metadata-core';
+import type { QueuesContext } from './context.ts';
+
+type Configs = Pick<QueuesContext, 'metadata' | 'defaults'>;
+
+/** The offsets of a client that has missed a restore would mean other jobs. This error makes it read the metadata again. */
+export function lifeProblem(
+  image: MetadataImage,
+  name: string,
+  lifeId: string | undefined,
+): ProtocolOutcome | undefined {
+  const topic = topicByName(image, name);
+  if (topic === undefined || lifeId === undefined || lifeOf(topic).id === lifeId) return undefined;
+  return outcome(ErrorCode.NOT_LEADER_OR_FOLLOWER, `Topic ${name} was restored or created again just now; try again.`);
+}
+
+/** The age at which the topic deletes an unfinished job; undefined if it does not. */
+export function jobRetentionMs({ metadata, defaults }: Configs, topic: string): number | undefined {
+  const { retentionKeepUnfinished, retentionMs, cleanupPolicy } = resolveTopicConfig(metadata.image(), topic, defaults);
+  return retentionKeepUnfinished || retentionMs < 0 || !cleanupPolicy.includes('delete') ? undefined : retentionMs;
+}
+
+/** Whether the topic deletes dead letters although nobody has chosen that for it. */
+export function deadLettersExpire(context: Configs, name: string): boolean {
+  const image = context.metadata.image();
+  const isChosen = configOf(image, { type: ConfigResourceType.topic, name }).has('retention.ms');
+  return !isChosen && topicByName(image, name) !== undefined && jobRetentionMs(context, name) !== undefined;
+}
