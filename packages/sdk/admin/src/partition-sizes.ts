@@ -1,5 +1,4 @@
 /** Adds offsets and sizes to descriptions of topics. The leader of each partition knows its own. */
-import { nodesText } from '@ottla/base';
 import { type Connection, type LeaderAnswer, type LeaderCalls, RequestFailedError } from '@ottla/client-core';
 import { adminService, type PartitionDescription as WirePartition } from '@ottla/rpc';
 import { sizesTimeoutMsMax } from './limits.ts';
@@ -72,8 +71,7 @@ function sizesOf(found: WirePartition | undefined, name: string): LeaderAnswer<S
 function completed(topic: string, partition: PartitionDescription, reported: Sizes | string | undefined) {
   if (partition.highWatermark >= 0) return partition;
   if (typeof reported === 'object') return { ...partition, ...reported };
-  const { replicaIds, awaitedReplicaIds } = partition;
-  const wait = awaitedReplicaIds === undefined ? '' : `, and its election waits for ${nodesText(awaitedReplicaIds)}`;
-  const leaderless = `${topic}-${partition.partition} has no leader; it is on broker${replicaIds.length === 1 ? '' : 's'} ${replicaIds.join(', ')}${wait}`;
+  const { replicaIds } = partition;
+  const leaderless = `${topic}-${partition.partition} has no leader; it is on broker${replicaIds.length === 1 ? '' : 's'} ${replicaIds.join(', ')}`;
   return { ...partition, unknownBecause: reported ?? leaderless };
 }

@@ -1,9 +1,11 @@
 /** `ottla record dump`: prints the records in a file of a data directory. */
+import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { defaultFormat, type RecordFormat, recordFormat, recordJson } from '../output/format.ts';
 import { notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
+import { UsageError } from '../usage-error.ts';
 import { counted } from './client-options.ts';
 
 interface DumpFlags {
@@ -31,6 +33,10 @@ export function addRecordDumpCommand(record: Command): void {
 }
 
 async function dump(file: string, flags: DumpFlags): Promise<void> {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
+    throw new UsageError(
+      `${file} is no file on this machine; name one .log file, on the node that "ottla doctor" shows`,
+    );
   const format: RecordFormat =
     flags.json === true ? (record) => Buffer.from(recordJson(record)) : recordFormat(flags.format ?? defaultFormat);
   const { readLogFile } = await import('@ottla/node');

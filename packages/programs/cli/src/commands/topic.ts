@@ -1,6 +1,7 @@
 /** `ottla topic create, list, describe, alter, elect-leaders, delete`. */
 
 import type { Admin, PartitionDescription, TopicDescription, TopicPartition } from '@ottla/admin';
+import { nodesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { configsFrom } from '../input/typed-configs.ts';
 import { wholeNumber } from '../input/typed-values.ts';
@@ -123,6 +124,15 @@ function describeOne(flags: ClientFlags, topic: TopicDescription): void {
     bytes: ({ sizeBytes }) => knownOrDash(sizeBytes),
   });
   reportUnknown(topic);
+  reportAwaited(topic);
+}
+
+function reportAwaited({ name, partitions }: TopicDescription): void {
+  const waiting = partitions.filter(({ awaitedReplicaIds }) => awaitedReplicaIds !== undefined);
+  if (waiting.length === 0) return;
+  const names = partitionsText(waiting.map(({ partition }) => ({ topic: name, partition })));
+  const nodes = nodesText(waiting.flatMap(({ awaitedReplicaIds = [] }) => awaitedReplicaIds));
+  notice(`${names}: the election compares the logs of the replicas, and waits for ${nodes}; see "ottla doctor"`);
 }
 
 /** Prints on standard error which values are unknown, once for each reason. */

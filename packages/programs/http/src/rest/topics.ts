@@ -73,6 +73,7 @@ const describeTopic: Operation = {
         replicaIds: nodeIds,
         inSyncReplicaIds: nodeIds,
         eligibleLeaderReplicaIds: nodeIds,
+        'awaitedReplicaIds?': nodeIds,
         logStartOffset: integer(),
         highWatermark: integer(),
         sizeBytes: integer(),
