@@ -113,6 +113,7 @@ export const furtherParts = [
   simulation('schemas', '1-4'),
   simulation('queues', '1-16'),
   part('simulate-voters', 'nice npm run -s simulate -- --scenario voters --seeds 1-30', { uses: computing }),
+  simulation('metadata-restores', '1-40'),
   simulation('balancer', '1-16'),
   simulation('keys', '1-30'),
   simulation('deletion', '1-16'),

@@ -50,6 +50,18 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} starts elections again and again.
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaMetadataDiffers
+        expr: ottla_metadata_differs == 1
+        labels: { severity: critical }
+        annotations:
+          summary: Node {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} serves no clients, because its metadata differs.
+          runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaMetadataSetAside
+        expr: ottla_metadata_stores_set_aside > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Node {{ $labels.instance }}{{ with $labels.broker }}/{{ . }}{{ end }} has replaced its damaged or differing metadata.
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMemberWithoutContact
         expr: ottla_raft_follower_silence_seconds > 10
         labels: { severity: warning }

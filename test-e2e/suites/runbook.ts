@@ -9,6 +9,7 @@ import { skip } from '../lib/requirements.ts';
 import { chosenVariants, isChosen } from '../lib/settings.ts';
 import { backups } from '../runbook/backups.ts';
 import { mustHaveEqualBrokers } from '../runbook/equal-brokers.ts';
+import { damagedMetadata, forkedMetadata } from '../runbook/forked-metadata.ts';
 import { fullDisk } from '../runbook/full-disk.ts';
 import { mustBeHealthy } from '../runbook/healthy.ts';
 import { lostCluster } from '../runbook/lost-cluster.ts';
@@ -36,6 +37,8 @@ const groups: readonly Group[] = [
   { procedures: backups, hasBucket: true },
   { procedures: lostCluster, hasBucket: true },
   { procedures: lostRecords },
+  { procedures: damagedMetadata, isSingle: true },
+  { procedures: forkedMetadata },
   { procedures: lostMajority },
 ];
 

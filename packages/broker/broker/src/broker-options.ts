@@ -85,6 +85,8 @@ export interface BrokerOptions {
   readonly readPath?: { readonly usesSendfile: boolean; readonly reason: string };
   /** Connects to the peer port of each other node, for `ottla doctor`. */
   readonly probePeers?: () => Promise<readonly { readonly nodeId: number; readonly fault: string }[]>;
+  /** The rows of `ottla doctor` about the copies of the metadata. */
+  readonly examineMetadata?: () => Promise<readonly NodeFinding[]>;
   /** The version of the program, as clients see it. */
   readonly version: string;
 }

@@ -8,6 +8,7 @@ export { Observations } from './balancer/observations.ts';
 export * from './balancer/plan-round.ts';
 export * from './brokers/commands.ts';
 export { forgottenHostProblem } from './brokers/host-problem.ts';
+export * from './checksum.ts';
 export {
   featureLevel,
   type ReachableLevel,

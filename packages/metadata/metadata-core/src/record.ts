@@ -8,7 +8,7 @@ import type { AclSet } from './records/acls.ts';
 import type { ArchiveSet, BucketSet, TopicLifeSet, TopicRestoreAdvanced, TopicRestoreSet } from './records/archives.ts';
 import type { CoordinationRecord } from './records/coordination.ts';
 import type { CredentialDeleted, CredentialSet } from './records/credentials.ts';
-import type { GenerationBegun, GenerationReached } from './records/generation.ts';
+import type { ChecksumReached, GenerationBegun, GenerationReached } from './records/generation.ts';
 import type { MirrorRecord } from './records/mirrors.ts';
 import type { RegistryRecord } from './records/schemas.ts';
 import type { BrokerRegistration } from './state/broker.ts';
@@ -45,6 +45,7 @@ export type MetadataRecord =
   | TopicRestoreAdvanced
   | MirrorRecord
   | RequestDone
+  | ChecksumReached
   | GenerationBegun
   | GenerationReached;
 

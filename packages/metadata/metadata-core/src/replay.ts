@@ -85,6 +85,8 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
       return { ...image, requests: replayRequestDone(image.requests, record) };
     case 'generationBegun':
       return replayGenerationBegun(image, record);
+    case 'checksumReached':
+      return image;
     case 'generationReached':
       return replayGenerationReached(image, record);
     case 'sessionOpened':

@@ -229,3 +229,21 @@ export const peerCheckFailuresMax = 3;
 
 /** Milliseconds between two checks of the waits for absent replicas, while there are any. */
 export const comparisonCheckMs = 1_000;
+
+/** The time between two comparisons of a node's metadata with that of its leader. A new leader is asked sooner. */
+export const comparisonMs: number = 5_000;
+
+/** The time until a comparison without a result is repeated, and until a node notices a new leader or a fork of its Raft log. */
+export const comparisonRetryMs: number = 250;
+
+/** The time for each response in a comparison. A later one counts as missing. */
+export const comparisonAnswerMsMax: number = 2_000;
+
+/**
+ * Comparisons in a row in which a node differs from its leader, and no majority decides, until it stops serving. The first ones may
+ * only lack the response of a voter that is a few entries behind.
+ */
+export const disputesMax: number = 4;
+
+/** The positions for which a node keeps its checksum, at least. A node that is further behind is compared when it has caught up. */
+export const checksumsKept: number = 8_192;

@@ -1,6 +1,7 @@
 export * from './ids.ts';
 export { membersMax } from './limits.ts';
 export * from './log/entry.ts';
+export { isOfLaterGeneration } from './log/generation.ts';
 export * from './log/snapshot.ts';
 export * from './membership/membership.ts';
 export { voterGroups } from './membership/quorum.ts';

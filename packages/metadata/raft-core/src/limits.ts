@@ -66,3 +66,9 @@ export const membersMax = 1_000;
 export const labelCharsMax = 1_024;
 /** Bytes that an entry counts in addition to its payload. */
 export const entryOverheadBytes = 64;
+
+/**
+ * The terms of one generation. Those of generation 2^31 are still below the 2^48 that the transport accepts. A log with more elections
+ * uses the terms of the next generation, and only checksums then tell it from a copy that was restored with that number.
+ */
+export const termsPerGeneration: number = 100_000;

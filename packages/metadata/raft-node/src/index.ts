@@ -12,6 +12,7 @@ export type { StalledLearner } from './membership/catch-up-watch.ts';
 export * from './membership/membership-driver.ts';
 export * from './storage/open-storage.ts';
 export type { RaftStorage, SaveResult } from './storage/raft-storage.ts';
+export { resetStore } from './storage/reset-store.ts';
 export * from './storage/storage-error.ts';
 export type { StoreOwner } from './storage/stored-values.ts';
 export type { PeerState } from './transport/failure-detector.ts';

@@ -124,3 +124,12 @@ export const reserveFileBytesMax: number = 32 * 1024 * 1024;
 
 /** On a small volume it has this share, which is half of the space that writes of clients must leave free. */
 export const reserveFileShare: number = 1 / 40;
+
+/** Metadata stores that a node keeps beside its own. With this many, it refuses to start instead of copying the metadata once more. */
+export const setAsideStoresMax: number = 5;
+
+/** The time that `ottla doctor` waits for the list of these stores. After it, the node reports the last list. */
+export const setAsideListMsMax: number = 500;
+
+/** The time between the attempts of a broker with a damaged metadata store to reach a member. */
+export const damagedStoreRetryMs: number = 500;

@@ -5,6 +5,7 @@
 
 import { isError, messageOf, printable } from '@ottla/base';
 import { createPinoLogger } from '@ottla/platform-node';
+import { RestartNeeded } from './node/metadata-repair.ts';
 import { NodeError } from './node-error.ts';
 import { announce, stopSignal } from './process-io.ts';
 import { environmentWarnings } from './settings/environment-warnings.ts';
@@ -19,15 +20,19 @@ export async function runNode(settings: NodeSettings, output: { readonly json: b
   // Listen for signals from the beginning: a process that sees the node become ready may stop it at once, and the stop
   // must be clean.
   const signal = stopSignal();
-  const node = await startUnlessStopped(settings, {
-    memory: false,
-    ignoredVariables: environmentWarnings(process.env),
-    logger,
-    stopRequested: signal,
-  });
-  if (node === undefined) return 0;
-  announce(node, settings, output.json);
-  const reason = await Promise.race([signal, node.failed]);
+  const ignoredVariables = environmentWarnings(process.env);
+  for (;;) {
+    const node = await startUnlessStopped(settings, { memory: false, ignoredVariables, logger, stopRequested: signal });
+    if (node === undefined) return 0;
+    announce(node, settings, output.json);
+    const reason = await Promise.race([signal, node.failed]);
+    if (!(reason instanceof RestartNeeded)) return await stopFor(reason, node);
+    await node.stop();
+  }
+}
+
+/** Resolves with the exit code. */
+async function stopFor(reason: Error | NodeJS.Signals, node: Node): Promise<number> {
   if (isError(reason)) {
     process.stderr.write(`ottla: the node has to stop: ${printable(reason.message)}\n`);
     await node.stop().catch(() => undefined);

@@ -35,6 +35,7 @@ import { securityWarnings, singleNodeWarnings } from './node/cluster-warnings.ts
 import { takeDataDirectory } from './node/data-directory.ts';
 import { mustBeOnlyBroker } from './node/further-brokers.ts';
 import { HttpApi } from './node/http-api.ts';
+import { RestartNeeded } from './node/metadata-repair.ts';
 import { NodeStatus, openHttp } from './node/node-status.ts';
 import { type NodePorts, writePortsFile } from './node/ports-file.ts';
 import { makeRoomForStart } from './node/reserve-file.ts';
@@ -166,6 +167,7 @@ export async function startNodeWith(settings: NodeSettings, choice: PlatformChoi
   } catch (error) {
     tls?.close();
     metrics.close();
+    if (error instanceof RestartNeeded) return await startNodeWith(settings, choice);
     throw error;
   }
 }

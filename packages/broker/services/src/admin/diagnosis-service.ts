@@ -38,6 +38,7 @@ export interface DiagnosisContext {
   readonly openPorts?: readonly string[];
   readonly readPath?: NodeExamination['readPath'];
   readonly probePeers?: () => Promise<NodeExamination['peers']>;
+  readonly examineMetadata?: () => Promise<readonly NodeFinding[]>;
   readonly cluster: ClusterService;
   readonly logManager: Pick<LogManager, 'logs' | 'offline' | 'setAsideLogs'>;
   /** Undefined if the broker does not replicate. */
@@ -100,7 +101,11 @@ export class DiagnosisService {
     const { admission, metadata, version, clock, handlesMax, cluster, openPorts = [] } = this.#context;
     const refusal = admission.refusal(caller, 'describe', clusterResource);
     if (refusal !== undefined) return refusal;
-    const [disk, peers = []] = await Promise.all([this.#diskInTime(), this.#context.probePeers?.()]);
+    const [disk, peers = [], ofMetadata = []] = await Promise.all([
+      this.#diskInTime(),
+      this.#context.probePeers?.(),
+      this.#context.examineMetadata?.(),
+    ]);
     const { nodeId } = metadata.quorum.local();
     const options = { includeFenced: true, through: caller.through };
     const self = cluster.describe('kafka', options).nodes.find(({ id }) => id === nodeId);
@@ -116,7 +121,7 @@ export class DiagnosisService {
       ...this.#withHungDisks(nodeId, disk),
       partitions,
       kafka,
-      findings: [...(this.#context.findings?.() ?? []), ...this.#unfreed(caller)],
+      findings: [...(this.#context.findings?.() ?? []), ...ofMetadata, ...this.#unfreed(caller)],
       openPorts,
       readPath,
       peers,

@@ -49,6 +49,8 @@ export {
   foundingService,
 } from './founding.ts';
 export {
+  CompareMetadataRequest,
+  CompareMetadataResponse,
   IntroduceRequest,
   IntroduceResponse,
   PeerStanding,

@@ -25,6 +25,142 @@ function knownPeerStanding(value: number): PeerStanding {
   return value >= 0 && value <= 5 ? (value as PeerStanding) : PeerStanding.unrecognized;
 }
 
+/** The message CompareMetadataRequest. */
+export interface CompareMetadataRequest {
+  readonly clusterId: string;
+  /** The first entry that the requested checksum does not cover. */
+  readonly position: number;
+}
+
+/** Encodes and decodes {@link CompareMetadataRequest}. */
+export const CompareMetadataRequest: MessageCodec<CompareMetadataRequest> = {
+  encode: (message) => encodeWith(message, writeCompareMetadataRequest, 0),
+  decode: (bytes) => readCompareMetadataRequest(new ProtoReader(bytes)),
+};
+
+export function writeCompareMetadataRequest(writer: ProtoWriter, message: CompareMetadataRequest): void {
+  if (message.position !== 0) {
+    writer.int64(message.position);
+    writer.tag(16);
+  }
+  if (message.clusterId !== '') {
+    writer.string(message.clusterId);
+    writer.tag(10);
+  }
+}
+
+export function readCompareMetadataRequest(reader: ProtoReader): CompareMetadataRequest {
+  let clusterId: string = '';
+  let position: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        clusterId = reader.string();
+        break;
+      case 16:
+        position = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { clusterId, position };
+}
+
+/** The message CompareMetadataResponse. */
+export interface CompareMetadataResponse {
+  /** Missing if the node has not reached the requested position, or is far beyond it. */
+  readonly requestedChecksum?: number | undefined;
+  /** The position of the node, and its checksum there. */
+  readonly position: number;
+  readonly checksum: number;
+  /** The term of the node if it is the leader, otherwise 0. */
+  readonly ledTerm: number;
+  /** The last entry of its log. */
+  readonly lastIndex: number;
+  /** Why the node does not serve, as part of a sentence. Empty unless its metadata differs from that of the cluster. */
+  readonly difference: string;
+  /** The term of the node if it has committed entries that the leader of this term lacks, otherwise 0. */
+  readonly forkedTerm: number;
+}
+
+/** Encodes and decodes {@link CompareMetadataResponse}. */
+export const CompareMetadataResponse: MessageCodec<CompareMetadataResponse> = {
+  encode: (message) => encodeWith(message, writeCompareMetadataResponse, 0),
+  decode: (bytes) => readCompareMetadataResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeCompareMetadataResponse(writer: ProtoWriter, message: CompareMetadataResponse): void {
+  if (message.forkedTerm !== 0) {
+    writer.int64(message.forkedTerm);
+    writer.tag(56);
+  }
+  if (message.difference !== '') {
+    writer.string(message.difference);
+    writer.tag(50);
+  }
+  if (message.lastIndex !== 0) {
+    writer.int64(message.lastIndex);
+    writer.tag(40);
+  }
+  if (message.ledTerm !== 0) {
+    writer.int64(message.ledTerm);
+    writer.tag(32);
+  }
+  if (message.checksum !== 0) {
+    writer.int64(message.checksum);
+    writer.tag(24);
+  }
+  if (message.position !== 0) {
+    writer.int64(message.position);
+    writer.tag(16);
+  }
+  if (message.requestedChecksum !== undefined) {
+    writer.int64(message.requestedChecksum);
+    writer.tag(8);
+  }
+}
+
+export function readCompareMetadataResponse(reader: ProtoReader): CompareMetadataResponse {
+  let requestedChecksum: number | undefined;
+  let position: number = 0;
+  let checksum: number = 0;
+  let ledTerm: number = 0;
+  let lastIndex: number = 0;
+  let difference: string = '';
+  let forkedTerm: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        requestedChecksum = reader.int64();
+        break;
+      case 16:
+        position = reader.int64();
+        break;
+      case 24:
+        checksum = reader.int64();
+        break;
+      case 32:
+        ledTerm = reader.int64();
+        break;
+      case 40:
+        lastIndex = reader.int64();
+        break;
+      case 50:
+        difference = reader.string();
+        break;
+      case 56:
+        forkedTerm = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { requestedChecksum, position, checksum, ledTerm, lastIndex, difference, forkedTerm };
+}
+
 /** The message ProbeBackRequest. */
 export interface ProbeBackRequest {
   readonly clusterId: string;
@@ -296,6 +432,8 @@ export const introductionService: {
   readonly introduce: RpcMethod<IntroduceRequest, IntroduceResponse>;
   /** Opens a new connection to the peer port of the caller, at the address in the metadata of this node. From feature level 10 on. */
   readonly probeBack: RpcMethod<ProbeBackRequest, ProbeBackResponse>;
+  /** Returns checksums of the metadata of this node. Only for nodes that report a `metadata_level_max` of at least 11. */
+  readonly compareMetadata: RpcMethod<CompareMetadataRequest, CompareMetadataResponse>;
 } = {
   introduce: {
     path: '/ottla.peer.v1.Introduction/Introduce',
@@ -308,5 +446,11 @@ export const introductionService: {
     kind: 'unary',
     request: ProbeBackRequest,
     response: ProbeBackResponse,
+  },
+  compareMetadata: {
+    path: '/ottla.peer.v1.Introduction/CompareMetadata',
+    kind: 'unary',
+    request: CompareMetadataRequest,
+    response: CompareMetadataResponse,
   },
 };

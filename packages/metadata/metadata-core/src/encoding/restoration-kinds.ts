@@ -1,8 +1,10 @@
-/** The formats of the records of request ids and generations. The rules are in record-kinds.ts. */
+/** The formats of the records of request ids, generations and checksums. The rules are in record-kinds.ts. */
 import type { Revision } from '../state/revision.ts';
 import type { RecordFormats } from './record-format.ts';
 
-export const restorationFormats: RecordFormats<'requestDone' | 'generationBegun' | 'generationReached'> = {
+export const restorationFormats: RecordFormats<
+  'requestDone' | 'generationBegun' | 'generationReached' | 'checksumReached'
+> = {
   requestDone: {
     number: 25,
     write({ requestId, reply, group, atMs, keptFrom }, fields) {
@@ -30,5 +32,10 @@ export const restorationFormats: RecordFormats<'requestDone' | 'generationBegun'
     number: 27,
     write: (record, fields) => void fields.number(1, record.generation).number(2, record.due),
     read: (fields) => ({ kind: 'generationReached', generation: fields.number(1), due: fields.number(2) }),
+  },
+  checksumReached: {
+    number: 95,
+    write: (record, fields) => void fields.number(1, record.checksum),
+    read: (fields) => ({ kind: 'checksumReached', checksum: fields.number(1) }),
   },
 };

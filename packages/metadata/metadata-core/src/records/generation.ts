@@ -16,3 +16,9 @@ export interface GenerationReached {
   readonly generation: number;
   readonly due: number;
 }
+
+/** The checksum of the entries that a snapshot replaces (`checksum.ts`). Only in snapshots of the log, and no part of the image. */
+export interface ChecksumReached {
+  readonly kind: 'checksumReached';
+  readonly checksum: number;
+}

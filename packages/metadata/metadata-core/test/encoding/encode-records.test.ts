@@ -376,6 +376,7 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
   ],
   registryReached: [{ kind: 'registryReached', nextId: 8, revision: 6 }],
   generationBegun: [{ kind: 'generationBegun', generation: 2, revision: (2 ** 51) as Revision }],
+  checksumReached: [{ kind: 'checksumReached', checksum: 2 ** 48 - 1 }],
   generationReached: [{ kind: 'generationReached', generation: 1, due: 2 }],
 };
 

@@ -205,10 +205,11 @@ export class QuorumLog implements ReplicatedLog {
 
   async #create(opened: OpenedStorage): Promise<QuorumNode> {
     const { platform, storage, transport, raft, tickMs } = this.#options;
+    const generation = (): number => this.#requireFollower().pendingGeneration?.() ?? 0;
     try {
       return new QuorumNode({
         platform,
-        raft: { ...raft, id: storage.owner.nodeId, joinedAt: this.#options.joinedAt?.() },
+        raft: { ...raft, id: storage.owner.nodeId, joinedAt: this.#options.joinedAt?.(), generation },
         opened,
         transport,
         stateMachine: this.#stateMachine(),

@@ -56,6 +56,8 @@ export interface LogFollower {
   leadershipChanged(leadership: Leadership): void;
   /** The connection to another member was opened or lost, or the process of that member has ended. */
   peerChanged(id: number, state: PeerState): void;
+  /** The generation that this node would begin as the leader, in whose terms it campaigns. Default: 0, none. */
+  pendingGeneration?(): number;
   /** The log has failed, for example in a sync. This is the last call, and the node stops. */
   failed(error: Error): void;
 }

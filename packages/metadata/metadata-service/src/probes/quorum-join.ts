@@ -92,7 +92,8 @@ export class QuorumJoin {
     const { members, faults } = await queryMembers(platform.rpc, clusterId, [...new Set([...addresses, ...known])]);
     // Its own log may lack the entry that made it a voter.
     if (isStandby && members.some(({ voters }) => voters.includes(status.id))) return false;
-    const isNew = membersOf(status.membership).length === 0;
+    // A member with an empty log has joined as a new one before, or copies its metadata again and still has its replicas.
+    const isNew = membersOf(status.membership).length === 0 && !members.some((one) => one.members.includes(status.id));
     this.#fault = members.length === 0 ? faults.join('; ') : await this.join(members, isNew);
     return false;
   }

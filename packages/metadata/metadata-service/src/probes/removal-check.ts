@@ -5,7 +5,7 @@
  *     member ──its log or another member says that it was removed──▶ removed ──added again──▶ member
  */
 import { type Logger, RpcError, type RpcNetwork, type Timer, type Timers } from '@ottla/base';
-import { membersOf, type RaftStatus } from '@ottla/raft-core';
+import { isOfLaterGeneration, membersOf, type RaftStatus } from '@ottla/raft-core';
 import { type IntroduceResponse, PeerStanding } from '@ottla/rpc';
 import { leaderSilenceMsMax, removalCheckAnswerMsMax, removalCheckPollMs, removalCheckRetryMs } from '../limits.ts';
 import type { LogMember } from '../log/replicated-log.ts';
@@ -109,8 +109,21 @@ export class RemovalCheck {
 export function provesRemoval(own: RaftStatus, clusterId: string, response: IntroduceResponse): boolean {
   if (response.clusterId !== clusterId || response.standing !== PeerStanding.member) return false;
   if (!response.settled || response.leaderId < 0 || response.members.includes(own.id)) return false;
+  if (response.commitTerm < 0 || isLeftBehindByRestore(own, response)) return false;
   // The other node may not know an uncommitted membership of this node yet.
   return response.commit >= (own.isMembershipCommitted ? own.commit : own.lastIndex);
+}
+
+/**
+ * Whether a later generation lacks this node, although its own log has it as a member. The node may have joined after the restored copy
+ * was made. That is no removal, after which a supervisor would delete its records.
+ */
+export function isLeftBehindByRestore(
+  own: Pick<RaftStatus, 'id' | 'commit' | 'commitTerm' | 'membership'>,
+  other: Pick<IntroduceResponse, 'members' | 'commitTerm'>,
+): boolean {
+  if (own.commit === 0 || !membersOf(own.membership).includes(own.id)) return false;
+  return !other.members.includes(own.id) && isOfLaterGeneration(other.commitTerm, own.commitTerm);
 }
 
 function neverJoined({ membership }: RaftStatus): boolean {

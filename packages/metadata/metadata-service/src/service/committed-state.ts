@@ -4,6 +4,8 @@
  */
 import type { BrokerId, MetadataOffset } from '@ottla/base';
 import {
+  checksumAfter,
+  checksumOfImage,
   decodeRecords,
   deltaBetween,
   emptyImage,
@@ -11,16 +13,19 @@ import {
   isActive,
   type MetadataImage,
   type MetadataPublisher,
+  type MetadataRecord,
   RecordFormatError,
   type ReplayedStep,
   type RevisionChanges,
   replayAll,
   replayFollowing,
 } from '@ottla/metadata-core';
+import { ChecksumHistory } from '../comparison/checksum-history.ts';
 import { MetadataLogError } from '../log/metadata-log-error.ts';
 import type { CommittedEntry, LogSnapshot } from '../log/replicated-log.ts';
 
 export class CommittedState {
+  readonly checksums: ChecksumHistory = new ChecksumHistory();
   /** Called before a delta, with the brokers that were or may have been active in the images that it leaves out. */
   onServed: (ids: readonly BrokerId[]) => void = () => undefined;
   /** The replayed steps of entries that this node has proposed, until they are committed. */
@@ -57,7 +62,14 @@ export class CommittedState {
 
   install(snapshot: LogSnapshot): void {
     let image = emptyImage;
-    for (const piece of snapshot.pieces) image = replayAll(image, decoded(piece, snapshot.position));
+    let last: MetadataRecord | undefined;
+    for (const piece of snapshot.pieces) {
+      const records = decoded(piece, snapshot.position);
+      image = replayAll(image, records);
+      last = records.at(-1);
+    }
+    const checksum = last?.kind === 'checksumReached' ? last.checksum : checksumOfImage(image);
+    this.checksums.restart({ position: snapshot.position, checksum });
     this.onServed([...image.brokers.keys()]);
     this.#publish(image, snapshot.position);
   }
@@ -83,9 +95,11 @@ export class CommittedState {
       const { after, records } = this.#replay(image, entry, revisions);
       if (after.brokers !== image.brokers)
         this.onServed([...after.brokers.values()].filter(isActive).map(({ id }) => id));
+      const checksum = checksumAfter(this.checksums.latest.checksum, entry.bytes, image, after);
       image = after;
       count += records;
       position = (entry.position + 1) as MetadataOffset;
+      this.checksums.add({ position, checksum });
     }
     this.#publish(image, position, revisions);
     return count;

@@ -38,6 +38,11 @@ export class GenerationKeeper {
     return this.#isRunning ? Math.max(this.#requested, due, number) : undefined;
   }
 
+  /** The setting, or 0 if that generation has begun or is ignored. */
+  get pending(): number {
+    return this.#requested > this.#options.image().generation.number ? this.#requested : 0;
+  }
+
   /** The log is replayed. */
   start(): void {
     this.#isRunning = true;
@@ -62,7 +67,7 @@ export class GenerationKeeper {
   }
 
   #isUndecided(): boolean {
-    return this.#isRunning && this.#requested > this.#options.image().generation.number;
+    return this.#isRunning && this.pending > 0;
   }
 
   async #check(peers: MetadataPeers): Promise<void> {

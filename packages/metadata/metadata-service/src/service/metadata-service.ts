@@ -32,6 +32,7 @@ import type {
   WatchFilter,
 } from '@ottla/metadata-core';
 import { membersOf } from '@ottla/raft-core';
+import { atMost } from '../at-most.ts';
 import { Balancer } from '../balancer/balancer.ts';
 import { entryBytesWanted, handOverMsMax, snapshotAfterBytes, stopGraceMs } from '../limits.ts';
 import type { Leadership, LogFollower } from '../log/replicated-log.ts';
@@ -67,6 +68,7 @@ export class MetadataService implements MetadataAccess {
   readonly #options: MetadataServiceOptions;
   readonly #logger: Logger;
   readonly #committed = new CommittedState();
+  readonly checksums: CommittedState['checksums'] = this.#committed.checksums;
   readonly #gate: CommandGate;
   readonly #own: OwnQuorum;
   readonly #forwarder: Forwarder | undefined;
@@ -186,7 +188,7 @@ export class MetadataService implements MetadataAccess {
 
   /** Before a stop: transfers the leadership of the metadata, if this node has it, so that the others need no election. */
   handOver(): Promise<void> {
-    return this.#atMost(handOverMsMax, this.#own.handOver());
+    return atMost(this.#options.platform.timers, handOverMsMax, this.#own.handOver());
   }
 
   /** Refuses new commands, lets those in flight finish for a while, and closes the log. */
@@ -197,7 +199,7 @@ export class MetadataService implements MetadataAccess {
     this.#generations.stop();
     this.#stopLeading();
     this.#leaderContact?.stop();
-    if (wasRunning) await this.#atMost(stopGraceMs, this.#gate.finish());
+    if (wasRunning) await atMost(this.#options.platform.timers, stopGraceMs, this.#gate.finish());
     this.#forwarder?.stop();
     await this.#options.log.stop();
   }
@@ -330,6 +332,7 @@ export class MetadataService implements MetadataAccess {
       },
       leadershipChanged: (leadership) => this.#leadershipChanged(leadership),
       peerChanged: (id, state) => this.#deadBrokers.peerChanged(id, state, this.image()),
+      pendingGeneration: () => this.#generations.pending,
       failed: (error) => this.#fail(error),
     };
   }
@@ -383,17 +386,6 @@ export class MetadataService implements MetadataAccess {
     this.#forwarder?.stop();
     this.#logger.error('metadata.failed', { error: messageOf(error) });
     this.#options.onFailure(error instanceof Error ? error : new Error(messageOf(error)));
-  }
-
-  /** Resolves when `work` does, or after `delayMs`, so that a blocked log does not delay the stop. */
-  #atMost(delayMs: number, work: Promise<unknown>): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#options.platform.timers.after(delayMs, resolve);
-      void work.then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
   }
 }
 

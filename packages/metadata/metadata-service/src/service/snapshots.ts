@@ -2,7 +2,7 @@
  * Decides when a snapshot of the image is written: after a number of records or bytes, or on request. One at a time.
  */
 import { ErrorCode, type Logger, outcome, success, type Timers } from '@ottla/base';
-import type { SnapshotTaken } from '@ottla/metadata-core';
+import { encodeRecord, hasCapability, type SnapshotTaken } from '@ottla/metadata-core';
 import { snapshotAfterRecords } from '../limits.ts';
 import type { CommittedEntry, LogSnapshot, ReplicatedLog } from '../log/replicated-log.ts';
 import type { CommittedState } from './committed-state.ts';
@@ -63,7 +63,11 @@ export class Snapshots {
     const { image, position } = committed;
     const { term } = log.leadership();
     if (this.#newest() >= position - 1) return { outcome: success, position: this.#newest() };
-    const pieces = await writeSnapshot(image, timers, () => !isRunning());
+    const { checksum } = committed.checksums.latest;
+    const ending = hasCapability(image, 'metadataChecksums')
+      ? [encodeRecord({ kind: 'checksumReached', checksum })]
+      : [];
+    const pieces = (await writeSnapshot(image, timers, () => !isRunning()))?.concat(ending);
     if (pieces !== undefined && (await log.saveSnapshot({ position, term, pieces }))) {
       this.#bytes = totalBytes(pieces);
       logger.info('metadata.snapshot', { position, bytes: this.#bytes });

@@ -88,7 +88,15 @@ test('a node that was never a member was not removed', async () => {
 });
 
 test('the response of a node that may lag behind, or belongs to another cluster, does not count', () => {
-  const own = { id: 4 as NodeId, isMembershipCommitted: true, commit: 90, lastIndex: 95 } as unknown as RaftStatus;
+  const membership = { voters: [1, 2, 3], outgoing: [], learners: [4] };
+  const own = {
+    id: 4 as NodeId,
+    membership,
+    commitTerm: 1,
+    isMembershipCommitted: true,
+    commit: 90,
+    lastIndex: 95,
+  } as unknown as RaftStatus;
   const word: IntroduceResponse = {
     clusterId: 'cluster-a',
     nodeId: 1,
@@ -107,6 +115,8 @@ test('the response of a node that may lag behind, or belongs to another cluster,
     provesRemoval({ ...own, ...of }, 'cluster-a', { ...word, ...change });
 
   expect(says({})).toBe(true);
+  // The cluster was restored from a copy that is older than this node.
+  expect(says({ commitTerm: 100_000 })).toBe(false);
   expect(says({ commit: 89 })).toBe(false);
   expect(says({}, { isMembershipCommitted: false })).toBe(false);
   expect(says({ commit: 95 }, { isMembershipCommitted: false })).toBe(true);

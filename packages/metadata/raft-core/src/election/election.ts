@@ -20,7 +20,7 @@ import {
  * be the only one with a log that can win (dissertation 4.2.2). Its own vote does not count in this case.
  */
 export function isElectable(raft: RaftState): boolean {
-  if (raft.abstains || raft.log.lastIndex < raft.joinedAt.index) return false;
+  if (raft.abstains || !raft.rules.isUpToDate(raft.log.last, raft.joinedAt)) return false;
   return raft.memberships.since(raft.commit).some((membership) => isVoter(membership, raft.id));
 }
 

@@ -32,6 +32,7 @@ export function openState(options: RaftOptions, stored: StoredState, rules: Raft
     memberships,
     outbox: new Outbox(),
     forwardedReads: new ForwardedReads(),
+    forkedInTerm: undefined,
     now: 0,
     term: isBeforeJoin ? joinedAt.term : hardState.term,
     vote: isBeforeJoin ? undefined : rules.rememberedVote(hardState.vote),

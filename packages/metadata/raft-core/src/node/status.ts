@@ -1,6 +1,7 @@
 /** The public state of a node. */
 import type { LogIndex, NodeId, Term } from '../ids.ts';
 import type { Membership } from '../membership/membership.ts';
+import { commitTermOf } from '../replication/fork.ts';
 import type { Progress } from '../state/progress.ts';
 import type { RaftState } from '../state/raft-state.ts';
 import type { Role } from '../state/ready.ts';
@@ -23,6 +24,10 @@ export interface RaftStatus {
   readonly isMembershipCommitted: boolean;
   /** Whether the entry at `commit` is of the current term. */
   readonly hasCommittedInTerm: boolean;
+  /** The term of the entry at `commit`. */
+  readonly commitTerm: Term;
+  /** Whether the leader of this term lacks entries that this node has committed. The node then accepts no entries from it. */
+  readonly hasForked: boolean;
   /** Whether the node does not campaign, because its disk has lost data or it still catches up after it has joined. */
   readonly abstains: boolean;
   /** Ticks since the last message of the leader or the last vote; 0 for the leader itself. */
@@ -64,7 +69,9 @@ export function statusOf(raft: RaftState): RaftStatus {
     membership: memberships.current,
     isMembershipCommitted: memberships.currentIndex <= raft.commit,
     hasCommittedInTerm: log.termAt(raft.commit) === raft.term,
-    abstains: raft.abstains || log.lastIndex < raft.joinedAt.index,
+    commitTerm: commitTermOf(raft),
+    hasForked: raft.forkedInTerm === raft.term,
+    abstains: raft.abstains || !raft.rules.isUpToDate(log.last, raft.joinedAt),
     electionElapsed: leader === undefined ? raft.electionElapsed : 0,
     transferTarget: leader?.transfer?.target,
     followers: [...(leader?.progress.values() ?? [])].map((progress) => followerStatusOf(raft, progress)),

@@ -6,12 +6,14 @@ import type { RaftState } from '../state/raft-state.ts';
 import { send } from '../state/send.ts';
 import { appendEntry, truncateFrom } from '../transitions/change-log.ts';
 import { commitTo } from './commit.ts';
+import { committedMatch, detectForkInAppend } from './fork.ts';
 
 /** Raft Figure 2, AppendEntries, for a message of the current term. Only this function compares the two logs. */
 export function onAppend(raft: RaftState, append: Append): void {
-  if (!isWellFormed(append)) return;
+  if (!isWellFormed(append) || detectForkInAppend(raft, append)) return;
+  const end = plus(append.previous.index, append.entries.length);
   if (append.previous.index < raft.commit) {
-    send(raft, append.from, { kind: 'appendAccepted', match: raft.commit });
+    send(raft, append.from, { kind: 'appendAccepted', match: committedMatch(raft, end) });
     return;
   }
   if (!raft.log.holds(append.previous)) {
@@ -19,10 +21,9 @@ export function onAppend(raft: RaftState, append: Append): void {
     return;
   }
   takeEntries(raft, append.entries);
-  const agreed = plus(append.previous.index, append.entries.length);
-  raft.agreed = higher(raft.agreed, agreed);
-  commitTo(raft, raft.rules.followerCommit(append.commit, agreed, raft.log.lastIndex));
-  send(raft, append.from, { kind: 'appendAccepted', match: agreed });
+  raft.agreed = higher(raft.agreed, end);
+  commitTo(raft, raft.rules.followerCommit(append.commit, end, raft.log.lastIndex));
+  send(raft, append.from, { kind: 'appendAccepted', match: end });
 }
 
 /**

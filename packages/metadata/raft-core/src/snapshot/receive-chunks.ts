@@ -3,6 +3,7 @@ import type { LogIndex } from '../ids.ts';
 import type { Snapshot } from '../log/snapshot.ts';
 import type { SnapshotChunk } from '../messages/message.ts';
 import { commitTo } from '../replication/commit.ts';
+import { committedMatch, detectForkInSnapshot } from '../replication/fork.ts';
 import { IncomingSnapshot } from '../state/incoming-snapshot.ts';
 import type { RaftState } from '../state/raft-state.ts';
 import { send } from '../state/send.ts';
@@ -11,9 +12,9 @@ import { replaceLog } from '../transitions/change-log.ts';
 /** Handles a chunk of the current leader (Raft §7, Figure 13). */
 export function onSnapshotChunk(raft: RaftState, chunk: SnapshotChunk): void {
   const { snapshot } = chunk;
-  if (snapshot.term > chunk.term) return;
+  if (snapshot.term > chunk.term || detectForkInSnapshot(raft, snapshot)) return;
   if (!raft.rules.isNewSnapshot(snapshot, raft.commit)) {
-    accept(raft, chunk.from, raft.commit);
+    accept(raft, chunk.from, committedMatch(raft, snapshot.index));
     return;
   }
   if (raft.rules.keepsLog(raft.log.holds(snapshot))) {

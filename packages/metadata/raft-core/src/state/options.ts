@@ -21,9 +21,12 @@ export interface RaftOptions {
    * For a node that began with an empty disk in a running cluster: an entry that was committed in its own term, while this
    * id was no voter. An earlier node may have had the id, and nodes with old logs may still count on its votes and
    * entries. So this node follows no leader of an earlier term, votes for no log that ends before the entry, and
-   * campaigns only when it has the entry. The option is not stored, so every start must set it.
+   * campaigns only with a log that is as recent. For a node that has set its log aside, it is the last entry of that log.
+   * The option is not stored, so every start must set it.
    */
   readonly joinedAt?: Place | undefined;
+  /** The generation that this node would begin as the leader (`generation.ts`). Read at each election. Default: 0. */
+  readonly generation?: () => number;
   readonly limits?: Partial<RaftLimits>;
 }
 
@@ -49,6 +52,7 @@ export interface RaftSettings {
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   readonly preVote: boolean;
+  readonly generation: () => number;
   readonly limits: RaftLimits;
 }
 
@@ -64,6 +68,7 @@ function withDefaults(options: RaftOptions): RaftSettings {
     electionTicks: options.electionTicks ?? defaults.electionTicksDefault,
     heartbeatTicks: options.heartbeatTicks ?? defaults.heartbeatTicksDefault,
     preVote: options.preVote ?? true,
+    generation: options.generation ?? (() => 0),
     limits: {
       proposalBytesMax: defaults.proposalBytesMax,
       openBytesMax: defaults.openBytesMax,

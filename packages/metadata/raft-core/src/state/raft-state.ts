@@ -35,6 +35,8 @@ export interface RaftState {
   readonly memberships: MembershipHistory;
   readonly outbox: Outbox;
   readonly forwardedReads: ForwardedReads;
+  /** The last term whose leader has shown that it lacks committed entries of this node (`fork.ts`). */
+  forkedInTerm: Term | undefined;
   /** Ticks since the start. */
   now: number;
   term: Term;

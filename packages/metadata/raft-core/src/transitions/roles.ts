@@ -10,6 +10,7 @@
  */
 import { assert } from '@ottla/base';
 import { type NodeId, nextTerm, noIndex, plus, type Term } from '../ids.ts';
+import { firstTermOf } from '../log/generation.ts';
 import type { LeaderState, RaftState } from '../state/raft-state.ts';
 import { LeaderReads } from '../state/waiting-reads.ts';
 import { appendAsLeader, trackNewMembers } from './change-log.ts';
@@ -40,7 +41,7 @@ export function becomePreCandidate(raft: RaftState): Map<NodeId, boolean> {
 
 /** Starts a new term and votes for itself. The vote counts when it is durable. */
 export function becomeCandidate(raft: RaftState): void {
-  raft.term = nextTerm(raft.term);
+  raft.term = Math.max(nextTerm(raft.term), firstTermOf(raft.settings.generation())) as Term;
   raft.vote = raft.id;
   raft.agreed = noIndex;
   setLeader(raft, undefined);

@@ -6,7 +6,7 @@ import { Cluster, target } from '../cluster/cluster.ts';
 import { entries, indexOf, LoneNode, nodeId, place, termOf } from '../cluster/lone-node.ts';
 import { withPast } from '../cluster/past.ts';
 
-/** Figure 8 of the paper, from (b) on. Returns index and term of every entry that a node has applied. */
+/** Figure 8 of the paper, from (b) on. Returns index and term of every entry that a node has applied, and `forked` for each fork. */
 function figure8(rules = raftRules): readonly string[] {
   const all = { 1: rules, 2: rules, 3: rules, 4: rules, 5: rules };
   const options = { voters: [1, 2, 3, 4, 5], rules: all, preVote: false, limits: { appendBytesMax: 1 } };
@@ -35,17 +35,18 @@ function figure8(rules = raftRules): readonly string[] {
   cluster.host(5).start();
   cluster.elect(5);
   cluster.pass(3);
-  return applied;
+  return [...applied, ...[2, 3, 4].filter((id) => cluster.node(id).status().hasForked).map(() => 'forked')];
 }
 
 it('FAULT-15: Figure 8: an entry of an older term on a majority is not committed, and may be replaced', () => {
   expect(new Set(figure8().filter((one) => one.startsWith('2:')))).toEqual(new Set(['2:3']));
 });
 
-it('FAULT-15: if such an entry is committed by counting replicas, nodes apply different entries', () => {
+it('FAULT-15: if such an entry is committed by counting replicas, the next leader lacks an applied entry', () => {
   const applied = new Set(figure8({ ...raftRules, mayCommit: () => true }));
 
-  expect([...applied].filter((one) => one.startsWith('2:')).sort()).toEqual(['2:2', '2:3']);
+  expect([...applied].filter((one) => one.startsWith('2:')).sort()).toEqual(['2:2']);
+  expect(applied).toContain('forked');
 });
 
 it('FAULT-18: two snapshots in quick succession, and one during an installation', () => {

@@ -48,17 +48,9 @@ import { createFirstUser } from './first-user.ts';
 import { amendIdentity, type NodeIdentity, takeIdentity } from './identity.ts';
 import { compareWithLastTime, keepLastTime } from './last-time.ts';
 import { openLogs, whyReadsAreCopied } from './logs.ts';
-import {
-  joinCluster,
-  joiningReason,
-  knownHostOf,
-  makeMetadata,
-  mustBeSingleHost,
-  type NodeMetadata,
-  openingReason,
-  removedReason,
-  startMetadata,
-} from './metadata.ts';
+import { makeMetadata, type NodeMetadata, removedReason } from './metadata.ts';
+import { watchMetadataCopy } from './metadata-findings.ts';
+import { startAndJoin } from './metadata-start.ts';
 import { mirroringOf } from './mirroring.ts';
 import { nodeFindings } from './node-findings.ts';
 import { explainedStorageError, mustNeedNoBucket, remoteStorageOf } from './remote-storage.ts';
@@ -192,7 +184,8 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     ].map((registration) => requiringSecret(registration, options.hostSecret)),
   });
   undo.add(() => peer.close());
-  const metadata = await startedMetadata(platform, { ...options, identity, watch, made }, undo);
+  await startAndJoin(platform, { ...options, identity, watch, made }, undo);
+  const metadata = made.service;
   mustHaveNoReplicas(metadata.image(), settings, identity.nodeId);
   if (remoteStorage === undefined && isBroker(settings)) mustNeedNoBucket(metadata.image());
 
@@ -254,6 +247,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     findings: () =>
       nodeFindings({ logs, otherVolumes: volumes.others, ignoredVariables: options.ignoredVariables ?? [] }),
     openPorts: openPorts(settings),
+    examineMetadata: await watchMetadataCopy(platform, directory, made.comparison),
     probePeers: () => made.peerChecks.probeAll(),
     readPath: { usesSendfile, reason: reason ?? '' },
     version: ottlaVersion,
@@ -265,7 +259,8 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
   const clients = await openClientListeners(platform, listening, undo);
   const endpoints = [...clients.endpoints, peerEndpoint(settings, nodeId, peer.address.port)];
   if (isBroker(settings)) await watch.waitFor(() => 'the broker is not registered', register(broker, endpoints));
-  undo.add(() => broker.prepareStop());
+  // A broker with wrong metadata must not go on serving while it waits for others to take its partitions.
+  undo.add(() => (made.comparison?.difference === undefined ? broker.prepareStop() : Promise.resolve()));
   // From its first complete start on, a restored node follows its settings like any other.
   if (hasOldProtections) await amendIdentity(platform.files, directory, { protections: undefined });
   const parts = {
@@ -280,40 +275,6 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     peer: peer.address,
   };
   return { ...parts, removedBecause: () => removedReason(made), stop: () => undo.run() };
-}
-
-/** Starts the metadata and joins the cluster. If the start is cancelled, all its work has ended when `undo` has run. */
-async function startedMetadata(
-  platform: Platform,
-  context: AssembleOptions & {
-    readonly identity: NodeIdentity;
-    readonly watch: StartWatch;
-    readonly made: NodeMetadata;
-  },
-  undo: Undo,
-): Promise<MetadataService> {
-  const { directory, identity, watch, made } = context;
-  const { service, removalCheck, join } = made;
-  const started = startMetadata(made, directory);
-  undo.add(async () => {
-    await service.stop();
-    await started.catch(() => undefined);
-  });
-  await watch.waitFor(() => openingReason(made), started);
-  if (context.hostSecret !== undefined) mustBeSingleHost(made, directory);
-  context.tls?.followHosts((id) => knownHostOf(made, id));
-  removalCheck?.begin();
-  join?.begin();
-  undo.add(() => {
-    removalCheck?.stop();
-    join?.stop();
-    made.peerChecks.stop();
-    return Promise.resolve();
-  });
-  const joined = joinCluster(service, { directory, identity }, { platform, watch });
-  await watch.waitFor(() => joiningReason(made, !identity.initialised), joined);
-  undo.add(() => service.handOver());
-  return service;
 }
 
 function isBroker({ roles }: NodeSettings): boolean {

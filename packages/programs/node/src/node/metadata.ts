@@ -4,7 +4,9 @@ import { brokerSettings, nodeDefaults } from '@ottla/broker';
 import type { BalancerPlanner, MetadataPlanner } from '@ottla/metadata-core';
 import {
   declareBalancerMetrics,
+  declareComparisonMetrics,
   declareCoordinationMetrics,
+  MetadataComparison,
   MetadataLogError,
   MetadataService,
   PeerChecks,
@@ -69,6 +71,8 @@ export interface NodeMetadata {
   /** Joins the quorum as a learner; undefined if this node has the role `metadata` and is no standby. */
   readonly join: QuorumJoin | undefined;
   readonly peerChecks: PeerChecks;
+  /** Undefined in a quorum of one. */
+  readonly comparison: MetadataComparison | undefined;
   readonly self: NodeAmongOthers;
   /** The services for the peer port. */
   readonly registrations: readonly RpcRegistration[];
@@ -115,12 +119,16 @@ export function makeMetadata(platform: Platform, options: MetadataOptions): Node
     hostId: brokerSettings(settings.resolved).hostId,
   };
   const peerChecks = new PeerChecks({ clusterId, nodeId, platform, log, image: () => service.image() });
+  const { checksums } = service;
+  const hints = initialVoters.map(({ address }) => address);
+  const comparison = peers && new MetadataComparison({ clusterId, platform, log, checksums, hints });
+  declareComparisonMetrics(platform.metrics, checksums, () => comparison?.difference !== undefined);
   const registrations = [
     ...quorum.registrations,
     ...service.registrations,
-    ...(peers === undefined ? [] : [peerChecks.registration]),
+    ...(comparison === undefined ? [] : [peerChecks.registration, comparison.registration]),
   ];
-  return { service, log, bootstrap, wipedDiskCheck, removalCheck, join, peerChecks, self, registrations };
+  return { service, log, bootstrap, wipedDiskCheck, removalCheck, join, peerChecks, comparison, self, registrations };
 }
 
 /**

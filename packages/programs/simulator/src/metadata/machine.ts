@@ -9,10 +9,16 @@ import {
   silentLogger,
   type Timers,
 } from '@ottla/base';
-import { MetadataLogError, MetadataService, QuorumLog, type ReplicatedLog } from '@ottla/metadata-service';
+import {
+  MetadataComparison,
+  MetadataLogError,
+  MetadataService,
+  QuorumLog,
+  type ReplicatedLog,
+} from '@ottla/metadata-service';
 import { nodeCrc32c } from '@ottla/platform-node';
-import { emptyMembership, membershipOf, type NodeId } from '@ottla/raft-core';
-import { RpcPeerTransport } from '@ottla/raft-node';
+import { emptyMembership, membershipOf, type NodeId, type Place, raftRules } from '@ottla/raft-core';
+import { RpcPeerTransport, resetStore } from '@ottla/raft-node';
 import { type SeededRandomness, VirtualKeyValueStores, type VirtualTime } from '@ottla/testing';
 import type { MetadataPlant } from './plant.ts';
 import type { MetadataSwarm } from './swarm.ts';
@@ -52,6 +58,12 @@ export class MetadataMachine {
   isLost = false;
   failures = 0;
   isBusy = false;
+  /** The setting `cluster.generation` of its next start. */
+  generation = 0;
+  /** What a node has in `node.json`. */
+  joinedAt: Place | undefined;
+  /** That of the current service. */
+  comparison: MetadataComparison | undefined;
 
   constructor(options: MachineOptions) {
     this.id = options.id;
@@ -146,6 +158,22 @@ export class MetadataMachine {
     this.#stores = this.#freshStores();
   }
 
+  /** Sets the store of the stopped node aside. */
+  async resetStore(): Promise<void> {
+    this.#options.note(`n${this.id} sets its store aside`);
+    await resetStore({
+      stores: this.#stores,
+      path: '/metadata',
+      asidePath: `/metadata/set-aside-${this.#lives}`,
+      crc32c: nodeCrc32c,
+      owner: { clusterId, nodeId: this.id as NodeId },
+      rememberLast: (last) => {
+        if (raftRules.isUpToDate(last, this.joinedAt ?? last)) this.joinedAt = last;
+        return Promise.resolve();
+      },
+    });
+  }
+
   /** Flips one bit of one value. */
   async flip(): Promise<boolean> {
     const { chance } = this.#options;
@@ -163,6 +191,7 @@ export class MetadataMachine {
   }
 
   async #close(service: MetadataService): Promise<void> {
+    this.comparison?.stop();
     await Promise.all([service.stop(), this.#listener?.close(0)]);
     this.#listener = undefined;
   }
@@ -204,6 +233,7 @@ export class MetadataMachine {
         ? membershipOf({ voters: initialVoters as readonly NodeId[], learners: [], labels })
         : emptyMembership,
       transport,
+      joinedAt: () => this.joinedAt,
       raft: {
         limits: { retainedEntries: swarm.retainedEntries, snapshotChunkBytes: swarm.snapshotChunkBytes },
       },
@@ -213,6 +243,7 @@ export class MetadataMachine {
     const service = new MetadataService({
       log,
       platform,
+      generation: this.generation,
       peers: { clusterId, rpc, address: addressOf(id) },
       node: {
         brokerId: id as BrokerId,
@@ -223,7 +254,12 @@ export class MetadataMachine {
         this.#options.note(`n${id} fails: ${error.message}`);
       },
     });
-    return { service: { service, listener: [...transport.registrations, ...service.registrations] } };
+    const listener = [...transport.registrations, ...service.registrations];
+    if (swarm.compares === true && plant?.skipsComparison !== true) {
+      this.comparison = new MetadataComparison({ clusterId, platform, log, checksums: service.checksums, hints: [] });
+      listener.push(this.comparison.registration);
+    }
+    return { service: { service, listener } };
   }
 
   #clock(): Clock {

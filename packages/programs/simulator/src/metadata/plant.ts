@@ -19,6 +19,7 @@ export interface MetadataPlant {
   readonly stores?: (stores: KeyValueStores) => KeyValueStores;
   readonly crc32c?: Crc32c;
   readonly clock?: (clock: Clock) => Clock;
+  readonly skipsComparison?: boolean;
   /** A node with a wiped disk starts as an initial voter again. */
   readonly trustsEmptyDisks?: boolean;
 }

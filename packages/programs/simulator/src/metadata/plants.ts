@@ -162,7 +162,11 @@ function changedLog(log: ReplicatedLog, changes: Partial<ReplicatedLog>): Replic
   });
 }
 
-function changedFollower(log: ReplicatedLog, change: (follower: LogFollower) => Partial<LogFollower>): ReplicatedLog {
+/** Replaces some of the functions that a log calls. */
+export function changedFollower(
+  log: ReplicatedLog,
+  change: (follower: LogFollower) => Partial<LogFollower>,
+): ReplicatedLog {
   return changedLog(log, {
     start: (follower) =>
       log.start({

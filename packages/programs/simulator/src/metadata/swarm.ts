@@ -27,6 +27,8 @@ export interface MetadataSwarm {
   readonly initialVoters: number;
   /** Learners that may get a vote. Default: none. */
   readonly standbys?: number;
+  /** Whether the nodes have a `MetadataComparison`. Default: false. */
+  readonly compares?: boolean;
   readonly faults: readonly MetadataFault[];
   readonly faultEveryMs: number;
   readonly safetyMs: number;

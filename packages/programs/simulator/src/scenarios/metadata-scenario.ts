@@ -1,5 +1,7 @@
 import { findMetadataPlant, metadataPlants } from '../metadata/plants.ts';
 import { simulateMetadata } from '../metadata/simulate-metadata.ts';
+import { restorePlants } from '../metadata-restores/plants.ts';
+import { simulateRestores } from '../metadata-restores/simulate-restores.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Complete metadata services on several nodes, with their clients. */
@@ -36,5 +38,17 @@ export const votersScenario: Scenario = {
     });
     const summary = `${figures.nodes} nodes, ${figures.replacedVoters} voters replaced, ${figures.answered} calls answered`;
     return { seed, hash, violations, figures, summary, lines: (count) => timeline.last(count) };
+  },
+};
+
+/** Metadata services that start from older copies of their directories. */
+export const metadataRestoresScenario: Scenario = {
+  name: 'metadata-restores',
+  plants: restorePlants.map(({ name }) => name),
+  run: async (seed, { plant: name, keepAll = false }) => {
+    const plant = restorePlants.find((one) => one.name === name);
+    const { timeline, violations, figures } = await simulateRestores({ seed, plant, keepAll });
+    const summary = `${figures.nodes} nodes, generation ${figures.generation}, ${figures.resets} stores set aside`;
+    return { seed, hash: timeline.hash, violations, figures, summary, lines: (count) => timeline.last(count) };
   },
 };

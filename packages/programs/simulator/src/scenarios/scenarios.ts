@@ -4,7 +4,7 @@ import { clusterScenario } from './cluster-scenario.ts';
 import { deletionScenario } from './deletion-scenario.ts';
 import { electionsScenario } from './elections-scenario.ts';
 import { keysScenario } from './keys-scenario.ts';
-import { metadataScenario, votersScenario } from './metadata-scenario.ts';
+import { metadataRestoresScenario, metadataScenario, votersScenario } from './metadata-scenario.ts';
 import { mirrorScenario } from './mirror-scenario.ts';
 import { nodeScenario } from './node-scenario.ts';
 import { queuesScenario } from './queues-scenario.ts';
@@ -19,6 +19,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   raftScenario,
   metadataScenario,
   votersScenario,
+  metadataRestoresScenario,
   clusterScenario,
   electionsScenario,
   transactionsScenario,

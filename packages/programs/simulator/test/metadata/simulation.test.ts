@@ -5,6 +5,7 @@
 import { expect, it } from 'vitest';
 import { findMetadataPlant } from '../../src/metadata/plants.ts';
 import { simulateMetadata } from '../../src/metadata/simulate-metadata.ts';
+import { metadataRestoresScenario } from '../../src/scenarios/metadata-scenario.ts';
 
 it('is the same for the same seed, and finds no violation', async () => {
   const [one, other] = [await simulateMetadata({ seed: 2 }), await simulateMetadata({ seed: 2 })];
@@ -12,6 +13,14 @@ it('is the same for the same seed, and finds no violation', async () => {
   expect(one.violations).toEqual([]);
   expect(one.answered).toBeGreaterThan(100);
   expect(other.hash).toBe(one.hash);
+}, 120_000);
+
+it('restored copies fork a cluster only if it lacks generations in its terms and comparisons', async () => {
+  const guarded = await metadataRestoresScenario.run(6, {});
+  const unguarded = await metadataRestoresScenario.run(6, { plant: 'unguarded-restore' });
+
+  expect(guarded.violations).toEqual([]);
+  expect(unguarded.violations).not.toEqual([]);
 }, 120_000);
 
 /** The number of seeds for these planted bugs. `--plant all` searches for all of them. */

@@ -1,0 +1,82 @@
+/**
+ * Decides from the responses of other members whether the metadata of this node is that of its cluster. Pure.
+ *
+ * The leader alone does not decide, because a node with forked metadata can win an election. Only a later generation, which an operator
+ * has begun, or a majority of the voters makes a node give up its store.
+ */
+import { nodesText } from '@ottla/base';
+import { isOfLaterGeneration, type RaftStatus } from '@ottla/raft-core';
+import type { CompareMetadataResponse, IntroduceResponse } from '@ottla/rpc';
+import { isLeftBehindByRestore } from '../probes/removal-check.ts';
+import type { PositionChecksum } from './checksum-history.ts';
+
+/** This node before it asked. */
+export interface OwnView extends PositionChecksum {
+  readonly status: Pick<RaftStatus, 'id' | 'term' | 'leader' | 'commit' | 'commitTerm' | 'hasForked' | 'membership'>;
+  readonly checksumAt: (position: number) => number | undefined;
+}
+
+export interface PeerView extends Pick<IntroduceResponse, 'nodeId' | 'leaderId' | 'voters' | 'members' | 'commitTerm'> {
+  /** Undefined if its version does not compare. */
+  readonly compared: CompareMetadataResponse | undefined;
+}
+
+/**
+ * `accepted`: the node may serve. `unknown`: it must ask again. `disputed`: it differs from its leader, and no majority decides.
+ * `overruled`: it must copy the metadata again. `reason` is part of a sentence.
+ */
+export type Verdict =
+  { readonly kind: 'accepted' | 'unknown' } | { readonly kind: 'disputed' | 'overruled'; readonly reason: string };
+
+/** A member whose metadata is proven to differ from that of this node; the leader if possible. */
+export function findOpponent(own: OwnView, peers: readonly PeerView[]): PeerView | undefined {
+  const differing = peers.filter((peer) => differs(own, peer));
+  return differing.find(leads) ?? differing[0];
+}
+
+/** `supporters`: the members that have the checksum of the opponent at its position, with the opponent itself. */
+export function judge(own: OwnView, peers: readonly PeerView[], supporters: readonly number[]): Verdict {
+  const { status } = own;
+  if (isOfEndedGeneration(own, peers))
+    return { kind: 'overruled', reason: 'the cluster was restored from a copy, and continues in a later generation' };
+  const opponent = findOpponent(own, peers);
+  if (opponent !== undefined && isMajority(supporters, opponent.voters))
+    return { kind: 'overruled', reason: `a majority of the voters (${nodesText(supporters)}) has other metadata` };
+  if (status.leader === status.id) return { kind: 'accepted' };
+  const leader = peers.find(leads);
+  if (leader === undefined) return { kind: 'unknown' };
+  if (!differs(own, leader)) return { kind: agrees(own, leader) ? 'accepted' : 'unknown' };
+  const equal = peers.filter((peer) => peer.compared?.requestedChecksum === own.checksum && !differs(own, peer));
+  if (isMajority([status.id, ...equal.map(({ nodeId }) => nodeId)], leader.voters)) return { kind: 'accepted' };
+  const reason = `the leader, node ${leader.nodeId}, has other metadata, and no majority of the voters confirms either`;
+  return { kind: 'disputed', reason };
+}
+
+function isOfEndedGeneration({ status }: OwnView, peers: readonly PeerView[]): boolean {
+  if (status.hasForked && isOfLaterGeneration(status.term, status.commitTerm)) return true;
+  return peers.some((peer) => leads(peer) && isLeftBehindByRestore(status, peer));
+}
+
+function differs({ status, checksum, checksumAt }: OwnView, peer: PeerView): boolean {
+  if (status.hasForked && peer.nodeId === status.leader) return true;
+  const { compared } = peer;
+  if (compared === undefined) return false;
+  if (status.leader === status.id && compared.forkedTerm === status.term) return true;
+  // A leader has all entries that were committed up to its term (Raft §5.4).
+  if (compared.ledTerm > 0 && compared.ledTerm >= status.term && compared.lastIndex < status.commit) return true;
+  if (compared.requestedChecksum !== undefined) return compared.requestedChecksum !== checksum;
+  return (checksumAt(compared.position) ?? compared.checksum) !== compared.checksum;
+}
+
+/** An equal checksum at an earlier position proves nothing, because a restored copy has that too. */
+function agrees({ checksum }: OwnView, { compared }: PeerView): boolean {
+  return compared === undefined || compared.requestedChecksum === checksum;
+}
+
+function leads({ nodeId, leaderId }: PeerView): boolean {
+  return nodeId === leaderId;
+}
+
+function isMajority(ids: readonly number[], voters: readonly number[]): boolean {
+  return voters.filter((id) => ids.includes(id)).length > voters.length / 2;
+}
