@@ -114,15 +114,17 @@ export class Crashes {
     return restarted;
   }
 
-  /** Whether another running replica has all acknowledged records of each partition of this broker. */
+  /** Whether another running replica has all acknowledged records of each partition of this broker. The scenario `elections` has the other crashes. */
   #hasCopies({ id }: Member): boolean {
     const { cluster, states, keys } = this.#options;
     const running = new Set<number>(
       cluster.members.filter(({ machine }) => machine.node !== undefined).map((one) => one.id),
     );
     return keys().every((key) => {
-      const isr = states.of(key)?.isr ?? [];
-      return !isr.some((member) => member === id) || isr.some((member) => member !== id && running.has(member));
+      const { isr = [], replicas = [], comparison } = states.of(key) ?? {};
+      if (!replicas.some((replica) => replica === id)) return true;
+      // While the whole ISR is down or has lost records, a replica that has left it may have the last copy.
+      return comparison === undefined && isr.some((member) => member !== id && running.has(member));
     });
   }
 }

@@ -14,8 +14,10 @@ export class CommittedOnIsr implements ClusterInvariant {
   look({ members, states, keys, report }: ClusterView): void {
     if (this.#logs.length === 0) this.#logs = members.map((member) => new KnownLogs(member));
     for (const key of keys()) {
-      const isr = states.of(key)?.isr;
-      if (isr === undefined) continue;
+      const state = states.of(key);
+      if (state === undefined) continue;
+      // The last member has reported its loss, and stays listed only until the comparison ends. Its winner must have everything.
+      const isr = state.comparison?.awaitsAbsent === true ? [] : state.isr;
       const logs = this.#logs.map((known) => known.get(key));
       let highest = this.#highest.get(key) ?? 0;
       for (const log of logs) if (log !== undefined && log.highWatermark > highest) highest = log.highWatermark;
