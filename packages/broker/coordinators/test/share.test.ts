@@ -132,3 +132,27 @@ test('the memory of other groups does not stop a queue', () => {
 
   expect(write('owner', 1, page(0, 1))).toBe(ErrorCode.NONE);
 });
+
+test('the state follows a replaced topic up to its end, wherever a coordinator was interrupted', () => {
+  const log: CoordinatorRecord[] = [];
+  const first = coordinatorOf(log);
+  first.beat(0);
+  first.load('a', 5);
+  first.write('a', 1, page(0, 1), page(1, 2));
+  const before = log.length;
+  const id = '2'.repeat(32) as TopicId;
+  const view: TopicsView = { ...topics };
+  const mover = coordinatorOf(log, Infinity, view);
+  view.nameOf = (one) => (one === id ? 't' : undefined);
+  view.continuationOf = () => ({ id, endOffsets: [300] });
+  log.push(...mover.expire());
+  expect(log.length).toBeGreaterThan(before);
+
+  for (let length = before; length <= log.length; length += 1) {
+    const { ask } = coordinatorOf(log.slice(0, length), Infinity, view);
+    expect(ask('loadShare', { topicId: id, owner: 'b', leaderEpoch: 0, fromPage: 0 })).toMatchObject({
+      head: { nextOffset: 300, writtenEpoch: -1 },
+      pages: [page(0, 1), page(1, 2)],
+    });
+  }
+});

@@ -40,6 +40,12 @@ export class History {
   readonly #noteOf = new Map<number, Note>();
   /** The last end in `events` for each offset, and for each id without the duplicates. */
   readonly #endOf = new Map<number | string, JobEvent>();
+  #completed = 0;
+
+  /** The number of `completed` events. */
+  get completed(): number {
+    return this.#completed;
+  }
 
   get bytes(): number {
     return this.events.bytes + this.notes.bytes;
@@ -114,6 +120,7 @@ export class History {
       if (first === undefined || (first.atMs > expiredMs && events.bytes <= bytesMax)) return;
       if (events.size === 1 && first.kind === 'expired') return;
       for (const name of [first.offset, first.customId]) if (this.#endOf.get(name) === first) this.#endOf.delete(name);
+      if (first.kind === 'completed') this.#completed -= 1;
       if (events.size > 1) events.delete(first);
       else events.update(first, expiredEvent);
     }
@@ -142,6 +149,7 @@ export class History {
 
   #index(event: JobEvent): void {
     if (event.kind === 'progress' || event.kind === 'expired') return;
+    if (event.kind === 'completed') this.#completed += 1;
     if (event.kind === 'redriven') this.#endOf.delete(event.offset);
     else this.#endOf.set(event.offset, event);
     if (event.customId !== '' && event.kind !== 'duplicate') this.#endOf.set(event.customId, event);

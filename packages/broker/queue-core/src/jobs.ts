@@ -39,6 +39,11 @@ export class Jobs {
     return this.#parts.records.lastDueMs();
   }
 
+  /** The number of accepted records whose outcome is kept. */
+  get completed(): number {
+    return this.#parts.records.history.completed;
+  }
+
   events(fromSequence: number, bytesMax: number): EventPage {
     return this.#parts.records.history.read(fromSequence, bytesMax);
   }
@@ -155,6 +160,19 @@ export class Jobs {
     }
     records.totals.cancelled += count;
     return { count, nextOffset: Math.max(startOffset, Math.min(offset, untilOffset)) };
+  }
+
+  /** Ends some of the dead records in the range. Their failure stays their outcome. */
+  removeDead(startOffset: number, endOffset: number): { readonly count: number; readonly nextOffset: number } {
+    const { records } = this.#parts;
+    const isDead = (state: number): boolean => (state & phaseMask) === Phase.dead;
+    let count = 0;
+    let offset = records.table.first(startOffset, isDead);
+    for (; offset < endOffset && count < recordsPerStepMax; count += 1) {
+      records.finish(offset);
+      offset = records.table.first(offset + 1, isDead);
+    }
+    return { count, nextOffset: Math.min(offset, endOffset) };
   }
 
   #isBlocked(offset: number): boolean {

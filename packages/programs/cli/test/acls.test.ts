@@ -57,6 +57,16 @@ it('an operator grants, checks, lists and revokes rights', async () => {
   expect((await run('acl list alice --json')).out).toBe('[]\n');
 });
 
+it('a role of a queue is revoked without the rules that another role needs', async () => {
+  expect((await run('acl grant shop --worker --watcher --topic emails')).out).toMatch(/create +topic dlq.emails/);
+
+  await run('acl revoke shop --worker --topic emails');
+
+  expect((await run('acl check shop --watcher --topic emails')).code).toBe(0);
+  expect((await run('acl check shop --operation read --group emails')).code).toBe(1);
+  await run('acl revoke shop --all');
+});
+
 it.each([
   ['grant a --topic t', 'choose the rights'],
   ['grant a --producer', 'name a resource'],

@@ -37,9 +37,36 @@ function subjectsOf({ resourceType, resourceName, pattern }: Target): readonly T
   return suffixes.map((suffix) => ({ resourceType: 'subject', resourceName: resourceName + suffix, pattern }));
 }
 
+/** A worker also sets its queue up. A watcher sees counts, jobs and results, and changes nothing. */
+const queueRoles: Readonly<Record<'adder' | 'worker' | 'watcher', Role>> = {
+  adder: { topic: ['write', 'create'], subject: ['read', 'write'] },
+  worker: { topic: ['read', 'create', 'describeConfigs'], group: ['read', ...configs], subject: ['read'] },
+  watcher: { topic: ['read'], group: ['describe', 'describeConfigs'], subject: ['read'] },
+};
+
+/** The rights of a role on the queues of these topics. Without a group among the targets, each group has the name of its topic. */
+function ofQueues(role: keyof typeof queueRoles, targets: readonly Target[]): (Target & Pick<Acl, 'operation'>)[] {
+  const topics = targets.filter(({ resourceType }) => resourceType === 'topic');
+  const named = targets.filter(({ resourceType }) => resourceType === 'group');
+  const groups = named.length > 0 ? named : topics.map((topic): Target => ({ ...topic, resourceType: 'group' }));
+  const rights = [...topics, ...groups, ...topics.flatMap(subjectsOf)].flatMap((target) =>
+    (queueRoles[role][target.resourceType] ?? []).map((operation) => ({ ...target, operation })),
+  );
+  return role === 'worker'
+    ? [...rights, ...groups.map((group) => ({ ...deadLettersOf(group), operation: 'create' as const }))]
+    : rights;
+}
+
+/** The default topic for the dead letters of a group. */
+function deadLettersOf({ resourceName, pattern }: Target): Target {
+  if (resourceName === '*') return { resourceType: 'topic', resourceName: 'dlq.', pattern: 'prefixed' };
+  return { resourceType: 'topic', resourceName: `dlq.${resourceName.replace(/[^\w.-]/g, '-')}`, pattern };
+}
+
 /** The tables from which tools build ACLs. */
 export const aclRights: {
   readonly operationsOf: typeof operationsOf;
   readonly roles: typeof roles;
   readonly subjectsOf: typeof subjectsOf;
-} = { operationsOf, roles, subjectsOf };
+  readonly ofQueues: typeof ofQueues;
+} = { operationsOf, roles, subjectsOf, ofQueues };

@@ -125,7 +125,19 @@ export class JobAdmin {
       options,
       'an object, for example { delayed: true }',
     );
-    flagOption('delayed', delayed);
+    return this.#drain(jobsService.drainJobs, flagOption('delayed', delayed), onProgress);
+  }
+
+  /** Ends all dead jobs, so that they cannot be redriven. Their letters stay. Resolves with their number. */
+  removeDead(): Promise<number> {
+    return this.#drain(jobsService.removeDeadJobs, false);
+  }
+
+  async #drain(
+    method: typeof jobsService.drainJobs,
+    delayed: boolean,
+    onProgress?: (jobs: number) => void,
+  ): Promise<number> {
     let count = 0;
     const drainPartition = async (partition: number): Promise<void> => {
       for (
@@ -136,7 +148,7 @@ export class JobAdmin {
         const request = { ...range, delayed };
         const { jobs, startOffset, endOffset }: DrainJobsResponse = await this.#call(
           partition,
-          jobsService.drainJobs,
+          method,
           () => request,
           'drain the jobs',
         );
@@ -162,6 +174,17 @@ export class JobAdmin {
   /** Rejects unless the feature level of the cluster has priorities, ids and attempts of single jobs. */
   async checkOptions(): Promise<void> {
     await this.#access.connection.readAny(jobsService.checkJobOptions, {}, `use options of jobs on ${this.#topic}`);
+  }
+
+  /** The age at which the topic deletes an unfinished job, or Infinity. Undefined without the right `write`, and from nodes before 0.6.0. */
+  async retentionMs(): Promise<number | undefined> {
+    const topic = this.#topic;
+    const { retentionMs } = await this.#access.connection.readAny(
+      jobsService.checkJobOptions,
+      { topic },
+      `add jobs to ${topic}`,
+    );
+    return retentionMs === -1 ? Infinity : retentionMs;
   }
 
   /** The current number of the topic's partitions. */
@@ -235,7 +258,9 @@ export class JobAdmin {
     const about = `${action} of queue ${this.#group}`;
     const timeoutMs = connection.settings.requestTimeoutMs + jobCallWaitMs;
     // After an unknown outcome, a repeated change would report that it has found nothing to change.
-    const isChange = method.path === jobsService.changeJob.path || method.path === jobsService.drainJobs.path;
+    const isChange = [jobsService.changeJob, jobsService.drainJobs, jobsService.removeDeadJobs].some(
+      ({ path }) => path === method.path,
+    );
     const [response] = leaders.each<JobPartition, InLife<Response>>([queue], {
       about,
       aboutOne: () => about,

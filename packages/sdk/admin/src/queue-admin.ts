@@ -22,6 +22,8 @@ export interface QueueCounts {
   readonly dying: number;
   /** Failed for good. They can be redriven. */
   readonly dead: number;
+  /** Accepted, and their outcome is still kept. Undefined without `keepResults`. */
+  readonly completed?: number | undefined;
   /** Removed from the topic while they were unfinished, since the offsets of the group were last set. */
   readonly lost: number;
   /** The time since the first ready record was added or due; 0 if none is ready. */
@@ -51,6 +53,8 @@ export interface QueueDescription extends QueueCounts {
   /** The members of the group. */
   readonly workers: number;
   readonly paused: boolean;
+  /** A job waits for the earlier ones with its key. */
+  readonly ordersByKey?: boolean | undefined;
   readonly deadLetterTopic: string | undefined;
   /** That topic deletes its letters, by a retention that is not set on the topic itself. */
   readonly deadLettersExpire?: boolean | undefined;
@@ -143,10 +147,11 @@ function described({
   paused,
   deadLetterTopic,
   deadLettersExpire,
+  ordersByKey,
   partitions,
 }: WireQueue): QueueDescription {
   const sum = (name: Exclude<keyof QueueCounts, 'full' | 'tooManyKeys' | 'expiring'>): number =>
-    partitions.reduce((total, one) => total + one[name], 0);
+    partitions.reduce((total, one) => total + (one[name] ?? 0), 0);
   return {
     group: groupId,
     topic,
@@ -154,6 +159,7 @@ function described({
     paused,
     deadLetterTopic: deadLetterTopic === '' ? undefined : deadLetterTopic,
     deadLettersExpire,
+    ordersByKey,
     ready: sum('ready'),
     active: sum('active'),
     delayed: sum('delayed'),
@@ -161,6 +167,7 @@ function described({
     uncommitted: sum('uncommitted'),
     dying: sum('dying'),
     dead: sum('dead'),
+    completed: partitions.some(({ completed }) => completed !== undefined) ? sum('completed') : undefined,
     lost: sum('lost'),
     oldestReadyMs: partitions.reduce((most, { oldestReadyMs }) => Math.max(most, oldestReadyMs), 0),
     full: partitions.some(({ full }) => full),

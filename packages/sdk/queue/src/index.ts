@@ -10,6 +10,7 @@ export type {
   ScheduleDescription,
 } from '@ottla/admin';
 export { OttlaClientError, serdes } from '@ottla/client-core';
+export type { AddedJob } from './added-job.ts';
 export type { Duration } from './duration.ts';
 export type { QueueEvent, QueueListener } from './event-feed.ts';
 export { groupConfigsOf } from './group-configs.ts';

@@ -63,7 +63,7 @@ export interface QueueOptions extends ClientOptions {
   readonly deadLetterTopic?: string | false;
   /** For all workers and partitions together. `false` removes it. Default: none. */
   readonly rateLimit?: RateLimit | false;
-  /** The same for each key. Jobs with other keys pass those that wait. */
+  /** The same for each key. Jobs with other keys pass those that wait. Add `orderByKey: false` unless those of one key must run in order. */
   readonly keyRateLimit?: RateLimit | false;
   /** How many jobs with one key run at once. Above 1, it turns `orderByKey` off. `false` removes it. */
   readonly keyConcurrency?: number | false;

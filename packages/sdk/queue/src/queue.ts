@@ -23,6 +23,7 @@ import {
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { type Receipt } from '@ottla/producer';
+import { type AddedJob, addedJob } from './added-job.ts';
 import { type Duration, msOf } from './duration.ts';
 import { EventFeed, type QueueListener } from './event-feed.ts';
 import type { JobHandler } from './job.ts';
@@ -62,6 +63,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** The name of the share group. */
   readonly group: string;
   readonly #topic: AnyTopic;
+  readonly #addTimeoutMs: number;
   readonly #hasUniqueIds: boolean;
   readonly #client: ClientOptions;
   readonly #platform: ClientPlatform;
@@ -92,6 +94,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     } = objectArgument('options', options, 'an object, for example { attempts: 3 }');
     this.group = textArgument('group', group);
     const timeoutMs = msOf('addTimeout', addTimeout, 100, 86_400_000);
+    this.#addTimeoutMs = timeoutMs;
     if (partitions !== undefined) integerOption('partitions', partitions, 1);
     const chosen = chosenConfigs(options);
     this.#client = Object.fromEntries(Object.entries(options).filter(([name]) => name in clientOptionNames.names));
@@ -136,14 +139,47 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return jobIdOf(receipt.position?.life ?? (await this.#jobs.life()), partition, offset, this.#hasUniqueIds);
   }
 
+  /** Like `add` with a `customId`, and also tells whether the job was dropped as a duplicate. Needs `keepResults`. */
+  async addUnique(
+    data: Data,
+    options: Omit<AddOptions<Key>, 'transaction'> & { readonly customId: string },
+  ): Promise<AddedJob> {
+    textArgument('customId', objectArgument('options', options, 'an object with a customId').customId);
+    if ((options as AddOptions<Key>).transaction !== undefined)
+      throw new InvalidOptionError(
+        'duplicates are found after the commit; use add in a transaction, and getJob after it',
+      );
+    // Without keepResults this rejects, before the job is stored.
+    await this.#withJobs((jobs) => jobs.events(0));
+    return addedJob(this.#jobs, await this.add(data, options), this.#platform, this.#addTimeoutMs);
+  }
+
+  /** With `ids: true`, it resolves with the ids in the order of the jobs. */
+  addMany(
+    jobs: readonly NewJob<Data, Key>[],
+    options: Pick<AddOptions, 'transaction'> & { readonly ids: true },
+  ): Promise<string[]>;
   /** Adds many jobs with one promise, which is much cheaper. After a rejection some may be stored, unless they are in a transaction. */
-  async addMany(jobs: readonly NewJob<Data, Key>[], options: Pick<AddOptions, 'transaction'> = {}): Promise<void> {
+  addMany(jobs: readonly NewJob<Data, Key>[], options?: Pick<AddOptions, 'transaction'>): Promise<void>;
+  async addMany(
+    jobs: readonly NewJob<Data, Key>[],
+    options: Pick<AddOptions, 'transaction'> & { readonly ids?: true } = {},
+  ): Promise<unknown> {
     for (const job of listArgument('jobs', jobs))
       if (!('data' in objectArgument('a job', job, 'an object with data')) || 'transaction' in job)
         throw new InvalidOptionError(
           'each job must be an object such as { data, key, delay }; transaction is an option of addMany',
         );
-    await this.#sender.send(jobs, (records) => (options.transaction ?? this.#sender.producer).sendMany(records));
+    const receipts = options.ids === true ? jobs.map((): Receipt => ({})) : undefined;
+    await this.#sender.send(jobs, (records) =>
+      (options.transaction ?? this.#sender.producer).sendMany(
+        receipts?.map((receipt, index) => withReceipt(records[index] as JobRecord, receipt)) ?? records,
+      ),
+    );
+    return receipts?.map(({ position }) => {
+      if (position === undefined) throw new InvalidOptionError('ids need a transaction of a producer from 0.6.0 on');
+      return jobIdOf(position.life, position.partition, position.offset, this.#hasUniqueIds);
+    });
   }
 
   /** Runs the handler for each job that this worker gets, until `close`. It reconnects by itself, and reports problems to `onError`. */
@@ -269,6 +305,16 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** The numbers of jobs in each state. Rejects before the queue exists. */
   describe(): Promise<QueueDescription> {
     return this.#admin.queues.describeTopic(this.group, this.name);
+  }
+
+  /** Like `describe`, but it creates a missing queue, as `getJob` does. */
+  counts(): Promise<QueueDescription> {
+    return this.#withJobs(() => this.describe());
+  }
+
+  /** Ends all dead jobs, so that they cannot be redriven. Their letters stay. Resolves with their number. */
+  removeDead(): Promise<number> {
+    return this.#withJobs((jobs) => jobs.removeDead());
   }
 
   /** No worker of the group gets further jobs until `resume`. Those that workers hold continue. Rejects before the queue exists. */

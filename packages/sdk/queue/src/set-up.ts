@@ -122,7 +122,9 @@ export class SetUp {
       await this.#ensureTopic();
       const defaults = defaultConfigs(group);
       try {
-        await this.#allowConcurrency(concurrency, await this.#configure(defaults, chosen));
+        const configs = await this.#configure(defaults, chosen);
+        await this.#allowConcurrency(concurrency, configs);
+        this.#checkKeyOrder(configs);
         return Object.keys({ ...defaults, ...chosen });
       } catch (error) {
         if (!isDenied(error) || Object.keys(chosen).length > 0) throw error;
@@ -144,6 +146,18 @@ export class SetUp {
     } catch (error) {
       warn(messageOf(error));
     }
+  }
+
+  /** Keys for a limit are often tenants, whose jobs need no order. */
+  #checkKeyOrder(configs: readonly ConfigDescription[]): void {
+    const { group, chosen, platform } = this.#parts;
+    const isOff = configs.some(
+      ({ name, source, value }) => name === orderConfig && source === 'group' && value === 'false',
+    );
+    if (isOff || orderConfig in chosen || (chosen['share.key.rate.limit'] ?? '0') === '0') return;
+    const hint =
+      'with keyRateLimit, jobs with one key still run one at a time, and wait for a delayed one; add orderByKey: false, or true if you want that';
+    platform.logger.warn('queue.keys.ordered', { group, hint });
   }
 
   /** Kafka's default of 2,000 locks would limit the concurrency of all workers together. */
@@ -175,17 +189,30 @@ export class SetUp {
   async #ensureTopic(): Promise<Keeping & { readonly isNew: boolean }> {
     const { admin, topic, partitions } = this.#parts;
     try {
-      const described = await admin.describeConfigs({ type: 'topic', name: topic });
+      const described = await admin.describeConfigs({ type: 'topic', name: topic }).catch((error: unknown) => {
+        if (!isDenied(error)) throw error;
+      });
+      if (described === undefined) return { retentionMs: await this.#retentionForWriters(), isNew: false };
       const keeping = keepingOf(described);
       const isKept = await this.#replaceDefaultRetention(topic, described, [keepConfig, 'true']);
       return { ...keeping, retentionMs: isKept ? Infinity : keeping.retentionMs, isNew: false };
     } catch (error) {
-      if (isDenied(error)) return { retentionMs: Number.NaN, isNew: false };
       if (!hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
     }
     const configs = { [keepConfig]: 'true' };
     await admin.createTopics([{ name: topic, configs, ...(partitions === undefined ? {} : { partitions }) }]);
     return { retentionMs: Infinity, isNew: true };
+  }
+
+  /** NaN if the cluster does not tell it, as an earlier release does not. */
+  async #retentionForWriters(): Promise<number> {
+    const { admin, group, topic } = this.#parts;
+    try {
+      return (await admin.queues.jobs(group, topic).retentionMs()) ?? Number.NaN;
+    } catch (error) {
+      if (isRetriable(error)) throw error;
+      return Number.NaN;
+    }
   }
 
   /** Sets the config unless somebody has chosen a retention, and resolves with whether it has. Otherwise `ottla doctor` names the risk. */

@@ -1,4 +1,5 @@
 /** Priorities, ids, results and limits, and the calls about single jobs. */
+import { silentLogger } from '@ottla/base';
 import { Producer } from '@ottla/producer';
 import { afterEach, expect, test } from 'vitest';
 import { type QueueEvent, RejectJobError, RetryLaterError } from '../src/index.ts';
@@ -338,4 +339,50 @@ test('under a rate limit, urgent jobs pass the background jobs of other partitio
   await advance(33_000);
 
   expect(seen.map((one) => one[0]).join('')).toBe('bbbbuuuuuuuuuubb');
+});
+
+test('a queue counts before its first job, names the ids of many, counts completed ones and removes only dead ones', async () => {
+  await start();
+  const queue = queueOf({ partitions: 3, keepResults: '1m', attempts: 1 });
+  expect(await settle(queue.counts())).toMatchObject({ ready: 0, completed: 0 });
+  const jobs = ['a', 'b', 'c', 'd', 'bad 1', 'bad 2'].map((data) => ({ data, key: data }));
+  const ids = await settle(queue.addMany(jobs, { ids: true }));
+  expect(await settle(Promise.all(ids.map((id) => queue.getJob(id))))).toMatchObject(jobs);
+  collect(queue, ({ data }) => (data.startsWith('bad') ? Promise.reject(new Error(data)) : data));
+  await advance(3_000);
+  await settle(queue.pause());
+  await settle(queue.add('waits'));
+
+  expect(await settle(queue.removeDead())).toBe(2);
+
+  expect(await settle(queue.counts())).toMatchObject({ ready: 1, dead: 0, completed: 4 });
+  await advance(70_000);
+  expect(await settle(queue.counts())).toMatchObject({ completed: 0 });
+});
+
+test('addUnique tells a duplicate, and stores nothing if it could not tell', async () => {
+  await start();
+  await expect(settle(queueOf().addUnique('a', { customId: 'x' }))).rejects.toThrow('keepResults');
+  const queue = queueOf({ keepResults: '1m' });
+
+  expect(await settle(queue.addUnique('a', { customId: 'x' }))).toEqual({ id: '0-0', duplicateOf: undefined });
+  expect(await settle(queue.addUnique('b', { customId: 'x' }))).toEqual({ id: '0-1', duplicateOf: '0-0' });
+});
+
+test.each([
+  [{ orderByKey: false }, 5, []],
+  [{}, 0, ['queue.keys.ordered']],
+])('with a limit for each key and %j, %i jobs pass a reminder', async (options, count, expected) => {
+  await start();
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (event: string) => void warnings.push(event) };
+  const queue = queueOf({ keyRateLimit: { max: 5, per: '1m' }, logger, ...options });
+  await settle(
+    queue.addMany(Array.from({ length: 7 }, (_, index) => ({ data: '', key: 'tenant', delay: index === 0 ? 1e9 : 0 }))),
+  );
+
+  const seen = collect(queue, undefined, 10);
+  await advance(3_000);
+
+  expect([seen.length, warnings]).toEqual([count, expected]);
 });

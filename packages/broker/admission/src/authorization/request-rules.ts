@@ -33,6 +33,7 @@ const getsProducerId = { ...needs('write topic'), note: 'On any topic. Or idempo
 const readsEpochs = { ...needs('describe topic'), note: 'Or clusterAction on the cluster.' };
 const writesMarkers = { ...needs('alter cluster'), note: 'Or clusterAction.' };
 const commits = needs('read group', 'read topic');
+const watches = needs('describe group', 'read topic');
 const joins = {
   ...needs('read group', 'describe topic'),
   note: 'A regular expression matches only topics that the user may describe.',
@@ -179,12 +180,13 @@ export const grpcRules: RequestRules = {
   'Queues/CreateQueue': commits,
   'Queues/DescribeQueues': { ...needs('describe group'), note: 'Topics without describe are left out.' },
   'Queues/Redrive': commits,
-  'Jobs/CheckJobOptions': open,
-  'Jobs/GetJob': commits,
-  'Jobs/ListJobs': commits,
+  'Jobs/CheckJobOptions': { ...open, note: 'The retention of a topic is left out without write on it.' },
+  'Jobs/GetJob': watches,
+  'Jobs/ListJobs': watches,
   'Jobs/ChangeJob': commits,
   'Jobs/DrainJobs': commits,
-  'Jobs/ReadJobEvents': commits,
+  'Jobs/RemoveDeadJobs': commits,
+  'Jobs/ReadJobEvents': watches,
   'Schedules/PutSchedule': needs('write topic'),
   'Schedules/DeleteSchedule': needs('write topic'),
   'Schedules/ListSchedules': lists('read topic'),

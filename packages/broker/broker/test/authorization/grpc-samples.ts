@@ -113,6 +113,7 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(rpc.jobsService.checkJobOptions),
     sample(rpc.jobsService.getJob, { queue: { ...queue, partition: 0 } }),
     sample(rpc.jobsService.listJobs, { queue: { ...queue, partition: 0 }, state: 'ready', jobsMax: 1 }),
+    sample(rpc.jobsService.removeDeadJobs, { queue: { ...queue, partition: 0 } }),
     sample(rpc.jobsService.changeJob, { queue: { ...queue, partition: 0 }, change: rpc.JobChange.cancel }),
     sample(rpc.jobsService.drainJobs, { queue: { ...queue, partition: 0 } }),
     sample(rpc.jobsService.readJobEvents, { queue: { ...queue, partition: 0 } }),

@@ -23,7 +23,9 @@ export function queueRegistrations(parts: GrpcListenerParts): RpcRegistration[] 
     unary(parts, queuesService.redrive, async ({ services }, caller, request) => ({
       records: await replyOf(services.queues.groups.redrive(caller, request)),
     })),
-    unary(parts, jobsService.checkJobOptions, ({ services }) => replyOf(services.queues.jobs.checkOptions())),
+    unary(parts, jobsService.checkJobOptions, ({ services }, caller, request) =>
+      replyOf(services.queues.jobs.checkOptions(caller, request)),
+    ),
     unary(parts, jobsService.getJob, ({ services }, caller, request) =>
       replyOf(services.queues.jobs.get(caller, request)),
     ),
@@ -35,6 +37,9 @@ export function queueRegistrations(parts: GrpcListenerParts): RpcRegistration[] 
     ),
     unary(parts, jobsService.drainJobs, ({ services }, caller, request) =>
       replyOf(services.queues.jobs.drain(caller, request)),
+    ),
+    unary(parts, jobsService.removeDeadJobs, ({ services }, caller, request) =>
+      replyOf(services.queues.jobs.drain(caller, request, 'dead')),
     ),
     unary(parts, jobsService.readJobEvents, ({ services }, caller, request) =>
       replyOf(services.queues.jobs.events(caller, request)),

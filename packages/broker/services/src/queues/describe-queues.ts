@@ -39,12 +39,13 @@ export async function describeQueues(
       asked.push({ address: { groupId, topicId, partition, owner: owners[partition] ?? '' }, results });
       byLeader.set(leader, asked);
     }
-    const { isPaused: paused, deadLetterTopic } = shareRulesOf(context, groupId);
+    const { isPaused: paused, deadLetterTopic, ordersByKey } = shareRulesOf(context, groupId);
     return [
       {
         groupId,
         topic: topic.name,
         workers: members,
+        ordersByKey,
         paused,
         deadLetterTopic,
         deadLettersExpire: deadLettersExpire(context, deadLetterTopic),

@@ -1,11 +1,13 @@
 import { describeError, ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { Caller } from '@ottla/login';
-import { levelProblem } from '@ottla/metadata-core';
+import { levelProblem, topicByName } from '@ottla/metadata-core';
 import { findPartition, type Submitted, topicNamed } from '@ottla/partitions';
 import { type JobStatus, listedStates, type Queue } from '@ottla/queue-core';
 import {
   type ChangeJobRequest,
   type ChangeJobResponse,
+  type CheckJobOptionsRequest,
+  type CheckJobOptionsResponse,
   type DrainJobsRequest,
   type DrainJobsResponse,
   type GetJobRequest,
@@ -22,10 +24,11 @@ import { momentOf, pause } from './context.ts';
 import { detailsOf, readDetails } from './job-details.ts';
 import type { LedQueue } from './led-queue.ts';
 import type { SessionHost } from './queue-session.ts';
-import { lifeProblem } from './queue-topics.ts';
+import { jobRetentionMs, lifeProblem } from './queue-topics.ts';
 import type { ShareGroupsService } from './share-groups-service.ts';
 
 type JobName = Pick<GetJobRequest, 'offset' | 'customId'>;
+type Access = 'look' | 'change';
 type Refused = Extract<Submitted<never>, { ok: false }>;
 
 /** One call on a loaded queue. It waits for nothing beyond `untilMs`, except for its write. */
@@ -64,13 +67,21 @@ export class JobsService {
     this.#groups = groups;
   }
 
-  checkOptions(): Promise<Submitted<Record<string, never>>> {
-    const problem = levelProblem(this.#host.metadata.image(), 'jobOptions');
-    return Promise.resolve(problem === undefined ? { ok: true, reply: {} } : refusedWith(problem));
+  async checkOptions(caller: Caller, { topic }: CheckJobOptionsRequest): Promise<Submitted<CheckJobOptionsResponse>> {
+    const { metadata, admission } = this.#host;
+    const problem = levelProblem(metadata.image(), 'jobOptions');
+    if (problem !== undefined) return refusedWith(problem);
+    if (topic === undefined || !admission.permits(caller, 'write', { kind: 'topic', name: topic }))
+      return { ok: true, reply: {} };
+    // The topic may have been created a moment ago, at another node.
+    if (topicByName(metadata.image(), topic) === undefined) await metadata.caughtUp();
+    if (topicByName(metadata.image(), topic) === undefined)
+      return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${topic}.`);
+    return { ok: true, reply: { retentionMs: jobRetentionMs(this.#host, topic) ?? -1 } };
   }
 
   async get(caller: Caller, request: GetJobRequest): Promise<Submitted<GetJobResponse>> {
-    const call = await this.#open(caller, request.queue);
+    const call = await this.#open(caller, request.queue, 'look');
     if ('ok' in call) return call;
     const { queue } = call;
     const found = await this.#find(call, request);
@@ -89,7 +100,7 @@ export class JobsService {
         ErrorCode.INVALID_REQUEST,
         `A listing needs a number of jobs, and one of the states ${listedStates.join(', ')}.`,
       );
-    const call = await this.#open(caller, request.queue);
+    const call = await this.#open(caller, request.queue, 'look');
     if ('ok' in call) return call;
     const { queue } = call;
     await queue.waitUntil(() => queue.isCaughtUp, call.untilMs);
@@ -107,7 +118,7 @@ export class JobsService {
   async change(caller: Caller, request: ChangeJobRequest): Promise<Submitted<ChangeJobResponse>> {
     const action = (['cancel', 'promote'] as const).find((one) => JobChange[one] === request.change);
     if (action === undefined) return refused(ErrorCode.INVALID_REQUEST, 'The request names no change.');
-    const call = await this.#open(caller, request.queue);
+    const call = await this.#open(caller, request.queue, 'change');
     if ('ok' in call) return call;
     const { queue } = call;
     const found = await this.#find(call, request);
@@ -124,15 +135,23 @@ export class JobsService {
     return confirm(queue, { changed: true }, unconfirmed);
   }
 
-  async drain(caller: Caller, request: DrainJobsRequest): Promise<Submitted<DrainJobsResponse>> {
-    const call = await this.#open(caller, request.queue);
+  async drain(
+    caller: Caller,
+    request: DrainJobsRequest,
+    which: 'waiting' | 'dead' = 'waiting',
+  ): Promise<Submitted<DrainJobsResponse>> {
+    const call = await this.#open(caller, request.queue, 'change');
     if ('ok' in call) return call;
     const { queue, untilMs } = call;
     const endOffset = Math.min(request.endOffset ?? Infinity, queue.readEnd);
     let startOffset = Math.min(Math.max(0, request.startOffset), endOffset);
     let jobs = 0;
     while (startOffset < endOffset && this.#host.clock.monotonicMs() < untilMs) {
-      const step = this.#advanced(queue)?.jobs.drain(startOffset, endOffset, request.delayed);
+      const known = this.#advanced(queue)?.jobs;
+      const step =
+        which === 'dead'
+          ? known?.removeDead(startOffset, endOffset)
+          : known?.drain(startOffset, endOffset, request.delayed);
       if (step === undefined) break;
       jobs += step.count;
       startOffset = step.nextOffset;
@@ -141,7 +160,7 @@ export class JobsService {
       await queue.waitUntil((core) => step.nextOffset >= endOffset || core.jobs.isRead(step.nextOffset), untilMs);
     }
     if (startOffset < endOffset && startOffset <= request.startOffset) return unread(queue);
-    if (jobs > 0) this.#audit(caller, 'queue.drain', queue, { jobs });
+    if (jobs > 0) this.#audit(caller, which === 'dead' ? 'queue.dead.remove' : 'queue.drain', queue, { jobs });
     return confirm(queue, { jobs, startOffset, endOffset }, jobs > 0 ? unconfirmed : loading);
   }
 
@@ -149,7 +168,7 @@ export class JobsService {
     caller: Caller,
     { queue: name, sequence }: ReadJobEventsRequest,
   ): Promise<Submitted<ReadJobEventsResponse>> {
-    const call = await this.#open(caller, name);
+    const call = await this.#open(caller, name, 'look');
     if ('ok' in call) return call;
     const { queue, untilMs } = call;
     // The client may have set the config a moment ago, at another node.
@@ -164,20 +183,24 @@ export class JobsService {
     if (jobs === undefined) return loading;
     const page = jobs.events(sequence ?? jobs.nextSequence, jobResponseBytesMax);
     // The right may have been revoked during the wait.
-    const refusal = this.#refusal(caller, queue.address.groupId, queue.partition.topicName);
+    const refusal = this.#refusal(caller, queue.address.groupId, queue.partition.topicName, 'look');
     return refusal ?? (page.nextSequence === sequence ? { ok: true, reply: page } : confirm(queue, page));
   }
 
-  #refusal(caller: Caller, groupId: string, topic: string): Refused | undefined {
+  #refusal(caller: Caller, groupId: string, topic: string, access: Access): Refused | undefined {
+    // The right to read a group also allows a drain, so a user who only watches needs less.
+    const onlyWatches =
+      access === 'look' && !this.#host.admission.permits(caller, 'read', { kind: 'group', name: groupId });
     const problem =
-      this.#groups.refusal(caller, groupId, 'read', [topic]) ?? levelProblem(this.#host.metadata.image(), 'jobOptions');
+      this.#groups.refusal(caller, groupId, onlyWatches ? 'describe' : 'read', [topic]) ??
+      levelProblem(this.#host.metadata.image(), 'jobOptions');
     return problem && refusedWith(problem);
   }
 
-  async #open(caller: Caller, name: JobPartition | undefined): Promise<JobCall | Refused> {
+  async #open(caller: Caller, name: JobPartition | undefined, access: Access): Promise<JobCall | Refused> {
     const host = this.#host;
     const { groupId = '', topic = '', partition: index = 0 } = name ?? {};
-    const refusal = this.#refusal(caller, groupId, topic);
+    const refusal = this.#refusal(caller, groupId, topic, access);
     if (refusal !== undefined) return refusal;
     const otherLife = lifeProblem(host.metadata.image(), topic, name?.lifeId);
     if (otherLife !== undefined) return refusedWith(otherLife);

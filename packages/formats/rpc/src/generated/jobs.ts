@@ -329,6 +329,8 @@ export function readJobContent(reader: ProtoReader): JobContent {
 
 /** The message CheckJobOptionsRequest. */
 export interface CheckJobOptionsRequest {
+  /** Asks how this topic keeps jobs, if the user may write to it. The call fails if it does not exist. */
+  readonly topic?: string | undefined;
 }
 
 /** Encodes and decodes {@link CheckJobOptionsRequest}. */
@@ -337,19 +339,32 @@ export const CheckJobOptionsRequest: MessageCodec<CheckJobOptionsRequest> = {
   decode: (bytes) => readCheckJobOptionsRequest(new ProtoReader(bytes)),
 };
 
-export function writeCheckJobOptionsRequest(_writer: ProtoWriter, _message: CheckJobOptionsRequest): void {
+export function writeCheckJobOptionsRequest(writer: ProtoWriter, message: CheckJobOptionsRequest): void {
+  if (message.topic !== undefined) {
+    writer.string(message.topic);
+    writer.tag(10);
+  }
 }
 
 export function readCheckJobOptionsRequest(reader: ProtoReader): CheckJobOptionsRequest {
+  let topic: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
-    reader.skip(tag);
+    switch (tag) {
+      case 10:
+        topic = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
   }
-  return {};
+  return { topic };
 }
 
 /** The message CheckJobOptionsResponse. */
 export interface CheckJobOptionsResponse {
+  /** The age at which the topic deletes an unfinished job; -1 if it does not. */
+  readonly retentionMs?: number | undefined;
 }
 
 /** Encodes and decodes {@link CheckJobOptionsResponse}. */
@@ -358,15 +373,26 @@ export const CheckJobOptionsResponse: MessageCodec<CheckJobOptionsResponse> = {
   decode: (bytes) => readCheckJobOptionsResponse(ProtoReader.ofResponse(bytes)),
 };
 
-export function writeCheckJobOptionsResponse(_writer: ProtoWriter, _message: CheckJobOptionsResponse): void {
+export function writeCheckJobOptionsResponse(writer: ProtoWriter, message: CheckJobOptionsResponse): void {
+  if (message.retentionMs !== undefined) {
+    writer.int64(message.retentionMs);
+    writer.tag(8);
+  }
 }
 
 export function readCheckJobOptionsResponse(reader: ProtoReader): CheckJobOptionsResponse {
+  let retentionMs: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
-    reader.skip(tag);
+    switch (tag) {
+      case 8:
+        retentionMs = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
   }
-  return {};
+  return { retentionMs };
 }
 
 /** The message GetJobRequest. */
@@ -1038,6 +1064,8 @@ export const jobsService: {
   readonly changeJob: RpcMethod<ChangeJobRequest, ChangeJobResponse>;
   /** Cancels waiting jobs for up to two seconds. Repeat it with the offsets of the response until they are equal. */
   readonly drainJobs: RpcMethod<DrainJobsRequest, DrainJobsResponse>;
+  /** Like `DrainJobs`, for the dead jobs only. Their letters stay. */
+  readonly removeDeadJobs: RpcMethod<DrainJobsRequest, DrainJobsResponse>;
   /** Waits up to two seconds for events. The group needs `share.results.window.ms`. */
   readonly readJobEvents: RpcMethod<ReadJobEventsRequest, ReadJobEventsResponse>;
 } = {
@@ -1067,6 +1095,12 @@ export const jobsService: {
   },
   drainJobs: {
     path: '/ottla.v1.Jobs/DrainJobs',
+    kind: 'unary',
+    request: DrainJobsRequest,
+    response: DrainJobsResponse,
+  },
+  removeDeadJobs: {
+    path: '/ottla.v1.Jobs/RemoveDeadJobs',
     kind: 'unary',
     request: DrainJobsRequest,
     response: DrainJobsResponse,

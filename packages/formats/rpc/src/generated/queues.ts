@@ -774,6 +774,8 @@ export interface QueueDescription {
   readonly partitions: readonly QueuePartition[];
   /** The topic for dead letters deletes them, by a retention that is not set on the topic itself. */
   readonly deadLettersExpire?: boolean | undefined;
+  /** A record waits for the earlier ones with its key. */
+  readonly ordersByKey?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link QueueDescription}. */
@@ -783,6 +785,10 @@ export const QueueDescription: MessageCodec<QueueDescription> = {
 };
 
 export function writeQueueDescription(writer: ProtoWriter, message: QueueDescription): void {
+  if (message.ordersByKey !== undefined) {
+    writer.bool(message.ordersByKey);
+    writer.tag(64);
+  }
   if (message.deadLettersExpire !== undefined) {
     writer.bool(message.deadLettersExpire);
     writer.tag(56);
@@ -823,6 +829,7 @@ export function readQueueDescription(reader: ProtoReader): QueueDescription {
   let deadLetterTopic: string = '';
   const partitions: QueuePartition[] = [];
   let deadLettersExpire: boolean | undefined;
+  let ordersByKey: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -851,11 +858,14 @@ export function readQueueDescription(reader: ProtoReader): QueueDescription {
       case 56:
         deadLettersExpire = reader.bool();
         break;
+      case 64:
+        ordersByKey = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, topic, workers, paused, deadLetterTopic, partitions, deadLettersExpire };
+  return { groupId, topic, workers, paused, deadLetterTopic, partitions, deadLettersExpire, ordersByKey };
 }
 
 /** The message QueuePartition. */
@@ -891,6 +901,8 @@ export interface QueuePartition {
   readonly tooManyKeys?: boolean | undefined;
   /** The retention of the topic may delete unfinished records before their turn. */
   readonly expiring?: boolean | undefined;
+  /** Accepted records whose outcome is still kept. Absent if the group keeps none. */
+  readonly completed?: number | undefined;
 }
 
 /** Encodes and decodes {@link QueuePartition}. */
@@ -900,6 +912,10 @@ export const QueuePartition: MessageCodec<QueuePartition> = {
 };
 
 export function writeQueuePartition(writer: ProtoWriter, message: QueuePartition): void {
+  if (message.completed !== undefined) {
+    writer.int64(message.completed);
+    writer.tag(136);
+  }
   if (message.expiring !== undefined) {
     writer.bool(message.expiring);
     writer.tag(128);
@@ -985,6 +1001,7 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
   let uncommitted: number = 0;
   let tooManyKeys: boolean | undefined;
   let expiring: boolean | undefined;
+  let completed: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1039,11 +1056,14 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
       case 128:
         expiring = reader.bool();
         break;
+      case 136:
+        completed = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full, lostAgoMs, uncommitted, tooManyKeys, expiring };
+  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full, lostAgoMs, uncommitted, tooManyKeys, expiring, completed };
 }
 
 /** The message RedriveRequest. */

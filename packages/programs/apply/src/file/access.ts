@@ -66,8 +66,9 @@ function readTargets(resourceType: AclResourceType, field: Field | undefined, pa
 }
 
 function rightsOfRole(field: Field, targets: readonly Target[]): Right[] {
-  const role = field.word(['producer', 'consumer']);
+  const role = field.word(['producer', 'consumer', 'adder', 'worker', 'watcher']);
   if (role === undefined) return [];
+  if (role !== 'producer' && role !== 'consumer') return aclRights.ofQueues(role, targets);
   return [...targets, ...targets.flatMap(aclRights.subjectsOf)].flatMap((target) =>
     rightsOn(target, aclRights.roles[role][target.resourceType] ?? []),
   );

@@ -1,12 +1,13 @@
 /** The flags of `ottla acl` that select resources and operations, and the rights that they stand for. */
 import { isIP } from 'node:net';
-import { type Acl, type AclOperation, type AclResourceType, aclRights } from '@ottla/admin';
+import { type Acl, type AclFilter, type AclOperation, type AclResourceType, aclRights } from '@ottla/admin';
 import { spellingAdvice } from '@ottla/base';
 import { type Command, InvalidArgumentError } from 'commander';
 import { UsageError } from '../usage-error.ts';
 import type { ClientFlags } from './client-options.ts';
 
 const namedTypes = ['topic', 'group', 'transactionalId', 'key', 'lock', 'election', 'subject'] as const;
+export const queueRoles = ['adder', 'worker', 'watcher'] as const;
 
 export interface AclFlags
   extends ClientFlags,
@@ -16,6 +17,9 @@ export interface AclFlags
   readonly operation?: readonly AclOperation[];
   readonly producer?: boolean;
   readonly consumer?: boolean;
+  readonly adder?: boolean;
+  readonly worker?: boolean;
+  readonly watcher?: boolean;
   readonly deny?: boolean;
   readonly host?: readonly string[];
 }
@@ -48,6 +52,9 @@ export function rightOptions(command: Command): Command {
   return resourceOptions(command)
     .option('--producer', 'write and create the topics, register their schemas, use the transactional ids')
     .option('--consumer', 'read the topics and their schemas, join the groups')
+    .option('--adder', 'add jobs to the queue of --topic')
+    .option('--worker', 'set up the queue of --topic, and run and change its jobs')
+    .option('--watcher', 'see the counts, jobs and results of the queue of --topic')
     .option('--operation <name>', `several separated by commas: ${operations.map(dashed).join(', ')}`, operationsFrom)
     .option('--host <address>', 'for clients at this IP address', hostsFrom);
 }
@@ -96,8 +103,11 @@ export function checkNames(targets: readonly Target[]): void {
 }
 
 /** Whether the flags name operations. */
-export function hasOperations({ producer, consumer, operation }: AclFlags): boolean {
-  return producer === true || consumer === true || operation !== undefined;
+export function hasOperations(flags: AclFlags): boolean {
+  const { producer, consumer, operation } = flags;
+  return (
+    queueRoles.some((role) => flags[role] === true) || producer === true || consumer === true || operation !== undefined
+  );
 }
 
 /** The rights of the flags, each once. Throws if a resource or an operation would be left out. */
@@ -107,11 +117,13 @@ export function rightsOf(flags: AclFlags): readonly Right[] {
   if (!hasOperations(flags)) throw new UsageError('choose the rights: --producer, --consumer or --operation');
   const chosen = (['producer', 'consumer'] as const).filter((role) => flags[role] === true).map((role) => roles[role]);
   const ofRoles = (type: AclResourceType): readonly AclOperation[] => chosen.flatMap((role) => role[type] ?? []);
+  const ofQueues = queueRoles.flatMap((role) => (flags[role] === true ? aclRights.ofQueues(role, targets) : []));
   const rights = targets.flatMap((target) => {
     const possible = operationsOf[target.resourceType];
     const named = (flags.operation ?? []).filter((one) => one === 'all' || possible.includes(one));
     const all = [...new Set([...ofRoles(target.resourceType), ...named])];
-    if (all.length > 0) return all.map((operation) => ({ ...target, operation }));
+    if (all.length > 0 || ofQueues.some(({ resourceType }) => resourceType === target.resourceType))
+      return all.map((operation) => ({ ...target, operation }));
     throw new UsageError(
       `--${dashed(target.resourceType)} needs --operation with one of ${possible.map(dashed).join(', ')}`,
     );
@@ -119,10 +131,17 @@ export function rightsOf(flags: AclFlags): readonly Right[] {
   const unused = flags.operation?.find((named) => !rights.some(({ operation }) => operation === named));
   if (unused !== undefined) throw new UsageError(`the operation ${dashed(unused)} has no effect on these resources`);
   const ofSchemas = [...new Set(ofRoles('subject'))];
-  return [
+  const granted = [
     ...rights,
+    ...ofQueues,
     ...targets.flatMap(subjectsOf).flatMap((subject) => ofSchemas.map((operation) => ({ ...subject, operation }))),
   ];
+  return [...new Map(granted.map((right) => [rightKey(right), right])).values()];
+}
+
+/** Equal for equal rights. */
+export function rightKey({ resourceType, pattern, operation, resourceName }: AclFilter): string {
+  return [resourceType, pattern, operation, resourceName].join();
 }
 
 /** The single operations that `all` stands for. */

@@ -1,5 +1,12 @@
 /** `ottla acl grant, list, revoke, check`. */
-import type { AccessDecision, AccessQuestion, Acl, AclFilter, Admin } from '@ottla/admin';
+import {
+  type AccessDecision,
+  type AccessQuestion,
+  type Acl,
+  type AclFilter,
+  type Admin,
+  aclRights,
+} from '@ottla/admin';
 import type { Command } from 'commander';
 import { revokedCheckedMax } from '../limits.ts';
 import { notice, printLines } from '../output/print.ts';
@@ -9,7 +16,9 @@ import {
   checkNames,
   dashed,
   hasOperations,
+  queueRoles,
   resourceOptions,
+  rightKey,
   rightOptions,
   rightsOf,
   singleRights,
@@ -94,7 +103,9 @@ async function revoke(user: string, flags: AclFlags & { readonly all?: boolean }
     throw new UsageError('--all deletes all rules of the user; leave it out to select some');
   const filters = isWhole ? [{ principal }] : filtersOf(principal, flags);
   await withAdmin(flags, async (admin) => {
-    const deleted = await admin.acls.delete(await withoutNeeded(admin, filters, flags));
+    const deleted = await admin.acls.delete(
+      await withoutNeeded(admin, await withoutKeptRoles(admin, filters, flags), flags),
+    );
     if (deleted.length === 0)
       throw new Error(
         `${user} has no such rule; "ottla acl list" shows the rules, and --prefix selects those for prefixes`,
@@ -124,6 +135,23 @@ async function withoutNeeded(
   const kept = (await Promise.all(ofTopics.map((one) => admin.acls.list({ ...one, operation })))).flat();
   const names = new Set(kept.flatMap(({ resourceName: name }) => [name, `${name}-key`, `${name}-value`]));
   return filters.filter((one) => !isShared(one) || !names.has(one.resourceName ?? ''));
+}
+
+/** The roles of a queue share some rules too. Those of a role that the user has completely, and keeps, stay. */
+async function withoutKeptRoles(
+  admin: Admin,
+  filters: readonly AclFilter[],
+  flags: AclFlags,
+): Promise<readonly AclFilter[]> {
+  const others = queueRoles.filter((role) => flags[role] !== true);
+  const principal = filters[0]?.principal;
+  if (others.length === queueRoles.length || principal === undefined || flags.operation !== undefined) return filters;
+  const held = new Set((await admin.acls.list({ principal, permission: permissionOf(flags) })).map(rightKey));
+  const kept = others
+    .map((role) => aclRights.ofQueues(role, targetsOf(flags)).map(rightKey))
+    .filter((keys) => keys.every((key) => held.has(key)))
+    .flat();
+  return filters.filter((one) => !kept.includes(rightKey(one)));
 }
 
 function isShared({ resourceType, operation }: AclFilter): boolean {

@@ -1,4 +1,4 @@
-/** `ottla queue jobs, job, cancel, promote, drain`. */
+/** `ottla queue jobs, job, cancel, promote, drain, remove-dead`. */
 import {
   type JobAdmin,
   type JobDescription,
@@ -46,6 +46,9 @@ export function addJobCommands(queue: Command): void {
     .option('--delayed', 'also the delayed jobs')
     .option('--execute', 'cancel the jobs')
     .action(drain);
+  command('remove-dead <group>', 'count the dead jobs, and end them with --execute; their letters stay')
+    .option('--execute', 'remove the jobs')
+    .action(removeDead);
 }
 
 function withJobs<Result>(
@@ -114,6 +117,19 @@ async function drain(
   );
   const what = `${counted(jobs, 'job')} of ${group}`;
   say(flags, executed ? `cancelled ${what}` : `nothing was changed; add --execute to cancel ${what}`, {
+    group,
+    jobs,
+    executed,
+  });
+}
+
+async function removeDead(group: string, flags: JobFlags & { readonly execute?: boolean }): Promise<void> {
+  const { execute: executed = false } = flags;
+  const jobs = await withJobs(group, flags, (admin, { dead }) =>
+    executed ? admin.removeDead() : Promise.resolve(dead),
+  );
+  const what = `${counted(jobs, 'dead job')} of ${group}`;
+  say(flags, executed ? `removed ${what}` : `nothing was changed; add --execute to remove ${what}`, {
     group,
     jobs,
     executed,

@@ -77,6 +77,12 @@ async function describe(group: string, flags: ClientFlags): Promise<void> {
       start: ({ startOffset }) => startOffset,
       ...counts,
     });
+    if (queue.completed !== undefined)
+      printLines(`the outcomes of ${counted(queue.completed, 'completed job')} are kept`);
+    if (queue.blocked > 0 && queue.ordersByKey === true)
+      notice(
+        'jobs with one key run one at a time, and wait for a delayed one; if keys are only for limits, give new Queue orderByKey: false',
+      );
   }
   reportUnknown(queues, flags);
 }

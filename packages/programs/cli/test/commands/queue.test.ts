@@ -89,6 +89,7 @@ test('jobs are listed in pages, shown, promoted, cancelled and drained', async (
   expect((await jobs('job', '0-0')).out).toMatch(/^waitsFor +a free worker$/m);
   expect((await jobs('cancel', '0-1')).code).toBe(0);
   expect((await jobs('cancel', '7-1')).err).toContain('has no job 7-1');
+  expect((await jobs('remove-dead', '--execute')).out).toBe('removed 0 dead jobs of letters\n');
   expect((await jobs('drain')).out).toContain('add --execute to cancel 1 job');
   expect((await jobs('drain', '--delayed', '--execute')).out).toBe('cancelled 2 jobs of letters\n');
 });

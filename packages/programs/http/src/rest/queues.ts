@@ -13,6 +13,7 @@ const counts = {
   uncommitted: integer('Offsets from the first job of an open transaction on. They wait for its end.'),
   dying: integer('Failed for good, and their dead letter is not written yet.'),
   dead: integer('Failed for good. They can be redriven.'),
+  'completed?': integer('Accepted, and their outcome is still kept. Absent if the queue keeps no results.'),
   lost: integer('Removed from the topic while they were unfinished.'),
   oldestReadyMs: integer('The time for which the first ready job has waited.'),
   full: flag('A node has no memory for more unfinished jobs, so newer ones are not delivered.'),
@@ -28,6 +29,7 @@ const queues = members({
       workers: integer(),
       paused: flag(),
       'deadLetterTopic?': text(),
+      'ordersByKey?': flag('A job waits for the earlier ones with its key.'),
       'deadLettersExpire?': flag('The topic for dead letters deletes them, by a retention that is not its own.'),
       ...counts,
       partitions: list(

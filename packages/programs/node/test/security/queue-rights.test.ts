@@ -1,5 +1,5 @@
 /** The rights that the guide to queues names are enough, and each is needed. */
-import { Admin, type NewAcl } from '@ottla/admin';
+import { Admin, aclRights, type NewAcl } from '@ottla/admin';
 import { Queue } from '@ottla/queue';
 import { expect, test } from 'vitest';
 import { startNode } from '../../src/index.ts';
@@ -43,9 +43,40 @@ test('one user sets a queue up, a second one adds jobs, and a third one works', 
   await adder.add('now');
 
   expect(await new Promise((resolve) => worker.work(({ data }) => resolve(data)))).toBe('now');
-  await expect(adder.add('later', { delay: '1h' })).rejects.toThrow('needs the right describeConfigs');
+  expect(await adder.add('later', { delay: '30d' })).toBe('0-1');
   await expect(new Promise((_, onError) => adder.work(() => undefined, { onError }))).rejects.toThrow('group');
   await expect(worker.add('mine')).rejects.toThrow('topic');
   await expect(worker.schedule('mine', { every: '1h' }, 'mine')).rejects.toThrow('topic');
   await expect(worker.pause()).rejects.toThrow('group');
+});
+
+test('the roles are enough from the first job on, and a watcher changes nothing', async () => {
+  await using node = await startNode({
+    memory: true,
+    security: true,
+    settings: { 'offsets.topic.num.partitions': '1' },
+  });
+  const options = { bootstrapServers: node.grpcBootstrap, ...node.security?.clientOptions };
+  const admin = new Admin(options);
+  const queueOf = async (role: 'adder' | 'worker' | 'watcher'): Promise<Queue<string>> => {
+    const sasl = { username: role, password: `the password of ${role}` };
+    await admin.users.create(role, sasl.password);
+    const rights = aclRights.ofQueues(role, [{ resourceType: 'topic', resourceName: 'jobs', pattern: 'literal' }]);
+    await admin.acls.create(rights.map((right) => ({ ...right, principal: role })));
+    return new Queue<string>('jobs', { ...options, sasl, ...(role === 'worker' && { keepResults: '1h' }) });
+  };
+  await using adder = await queueOf('adder');
+  await using worker = await queueOf('worker');
+  await using watcher = await queueOf('watcher');
+  await admin.close();
+
+  const id = await adder.add('mail', { delay: 1 });
+  worker.work(({ data }) => `sent ${data}`);
+  await worker.result(id);
+
+  expect([await watcher.result(id), (await watcher.counts()).completed]).toEqual(['sent mail', 1]);
+  for (const change of ['drain', 'removeDead', 'redrive', 'pause'] as const)
+    await expect(watcher[change]()).rejects.toThrow('group');
+  await expect(watcher.cancel(id)).rejects.toThrow('group');
+  await expect(adder.result(id)).rejects.toThrow('group');
 });

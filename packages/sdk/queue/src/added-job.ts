@@ -1,0 +1,31 @@
+import type { JobAdmin } from '@ottla/admin';
+import { type ClientPlatform, RequestFailedError, wait } from '@ottla/client-core';
+import { leaderCheckMs } from './limits.ts';
+
+/** The result of `addUnique`. */
+export interface AddedJob {
+  readonly id: string;
+  /** The id of the job that runs in its place; undefined if it is no duplicate. */
+  readonly duplicateOf: string | undefined;
+}
+
+/** Waits until the group has decided whether a stored job is a duplicate. */
+export async function addedJob(
+  jobs: JobAdmin,
+  id: string,
+  { clock, timers }: ClientPlatform,
+  timeoutMs: number,
+): Promise<AddedJob> {
+  const untilMs = clock.monotonicMs() + timeoutMs;
+  const unknown = (reason: string): Error =>
+    new RequestFailedError(`job ${id} is stored, and may be a duplicate or not: ${reason}`, { outcome: 'unknown' });
+  for (;;) {
+    const job = await jobs.get(id, { record: false });
+    if (job?.state === 'finished') throw unknown('its outcome is not kept any more');
+    if (job !== undefined && job.waitsFor !== 'read' && job.waitsFor !== 'transaction')
+      return { id, duplicateOf: job.duplicateOf };
+    if (clock.monotonicMs() >= untilMs)
+      throw unknown('an open transaction or a backlog is before it; ask getJob later');
+    await wait(timers, leaderCheckMs.failing);
+  }
+}
