@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { findEarlierVersion } from '../lib/earlier-version.ts';
+import { findVersion, releases } from '../lib/earlier-version.ts';
 import { filesBelow } from '../lib/node-process.ts';
 import { childrenOf } from '../lib/process-stat.ts';
 import { skip } from '../lib/requirements.ts';
@@ -10,9 +10,9 @@ import { nodePrograms } from '../load/writers.ts';
 import { HostLoad } from './host-load.ts';
 import { ottla, type TestHost } from './test-host.ts';
 
-/** A directory of the last release goes from one broker to four, back to one, and to two. Its partitions have one replica. */
+/** A directory of the last release without hosts goes from one broker to four, back to one, and to two. Its partitions have one replica. */
 export async function resizeUnderLoad(host: TestHost): Promise<void> {
-  const earlier = await findEarlierVersion();
+  const earlier = await findVersion(releases.find(({ level }) => level === 9)!.commit);
   if ('missing' in earlier) {
     skip(earlier.missing);
     return;

@@ -13,6 +13,7 @@ export const backups: readonly Procedure[] = [
   ['backup: the cluster moves to another bucket', moveBucket, 'Give the cluster a bucket'],
   ['backup: a mistaken take-over is undone', undoTakeOver, 'Take the bucket over'],
   ['backup: an object is lost', loseObject, 'Lost objects'],
+  ['backup: it is removed', removeBackup, 'Back up'],
 ];
 
 export function bucketOf({ settings }: Stage): string {
@@ -124,4 +125,14 @@ async function loseObject(stage: Stage): Promise<void> {
   );
   renameSync(join(stage.folder, name), join(segments, name));
   await offline('backup', 'verify', bucketOf(stage), '--point', 'audit');
+  await cluster.mustCli('backup', 'release', 'audit');
+}
+
+async function removeBackup(stage: Stage): Promise<void> {
+  await takePoint(stage);
+  const configs = ['backup.enable=false', 'backup.retention.ms=0', 'remote.sweep.interval.ms=2000'];
+  await stage.cluster.mustCli('config', 'set', 'broker', 'all', ...configs);
+  await withAdmin(stage.cluster, (admin) =>
+    untilNone(async () => (await admin.storage.describe()).backup.points.map(({ id }) => `the point ${id} is left`)),
+  );
 }

@@ -43,7 +43,10 @@ async function recover(stage: Stage): Promise<void> {
 
 /** The single node is healthy, and gets two others. The offsets of groups get their replicas without a command. */
 async function growBack(stage: Stage): Promise<void> {
-  await mustBeHealthy(stage.cluster, /min\.insync\.replicas is above the replicas of |default\.replication\.factor/);
+  await mustBeHealthy(
+    stage.cluster,
+    /min\.insync\.replicas is above the replicas of |settings: .* with 1 (host|broker)/,
+  );
   await stage.addVoters(2);
   await stage.cluster.mustCli('topic', 'alter', 'orders', '--replication-factor', '3');
 }

@@ -26,6 +26,7 @@ export const lostNodes: readonly Procedure[] = [
   ['one node is restored from a copy', restoreNode, 'Copy a node', 'Restore one node'],
   ['a lost node without a spare machine: three of four remain', removeFourth, withoutSpare],
   ['a lost node without a spare machine: two of three remain', shrink, withoutSpare],
+  ['a lost node beside a standby', removeBesideStandby, 'A lost node'],
   ['a hung disk', hangDisk, 'A hung disk'],
   ['a full disk', fillDisk, 'A full disk'],
 ];
@@ -66,6 +67,19 @@ async function replace(stage: Stage): Promise<void> {
   await stage.cluster.kill(lost);
   await stage.addVoters(1, '--remove', String(lost.id));
   await stage.unregister(lost);
+}
+
+async function removeBesideStandby(stage: Stage): Promise<void> {
+  const { cluster } = stage;
+  const lost = stage.member(-1);
+  const standby = await stage.newMember();
+  await cluster.start(standby, { OTTLA_METADATA_STANDBY: 'true' });
+  await cluster.mustCli('config', 'set', 'broker', 'all', 'metadata.voter.away.ms=5s');
+  await cluster.kill(lost);
+  await stage.untilPrinted(new RegExp(`^${lost.id} +learner`, 'm'), 'cluster', 'members');
+  await cluster.mustCli('config', 'unset', 'broker', 'all', 'metadata.voter.away.ms');
+  await cluster.mustCli('cluster', 'remove', String(lost.id), '--host', '--execute');
+  cluster.forget(lost);
 }
 
 async function removeFourth(stage: Stage): Promise<void> {
