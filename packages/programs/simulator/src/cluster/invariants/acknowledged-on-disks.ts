@@ -13,6 +13,8 @@ interface Open {
   readonly send: SendOperation;
   /** The machines that were down when it began, with their numbers of starts. */
   readonly down: ReadonlyMap<Member, number>;
+  /** The numbers of starts of all machines when it began. */
+  readonly starts: readonly number[];
   /** The replicas when it began. */
   readonly replicas: readonly BrokerId[];
 }
@@ -28,7 +30,12 @@ export class AcknowledgedOnDisks implements ClusterInvariant {
     const { sends } = view.history;
     const down = this.#down;
     for (const send of sends.slice(this.#seen))
-      this.#open.push({ send, down, replicas: view.states.of(send.key)?.replicas ?? [] });
+      this.#open.push({
+        send,
+        down,
+        starts: view.members.map(({ machine }) => machine.starts),
+        replicas: view.states.of(send.key)?.replicas ?? [],
+      });
     this.#seen = sends.length;
     this.#down = new Map(
       view.members.filter(({ machine }) => machine.isDown).map((member) => [member, member.machine.starts]),
@@ -40,7 +47,10 @@ export class AcknowledgedOnDisks implements ClusterInvariant {
   }
 }
 
-function check({ send, down, replicas: before }: Open, { members, states, history, report }: ClusterView): void {
+function check(
+  { send, down, starts, replicas: before }: Open,
+  { members, states, history, report }: ClusterView,
+): void {
   const { key, baseOffset, values } = send;
   if (send.acks !== 'all' || baseOffset === undefined || !isPromised(history, send) || !history.isAlive(key)) return;
   const replicas = states.of(key)?.replicas ?? [];
@@ -51,6 +61,10 @@ function check({ send, down, replicas: before }: Open, { members, states, histor
   const ends = holders.map((member) => (isStillDown(member, down) ? 'down' : logOn(member, key)?.durableEndOffset));
   // The disk of a machine that has crashed since then cannot be read.
   if (ends.length === 0 || ends.includes(undefined)) return;
+  // A paused leader may respond after its followers have lost their unsynced copies.
+  const mayHaveLost = (member: Member): boolean =>
+    logOn(member, key)?.settings.flushPolicy === 'os' && member.machine.starts !== starts[members.indexOf(member)];
+  if (holders.some(mayHaveLost)) return;
   const hosts = ends.flatMap((end, index) =>
     typeof end === 'number' && end >= endOffset ? [holders[index]?.hostId] : [],
   );
