@@ -150,7 +150,7 @@ export function servicesOf(
     replicas: new ReplicasService({ ...context, timers: platform.timers }),
     balancer: new BalancerService(context),
     mirrors: new MirrorsService({ ...context, mirroring: () => mirroring.load() }),
-    configs: new ConfigsService(context),
+    configs: new ConfigsService({ ...context, mirroring: () => mirroring.load() }),
     quotas: new QuotasService(context),
     users: new UsersService(context),
     acls: new AclsService(context),

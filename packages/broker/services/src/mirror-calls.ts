@@ -16,7 +16,12 @@ export interface MirrorCalls {
 /** Writes a committed change to the audit log. */
 export type MirrorAudit = (fields: AuditFields) => void;
 
+/** By topic: all values that would be set on it after a change. */
+export type ProposedConfigs = ReadonlyMap<string, ReadonlyMap<string, string>>;
+
 export interface MirrorAdministration {
+  /** By topic: the reason to refuse a change that its link would undo. */
+  configRefusals(proposed: ProposedConfigs): Promise<ReadonlyMap<string, string>>;
   /** The caller has been authorized. */
   call<Kind extends keyof MirrorCalls>(
     kind: Kind,

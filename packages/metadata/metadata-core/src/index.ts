@@ -18,6 +18,7 @@ export * from './collections/ordered-map.ts';
 export * from './collections/persistent-map.ts';
 export * from './command.ts';
 export * from './config-changes/commands.ts';
+export { configsAfter } from './config-changes/plan.ts';
 export * from './configs/balancer-settings.ts';
 export * from './configs/broker-configs.ts';
 export { configValueProblem, unknownConfigAdvice } from './configs/check-config.ts';

@@ -4,7 +4,7 @@ import { isMirror, linkCoordinator, topicsOfLink, unknownLink } from '@ottla/met
 import type { Submitted } from '@ottla/partitions';
 import { RegistryError } from '@ottla/registry';
 import * as rpc from '@ottla/rpc';
-import type { MirrorAdministration, MirrorAudit, MirrorCalls } from '@ottla/services';
+import type { MirrorAdministration, MirrorAudit, MirrorCalls, ProposedConfigs } from '@ottla/services';
 import { awaitsPromotion, isFinished, Note } from '../plans/choice.ts';
 import { promotionAttemptsMax, updateSyncMsMax } from '../plans/limits.ts';
 import { MirrorError, namesText, shownNotices } from '../plans/notices.ts';
@@ -16,6 +16,7 @@ import { releaseSubjects } from '../sync/sync-schemas.ts';
 import { changedDefinition, checkLink, sourceSetting } from './definition.ts';
 import { describeLink } from './describe-link.ts';
 import { Promotion } from './promotion.ts';
+import { configRefusals } from './undone-configs.ts';
 import { verifyPage } from './verify-page.ts';
 
 type Handlers = {
@@ -68,6 +69,10 @@ export class Links implements MirrorAdministration {
 
   close(): void {
     for (const sync of this.#syncs.values()) sync.close();
+  }
+
+  configRefusals(proposed: ProposedConfigs): Promise<ReadonlyMap<string, string>> {
+    return configRefusals(this.#context, proposed);
   }
 
   async call<Kind extends keyof MirrorCalls>(

@@ -24,3 +24,6 @@ export const promotionAttemptsMax = 16;
 export const verifyPageBytes: number = 1024 * 1024;
 /** Milliseconds that `verify` waits for the download of tiered records. Then the client asks again. */
 export const verifyWaitMsMax = 5000;
+
+/** How long a config change of a mirror topic waits for the configs of the source. Then it is accepted. */
+export const configCheckMsMax = 3000;

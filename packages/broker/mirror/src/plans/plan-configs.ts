@@ -50,6 +50,19 @@ export function planConfigs(source: readonly SourceTopicConfig[], target: Target
   return plan;
 }
 
+/** The configs that an operator changes from `before` to `target.own`, and whose new value the next sync would replace by another. */
+export function undoneConfigs(
+  source: readonly SourceTopicConfig[],
+  before: ReadonlyMap<string, string>,
+  target: TargetTopic,
+): string[] {
+  const { own, inherited } = target;
+  return [...planConfigs(source, target).changes].flatMap(([name, synced]) => {
+    const fallback = inherited.get(name)?.text;
+    return own.get(name) !== before.get(name) && (own.get(name) ?? fallback) !== (synced ?? fallback) ? name : [];
+  });
+}
+
 function whyNotCopied(name: string, value: string, replicas: number): string | undefined {
   if (ofOneCluster.test(name)) return 'it belongs to one cluster; set it here if you need it';
   if (name === 'min.insync.replicas' && Number(value) > replicas)

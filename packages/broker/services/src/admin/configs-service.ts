@@ -23,7 +23,6 @@ import {
   effectiveGroupConfig,
   groupConfigsByName,
   groupNameProblem,
-  type MetadataAccess,
   type NamedResource,
   type NodeDefaults,
   resourceOfKey,
@@ -32,11 +31,11 @@ import {
 } from '@ottla/metadata-core';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
+import { type MirroredConfigsContext, withMirrorRefusals } from './mirrored-configs.ts';
 
 /** The collaborators of the service. */
-export interface ConfigsContext {
+export interface ConfigsContext extends MirroredConfigsContext {
   readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
   readonly admission: Admission;
   readonly defaults: NodeDefaults;
   readonly settings: ResolvedSettings;
@@ -138,7 +137,8 @@ export class ConfigsService {
       readonly validateOnly: boolean;
     },
   ): Promise<readonly AlteredResource[]> {
-    const refusals = request.resources.map((resource) => this.#refusal(caller, 'alterConfigs', resource));
+    const denials = request.resources.map((resource) => this.#refusal(caller, 'alterConfigs', resource));
+    const refusals = await withMirrorRefusals(this.#context, request.resources, denials);
     const allowed = request.resources.filter((_, slot) => refusals[slot] === undefined);
     const { validateOnly } = request;
     const result = await submit(this.#context.metadata, {
@@ -160,7 +160,8 @@ export class ConfigsService {
       readonly validateOnly: boolean;
     },
   ): Promise<readonly AlteredResource[]> {
-    const refusals = request.resources.map((resource) => this.#refusal(caller, 'alterConfigs', resource));
+    const denials = request.resources.map((resource) => this.#refusal(caller, 'alterConfigs', resource));
+    const refusals = await withMirrorRefusals(this.#context, request.resources, denials);
     const allowed = request.resources.filter((_, slot) => refusals[slot] === undefined);
     const { validateOnly } = request;
     const result = await submit(this.#context.metadata, { kind: 'alterConfigs', resources: allowed, validateOnly });

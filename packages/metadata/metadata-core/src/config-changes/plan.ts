@@ -72,6 +72,18 @@ export function planAlterConfigs(
   });
 }
 
+/** The values of a resource after a change of either kind; undefined if a value is invalid. */
+export function configsAfter(
+  type: ConfigResource['type'],
+  before: ResourceConfig,
+  change: { readonly changes: readonly ConfigOperation[] } | { readonly configs: ReadonlyMap<string, string | null> },
+): ResourceConfig | undefined {
+  const problem = 'changes' in change ? malformedChanges(change.changes) : nullValue(change.configs);
+  if (problem !== undefined) return undefined;
+  const worked = 'changes' in change ? applyChanges(type, before, change.changes) : replaceAll(type, change.configs);
+  return worked.ok ? worked.values : undefined;
+}
+
 interface ResourcesCommand<Item extends NamedResource> {
   readonly resources: readonly Item[];
   readonly validateOnly: boolean;
