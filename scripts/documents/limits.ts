@@ -14,7 +14,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Streams by key': {
     'broker/log': 'KEY_PAGE_RECORDS_MAX KEY_PAGE_BYTES_MAX',
     'broker/services': 'keyWaitMsMax keyReadsMax keyAppendsPerRequestMax appendedKeysBytesMax appendIdBytesMax',
-    'sdk/keys': 'appendBytesMax locatedKeysMax',
+    'sdk/keys': 'appendBytesMax locatedKeysMax confirmedKeysMax',
   },
   Balancer: {
     'metadata/metadata-core': 'plannedMovesMax reportedLogsMax stuckIntervals diskMarginPercent repairDiskPercent',
@@ -74,12 +74,17 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Tiered storage and backup': {
     'broker/tiers':
-      'requestAttemptsMax throttledMsMax restoreOutageMsMax cachedDocumentBytesMax chunkBytesMax chunksAheadMax uploadedSegmentsMax uploadingPartitionsMax holdMsMax deletionDelayMsMax olderPointsMax namedPointsMax provedChunkBytesMin restoreChecksMax',
+      'requestAttemptsMax throttledMsMax restoreOutageMsMax cachedDocumentBytesMax chunkBytesMax chunksAheadMax uploadedSegmentsMax uploadingPartitionsMax holdMsMax deletionDelayMsMax olderPointsMax namedPointsMax provedChunkBytesMin restoreChecksMax restoredRecordsKeptMsMin undoPointHoldMsMin undoPointProblemMsMax',
   },
   Mirroring: {
     'metadata/metadata-core': 'linksMax linkBytesMax',
     'broker/kafka-source': 'responseBytesMax configCharsMax',
-    'broker/mirror': 'fetchBytesMax compactedLagMsMin noticesPerKindMax registryRequestsPerSecond forcedSyncMsMax',
+    'broker/mirror':
+      'fetchBytesMax compactedLagMsMin noticesPerKindMax registryRequestsPerSecond forcedSyncMsMax configCheckMsMax',
+  },
+  'Uses and lives of topics': {
+    'metadata/metadata-core': 'continuedLivesMax',
+    'broker/services': 'declaredUsesMax declaredNameCharsMax',
   },
   'Queues and schedules': {
     'broker/services':
@@ -131,7 +136,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'sdk/producer': 'idempotentInFlightMax closeTimeoutMsDefault',
     'sdk/streams':
       'eventTimeMsMax windowKeyBytesMax windowsPerRecordMax uncommittedEntriesMax deletionsKeptMs leadRecordsMax repartitionLagMax',
-    'sdk/consumer': 'fetchBytesMax leaveTimeoutMsMax',
+    'sdk/consumer': 'fetchBytesMax leaveTimeoutMsMax lastRecordsMax',
     'programs/node': 'clusterNodesMax clusterBrokersMax virtualSettleMsMax',
   },
 };

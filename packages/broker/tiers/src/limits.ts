@@ -152,3 +152,18 @@ export const pointHoldMs: number = 30 * 60_000;
 
 /** Rows of the index by key for one chunk. A chunk with more records is uploaded without rows, and indexes read its records instead. */
 export const chunkKeyRowsMax = 524_288;
+
+/** A restore pauses the retention of a topic if its records would expire within this time, or if the point is older than this. */
+export const restoredRecordsKeptMsMin: number = 24 * 3_600_000;
+
+/** The point that undoes the replacement of a topic stays for `backup.retention.ms`, but at least this long. */
+export const undoPointHoldMsMin: number = 60 * 60_000;
+
+/** A replacement is refused if the attempts to take the point that would undo it fail for this long. */
+export const undoPointProblemMsMax = 60_000;
+
+/** If the client has not asked for this long, a newer point is taken. The request to the coordinator is repeated as often. */
+export const undoPointIdleMsMax = 5000;
+
+/** How often a replacement checks whether that point is complete. */
+export const undoPointPollMs = 50;

@@ -2,9 +2,11 @@
 import { messageOf } from '@ottla/base';
 import { ApplyError, type Problem } from './apply-error.ts';
 import { type Clients, collect, retrying } from './cluster/clients.ts';
+import { consultUses } from './cluster/consult-uses.ts';
 import { readState } from './cluster/read-state.ts';
 import { singleCopyNotes } from './cluster/single-copies.ts';
 import { performStep, validateStep } from './cluster/steps.ts';
+import { keyIndexConfig } from './configs.ts';
 import type { ClusterFile } from './model.ts';
 import type { Change, ChangeDescription, Step } from './plan/change.ts';
 import { type Plan, planChanges } from './plan/plan.ts';
@@ -16,6 +18,8 @@ export interface ApplyOptions {
   readonly prune?: readonly string[] | undefined;
   /** Lets `prune` delete topics too. */
   readonly deleteTopics?: boolean | undefined;
+  /** Called before the first change, with each note about a use of a topic that the changes affect. */
+  readonly onConsequence?: (note: string) => void;
   /** Called after each change that was made. */
   readonly onChange?: (change: ChangeDescription) => void;
 }
@@ -27,13 +31,17 @@ export interface ApplyResult {
 
 /** Rejects with an `ApplyError`, or with the error of an SDK if the cluster cannot be read before the first change. */
 export async function applyFile(clients: Clients, file: ClusterFile, options: ApplyOptions = {}): Promise<ApplyResult> {
-  const { changes, notes, problems } = await readAndPlan(clients, file, options);
+  const { changes, notes: planNotes, problems } = await readAndPlan(clients, file, options);
   const refusals = await collect(changes, (change) => attempt(clients, change, stepsToValidate(change), validateStep));
   if (problems.length + refusals.size > 0)
     throw new ApplyError('refused', file.path, [...problems, ...refusals.values()]);
+  const affected = await consultUses(clients, changes);
+  if (affected.problems.length > 0) throw new ApplyError('refused', file.path, affected.problems);
+  const notes = [...planNotes, ...affected.notes];
   const result = { changes: changes.map(describe), notes };
   if (options.planOnly === true || changes.length === 0)
     return { ...result, notes: [...notes, ...(await singleCopyNotes(clients, file))] };
+  for (const note of affected.notes) options.onConsequence?.(note);
   for (const batch of batchesOf(changes)) {
     const failure = await attempt(clients, batch[0], stepsOf(batch), performStep);
     if (failure !== undefined) throw new ApplyError('incomplete', file.path, [failure]);
@@ -55,9 +63,10 @@ async function readAndPlan(
   return planChanges(file, state, pruning);
 }
 
-/** The further steps of a new topic need that topic. */
-function stepsToValidate({ steps }: Change): readonly Step[] {
-  return steps[0]?.kind === 'createTopic' ? steps.slice(0, 1) : steps;
+/** The further steps of a new topic need that topic, and new partitions need the end of the key index. */
+function stepsToValidate({ steps, fields }: Change): readonly Step[] {
+  const dropsIndex = fields.some(({ name, from }) => name === keyIndexConfig && from === 'true');
+  return steps[0]?.kind === 'createTopic' || dropsIndex ? steps.slice(0, 1) : steps;
 }
 
 async function attempt(

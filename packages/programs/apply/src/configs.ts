@@ -11,6 +11,7 @@ export const declarations: Readonly<Record<ConfigOwner, ReadonlyMap<string, Sett
   group: groupConfigsByName,
 };
 
+export const keyIndexConfig = 'key.index.enable';
 export const deadLetterConfig = 'errors.deadletterqueue.topic.name';
 export const takesDeadLettersConfig = 'errors.deadletterqueue.group.enable';
 

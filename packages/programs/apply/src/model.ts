@@ -1,5 +1,5 @@
 /** The two inputs of the planner: the content of a file, and the state of a cluster. */
-import type { Acl, NewSchedule, Quota, QuotaEntity } from '@ottla/admin';
+import type { Acl, NewSchedule, Quota, QuotaEntity, TopicUse } from '@ottla/admin';
 import type { ParsedSchema } from '@ottla/schema-formats';
 import type { RegistryConfig, Schema } from '@ottla/schemas';
 
@@ -106,6 +106,8 @@ export interface ClusterState {
   readonly topics: ReadonlyMap<string, TopicState>;
   /** All topics that the user may see. Read only for pruning. */
   readonly topicNames: readonly string[];
+  /** The uses of these topics. */
+  readonly uses: readonly TopicUse[];
   /** The configs of groups, including those of queues. */
   readonly groups: ReadonlyMap<string, Values>;
   readonly queues: readonly QueueState[];

@@ -10,7 +10,7 @@ import { Producer } from '@ottla/producer';
 import { Queue } from '@ottla/queue';
 import { jsonTopic, Streams, Topology } from '@ottla/streams';
 import { expect, onTestFinished, test } from 'vitest';
-import { ottla } from './typed.ts';
+import { ottla, spawnOttla } from './typed.ts';
 
 interface Site {
   readonly root: string;
@@ -106,6 +106,34 @@ test('a second return to the same point fails, until the command says that it is
   expect(await values()).toBe('good\nbad\n');
   expect(await run(...rollBack, '--again')).toMatchObject({ code: 0 });
   expect(await values()).toBe('good\n');
+});
+
+test('both restores pause the retention of expired records, and the printed commands resume it and undo a replacement', async () => {
+  const { root, url, producer, run } = await started({ 'log.retention.check.interval.ms': 3_600_000 });
+  const values = async (): Promise<string> => (await run('consume', 'orders', '--from-beginning', '--exit-at-end')).out;
+  await producer.send({ topic: 'orders', partition: 0, value: 'old', timestamp: Date.now() - 30 * 86_400_000 });
+  await producer.send({ topic: 'fresh', partition: 0, value: 'fresh' });
+  await run('backup', 'keep', 'old');
+  await producer.send({ topic: 'orders', partition: 0, value: 'live' });
+
+  const { out } = await run('topic', 'restore', 'orders', '--point', 'old', '--replace');
+  const [resume = [], undo = []] = [...out.matchAll(/run "ottla (.*)"/g)].map((match) => match[1]!.split(' '));
+  expect([await values(), (await run('doctor')).out]).toEqual(['old\n', expect.stringContaining('retention.paused')]);
+  expect(await run(...resume)).toMatchObject({ code: 0 });
+  expect((await run('doctor')).out).not.toContain('retention.paused');
+  expect(await run(...undo)).toMatchObject({ code: 0 });
+  expect(await values()).toBe('old\nlive\n');
+
+  const restore = ['restore', url, '--point', 'old', '--data-dir'];
+  expect((await spawnOttla(...restore, join(root, 'expiring'), '--expire', '--json').ended).out).toContain(
+    '"pausedRetention":[]',
+  );
+  expect((await spawnOttla(...restore, join(root, 'copy')).ended).out.match(/PAUSED: \S+/g)).toEqual([
+    'PAUSED: orders',
+  ]);
+  await using copy = await startNode({ dataDir: join(root, 'copy') });
+  const resumed = await ottla('topic', 'resume-retention', '--all', '--bootstrap-server', copy.grpcBootstrap);
+  expect(resumed.out).toBe('resumed the retention of topic orders\n');
 });
 
 test('a key and its value leave a stream store, a queue, its dead letters and their backup by the steps of the page on erasure', async () => {

@@ -36,6 +36,11 @@ export const httpRules: Readonly<Record<string, Rule>> = {
   'POST /api/v1/topics': needs('create topic'),
   'GET /api/v1/topics/:topic': needs('describe topic'),
   'PATCH /api/v1/topics/:topic': needs('alter topic'),
+  'GET /api/v1/topics/:topic/uses': needs('describe topic'),
+  'POST /api/v1/topics/:topic/consequences': {
+    ...needs('describe topic'),
+    note: 'For `configure`, also describeConfigs.',
+  },
   'DELETE /api/v1/topics/:topic': needs('delete topic'),
   'GET /api/v1/topics/:topic/configs': needs('describeConfigs topic'),
   'PATCH /api/v1/topics/:topic/configs': needs('alterConfigs topic'),

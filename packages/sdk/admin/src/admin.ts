@@ -141,7 +141,7 @@ export class Admin {
     this.schedules = new ScheduleAdmin(call);
     this.storage = new StorageAdmin(call, this.#connection.platform.timers);
     this.mirrors = new MirrorAdmin(this.#connection);
-    this.uses = new UseAdmin(call);
+    this.uses = new UseAdmin(call, this.#configs);
     this.#quotas = new QuotaAdmin(call, adminService);
     this.users = new UserAdmin(call);
     this.#quorum = new QuorumAdmin(call, quorumService);

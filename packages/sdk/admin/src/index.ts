@@ -46,10 +46,11 @@ export type {
   StorageAdmin,
   StorageDescription,
 } from './storage-admin.ts';
-export type { RestoreTopicOptions, RestoreTopicResult, TopicRestore } from './topic-restore.ts';
+export type { RestoreSafeguards, RestoreTopicOptions, RestoreTopicResult, TopicRestore } from './topic-restore.ts';
 export type { TransactionAdmin } from './transaction-admin.ts';
 export * from './transaction-types.ts';
 export * from './types.ts';
 export type { UserAdmin, UserListing } from './user-admin.ts';
+export { consequencesOf, titleOfUse } from './uses/consequences.ts';
 export type { UseAdmin } from './uses/use-admin.ts';
 export type * from './uses/use-types.ts';

@@ -14,18 +14,24 @@ export interface RestoreTopicOptions {
   readonly groups?: boolean | undefined;
   /** Whether an existing topic of the new name is deleted, with all its records. Default: false. */
   readonly replace?: boolean | undefined;
+  /** Whether `replace` first takes a point of the present, from which the deleted topic can be restored. Default: true. */
+  readonly undo?: boolean | undefined;
   /** Whether `replace` also deletes a topic that was restored from the same point. Default: false, so a repeated call changes nothing. */
   readonly again?: boolean | undefined;
   /** Whether a partition with lost objects begins after the last of them. Default: false. */
   readonly skipLost?: boolean | undefined;
   /** Default: as in the point. */
   readonly replicationFactor?: number | undefined;
-  /** They replace those in the point, for example `retention.ms` if the records have expired since. */
+  /** They replace those in the point. With `retention.ms` or `retention.paused`, the restore does not pause the retention. */
   readonly configs?: Readonly<Record<string, string | number | boolean>> | undefined;
   /** Ends the wait, but not a restore that has begun. */
   readonly signal?: AbortSignal | undefined;
   /** With `replace` or `skipLost`, a node reads all records before the restore begins. This gets its bytes so far, and an estimate of all. */
   readonly onCheck?: ((bytes: number, allBytes: number) => void) | undefined;
+  /** Called while the point of the present is taken. A call that is repeated after an abort should name this `point`. */
+  readonly onUndoPoint?: ((chosenPoint: number) => void) | undefined;
+  /** Called when this call has begun the restore. A repeated call does not get these facts again. */
+  readonly onBegin?: ((safeguards: RestoreSafeguards) => void) | undefined;
   readonly onProgress?: ((restore: TopicRestore) => void) | undefined;
 }
 
@@ -58,10 +64,20 @@ export interface TopicRestore {
   readonly problem: string | undefined;
 }
 
-export interface RestoreTopicResult extends TopicRestore {
+/** What keeps a restore from losing records. Only the call that begins the restore gets it. */
+export interface RestoreSafeguards {
+  /** The point that has the replaced topic. Undefined if none was replaced, if the backup is off, and with `undo: false`. */
+  readonly undoPoint?: { readonly id: number; readonly takenAt: Date; readonly keptUntil: Date } | undefined;
+  /** Set if records were about to expire: the retention of the topic, and the configs that were set to pause it. */
+  readonly pausedRetention?:
+    | { readonly retentionMs: number; readonly configs: Readonly<Record<string, string>> }
+    | undefined;
+}
+
+export interface RestoreTopicResult extends TopicRestore, RestoreSafeguards {
   /** False: an earlier request has begun this restore, and the options of that one count. */
   readonly begun: boolean;
-  /** At least this many offsets are older than `retention.ms`, and may be deleted soon. Only the request that begins the restore counts them. */
+  /** At least this many offsets are older than `retention.ms`, and stay only with `pausedRetention`. Only the request that begins the restore counts them. */
   readonly expiredOffsets: number;
 }
 
@@ -82,8 +98,11 @@ export async function restoreTopic(
   const again = flagOption('again', options.again ?? false);
   const first = await begin(call, request, options);
   // With the id, this request can be repeated too.
-  const { topicId, begun, expiredOffsets } =
+  const response =
     again && !first.begun ? await begin(call, { ...request, againTopicId: first.topicId }, options) : first;
+  const { topicId, begun, expiredOffsets } = response;
+  const safeguards = safeguardsOf(response);
+  if (begun) options.onBegin?.(safeguards);
   let copiedOffsets = 0;
   let unseenMs = 0;
   let failingMs = 0;
@@ -96,7 +115,7 @@ export async function restoreTopic(
     if (unseenMs > restoreUnseenMsMax)
       throw new TimedOutError(`topic ${name} was deleted or replaced during its restore`);
     if (restore === undefined) continue;
-    if (restore.finished) return { ...restore, begun, expiredOffsets };
+    if (restore.finished) return { ...restore, ...safeguards, begun, expiredOffsets };
     onProgress?.(restore);
     failingMs = restore.problem === undefined || restore.copiedOffsets > copiedOffsets ? 0 : failingMs + restorePollMs;
     copiedOffsets = restore.copiedOffsets;
@@ -132,14 +151,34 @@ function throughOutages(call: Call, timers: Timers, signal: RestoreTopicOptions[
 async function begin(
   call: Call,
   request: RestoreTopicRequest,
-  { signal, onCheck }: RestoreTopicOptions,
+  { signal, onCheck, onUndoPoint }: RestoreTopicOptions,
 ): Promise<RestoreTopicResponse> {
-  for (;;) {
+  for (let { point } = request; ; ) {
     signal?.throwIfAborted();
-    const response = await call(storageService.restoreTopic, request, `restore topic ${request.topic}`);
+    const response = await call(storageService.restoreTopic, { ...request, point }, `restore topic ${request.topic}`);
     if (!response.checking) return response;
-    onCheck?.(response.checkedBytes, response.allBytes);
+    if (response.chosenPointId === 0) {
+      onCheck?.(response.checkedBytes, response.allBytes);
+      continue;
+    }
+    // If another node gets the next request, it must not choose the point of the present as the newest one.
+    point ||= String(response.chosenPointId);
+    onUndoPoint?.(response.chosenPointId);
   }
+}
+
+function safeguardsOf({ undoPoint, pausedRetention }: RestoreTopicResponse): RestoreSafeguards {
+  return {
+    undoPoint: undoPoint && {
+      id: undoPoint.id,
+      takenAt: new Date(undoPoint.takenAtMs),
+      keptUntil: new Date(undoPoint.keptUntilMs),
+    },
+    pausedRetention: pausedRetention && {
+      retentionMs: pausedRetention.retentionMs,
+      configs: Object.fromEntries(pausedRetention.configs.map(({ name, value }) => [name, value])),
+    },
+  };
 }
 
 function requestOf(topic: string, options: RestoreTopicOptions): RestoreTopicRequest {
@@ -159,6 +198,7 @@ function requestOf(topic: string, options: RestoreTopicOptions): RestoreTopicReq
     groups: flagOption('groups', groups),
     replace: flagOption('replace', replace),
     againTopicId: '',
+    skipUndoPoint: !flagOption('undo', options.undo ?? true),
     skipLost: flagOption('skipLost', skipLost),
     replicationFactor: replicationFactor === undefined ? 0 : integerArgument('replicationFactor', replicationFactor, 1),
     configs: Object.entries(configs).map(([name, value]) => ({ name, value: String(value) })),

@@ -47,7 +47,7 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
     segmentMs: config.segmentMs,
     segmentIndexBytes: config.segmentIndexBytes,
     indexIntervalBytes: config.indexIntervalBytes,
-    retentionMs: expires ? config.retentionMs : -1,
+    retentionMs: expires && !config.retentionPaused ? config.retentionMs : -1,
     retentionCheckIntervalMs: node.retentionCheckIntervalMs,
     retentionBytes: expires ? config.retentionBytes : -1,
     indexesKeys: config.keyIndexEnable,

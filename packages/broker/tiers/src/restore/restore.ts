@@ -1,16 +1,27 @@
 /** Builds the logs and the metadata of one node from a backup point. */
 import { type ObjectStore, type Offset, randomHex, type TopicId, type TopicLife } from '@ottla/base';
 import type { LogManager } from '@ottla/log';
-import { type ArchivePointer, archiveKey, type BucketState, hasCapability, restoredLife } from '@ottla/metadata-core';
+import {
+  type ArchivePointer,
+  archiveKey,
+  type BucketState,
+  ConfigResourceType,
+  configOf,
+  hasCapability,
+  isInternalTopic,
+  noBroker,
+  restoredLife,
+} from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
 import { Bucket, type RetryOptions } from '../bucket/bucket.ts';
-import { listPoints, type Point, readClaims } from '../bucket/catalog.ts';
+import { listPoints, type Point, readClaims, unlessLost } from '../bucket/catalog.ts';
 import { objectName } from '../bucket/layout.ts';
 import type { StoragePorts } from '../context.ts';
 import { restoreOutageMsMax } from '../limits.ts';
 import { type CopyChoices, copyPartitions, forEachPart } from './copy-partitions.ts';
 import { livesAt, type OffsetRange, type OpenPoint, openPoint, partsOf } from './open-point.ts';
 import type { PartitionCopy } from './partition-copy.ts';
+import { firstSegmentMs, type RetentionPause, retentionPauseOf } from './retention-pause.ts';
 import { mustBeSafeToTakeOver, takeOver } from './take-over.ts';
 import { type EndedTransactions, TransactionOutcomes } from './transaction-outcomes.ts';
 import { type Verification, verifyPoint } from './verify.ts';
@@ -18,6 +29,8 @@ import { type Verification, verifyPoint } from './verify.ts';
 export interface RestoreOptions extends CopyChoices {
   /** Whether to take over although the old cluster may run, or has written later points, or records long after this one. */
   readonly isForced?: boolean | undefined;
+  /** Whether retention applies at once, also to records that have expired since the point. */
+  readonly expires?: boolean | undefined;
 }
 
 export interface RestoredRecords extends EndedTransactions {
@@ -32,6 +45,8 @@ export interface RestoredRecords extends EndedTransactions {
   readonly discardedPoints: readonly number[];
   /** Undefined unless the bucket was taken over. */
   readonly bucket: BucketState | undefined;
+  /** By the name of the topic. */
+  readonly pauses: ReadonlyMap<string, RetentionPause>;
   /** By `archiveKey`. */
   readonly pointers: ReadonlyMap<string, ArchivePointer>;
 }
@@ -74,6 +89,7 @@ export class Backup {
     if (takesOver && !isForced) await mustBeSafeToTakeOver(taking);
     const source = { bucket: this.#bucket, clock: this.#ports.clock, pointId: open.point.id, parts };
     const { logs: copies, bytes } = await copyPartitions(source, logs, options);
+    const pauses = await this.#retentionPauses(open, options.expires === true ? [] : copies.keys());
     const outcomes = new TransactionOutcomes(this.#ports);
     const skipped: OffsetRange[] = [];
     /** The first offset that each archive keeps. */
@@ -89,6 +105,7 @@ export class Backup {
     if (!takesOver)
       return {
         ...ended,
+        pauses,
         lives,
         bytes,
         skipped,
@@ -100,6 +117,7 @@ export class Backup {
     const { state, discarded, discardedPoints } = await takeOver(taking);
     return {
       ...ended,
+      pauses,
       lives,
       bytes,
       skipped,
@@ -120,6 +138,23 @@ export class Backup {
     return new Map(
       sources.map(([topicId, source]) => [topicId, restoredLife(randomHex(this.#ports.randomness), source)]),
     );
+  }
+
+  async #retentionPauses(
+    { image, defaults, point }: OpenPoint,
+    copies: Iterable<PartitionCopy>,
+  ): Promise<Map<string, RetentionPause>> {
+    const node = { brokerId: noBroker, texts: new Map(defaults) };
+    const pauses = new Map<string, RetentionPause>();
+    await forEachPart(copies, async (copy) => {
+      const { topic: name, endOffset } = copy.part;
+      if (isInternalTopic(name) || pauses.has(name)) return;
+      const oldestMs = await firstSegmentMs(await unlessLost(copy.archive()), copy.startOffset, endOffset);
+      const times = { nowMs: this.#ports.clock.wallMs(), takenAtMs: point.takenAtMs, oldestMs };
+      const pause = retentionPauseOf(image, configOf(image, { type: ConfigResourceType.topic, name }), node, times);
+      if (pause !== undefined) pauses.set(name, pause);
+    });
+    return pauses;
   }
 
   async #saveArchives(

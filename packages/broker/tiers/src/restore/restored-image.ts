@@ -50,6 +50,8 @@ export function restoredImage(
   let turn = 0;
   for (const { id: topicId, name, partitions } of open.image.topics.values()) {
     const resource = { type: ConfigResourceType.topic, name };
+    for (const [config, value] of Object.entries(restored.pauses.get(name)?.configs ?? {}))
+      records.push({ kind: 'configSet', resource, name: config, value });
     const minIsr = topicConfigDeclarations.minInsyncReplicas.name;
     if (nodes.length > 1)
       records.push({ kind: 'configSet', resource, name: minIsr, value: configOf(open.image, resource).get(minIsr) });

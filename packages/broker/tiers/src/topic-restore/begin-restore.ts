@@ -5,7 +5,6 @@ import {
   type BeginTopicRestore,
   ConfigResourceType,
   configOf,
-  effectiveConfigOf,
   hasCapability,
   isInternalTopic,
   isRestoring,
@@ -21,8 +20,9 @@ import { offsetsTopicName, transactionTopicName } from '@ottla/services';
 import { isLost } from '../bucket/bucket.ts';
 import type { StorageContext } from '../context.ts';
 import { isGivenUpPoint } from '../core/given-up.ts';
-import { namedLossesMax } from '../limits.ts';
+import { namedLossesMax, pointHoldMs } from '../limits.ts';
 import { livesAt, type OpenPoint, openPoint, type Part, partsOf, readOpenPoint } from '../restore/open-point.ts';
+import { type RetentionPause, retentionMsOf, retentionPauseOf } from '../restore/retention-pause.ts';
 import { withoutSkipped } from './point-reader.ts';
 import type { LostOffsets, SourceCheck } from './source-check.ts';
 
@@ -30,6 +30,8 @@ export interface PreparedRestore {
   readonly command: Omit<BeginTopicRestore, 'replacedId'>;
   /** At least this many offsets are older than the retention of the new topic. */
   readonly expiredOffsets: number;
+  /** The command has its configs. */
+  readonly pause: RetentionPause | undefined;
 }
 
 type NewTopic = Omit<BeginTopicRestore['topic'], 'configs'> & { readonly configs: ReadonlyMap<string, string> };
@@ -46,7 +48,7 @@ export async function prepareRestore(
   request: RestoreTopicRequest,
   check: SourceCheck,
 ): Promise<PreparedRestore | undefined> {
-  const { metadata } = context;
+  const { metadata, defaults, clock } = context;
   const { name, replace, skipLost, groups } = request;
   if (isInternalTopic(request.topic) || isInternalTopic(name))
     throw new Error(
@@ -59,7 +61,7 @@ export async function prepareRestore(
   const isDone = (pointId: number): boolean => isRepeated(known, request, pointId) && !maySkipMore(known, request);
   if (isDone(Number(point))) return undefined;
   const found = await (point === ''
-    ? newestSource(context, request.topic, check)
+    ? defaultSource(context, request, check)
     : sourceAt(context, { ...request, point }));
   const { id: pointId, takenAtMs } = found.open.point;
   if (isDone(pointId)) return undefined;
@@ -86,9 +88,18 @@ export async function prepareRestore(
   const sourceLife = hasCapability(metadata.image(), 'topicLives')
     ? livesAt(found.open).get(found.topic.id)
     : undefined;
+  const times = { nowMs: clock.wallMs(), takenAtMs, oldestMs: await check.oldestMs(own) };
+  const pause = choosesRetention(request)
+    ? undefined
+    : retentionPauseOf(metadata.image(), topic.configs, defaults, times);
+  const configs = new Map([...topic.configs, ...Object.entries(pause?.configs ?? {})]);
   return {
-    command: { kind: 'beginTopicRestore', topic, source, sourceLife, coordinators },
-    expiredOffsets: await check.offsetsBefore(own, retainedSinceMs(context, topic)),
+    command: { kind: 'beginTopicRestore', topic: { ...topic, configs }, source, sourceLife, coordinators },
+    expiredOffsets: await check.offsetsBefore(
+      own,
+      times.nowMs - retentionMsOf(metadata.image(), topic.configs, defaults),
+    ),
+    pause,
   };
 }
 
@@ -141,12 +152,8 @@ function lossError(pointId: number, losses: readonly LostOffsets[]): Error {
   );
 }
 
-/** The time of the oldest record that the new topic keeps. */
-function retainedSinceMs({ metadata, defaults, clock }: StorageContext, { configs }: NewTopic): number {
-  const effective = effectiveConfigOf(metadata.image(), configs, defaults);
-  const retentionMs = Number(effective.get('retention.ms')?.text);
-  const deletes = effective.get('cleanup.policy')?.text.includes('delete') === true && retentionMs >= 0;
-  return deletes ? clock.wallMs() - retentionMs : -Infinity;
+function choosesRetention({ configs }: RestoreTopicRequest): boolean {
+  return configs.some(({ name }) => name === 'retention.ms' || name === 'retention.paused');
 }
 
 /** A repetition with `replace` must not delete the records that clients have written since the first request. */
@@ -166,6 +173,27 @@ async function sourceAt({ bucket }: StorageContext, { topic: name, point }: Rest
   if (topic === undefined)
     throw new Error(`Point ${point} has no topic ${name}. Leave --point out to search all points.`);
   return { open, topic };
+}
+
+/**
+ * After a replacement, the newest point with the replaced topic is the held one that undoes it. A repeated command without `--point`
+ * means the point of the first command, and must not undo that.
+ */
+async function defaultSource(
+  context: StorageContext,
+  request: RestoreTopicRequest,
+  check: SourceCheck,
+): Promise<Source> {
+  const newest = await newestSource(context, request.topic, check);
+  const image = context.metadata.image();
+  const earlier = topicByName(image, request.name)?.restore?.source;
+  if (earlier?.topicId !== newest.topic.id) return newest;
+  const hasUndoPoint = image.bucket.points.some(
+    ({ id, takenAtMs, heldUntilMs = 0 }) => id > earlier.pointId && heldUntilMs - takenAtMs > pointHoldMs,
+  );
+  return hasUndoPoint && request.name === request.topic
+    ? sourceAt(context, { ...request, point: String(earlier.pointId) })
+    : newest;
 }
 
 /** If a client has created the name again, the newest point has that nearly empty topic. Only the operator knows which one is meant. */

@@ -1,15 +1,16 @@
 import { ErrorCode, messageOf, outcome, succeeded } from '@ottla/base';
-import { levelProblem } from '@ottla/metadata-core';
+import { isRestoring, type KeptPoint, levelProblem } from '@ottla/metadata-core';
 import type { Submitted } from '@ottla/partitions';
 import type { RestoreTopicRequest, RestoreTopicResponse } from '@ottla/rpc';
-import { changeBucket } from '../cluster/ownership.ts';
 import type { StorageContext } from '../context.ts';
 import { pointHoldMs, restoreChecksMax, restoreCheckWaitMs } from '../limits.ts';
 import { commandNow, type PreparedRestore, prepareRestore } from './begin-restore.ts';
 import { SourceCheck } from './source-check.ts';
+import { holdPoint, UndoPoint } from './undo-point.ts';
 
 interface Preparation {
   readonly check: SourceCheck;
+  readonly undoPoint: UndoPoint;
   /** Undefined if the restore was begun before. */
   readonly result: Promise<PreparedRestore | undefined>;
 }
@@ -34,7 +35,7 @@ export class RestoreRequests {
       ? levelProblem(metadata.image(), 'topicRestores')
       : outcome(ErrorCode.REQUEST_TIMED_OUT, 'The metadata has no leader.');
     if (problem !== undefined) return { ok: false, outcome: problem };
-    const key = JSON.stringify(request);
+    const key = this.#keyOf(request);
     const response = await this.#respond(key, request).catch(
       (error: unknown): Submitted<never> => ({
         ok: false,
@@ -45,35 +46,62 @@ export class RestoreRequests {
     return response;
   }
 
+  /** A client that names the point which this node has chosen for it continues its preparation. */
+  #keyOf(request: RestoreTopicRequest): string {
+    const withoutPoint = JSON.stringify({ ...request, point: '' });
+    const check = this.#preparations.get(withoutPoint)?.check;
+    return check?.isAbandoned === false && String(check.pointId) === request.point
+      ? withoutPoint
+      : JSON.stringify(request);
+  }
+
   async #respond(key: string, request: RestoreTopicRequest): Promise<Submitted<RestoreTopicResponse>> {
-    const { metadata, bucket } = this.#context;
-    const { check, result } = this.#preparationOf(key, request);
+    const { metadata, bucket, logger } = this.#context;
+    const { check, undoPoint, result } = this.#preparationOf(key, request);
     const prepared = await Promise.race([result, bucket.pause(restoreCheckWaitMs).then(() => 'checking' as const)]);
     const { checkedBytes, allBytes } = check;
-    const reply = {
+    const pending = {
       topicId: '',
       begun: false,
-      checking: prepared === 'checking',
+      checking: true,
       checkedBytes,
       allBytes,
       expiredOffsets: 0,
+      chosenPointId: 0,
     };
     if (prepared === 'checking') {
       await this.#setHold(check.pointId, true);
-      return { ok: true, reply };
+      return { ok: true, reply: pending };
     }
+    const done = (): RestoreTopicResponse => ({
+      ...pending,
+      checking: false,
+      topicId: metadata.image().topicIds.get(request.name) ?? '',
+      expiredOffsets: prepared?.expiredOffsets ?? 0,
+    });
     const command = prepared && commandNow(metadata.image(), request, prepared);
-    if (command !== undefined) {
-      const submitted = await metadata.submit(command);
-      const verdict = submitted.kind === 'committed' ? submitted.reply.outcome : submitted.outcome;
-      if (!succeeded(verdict)) return { ok: false, outcome: verdict };
-      await this.#setHold(check.pointId, false);
+    if (command === undefined) return { ok: true, reply: done() };
+    const { pointId } = command.source;
+    const replaced = command.replacedId && metadata.image().topics.get(command.replacedId);
+    let kept: KeptPoint | undefined;
+    // No client has written to a topic that is still being restored, and no point would have it.
+    if (
+      replaced !== undefined &&
+      !isRestoring(replaced) &&
+      !request.skipUndoPoint &&
+      this.#context.config().backupEnable
+    ) {
+      // Each new point lets an earlier one expire, which must not be the source.
+      if (await this.#setHold(pointId, true)) kept = await undoPoint.poll(replaced.id, pointId);
+      else await bucket.pause(restoreCheckWaitMs);
+      if (kept === undefined) return { ok: true, reply: { ...pending, chosenPointId: pointId } };
+      logger.info('topic.restore.undo_point', { topic: request.name, point: kept.id });
     }
-    const topicId = metadata.image().topicIds.get(request.name) ?? '';
-    return {
-      ok: true,
-      reply: { ...reply, topicId, begun: command !== undefined, expiredOffsets: prepared?.expiredOffsets ?? 0 },
-    };
+    const submitted = await metadata.submit(command);
+    const verdict = submitted.kind === 'committed' ? submitted.reply.outcome : submitted.outcome;
+    if (!succeeded(verdict)) return { ok: false, outcome: verdict };
+    await this.#setHold(pointId, false);
+    return { ok: true, reply: { ...done(), begun: true, ...safeguardsOf(kept, prepared?.pause) } };
   }
 
   #preparationOf(key: string, request: RestoreTopicRequest): Preparation {
@@ -84,23 +112,35 @@ export class RestoreRequests {
     if (this.#preparations.size === restoreChecksMax)
       throw new Error(`This node checks the points of ${restoreChecksMax} restores. Try again when one has begun.`);
     const check = new SourceCheck(this.#context);
-    const preparation = { check, result: prepareRestore(this.#context, request, check) };
+    const preparation = {
+      check,
+      undoPoint: new UndoPoint(this.#context),
+      result: prepareRestore(this.#context, request, check),
+    };
     this.#preparations.set(key, preparation);
     return preparation;
   }
 
-  /** The last point with a deleted topic may expire within minutes. Once a restore has begun, the metadata keeps its point anyway. */
-  async #setHold(pointId: number | undefined, isHeld: boolean): Promise<void> {
-    const before = this.#context.metadata.image().bucket;
+  /**
+   * The last point with a deleted topic may expire within minutes. Once a restore has begun, the metadata keeps its point anyway. The
+   * longer hold of an undo point stays. After false, the next request tries again, and a hold that stays ends by its time.
+   */
+  async #setHold(pointId: number | undefined, isHeld: boolean): Promise<boolean> {
     const nowMs = Math.floor(this.#context.clock.wallMs());
-    const point = before.points.find(({ id }) => id === pointId);
+    const point = this.#context.metadata.image().bucket.points.find(({ id }) => id === pointId);
     const leftMs = (point?.heldUntilMs ?? 0) - nowMs;
-    if (point === undefined || (isHeld ? leftMs > pointHoldMs / 2 : leftMs <= 0)) return;
-    const heldUntilMs = isHeld ? nowMs + pointHoldMs : undefined;
-    const points = before.points.map((one) => (one === point ? { ...one, heldUntilMs } : one));
-    // If the coordinator has changed the points meanwhile, the next request tries again. A hold that stays ends by its time.
-    await changeBucket(this.#context, before, { ...before, version: before.version + 1, points }).catch(
-      () => undefined,
-    );
+    if (point === undefined || (isHeld ? leftMs > pointHoldMs / 2 : leftMs <= 0 || leftMs > pointHoldMs)) return true;
+    return holdPoint(this.#context, point.id, isHeld ? nowMs + pointHoldMs : undefined);
   }
+}
+
+function safeguardsOf(
+  kept: KeptPoint | undefined,
+  pause: PreparedRestore['pause'],
+): Pick<RestoreTopicResponse, 'undoPoint' | 'pausedRetention'> {
+  const configs = Object.entries(pause?.configs ?? {}).map(([name, value]) => ({ name, value }));
+  return {
+    ...(kept && { undoPoint: { id: kept.id, takenAtMs: kept.takenAtMs, keptUntilMs: kept.heldUntilMs ?? 0 } }),
+    ...(pause && { pausedRetention: { retentionMs: pause.retentionMs, configs } }),
+  };
 }

@@ -7,6 +7,7 @@ import type { StorageContext } from '../context.ts';
 import { filledChunksMax, restoreCheckIdleMsMax, restoreCheckWaitMs } from '../limits.ts';
 import { forEachPart } from '../restore/copy-partitions.ts';
 import type { OffsetRange, Part } from '../restore/open-point.ts';
+import { firstSegmentMs } from '../restore/retention-pause.ts';
 
 /** The offsets of a partition up to the end of its last lost object. */
 export interface LostOffsets extends OffsetRange {
@@ -73,6 +74,17 @@ export class SourceCheck {
       offsets += Math.max(0, Math.min(part.endOffset, young?.startOffset ?? Infinity) - part.startOffset);
     });
     return offsets;
+  }
+
+  /** The least `firstSegmentMs` of the parts. */
+  async oldestMs(parts: readonly Part[]): Promise<number> {
+    let oldestMs = Infinity;
+    await forEachPart(parts, async (part) => {
+      const archive = await this.#open(part);
+      const firstMs = await this.#throughOutages(() => firstSegmentMs(archive, part.startOffset, part.endOffset));
+      oldestMs = Math.min(oldestMs, firstMs);
+    });
+    return oldestMs;
   }
 
   #open(part: Part): Promise<Archive | undefined> {

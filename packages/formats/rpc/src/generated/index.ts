@@ -537,6 +537,7 @@ export {
   DescribeStorageResponse,
   KeepBackupPointRequest,
   KeepBackupPointResponse,
+  PausedRetention,
   ReleaseBackupPointRequest,
   ReleaseBackupPointResponse,
   RequestBackupPointRequest,
@@ -550,6 +551,7 @@ export {
   StoredPartition,
   TakeOverBucketRequest,
   TakeOverBucketResponse,
+  UndoPoint,
   storageService,
 } from './storage.ts';
 export {

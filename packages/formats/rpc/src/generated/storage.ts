@@ -710,6 +710,8 @@ export interface RestoreTopicRequest {
   readonly skipLost: boolean;
   /** The id of a topic that the same request has restored before, and that `replace` may delete all the same. */
   readonly againTopicId: string;
+  /** Whether `replace` deletes the topic without taking a point of the present first. */
+  readonly skipUndoPoint: boolean;
 }
 
 /** Encodes and decodes {@link RestoreTopicRequest}. */
@@ -719,6 +721,10 @@ export const RestoreTopicRequest: MessageCodec<RestoreTopicRequest> = {
 };
 
 export function writeRestoreTopicRequest(writer: ProtoWriter, message: RestoreTopicRequest): void {
+  if (message.skipUndoPoint) {
+    writer.bool(message.skipUndoPoint);
+    writer.tag(80);
+  }
   if (message.againTopicId !== '') {
     writer.string(message.againTopicId);
     writer.tag(74);
@@ -769,6 +775,7 @@ export function readRestoreTopicRequest(reader: ProtoReader): RestoreTopicReques
   const configs: RestoredConfig[] = [];
   let skipLost: boolean = false;
   let againTopicId: string = '';
+  let skipUndoPoint: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -803,11 +810,14 @@ export function readRestoreTopicRequest(reader: ProtoReader): RestoreTopicReques
       case 74:
         againTopicId = reader.string();
         break;
+      case 80:
+        skipUndoPoint = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { topic, name, point, groups, replace, replicationFactor, configs, skipLost, againTopicId };
+  return { topic, name, point, groups, replace, replicationFactor, configs, skipLost, againTopicId, skipUndoPoint };
 }
 
 /** The message RestoredConfig. */
@@ -864,6 +874,12 @@ export interface RestoreTopicResponse {
   readonly allBytes: number;
   /** At least this many offsets are older than the retention of the new topic. */
   readonly expiredOffsets: number;
+  /** Set with `checking` while a point of the present is taken. Name this point in further requests, because it is soon not the newest. */
+  readonly chosenPointId: number;
+  /** Set if this request has replaced a topic, unless the backup is off or the request has `skip_undo_point`. */
+  readonly undoPoint?: UndoPoint | undefined;
+  /** Set if the new topic has got configs that keep its records from expiring. */
+  readonly pausedRetention?: PausedRetention | undefined;
 }
 
 /** Encodes and decodes {@link RestoreTopicResponse}. */
@@ -873,6 +889,22 @@ export const RestoreTopicResponse: MessageCodec<RestoreTopicResponse> = {
 };
 
 export function writeRestoreTopicResponse(writer: ProtoWriter, message: RestoreTopicResponse): void {
+  if (message.pausedRetention !== undefined) {
+    const mark9 = writer.written;
+    writePausedRetention(writer, message.pausedRetention);
+    writer.lengthSince(mark9);
+    writer.tag(74);
+  }
+  if (message.undoPoint !== undefined) {
+    const mark8 = writer.written;
+    writeUndoPoint(writer, message.undoPoint);
+    writer.lengthSince(mark8);
+    writer.tag(66);
+  }
+  if (message.chosenPointId !== 0) {
+    writer.int64(message.chosenPointId);
+    writer.tag(56);
+  }
   if (message.expiredOffsets !== 0) {
     writer.int64(message.expiredOffsets);
     writer.tag(48);
@@ -906,6 +938,9 @@ export function readRestoreTopicResponse(reader: ProtoReader): RestoreTopicRespo
   let checkedBytes: number = 0;
   let allBytes: number = 0;
   let expiredOffsets: number = 0;
+  let chosenPointId: number = 0;
+  let undoPoint: UndoPoint | undefined;
+  let pausedRetention: PausedRetention | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -927,11 +962,127 @@ export function readRestoreTopicResponse(reader: ProtoReader): RestoreTopicRespo
       case 48:
         expiredOffsets = reader.int64();
         break;
+      case 56:
+        chosenPointId = reader.int64();
+        break;
+      case 66: {
+        const outer = reader.enter();
+        undoPoint = readUndoPoint(reader);
+        reader.leave(outer);
+        break;
+      }
+      case 74: {
+        const outer = reader.enter();
+        pausedRetention = readPausedRetention(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { topicId, begun, checking, checkedBytes, allBytes, expiredOffsets };
+  return { topicId, begun, checking, checkedBytes, allBytes, expiredOffsets, chosenPointId, undoPoint, pausedRetention };
+}
+
+/** A point that has the replaced topic. */
+export interface UndoPoint {
+  readonly id: number;
+  readonly takenAtMs: number;
+  readonly keptUntilMs: number;
+}
+
+/** Encodes and decodes {@link UndoPoint}. */
+export const UndoPoint: MessageCodec<UndoPoint> = {
+  encode: (message) => encodeWith(message, writeUndoPoint, 0),
+  decode: (bytes) => readUndoPoint(new ProtoReader(bytes)),
+};
+
+export function writeUndoPoint(writer: ProtoWriter, message: UndoPoint): void {
+  if (message.keptUntilMs !== 0) {
+    writer.int64(message.keptUntilMs);
+    writer.tag(24);
+  }
+  if (message.takenAtMs !== 0) {
+    writer.int64(message.takenAtMs);
+    writer.tag(16);
+  }
+  if (message.id !== 0) {
+    writer.int64(message.id);
+    writer.tag(8);
+  }
+}
+
+export function readUndoPoint(reader: ProtoReader): UndoPoint {
+  let id: number = 0;
+  let takenAtMs: number = 0;
+  let keptUntilMs: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        id = reader.int64();
+        break;
+      case 16:
+        takenAtMs = reader.int64();
+        break;
+      case 24:
+        keptUntilMs = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { id, takenAtMs, keptUntilMs };
+}
+
+/** The message PausedRetention. */
+export interface PausedRetention {
+  /** The retention of the topic without the pause. */
+  readonly retentionMs: number;
+  /** `retention.paused`. Below feature level 11: `retention.ms`, and for a tiered topic `local.retention.ms`. */
+  readonly configs: readonly RestoredConfig[];
+}
+
+/** Encodes and decodes {@link PausedRetention}. */
+export const PausedRetention: MessageCodec<PausedRetention> = {
+  encode: (message) => encodeWith(message, writePausedRetention, 0),
+  decode: (bytes) => readPausedRetention(new ProtoReader(bytes)),
+};
+
+export function writePausedRetention(writer: ProtoWriter, message: PausedRetention): void {
+  for (let index = message.configs.length - 1; index >= 0; index -= 1) {
+    const mark2 = writer.written;
+    writeRestoredConfig(writer, message.configs[index] as RestoredConfig);
+    writer.lengthSince(mark2);
+    writer.tag(18);
+  }
+  if (message.retentionMs !== 0) {
+    writer.int64(message.retentionMs);
+    writer.tag(8);
+  }
+}
+
+export function readPausedRetention(reader: ProtoReader): PausedRetention {
+  let retentionMs: number = 0;
+  const configs: RestoredConfig[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        retentionMs = reader.int64();
+        break;
+      case 18: {
+        const outer = reader.enter();
+        reader.element();
+        configs.push(readRestoredConfig(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { retentionMs, configs };
 }
 
 /** The message SkippedOffsets. */

@@ -18,6 +18,8 @@ export function storageConfigProblem(
   values: Values,
   node: NodeDefaults,
 ): ProtocolOutcome | undefined {
+  const tooNew = values.has(configs.retentionPaused.name) ? levelProblem(image, 'retentionPauses') : undefined;
+  if (tooNew !== undefined) return tooNew;
   const { name } =
     resource.type === ConfigResourceType.topic ? configs.remoteStorageEnable : storageConfigs.backupEnable;
   const [wasOn, isOn] = [isTrue(configOf(image, resource), name), isTrue(values, name)];

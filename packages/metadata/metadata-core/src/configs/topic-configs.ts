@@ -44,6 +44,7 @@ export interface TopicConfigDeclarations extends TierTopicConfigs {
   readonly preallocate: BooleanSetting;
   readonly retentionBytes: NumberSetting;
   readonly retentionMs: NumberSetting;
+  readonly retentionPaused: BooleanSetting;
   readonly segmentBytes: NumberSetting;
   readonly segmentIndexBytes: NumberSetting;
   readonly segmentJitterMs: NumberSetting;
@@ -146,6 +147,14 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
   retentionMs: whole('long', 'retention.ms', 7 * dayMs, { min: -1 }, [
     'How long records are retained before their segment is deleted; -1: no limit.',
   ]),
+  retentionPaused: {
+    kind: 'boolean',
+    name: 'retention.paused',
+    documentation:
+      'Whether records stay beyond retention.ms; retention.bytes still applies. A restore sets it if its records are about to expire.',
+    default: false,
+    applies: dynamic,
+  },
   segmentBytes: whole('int', 'segment.bytes', 2 ** 30, { min: 16_384 }, [
     'The size at which a segment is closed and a new one is created.',
     'smaller segments would create too many files',

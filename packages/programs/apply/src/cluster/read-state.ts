@@ -33,6 +33,7 @@ export async function readState(clients: Clients, file: ClusterFile, pruning: Pr
     brokers: await readConfigs(admin, 'broker', namesOf(file.brokers)),
     topics: await readTopics(admin, topicNames),
     topicNames: listed,
+    uses: prunesTopics ? (await admin.uses.list()).uses : [],
     quotas: file.sections.has('quotas') ? await admin.listQuotas() : [],
     acls: file.sections.has('acls') ? await admin.acls.list() : [],
     registry: await readRegistry(clients, file),

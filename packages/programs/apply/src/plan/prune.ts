@@ -1,4 +1,5 @@
 /** Plans all deletions. An object goes only if the user names its scope, the file has its section, and that section lacks it. */
+import { titleOfUse } from '@ottla/admin';
 import { assert, counted } from '@ottla/base';
 import { queueTopicConfigs, takesDeadLettersConfig } from '../configs.ts';
 import type { ClusterFile, ClusterState } from '../model.ts';
@@ -44,7 +45,7 @@ function* pruneSchedules(file: ClusterFile, state: ClusterState, { prefixes }: P
   }
 }
 
-/** The topics that stream applications and Connect create for their state. Few files list them. */
+/** The topics that stream applications and Connect create for their state. Those of 0.5.0 do not declare them. */
 const stateTopic = /-(changelog|repartition|topology)$|^[\w-]+-offsets\./;
 
 /** The list of queues omits those whose group the user may not describe. Their topics still show these configs. */
@@ -66,9 +67,12 @@ function* pruneTopics(
     const queue = state.queues.find(
       (one) => one.topic === topic || (one.deadLetterTopic === topic && !replanned.has(one.group)),
     );
+    // The index and the schedules are parts of the topic, and go with it.
+    const user = state.uses.find((use) => use.topic === topic && !['keyIndex', 'schedule', 'queue'].includes(use.kind));
     const stays = `topic ${topic} is not in the file, but stays`;
     if (queue !== undefined)
       yield { note: `${stays}, because queue ${queue.group} uses it; "ottla topic delete" deletes it` };
+    else if (user !== undefined) yield { note: `${stays}, because ${titleOfUse(user)} ${user.role} it` };
     else if (queueMarks.some((config) => state.topics.get(topic)?.configs[config] === 'true'))
       yield { note: `${stays}, because it has the configs of a queue's topic; "ottla topic delete" deletes it` };
     else if (stateTopic.test(topic))

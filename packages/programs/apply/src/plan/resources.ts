@@ -6,6 +6,7 @@ import {
   deadLetterConfig,
   deadLetterTopicConfigs,
   isTemporary,
+  keyIndexConfig,
   queueTopicConfigs,
   takesDeadLettersConfig,
 } from '../configs.ts';
@@ -132,7 +133,8 @@ function newTopic(topic: NeededTopic): Change {
   const entries = Object.entries({ ...initial.configs, ...topic.configs });
   const configs = Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== null));
   const unwanted = Object.entries(topic.configs).filter(([, value]) => value === null);
-  const removal = configChange('topic', name, automaticConfigs, Object.fromEntries(unwanted));
+  const automatic = configs[keyIndexConfig] === 'true' ? { ...automaticConfigs, ...keptHistories } : automaticConfigs;
+  const removal = configChange('topic', name, automatic, Object.fromEntries(unwanted));
   const fields = [...differences({}, valuesOf(size)), ...configChange('topic', name, {}, configs).fields];
   return {
     action: 'create',
@@ -159,18 +161,24 @@ function* planTopic(topic: NeededTopic, present: TopicState): Generator<PlanItem
   let { fields, steps } = configChange('topic', name, present.configs, configs);
   if (partitions > present.partitions) {
     fields = [{ name: 'partitions', from: String(present.partitions), to: String(partitions) }, ...fields];
-    steps = [...steps, { kind: 'addPartitions', topic: name, totalCount: partitions }];
+    const growth: Step = { kind: 'addPartitions', topic: name, totalCount: partitions };
+    // A topic with a key index can get no more partitions.
+    const getsIndex = configs[keyIndexConfig] === 'true';
+    steps = getsIndex ? [growth, ...steps] : [...steps, growth];
     yield {
-      note: `with more partitions in ${name}, new records of a key may go to another partition than its old ones`,
+      note: `with more partitions in ${name}, new records of a key may go to another partition than its old ones${getsIndex ? ', which the key index then does not find' : ''}`,
     };
   }
   if (steps.length > 0) yield { action: 'update', kind: 'topic', name, line, fields, steps };
-  const chosen = lastingNames(present.configs).filter((config) => present.configs[config] !== initialConfigs[config]);
+  const initial = present.configs[keyIndexConfig] === 'true' ? { ...initialConfigs, ...keptHistories } : initialConfigs;
+  const chosen = lastingNames(present.configs).filter((config) => present.configs[config] !== initial[config]);
   yield* omissionNote(`topic ${name}`, chosen, configs);
 }
 
 /** A cluster of three or more brokers stores this with a topic that names no replication factor. */
 const automaticConfigs: Values = { 'min.insync.replicas': '2' };
+/** A cluster stores these with a new topic that has a key index and names no retention. */
+const keptHistories: Values = { 'retention.ms': '-1', 'retention.bytes': '-1' };
 const initialConfigs: Values = { ...automaticConfigs, ...queueTopicConfigs, ...deadLetterTopicConfigs };
 
 /** Each worker sets it if the group has no value. */

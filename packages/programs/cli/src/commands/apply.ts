@@ -79,6 +79,11 @@ async function apply(path: string, flags: ApplyFlags): Promise<void> {
     made.push(change);
     if (!json) printChange(change);
   };
+  const announced = new Set<string>();
+  const onConsequence = (note: string): void => {
+    announced.add(note);
+    if (!json) printLines(`note: ${note}`);
+  };
   const interrupt = (): void => {
     noticeInterruption(
       planOnly
@@ -91,10 +96,16 @@ async function apply(path: string, flags: ApplyFlags): Promise<void> {
   try {
     const file = await readClusterFile(homePath('the file', path));
     const result = await withAdmin(flags, (admin) =>
-      applyFile({ admin, registry: () => registryOf(flags) }, file, { planOnly, prune, deleteTopics, onChange }),
+      applyFile({ admin, registry: () => registryOf(flags) }, file, {
+        planOnly,
+        prune,
+        deleteTopics,
+        onChange,
+        onConsequence,
+      }),
     );
     if (json) printJson({ applied: !planOnly, ...result });
-    else printResult(result, planOnly);
+    else printResult({ ...result, notes: result.notes.filter((note) => !announced.has(note)) }, planOnly);
     if (flags.check === true && result.changes.length > 0) process.exitCode = 3;
   } catch (error) {
     if (!(error instanceof ApplyError)) throw error;

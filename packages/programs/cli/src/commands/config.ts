@@ -5,6 +5,7 @@ import { configsFrom } from '../input/typed-configs.ts';
 import { printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
+import { configuring, consultUses, sayPlan, type UseFlags, withUseFlags } from './topic-uses.ts';
 
 interface DescribeFlags extends ClientFlags {
   readonly all?: boolean;
@@ -17,11 +18,13 @@ export function addConfigCommands(program: Command): void {
   clientCommand(config.command('describe <type> <name>').description(`show settings in effect. ${kinds}`))
     .option('--all', 'also settings with their defaults')
     .action(describe);
-  clientCommand(config.command('set <type> <name> [name=value...]').description(`change settings. ${kinds}`)).action(
-    set,
-  );
-  clientCommand(
-    config.command('unset <type> <name> <setting...>').description(`reset settings to their defaults. ${kinds}`),
+  withUseFlags(
+    clientCommand(config.command('set <type> <name> [name=value...]').description(`change settings. ${kinds}`)),
+  ).action(set);
+  withUseFlags(
+    clientCommand(
+      config.command('unset <type> <name> <setting...>').description(`reset settings to their defaults. ${kinds}`),
+    ),
   ).action(unset);
 }
 
@@ -45,7 +48,7 @@ async function describe(type: string, name: string, flags: DescribeFlags): Promi
   });
 }
 
-async function set(type: string, name: string, texts: readonly string[], flags: ClientFlags): Promise<void> {
+async function set(type: string, name: string, texts: readonly string[], flags: UseFlags): Promise<void> {
   if (texts.length === 0)
     throw new UsageError(
       name.includes('=')
@@ -58,7 +61,7 @@ async function set(type: string, name: string, texts: readonly string[], flags: 
   await alter(type, name, { flags, changes });
 }
 
-async function unset(type: string, name: string, settings: readonly string[], flags: ClientFlags): Promise<void> {
+async function unset(type: string, name: string, settings: readonly string[], flags: UseFlags): Promise<void> {
   const { type: kind } = resourceOf(type, name);
   const { configNameProblem } = await import('@ottla/node');
   for (const setting of settings) {
@@ -74,12 +77,19 @@ async function unset(type: string, name: string, settings: readonly string[], fl
 async function alter(
   type: string,
   name: string,
-  change: { readonly flags: ClientFlags; readonly changes: readonly ConfigChange[] },
+  { flags, changes }: { readonly flags: UseFlags; readonly changes: readonly ConfigChange[] },
 ): Promise<void> {
   const resource = resourceOf(type, name);
-  await withAdmin(change.flags, (admin) => admin.alterConfigs(resource, change.changes));
-  const names = change.changes.map((one) => one.name);
-  say(change.flags, `changed ${names.join(', ')} of ${type} ${name}`, { type, name, changed: names });
+  if (type !== 'topic' && flags.plan === true) throw new UsageError('--plan is only for topics');
+  const result = await withAdmin(flags, async (admin) => {
+    if (type === 'topic') await admin.alterConfigs(resource, changes, { validateOnly: true });
+    const affected = type === 'topic' ? await consultUses(admin, name, [configuring(changes)], flags) : {};
+    if (flags.plan !== true) await admin.alterConfigs(resource, changes);
+    return affected;
+  });
+  const names = changes.map((one) => one.name);
+  if (flags.plan === true) sayPlan(flags, result);
+  else say(flags, `changed ${names.join(', ')} of ${type} ${name}`, { type, name, changed: names, ...result });
 }
 
 function resourceOf(type: string, name: string): ConfigResource {

@@ -9,6 +9,7 @@ import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, say, withAdmin } from './client-options.ts';
 import { type LinkFlags, linkOptionsOf, newLinkOptionsOf, withLinkFlags } from './mirror-flags.ts';
 import { headline, printNotices, printPlan, printPromotion, printStatus, printVerification } from './mirror-reports.ts';
+import { consultOtherUses } from './topic-uses.ts';
 
 interface PromoteFlags extends ClientFlags {
   readonly force?: boolean;
@@ -147,13 +148,21 @@ async function promote(name: string, topics: readonly string[], flags: PromoteFl
 }
 
 async function remove(name: string, flags: ClientFlags & { readonly deleteTopics?: boolean }): Promise<void> {
+  const affected =
+    flags.deleteTopics === true
+      ? await withAdmin(flags, (admin) => consultOtherUses(admin, { kind: 'link', name }, flags))
+      : {};
   // Nothing reports the late writes to the source afterwards.
   const notices = await withAdmin(flags, async ({ mirrors }) => {
     const status = await mirrors.status(name);
     await mirrors.delete(name, flags);
     return status.notices.filter(({ kind }) => kind === 'write');
   });
-  say(flags, `deleted link ${name}${flags.deleteTopics === true ? ' and its mirror topics' : ''}`, { name, notices });
+  say(flags, `deleted link ${name}${flags.deleteTopics === true ? ' and its mirror topics' : ''}`, {
+    name,
+    notices,
+    ...affected,
+  });
   if (flags.json !== true) printNotices(notices);
 }
 

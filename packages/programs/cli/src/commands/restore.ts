@@ -15,6 +15,7 @@ import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
 import { bucketLocation } from './bucket-location.ts';
 import { print, say } from './client-options.ts';
+import { pauseLine } from './topic-retention.ts';
 
 interface RestoreFlags {
   readonly dataDir?: string;
@@ -23,6 +24,7 @@ interface RestoreFlags {
   readonly takeOver?: boolean;
   readonly force?: boolean;
   readonly skipLost?: boolean;
+  readonly expire?: boolean;
   readonly list?: boolean;
   readonly json?: boolean;
 }
@@ -54,6 +56,10 @@ export function addRestoreCommand(program: Command): void {
       'take over although the old cluster has just used the bucket, or has written later points, or records long after this one',
     )
     .option('--skip-lost', 'if objects of a partition are lost, give up its records up to the last of them')
+    .option(
+      '--expire',
+      'let retention apply at once; otherwise it is paused in topics whose records are about to expire',
+    )
     .option('--point <id>', 'the id or the name of the backup point; default: the newest', pointIdOrName)
     .option('--list', 'only list the points')
     .option('--json', 'print JSON for programs')
@@ -79,6 +85,7 @@ async function restore(url: string, flags: RestoreFlags): Promise<void> {
     takeOver,
     force,
     skipLost,
+    expire: flags.expire,
     onProgress: progressPrinter(),
     onNotice: notice,
   });
@@ -140,6 +147,7 @@ function report(
     ...restored.skipped.map(
       (one) => `LOST: offsets ${one.startOffset} to ${one.endOffset - 1} of partition ${one.partition} of ${one.topic}`,
     ),
+    ...restored.pausedRetention.map((pause) => pauseLine(pause.topic, pause)),
     ...(discarded === 0 ? [] : [`records after the point, which the bucket had and will lose: ${discarded}`]),
     ...(restored.discardedPoints.length === 0
       ? []

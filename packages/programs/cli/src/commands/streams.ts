@@ -1,7 +1,8 @@
 /** `ottla streams reset`. */
 import { resetApplication } from '@ottla/streams';
 import type { Command } from 'commander';
-import { type ClientFlags, clientCommand, clientOptionsOf, say } from './client-options.ts';
+import { type ClientFlags, clientCommand, clientOptionsOf, say, withAdmin } from './client-options.ts';
+import { consultOtherUses } from './topic-uses.ts';
 
 /** Adds the commands. */
 export function addStreamsCommands(program: Command): void {
@@ -17,11 +18,14 @@ export function addStreamsCommands(program: Command): void {
 
 async function reset(applicationId: string, flags: ClientFlags & { readonly execute?: boolean }): Promise<void> {
   const executed = flags.execute === true;
+  const affected = await withAdmin(flags, (admin) =>
+    consultOtherUses(admin, { kind: 'streams', name: applicationId }, flags),
+  );
   const result = await resetApplication(applicationId, { ...clientOptionsOf(flags), preview: !executed });
   const lines = [
     ...result.topics.map((topic) => `${executed ? 'deleted' : 'would delete'} topic ${topic}`),
     ...result.inputs.map((topic) => `${executed ? 'will' : 'would'} read ${topic} from its beginning`),
     ...(executed ? [] : ['nothing was changed; add --execute']),
   ];
-  say(flags, lines, { ...result, executed });
+  say(flags, lines, { ...result, ...affected, executed });
 }

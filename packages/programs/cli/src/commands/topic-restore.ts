@@ -1,18 +1,21 @@
 /** `ottla topic restore`: brings one topic back from the backup, into the running cluster. */
 
-import type { RestoreTopicOptions, RestoreTopicResult } from '@ottla/admin';
+import type { Admin, RestoreSafeguards, RestoreTopicOptions, RestoreTopicResult } from '@ottla/admin';
 import type { Command } from 'commander';
 import { configsFrom } from '../input/typed-configs.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { notice, noticeInterruption, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
-import { type ClientFlags, clientCommand, counted, repeated, say, withAdmin } from './client-options.ts';
+import { clientCommand, counted, repeated, say, withAdmin } from './client-options.ts';
+import { pauseLine } from './topic-retention.ts';
+import { type Affected, consultUses, sayPlan, type UseFlags, withUseFlags } from './topic-uses.ts';
 
-interface RestoreFlags extends ClientFlags {
+interface RestoreFlags extends UseFlags {
   readonly as?: string;
   readonly point?: string;
   readonly groups?: boolean;
   readonly replace?: boolean;
+  readonly undo: boolean;
   readonly again?: boolean;
   readonly skipLost?: boolean;
   readonly replicationFactor?: number;
@@ -20,13 +23,16 @@ interface RestoreFlags extends ClientFlags {
 }
 
 export function addTopicRestore(topic: Command): void {
-  clientCommand(
-    topic.command('restore <name>').description('bring a topic back from the backup, with its offsets and settings'),
+  withUseFlags(
+    clientCommand(
+      topic.command('restore <name>').description('bring a topic back from the backup, with its offsets and settings'),
+    ),
   )
     .option('--as <name>', 'the name of the new topic (default: the old one)')
     .option('--point <id>', 'the id or the name of a backup point (default: the newest that has the topic)')
     .option('--groups', 'give consumer groups and queues their positions from the point')
     .option('--replace', 'if a topic has the new name, delete it with all its records, after a check of the point')
+    .option('--no-undo', 'with --replace: take no point of the present first, so the deleted records are lost')
     .option('--again', 'with --replace: also if that topic was restored from the same point')
     .option('--skip-lost', 'if objects of a partition are lost, give up its records up to the last of them')
     .option('--replication-factor <count>', 'replicas of each partition (default: as in the point)', wholeNumber(1))
@@ -36,12 +42,20 @@ export function addTopicRestore(topic: Command): void {
 
 async function restore(name: string, flags: RestoreFlags): Promise<void> {
   const configs = Object.fromEntries(await configsFrom('--config', 'topic', flags.config));
-  const { onCheck, onProgress } = progressPrinters();
-  const seen = { isUnfinished: false };
+  const { onCheck, onUndoPoint, onProgress } = progressPrinters();
+  const target = flags.as ?? name;
+  const seen = { isUnfinished: false, pointFlag: '', safeguards: [] as string[] };
   const options: RestoreTopicOptions = {
     ...flags,
     configs,
     onCheck,
+    onUndoPoint: (point) => {
+      seen.pointFlag = ` with --point ${point}`;
+      onUndoPoint?.(point);
+    },
+    onBegin: (safeguards) => {
+      seen.safeguards = safeguardLines(target, safeguards, flags);
+    },
     onProgress: (progress) => {
       seen.isUnfinished = true;
       onProgress?.(progress);
@@ -49,20 +63,55 @@ async function restore(name: string, flags: RestoreFlags): Promise<void> {
   };
   process.once('SIGINT', () => {
     noticeInterruption(
-      'a check of the point ends, but a restore that has begun goes on in the cluster; repeat the command to continue',
+      `a check of the point ends, but a restore that has begun goes on in the cluster; repeat the command${seen.pointFlag} to continue`,
     );
+    for (const line of seen.safeguards) notice(line);
     process.exit(130);
   });
-  const result = await withAdmin(flags, (admin) => admin.storage.restoreTopic(name, options));
+  const affected =
+    flags.replace === true ? await withAdmin(flags, (admin) => announceReplacement(admin, target, flags)) : {};
+  if (flags.plan === true) {
+    sayPlan(flags, affected);
+    return;
+  }
+  const result = await withAdmin(flags, (admin) => admin.storage.restoreTopic(name, options)).catch(
+    (error: unknown) => {
+      if (flags.json !== true) for (const line of seen.safeguards) notice(line);
+      throw error;
+    },
+  );
   // A script that rolls a topic back a second time must not take this for a success.
   if (!result.begun && !seen.isUnfinished)
     throw new Error(
       `nothing was changed: an earlier command has completely restored ${result.topic} from point ${result.point.id}, and clients may have used it since. To return to that point once more, add --replace --again`,
     );
-  say(flags, report(result, flags), result);
+  say(flags, [...report(result, flags), ...seen.safeguards], { ...result, ...affected });
 }
 
-function progressPrinters(): Pick<RestoreTopicOptions, 'onCheck' | 'onProgress'> {
+async function announceReplacement(admin: Admin, topic: string, flags: RestoreFlags): Promise<Affected> {
+  if (!(await admin.listTopics()).some(({ name }) => name === topic)) return {};
+  const affected = await consultUses(admin, topic, [{ kind: 'replace', groups: flags.groups }], flags);
+  if (flags.undo && flags.json !== true && !(await admin.storage.describe()).backup.enabled)
+    notice(`the backup is off, so no point of the present is taken, and the replacement of ${topic} cannot be undone`);
+  return affected;
+}
+
+function safeguardLines(
+  topic: string,
+  { undoPoint, pausedRetention }: RestoreSafeguards,
+  { force }: RestoreFlags,
+): string[] {
+  const lines = pausedRetention === undefined ? [] : [pauseLine(topic, pausedRetention)];
+  if (undoPoint === undefined) return lines;
+  const { id, takenAt, keptUntil } = undoPoint;
+  return [
+    ...lines,
+    `point ${id} has the replaced topic up to ${takenAt.toISOString()}, and stays until ${keptUntil.toISOString()}`,
+    `to undo this, run "ottla topic restore ${topic} --point ${id} --groups --replace${force === true ? ' --force' : ''}"`,
+  ];
+}
+
+function progressPrinters(): Pick<RestoreTopicOptions, 'onCheck' | 'onUndoPoint' | 'onProgress'> {
   const output = progressOutput();
   let shownMs = -Infinity;
   let reported: string | undefined;
@@ -74,6 +123,7 @@ function progressPrinters(): Pick<RestoreTopicOptions, 'onCheck' | 'onProgress'>
   return {
     onCheck: (bytes, allBytes) =>
       show(`checking the point${allBytes === 0 ? '' : `: ${sizeText(bytes)} of ${sizeText(allBytes)} read`}`),
+    onUndoPoint: () => show('taking a point of the present'),
     onProgress: ({ point, copiedOffsets, offsets, problem }) => {
       if (problem !== undefined && problem !== reported) notice(`the restore is delayed: ${problem}`);
       reported = problem ?? reported;
@@ -93,13 +143,17 @@ function report(result: RestoreTopicResult, flags: RestoreFlags): string[] {
     lines.push(
       `LOST: offsets ${one.startOffset} to ${one.endOffset - 1} of partition ${one.partition} of ${one.topic}`,
     );
-  if (result.expiredOffsets > 0)
+  if (
+    result.expiredOffsets > 0 &&
+    result.pausedRetention === undefined &&
+    !flags.config.includes('retention.paused=true')
+  )
     lines.push(
       `EXPIRED: retention may soon delete ${counted(result.expiredOffsets, 'offset')} or more; to keep them, repeat the command with --point ${point.id} --config retention.ms=-1 --replace --again`,
     );
   if (markers > 0) lines.push(`transactions that were open at the point were ended with ${counted(markers, 'marker')}`);
   if (flags.groups === true || groups > 0) lines.push(`restored the positions of ${counted(groups, 'group')}`);
-  else lines.push('without --groups, no group has got its position back');
+  else lines.push('without --groups, no consumer group has got its position back');
   if (skippedGroups > 0)
     lines.push(
       `SKIPPED: ${counted(skippedGroups, 'group')} whose id has another kind of group now; see topic.restore.group.skipped in the logs`,

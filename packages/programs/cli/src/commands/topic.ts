@@ -1,11 +1,21 @@
 /** `ottla topic create, list, describe, alter, elect-leaders, delete`. */
 
-import type { Admin, PartitionDescription, TopicDescription, TopicPartition } from '@ottla/admin';
+import {
+  type Admin,
+  type ConfigChange,
+  type PartitionDescription,
+  type TopicDescription,
+  type TopicPartition,
+  type TopicUse,
+  type TopicUses,
+  titleOfUse,
+} from '@ottla/admin';
 import { nodesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { configsFrom } from '../input/typed-configs.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { partitionsText } from '../output/partition-list.ts';
+import { plainMessage } from '../output/plain-message.ts';
 import { notice, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, counted, print, repeated, say, withAdmin } from './client-options.ts';
@@ -13,6 +23,17 @@ import { forEachName, reportFailure } from './each-name.ts';
 import { addElectLeaders } from './elect-leaders.ts';
 import { addThrottle, type MoveFlags, withProgress } from './moves.ts';
 import { addTopicRestore } from './topic-restore.ts';
+import { addResumeRetention } from './topic-retention.ts';
+import {
+  type Affected,
+  addForgetUses,
+  combined,
+  configuring,
+  consultUses,
+  sayPlan,
+  type UseFlags,
+  withUseFlags,
+} from './topic-uses.ts';
 
 interface CreateFlags extends ClientFlags {
   readonly partitions?: number;
@@ -21,7 +42,7 @@ interface CreateFlags extends ClientFlags {
   readonly ifNotExists?: boolean;
 }
 
-interface AlterFlags extends MoveFlags {
+interface AlterFlags extends MoveFlags, UseFlags {
   readonly partitions?: number;
   readonly replicationFactor?: number;
   readonly config: readonly string[];
@@ -42,21 +63,25 @@ export function addTopicCommands(program: Command): void {
     .option('--if-not-exists', 'do nothing if the topic already exists')
     .action(create);
   clientCommand(topic.command('list').description('list all topics')).action(list);
-  clientCommand(topic.command('describe <name...>').description('show partitions, leaders, offsets and sizes')).action(
-    describe,
-  );
+  clientCommand(
+    topic.command('describe <name...>').description('show partitions, leaders, offsets, sizes and uses'),
+  ).action(describe);
   const altering = clientCommand(
     topic.command('alter <name>').description('add partitions, change replicas and settings'),
   )
     .option('--partitions <count>', 'the new number of partitions', wholeNumber(1))
     .option('--replication-factor <count>', 'replicas of each partition; waits until they are in sync', wholeNumber(1));
-  addThrottle(altering)
+  withUseFlags(addThrottle(altering))
     .option('--config <name=value>', 'set a setting; may be repeated', repeated, [])
     .option('--delete-config <name>', 'reset a setting to its default; may be repeated', repeated, [])
     .action(alter);
   addTopicRestore(topic);
+  addResumeRetention(topic);
+  addForgetUses(topic);
   addElectLeaders(topic);
-  clientCommand(topic.command('delete <name...>').description('delete topics with all their records')).action(remove);
+  withUseFlags(
+    clientCommand(topic.command('delete <name...>').description('delete topics with all their records')),
+  ).action(remove);
 }
 
 async function create(name: string, flags: CreateFlags): Promise<void> {
@@ -97,19 +122,33 @@ async function list(flags: ClientFlags): Promise<void> {
 
 async function describe(names: readonly string[], flags: ClientFlags): Promise<void> {
   // Concurrently, because each request may wait for an unavailable leader.
-  const outcomes = await withAdmin(flags, (admin) =>
-    Promise.allSettled(names.map((name) => admin.describeTopics([name]))),
+  const [outcomes, { uses, incompleteBecause }] = await withAdmin(flags, (admin) =>
+    Promise.all([
+      Promise.allSettled(names.map((name) => admin.describeTopics([name]))),
+      admin.uses
+        .list(names)
+        .catch((error: unknown): TopicUses => ({ uses: [], incompleteBecause: plainMessage(error) })),
+    ]),
   );
   const found: TopicDescription[] = [];
   for (const outcome of outcomes) {
     if (outcome.status === 'fulfilled') found.push(...outcome.value);
     else reportFailure(outcome.reason, flags);
   }
-  if (flags.json === true) print(flags, found, {});
-  else for (const topic of found) describeOne(flags, topic);
+  const described = found.map((topic) => ({
+    ...topic,
+    uses: uses.filter((use) => use.topic === topic.name),
+    usesIncompleteBecause: incompleteBecause,
+  }));
+  if (flags.json === true) {
+    print(flags, described, {});
+    return;
+  }
+  for (const topic of described) describeOne(flags, topic);
+  if (incompleteBecause !== undefined && found.length > 0) notice(`not all uses are known: ${incompleteBecause}`);
 }
 
-function describeOne(flags: ClientFlags, topic: TopicDescription): void {
+function describeOne(flags: ClientFlags, topic: TopicDescription & { readonly uses: readonly TopicUse[] }): void {
   const configs = [...topic.configs].map(([name, value]) => `${name}=${value}`).join(', ');
   printLines(`topic ${topic.name}  id ${topic.topicId}  settings ${configs === '' ? '(defaults)' : configs}`);
   print<PartitionDescription>(flags, topic.partitions, {
@@ -123,6 +162,7 @@ function describeOne(flags: ClientFlags, topic: TopicDescription): void {
     end: ({ highWatermark }) => knownOrDash(highWatermark),
     bytes: ({ sizeBytes }) => knownOrDash(sizeBytes),
   });
+  for (const use of topic.uses) printLines(`used by ${titleOfUse(use)}, which ${use.role} it`);
   reportUnknown(topic);
   reportAwaited(topic);
 }
@@ -162,17 +202,40 @@ async function alter(name: string, flags: AlterFlags): Promise<void> {
   if (partitions === undefined && replicationFactor === undefined && changes.length === 0) {
     throw new UsageError('nothing to alter; give --partitions, --replication-factor, --config or --delete-config');
   }
-  await withAdmin(flags, async (admin) => {
+  const resource = { type: 'topic', name } as const;
+  const index = indexAfter(changes);
+  const operations = [
+    ...(changes.length > 0 ? [configuring(changes)] : []),
+    ...(partitions === undefined ? [] : [{ kind: 'addPartitions' } as const]),
+  ];
+  const result = await withAdmin(flags, async (admin) => {
+    // A refused part must not leave the others done. The index refuses new partitions until it is switched off.
+    if (changes.length > 0) await admin.alterConfigs(resource, changes, { validateOnly: true });
+    if (partitions !== undefined && index !== 'off')
+      await admin.createPartitions(name, partitions, { validateOnly: true });
+    const affected = operations.length === 0 ? {} : await consultUses(admin, name, operations, flags);
+    if (partitions !== undefined && index === 'on' && flags.json !== true)
+      notice(`topic ${name}: the key index does not find the earlier records of a key that moves to another partition`);
+    if (flags.plan === true) return affected;
     // With a higher min.insync.replicas, writes would be refused until the new replicas are in sync.
     if (replicationFactor !== undefined) {
       const aim = { kind: 'replicationFactor', topic: name, replicationFactor } as const;
       await withProgress(flags, (options) => admin.moves.run(aim, options));
     }
-    if (changes.length > 0) await admin.alterConfigs({ type: 'topic', name }, changes);
-    if (partitions !== undefined) await admin.createPartitions(name, partitions);
+    if (partitions !== undefined && index === 'on') await admin.createPartitions(name, partitions);
+    if (changes.length > 0) await admin.alterConfigs(resource, changes);
+    if (partitions !== undefined && index !== 'on') await admin.createPartitions(name, partitions);
     if (replicationFactor !== undefined) await warnOfMinIsr(admin, name, replicationFactor);
+    return affected;
   });
-  say(flags, `altered topic ${name}`, { name, altered: true });
+  if (flags.plan === true) sayPlan(flags, result);
+  else say(flags, `altered topic ${name}`, { name, altered: true, ...result });
+}
+
+function indexAfter(changes: readonly ConfigChange[]): 'on' | 'off' | 'unchanged' {
+  const change = changes.find(({ name }) => name === 'key.index.enable');
+  if (change === undefined) return 'unchanged';
+  return change.operation === 'set' && change.value.toLowerCase() === 'true' ? 'on' : 'off';
 }
 
 /** With one required replica, a single disk may hold acknowledged records. With as many required replicas as there are replicas, each node that is away stops the writes with `acks=all`. */
@@ -189,14 +252,18 @@ async function warnOfMinIsr(admin: Admin, name: string, replicas: number): Promi
   );
 }
 
-async function remove(names: readonly string[], flags: ClientFlags): Promise<void> {
+async function remove(names: readonly string[], flags: UseFlags): Promise<void> {
   const deleted: string[] = [];
+  const affected: Affected[] = [];
   await withAdmin(flags, (admin) =>
     forEachName(names, flags, async (name) => {
+      affected.push(await consultUses(admin, name, [{ kind: 'delete' }], flags));
+      if (flags.plan === true) return;
       await admin.deleteTopics([name]);
       deleted.push(name);
       if (flags.json !== true) printLines(`deleted topic ${name}`);
     }),
   );
-  if (flags.json === true) say(flags, '', { deleted });
+  if (flags.plan === true && affected.length > 0) sayPlan(flags, combined(affected));
+  else if (flags.json === true) say(flags, '', { deleted, ...combined(affected) });
 }

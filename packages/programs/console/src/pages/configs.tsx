@@ -7,6 +7,7 @@ import { Action } from '../ui/dialog.tsx';
 import { Field, type Values } from '../ui/fields.tsx';
 import { Badge, Loaded } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
+import { TopicAction } from './topic-uses.tsx';
 
 interface Config {
   readonly name: string;
@@ -21,6 +22,8 @@ interface Owner {
   readonly target: string;
   /** The source of the configs that are set on it. */
   readonly source: 'topic' | 'group' | 'broker';
+  /** The name of a topic, whose uses are consulted before a change. */
+  readonly topic?: string;
   /** Only the configs whose names match. */
   readonly names?: RegExp;
 }
@@ -72,9 +75,9 @@ function ConfigValue({ config: { name, value = 'hidden' } }: { readonly config: 
 
 function EditConfig({ owner, config }: { readonly owner: Owner; readonly config: Config }): ReactNode {
   const { name, value, documentation, source } = config;
+  const changeOf = (values: Values): Record<string, string | null> => ({ [name]: values('value').trim() || null });
   const save = async (values: Values): Promise<string> => {
-    const typed = values('value').trim();
-    await send('PATCH', owner.target, { body: { [name]: typed === '' ? null : typed } });
+    await send('PATCH', owner.target, { body: changeOf(values) });
     return `Changed ${name}.`;
   };
   const loss = /^(log\.)?(retention\.|cleanup\.policy)/.test(name)
@@ -82,8 +85,17 @@ function EditConfig({ owner, config }: { readonly owner: Owner; readonly config:
         loss: 'Records that the new value does not keep are deleted for good. A number without a unit means milliseconds or bytes.',
       }
     : {};
-  return (
-    <Action label="Edit" about={name} look="quiet" title={`Edit ${name}`} submit="Save" run={save} {...loss}>
+  const form = {
+    label: 'Edit',
+    about: name,
+    look: 'quiet',
+    title: `Edit ${name}`,
+    submit: 'Save',
+    run: save,
+    ...loss,
+  } as const;
+  const fields = (
+    <>
       <p>{documentation}</p>
       <Field
         label="Value"
@@ -92,6 +104,12 @@ function EditConfig({ owner, config }: { readonly owner: Owner; readonly config:
         placeholder={source === owner.source ? 'Default' : value}
         hint="Times and sizes take units, such as 7d or 1GB. An empty value means the default."
       />
-    </Action>
+    </>
+  );
+  if (owner.topic === undefined) return <Action {...form}>{fields}</Action>;
+  return (
+    <TopicAction {...form} topic={owner.topic} operation={changeOf}>
+      {fields}
+    </TopicAction>
   );
 }

@@ -6,7 +6,6 @@ import { ByKey } from '../records/by-key.tsx';
 import { Produce } from '../records/produce.tsx';
 import { Records } from '../records/records.tsx';
 import { count, counted, size, sumOf } from '../text/format.ts';
-import { Action } from '../ui/dialog.tsx';
 import { Field, type Values } from '../ui/fields.tsx';
 import { Card, Facts, Page, Tabs } from '../ui/page.tsx';
 import { Badge, Loaded } from '../ui/states.tsx';
@@ -14,6 +13,7 @@ import { List } from '../ui/table.tsx';
 import { Configs } from './configs.tsx';
 import { Consumers } from './consumers.tsx';
 import { Tiers } from './storage.tsx';
+import { TopicAction, Uses } from './topic-uses.tsx';
 
 interface Partition {
   readonly partition: number;
@@ -34,6 +34,7 @@ const tabs = {
   records: 'Records',
   key: 'By key',
   consumers: 'Consumers',
+  uses: 'Uses',
   partitions: 'Partitions',
   tiers: 'Tiers',
   configs: 'Configs',
@@ -83,9 +84,12 @@ function View({ topic, view }: { readonly topic: Topic; readonly view: string })
   return (
     <Card>
       {view === 'partitions' && <Partitions topic={topic} />}
-      {view === 'configs' && <Configs target={path`api/v1/topics/${name}/configs`} source="topic" />}
+      {view === 'configs' && <Configs target={path`api/v1/topics/${name}/configs`} source="topic" topic={name} />}
+      {view === 'uses' && <Uses topic={name} />}
       {view === 'key' && <ByKey topic={name} partitions={partitions.length} />}
-      {!['partitions', 'configs', 'key'].includes(view) && <Records topic={name} partitions={partitions.length} />}
+      {!['partitions', 'configs', 'uses', 'key'].includes(view) && (
+        <Records topic={name} partitions={partitions.length} />
+      )}
     </Card>
   );
 }
@@ -101,7 +105,9 @@ function DeleteTopic({ topic }: { readonly topic: Topic }): ReactNode {
   };
   const loss = `This deletes ${records} in ${counted(partitions.length, 'partition')}, the configs of the topic, and the offsets of groups in it. It cannot be undone.`;
   return (
-    <Action
+    <TopicAction
+      topic={name}
+      operation="delete"
       label="Delete topic"
       look="danger"
       title={`Delete topic ${name}`}
@@ -121,7 +127,15 @@ function Partitions({ topic: { name, partitions } }: { readonly topic: Topic }):
   const loss =
     'Partitions cannot be removed again. A key may go to another partition afterwards, so its new records can be read before its old ones.';
   const tools = (
-    <Action label="Add partitions" title={`Add partitions to ${name}`} submit="Add" loss={loss} run={grow}>
+    <TopicAction
+      topic={name}
+      operation="addPartitions"
+      label="Add partitions"
+      title={`Add partitions to ${name}`}
+      submit="Add"
+      loss={loss}
+      run={grow}
+    >
       <Field
         label="New total"
         name="total"
@@ -130,7 +144,7 @@ function Partitions({ topic: { name, partitions } }: { readonly topic: Topic }):
         defaultValue={partitions.length + 1}
         required
       />
-    </Action>
+    </TopicAction>
   );
   return (
     <List

@@ -4,6 +4,7 @@ import { routeRefusalOf } from '../refusal.ts';
 import { type ConfigValue, configValues } from './configs.ts';
 import { flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
 import { needsConfigs, owner, ownersOf } from './topic-owners.ts';
+import { useOperations } from './topic-uses.ts';
 
 const summary = { name: text(), topicId: text(), partitions: integer(), replicationFactor: integer() };
 const nodeIds = list(integer());
@@ -63,6 +64,11 @@ const describeTopic: Operation = {
   answer: members({
     name: text(),
     topicId: text(),
+    life: members({
+      id: text('A restore or a new creation uses offsets again, and begins another life.'),
+      originId: text(),
+      continues: list(members({ id: text(), endOffsets: list(integer(), 'Both lives have the records below them.') })),
+    }),
     internal: flag(),
     configs: { type: 'object', additionalProperties: text(), description: 'Those set on the topic itself.' },
     partitions: list(
@@ -104,4 +110,11 @@ const deleteTopic: Operation = {
   run: ({ c, param }) => c.var.clients.admin.deleteTopics([param('topic')]),
 };
 
-export const topicOperations: readonly Operation[] = [listTopics, createTopic, describeTopic, growTopic, deleteTopic];
+export const topicOperations: readonly Operation[] = [
+  listTopics,
+  createTopic,
+  describeTopic,
+  growTopic,
+  deleteTopic,
+  ...useOperations,
+];

@@ -28,6 +28,8 @@ export interface RestoreBackupOptions extends BackupLocation {
   readonly force?: boolean | undefined;
   /** Lets a partition with lost objects begin after the last of them. Default: false, so the restore fails. */
   readonly skipLost?: boolean | undefined;
+  /** Lets retention apply at once. Default: false, so it is paused in topics whose records are about to expire. */
+  readonly expire?: boolean | undefined;
   /** Gets the bytes that were copied so far, and an estimate of all. */
   readonly onProgress?: ((bytes: number, allBytes: number) => void) | undefined;
   /** Gets a sentence for each lost object, and one about an unfinished restore in the directory. */
@@ -58,6 +60,12 @@ export interface RestoredBackup extends ListedBackupPoint {
   readonly tieredTopics: readonly string[];
   /** Settings of the old nodes about retention, which are now configs of all brokers. */
   readonly defaults: Readonly<Record<string, string>>;
+  /** The topics whose records were about to expire, each with its retention and the configs that were set to pause it. */
+  readonly pausedRetention: readonly {
+    readonly topic: string;
+    readonly retentionMs: number;
+    readonly configs: Readonly<Record<string, string>>;
+  }[];
   /** The offsets at the point. The markers of the transactions above follow them. */
   readonly partitions: readonly RestoredOffsets[];
   /** The offsets that `skipLost` has given up. */
@@ -145,7 +153,7 @@ export async function restoreInto(
   const resumedBytes = logs.sizeBytes;
   const freeBytes = await files.freeBytes(directory);
   const restored = await backup
-    .restore(open, logs, { takesOver, isForced, skipsLost, freeBytes, progressed, noticed })
+    .restore(open, logs, { takesOver, isForced, skipsLost, expires: options.expire, freeBytes, progressed, noticed })
     .finally(() => logs.close());
   const amend = (sole: MetadataImage): MetadataImage =>
     restoredImage(sole, open, restored, nodeIds as readonly BrokerId[]);
@@ -191,6 +199,9 @@ export async function restoreInto(
     discarded: restored.discarded,
     discardedPoints: restored.discardedPoints,
     resumedBytes,
+    pausedRetention: [...restored.pauses]
+      .map(([topic, pause]) => ({ topic, ...pause }))
+      .sort((left, right) => left.topic.localeCompare(right.topic)),
     security: securityReport(open),
     tieredTopics: [...names.values()].filter(isTiered).sort(),
     defaults: Object.fromEntries(open.defaults),

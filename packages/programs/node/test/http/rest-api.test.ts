@@ -242,6 +242,18 @@ describeConsoleRoutes();
 describeKeyRecordRoutes();
 
 describe('administration over HTTP', () => {
+  it('shows the uses of a topic, and what a config would do to them', async () => {
+    await ok('POST', '/topics', { name: 'used', configs: { 'key.index.enable': true, 'retention.ms': '7d' } });
+    const preview = (retention: string) =>
+      ok('POST', '/topics/used/consequences', { kind: 'configure', configs: { 'retention.ms': retention } });
+
+    expect(await ok('GET', '/topics/used/uses')).toMatchObject({ uses: [{ kind: 'keyIndex' }] });
+    expect(await preview('1d')).toMatchObject({ consequences: [{ needsForce: false }] });
+    expect(await preview('30d')).toEqual({ consequences: [] });
+    expect(await refusal('GET', '/topics/misspelt/uses', undefined)).toMatch(/404/);
+    await ok('DELETE', '/topics/used');
+  });
+
   it('creates, changes and deletes a topic', async () => {
     await ok('POST', '/topics', { name: 'managed', configs: { 'retention.ms': '7d', 'segment.ms': '1h' } });
     await ok('PATCH', '/topics/managed/configs', { 'retention.bytes': '1GiB', 'segment.ms': null });

@@ -117,6 +117,8 @@ export const loads: Readonly<Record<string, readonly Load[]>> = {
   'GET /api/v1/topics/:topic': [at('/api/v1/topics/partitioned')],
   'PATCH /api/v1/topics/:topic': [{ body: () => '{"partitions":200}', count: 1 }],
   'DELETE /api/v1/topics/:topic': [at('/api/v1/topics/partitioned', 1)],
+  'GET /api/v1/topics/:topic/uses': [{ count: 20 }],
+  'POST /api/v1/topics/:topic/consequences': [{ count: 20 }],
   'GET /api/v1/topics/:topic/configs': [many],
   'PATCH /api/v1/topics/:topic/configs': configs,
   'GET /api/v1/groups': [many],

@@ -37,6 +37,7 @@ export const samples: Readonly<Record<string, RouteSample>> = {
   'PATCH /api/v1/nodes/:node/configs': retention,
   'POST /api/v1/topics': { body: { name: 'new' } },
   'PATCH /api/v1/topics/:topic': { body: { partitions: 2 } },
+  'POST /api/v1/topics/:topic/consequences': { body: { kind: 'delete' } },
   'PATCH /api/v1/topics/:topic/configs': { body: { 'retention.ms': '1d' } },
   'POST /api/v1/topics/:topic/records': { body: { value: 'new', partition: 0 } },
   'GET /api/v1/topics/:topic/events': { query: '?offset=earliest' },

@@ -142,6 +142,7 @@ test.each([{}, { 'remote.storage.enable': 'true' }])(
       groups: true,
       replace: true,
       skipLost: false,
+      skipUndoPoint: true,
       againTopicId: '',
       replicationFactor: 0,
       configs: [],

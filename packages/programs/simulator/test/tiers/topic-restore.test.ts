@@ -435,6 +435,69 @@ test('a restore says that retention will delete its records', async () => {
   });
 });
 
+test.each([{}, tiered])(
+  'records from a point older than the retention stay until the pause ends: %j',
+  async (configs) => {
+    const world = await World.started();
+    await world.create('t', { ...configs, 'retention.ms': '20000' });
+    await world.write('t', 60);
+    await world.settle(world.admin.storage.keepNewPoint('old'));
+    await world.pass(30_000);
+    expect(await world.content('t')).toEqual(['from 60']);
+
+    const { pausedRetention } = await world.restore('t', { point: 'old', replace: true });
+    await world.pass(30_000);
+
+    expect([await world.readAll('t'), pausedRetention?.retentionMs]).toEqual([range(0, 60), 20_000]);
+    await world.settle(
+      world.admin.alterConfigs({ type: 'topic', name: 't' }, [{ name: 'retention.paused', operation: 'delete' }]),
+    );
+    await world.pass(10_000);
+    expect(await world.content('t')).toEqual(['from 60']);
+  },
+);
+
+test('a replacement can be undone after later points and sweeps, and its repetition does not undo it', async () => {
+  const { world } = await withPoint({ 'backup.retention.ms': '0', 'remote.sweep.interval.ms': '3000' });
+
+  const { undoPoint } = await world.restore('t', { replace: true });
+  expect(await world.restore('t', { replace: true })).toMatchObject({ begun: false });
+  expect(await world.readAll('t')).toEqual(range(0, 60));
+  await world.restore('t', { point: undoPoint!.id, as: 'beside' });
+  for (let count = 0; count < 3; count += 1) await world.point();
+  await world.pass(10_000);
+  await world.restore('t', { point: undoPoint!.id, groups: true, replace: true });
+
+  expect(await world.readAll('t')).toEqual(range(0, 65));
+});
+
+test.each(range(1, 4))('a replacement keeps its source if node %i is killed while the present is saved', async (id) => {
+  const { world, point } = await withPoint();
+  world.store.fate = ({ kind }) => (kind === 'put' ? { delayMs: 400 } : {});
+  let result: Promise<RestoreTopicResult> | undefined;
+  await world.settle(
+    new Promise((onUndoPoint) => void (result = world.admin.storage.restoreTopic('t', { replace: true, onUndoPoint }))),
+  );
+
+  world.machine(id).kill();
+  await world.restart(() => undefined);
+
+  expect(await world.settle(result!)).toMatchObject({ point: { id: point }, undoPoint: { id: expect.any(Number) } });
+  expect(await world.readAll('t')).toEqual(range(0, 60));
+});
+
+test('a replacement is refused while no point can be taken, and its advice works', async () => {
+  const { world, point } = await withPoint();
+  world.store.fate = ({ kind, key }) => (kind === 'put' && key.startsWith('snapshots/') ? { fault: 'fails' } : {});
+  const refused = world.admin.storage.restoreTopic('t', { replace: true }).catch(String);
+  await world.pass(60_000);
+
+  expect(await world.settle(refused)).toContain(`--point ${point} --no-undo`);
+  expect(await world.readAll('t')).toEqual(range(0, 65));
+  expect(await world.restore('t', { point, replace: true, undo: false })).toMatchObject({ undoPoint: undefined });
+  expect(await world.readAll('t')).toEqual(range(0, 60));
+});
+
 test.each(range(1, 3))(
   'a restore gives equal records through crashes and failing requests, with seed %i',
   async (seed) => {

@@ -7,6 +7,7 @@ import type { StorageAdmin } from '../storage-admin.ts';
 import type { TransactionAdmin } from '../transaction-admin.ts';
 import type { ClusterHealth, ConfigDescription, ConfigResource, ExaminedNode, TopicDescription } from '../types.ts';
 import type { UserAdmin } from '../user-admin.ts';
+import type { UseAdmin } from '../uses/use-admin.ts';
 import { checkBalancer, replacedBrokers, withRepairs } from './check-balancer.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkDisks } from './check-disks.ts';
@@ -20,6 +21,7 @@ import { type BrokerConfigs, checkReplication } from './check-replication.ts';
 import { checkStorage } from './check-storage.ts';
 import { checkTransactions } from './check-transactions.ts';
 import { checkUsers } from './check-users.ts';
+import { checkUses } from './check-uses.ts';
 import type { Finding } from './finding.ts';
 
 /** The calls of the admin client that the checks need. */
@@ -30,6 +32,7 @@ interface Source {
   readonly storage: Pick<StorageAdmin, 'describe'>;
   readonly mirrors: Pick<MirrorAdmin, 'names' | 'status'>;
   readonly users: Pick<UserAdmin, 'listUnpaired'>;
+  readonly uses: Pick<UseAdmin, 'list'>;
   describeQuorum(): Promise<ClusterHealth>;
   describeConfigs(resource: ConfigResource): Promise<readonly ConfigDescription[]>;
   examineNodes(servers: readonly string[]): Promise<readonly ExaminedNode[]>;
@@ -41,10 +44,11 @@ export async function diagnose(
   servers: readonly string[],
   tryAddress: TryAddress,
 ): Promise<readonly Finding[]> {
-  const [health, nodes, topics] = await Promise.all([
+  const [health, nodes, topics, { uses }] = await Promise.all([
     admin.describeQuorum(),
     admin.examineNodes(servers),
     admin.describeTopics([], { sizes: false }),
+    admin.uses.list().catch(() => ({ uses: [] })),
   ]);
   const disks = checkDisks(nodes);
   // The address of a node with a hung disk is not the reason for its silence.
@@ -75,6 +79,7 @@ export async function diagnose(
     ...queues,
     ...storage,
     ...mirrors,
+    ...checkUses(topics, uses),
     ...users,
     ...perNode.flat(),
   ];

@@ -1,15 +1,21 @@
 /** The part of the admin client about the uses of topics. */
 import { RpcError } from '@ottla/base';
-import { listArgument, OttlaClientError, objectArgument, textArgument } from '@ottla/client-core';
+import { InvalidOptionError, listArgument, OttlaClientError, objectArgument, textArgument } from '@ottla/client-core';
 import { usesService } from '@ottla/rpc';
 import type { Call } from '../call.ts';
-import type { TopicUse, TopicUses, UseDeclaration } from './use-types.ts';
+import type { ConfigAdmin } from '../config-admin.ts';
+import { consequencesOf } from './consequences.ts';
+import type { Consequences, TopicOperation, TopicUse, TopicUses, UseDeclaration } from './use-types.ts';
+
+const operationKinds: readonly string[] = ['delete', 'replace', 'deleteRecords', 'addPartitions', 'configure'];
 
 /** `admin.uses`: the queues, schedules, key indexes, links, stream applications and connectors that depend on topics. */
 export class UseAdmin {
   readonly #call: Call;
+  readonly #configs: ConfigAdmin;
 
-  constructor(call: Call) {
+  constructor(call: Call, configs: ConfigAdmin) {
+    this.#configs = configs;
     this.#call = call;
   }
 
@@ -25,6 +31,23 @@ export class UseAdmin {
       if (!isUnsupported(error)) throw error;
       return { uses: [], incompleteBecause: 'the node runs a version before 0.6.0' };
     }
+  }
+
+  /**
+   * What these operations would do to the uses of a topic. It changes nothing.
+   *
+   * @example
+   * const { consequences } = await admin.uses.consequences('orders', { kind: 'delete' });
+   * if (consequences.length === 0) await admin.deleteTopics(['orders']);
+   */
+  async consequences(topic: string, ...operations: readonly TopicOperation[]): Promise<Consequences> {
+    // A misspelt kind must not look like a harmless operation.
+    if (operations.some((one) => !operationKinds.includes(objectArgument('an operation', one, 'an object').kind)))
+      throw new InvalidOptionError(`the kind of an operation is one of ${operationKinds.join(', ')}`);
+    const { uses, incompleteBecause } = await this.list([topic]);
+    if (uses.length === 0) return { consequences: [], incompleteBecause };
+    const resolved = await Promise.all(operations.map((operation) => this.#withCurrentConfigs(topic, operation)));
+    return { consequences: resolved.flatMap((operation) => consequencesOf(operation, uses)), incompleteBecause };
   }
 
   /**
@@ -58,6 +81,12 @@ export class UseAdmin {
   /** Removes all uses of an application that is deleted or reset. Resolves as `declare` does. */
   withdraw(application: Pick<UseDeclaration, 'kind' | 'name'>): Promise<boolean> {
     return this.declare({ ...application, topics: [] });
+  }
+
+  async #withCurrentConfigs(name: string, operation: TopicOperation): Promise<TopicOperation> {
+    if (operation.kind !== 'configure') return operation;
+    const configs = await this.#configs.describe({ type: 'topic', name }, []);
+    return { current: Object.fromEntries(configs.map((config) => [config.name, config.value])), ...operation };
   }
 }
 

@@ -21,3 +21,31 @@ export interface UseDeclaration {
   readonly name: string;
   readonly topics: readonly Pick<TopicUse, 'topic' | 'role'>[];
 }
+
+/** An operation on one topic. */
+export type TopicOperation =
+  | { readonly kind: 'delete' | 'deleteRecords' | 'addPartitions' }
+  /** A restore with `replace`. */
+  | { readonly kind: 'replace'; readonly groups?: boolean | undefined }
+  | {
+      readonly kind: 'configure';
+      /** The new values. Null removes one. */
+      readonly configs: Readonly<Record<string, string | null>>;
+      /** The values in effect before. `admin.uses.consequences` reads them. Default: those of a new topic. */
+      readonly current?: Readonly<Record<string, string | undefined>> | undefined;
+    };
+
+/** What an operation does to one use of its topic. */
+export interface Consequence {
+  readonly use: TopicUse;
+  /** A sentence that begins with the use, and says what to do if there is a remedy. */
+  readonly message: string;
+  /** Whether the operation destroys what this use owns. The commands refuse it without `--force`; the SDK and Kafka's calls do not. */
+  readonly needsForce: boolean;
+}
+
+export interface Consequences {
+  readonly consequences: readonly Consequence[];
+  /** Why some may be missing. */
+  readonly incompleteBecause: string | undefined;
+}

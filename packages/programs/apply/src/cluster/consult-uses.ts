@@ -1,0 +1,40 @@
+/** Asks what the planned changes of topics do to their uses. */
+import type { TopicOperation } from '@ottla/admin';
+import type { Problem } from '../apply-error.ts';
+import type { Change, Step } from '../plan/change.ts';
+import { type Clients, collect, retrying } from './clients.ts';
+
+/** A change that destroys what an application owns is a problem. All other consequences are notes. */
+export async function consultUses(
+  clients: Clients,
+  changes: readonly Change[],
+): Promise<{ readonly notes: string[]; readonly problems: Problem[] }> {
+  const ofTopics = changes.filter(({ kind, action }) => kind === 'topic' && action !== 'create');
+  const found = await collect(ofTopics, ({ name, steps }) =>
+    retrying(clients, () => clients.admin.uses.consequences(name, ...steps.flatMap(operationsOf))),
+  );
+  const notes = new Set<string>();
+  const problems: Problem[] = [];
+  for (const [{ name, line }, { consequences, incompleteBecause }] of found) {
+    if (incompleteBecause !== undefined) notes.add(`not all uses of topics are known: ${incompleteBecause}`);
+    for (const { message, needsForce } of consequences) {
+      if (!needsForce) notes.add(`topic ${name}: ${message}`);
+      else
+        problems.push({
+          line,
+          message: `topic ${name} has an owner; with this change, ${message}. Remove the change, or make it first with "ottla topic alter ${name} --force"`,
+        });
+    }
+  }
+  return { notes: [...notes], problems };
+}
+
+function operationsOf(step: Step): TopicOperation[] {
+  if (step.kind === 'deleteTopic') return [{ kind: 'delete' }];
+  if (step.kind === 'addPartitions') return [{ kind: 'addPartitions' }];
+  if (step.kind !== 'alterConfigs') return [];
+  const values = step.changes.map(
+    (change) => [change.name, change.operation === 'delete' ? null : change.value] as const,
+  );
+  return [{ kind: 'configure', configs: Object.fromEntries(values) }];
+}

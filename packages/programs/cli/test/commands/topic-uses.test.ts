@@ -1,0 +1,172 @@
+/** The commands that change a topic consult its uses. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Admin } from '@ottla/admin';
+import { type Node, startNode } from '@ottla/node';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { type Ended, ottla } from '../typed.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ottla-uses-'));
+let node: Node;
+let admin: Admin;
+
+beforeAll(async () => {
+  node = await startNode({ memory: true });
+  admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+}, 240_000);
+
+afterAll(async () => {
+  await admin.close();
+  await node.stop();
+  rmSync(folder, { recursive: true });
+});
+
+const run = (command: string, ...more: string[]): Promise<Ended> =>
+  ottla(...command.split(' '), ...more, '--bootstrap-server', node.grpcBootstrap);
+
+function apply(topics: object, ...flags: string[]): Promise<Ended> {
+  writeFileSync(join(folder, 'file.json'), JSON.stringify({ topics }));
+  return run('apply', join(folder, 'file.json'), ...flags);
+}
+
+async function shapeOf(name: string): Promise<object> {
+  const [topic] = await admin.describeTopics([name], { sizes: false });
+  return { partitions: topic!.partitions.length, ...Object.fromEntries(topic!.configs) };
+}
+
+async function application(name: string): Promise<void> {
+  await admin.createTopics([
+    { name: `${name}.in` },
+    { name: `${name}.state`, partitions: 1, configs: { 'cleanup.policy': 'compact' } },
+  ]);
+  const topics = [
+    { topic: `${name}.in`, role: 'reads' },
+    { topic: `${name}.state`, role: 'owns' },
+  ] as const;
+  expect(await admin.uses.declare({ kind: 'streams', name, topics })).toBe(true);
+}
+
+test('describe shows the uses, and a deletion names them and still needs no flag', async () => {
+  await run('topic create jobs --config key.index.enable=true');
+  await admin.queues.create('mail', 'jobs');
+  await admin.schedules.put({ topic: 'jobs', name: 'yearly', cron: '0 0 1 1 *', key: 'k' });
+
+  expect((await run('topic describe jobs')).out).toMatch(
+    /used by queue mail.*\nused by schedule yearly.*\nused by the key index/,
+  );
+  expect((await run('topic delete jobs --plan')).out).toMatch(/queue mail loses.*nothing was changed/s);
+  expect(await run('topic delete jbos --plan')).toMatchObject({ code: 1, out: '' });
+  expect(await run('topic delete jobs')).toEqual({
+    code: 0,
+    out: 'deleted topic jobs\n',
+    err: expect.stringContaining('schedule yearly is deleted too'),
+  });
+  expect(await admin.uses.list(['jobs'])).toEqual({ uses: [] });
+});
+
+test('the state of an application is spared unless the command has --force', async () => {
+  await application('a');
+
+  for (const command of [
+    'topic delete a.state',
+    'topic alter a.state --partitions 2 --config segment.ms=1h',
+    'topic restore a.in --as a.state --replace',
+    'config set topic a.state cleanup.policy=delete',
+    'config unset topic a.state cleanup.policy',
+  ])
+    expect(JSON.parse((await run(command, '--json')).err), command).toMatchObject({ error: { code: 'topicInUse' } });
+  expect(await apply({ 'a.state': { partitions: 2 } })).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('has an owner'),
+  });
+  expect((await apply({}, '--prune', 'a.', '--delete-topics')).out).toMatch(
+    /application a reads it.*application a owns it/s,
+  );
+
+  expect(await shapeOf('a.state')).toEqual({ partitions: 1, 'cleanup.policy': 'compact' });
+  expect(await run('config set topic a.state max.compaction.lag.ms=1h')).toMatchObject({ code: 0, err: '' });
+  expect(JSON.parse((await run('topic delete a.state --force --json')).out)).toMatchObject({
+    deleted: ['a.state'],
+    consequences: [{ needsForce: true }],
+  });
+});
+
+test('the doctor finds what calls of the SDK have done to an application, and its advice ends the findings', async () => {
+  await application('b');
+  await admin.deleteTopics(['b.in']);
+  await admin.alterConfigs({ type: 'topic', name: 'b.state' }, [
+    { name: 'cleanup.policy', operation: 'set', value: 'delete' },
+  ]);
+  const findings = async () => (await admin.diagnose()).filter(({ found }) => found.startsWith('topic b.'));
+
+  for (const left of [2, 1]) {
+    const found = await findings();
+    expect(found).toHaveLength(left);
+    expect(await run(/run "ottla (.*)"/.exec(found.at(-1)!.remedy!)![1]!)).toMatchObject({ code: 0 });
+  }
+
+  expect(await findings()).toEqual([]);
+  expect(await run('topic delete b.state')).toMatchObject({ code: 0, err: '' });
+});
+
+test('a declaration replaces the earlier one, also with more topics than one transaction holds', async () => {
+  const topics = Array.from({ length: 300 }, (_, at) => ({ topic: `table-${at}`, role: 'writes' }) as const);
+  const connector = { kind: 'connector', name: 'group/source' } as const;
+  const declared = async () => (await admin.uses.list()).uses.filter(({ name }) => name === connector.name);
+
+  await admin.uses.declare({ ...connector, topics });
+  expect(await declared()).toHaveLength(300);
+  await admin.uses.declare({ ...connector, topics: [{ topic: 'table-7', role: 'reads' }] });
+
+  await expect(admin.uses.declare({ ...connector, topics: [{ topic: 'a/b', role: 'owns' }] })).rejects.toThrow('a/b');
+  expect((await run('key delete /__uses/table-7/connector/reads/group/source')).err).toContain('forget-uses');
+  expect(await declared()).toEqual([{ ...connector, topic: 'table-7', role: 'reads' }]);
+});
+
+test.each([
+  [
+    'apply',
+    (name: string, partitions: number, isOn: boolean) =>
+      apply({ [name]: { partitions, configs: { 'key.index.enable': isOn, 'segment.ms': partitions * 1000 } } }),
+  ],
+  [
+    'alter',
+    (name: string, partitions: number, isOn: boolean) =>
+      run(
+        `topic alter ${name} --partitions ${partitions} --config key.index.enable=${isOn} --config segment.ms=${partitions}s`,
+      ),
+  ],
+])('%s changes partitions and the key index together, or neither', async (name, change) => {
+  await admin.createTopics([{ name, partitions: 1 }]);
+
+  expect(await change(name, 2, true)).toMatchObject({ code: 0 });
+  expect(await change(name, 3, true)).toMatchObject({ code: 1 });
+  expect(await shapeOf(name)).toMatchObject({ partitions: 2, 'key.index.enable': 'true', 'segment.ms': '2000' });
+  const { out, err } = await change(name, 4, false);
+
+  expect(out + err).toContain('the key index is removed');
+  expect(await shapeOf(name)).toMatchObject({ partitions: 4, 'key.index.enable': 'false' });
+});
+
+test('a config of a mirror topic is refused if the link would undo it', async () => {
+  const source = await startNode({ memory: true });
+  onTestFinished(() => source.stop());
+  const atSource = (...words: string[]): Promise<Ended> => ottla(...words, '--bootstrap-server', source.grpcBootstrap);
+  await atSource('topic', 'create', 'copied', '--config', 'retention.ms=1d');
+  expect(await run(`mirror create east --from ${source.kafkaBootstrap}`)).toMatchObject({ code: 0 });
+  const refusal = { code: 1, err: expect.stringContaining('link east would undo the change of retention.ms') };
+
+  expect(await run('config set topic copied retention.ms=2d')).toMatchObject(refusal);
+  expect(await run('config unset topic copied retention.ms')).toMatchObject(refusal);
+  expect(await apply({ copied: { configs: { 'retention.ms': '2d' } } })).toMatchObject(refusal);
+  expect(await run('config set topic copied key.index.enable=true')).toMatchObject({ code: 0 });
+  await atSource('config', 'set', 'topic', 'copied', 'retention.ms=2d');
+  expect(await run('config set topic copied retention.ms=2d')).toMatchObject({ code: 0 });
+
+  await source.stop();
+  expect(await run('config set topic copied retention.ms=3d')).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('link east overwrites'),
+  });
+});

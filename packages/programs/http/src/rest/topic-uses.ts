@@ -1,0 +1,60 @@
+/** What uses a topic, and what an operation would do to it. */
+import { type Admin, type TopicOperation, titleOfUse } from '@ottla/admin';
+import { type ConfigValue, configValues } from './configs.ts';
+import { choice, flag, list, members, type Operation, text } from './operation.ts';
+
+const use = {
+  topic: text(),
+  kind: choice(['queue', 'schedule', 'keyIndex', 'link', 'streams', 'connector']),
+  name: text('Empty for the key index, and if the user may not see it.'),
+  role: choice(['reads', 'writes', 'owns']),
+};
+const incomplete = { 'incompleteBecause?': text('Why some may be missing.') };
+
+const listUses: Operation = {
+  id: 'listTopicUses',
+  method: 'get',
+  path: '/topics/{topic}/uses',
+  summary: 'Lists the queues, schedules, links and applications that use a topic.',
+  answer: members({ uses: list(members({ ...use, title: text('Such as `queue emails`.') })), ...incomplete }),
+  run: async ({ c, param }) => {
+    await mustExist(c.var.clients.admin, param('topic'));
+    const found = await c.var.clients.admin.uses.list([param('topic')]);
+    return { ...found, uses: found.uses.map((one) => ({ ...one, title: titleOfUse(one) })) };
+  },
+};
+
+const previewOperation: Operation<{
+  readonly kind: TopicOperation['kind'];
+  readonly configs?: Record<string, ConfigValue>;
+}> = {
+  id: 'previewTopicOperation',
+  method: 'post',
+  path: '/topics/{topic}/consequences',
+  summary: 'Says what an operation would do to the uses of a topic, and changes nothing.',
+  body: members({
+    kind: choice(['delete', 'replace', 'deleteRecords', 'addPartitions', 'configure']),
+    'configs?': configValues,
+  }),
+  answer: members({
+    consequences: list(
+      members({ use: members(use), message: text(), needsForce: flag('It destroys what this use owns.') }),
+    ),
+    ...incomplete,
+  }),
+  run: async ({ c, param, input: { kind, configs = {} } }) => {
+    await mustExist(c.var.clients.admin, param('topic'));
+    const stored = Object.entries(configs).map(
+      ([name, value]) => [name, value === null ? null : c.var.node.storedConfig('topic', name, String(value))] as const,
+    );
+    const operation = kind === 'configure' ? { kind, configs: Object.fromEntries(stored) } : { kind };
+    return c.var.clients.admin.uses.consequences(param('topic'), operation);
+  },
+};
+
+/** A misspelt or hidden topic must not look like an unused one. */
+async function mustExist(admin: Admin, topic: string): Promise<void> {
+  await admin.describeTopics([topic], { sizes: false });
+}
+
+export const useOperations: readonly Operation[] = [listUses, previewOperation];

@@ -1,0 +1,160 @@
+/** The one place that knows what an operation on a topic does to its uses. Commands, `apply`, the console and `doctor` print the result. */
+import { type Effect, effectsOf } from './effects.ts';
+import type { Consequence, TopicOperation, TopicUse } from './use-types.ts';
+
+/**
+ * The consequences of an operation for these uses of its topic. Pure.
+ *
+ * @example
+ * const { uses } = await admin.uses.list(['orders']);
+ * for (const { message } of consequencesOf({ kind: 'delete' }, uses)) console.log(message);
+ */
+export function consequencesOf(operation: TopicOperation, uses: readonly TopicUse[]): Consequence[] {
+  const effects = effectsOf(operation);
+  return uses.flatMap((use) => {
+    const sentences = sentencesOf(use);
+    return effects.flatMap((effect) => {
+      const sentence = sentences[effect];
+      return sentence === undefined
+        ? []
+        : { use, message: `${titleOfUse(use)} ${sentence}`, needsForce: needsForce(use, effect) };
+    });
+  });
+}
+
+const nouns: Readonly<Record<string, string>> = { streams: 'stream application' };
+
+/** Such as `queue emails`. */
+export function titleOfUse({ kind, name }: Pick<TopicUse, 'kind' | 'name'>): string {
+  if (kind === 'keyIndex') return 'the key index';
+  return name === '' ? `a ${nouns[kind] ?? kind}` : `${nouns[kind] ?? kind} ${name}`;
+}
+
+/** Deleting a mirror topic loses nothing that its source has, and is the way to copy it again. */
+function needsForce({ kind, role }: TopicUse, effect: Effect): boolean {
+  return role === 'owns' && (kind !== 'link' || effect === 'replace');
+}
+
+/** An effect without a sentence does not concern the use. */
+type Sentences = Readonly<Partial<Record<Effect, string>>>;
+
+function sentencesOf({ kind, role, name, topic }: TopicUse): Sentences {
+  switch (kind) {
+    case 'queue':
+      return role === 'reads' ? ofJobs : ofDeadLetters;
+    case 'schedule':
+      return ofSchedule;
+    case 'keyIndex':
+      return ofKeyIndex;
+    case 'link':
+      return ofLink(name);
+    case 'streams':
+      return ofStreams(name || 'APPLICATION')[role];
+    case 'connector':
+      return ofConnector(name.slice(name.indexOf('/') + 1), topic)[role];
+    default:
+      // A node of a later version may know further kinds.
+      return { delete: 'uses this topic', replace: 'uses this topic' };
+  }
+}
+
+const ofJobs: Sentences = {
+  delete: 'loses all its jobs and results',
+  replace: 'loses the jobs that were added after the point',
+  rewind: 'runs the jobs that were finished or cancelled after the point',
+  deleteRecords: 'counts the unfinished jobs among these records as lost',
+  addPartitions:
+    'keeps neither the order of a key nor the uniqueness of a customId across this change; make it while no job is unfinished',
+  expireUnfinished: 'loses the unfinished jobs that retention deletes; retention.keep.unfinished=true keeps them',
+  compact: 'loses an unfinished job when a later one has its key, and jobs without a key are refused',
+};
+
+const ofDeadLetters: Sentences = {
+  delete: 'loses its dead letters, and can write none until the topic exists again',
+  replace: 'loses the dead letters from after the point',
+  deleteRecords: 'loses these dead letters',
+  expire: 'loses the dead letters that retention deletes',
+  compact: 'keeps only the last dead letter of each key',
+  refuseDeadLetters: 'can write no more dead letters',
+};
+
+const ofSchedule: Sentences = {
+  delete: 'is deleted too',
+  replace: 'does not repeat its runs from after the point; below feature level 11 it is deleted',
+  compact: 'can write only if it has a key',
+};
+
+const ofKeyIndex: Sentences = {
+  delete: 'loses the history of every key, and all positions that clients hold become stale',
+  replace: 'loses the records from after the point; a client with a later position must read its key again',
+  deleteRecords: 'loses the beginnings of histories',
+  addPartitions:
+    'allows no more partitions while it is on, because a key would continue in another partition than its history',
+  expire: 'loses the beginnings of histories to retention, so a state that is computed from a history becomes wrong',
+  compact: 'keeps only the last record of each key, and no history',
+  dropIndex: 'is removed, so reads by key and conditional appends fail',
+};
+
+function ofLink(name: string): Sentences {
+  const atSource = 'allows this only on its source';
+  return {
+    delete: `copies the topic again if the source still has it; "ottla mirror update ${name} --exclude-topics REGEX" leaves it out`,
+    replace: 'stops copying this topic, because the restored one is no mirror; --as restores beside it',
+    deleteRecords: atSource,
+    addPartitions: atSource,
+    configure: 'overwrites the configs that it copies whenever it reaches its source',
+  };
+}
+
+function ofStreams(name: string): Record<TopicUse['role'], Sentences> {
+  const reset = `"ottla streams reset ${name} --execute" lets it compute everything again from its inputs`;
+  const unread = 'misses the deleted records that it has not read, and a reset cannot compute them again';
+  return {
+    reads: {
+      delete: `loses an input and stops; when the topic exists again, ${reset}`,
+      replace: `stops if its state has records from after the point; ${reset}`,
+      addPartitions: `stops if it keeps state for this input; ${reset}`,
+      deleteRecords: unread,
+      expire: unread,
+      compact: 'gets only the last record of each key if it is behind or is reset',
+    },
+    writes: {
+      delete: 'does not write its results again',
+      replace: 'does not write its results from after the point again',
+    },
+    owns: {
+      delete: `loses its state and stops; ${reset}`,
+      replace: `stops, because its state does not fit its positions; ${reset}`,
+      addPartitions: `stops, because keys would not find their state; ${reset}`,
+      deleteRecords: 'loses the state in these records',
+      expire: 'loses the state that retention deletes',
+    },
+  };
+}
+
+function ofConnector(name: string, topic: string): Record<TopicUse['role'], Sentences> {
+  const rebuild = `for an SQL sink, "ottla connect rebuild ${name} ${topic}" makes its table equal to the topic again`;
+  const copy = `a change source copies the table again, or "ottla connect status ${name}" says what to do`;
+  return {
+    reads: {
+      delete: `loses the records that it has not delivered, and its target keeps the others; ${rebuild}`,
+      replace: `keeps the records from after the point in its target; ${rebuild}`,
+      addPartitions: 'may deliver a new record of a key before an older one; let it catch up first',
+      deleteRecords: 'misses the deleted records that it has not delivered',
+      expire: 'misses the records that expire before it delivers them',
+      compact: 'delivers only the last record of each key if it is behind',
+    },
+    writes: {
+      delete: `loses what it has published; ${copy}`,
+      replace: `loses what it has published after the point; ${copy}`,
+      addPartitions: 'continues keys in other partitions, so readers may see their changes out of order',
+    },
+    owns: {
+      delete: 'loses its positions, and publishes everything again',
+      replace: 'returns to its positions at the point, and repeats what it has published since',
+      addPartitions: 'expects all its positions in the partitions that it has created',
+      deleteRecords: 'loses the positions in these records',
+      expire: 'loses the positions that retention deletes',
+    },
+  };
+}
