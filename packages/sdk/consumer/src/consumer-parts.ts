@@ -64,6 +64,7 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value>):
     platform: connection.platform,
     assignment,
     maxPollRecords: settings.maxPollRecords,
+    maxPollBytes: () => settings.maxPollBytes,
     keys: options.keyDeserializer ?? (serdes.bytes as never),
     values: options.valueDeserializer ?? (serdes.bytes as never),
     loads: new DeserializerLoads(connection.platform, settings, arrived),

@@ -14,7 +14,7 @@ import type { CommittedOffset } from './groups/coordinator-calls.ts';
 import { type RebalanceListener, subscriptionOf } from './groups/subscription.ts';
 import { offsetsTimeoutMsDefault } from './limits.ts';
 import { findPosition, partitionsOf } from './look-ups.ts';
-import type { ConsumerOptions } from './options.ts';
+import { type ByteLimits, type ConsumerOptions, resolveByteLimits } from './options.ts';
 import { identity } from './ownership/assignment.ts';
 import type { Ownership } from './ownership/ownership.ts';
 import type {
@@ -139,6 +139,18 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     const { tracing, connection } = this.#parts;
     if (tracing === undefined) return pollRecords(this.#parts, timeoutMs);
     return pollTraced(tracing, connection.platform.clock, () => pollRecords(this.#parts, timeoutMs));
+  }
+
+  /**
+   * Changes these options for later fetches and polls, so that several consumers can share the memory of a process.
+   *
+   * @example
+   * consumer.setByteLimits({ maxPollBytes: Math.ceil(budgetBytes / consumers.length) });
+   */
+  setByteLimits(limits: Partial<ByteLimits>): void {
+    const { settings, changed } = this.#parts;
+    Object.assign(settings, resolveByteLimits(limits, settings));
+    changed();
   }
 
   /**

@@ -16,6 +16,7 @@ export const consumerOptionNames: KnownOptions<ConsumerOptions<never, never>> = 
     fetchMaxWaitMs: true,
     fetchMaxBytes: true,
     maxPartitionFetchBytes: true,
+    maxPollBytes: true,
     maxPollRecords: true,
     prefetchBytes: true,
     isolationLevel: true,

@@ -46,6 +46,11 @@ export interface ConsumerOptions<Key, Value> extends ClientOptions {
   readonly maxPartitionFetchBytes?: number;
   /** The maximum number of records that `poll` returns. Default: 500. */
   readonly maxPollRecords?: number;
+  /**
+   * `poll` opens no further batch when its batches have this many bytes after decompression. The other limits count compressed bytes,
+   * which may be a thousand times fewer. Default: no limit.
+   */
+  readonly maxPollBytes?: number;
   /** The maximum size of buffered records over all partitions that are not paused, in bytes. Default: 67 108 864. */
   readonly prefetchBytes?: number;
   /** `read_committed` skips records of open and aborted transactions. Default: `read_uncommitted`. */
@@ -110,6 +115,7 @@ export interface ConsumerSettings extends ClientSettings {
   readonly fetchMaxBytes: number;
   readonly maxPartitionFetchBytes: number;
   readonly maxPollRecords: number;
+  readonly maxPollBytes: number;
   readonly prefetchBytes: number;
   readonly maxDecompressedBatchBytes: number;
   readonly readCommitted: boolean;
@@ -128,21 +134,13 @@ export function resolveConsumerOptions(options: ConsumerOptions<unknown, unknown
   const reset = options.autoOffsetReset ?? 'latest';
   const isolation = options.isolationLevel ?? 'read_uncommitted';
   wordArgument('isolationLevel', isolation, ['read_uncommitted', 'read_committed']);
-  const most = fetchBytesMax;
   return {
     autoOffsetReset: wordArgument('autoOffsetReset', reset, ['earliest', 'latest', 'none']),
     ...client,
     fetchMinBytes: integerOption('fetchMinBytes', options.fetchMinBytes ?? 1, 0),
     fetchMaxWaitMs: integerOption('fetchMaxWaitMs', options.fetchMaxWaitMs ?? 500, 0),
-    fetchMaxBytes: integerOption('fetchMaxBytes', options.fetchMaxBytes ?? 33_554_432, 1, most),
-    maxPartitionFetchBytes: integerOption(
-      'maxPartitionFetchBytes',
-      options.maxPartitionFetchBytes ?? 1_048_576,
-      1,
-      most,
-    ),
+    ...resolveByteLimits(options, byteLimitsDefault),
     maxPollRecords: integerOption('maxPollRecords', options.maxPollRecords ?? 500, 1),
-    prefetchBytes: integerOption('prefetchBytes', options.prefetchBytes ?? 67_108_864, 1),
     maxDecompressedBatchBytes: integerOption(
       'maxDecompressedBatchBytes',
       options.maxDecompressedBatchBytes ?? DECOMPRESSION_LIMITS.outputBytesMax,
@@ -166,5 +164,27 @@ function groupSettings(groupId: string, options: ConsumerOptions<unknown, unknow
     maxPollIntervalMs: integerOption('maxPollIntervalMs', options.maxPollIntervalMs ?? 300_000, 1),
     enableAutoCommit: flagOption('enableAutoCommit', options.enableAutoCommit ?? true),
     autoCommitIntervalMs: integerOption('autoCommitIntervalMs', options.autoCommitIntervalMs ?? 5_000, 1),
+  };
+}
+
+/** The options that `setByteLimits` can change. */
+export type ByteLimits = Record<'maxPollBytes' | 'prefetchBytes' | 'fetchMaxBytes' | 'maxPartitionFetchBytes', number>;
+
+const byteLimitsDefault: ByteLimits = {
+  maxPollBytes: Infinity,
+  prefetchBytes: 67_108_864,
+  fetchMaxBytes: 33_554_432,
+  maxPartitionFetchBytes: 1_048_576,
+};
+
+/** Throws an `InvalidOptionError`. */
+export function resolveByteLimits(given: Partial<ByteLimits>, defaults: ByteLimits): ByteLimits {
+  const checked = (name: keyof ByteLimits, most?: number): number =>
+    integerOption(name, given[name] ?? defaults[name], 1, most);
+  return {
+    maxPollBytes: (given.maxPollBytes ?? defaults.maxPollBytes) === Infinity ? Infinity : checked('maxPollBytes'),
+    prefetchBytes: checked('prefetchBytes'),
+    fetchMaxBytes: checked('fetchMaxBytes', fetchBytesMax),
+    maxPartitionFetchBytes: checked('maxPartitionFetchBytes', fetchBytesMax),
   };
 }

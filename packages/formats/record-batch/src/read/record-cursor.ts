@@ -17,6 +17,8 @@ export class RecordCursor {
   offset: Offset;
   /** The timestamp of the current record, or the append time of the batch. */
   timestampMs = -1;
+  /** The size of all records of the batch, after decompression. */
+  readonly decodedBytes: number;
 
   readonly #reader: VarintReader;
   readonly #baseOffset: number;
@@ -33,6 +35,7 @@ export class RecordCursor {
   /** Opens the batch at `at`. Throws a `RecordBatchError`. */
   constructor(bytes: Uint8Array, at: number, reading: RecordReading) {
     const records = openRecords(bytes, at, reading);
+    this.decodedBytes = records.length;
     this.#reader = new VarintReader(records, 0, records.length);
     this.#baseOffset = view.batchBaseOffset(bytes, at);
     this.#lastOffset = view.batchLastOffset(bytes, at);

@@ -55,6 +55,7 @@ export class PartitionReader {
   #cursorEpoch = -1;
   #isAtPosition = false;
   #bufferedBytes = 0;
+  #decodedBytes = 0;
   #position = 0;
   #positionEpoch = -1;
   #endOffset = 0;
@@ -95,6 +96,16 @@ export class PartitionReader {
     return this.#bufferedBytes;
   }
 
+  /** The decompressed size of all batches that were ever opened. */
+  get decodedBytes(): number {
+    return this.#decodedBytes;
+  }
+
+  /** The decompressed size of the batch that is open. */
+  get openBytes(): number {
+    return this.#cursor?.decodedBytes ?? 0;
+  }
+
   /** Drops all buffered records and continues at an offset. `leaderEpoch`: that of the record before it, if it is known. */
   seek(offset: number, leaderEpoch = -1): void {
     this.#chunks.length = 0;
@@ -127,14 +138,15 @@ export class PartitionReader {
 
   /**
    * The record at `position`, or the next one after it; undefined if nothing is buffered. It remains the current one
-   * until `advance`. Throws a `CorruptBatchError` with each call until `seek`.
+   * until `advance`. Throws a `CorruptBatchError` with each call until `seek`. It opens no batch once `decodedBytes` has reached
+   * `decodedBytesMax`.
    */
-  peek(): RecordCursor | undefined {
+  peek(decodedBytesMax: number = Infinity): RecordCursor | undefined {
     if (this.#broken !== undefined) throw this.#broken;
     for (;;) {
       const cursor = this.#cursor;
       if (cursor === undefined) {
-        if (!this.#openNext()) return undefined;
+        if (this.#decodedBytes >= decodedBytesMax || !this.#openNext()) return undefined;
         continue;
       }
       if (this.#isAtPosition) return cursor;
@@ -208,6 +220,7 @@ export class PartitionReader {
       const { compression, maxDecompressedBatchBytes } = this.#ports;
       const limits = { ...DECOMPRESSION_LIMITS, outputBytesMax: maxDecompressedBatchBytes };
       this.#cursor = new RecordCursor(bytes, at, { compression, limits });
+      this.#decodedBytes += this.#cursor.decodedBytes;
       this.#cursorEndOffset = batchEndOffset(bytes, at);
       this.#cursorEpoch = batchLeaderEpoch(bytes, at);
       this.#isAtPosition = false;

@@ -24,6 +24,7 @@ export interface RecordSourceParts<Key, Value> {
   readonly platform: Pick<ClientPlatform, 'clock' | 'timers'>;
   readonly assignment: Assignment;
   readonly maxPollRecords: number;
+  readonly maxPollBytes: () => number;
   readonly keys: Deserializer<Key>;
   readonly values: Deserializer<Value>;
   readonly loads: DeserializerLoads;
@@ -36,6 +37,8 @@ export interface RecordSourceParts<Key, Value> {
   /** The application begins or ends to wait for records. */
   readonly waits: (isWaiting: boolean) => void;
 }
+
+type RoomFor = (owner: Ownership, partitions: number) => number;
 
 export class RecordSource<Key, Value> {
   readonly #parts: RecordSourceParts<Key, Value>;
@@ -154,18 +157,36 @@ export class RecordSource<Key, Value> {
   }
 
   /** Takes up to `maxPollRecords` records. `roomFor` limits those of a partition; it also gets the number of all partitions. */
-  take(roomFor?: (owner: Ownership, partitions: number) => number): Taken<ConsumerRecord<Key, Value>>[] {
+  take(roomFor?: RoomFor): Taken<ConsumerRecord<Key, Value>>[] {
     const owners = this.#begin();
     this.#parts.taken();
+    const bytesMax = this.#parts.maxPollBytes();
+    // Batches that earlier takes have left open count too. Otherwise each of 1,000 partitions would keep one in memory.
+    let openBytes = 0;
+    if (bytesMax < Infinity) for (const { mayTake, state } of owners) if (mayTake) openBytes += state.reader.openBytes;
+    const all = this.#takeWithin(owners, bytesMax - openBytes, roomFor);
+    return all.length > 0 || openBytes === 0 ? all : this.#takeWithin(owners, bytesMax, roomFor);
+  }
+
+  #takeWithin(
+    owners: readonly Ownership[],
+    bytesMax: number,
+    roomFor: RoomFor | undefined,
+  ): Taken<ConsumerRecord<Key, Value>>[] {
     const all: Taken<ConsumerRecord<Key, Value>>[] = [];
     let left = this.#parts.maxPollRecords;
-    this.#turn += 1;
+    let leftBytes = bytesMax;
+    // A take that may open no batch costs no partition its turn.
+    if (bytesMax > 0) this.#turn += 1;
     for (let index = 0; index < owners.length && left > 0; index += 1) {
       const owner = owners[(index + this.#turn) % owners.length];
       if (owner?.mayTake !== true) continue;
       const room = Math.min(left, roomFor?.(owner, owners.length) ?? Infinity);
-      const taken = room > 0 ? this.#takeFrom(owner, room, all.length === 0) : undefined;
+      const { reader } = owner.state;
+      const decodedBytesMax = reader.decodedBytes + leftBytes;
+      const taken = room > 0 ? this.#takeFrom(owner, room, all.length === 0, decodedBytesMax) : undefined;
       if (taken === undefined) continue;
+      leftBytes = decodedBytesMax - reader.decodedBytes;
       all.push(taken);
       left -= taken.records.length;
     }
@@ -200,7 +221,12 @@ export class RecordSource<Key, Value> {
   }
 
   /** An error is only thrown if no record has left the buffer in this take. Otherwise a later take reports it. */
-  #takeFrom(owner: Ownership, countMax: number, mayThrow: boolean): Taken<ConsumerRecord<Key, Value>> | undefined {
+  #takeFrom(
+    owner: Ownership,
+    countMax: number,
+    mayThrow: boolean,
+    decodedBytesMax = Infinity,
+  ): Taken<ConsumerRecord<Key, Value>> | undefined {
     const { state } = owner;
     const { reader, problem } = state;
     if (problem !== undefined && mayThrow) {
@@ -211,9 +237,11 @@ export class RecordSource<Key, Value> {
     if (problem !== undefined || state.startAt !== undefined || state.loading !== undefined) return undefined;
     const { position: fromOffset, positionEpoch: fromEpoch, bufferedBytes } = reader;
     const records: ConsumerRecord<Key, Value>[] = [];
+    // A compacted batch may have no record from the position on. It must not end the take empty.
+    const firstBytesMax = decodedBytesMax > reader.decodedBytes ? Infinity : 0;
     try {
       while (records.length < countMax) {
-        const cursor = reader.peek();
+        const cursor = reader.peek(records.length === 0 ? firstBytesMax : decodedBytesMax);
         if (cursor === undefined) break;
         const record = this.#record(state, cursor);
         if (record === undefined) break;
