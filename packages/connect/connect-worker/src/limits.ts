@@ -84,3 +84,15 @@ export const listedDifferencesMax = 1_000;
 export const verifyNotesMax = 100;
 /** `verify` waits this long for a source to publish a row that differs. */
 export const verifyWaitMsDefault = 10_000;
+/** Decompressed bytes of one batch of a sink, if the memory budget allows as many. Above: the next batch has the other records. */
+export const sinkBatchBytesMax: number = 16 * 1024 * 1024;
+/** Bytes that a sink asks of a partition at least, however many partitions share its memory. */
+export const partitionFetchBytesMin: number = 64 * 1024;
+/** Abrupt ends of its workers in a row, from which a task is in a crash loop. It then shows as FAILED for `healthyAfterMs` after each start. */
+export const crashLoopCrashesMin = 3;
+/** Milliseconds that a task must run until its crashes are forgotten. */
+export const crashMemoryMs = 600_000;
+/** Milliseconds between two checks of a task for deleted or replaced topics, and for requests to rebuild a table. */
+export const topicCheckMs = 2_000;
+/** Milliseconds for which a task that stops waits for the write of a key. Then it stops without it. */
+export const lastWriteMsMax = 2_000;

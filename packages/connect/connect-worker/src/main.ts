@@ -1,9 +1,18 @@
-/** The temporary files and the digests of `verify`. */
-import { createHash } from 'node:crypto';
+/** What Connect needs of its process: the limits of memory, and the temporary files and digests of `verify`. */
+import { createHash, randomUUID } from 'node:crypto';
 import { appendFileSync, createReadStream, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { getHeapStatistics } from 'node:v8';
 import { spillBufferBytesMax } from './limits.ts';
+import { budgetBytesOf } from './memory-budget.ts';
+
+/** It outlasts sessions, so that an outage of the cluster does not count as a crash. */
+export const processId: string = randomUUID();
+
+export function memoryBudgetBytesDefault(): number {
+  return budgetBytesOf(getHeapStatistics().heap_size_limit, process.constrainedMemory());
+}
 
 /** Files of lines in a directory that only this user can read. */
 export class Spill {

@@ -3,8 +3,11 @@ import { Admin } from '@ottla/admin';
 import { type Logger, type Metrics, silentLogger, silentMetrics } from '@ottla/base';
 import type { ClientOptions } from '@ottla/client-core';
 import { ConnectConfigError, type Plugin, type RawConfig } from '@ottla/connect';
+import { Coordination } from '@ottla/coordination';
 import type { ConfigScope } from './config/pipeline.ts';
 import { PluginTable } from './config/plugins.ts';
+import { memoryBudgetBytesDefault } from './main.ts';
+import { MemoryBudget } from './memory-budget.ts';
 import { type ConnectMetrics, connectMetrics } from './metrics.ts';
 
 export interface ConnectOptions {
@@ -25,6 +28,8 @@ export interface ConnectOptions {
   readonly registryUrl?: string | undefined;
   /** The tasks of a worker that is silent for this time go to others. Default: 10 000. */
   readonly sessionTimeoutMs?: number | undefined;
+  /** The bytes of records that all tasks together keep. Default: a quarter of the heap, and at most an eighth of the container's memory. */
+  readonly memoryBudgetBytes?: number | undefined;
   readonly logger?: Logger | undefined;
   readonly metrics?: Metrics | undefined;
 }
@@ -37,15 +42,22 @@ export interface Runtime extends ConfigScope {
   readonly sessionTimeoutMs: number;
   readonly logger: Logger;
   readonly metrics: ConnectMetrics;
+  readonly memory: MemoryBudget;
+  readonly coordination: Coordination;
+  close(): Promise<void>;
 }
 
-/** Close its `admin` at the end. */
+/** Close it at the end. */
 export function createRuntime(options: ConnectOptions): Runtime {
   const { group = 'connect', logger = silentLogger, registryUrl: url } = options;
   if (!/^[\w-]{1,40}$/.test(group))
     throw new ConnectConfigError('The group must have 1 to 40 letters, digits, dashes or underscores.');
   const client = { ...options.client, clientId: 'ottla-connect', logger };
   const login = { sasl: client.sasl, tls: url?.startsWith('http://') === true ? false : client.tls };
+  const { memoryBudgetBytes = memoryBudgetBytesDefault() } = options;
+  if (!(memoryBudgetBytes >= 1)) throw new ConnectConfigError('memoryBudgetBytes must be a positive number.');
+  const admin = new Admin(client);
+  const coordination = new Coordination(client);
   return {
     client,
     group,
@@ -58,6 +70,11 @@ export function createRuntime(options: ConnectOptions): Runtime {
     registry: url === undefined ? undefined : { url, ...login },
     sessionTimeoutMs: options.sessionTimeoutMs ?? 10_000,
     metrics: connectMetrics(options.metrics ?? silentMetrics),
-    admin: new Admin(client),
+    memory: new MemoryBudget(memoryBudgetBytes),
+    admin,
+    coordination,
+    close: async () => {
+      await Promise.all([admin.close(), coordination.close()]);
+    },
   };
 }

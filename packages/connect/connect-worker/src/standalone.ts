@@ -2,6 +2,7 @@
 import { OttlaClientError } from '@ottla/client-core';
 import { ConnectConfigError, type Finding, type RawConfig } from '@ottla/connect';
 import { type Pipeline, pipelineOf, planPipeline } from './config/pipeline.ts';
+import { reportRun } from './run-reports.ts';
 import { type ConnectOptions, createRuntime, type Runtime } from './runtime.ts';
 import { alterOffsets, checkConverters, checkPipeline, storedWarnings } from './tasks/operations.ts';
 import { Supervisor } from './tasks/supervisor.ts';
@@ -19,6 +20,7 @@ export interface RunOptions extends ConnectOptions {
 export async function runConnectors(configs: readonly RawConfig[], options: RunOptions): Promise<void> {
   const runtime = createRuntime(options);
   const supervisors: Supervisor[] = [];
+  const over = new AbortController();
   try {
     const pipelines = configs.map((config) => pipelineOf(config, runtime));
     const twice = pipelines.find(({ name }, index) => pipelines.findIndex((other) => other.name === name) < index);
@@ -29,14 +31,16 @@ export async function runConnectors(configs: readonly RawConfig[], options: RunO
     for (const [index, config] of configs.entries())
       for (let task = 0; task < (pipelines[index]?.taskCount ?? 0); task += 1)
         supervisors.push(new Supervisor(runtime, { config, task, moved, isFatal }));
+    void reportRun(runtime, supervisors, over.signal);
     const ends = supervisors.map(async ({ ended, connector }) => {
       const cause = await ended;
       if (cause !== undefined) throw new ConnectConfigError(`${connector} has failed: ${cause}`);
     });
     await unlessAborted(Promise.all(ends), options.signal);
   } finally {
+    over.abort();
     await Promise.all(supervisors.map((supervisor) => supervisor.stop()));
-    await runtime.admin.close();
+    await runtime.close();
   }
 }
 
@@ -53,7 +57,7 @@ export async function checkConnector(config: RawConfig, options: ConnectOptions)
     ]);
     return [{ level: 'ok', message: 'The settings are valid.' }, ...findings.flat()];
   } finally {
-    await runtime.admin.close();
+    await runtime.close();
   }
 }
 

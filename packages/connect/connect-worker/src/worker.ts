@@ -2,7 +2,6 @@
 import { messageOf } from '@ottla/base';
 import { OttlaClientError } from '@ottla/client-core';
 import { createPluginContext } from '@ottla/connect';
-import { Coordination } from '@ottla/coordination';
 import { createPrometheusMetrics } from '@ottla/platform-node';
 import { Member, type MemberParts } from './cluster/member.ts';
 import { Store } from './cluster/store.ts';
@@ -30,7 +29,7 @@ export async function startWorker(options: WorkerOptions = {}): Promise<Worker> 
   const { startRestServer } = await import('./rest/server.ts');
   const metrics = createPrometheusMetrics();
   const runtime = createRuntime({ ...options, metrics });
-  const store = new Store(new Coordination(runtime.client), runtime.group, options.secretKey);
+  const store = new Store(runtime.coordination, runtime.group, options.secretKey);
   const closing = new AbortController();
   const state = { isJoined: false };
   const server = await startRestServer({ runtime, store, metrics, isJoined: () => state.isJoined }, options);
@@ -39,7 +38,7 @@ export async function startWorker(options: WorkerOptions = {}): Promise<Worker> 
     closing.abort();
     await membership?.catch(() => undefined);
     await server.close();
-    await Promise.all([store.coordination.close(), runtime.admin.close()]);
+    await runtime.close();
     metrics.close();
   };
   try {

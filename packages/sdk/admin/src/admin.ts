@@ -117,6 +117,7 @@ export class Admin {
   readonly #quorum: QuorumAdmin;
   readonly #groups: GroupAdmin;
   readonly #replicas: ReplicaAdmin;
+  readonly #coordinationFor: (purpose: string) => Coordination;
   #coordination: Coordination | undefined;
 
   /** Throws an `InvalidOptionError`. Connects at the first use. */
@@ -155,12 +156,12 @@ export class Admin {
       configs: this.#configs,
       quorum: this.#quorum,
       replicas: this.#replicas,
-      coordination: () => {
-        if (this.#connection.isClosed) throw new ClosedError('move replicas: the client is closed');
-        this.#coordination ??= new Coordination(options);
-        return this.#coordination;
-      },
+      coordination: () => this.#coordinationFor('move replicas'),
     });
+    this.#coordinationFor = (purpose) => {
+      if (this.#connection.isClosed) throw new ClosedError(`${purpose}: the client is closed`);
+      return (this.#coordination ??= new Coordination(options));
+    };
   }
 
   /** Creates topics. Resolves when they accept writes. With `validateOnly` nothing is created. */
@@ -372,7 +373,7 @@ export class Admin {
    */
   diagnose(options: AbortOptions & { readonly servers?: readonly string[] } = {}): Promise<readonly Finding[]> {
     const { signal, servers = this.#connection.settings.bootstrapServers.map(addressText) } = options;
-    return abortable(signal, () => diagnose(this, servers, whyUnreachable));
+    return abortable(signal, async () => diagnose(this, servers, whyUnreachable, this.#coordinationFor('diagnose')));
   }
 
   /** Unregisters a broker that will not return. */

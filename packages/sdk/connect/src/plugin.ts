@@ -208,6 +208,8 @@ export interface SinkContext extends TaskContext, OffsetScope {
    * dead-letter topic, if there is one. Otherwise it rejects, and the task must let that error pass.
    */
   reject(record: SinkRecord, error: unknown): Promise<void>;
+  /** The bytes that the task may keep between its calls. It is a share of the worker's budget, and changes when tasks start or stop. */
+  bufferBytesMax?(): number;
 }
 
 /** The worker never makes two of these calls at once, except `stop`. All offsets are those of the next record to read. */

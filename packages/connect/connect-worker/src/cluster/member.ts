@@ -7,6 +7,7 @@ import type { Runtime } from '../runtime.ts';
 import { Positions } from '../tasks/positions.ts';
 import { Supervisor } from '../tasks/supervisor.ts';
 import { assignTasks } from './assignment.ts';
+import { Crashes } from './crashes.ts';
 import type { Claim, Store, StoredConnector } from './store.ts';
 
 interface Wanted {
@@ -21,6 +22,7 @@ interface Local {
   readonly generation: string;
   /** Undefined while the connector is paused. */
   readonly supervisor: Supervisor | undefined;
+  readonly crashes: Crashes;
   isStopping: boolean;
 }
 
@@ -60,7 +62,7 @@ export class Member {
       await Promise.all([this.#watch(over.signal, joined), this.#follow(over.signal)]);
     } finally {
       over.abort();
-      await Promise.all([...this.#local.values()].map(async ({ supervisor }) => supervisor?.stop()));
+      await Promise.all([...this.#local.values()].map(stopTask));
     }
   }
 
@@ -124,7 +126,7 @@ export class Member {
       const local = this.#local.get(path);
       const status = local?.supervisor?.status ?? { state: 'PAUSED' };
       if (local?.isStopping !== true)
-        await this.#write(path, key, local && { ...status, generation: local.generation });
+        await this.#write(path, key, local && { ...local.crashes.appliedTo(status), generation: local.generation });
     }
     await this.#publishTopics();
   }
@@ -157,13 +159,14 @@ export class Member {
 
   #start(path: string, wanted: Wanted): void {
     const { name, task, connector } = wanted;
+    const crashes = new Crashes({ store: this.#parts.store, name, task, changed: () => this.#changed() });
     const supervisor =
       connector.state === 'PAUSED'
         ? undefined
         : new Supervisor(this.#parts.runtime, {
             config: connector.config,
             task,
-            prepare: (signal) => this.#fence(wanted, signal),
+            prepare: (signal) => crashes.begin(signal).then(() => this.#fence(wanted, signal)),
             secrets: () => this.#secretsOf(wanted),
             changed: () => this.#changed(),
             usesTopic: (topic) => {
@@ -175,6 +178,7 @@ export class Member {
       version: versionOf(wanted),
       generation: connector.generation,
       supervisor,
+      crashes,
       isStopping: false,
     });
   }
@@ -189,7 +193,7 @@ export class Member {
   #stop(path: string, local: Local): void {
     if (local.isStopping) return;
     local.isStopping = true;
-    void Promise.resolve(local.supervisor?.stop()).then(() => {
+    void stopTask(local).then(() => {
       this.#local.delete(path);
       this.#changed();
     });
@@ -230,6 +234,11 @@ export class Member {
       );
     }
   }
+}
+
+async function stopTask({ supervisor, crashes }: Local): Promise<void> {
+  await supervisor?.stop();
+  await crashes.end();
 }
 
 function versionOf({ connector, task }: Wanted): string {

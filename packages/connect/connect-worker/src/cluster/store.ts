@@ -6,10 +6,16 @@
  * - `tasks/NAME/N`: the `Claim` of the worker that runs a task. It ends with its session.
  * - `fenced/NAME`: the `Fenced` generation of a source.
  * - `topics/NAME`: the topics that a connector has used.
+ * - `starts/NAME/N`: the `Start` of a task that has not stopped in good order since.
+ * - `runs/NAME/N`: the failure and the warnings of a task of `ottla connect run`. It ends with its session.
+ * - `lives/NAME/TOPIC` and `rebuilds/NAME/TOPIC` belong to the tasks of a sink: see `sink-lives.ts` and `rebuilds.ts`.
+ *
+ * `ottla doctor` reads `configs`, `tasks`, `starts` and `runs` too.
  */
 
 import type { RawConfig } from '@ottla/connect';
 import { ClosedError, type Coordination, jsonOf, type Key } from '@ottla/coordination';
+import { keyPathOf } from '../keys.ts';
 import type { TaskStatus } from '../tasks/supervisor.ts';
 import { type Sealed, Vault } from './vault.ts';
 
@@ -40,7 +46,14 @@ export interface Fenced {
   readonly taskCount: number;
 }
 
+export interface Start {
+  readonly processId: string;
+  /** The processes in a row that have ended abruptly while they ran the task. */
+  readonly crashes: number;
+}
+
 interface Values {
+  starts: Start;
   configs: StoredConnector;
   workers: { readonly worker: string };
   tasks: Claim;
@@ -61,16 +74,17 @@ export class Store {
   readonly coordination: Coordination;
   readonly prefix: string;
   readonly vault: Vault;
+  readonly #group: string;
 
   constructor(coordination: Coordination, group: string, secretKey?: string) {
     this.vault = new Vault(coordination, group, secretKey);
+    this.#group = group;
     this.coordination = coordination;
     this.prefix = `/connect/${group}/`;
   }
 
   pathOf(folder: keyof Values, name: string, task?: number): string {
-    const escaped = name.replace(/[%/]/g, encodeURIComponent);
-    return `${this.prefix}${folder}/${escaped}${task === undefined ? '' : `/${task}`}`;
+    return keyPathOf(this.#group, folder, name, task);
   }
 
   /** The entries of a folder among these keys. A key that someone else has put there is left out. */
@@ -107,8 +121,9 @@ export class Store {
     folder: Folder,
     name: string,
     change: (value: Values[Folder] | undefined) => Values[Folder] | Promise<Values[Folder]>,
+    task?: number,
   ): Promise<Values[Folder]> {
-    const path = this.pathOf(folder, name);
+    const path = this.pathOf(folder, name, task);
     for (let attempt = 0; attempt < 100; attempt += 1) {
       const key = await this.coordination.get(path);
       const before = this.entries(folder, key === undefined ? [] : [key])[0]?.value;

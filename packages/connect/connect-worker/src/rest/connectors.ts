@@ -163,6 +163,7 @@ export class Connectors {
     await this.get(name);
     const paths = [this.store.pathOf('configs', name), this.store.pathOf('topics', name)];
     await this.store.coordination.transaction({ operations: paths.map((path) => ({ kind: 'delete', path })) });
+    for (const { key } of await this.store.list('starts', name)) await this.store.coordination.delete(key.path);
   }
 
   async offsets(name: string): Promise<unknown> {

@@ -183,7 +183,8 @@ function isEmpty({ records, next }: Queue): boolean {
   return next === records.length;
 }
 
-function sizeOf({ key, value, headers }: StoredRecord): number {
+/** With an estimate for the objects of the record. */
+export function sizeOf({ key, value, headers }: StoredRecord): number {
   let bytes = queuedItemBytes + (key?.length ?? 0) + (value?.length ?? 0);
   for (const header of headers) bytes += queuedItemBytes + header.key.length + (header.value?.length ?? 0);
   return bytes;

@@ -2,9 +2,10 @@
 import { messageOf, partitionOfKey } from '@ottla/base';
 import { type PartitionOffset, type TopicPartition, warn } from '@ottla/connect';
 import type { Consumer } from '@ottla/consumer';
-import { mergedBytesMax, mergeEndsAgeMsMax, mergeEndsWaitMsMax, postponedMsMax } from '../limits.ts';
+import { mergeEndsAgeMsMax, mergeEndsWaitMsMax, partitionFetchBytesMin, postponedMsMax } from '../limits.ts';
 import { crc32 } from '../main.ts';
-import { PartitionMerge } from './partition-merge.ts';
+import type { MemoryShare } from '../memory-budget.ts';
+import { PartitionMerge, sizeOf } from './partition-merge.ts';
 import type { StoredRecord } from './stages.ts';
 import { backoffMs, type TaskRun } from './task-run.ts';
 
@@ -39,6 +40,8 @@ export class SinkInput {
   readonly #options: InputOptions;
   readonly #topics = new Map<string, TopicInput>();
   #turn = 0;
+  /** The share that the consumer's limits follow. Undefined after an assignment. */
+  #appliedShare: MemoryShare | undefined;
 
   constructor(run: TaskRun, consumer: Consumer, options: InputOptions) {
     this.#run = run;
@@ -50,6 +53,35 @@ export class SinkInput {
     const input = this.#topics.get(topic) ?? new TopicInput();
     this.#topics.set(topic, input);
     input.merge.assign(partition);
+    this.#appliedShare = undefined;
+  }
+
+  /** Call it before each poll. The consumer does not count paused partitions, so the limit of each partition must bound those. */
+  followBudget(): void {
+    if (this.#appliedShare === this.#share) return;
+    this.#appliedShare = this.#share;
+    const { batchBytes, prefetchBytes, mergedBytes } = this.#share;
+    const partitionBytes = Math.min(prefetchBytes / 4, mergedBytes / this.#consumer.assignment().length);
+    this.#consumer.setByteLimits({
+      maxPollBytes: batchBytes,
+      prefetchBytes,
+      fetchMaxBytes: prefetchBytes,
+      maxPartitionFetchBytes: Math.max(partitionFetchBytesMin, Math.floor(partitionBytes)),
+    });
+  }
+
+  /** Splits a batch into those of single calls. One stored batch, or a merge, may have more bytes than a call should get. */
+  *split(records: readonly StoredRecord[]): Generator<readonly StoredRecord[]> {
+    const { batchBytes } = this.#share;
+    let start = 0;
+    let bytes = 0;
+    for (let index = 0; index < records.length; index++) {
+      bytes += sizeOf(records[index] as StoredRecord);
+      if (bytes < batchBytes && index < records.length - 1) continue;
+      yield records.slice(start, index + 1);
+      start = index + 1;
+      bytes = 0;
+    }
   }
 
   revoke({ topic, partition }: TopicPartition): void {
@@ -104,6 +136,10 @@ export class SinkInput {
     this.#trim();
     this.#regulate();
     return batch;
+  }
+
+  get #share(): MemoryShare {
+    return this.#run.spec.runtime.memory.share;
   }
 
   get #nowMs(): number {
@@ -193,8 +229,8 @@ export class SinkInput {
   /** A merge needs a record of each partition, so pausing alone cannot bound a topic with hundreds of them. Postponed topics count too. */
   #trim(): void {
     const merges = [...this.#topics.values()].flatMap(({ merge }) => (merge.bytes > 0 ? merge : []));
-    if (merges.reduce((sum, { bytes }) => sum + bytes, 0) <= mergedBytesMax) return;
-    const shareBytes = mergedBytesMax / 2 / merges.reduce((sum, { partitions }) => sum + partitions.length, 0);
+    if (merges.reduce((sum, { bytes }) => sum + bytes, 0) <= this.#share.mergedBytes) return;
+    const shareBytes = this.#share.mergedBytes / 2 / merges.reduce((sum, { partitions }) => sum + partitions.length, 0);
     for (const one of this.#consumer.assignment()) {
       const merge = this.#topics.get(one.topic)?.merge;
       // A partition that was lost and assigned again since the poll has another position.
@@ -213,7 +249,7 @@ export class SinkInput {
       const input = this.#topics.get(topic);
       if (input === undefined) return false;
       if (input.pausedUntilMs > nowMs || input.merge.waitingAt(partition) !== undefined) return true;
-      return bytes > mergedBytesMax / 2 && input.merge.bytes === 0 && input.merge.partitions.length > 1;
+      return bytes > this.#share.mergedBytes / 2 && input.merge.bytes === 0 && input.merge.partitions.length > 1;
     };
     const resumed = this.#consumer.paused().filter((one) => !mustWait(one));
     const paused = this.#consumer.assignment().filter(mustWait);

@@ -14,12 +14,13 @@ import {
 } from '@ottla/connect';
 import { Consumer, type MissedOffsets, partitionKey, type RebalanceListener } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
-import { deadLetterBytesMax, decodedRecordsPerTurn, sinkCallMsMax, sinkPrefetchBytes } from '../limits.ts';
+import { deadLetterBytesMax, decodedRecordsPerTurn, sinkCallMsMax } from '../limits.ts';
 import { BadRecords } from './bad-records.ts';
+import { DeadLetters } from './dead-letters.ts';
 import { historyOf, metadataOf, missedWarningOf, type ReadHistory, withGap } from './missed-records.ts';
 import { SinkInput } from './sink-input.ts';
 import { SinkTopics } from './sink-topics.ts';
-import { type Bytes, type Encoded, Origin, type Stage, Stages, type StoredRecord } from './stages.ts';
+import { type Bytes, Origin, Stages, type StoredRecord } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
 import { consumerGroupOf, ensureDeadLetterTopic, offsetScopeOf } from './topics.ts';
 
@@ -42,6 +43,7 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
   const sink = await connector.start(pipeline.config, {
     ...run.context,
     ...(await offsetScopeOf(runtime, pipeline)),
+    bufferBytesMax: () => runtime.memory.share.bufferBytes,
     reject: async (record, error) => {
       const { topic, partition, offset } = record.origin;
       const stored = Origin.storedOf(record.origin) ?? { ...record, topic, partition, offset, headers: [] };
@@ -59,9 +61,6 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
     isolationLevel: common['consumer.override.isolation.level'],
     onMissed: (gap) => flow.missed(gap),
     maxPollRecords: recordsMax,
-    prefetchBytes: sinkPrefetchBytes,
-    fetchMaxBytes: sinkPrefetchBytes,
-    maxPartitionFetchBytes: sinkPrefetchBytes / 4,
     sessionTimeoutMs: runtime.sessionTimeoutMs,
     maxPollIntervalMs: sinkCallMsMax,
   });
@@ -77,38 +76,6 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
   run.started();
   await flow.run();
   return false;
-}
-
-type Rejected = Pick<StoredRecord, 'topic' | 'partition' | 'offset' | 'headers'> &
-  Pick<SinkRecord, 'key' | 'value' | 'timestamp'>;
-
-class DeadLetters {
-  readonly #bad: BadRecords;
-  readonly #producer: Producer<Bytes, Bytes> | undefined;
-  readonly #waiting: Encoded[] = [];
-  #sent: Promise<unknown> = Promise.resolve();
-
-  constructor(bad: BadRecords, producer: Producer<Bytes, Bytes> | undefined) {
-    this.#bad = bad;
-    this.#producer = producer;
-  }
-
-  get topic(): string | undefined {
-    return this.#bad.topic;
-  }
-
-  add(stored: Rejected, stage: Stage, error: unknown): void {
-    const headers = stored.headers.map(({ key, value }) => [key, value] as const);
-    const letter = this.#bad.skip({ ...stored, headers }, stage, error);
-    if (letter !== undefined) this.#waiting.push(letter);
-  }
-
-  /** Resolves when all letters so far are stored. After a failure it always rejects, so that no offset passes a lost letter. */
-  async send(): Promise<void> {
-    if (this.#waiting.length > 0)
-      this.#sent = Promise.all([this.#sent, this.#producer?.sendMany(this.#waiting.splice(0))]).then(() => undefined);
-    await this.#sent;
-  }
 }
 
 interface FlowParts {
@@ -161,6 +128,7 @@ class SinkFlow {
     };
     let dueMs = clock.monotonicMs() + intervalMs;
     while (!stopping.aborted && !signal.aborted) {
+      input.followBudget();
       const subscription = await topics.changed();
       if (subscription !== undefined) consumer.subscribe(subscription, listener);
       const waitMs = input.mayHaveMore ? 0 : Math.min(intervalMs, 200);
@@ -176,7 +144,8 @@ class SinkFlow {
         const isCurrent = (one: TopicPartition): boolean =>
           rewinds === this.#rewinds || (this.#owned.get(partitionKey(one))?.lastRewind ?? 0) <= rewinds;
         const positions = reached.filter(isCurrent);
-        await this.#put(await input.take(rewinds === this.#rewinds ? polled : polled.filter(isCurrent), positions));
+        const batch = await input.take(rewinds === this.#rewinds ? polled : polled.filter(isCurrent), positions);
+        for (const part of input.split(batch)) await this.#put(part, batch);
         for (const { owned, offset } of positions) owned.offset = input.waitingAt(owned) ?? offset;
         if (clock.monotonicMs() < dueMs) return;
         await this.#flush(false);
@@ -246,13 +215,13 @@ class SinkFlow {
     if (partitions.length > 0) await this.#parts.sink.close?.(partitions);
   }
 
-  async #put(polled: readonly StoredRecord[]): Promise<void> {
+  async #put(part: readonly StoredRecord[], batch: readonly StoredRecord[]): Promise<void> {
     const { run, stages, letters, sink } = this.#parts;
     const records: SinkRecord[] = [];
     let bytes = 0;
     let failure: { readonly error: unknown; readonly stored: StoredRecord } | undefined;
     let count = 0;
-    for (const stored of polled) {
+    for (const stored of part) {
       if (++count % decodedRecordsPerTurn === 0) await new Promise<void>((resolve) => run.context.timers.soon(resolve));
       try {
         let record: SinkRecord | null;
@@ -275,7 +244,7 @@ class SinkFlow {
     if (records.length > 0) await run.retrying(() => sink.put(records));
     this.#notePut(records);
     run.spec.events.moved(records.length, bytes);
-    if (failure !== undefined) await this.#stopAt(polled.slice(0, polled.indexOf(failure.stored)), failure.error);
+    if (failure !== undefined) await this.#stopAt(batch.slice(0, batch.indexOf(failure.stored)), failure.error);
   }
 
   #notePut(records: readonly SinkRecord[]): void {

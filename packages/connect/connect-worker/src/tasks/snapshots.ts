@@ -70,7 +70,7 @@ export async function requestSnapshot(
     }
     return progress;
   } finally {
-    await runtime.admin.close();
+    await runtime.close();
   }
 }
 

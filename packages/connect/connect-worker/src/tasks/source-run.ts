@@ -19,7 +19,6 @@ import {
   idlePauseMs,
   keyChangePauseMs,
   queuedItemBytes,
-  sourceQueueBytesMax,
   transactionGapMs,
   transactionOpenMsMax,
 } from '../limits.ts';
@@ -135,7 +134,7 @@ class SourceFlow {
     const { run } = this.#parts;
     const isReading = (): boolean => this.#isReading;
     while (isReading()) {
-      if (this.#queue.bytes >= sourceQueueBytesMax || this.#queue.isClosed) {
+      if (this.#queue.bytes >= run.spec.runtime.memory.share.queueBytes || this.#queue.isClosed) {
         await this.#change();
         continue;
       }
@@ -246,7 +245,7 @@ class SourceFlow {
       for (const acknowledge of acknowledgements) if (!run.context.signal.aborted) await acknowledge();
       const gapMs = startMs + transactionGapMs - clock.monotonicMs();
       const hasTime = gapMs > 0 && this.#isReading && !this.#queue.isClosed;
-      if (hasTime && this.#queue.bytes < sourceQueueBytesMax / 4) await run.context.sleep(gapMs);
+      if (hasTime && this.#queue.bytes < run.spec.runtime.memory.share.queueBytes / 4) await run.context.sleep(gapMs);
     }
   }
 

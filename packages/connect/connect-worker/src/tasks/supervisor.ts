@@ -30,6 +30,7 @@ export interface SupervisorOptions {
 
 export class Supervisor {
   readonly connector: string;
+  readonly task: number;
   status: TaskStatus = { state: 'UNASSIGNED' };
   /** Resolves when the task is done, has been stopped or has failed for good. In the last case, with the cause. */
   readonly ended: Promise<string | undefined>;
@@ -39,10 +40,11 @@ export class Supervisor {
 
   constructor(runtime: Runtime, options: SupervisorOptions) {
     this.connector = options.config['name'] ?? '';
+    this.task = options.task;
     this.#runtime = runtime;
     this.#options = options;
     runtime.metrics.tasks.add(this);
-    this.ended = this.#supervise();
+    this.ended = runtime.memory.during(() => this.#supervise());
   }
 
   async stop(): Promise<void> {

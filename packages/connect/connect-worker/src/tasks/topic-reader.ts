@@ -2,7 +2,6 @@
 import { OttlaClientError } from '@ottla/client-core';
 import type { PartitionOffset } from '@ottla/connect';
 import { Consumer } from '@ottla/consumer';
-import { sinkPrefetchBytes } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
 import type { StoredRecord } from './stages.ts';
 
@@ -40,10 +39,14 @@ export class TopicReader {
       (end) => end.offset > (nextOf(end.partition) ?? 0),
     );
     if (ends.length === 0) return;
+    const { prefetchBytes, batchBytes } = this.#runtime.memory.share;
     const consumer = new Consumer({
       ...this.#runtime.client,
       ...({ isolationLevel: 'read_committed', autoOffsetReset: 'earliest' } as const),
-      ...{ maxPollRecords: 2_000, prefetchBytes: sinkPrefetchBytes },
+      maxPollRecords: 2_000,
+      maxPollBytes: batchBytes,
+      prefetchBytes,
+      fetchMaxBytes: prefetchBytes,
     });
     try {
       consumer.assign(ends.map(({ partition }) => ({ topic, partition })));

@@ -62,7 +62,7 @@ export async function verifyConnector(config: RawConfig, options: VerifyOptions)
     return verdict;
   } finally {
     comparison.close();
-    await runtime.admin.close();
+    await runtime.close();
   }
 }
 

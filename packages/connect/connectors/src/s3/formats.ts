@@ -23,8 +23,19 @@ export async function formatOf(config: Config): Promise<Format> {
       return { row, bytes: Buffer.byteLength(row) };
     },
     encode: async (rows) => {
-      const bytes = Buffer.from([...rows, ''].join('\n'));
+      const bytes = linesOf(rows as readonly string[]);
       return isCompressed ? promisify(gzip)(bytes) : bytes;
     },
   };
+}
+
+/** Joining the rows first would need their memory in the heap a second time. */
+function linesOf(rows: readonly string[]): Buffer {
+  const bytes = Buffer.alloc(
+    rows.reduce((sum, row) => sum + Buffer.byteLength(row) + 1, 0),
+    '\n',
+  );
+  let at = 0;
+  for (const row of rows) at += bytes.write(row, at) + 1;
+  return bytes;
 }

@@ -21,6 +21,7 @@ export class S3SinkTask implements SinkTask {
   readonly #context: SinkContext;
   readonly #directoryOf: (record: SinkRecord) => string;
   readonly #writers = new Map<string, PartitionWriter>();
+  #loggedBudget = 0;
 
   constructor(store: Store, config: Config, context: SinkContext) {
     this.#store = store;
@@ -100,10 +101,17 @@ export class S3SinkTask implements SinkTask {
   /** If the budget is exceeded, the largest partitions that free a quarter of it. */
   #largest(): Set<PartitionWriter> {
     const writers = [...this.#writers.values()];
-    const budget = this.#config['buffer.bytes'];
+    const budget = Math.min(this.#config['buffer.bytes'], this.#context.bufferBytesMax?.() ?? Infinity);
     const chosen = new Set<PartitionWriter>();
     let bytes = writers.reduce((sum, writer) => sum + writer.bytes, 0);
     if (bytes <= budget) return chosen;
+    if (budget < this.#config['buffer.bytes'] && budget !== this.#loggedBudget) {
+      this.#loggedBudget = budget;
+      this.#context.logger.info('connect.buffer.limited', {
+        bytes: budget,
+        reason: "The task's share of --memory-budget is below buffer.bytes, so objects are written earlier.",
+      });
+    }
     for (const writer of writers.sort((one, other) => other.bytes - one.bytes)) {
       if (bytes <= budget * 0.75) break;
       chosen.add(writer);

@@ -70,7 +70,7 @@ export const settings = {
     default: 67108864,
     min: 65536,
     max: 268435456,
-    doc: 'The memory for waiting records of all partitions of a task. If it is full, the largest objects are written early.',
+    doc: 'The memory for waiting records of all partitions of a task, at most half of its share of `--memory-budget`. If it is full, the largest objects are written early.',
   },
   'behavior.on.null.values': {
     type: 'enum',

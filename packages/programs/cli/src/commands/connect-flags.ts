@@ -7,7 +7,7 @@ import { messageOf } from '@ottla/base';
 import type { ConnectOptions } from '@ottla/connect-worker';
 import { type Command, Option } from 'commander';
 import { homePath } from '../input/home-path.ts';
-import { word } from '../input/typed-values.ts';
+import { size, word } from '../input/typed-values.ts';
 import { progressOutput } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, clientOptionsOf, repeated } from './client-options.ts';
@@ -20,6 +20,7 @@ export interface ConnectFlags extends RegistryFlags {
   readonly secretsDir: readonly string[];
   readonly allowEnv: readonly string[];
   readonly default: readonly string[];
+  readonly memoryBudget?: number;
   readonly logLevel: 'debug' | 'info' | 'warn' | 'error';
 }
 
@@ -50,6 +51,15 @@ export function withConnectFlags(command: Command): Command {
         .default('info')
         .argParser(word(['debug', 'info', 'warn', 'error'])),
     );
+}
+
+export function memoryBudgetOption(): Option {
+  return new Option(
+    '--memory-budget <size>',
+    "for the records of all tasks (default: a quarter of the heap, at most an eighth of the container's memory)",
+  )
+    .env('OTTLA_CONNECT_MEMORY_BUDGET')
+    .argParser(size(1024 * 1024));
 }
 
 export function groupOption(): Option {
@@ -88,6 +98,7 @@ export async function connectOptionsOf(flags: ConnectFlags, files?: readonly str
   return {
     client: clientOptionsOf(flags),
     group: flags.group,
+    memoryBudgetBytes: flags.memoryBudget,
     plugins: (await Promise.all(flags.plugin.map(loadPlugins))).flat(),
     directories: [...own, ...directories('--allow-dir', flags.allowDir)],
     secretDirectories: [...own, ...directories('--secrets-dir', flags.secretsDir)],

@@ -11,7 +11,13 @@ import { notice, printJson, printLines, progressOutput } from '../output/print.t
 import { startProgress } from '../output/progress.ts';
 import { UsageError } from '../usage-error.ts';
 import { counted, repeated, say } from './client-options.ts';
-import { type ConnectFlags, connectOptionsOf, readConnectors, withConnectFlags } from './connect-flags.ts';
+import {
+  type ConnectFlags,
+  connectOptionsOf,
+  memoryBudgetOption,
+  readConnectors,
+  withConnectFlags,
+} from './connect-flags.ts';
 import { addConnectRepairCommands } from './connect-repair.ts';
 import { addConnectRestCommands } from './connect-rest.ts';
 
@@ -37,6 +43,7 @@ export function addConnectCommands(program: Command): void {
   withConnectFlags(connect.command('run <file...>'))
     .description('run the connectors of YAML, JSON or .properties files until Ctrl-C')
     .option('--reset-offsets', 'forget how far they have come, and begin again')
+    .addOption(memoryBudgetOption())
     .action(run);
   withConnectFlags(connect.command('check <file...>'))
     .description('test the settings and the servers of connectors, and name what they cannot carry')
@@ -74,6 +81,7 @@ export function addConnectCommands(program: Command): void {
         duration(1_000, 1),
       ),
     )
+    .addOption(memoryBudgetOption())
     .action(work);
   addConnectRestCommands(connect);
 }

@@ -1,5 +1,6 @@
 /** `admin.diagnose`: collects the state of the cluster and runs all checks. */
 
+import type { Coordination } from '@ottla/coordination';
 import type { BalancerAdmin } from '../balancer-admin.ts';
 import type { MirrorAdmin } from '../mirrors/mirror-admin.ts';
 import type { QueueAdmin } from '../queue-admin.ts';
@@ -10,6 +11,7 @@ import type { UserAdmin } from '../user-admin.ts';
 import type { UseAdmin } from '../uses/use-admin.ts';
 import { checkBalancer, replacedBrokers, withRepairs } from './check-balancer.ts';
 import { checkCluster } from './check-cluster.ts';
+import { checkConnectors } from './check-connectors.ts';
 import { checkDisks } from './check-disks.ts';
 import { checkHosts } from './check-hosts.ts';
 import { checkLeaders } from './check-leaders.ts';
@@ -43,6 +45,7 @@ export async function diagnose(
   admin: Source,
   servers: readonly string[],
   tryAddress: TryAddress,
+  coordination: Pick<Coordination, 'list'>,
 ): Promise<readonly Finding[]> {
   const [health, nodes, topics, { uses }] = await Promise.all([
     admin.describeQuorum(),
@@ -64,6 +67,8 @@ export async function diagnose(
   const balancer = hasBalancer ? await admin.balancer.status().catch(() => undefined) : undefined;
   const storage = await admin.storage.describe().then(checkStorage, () => []);
   const mirrors = await checkMirrors(admin.mirrors);
+  // Keys cannot be read without a metadata leader, or without the right.
+  const connectors = health.quorum === undefined ? [] : await checkConnectors(coordination).catch(() => []);
   // Last, because its metadata refresh closes the connections to nodes that are no brokers.
   // The other checks report a cluster that does not answer.
   const transactions = await admin.transactions.listBlocking().then(checkTransactions, () => []);
@@ -80,6 +85,7 @@ export async function diagnose(
     ...storage,
     ...mirrors,
     ...checkUses(topics, uses),
+    ...connectors,
     ...users,
     ...perNode.flat(),
   ];

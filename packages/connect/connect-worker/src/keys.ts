@@ -1,0 +1,23 @@
+/** The keys of Connect in the coordination service. `cluster/store.ts` lists the folders. */
+import { OttlaClientError } from '@ottla/client-core';
+import type { Coordination, Key } from '@ottla/coordination';
+
+export function keyPathOf(group: string, folder: string, name: string, part?: string | number): string {
+  const escaped = name.replace(/[%/]/g, encodeURIComponent);
+  return `/connect/${group}/${folder}/${escaped}${part === undefined ? '' : `/${part}`}`;
+}
+
+/** By the rest of their paths. The user of `ottla connect run` needs no right on keys, and then sees none. */
+export async function keysBelow(coordination: Coordination, prefix: string): Promise<Map<string, Key>> {
+  const keys = new Map<string, Key>();
+  try {
+    for await (const key of coordination.list(prefix)) keys.set(key.path.slice(prefix.length), key);
+  } catch (error) {
+    if (!isUnauthorized(error)) throw error;
+  }
+  return keys;
+}
+
+export function isUnauthorized(error: unknown): boolean {
+  return error instanceof OttlaClientError && error.kafkaError?.endsWith('AUTHORIZATION_FAILED') === true;
+}
