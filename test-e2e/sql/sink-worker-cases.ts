@@ -5,6 +5,7 @@ import { type Logger, silentLogger } from '@ottla/base';
 import { checkConnector } from '@ottla/connect-worker';
 import { type Cluster, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
+import { checkBacklog } from '../lib/connect-memory.ts';
 import { waitUntil } from '../lib/processes.ts';
 import { whileRunning } from './running.ts';
 import type { Config } from './servers.ts';
@@ -53,6 +54,18 @@ export const sinkWorkerCases: Cases = {
     await sink.run({ 'batch.size': '10' }, () => sink.untilWritten(400));
 
     deepStrictEqual(await trial.run('select n::int, count(*)::int from TO.items group by 1'), [{ n: 1, count: 200 }]);
+  },
+
+  'sink: four tasks with rows of 100 KB fit into 512 MiB': async (trial) => {
+    await using sink = new SinkOnCluster(trial, await startCluster());
+
+    await checkBacklog(
+      sink.client.bootstrapServers,
+      { ...trial.sinkConfig('items'), 'connector.class': 'sql-sink' },
+      100_000,
+    );
+
+    deepStrictEqual(await trial.run('select count(*)::int from TO.items'), [{ count: 6_000 }]);
   },
 
   'sink: tasks that share a topic warn when its keys move': async (trial) => {

@@ -2,6 +2,7 @@
 import { checkKills } from '../connect-s3/kills.ts';
 import { objectCases } from '../connect-s3/objects.ts';
 import { checkParquet, findPyarrow } from '../connect-s3/parquet.ts';
+import { checkBacklog } from '../lib/connect-memory.ts';
 import { findSeaweedFs, SeaweedFs } from '../lib/seaweedfs.ts';
 import { isChosen } from '../lib/settings.ts';
 
@@ -19,6 +20,13 @@ export async function runConnectS3(grpc: string, partitions: number): Promise<st
       name: `C10: ${partitions} partitions and killed workers`,
       run: () => checkKills(store, grpc, partitions),
     });
+    const sink = {
+      ...store.config,
+      'connector.class': 's3-sink',
+      'topics.dir': 'backlog',
+      'rotate.schedule.interval.ms': '10000',
+    };
+    cases.push({ name: 'four tasks with a backlog fit into 512 MiB', run: () => checkBacklog(grpc, sink, 10_000) });
     for (const { name, run } of cases.filter((one) => isChosen(one.name))) {
       const started = performance.now();
       await run().catch((error: unknown) => problems.push(`${name}: ${String(error).slice(0, 3000)}`));

@@ -6,6 +6,7 @@ import { continuingBatches } from '../connect/continuing.ts';
 import { deployedWorkers } from '../connect/deployed.ts';
 import { badRecords, checkNamesProblems, finiteSource, replacedRunIsFenced } from '../connect/foreground.ts';
 import { backPressure, logins, outageAndSecrets } from '../connect/in-process.ts';
+import { crashLoop, deletedTopic } from '../connect/losses.ts';
 import { nodeLoadsNoConnect } from '../connect/not-loaded.ts';
 import { storedSecrets } from '../connect/stored-secrets.ts';
 import { workersTakeOver } from '../connect/takeover.ts';
@@ -22,6 +23,8 @@ const scenarios = {
   logins,
   backPressure,
   workersTakeOver,
+  crashLoop,
+  deletedTopic,
   deployedWorkers,
   nodeLoadsNoConnect,
 };

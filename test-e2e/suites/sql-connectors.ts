@@ -5,11 +5,13 @@ import { adviceCases, mysqlAdviceCases, postgresAdviceCases } from '../sql/advic
 import { commonCases } from '../sql/common-cases.ts';
 import { contractCases } from '../sql/contract-cases.ts';
 import { copyCases, mysqlCopyCases, postgresCopyCases } from '../sql/copy-cases.ts';
+import { mysqlCrossCases, postgresCrossCases } from '../sql/cross-cases.ts';
 import { faultCases, mysqlFaultCases, postgresFaultCases } from '../sql/fault-cases.ts';
 import { guideCases } from '../sql/guide-cases.ts';
 import { healingCases, postgresHealingCases } from '../sql/healing-cases.ts';
 import { generatedCase } from '../sql/histories/comparison.ts';
 import { lossCases } from '../sql/loss-cases.ts';
+import { pipelineCases } from '../sql/pipeline-cases.ts';
 import { repairCases } from '../sql/repair-cases.ts';
 import { replayCases } from '../sql/replay-cases.ts';
 import { chosenSystems, type Server, withServer } from '../sql/servers.ts';
@@ -35,6 +37,8 @@ async function runCases(server: Server): Promise<string[]> {
     ...healingCases,
     ...(server.isPostgres && postgresHealingCases),
     ...repairCases,
+    ...pipelineCases,
+    ...(server.isPostgres ? postgresCrossCases : mysqlCrossCases),
     ...sinkCases,
     ...sinkKeyCases,
     ...(server.isPostgres && { ...poolerCases, ...postgresSinkKeyCases, ...sinkWorkerCases }),

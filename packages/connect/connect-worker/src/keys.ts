@@ -21,3 +21,9 @@ export async function keysBelow(coordination: Coordination, prefix: string): Pro
 export function isUnauthorized(error: unknown): boolean {
   return error instanceof OttlaClientError && error.kafkaError?.endsWith('AUTHORIZATION_FAILED') === true;
 }
+
+/** Deletes the keys below a prefix: those whose paths go on with these `names`, or all. */
+export async function deleteKeys(coordination: Coordination, prefix: string, names?: readonly string[]): Promise<void> {
+  for (const [name, { path }] of await keysBelow(coordination, prefix))
+    if (names?.includes(name) ?? true) await coordination.delete(path);
+}

@@ -96,3 +96,5 @@ export const crashMemoryMs = 600_000;
 export const topicCheckMs = 2_000;
 /** Milliseconds for which a task that stops waits for the write of a key. Then it stops without it. */
 export const lastWriteMsMax = 2_000;
+/** Tables that a source remembers for a topic to which transforms send them. Above: it copies none again when that topic is lost, and warns. */
+export const topicOriginsMax = 2_000;

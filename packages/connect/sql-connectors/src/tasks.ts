@@ -6,6 +6,7 @@ import {
   type Finding,
   type OffsetScope,
   type PluginContext,
+  type Rebuild,
   type SinkComparison,
   type SinkContext,
   type SinkTask,
@@ -26,6 +27,7 @@ import { PostgresWriter } from './postgres/writer.ts';
 import type { ChangeConfig, PollingConfig, ServerConfig, SinkConfig, TypeConfig, UrlConfig } from './settings.ts';
 import { TableComparison } from './sink/comparison.ts';
 import { Offsets } from './sink/offsets.ts';
+import { TableRebuild } from './sink/rebuild.ts';
 import { applyForeignKeys, checkSink, TableSink } from './sink/table-sink.ts';
 import type { Writer } from './sink/writer.ts';
 import { ChangeSource, type SourceParts } from './source/change-source.ts';
@@ -111,6 +113,20 @@ export async function alterSinkOffsets(
   try {
     const offsets = await Offsets.open(writer, config['offsets.table'], context);
     await (changes.length === 0 ? offsets.clear() : offsets.change(changes));
+  } finally {
+    await writer.database.close();
+  }
+}
+
+export async function rebuildTable(
+  config: UrlConfig & SinkConfig,
+  request: Rebuild,
+  context: PluginContext & OffsetScope,
+): Promise<string[]> {
+  const writer = await openWriter(config, context);
+  try {
+    const offsets = await Offsets.open(writer, config['offsets.table'], context);
+    return await new TableRebuild({ config, writer, offsets, request, signal: context.signal }).run();
   } finally {
     await writer.database.close();
   }

@@ -5,6 +5,7 @@ export { sinkBatchRecordsDefault } from './limits.ts';
 export * from './main.ts';
 export * from './parse-config.ts';
 export * from './plugin.ts';
+export type * from './rebuild.ts';
 export * from './record.ts';
 export * from './schema.ts';
 export * from './settings.ts';

@@ -1,5 +1,6 @@
 /** The five kinds of plug-ins. A module exports one of them, or a list, as its default or as `plugins`. */
-import type { Clock, Logger, Timers } from '@ottla/base';
+import type { Clock, Logger, Timers, TopicLife } from '@ottla/base';
+import type { CopyStart, EarlierOffset, Rebuild } from './rebuild.ts';
 import type {
   ConnectRecord,
   JsonObject,
@@ -111,6 +112,8 @@ export interface SourceContext extends TaskContext {
     sample: ConnectRecord,
     options?: { readonly withFormerKeys?: boolean },
   ): AsyncIterable<readonly PublishedRecord[]>;
+  /** The present end of the topic that a record like this one goes to. Undefined if that topic does not exist. */
+  endOf?(sample: ConnectRecord): Promise<CopyStart | undefined>;
   /** Whether the transform `outbox` turns the rows into events, which must not be published again unasked. */
   readonly isOutbox?: boolean;
   /**
@@ -122,7 +125,7 @@ export interface SourceContext extends TaskContext {
 
 /** A record that a source reads back from its topic. */
 export interface PublishedRecord extends Pick<ConnectRecord, 'key' | 'keySchema' | 'value'> {
-  /** Whether the key has other fields than that of the sample, or a number or bytes where that has text. */
+  /** Whether the key has other fields than that of the sample, a number or bytes where that has text, or text where that has bytes. */
   readonly hasFormerKey?: boolean;
 }
 
@@ -133,6 +136,7 @@ export interface SnapshotProgress {
   readonly copied: number;
   readonly deleted: number;
   readonly message?: string | null;
+  readonly start?: CopyStart | null;
 }
 
 export interface SourceTask {
@@ -141,6 +145,13 @@ export interface SourceTask {
    * once. An empty batch makes the worker pause briefly.
    */
   poll(): Promise<SourceBatch>;
+  /** The topics that earlier tasks may have written, by their names before the transforms. The worker watches them while they are idle too. */
+  topics?(): readonly string[];
+  /**
+   * For a source that can publish its data again. The topic, named as before the transforms, lacks records: it was deleted or `replaced`, or
+   * it is compacted and cannot take `keyless` ones. Called between two polls; the result is committed with the last batch.
+   */
+  topicLacksRecords?(topic: string, cause: 'replaced' | 'keyless'): readonly SourcePosition[];
   /** Releases everything. It is called once, after `signal` aborted; a `poll` may still be waiting. */
   stop?(): Awaitable<void>;
 }
@@ -166,6 +177,15 @@ export interface SinkConnector<Declared extends Settings = Settings> extends Con
   start(config: ConfigOf<Declared>, context: SinkContext): Awaitable<SinkTask>;
   /** For `ottla connect verify`. It changes nothing. */
   compare?(config: ConfigOf<Declared>, context: PluginContext): Promise<SinkComparison>;
+  /**
+   * For `ottla connect rebuild`: empties the table of a topic, and stores the offsets from which it is filled again. Resolves with a
+   * sentence for each change. Throws a `ConnectConfigError` to refuse.
+   */
+  rebuild?(
+    config: ConfigOf<Declared>,
+    rebuild: Rebuild,
+    context: PluginContext & OffsetScope,
+  ): Promise<readonly string[]>;
   /** For sinks that store offsets: called before a user changes or deletes (null) them. An empty list deletes all. */
   alterOffsets?(
     config: ConfigOf<Declared>,
@@ -198,8 +218,10 @@ export interface SinkComparison {
 export interface OffsetScope {
   /** The id of the cluster and the consumer group of the connector. */
   readonly reader: string;
-  /** A topic that is deleted and created again has another id. */
+  /** The id of the topic's life. A topic that is restored, or deleted and created again, has another one. */
   topicIdOf(topic: string): Promise<string>;
+  /** That life, with the offsets that it shares with earlier ones. */
+  lifeOf?(topic: string): Promise<TopicLife>;
 }
 
 export interface SinkContext extends TaskContext, OffsetScope {
@@ -225,6 +247,8 @@ export interface SinkTask {
   readonly needsWholeTopics?: boolean;
   /** Partitions were assigned. A sink that stores offsets returns them; other partitions start at the group's offsets. */
   open?(partitions: readonly TopicPartition[]): Awaitable<readonly PartitionOffset[] | void>;
+  /** For a sink that stores offsets: those from earlier lives, of partitions for which `open` has returned none. */
+  earlierOffsets?(partitions: readonly TopicPartition[]): Awaitable<readonly EarlierOffset[]>;
   /** Writes or buffers records, which are in order within each partition. No more are read than fit into a few batches. */
   put(records: readonly SinkRecord[]): Awaitable<void>;
   /**

@@ -17,6 +17,8 @@ export interface ConnectRecord {
   readonly key?: unknown;
   /** The type of the key. Undefined: it has no schema. */
   readonly keySchema?: Schema | undefined;
+  /** For a source's record without a key: the key that it gets if its topic is compacted, and would refuse it. */
+  readonly compactionKey?: { readonly key: unknown; readonly keySchema: Schema | undefined } | undefined;
   /** Null: a tombstone. */
   readonly value: unknown;
   /** The type of the value. Undefined: it has no schema. */
@@ -63,12 +65,16 @@ export function sourcePartitionKey(partition: JsonObject): string {
 }
 
 /** Whether a key that was read back is from before its table got another one. See `PublishedRecord.hasFormerKey`. */
-export function isFormerKey(key: unknown, present: Schema | undefined): boolean {
+export function isFormerKey(key: unknown, present: Schema | undefined, stored?: Schema): boolean {
   if (typeof key !== 'object' || key === null || ArrayBuffer.isView(key) || present?.type !== 'struct') return false;
   const parts = new Map<string, unknown>(Object.entries(key));
   const isNoText = (name: string): boolean =>
     ['number', 'bigint'].includes(typeof parts.get(name)) || ArrayBuffer.isView(parts.get(name));
+  // Without its schema, text may be the Base64 of the present bytes.
+  const wasText = (name: string): boolean =>
+    stored?.type === 'struct' && stored.fields.some((one) => one.name === name && one.schema.type === 'string');
   return (
+    present.fields.some(({ name, schema }) => schema.type === 'bytes' && schema.name === undefined && wasText(name)) ||
     parts.size !== present.fields.length ||
     present.fields.some(({ name, schema }) => !parts.has(name) || (schema.type === 'string' && isNoText(name)))
   );

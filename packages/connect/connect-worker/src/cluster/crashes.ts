@@ -9,7 +9,6 @@ import type { TaskStatus } from '../tasks/supervisor.ts';
 import { unlessAborted } from '../tasks/task-run.ts';
 import type { Start, Store } from './store.ts';
 
-
 interface CrashParts {
   readonly store: Store;
   readonly name: string;

@@ -1,11 +1,12 @@
 /** The operations of the REST API on connectors. Any worker performs them on the shared keys, so none forwards a request. */
 import { randomUUID } from 'node:crypto';
-import { ottlaVersion } from '@ottla/base';
+import { messageOf, ottlaVersion } from '@ottla/base';
 import { type ConfigProblem, createPluginContext, type RawConfig, type SourcePosition } from '@ottla/connect';
 import { HttpError } from '@ottla/http-guards';
 import type { Claim, Entry, Store, StoredConnector, TargetState } from '../cluster/store.ts';
 import { masked, unmasked } from '../config/masking.ts';
 import { type Pipeline, pipelineOf, planPipeline } from '../config/pipeline.ts';
+import { deleteKeys, keyPathOf } from '../keys.ts';
 import { backoffMsMin, connectorNameCharsMax, taskStopMsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
 import { alterOffsets, readOffsets } from '../tasks/operations.ts';
@@ -163,7 +164,13 @@ export class Connectors {
     await this.get(name);
     const paths = [this.store.pathOf('configs', name), this.store.pathOf('topics', name)];
     await this.store.coordination.transaction({ operations: paths.map((path) => ({ kind: 'delete', path })) });
-    for (const { key } of await this.store.list('starts', name)) await this.store.coordination.delete(key.path);
+    const { admin, coordination, group } = this.#runtime;
+    for (const folder of ['starts', 'rebuilds']) await deleteKeys(coordination, keyPathOf(group, folder, name, ''));
+    await admin.uses
+      .withdraw({ kind: 'connector', name: `${group}/${name}` })
+      .catch((error: unknown) =>
+        this.#runtime.logger.warn('connect.worker.update.failed', { reason: messageOf(error) }),
+      );
   }
 
   async offsets(name: string): Promise<unknown> {

@@ -3,6 +3,7 @@ import { isError, ThrottledLog } from '@ottla/base';
 import { DataError, isRetriable, warn } from '@ottla/connect';
 import { type Bytes, type Encoded, plainBytes, type Stage } from './stages.ts';
 import { codeOf, type TaskRun, traceOf } from './task-run.ts';
+import { rebuildCommandOf } from './topics.ts';
 
 export interface BadRecord {
   readonly topic: string;
@@ -42,8 +43,13 @@ export class BadRecords {
         offset === undefined
           ? `A record for ${topic}`
           : `The record at offset ${offset} of ${topic}, partition ${partition ?? 0},`;
+      const command = stage === 'TASK_PUT' ? rebuildCommandOf(this.#run.spec.runtime, pipeline, topic) : undefined;
+      const rebuild =
+        command === undefined
+          ? ''
+          : ` To lose no row, correct the value at its source if it is wrong, and then run: ${command}`;
       throw new DataError(
-        `${place} failed in ${stage}: ${reason.replace(/\.?$/, '.')} To skip such records, set errors.tolerance to all, and errors.deadletterqueue.topic.name.`,
+        `${place} failed in ${stage}: ${reason.replace(/\.?$/, '.')} To skip such records, set errors.tolerance to all, and errors.deadletterqueue.topic.name.${rebuild}`,
       );
     }
     events.skipped();

@@ -9,6 +9,7 @@ import {
 } from '@ottla/connect';
 import type { OffsetToCommit } from '@ottla/consumer';
 import type { Pipeline } from '../config/pipeline.ts';
+import { deleteKeys, keyPathOf } from '../keys.ts';
 import { checkMsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
 import { historyOf, missedWarningOf } from './missed-records.ts';
@@ -105,10 +106,12 @@ export async function alterOffsets(
   const all = changes ?? (await readOffsets(runtime, pipeline)).map(({ partition }) => ({ partition, offset: null }));
   if (plugin.kind === 'source') {
     await ask((context) => plugin.alterOffsets?.(config, all, context));
+    const records = all.map((one) => positions.recordOf(one));
+    if (changes === undefined)
+      for (const topic of (await positions.readWithTopics()).topics.keys())
+        records.push(positions.recordOfTopic(topic, null));
     const producer = positions.producerOf(0);
-    await producer
-      .transaction((open) => open.sendMany(all.map((one) => positions.recordOf(one))))
-      .finally(() => producer.close());
+    await producer.transaction((open) => open.sendMany(records)).finally(() => producer.close());
     return;
   }
   const offsets = all.map(sinkOffsetOf);
@@ -118,6 +121,9 @@ export async function alterOffsets(
     throw new ConnectConfigError(`The group ${group} still has members. Stop them, or wait for their session timeout.`);
   const scope = await offsetScopeOf(runtime, pipeline);
   await ask((context) => plugin.alterOffsets?.(config, changes === undefined ? [] : offsets, { ...context, ...scope }));
+  const topics = changes && offsets.map(({ topic }) => topic);
+  for (const folder of ['lives', 'rebuilds'])
+    await deleteKeys(runtime.coordination, keyPathOf(runtime.group, folder, pipeline.name, ''), topics);
   const kept = offsets.flatMap(({ offset, ...place }) => (offset === null ? [] : [{ ...place, offset }]));
   const deleted = offsets.filter(({ offset }) => offset === null);
   if (kept.length > 0) await runtime.admin.setGroupOffsets(group, kept);

@@ -8,6 +8,16 @@ import type { Runtime } from '../runtime.ts';
 import type { Bytes, Encoded } from './stages.ts';
 import { ensureTopic, positionsTopicOf } from './topics.ts';
 
+/** A topic that has records of the source. The positions are valid only for the topic with this id. */
+export interface WrittenTopic {
+  /** Empty while the topic is deleted. A restore of the whole cluster keeps it, and takes the positions back together with the records. */
+  readonly topicId: string;
+  /** The topics of its records before the transforms. */
+  readonly origins: readonly string[];
+  /** When its records were found lost, if the source cannot publish them again. */
+  readonly lostAtMs?: number | undefined;
+}
+
 export class Positions {
   readonly #runtime: Runtime;
   readonly #connector: string;
@@ -53,8 +63,20 @@ export class Positions {
     };
   }
 
-  /** The committed positions. It waits for transactions that are open at the call, so it misses no earlier commit. */
+  /** The key has null for the connector, so that no reader takes the record for a position. */
+  recordOfTopic(topic: string, written: WrittenTopic | null): Encoded {
+    const key = Buffer.from(JSON.stringify([null, { topic }]));
+    return { topic: this.#topic, partition: 0, key, value: written && Buffer.from(JSON.stringify(written)) };
+  }
+
   async read(signal?: AbortSignal): Promise<SourcePosition[]> {
+    return (await this.readWithTopics(signal)).positions;
+  }
+
+  /** The committed positions. It waits for transactions that are open at the call, so it misses no earlier commit. */
+  async readWithTopics(
+    signal?: AbortSignal,
+  ): Promise<{ positions: SourcePosition[]; topics: Map<string, WrittenTopic> }> {
     const place = { topic: this.#topic, partition: 0 };
     const endOffset = await this.#endOffset();
     const { clock } = createPluginContext();
@@ -78,10 +100,14 @@ export class Positions {
     } finally {
       await consumer.close();
     }
-    return [...latest].flatMap(([key, value]) => {
-      const [connector, partition] = JSON.parse(key) as [string, JsonObject];
-      return connector === this.#connector ? [{ partition, offset: JSON.parse(value) as JsonObject }] : [];
-    });
+    const positions: SourcePosition[] = [];
+    const topics = new Map<string, WrittenTopic>();
+    for (const [key, value] of latest) {
+      const [connector, partition] = JSON.parse(key) as [string | null, JsonObject];
+      if (connector === this.#connector) positions.push({ partition, offset: JSON.parse(value) as JsonObject });
+      if (connector === null) topics.set(partition['topic'] as string, JSON.parse(value) as WrittenTopic);
+    }
+    return { positions, topics };
   }
 
   async #endOffset(): Promise<number> {

@@ -18,7 +18,9 @@ import { deadLetterBytesMax, decodedRecordsPerTurn, sinkCallMsMax } from '../lim
 import { BadRecords } from './bad-records.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { historyOf, metadataOf, missedWarningOf, type ReadHistory, withGap } from './missed-records.ts';
+import { serveRebuilds } from './rebuilds.ts';
 import { SinkInput } from './sink-input.ts';
+import { SinkLives } from './sink-lives.ts';
 import { SinkTopics } from './sink-topics.ts';
 import { type Bytes, Origin, Stages, type StoredRecord } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
@@ -28,6 +30,7 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
   const { runtime, pipeline } = run.spec;
   const { common } = pipeline;
   const stages = await Stages.create(run);
+  await serveRebuilds(run, connector, stages);
   const bad = new BadRecords(run);
   let producer: Producer<Bytes, Bytes> | undefined;
   if (bad.topic !== undefined) {
@@ -72,7 +75,7 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
     hasWholeTopics,
     needsKeyOrder: sink.needsKeyOrder === true,
   });
-  const flow = new SinkFlow({ run, stages, letters, sink, consumer, topics, input });
+  const flow = new SinkFlow({ run, stages, letters, sink, consumer, topics, input, lives: new SinkLives(run, sink) });
   run.started();
   await flow.run();
   return false;
@@ -86,12 +89,15 @@ interface FlowParts {
   readonly consumer: Consumer;
   readonly topics: SinkTopics;
   readonly input: SinkInput;
+  readonly lives: SinkLives;
 }
 
 interface Owned extends TopicPartition {
   /** Behind the records that the sink has been given. */
   offset: number | undefined;
   committed: number | undefined;
+  /** Behind the records that the sink has stored. A deleted topic takes no commit. */
+  flushed?: number;
   /** The offset of the group at the assignment. */
   readonly startOffset: number;
   /** The number of the last postponement that has rewound it. */
@@ -190,8 +196,17 @@ class SinkFlow {
       throw new ConnectConfigError('topics.regex matches the dead-letter topic. Change one of them.');
     const stored = (await run.retrying(() => sink.open?.(partitions))) ?? [];
     const committed = partitions.length === 0 ? [] : await consumer.committed(partitions);
+    const placed = new Set(stored.map(partitionKey));
+    const carried = await this.#parts.lives.open(
+      partitions,
+      partitions.filter((one) => !placed.has(partitionKey(one))),
+    );
+    // A restore brings back the offsets of its point. They are ahead of the carried ones only if the sink had come that far.
+    const ofGroup = new Map(partitions.map((one, index) => [partitionKey(one), committed[index]?.offset ?? -1]));
+    const starts = [...stored, ...carried.filter((one) => one.offset > (ofGroup.get(partitionKey(one)) ?? -1))];
+    this.#parts.topics.assignmentChanged();
     const assigned = new Set(consumer.assignment().map(partitionKey));
-    for (const one of stored) if (assigned.has(partitionKey(one))) consumer.seek(one, one.offset);
+    for (const one of starts) if (assigned.has(partitionKey(one))) consumer.seek(one, one.offset);
     for (const [index, { topic, partition }] of partitions.entries()) {
       this.#parts.input.assign({ topic, partition });
       this.#owned.set(partitionKey({ topic, partition }), {
@@ -207,12 +222,17 @@ class SinkFlow {
   }
 
   async #close(partitions: readonly TopicPartition[]): Promise<void> {
+    const flushed: PartitionOffset[] = [];
     for (const place of partitions) {
+      const offset = this.#owned.get(partitionKey(place))?.flushed;
+      if (offset !== undefined) flushed.push({ ...place, offset });
       this.#owned.get(partitionKey(place))?.warning?.end();
       this.#owned.delete(partitionKey(place));
       this.#parts.input.revoke(place);
     }
     if (partitions.length > 0) await this.#parts.sink.close?.(partitions);
+    await this.#parts.lives.close(flushed);
+    this.#parts.topics.assignmentChanged();
   }
 
   async #put(part: readonly StoredRecord[], batch: readonly StoredRecord[]): Promise<void> {
@@ -304,6 +324,7 @@ class SinkFlow {
     for (const owned of this.#owned.values()) this.#showLoss(owned);
     const changed = allowed.flatMap((one) => {
       const owned = this.#owned.get(partitionKey(one));
+      if (owned !== undefined) owned.flushed = one.offset;
       return owned === undefined || owned.committed === one.offset
         ? []
         : { ...one, metadata: metadataOf(owned.history) };

@@ -2,17 +2,26 @@
 import { partitionOfKey } from '@ottla/base';
 import { topicListMs } from '../limits.ts';
 import type { TaskRun } from './task-run.ts';
+import { declareUses, readsTopic } from './topics.ts';
 
 export class SinkTopics {
   readonly hasWholeTopics: boolean;
   readonly #run: TaskRun;
   #dueMs = 0;
   #subscribed = '';
+  /** Counts the assignments. A pattern may match further topics after each. */
+  #assignments = 0;
+  #declaredAssignments = -1;
 
   constructor(run: TaskRun, needsWholeTopics: boolean) {
     const { common, taskCount } = run.spec.pipeline;
     this.#run = run;
     this.hasWholeTopics = taskCount === 1 || needsWholeTopics || common['tasks.assignment'] === 'topics';
+    run.repeat(() => this.#declare());
+  }
+
+  assignmentChanged(): void {
+    this.#assignments += 1;
   }
 
   /** Whether the task has had topics. There may be more tasks than topics. */
@@ -27,6 +36,15 @@ export class SinkTopics {
     if (['', this.#subscribed].includes(String(wanted))) return undefined;
     this.#subscribed = String(wanted);
     return wanted;
+  }
+
+  async #declare(): Promise<void> {
+    const { runtime, pipeline, stopping } = this.#run.spec;
+    const assignments = this.#assignments;
+    if (assignments === this.#declaredAssignments) return;
+    const topics = (await runtime.admin.listTopics()).flatMap(({ name }) => (readsTopic(pipeline, name) ? name : []));
+    if (!stopping.aborted) await declareUses(runtime, pipeline, topics);
+    this.#declaredAssignments = assignments;
   }
 
   async #wanted(): Promise<readonly string[] | RegExp> {

@@ -5,6 +5,7 @@ import { OttlaClientError } from '@ottla/client-core';
 import {
   ConnectConfigError,
   type ConnectRecord,
+  type CopyStart,
   createPluginContext,
   DataError,
   isFormerKey,
@@ -17,12 +18,12 @@ import {
 import { Consumer } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
 import { requestPollMs } from '../limits.ts';
-import { type ConnectOptions, createRuntime } from '../runtime.ts';
+import { type ConnectOptions, createRuntime, type Runtime } from '../runtime.ts';
 import { Positions } from './positions.ts';
 import type { Bytes, Stages } from './stages.ts';
 import type { TaskRun } from './task-run.ts';
 import { offsetsOf, TopicReader } from './topic-reader.ts';
-import { positionsTopicOf } from './topics.ts';
+import { lifeOf, positionsTopicOf } from './topics.ts';
 
 export interface SnapshotOptions extends ConnectOptions {
   /** Ends the wait. The request stays stored. */
@@ -113,6 +114,32 @@ export async function followRequests(
   };
 }
 
+/** See `SourceContext.endOf`. */
+export function endOfTopicLike(run: TaskRun, stages: Stages, sample: ConnectRecord): Promise<CopyStart | undefined> {
+  return copyStartOf(run.spec.runtime, transformed(stages, sample)?.topic ?? sample.topic, 'latest').catch(
+    (error: unknown) => {
+      // A transform may choose the topic by values, which the sample lacks.
+      if (isRefusal(error)) return undefined;
+      throw error;
+    },
+  );
+}
+
+/** Undefined if the topic does not exist. */
+export async function copyStartOf(
+  runtime: Runtime,
+  topic: string,
+  which: 'earliest' | 'latest',
+): Promise<CopyStart | undefined> {
+  const offsets: number[] = [];
+  for (const { partition, offset } of await offsetsOf(runtime, topic, which)) offsets[partition] = offset;
+  return offsets.length === 0 ? undefined : { topic, lifeId: (await lifeOf(runtime.admin, topic)).id, offsets };
+}
+
+function isRefusal(error: unknown): boolean {
+  return error instanceof OttlaClientError && /AUTHORIZATION_FAILED$|^INVALID_TOPIC/.test(error.kafkaError ?? '');
+}
+
 /** See `SourceContext.published`. */
 export async function* publishedLike(
   run: TaskRun,
@@ -142,7 +169,7 @@ export async function* publishedLike(
           ? ['name', 'db', 'schema', 'table'].some((part) => source[part] !== own?.[part])
           : value.value !== null && writesEvents;
         // The last writer of a key owns it.
-        const hasFormerKey = retiresKeys && isFormerKey(key.value, sample.keySchema);
+        const hasFormerKey = retiresKeys && isFormerKey(key.value, sample.keySchema, key.schema);
         const isKnownForm = hasFormerKey || hasFieldsOf(key.value, sample);
         if (isForeign && isKnownForm) records.push({ key: key.value, value: null, hasFormerKey });
         if (isForeign || (isHidden && value.value === null)) continue;
@@ -153,9 +180,7 @@ export async function* publishedLike(
       yield records;
     }
   } catch (cause) {
-    const isRefused =
-      cause instanceof OttlaClientError && /AUTHORIZATION_FAILED$|^INVALID_TOPIC/.test(cause.kafkaError ?? '');
-    throw isRefused ? new DataError(`the worker may not read ${topic}.`, { cause }) : cause;
+    throw isRefusal(cause) ? new DataError(`the worker may not read ${topic}.`, { cause }) : cause;
   }
 }
 

@@ -13,7 +13,7 @@ import {
   sourcePartitionKey,
 } from '@ottla/connect';
 import type { Producer, Transaction } from '@ottla/producer';
-import { isTopicName, topicSettingsOf } from '../config/pipeline.ts';
+import { isTopicName } from '../config/pipeline.ts';
 import {
   deadLetterBytesMax,
   idlePauseMs,
@@ -25,16 +25,19 @@ import {
 import { BadRecords, sizeOf } from './bad-records.ts';
 import { KeyChanges } from './key-changes.ts';
 import { Positions } from './positions.ts';
-import { followRequests, publishedLike } from './snapshots.ts';
+import { endOfTopicLike, followRequests, publishedLike, transformed } from './snapshots.ts';
+import { SourceTopics } from './source-topics.ts';
 import { type Bytes, type Encoded, type Stage, Stages } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
-import { ensureDeadLetterTopic, ensureTopic } from './topics.ts';
+import { ensureDeadLetterTopic } from './topics.ts';
 
 /** The batches for the next transaction. */
 class Queue {
   readonly records: Encoded[] = [];
   readonly positions = new Map<string, SourcePosition>();
   readonly acknowledgements: (() => unknown)[] = [];
+  /** For the topic of the positions. */
+  readonly topicRecords: Encoded[] = [];
   letters = 0;
   /** Of keys and values. */
   payloadBytes = 0;
@@ -43,7 +46,7 @@ class Queue {
   isClosed = false;
 
   get bytes(): number {
-    const items = this.records.length + this.positions.size + this.acknowledgements.length;
+    const items = this.records.length + this.topicRecords.length + this.positions.size + this.acknowledgements.length;
     return this.payloadBytes + this.headerBytes + queuedItemBytes * items;
   }
 }
@@ -62,7 +65,8 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
   // After the fence no predecessor can commit, so the positions that are read next are final.
   await producer.initTransactions();
   const requestsOf = connector.takesSnapshots === true ? await followRequests(run) : undefined;
-  const known = await positions.read(run.context.signal);
+  const { positions: known, topics: written } = await positions.readWithTopics(run.context.signal);
+  const isOutbox = pipeline.steps.some((step) => step.plugin.name === 'outbox');
   const keyChanges = connector.takesSnapshots === true ? new KeyChanges() : undefined;
   const flow = new SourceFlow({ run, stages, bad, positions, producer, keyChanges }, known);
   const offsets = new Map(known.map(({ partition, offset }) => [sourcePartitionKey(partition), offset]));
@@ -73,12 +77,15 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
     position: (partition) => offsets.get(sourcePartitionKey(partition)) ?? undefined,
     reject: (record, error) => flow.skip(record, 'TASK_POLL', error),
     published: (sample, options) => publishedLike(run, stages, sample, options?.withFormerKeys),
-    isOutbox: pipeline.steps.some((step) => step.plugin.name === 'outbox'),
+    endOf: (sample) => endOfTopicLike(run, stages, sample),
+    isOutbox,
     ...(requestsOf && { snapshotRequests: requestsOf(known) }),
   });
   run.defer(() => source.stop?.());
+  const topics = new SourceTopics({ run, positions, source, isOutbox }, written);
+  await topics.start((topic) => transformed(stages, { topic, value: {} })?.topic);
   run.started();
-  return flow.run(source);
+  return flow.run(source, topics);
 }
 
 interface FlowParts {
@@ -95,7 +102,6 @@ class SourceFlow {
   readonly #parts: FlowParts;
   /** The last queued offset of each partition, as JSON. An idle source that repeats it causes no transaction. */
   readonly #offsets: Map<string, string>;
-  readonly #topics = new Set<string>();
   #queue = new Queue();
   /** The dead letters of the batch that is being polled or converted. */
   #letters: Encoded[] = [];
@@ -112,8 +118,8 @@ class SourceFlow {
   }
 
   /** If the reader fails, the batches before the failure are still committed. */
-  async run(source: SourceTask): Promise<boolean> {
-    const reading = unlessAborted(this.#read(source), this.#parts.run.spec.stopping);
+  async run(source: SourceTask, topics: SourceTopics): Promise<boolean> {
+    const reading = unlessAborted(this.#read(source, topics), this.#parts.run.spec.stopping);
     const end = (): void => {
       this.#isReading = false;
       this.#changed();
@@ -130,18 +136,20 @@ class SourceFlow {
     if (letter !== undefined) this.#letters.push(letter);
   }
 
-  async #read(source: SourceTask): Promise<boolean> {
+  async #read(source: SourceTask, topics: SourceTopics): Promise<boolean> {
     const { run } = this.#parts;
-    const isReading = (): boolean => this.#isReading;
+    const isReading = (): boolean => this.#isReading && !run.context.signal.aborted;
     while (isReading()) {
       if (this.#queue.bytes >= run.spec.runtime.memory.share.queueBytes || this.#queue.isClosed) {
         await this.#change();
         continue;
       }
       const batch = await run.retrying(() => source.poll());
-      const records = isReading() ? await this.#convert(batch.records) : [];
+      const records = isReading() ? await this.#convert(batch.records, topics) : [];
       if (!isReading()) break;
-      const isNew = this.#enqueue(batch, records);
+      const changes = topics.takeChanges();
+      this.#queue.topicRecords.push(...changes.records);
+      const isNew = this.#enqueue({ ...batch, positions: [...(batch.positions ?? []), ...changes.positions] }, records);
       if (batch.done === true) return true;
       // The writer's responses need a turn of the event loop, also if the source never waits.
       await (isNew ? new Promise<void>((resolve) => run.context.timers.soon(resolve)) : run.context.sleep(idlePauseMs));
@@ -149,7 +157,7 @@ class SourceFlow {
     return false;
   }
 
-  async #convert(records: readonly ConnectRecord[]): Promise<Encoded[]> {
+  async #convert(records: readonly ConnectRecord[], topics: SourceTopics): Promise<Encoded[]> {
     const { run, stages, keyChanges } = this.#parts;
     const converted: Encoded[] = [];
     for (const record of records) {
@@ -163,12 +171,16 @@ class SourceFlow {
           encoded = await run.retrying(() => stages.encode(record));
         }
         if (encoded === null) continue;
-        this.#check(encoded);
+        this.#check(encoded, topics.has(encoded.topic, record.topic));
       } catch (error) {
         this.skip(record, stages.stage, error);
         continue;
       }
-      if (!this.#topics.has(encoded.topic)) await this.#addTopic(encoded.topic);
+      if (!topics.has(encoded.topic, record.topic)) await topics.add(encoded, record);
+      if (encoded.key !== null && topics.isRestoring(encoded.topic)) continue;
+      const needsKey = encoded.key === null && topics.isCompacted(encoded.topic);
+      if (needsKey !== false && (await needsKey)) encoded = await this.#withKey(record, topics);
+      if (encoded === null) continue;
       keyChanges?.add(record, encoded);
       converted.push(encoded);
     }
@@ -176,14 +188,14 @@ class SourceFlow {
   }
 
   /** The producer would fail the whole transaction for such a record. */
-  #check(record: Encoded): void {
+  #check(record: Encoded, isKnownTopic: boolean): void {
     const bytesMax = this.#parts.run.spec.pipeline.common['producer.override.max.request.size'];
     this.#parts.stages.stage = 'KAFKA_PRODUCE';
     if (sizeOf(record) > bytesMax)
       throw new DataError(
         `It has ${sizeOf(record)} bytes, more than producer.override.max.request.size (${bytesMax}).`,
       );
-    if (!this.#topics.has(record.topic) && !isTopicName(record.topic))
+    if (!isKnownTopic && !isTopicName(record.topic))
       throw new DataError(
         `Its topic would be ${JSON.stringify(record.topic)}. The name of a topic has 1 to 249 letters, digits, dots, dashes or underscores.`,
       );
@@ -191,13 +203,23 @@ class SourceFlow {
       throw new DataError('Its timestamp is no number of milliseconds since 1970.');
   }
 
-  async #addTopic(topic: string): Promise<void> {
-    const { runtime, pipeline, events } = this.#parts.run.spec;
-    const bytesMax = pipeline.common['producer.override.max.request.size'];
-    const size = bytesMax > 1_048_576 ? { 'max.message.bytes': String(bytesMax + 1_024) } : {};
-    await ensureTopic(runtime.admin, topic, { ...size, ...topicSettingsOf(pipeline, topic) });
-    this.#topics.add(topic);
-    events.usesTopic(pipeline.scrubber.text(topic));
+  /** A compacted topic would refuse the whole transaction for a record without a key, again after each start. Null if it is left out. */
+  async #withKey(record: ConnectRecord, topics: SourceTopics): Promise<Encoded | null> {
+    const { run, stages, bad } = this.#parts;
+    const keyed =
+      record.compactionKey && (await run.retrying(() => stages.encode({ ...record, ...record.compactionKey })));
+    if (keyed !== undefined && keyed?.key !== null) return keyed;
+    if (!topics.mayDrop || (bad.topic !== undefined && run.spec.pipeline.common['errors.tolerance'] === 'all'))
+      this.skip(
+        record,
+        'KAFKA_PRODUCE',
+        new DataError(
+          'It has no key, and its topic is compacted. Give it a key, or give the topic cleanup.policy=delete.',
+        ),
+      );
+    else run.spec.events.skipped();
+    if (topics.mayDrop) topics.droppedKeyless(record.topic);
+    return null;
   }
 
   /** Adds a whole batch in one step. Returns whether it had records or new positions. */
@@ -260,6 +282,7 @@ class SourceFlow {
       this.#queue = new Queue();
       this.#changed();
       for (const position of queue.positions.values()) queue.records.push(positions.recordOf(position));
+      queue.records.push(...queue.topicRecords);
       if (queue.records.length > 0) await this.#sendRecords(open, queue.records.splice(0));
       run.spec.events.moved(count, queue.payloadBytes);
       for (const acknowledge of queue.acknowledgements) acknowledgements.push(acknowledge);

@@ -1,7 +1,7 @@
 /** Keeps one task running: after a failure it shows the cause, waits, and starts the task again. */
 import { createPluginContext, isRetriable, type RawConfig } from '@ottla/connect';
 import { type Pipeline, pipelineOf } from '../config/pipeline.ts';
-import { healthyAfterMs, statusWarningsMax, traceCharsMax } from '../limits.ts';
+import { backoffMsMin, healthyAfterMs, statusWarningsMax, traceCharsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
 import { runSink } from './sink-run.ts';
 import { runSource } from './source-run.ts';
@@ -71,7 +71,13 @@ export class Supervisor {
         this.status = { ...this.status, warnings: undefined };
         const run = new TaskRun({ runtime: this.#runtime, pipeline, task, stopping, events: this.#events() });
         await run.perform(() => (plugin.kind === 'source' ? runSource(run, plugin) : runSink(run, plugin)));
-        break;
+        if (run.restartReason === undefined) break;
+        this.#runtime.logger.info('connect.task.restarted', {
+          connector,
+          task,
+          reason: pipeline.scrubber.text(run.restartReason),
+        });
+        await context.sleep(backoffMsMin);
       } catch (error) {
         const trace = traceOf(error, pipeline);
         if (this.#options.isFatal?.(error) === true) return trace;

@@ -1,8 +1,8 @@
 /** One attempt of a task, from its start to its stop or failure: what sources and sinks have in common. */
-import { isError, messageOf } from '@ottla/base';
+import { isError, messageOf, ThrottledLog } from '@ottla/base';
 import { createPluginContext, isRetriable, type TaskContext } from '@ottla/connect';
 import type { Pipeline } from '../config/pipeline.ts';
-import { backoffMsMin, taskStopMsMax, traceCharsMax } from '../limits.ts';
+import { backoffMsMin, taskStopMsMax, topicCheckMs, traceCharsMax } from '../limits.ts';
 import type { Runtime } from '../runtime.ts';
 
 export interface TaskEvents {
@@ -28,6 +28,8 @@ export class TaskRun {
   readonly spec: TaskSpec;
   /** Its signal aborts when the run ends, or if it does not end in time. */
   readonly context: TaskContext;
+  /** Set if the run has ended so that the task starts again. */
+  restartReason: string | undefined;
   readonly #abort = new AbortController();
   readonly #cleanUps: (() => unknown)[] = [];
   #isStarted = false;
@@ -68,6 +70,28 @@ export class TaskRun {
     if (this.context.signal.aborted) void this.#release(cleanUp);
     else this.#cleanUps.push(cleanUp);
     this.context.signal.throwIfAborted();
+  }
+
+  /** Ends the run at once, also while it waits for a topic that is gone. The next one continues at the committed positions. */
+  restart(reason: string): void {
+    if (!this.context.signal.aborted) this.restartReason = reason;
+    this.#abort.abort();
+  }
+
+  /** Repeats a check beside the work, until the run ends. A failure is only logged. */
+  repeat(check: () => Promise<void>): void {
+    const { context } = this;
+    const log = new ThrottledLog(context.logger, context.clock);
+    const failed = (error: unknown): void => {
+      if (!context.signal.aborted) log.warn('check', 'connect.topics.check.failed', { reason: messageOf(error) });
+    };
+    const loop = async (): Promise<void> => {
+      while (!context.signal.aborted) {
+        await check().catch(failed);
+        await context.sleep(topicCheckMs);
+      }
+    };
+    void loop();
   }
 
   started(): void {

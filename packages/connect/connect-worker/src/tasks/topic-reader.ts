@@ -32,6 +32,11 @@ export class TopicReader {
     this.#signal = signal;
   }
 
+  /** The next read begins at these offsets. */
+  seek(offsets: readonly PartitionOffset[]): void {
+    for (const { topic, partition, offset } of offsets) this.#next.set(`${topic}/${partition}`, offset);
+  }
+
   /** The records behind those of the last call, at least up to the present end. It waits for open transactions. */
   async *read(topic: string): AsyncGenerator<readonly StoredRecord[]> {
     const nextOf = (partition: number): number | undefined => this.#next.get(`${topic}/${partition}`);

@@ -1,6 +1,6 @@
 /** Creates the topics that tasks write, and names those that belong to a connector. */
-import type { Admin } from '@ottla/admin';
-import { murmur2 } from '@ottla/base';
+import type { Admin, TopicDescription } from '@ottla/admin';
+import { murmur2, type TopicLife } from '@ottla/base';
 import { OttlaClientError } from '@ottla/client-core';
 import { ConnectConfigError, type OffsetScope, type RawConfig } from '@ottla/connect';
 import type { Pipeline } from '../config/pipeline.ts';
@@ -48,10 +48,52 @@ export function consumerGroupOf(group: string, { name, common }: Pipeline): stri
 export async function offsetScopeOf({ admin, group }: Runtime, pipeline: Pipeline): Promise<OffsetScope> {
   return {
     reader: `${(await admin.describeCluster()).clusterId}/${consumerGroupOf(group, pipeline)}`,
-    topicIdOf: async (topic) => {
-      const [described] = await admin.describeTopics([topic], { sizes: false });
-      if (described === undefined) throw new Error(`The cluster has not described the topic ${topic}.`);
-      return described.topicId;
-    },
+    topicIdOf: async (topic) => (await lifeOf(admin, topic)).id,
+    lifeOf: (topic) => lifeOf(admin, topic),
   };
+}
+
+export async function lifeOf(admin: Admin, topic: string): Promise<TopicLife> {
+  const described = await findTopic(admin, topic);
+  if (described === undefined) throw new Error(`The topic ${topic} does not exist.`);
+  return described.life;
+}
+
+/** Undefined if the topic does not exist. */
+export async function findTopic(admin: Admin, topic: string, sizes = false): Promise<TopicDescription | undefined> {
+  try {
+    return (await admin.describeTopics([topic], { sizes }))[0];
+  } catch (error) {
+    if (error instanceof OttlaClientError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return undefined;
+    throw error;
+  }
+}
+
+/** Whether a sink subscribes to a topic. */
+export function readsTopic({ common }: Pipeline, topic: string): boolean {
+  return common.topics.includes(topic) || new RegExp(`^(?:${common['topics.regex'] ?? ''})$`).test(topic);
+}
+
+/** Tells the cluster all topics of a connector, so that a command which deletes or replaces one can name it. */
+export async function declareUses(
+  { admin, group }: Runtime,
+  pipeline: Pipeline,
+  names: readonly string[],
+): Promise<void> {
+  const isSource = pipeline.plugin.kind === 'source';
+  const letters = pipeline.common['errors.deadletterqueue.topic.name'] ?? '';
+  const roles = new Map<string, 'reads' | 'writes' | 'owns'>(
+    names.map((name) => [name, isSource ? 'writes' : 'reads']),
+  );
+  if (letters !== '') roles.set(letters, 'writes');
+  if (isSource) roles.set(positionsTopicOf(group, pipeline.name), 'owns');
+  const topics = [...roles].map(([topic, role]) => ({ topic, role }));
+  await admin.uses.declare({ kind: 'connector', name: `${group}/${pipeline.name}`, topics });
+}
+
+/** Undefined if the connector cannot rebuild a table. */
+export function rebuildCommandOf({ group }: Runtime, { plugin, name }: Pipeline, topic: string): string | undefined {
+  if (plugin.kind !== 'sink' || plugin.rebuild === undefined) return undefined;
+  const word = /^[\w.-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`;
+  return `ottla connect rebuild ${word} ${topic}${group === 'connect' ? '' : ` --group ${group}`} --execute`;
 }

@@ -12,6 +12,7 @@ import { pipelineOf } from '../config/pipeline.ts';
 import { verifyNotesMax, verifyWaitMsDefault } from '../limits.ts';
 import { type ConnectOptions, createRuntime } from '../runtime.ts';
 import { readOffsets } from '../tasks/operations.ts';
+import { rebuiltOffsets } from '../tasks/rebuilds.ts';
 import { transformed } from '../tasks/snapshots.ts';
 import { Stages, type StoredRecord } from '../tasks/stages.ts';
 import { codeOf, TaskRun, traceOf } from '../tasks/task-run.ts';
@@ -142,6 +143,7 @@ class Verification {
     for (const topic of topics) if (!this.#topics.has(topic)) this.#note(`The topic ${topic} does not exist.`);
     if (topics.length + this.#topics.size === 0) this.#note('No topic matches topics.regex.');
     const behind = await this.#untilWritten();
+    this.#reader.seek(await rebuiltOffsets(this.#run));
     const target = await plugin.compare(pipeline.config, this.#run.context);
     this.#run.defer(() => target.close());
     const rowOf = async (stored: StoredRecord): Promise<ComparedRow | undefined> => {

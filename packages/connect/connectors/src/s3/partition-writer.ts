@@ -3,6 +3,7 @@
  * metadata the last. Objects are never replaced. A new owner skips the offsets that the bucket has, and so continues at
  * the same name as a former owner that still runs. The conditional write lets only one of them create that object.
  */
+import { sharedEndOffset, type TopicLife } from '@ottla/base';
 import { ConnectConfigError, type Schema, type TopicPartition } from '@ottla/connect';
 import type { Bucket } from './bucket.ts';
 import type { Format } from './format.ts';
@@ -41,10 +42,14 @@ export class PartitionWriter {
   nextOffset = 0;
   readonly #store: Store;
   readonly #name: string;
+  readonly #partition: number;
+  readonly #life: TopicLife | undefined;
   /** The directory that is known to have no objects behind the written ones. */
   #clearDirectory: string | undefined;
 
-  constructor(store: Store, { topic, partition }: TopicPartition) {
+  constructor(store: Store, { topic, partition }: TopicPartition, life: TopicLife | undefined) {
+    this.#partition = partition;
+    this.#life = life;
     this.#store = store;
     this.#name = `${topic}+${partition}+`;
   }
@@ -67,6 +72,7 @@ export class PartitionWriter {
         'last-offset': String(last.offset),
         'first-timestamp': String(first.timestamp),
         'last-timestamp': String(last.timestamp),
+        ...(this.#life && { 'topic-life': this.#life.id }),
       };
       this.#clearDirectory = undefined;
       if (await bucket.create(key, await format.encode(rows, chunk.schema), format.contentType, metadata)) {
@@ -81,9 +87,11 @@ export class PartitionWriter {
   async #skipStored(chunk: Chunk, { key, startOffset }: StoredObject): Promise<boolean> {
     const metadata = await this.#store.bucket.metadataOf(key);
     const lastOffset = Number(metadata['last-offset']);
-    // A topic that was deleted and created again has the same offsets for other records.
+    // A topic that was restored or created again has the same offsets for other records, also in the middle of an object.
+    const sharedEnd = this.#life ? sharedEndOffset(this.#life, metadata['topic-life'], this.#partition) : Infinity;
     const isForeign = chunk.entries.some(
       ({ offset, timestamp }) =>
+        (offset >= sharedEnd && offset <= lastOffset) ||
         (offset === startOffset && (String(timestamp) !== metadata['first-timestamp'] || !(lastOffset >= offset))) ||
         (offset === lastOffset && String(timestamp) !== metadata['last-timestamp']),
     );

@@ -1,4 +1,5 @@
 /** Collects records within one memory budget for all partitions, and decides when their objects are written. */
+import type { TopicLife } from '@ottla/base';
 import {
   DataError,
   type PartitionOffset,
@@ -21,6 +22,8 @@ export class S3SinkTask implements SinkTask {
   readonly #context: SinkContext;
   readonly #directoryOf: (record: SinkRecord) => string;
   readonly #writers = new Map<string, PartitionWriter>();
+  /** By topic, as of its assignment. */
+  readonly #lives = new Map<string, TopicLife | undefined>();
   #loggedBudget = 0;
 
   constructor(store: Store, config: Config, context: SinkContext) {
@@ -28,6 +31,11 @@ export class S3SinkTask implements SinkTask {
     this.#config = config;
     this.#context = context;
     this.#directoryOf = directoriesOf(config);
+  }
+
+  async open(partitions: readonly TopicPartition[]): Promise<void> {
+    for (const topic of new Set(partitions.map((one) => one.topic)))
+      this.#lives.set(topic, await this.#context.lifeOf?.(topic));
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -63,7 +71,7 @@ export class S3SinkTask implements SinkTask {
   #writerOf(partition: TopicPartition): PartitionWriter {
     let writer = this.#writers.get(keyOf(partition));
     if (writer === undefined) {
-      writer = new PartitionWriter(this.#store, partition);
+      writer = new PartitionWriter(this.#store, partition, this.#lives.get(partition.topic));
       this.#writers.set(keyOf(partition), writer);
     }
     return writer;

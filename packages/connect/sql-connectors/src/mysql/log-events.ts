@@ -22,7 +22,14 @@ export type BinlogEntry =
   | { readonly kind: 'file'; readonly file: string; readonly position: number }
   /** Between two transactions. `gtid` is that of the next one, or empty if that has none or a tag. `isEnd`: the last one has ended here. */
   | { readonly kind: 'boundary'; readonly position: number; readonly gtid?: string; readonly isEnd?: true }
-  | { readonly kind: 'statement'; readonly text: string; readonly schema: string; readonly timeMs: number }
+  /** `isLenient`: it ran without a strict `sql_mode`. */
+  | {
+      readonly kind: 'statement';
+      readonly text: string;
+      readonly schema: string;
+      readonly timeMs: number;
+      readonly isLenient?: true;
+    }
   | { readonly kind: 'skipped'; readonly rows: number }
   /** The server says that changes are missing here. */
   | { readonly kind: 'incident' }
@@ -182,15 +189,23 @@ function statementOf(type: number, body: Cursor, timeMs: number): BinlogEntry & 
   body.skip(8);
   const schemaBytes = body.number(1);
   body.skip(2);
+  const variables = body.take(body.number(2));
   // The event of LOAD DATA also says where its file is.
-  body.skip(body.number(2) + (type === 18 ? 13 : 0));
+  body.skip(type === 18 ? 13 : 0);
   const schema = body.take(schemaBytes + 1).toString('utf8', 0, schemaBytes);
   return {
     kind: 'statement',
     schema,
     text: (type === 165 ? uncompressed(body.rest()) : body.rest()).toString(),
     timeMs,
+    ...(type !== 18 && isLenient(variables) && { isLenient: true }),
   };
+}
+
+/** The status variables begin with code 0 and four bytes of flags, if any, and then code 1 and `sql_mode`. Bits 21 and 22 are its strict modes. */
+function isLenient(variables: Buffer): boolean {
+  const at = variables[0] === 0 ? 5 : 0;
+  return variables[at] === 1 && (variables.readUInt32LE(at + 1) & (0b11 << 21)) === 0;
 }
 
 /** Empty for a transaction without an id, or with a tag. */

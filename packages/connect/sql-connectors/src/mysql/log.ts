@@ -255,9 +255,12 @@ export class MySqlLog implements ChangeLog {
   readonly #isCaptured = (table: TableName): boolean =>
     !systemDatabases.includes(table.schema) && this.#options.filter.hasTable(table);
 
-  async #addStatement({ text, schema, timeMs }: BinlogEntry & { kind: 'statement' }, changes: Change[]): Promise<void> {
+  async #addStatement(
+    { text, schema, timeMs, isLenient }: BinlogEntry & { kind: 'statement' },
+    changes: Change[],
+  ): Promise<void> {
     if (/^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT)\b/.test(text)) return;
-    const meaning = meaningOf(text, schema);
+    const meaning = meaningOf(text, schema, isLenient);
     const { truncated, changed = [], reason = '', isUnlogged = false, altered, dropped = [] } = meaning;
     const { at, gtid } = this.#transaction;
     this.catalog.sawStatement(meaning);

@@ -47,8 +47,14 @@ const alterations: readonly (readonly [RegExp, string])[] = [
   [/^modify (?!(column )?(if exists )?\S+ (varchar|\w*text)\b)/, 'has a column whose values may have been converted'],
 ];
 
+/** Without a strict `sql_mode`, the server cuts text and fills nulls where it would otherwise refuse the statement. */
+const lenientAlterations: typeof alterations = [
+  ...alterations,
+  [/^(modify|convert to) /, 'has a column whose values may have been cut or filled without a strict sql_mode'],
+];
+
 /** `schema` is the default database of the statement. */
-export function meaningOf(text: string, schema: string): Meaning {
+export function meaningOf(text: string, schema: string, isLenient = false): Meaning {
   const all = (text.match(tokens) ?? []).flatMap((token) =>
     /^[/#-]/.test(token) ? [] : token[0] === "'" ? 'text' : token,
   );
@@ -100,7 +106,9 @@ export function meaningOf(text: string, schema: string): Meaning {
     const name = nameAt(renaming.start + (/^rename (to|as) /.test(renaming.text) ? 2 : 1));
     return { renamed: [name], changed: [nameAt(start), name], reason: 'was renamed or replaced' };
   }
-  const found = alterations.find(([pattern]) => clauses.some((clause) => pattern.test(clause.text)));
+  const found = (isLenient ? lenientAlterations : alterations).find(([pattern]) =>
+    clauses.some((clause) => pattern.test(clause.text)),
+  );
   const reason = head.includes('ignore') ? 'may have lost rows with equal keys' : found?.[1];
   const dropped = clauses.flatMap((clause) => {
     const [before] =

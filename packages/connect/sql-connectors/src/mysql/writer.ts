@@ -113,9 +113,29 @@ export class MySqlWriter implements Writer {
     if (type === undefined)
       return `modify ${name} ${column.sqlType}${attributes.replace(/ NOT NULL( AUTO_INCREMENT)?/, ' NULL')}`;
     // Longer text keeps its collation.
-    if (column.length !== undefined) return `modify ${name} ${type.split(' ')[0] ?? ''}${attributes}`;
+    if (column.length !== undefined && /^(varchar|longtext)/.test(type))
+      return `modify ${name} ${type.split(' ')[0] ?? ''}${attributes}`;
     const others = attributes.replace(/^( CHARACTER SET \w+)?( COLLATE \w+)?/, '').replace(/^ DEFAULT NULL/, '');
     return `modify ${name} ${type}${others}`;
+  }
+
+  columnReplacement(column: Column, type: string): string {
+    return `modify ${this.database.quote(column.name)} ${type}${column.isOptional ? '' : ' not null'}`;
+  }
+
+  /** MariaDB's `json` is `longtext` with a check. */
+  async checkedJsonColumns(table: TableName): Promise<string[]> {
+    const [[, created] = []] = await this.database.query(`show create table ${quoteTable(this.database, table)}`);
+    return Array.from(
+      String(created).matchAll(/^ {2}`(.+)` longtext .*CHECK \(json_valid\(`\1`\)\)/gm),
+      ([, name = '']) => name.replaceAll('``', '`'),
+    );
+  }
+
+  async isReferenced({ schema, name }: TableName): Promise<boolean> {
+    const query = `select 1 from information_schema.referential_constraints where unique_constraint_schema = ? and referenced_table_name = ?
+      and (constraint_schema, table_name) <> (unique_constraint_schema, referenced_table_name)`;
+    return (await this.database.query(query, [schema, name])).length > 0;
   }
 
   async keyColumns(table: TableName): Promise<KeyColumn[]> {

@@ -97,9 +97,26 @@ export class PostgresWriter implements Writer {
   }
 
   columnChange(_table: TableName, column: Column, type: string | undefined): Promise<string> {
+    const name = this.database.quote(column.name);
+    // Bytes that were written to a text column stand there as \x and hexadecimal digits.
+    const asBytes = ` using case when ${name} ~ E'^\\\\\\\\x([0-9a-f]{2})*$' then ${name}::text::bytea else convert_to(${name}, 'UTF8') end`;
     return Promise.resolve(
-      `alter ${this.database.quote(column.name)} ${type === undefined ? 'drop not null' : `type ${type}`}`,
+      `alter ${name} ${type === undefined ? 'drop not null' : `type ${type}${type === 'bytea' ? asBytes : ''}`}`,
     );
+  }
+
+  columnReplacement(column: Column, type: string): string {
+    const name = this.database.quote(column.name);
+    return `alter ${name} drop default, alter ${name} type ${type} using null`;
+  }
+
+  checkedJsonColumns(): Promise<string[]> {
+    return Promise.resolve([]);
+  }
+
+  async isReferenced(table: TableName): Promise<boolean> {
+    const query = `select 1 from pg_constraint where contype = 'f' and confrelid = $1::regclass and conrelid <> confrelid`;
+    return (await this.database.query(query, [quoteTable(this.database, table)])).length > 0;
   }
 
   async keyColumns(table: TableName): Promise<KeyColumn[]> {

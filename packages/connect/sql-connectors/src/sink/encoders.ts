@@ -42,7 +42,11 @@ export function checkedEncoderOf(schema: Schema, column: Column, parts: EncoderP
     // Most numbers of JSON need no look at their digits.
     if (typeof value === 'number' && Math.round(value * factor) / factor === value) return `${value}`;
     const raw = encode(value);
-    if (typeof raw === 'object') return raw;
+    if (typeof raw === 'object') {
+      const [first] = widenings;
+      if (first?.schema.type === 'bytes') throw new NarrowColumn(column, first.schema);
+      return raw;
+    }
     const text = String(raw);
     for (const { schema: wider, isNeededBy } of widenings)
       if (isNeededBy?.(text) ?? true) throw new NarrowColumn(column, wider);

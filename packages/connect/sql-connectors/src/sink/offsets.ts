@@ -1,7 +1,13 @@
 /** The table in which sinks keep their offsets, in the same transactions as their rows. */
 
 import { messageOf } from '@ottla/base';
-import { ConnectConfigError, type OffsetScope, type PartitionOffset, type TopicPartition } from '@ottla/connect';
+import {
+  ConnectConfigError,
+  type EarlierOffset,
+  type OffsetScope,
+  type PartitionOffset,
+  type TopicPartition,
+} from '@ottla/connect';
 import { columnsNamed, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
 import { statementRowsMax } from '../limits.ts';
 import type { Target, Writer } from './writer.ts';
@@ -72,6 +78,22 @@ export class Offsets {
     return stored.filter(({ offset }) => offset !== noOffset);
   }
 
+  /** See `SinkTask.earlierOffsets`. The rows of earlier lives stay, because a restore may be undone. */
+  async earlier(partitions: readonly TopicPartition[]): Promise<EarlierOffset[]> {
+    if (partitions.length === 0) return [];
+    const { database } = this.#writer;
+    const wanted = new Set(partitions.map(keyOf));
+    const query = `select topic, topic_partition, next_offset, topic_id from ${this.#target.table} where reader = ${database.parameter(0)} and next_offset > 0`;
+    return (await database.query(query, [this.#scope.reader]))
+      .map(([topic, partition, offset, lifeId]) => ({
+        topic: String(topic),
+        partition: Number(partition),
+        offset: Number(offset),
+        lifeId: String(lifeId),
+      }))
+      .filter((one) => wanted.has(keyOf(one)));
+  }
+
   /** The topics of which any task of this sink has written records. */
   async writtenTopics(): Promise<string[]> {
     const { database } = this.#writer;
@@ -103,7 +125,13 @@ export class Offsets {
 
   /** A null offset lets the group's offset count. */
   async change(offsets: readonly (TopicPartition & { readonly offset: number | null })[]): Promise<void> {
+    const { database } = this.#writer;
     await this.#findIds(offsets);
+    // The offsets of earlier lives would otherwise be carried over the user's choice.
+    const statement = `update ${this.#target.table} set next_offset = ${noOffset} where reader = ${database.parameter(0)} and topic_id = ${database.parameter(1)} and topic_partition = ${database.parameter(2)}`;
+    for (const { topic, partition, lifeId } of await this.earlier(offsets))
+      if (lifeId !== this.#topicIds.get(topic))
+        await database.query(statement, [this.#scope.reader, lifeId, partition]);
     await this.#store(offsets.map((one) => ({ ...one, offset: one.offset ?? noOffset })));
   }
 

@@ -9,7 +9,7 @@ import type { Migrations } from './migrations.ts';
 import { contentOf, formerKeyOf, unknownSchema } from './shapes.ts';
 import type { NamingTask } from './table-names.ts';
 import { Tables } from './tables.ts';
-import { wideningsOf } from './widening.ts';
+import { isBytesForText, wideningsOf } from './widening.ts';
 import type { Target, Writer } from './writer.ts';
 
 export interface Plan {
@@ -179,6 +179,15 @@ export class Plans {
     const fields = [...key, ...others].flatMap((field) => {
       const column = this.#tables.columnOf(table, field.name);
       if (column === undefined || (column.isGenerated && !key.includes(field))) return [];
+      if (
+        isOfTable &&
+        this.#task.migrations === undefined &&
+        key.includes(field) &&
+        isBytesForText(field.schema, column)
+      )
+        this.#task.warn(
+          `The key ${fullName(table)}.${column.name} is text and gets bytes, so the table may have rows twice. Mend it with ottla connect rebuild.`,
+        );
       const encode = checkedEncoderOf(field.schema, column, {
         writer: this.#writer,
         timeZone: this.#config['db.timezone'],

@@ -112,7 +112,9 @@ export class Rows {
    */
   #ofFormerKey(record: SinkRecord, content: Content): Promise<Row | undefined> | undefined {
     const config = this.#config;
-    if (this.#task.migrations === undefined || formerKeyOf(record) !== 'unmapped') return undefined;
+    // A comparison must not expect the row under its former key, whatever the sink has done with it.
+    const isComparison = this.#task.written === undefined;
+    if ((this.#task.migrations === undefined && !isComparison) || formerKeyOf(record) !== 'unmapped') return undefined;
     if (!config['delete.enabled'] || config['insert.mode'] !== 'upsert' || config['primary.key.fields'].length > 0)
       return undefined;
     const [key, keySchema] = this.#keyOf(record, content) ?? [];

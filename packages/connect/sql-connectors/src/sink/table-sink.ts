@@ -3,6 +3,7 @@ import { messageOf } from '@ottla/base';
 import {
   ConnectConfigError,
   DataError,
+  type EarlierOffset,
   type Finding,
   type PartitionOffset,
   type SinkContext,
@@ -84,6 +85,10 @@ export class TableSink implements SinkTask {
     const stored = await this.#offsets.assign(partitions);
     for (const topic of await this.#offsets.writtenTopics()) this.#resumed.add(topic);
     return stored;
+  }
+
+  earlierOffsets(partitions: readonly TopicPartition[]): Promise<EarlierOffset[]> {
+    return this.#offsets.earlier(partitions);
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {

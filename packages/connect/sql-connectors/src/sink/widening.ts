@@ -19,6 +19,14 @@ const textForms: Partial<Record<Kind, RegExp>> = {
   uuid: /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i,
 };
 
+/** MariaDB publishes JSON as text too. */
+export const textForJson: Widening = { schema: text, isNeededBy: (one) => !isJson(one) };
+/** MySQL's `TIME` is a duration of up to 838 hours in either direction, and PostgreSQL's is a time of day. */
+const intervalForTime: Widening = {
+  schema: { type: 'int64', name: 'io.debezium.time.MicroDuration' },
+  isNeededBy: (one) => /^(-|\d{3}|2[5-9]|[3-9]\d|24.*[1-9])/.test(one),
+};
+
 /**
  * In the order in which they are tried. `isOfTable`: the schema is that of a column in a change event. In other records, text may
  * mean a date or a number, and must not turn such a column into text.
@@ -29,20 +37,42 @@ export function wideningsOf(field: Schema, column: Column, isOfTable: boolean): 
   const to = kindOf(stored);
   if (field.type === 'array' && stored.type === 'array') {
     const item = { ...column, type: { schema: stored.items, decode: String } };
-    return wideningsOf(itemOf(field), item, isOfTable).map(({ schema, isNeededBy }) => ({
+    return wideningsOf(
+      itemOf(field),
+      item,
+      isOfTable && kindOf(itemOf(field)) !== 'bytes' && kindOf(stored.items) !== 'json',
+    ).map(({ schema, isNeededBy }) => ({
       schema: { type: 'array', items: schema },
       isNeededBy: isNeededBy && ((list) => list.split('"').some((one, index) => index % 2 === 1 && isNeededBy(one))),
     }));
   }
+  if (isOfTable && isBytesForText(field, column)) return [{ schema: { type: 'bytes' }, isNeededBy: undefined }];
+  if (isOfTable && kindOf(field) === 'string' && to === 'json') return [textForJson];
   const { length } = column;
   if (length !== undefined)
     return [{ schema: text, isNeededBy: (one) => one.length > length && Array.from(one).length > length }];
   // Text holds both the old numbers and the new values.
   if (kindOf(field) === 'uuid' && isInteger(to)) return [{ schema: text, isNeededBy: undefined }];
   const wider = [...ofRange(field, column, stored), ...ofPrecision(field, column, stored)];
+  if (kindOf(field) === 'time' && column.sqlType === 'time without time zone') return [intervalForTime, ...wider];
   if (kindOf(field) !== 'string' || !isOfTable || ['string', 'json', 'array'].includes(to)) return wider;
   const form = textForms[to];
   return [{ schema: text, isNeededBy: form && ((one) => !form.test(one)) }, ...wider];
+}
+
+/** PostgreSQL would store the bytes as hexadecimal text without an error, and so under another key. */
+export function isBytesForText(field: Schema, { sqlType }: Column): boolean {
+  return kindOf(field) === 'bytes' && /^((var)?char|bpchar|\w*text$)/.test(sqlType);
+}
+
+function isJson(candidate: string): boolean {
+  try {
+    JSON.parse(candidate);
+    return true;
+  } catch {
+    // The parser has no other way to say no.
+    return false;
+  }
 }
 
 /** For numbers that are too large. */

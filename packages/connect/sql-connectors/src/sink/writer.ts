@@ -41,6 +41,12 @@ export interface Writer {
   typeOf(schema: Schema, isKey: boolean): string;
   /** The clause of `ALTER TABLE` that gives a column this type or, without one, lets it be null. */
   columnChange(table: TableName, column: Column, type: string | undefined): Promise<string>;
+  /** The clause that gives a column of an empty table any other type. It drops the default, which may not fit that type. */
+  columnReplacement(column: Column, type: string): string;
+  /** The columns that take only JSON, although their type is text. */
+  checkedJsonColumns(table: TableName): Promise<string[]>;
+  /** Whether a foreign key of another table refers to this one. */
+  isReferenced(table: TableName): Promise<boolean>;
   /** The columns of the primary key and of the unique constraints, each in their order. */
   keyColumns(table: TableName): Promise<KeyColumn[]>;
   /** The clause that drops one of those. */

@@ -96,6 +96,21 @@ export class ChangeSource implements SourceTask {
     return this.#batch();
   }
 
+  topics(): string[] {
+    const { watch, filter } = this.#parts;
+    return watch.tables.map((table) => filter.topicOf(table));
+  }
+
+  topicLacksRecords(topic: string, cause: 'replaced' | 'keyless'): SourcePosition[] {
+    const { watch, filter } = this.#parts;
+    for (const table of watch.tables) {
+      if (filter.topicOf(table) !== topic || watch.isGone(table)) continue;
+      if (cause === 'replaced') watch.lostTopic(table, topic);
+      else watch.lostKeylessRows(table);
+    }
+    return this.#positions.splice(0);
+  }
+
   async stop(): Promise<void> {
     await Promise.all([this.#parts.log.close(), this.#recopies.close(), this.#snapshot?.close()]);
   }

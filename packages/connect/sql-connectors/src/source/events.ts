@@ -6,6 +6,7 @@ import {
   type ConnectRecord,
   type Field,
   type Header,
+  logicalNames,
   type PrimitiveType,
   type SourceContext,
   type Struct,
@@ -161,7 +162,8 @@ export class Events {
 
   #push({ rows, envelope }: Format, key: Struct | null, value: Struct, headers?: Header[]): void {
     const [{ topic }, keySchema] = [rows, key === null ? undefined : rows.keySchema];
-    this.#records.push({ topic, key, keySchema, value, valueSchema: envelope, headers });
+    const record = { topic, key, keySchema, value, valueSchema: envelope, headers };
+    this.#records.push(value['op'] === 't' ? { ...record, compactionKey: truncateKeyOf(rows) } : record);
     if (value['op'] === 'd' && key !== null && this.#config['tombstones.on.delete'])
       this.#records.push({ topic, key, keySchema, value: null, valueSchema: undefined, headers });
   }
@@ -206,6 +208,25 @@ export class Events {
     this.#formats.set(table, format);
     return format;
   }
+}
+
+/** It has the schema of the table's keys, which a registry demands. Its values are unlikely, because a later row with them would replace the event. */
+function truncateKeyOf(rows: RowFormat): ConnectRecord['compactionKey'] {
+  const { keySchema } = rows;
+  if (keySchema === undefined) return undefined;
+  const zeros = rows.keyOf([]) ?? {};
+  const entries = keySchema.fields.map(({ name, schema }) => [name, unlikelyValueOf(schema, zeros[name])] as const);
+  return { key: Object.fromEntries(entries), keySchema };
+}
+
+function unlikelyValueOf({ type, name }: Field['schema'], zero: unknown): unknown {
+  const text = '__ottla_truncate';
+  if (name === 'io.debezium.data.Uuid') return 'ffffffff-ffff-ffff-ffff-fffffffffffe';
+  if (name === logicalNames.decimal) return '-1';
+  if (type === 'string') return text;
+  if (type === 'bytes') return Buffer.from(text);
+  if (type === 'int64') return BigInt(Number.MIN_SAFE_INTEGER);
+  return type.startsWith('int') ? -(2 ** (Number(type.slice(3)) - 1)) : zero;
 }
 
 function masked(values: Values | undefined, { masks, rows }: Format): Values | undefined {

@@ -5,17 +5,21 @@ import { isStruct } from '../values/structs.ts';
 
 /** The key that the row of an old record has now. Undefined if the record lacks a column of it, as it does for a new column. */
 export function presentKeyOf(
-  { key, value }: Pick<ConnectRecord, 'key' | 'value'>,
+  { key, keySchema, value }: Pick<ConnectRecord, 'key' | 'keySchema' | 'value'>,
   columns: readonly Pick<Column, 'name' | 'type'>[],
 ): Struct | undefined {
   const row = isStruct(value) && isStruct(value['source']) ? (value['after'] ?? value['before']) : value;
   const known = { ...(isStruct(row) && row), ...(isStruct(key) && key) };
+  // Without a schema, text may be the Base64 of the same bytes.
+  const isNowBytes = (present: Schema | undefined): boolean =>
+    keySchema !== undefined && present?.type === 'bytes' && present.name === undefined;
   const entries = columns.map(({ name, type }) => {
     const part = withUuidText(getField(known, name), type?.schema);
     const isNumber = typeof part === 'number' || typeof part === 'bigint';
     // Only the migration knows which uuid a number has become.
     if (isNumber && type?.schema.name === 'io.debezium.data.Uuid') return [name, null] as const;
     if (part instanceof Uint8Array && type?.schema.type === 'string') return [name, null] as const;
+    if (typeof part === 'string' && isNowBytes(type?.schema)) return [name, null] as const;
     return [name, isNumber && type?.schema.type === 'string' ? String(part) : part] as const;
   });
   return entries.length === 0 || entries.some(([, part]) => part === null) ? undefined : Object.fromEntries(entries);

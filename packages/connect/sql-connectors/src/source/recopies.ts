@@ -100,12 +100,18 @@ export class Recopies {
       const progress = stored?.['id'] === request.id ? stored : { ...fresh, id: request.id };
       if (progress.state === 'done' || progress.state === 'refused') this.#taken.set(request.table, request.id);
       // An unknown name passes the gate too, whose review may find the table.
-      else yield { table: watch.find(request.table) ?? { schema: '', name: request.table }, progress, request };
+      else yield { table: this.#find(request.table) ?? { schema: '', name: request.table }, progress, request };
     }
     yield* this.#unfinished.values();
     for (const table of watch.dueTables)
       if (context.clock.monotonicMs() >= (this.#restEndsMs.get(nameKeyOf(table)) ?? 0))
         yield { table, progress: fresh };
+  }
+
+  /** `ottla connect rebuild` names a table by its topic. */
+  #find(written: string): TableName | undefined {
+    const { watch, filter } = this.#parts;
+    return watch.find(written) ?? watch.tables.find((table) => filter.topicOf(table) === written);
   }
 
   async #begin(job: Job): Promise<void> {

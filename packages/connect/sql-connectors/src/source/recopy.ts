@@ -131,7 +131,7 @@ export class Recopy {
     const shown = fullName(this.name);
     this.isGone = catalog === undefined;
     if (catalog === undefined)
-      return this.#set({ state: 'done', message: `${shown} does not exist. Its topic stays as it is.` });
+      return this.#set({ state: 'done', start: null, message: `${shown} does not exist. Its topic stays as it is.` });
     this.obstacle = publicationObstacleOf(log, this.name);
     if (this.obstacle !== undefined) return this.#set({ state: 'refused', message: this.obstacle });
     if (!hasOrderedKey(log.database, catalog))
@@ -151,6 +151,13 @@ export class Recopy {
     if (this.#table === undefined || JSON.stringify(this.#table) !== JSON.stringify(selection.table)) {
       this.#table = selection.table;
       await this.close();
+    }
+    // All earlier events are committed here, so a sink that is rebuilt from this offset meets none from before a migration.
+    if (this.progress['id'] !== undefined && this.progress['start'] === undefined && this.progress.copied === 0) {
+      const { context, events } = this.#parts;
+      this.#set({
+        start: (await context.endOf?.(events.sampleOf(this.#table, log.snapshotSource(this.name)))) ?? null,
+      });
     }
     if (this.progress.state === 'copying') return this.#copy(selection, this.#table);
     return deletes ? this.#delete(catalog, this.#table) : this.#set({ state: 'copying' });

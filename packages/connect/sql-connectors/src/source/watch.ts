@@ -141,6 +141,20 @@ export class Watch {
     if (!recurs || !this.isDue(table)) this.#advise(table, `${fullName(table)} ${reason}, ${notShown}`, !recurs);
   }
 
+  lostTopic(table: TableName, topic: string): void {
+    this.#advise(
+      table,
+      `The topic ${topic} was deleted or replaced, and may lack changes of ${fullName(table)}.`,
+      true,
+    );
+  }
+
+  /** Rows from before a new key may still come when the copy for that key is due already. */
+  lostKeylessRows(table: TableName): void {
+    const problem = `Changes of ${fullName(table)} were left out, because they have no key and its topic is compacted. Give the table a primary key.`;
+    if (!this.isDue(table)) this.#advise(table, problem, false);
+  }
+
   hasSurplus(table: TableName, keys: number): void {
     const found = `${fullName(table)} lacks ${counted(keys, 'key')} that its topic had before the snapshot.`;
     this.setShared(table, true);

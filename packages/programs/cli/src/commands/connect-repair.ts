@@ -1,4 +1,4 @@
-/** `ottla connect verify` and `snapshot`: find where a copy differs from its database, and mend it. */
+/** `ottla connect verify`, `snapshot` and `rebuild`: find where a copy differs from its database, and mend it. */
 import { type Command, Option } from 'commander';
 import { duration } from '../input/typed-values.ts';
 import { notice, printJson, printLines, progressOutput } from '../output/print.ts';
@@ -30,10 +30,27 @@ export function addConnectRepairCommands(connect: Command, untilSignal: UntilSig
     .action((name: string, table: string, flags: SnapshotFlags) =>
       untilSignal((signal) => snapshot(name, table, flags, signal)),
     );
+  clientCommand(connect.command('rebuild <sink> <topic>'))
+    .description('empty one table of an sql-sink, and fill it from a new copy with the present types')
+    .option('--execute', 'do it; without this, only say what would happen')
+    .option('--source <name>', 'the connector that copies the table (default: the one that writes the topic)')
+    .addOption(
+      new Option('--from-beginning', 'use the records that the topic has, and no new copy').conflicts('source'),
+    )
+    .option('--force', 'confirm: let the copy delete vanished keys also if they are a large part of the topic')
+    .addOption(groupOption())
+    .action((sink: string, topic: string, flags: RebuildFlags) =>
+      untilSignal((signal) => rebuild(sink, topic, flags, signal)),
+    );
 }
 
 type VerifyFlags = ConnectFlags & { readonly wait?: number };
 type SnapshotFlags = ClientFlags & { readonly group: string; readonly force?: boolean };
+type RebuildFlags = SnapshotFlags & {
+  readonly execute?: boolean;
+  readonly source?: string;
+  readonly fromBeginning?: boolean;
+};
 
 async function verify(files: readonly string[], flags: VerifyFlags, signal: AbortSignal): Promise<void> {
   const configs = await readConnectors(files);
@@ -71,23 +88,9 @@ async function verify(files: readonly string[], flags: VerifyFlags, signal: Abor
 
 async function snapshot(name: string, table: string, flags: SnapshotFlags, signal: AbortSignal): Promise<void> {
   const { requestSnapshot } = await import('@ottla/connect-worker');
-  const output = progressOutput();
-  const progress = output.isTerminal ? startProgress(table, output, () => performance.now()) : undefined;
-  let [looks, shown] = [0, 0];
-  const answer = await requestSnapshot(name, table, {
-    client: clientOptionsOf(flags),
-    group: flags.group,
-    force: flags.force,
-    signal,
-    progressed: (now) => {
-      if (now === undefined && ++looks === silentLooks)
-        notice(
-          `${name} has not begun: it is not running, is behind the log of its database, waits for a transaction that has written the table, or still copies another table. The request stays stored if you stop waiting.`,
-        );
-      progress?.add((now?.copied ?? shown) - shown, 0);
-      shown = now?.copied ?? shown;
-    },
-  }).finally(() => progress?.finish());
+  const { progressed, finish } = copyProgress(name, table);
+  const options = { client: clientOptionsOf(flags), group: flags.group, force: flags.force, signal, progressed };
+  const answer = await requestSnapshot(name, table, options).finally(finish);
   if (answer?.state === 'refused') throw new UsageError(answer.message ?? `${name} has refused the request`);
   const { state = 'requested', copied = 0, deleted = 0, message = null } = answer ?? {};
   if (state !== 'done') process.exitCode = 130;
@@ -101,4 +104,64 @@ async function snapshot(name: string, table: string, flags: SnapshotFlags, signa
   }
   printLines(`${table}: copied ${counted(copied, 'row')}, deleted ${counted(deleted, 'vanished key')}`);
   if (message !== null) notice(message);
+}
+
+async function rebuild(sink: string, topic: string, flags: RebuildFlags, signal: AbortSignal): Promise<void> {
+  const { requestRebuild } = await import('@ottla/connect-worker');
+  const { group, force, execute, source, fromBeginning } = flags;
+  const { progressed, finish } = copyProgress(source ?? 'the source', topic);
+  const requested = (): void => {
+    finish();
+    notice(`waiting for ${sink}, which must be an sql-sink; start it if it is not running`);
+  };
+  const options = {
+    client: clientOptionsOf(flags),
+    group,
+    force,
+    execute,
+    source,
+    fromBeginning,
+    signal,
+    progressed,
+    requested,
+  };
+  const result = await requestRebuild(sink, topic, options).finally(finish);
+  const rows = result.source === null ? 'the records of the topic' : `a new copy by ${result.source}`;
+  const summaries = {
+    planned: `${sink} would move the rows of the table of ${topic} to another table, change the types of columns that do not fit, and fill it from ${rows}. The table is incomplete until then. To do that, add --execute.`,
+    copying: `Stopped waiting for ${rows}. The table of ${sink} stays as it is.`,
+    requested: `Stopped waiting. ${sink} still has the request.`,
+    done: `${sink} now fills the table from ${rows}.`,
+  };
+  if (result.state === 'copying' || result.state === 'requested') process.exitCode = 130;
+  if (flags.json === true) printJson({ sink, topic, ...result });
+  else printLines(...result.notes, summaries[result.state]);
+}
+
+interface CopyProgress {
+  /** Gets undefined while the source has not begun. */
+  readonly progressed: (now: { readonly copied: number } | undefined) => void;
+  readonly finish: () => void;
+}
+
+function copyProgress(source: string, table: string): CopyProgress {
+  const output = progressOutput();
+  let progress: ReturnType<typeof startProgress> | undefined;
+  let looks = 0;
+  let shown = 0;
+  return {
+    progressed: (now) => {
+      if (now === undefined && ++looks === silentLooks)
+        notice(
+          `${source} has not begun: it is not running, is behind the log of its database, waits for a transaction that has written the table, or still copies another table. The request stays stored if you stop waiting.`,
+        );
+      if (output.isTerminal) progress ??= startProgress(table, output, () => performance.now());
+      progress?.add((now?.copied ?? shown) - shown, 0);
+      shown = now?.copied ?? shown;
+    },
+    finish: () => {
+      progress?.finish();
+      progress = undefined;
+    },
+  };
 }

@@ -58,7 +58,7 @@ export class SourceHarness {
         const own = records.filter((record) => record.topic === topic);
         if (own.length > 0)
           yield own.map((one) =>
-            withFormerKeys && isFormerKey(one.key, keySchema) ? { ...one, hasFormerKey: true } : one,
+            withFormerKeys && isFormerKey(one.key, keySchema, one.keySchema) ? { ...one, hasFormerKey: true } : one,
           );
       },
       reject: (record, error) => {
