@@ -39,10 +39,10 @@ export async function deletedTopic({ grpc, folder }: Place): Promise<void> {
     { ...source, name: 'in', topic: 'losing' },
     { ...text, name: 'out', 'connector.class': 'append', topics: 'losing', file },
   ];
-  writeFileSync(join(folder, 'both.json'), JSON.stringify(configs));
+  writeFileSync(join(folder, 'both.yaml'), configs.map((one) => JSON.stringify(one)).join('\n---\n'));
   for (const round of ['delete', 'restart', 'reset']) {
     const flags = ['--plugin', pluginFile, '--group', 'losing', ...(round === 'reset' ? ['--reset-offsets'] : [])];
-    const run = startConnectRun(join(folder, 'both.json'), { grpc, flags });
+    const run = startConnectRun(join(folder, 'both.yaml'), { grpc, flags });
     const before = linesOf(file).length;
     try {
       await waitUntil('the sink writes', waitMs, () => linesOf(file).length > before);

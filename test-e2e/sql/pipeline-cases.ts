@@ -1,5 +1,8 @@
 /** One table's topic is lost or compacted, or its sink cannot follow. The other tables go on, and the advice is followed. */
 import { deepStrictEqual, match, strictEqual } from 'node:assert';
+import { readdirSync, renameSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { waitUntil } from '../lib/processes.ts';
 import { withPipeline } from './pipeline.ts';
 import type { Cases, Trial } from './trial.ts';
 
@@ -50,6 +53,39 @@ export const pipelineCases: Cases = {
       await trial.run('update FROM.items set n = 2 where id = 1; insert into FROM.others values (2)');
 
       await pipeline.untilEqual('others', 'items');
+    }),
+
+  'pipeline: a restore that waits for its objects holds up no other table': (trial) =>
+    withPipeline(trial, async (pipeline, bucket) => {
+      const { admin, worker } = pipeline;
+      const topic = pipeline.topicOf('items');
+      const idOf = async (): Promise<string | undefined> =>
+        (await admin.listTopics()).find(({ name }) => name === topic)?.topicId;
+      await createTables(trial);
+      await pipeline.start();
+      await pipeline.untilEqual('items', 'others');
+      await worker.rest('PUT', `/connectors/${trial.from}/pause`);
+      await worker.untilState(trial.from, 'PAUSED');
+      const { id: point } = await admin.storage.backUp();
+      const topicId = String(await idOf());
+      const objects = readdirSync(bucket, { recursive: true, encoding: 'utf8' })
+        .map((name) => join(bucket, name))
+        .filter((path) => path.includes(topicId) && !path.includes('manifests') && statSync(path).isFile());
+      await admin.deleteTopics([topic]);
+      for (const [index, path] of objects.entries()) renameSync(path, `${bucket}.${index}`);
+      const meanwhile = async (): Promise<void> => {
+        await waitUntil('the restore has begun', 30_000, async () => (await idOf()) !== undefined);
+        await worker.rest('PUT', `/connectors/${trial.from}/resume`);
+        await trial.run('update FROM.items set n = 2; insert into FROM.others values (2)');
+        await pipeline.untilEqual('others');
+        await pipeline.untilNamed(/is being restored/);
+        for (const [index, path] of objects.entries()) renameSync(`${bucket}.${index}`, path);
+      };
+
+      await Promise.all([admin.storage.restoreTopic(topic, { point }), meanwhile()]);
+
+      await pipeline.untilEqual('items');
+      await pipeline.untilClean();
     }),
 
   'pipeline: compacted topics take a TRUNCATE, and a table without a key stops no other': (trial) =>

@@ -12,7 +12,10 @@ import { runToEnd, sleep, waitUntil } from '../lib/processes.ts';
 import type { Config } from './servers.ts';
 import { healing, type Trial } from './trial.ts';
 
-export async function withPipeline(trial: Trial, work: (pipeline: Pipeline) => Promise<void>): Promise<void> {
+export async function withPipeline(
+  trial: Trial,
+  work: (pipeline: Pipeline, bucket: string) => Promise<void>,
+): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-pipeline-'));
   mkdirSync(join(folder, 'bucket'));
   const flags = [...shortSessionFlags, '--remote-storage-url', `file://${folder}/bucket`, '--backup-enable', 'true'];
@@ -22,7 +25,7 @@ export async function withPipeline(trial: Trial, work: (pipeline: Pipeline) => P
   try {
     await using admin = closingAdmin(grpc);
     worker = await startConnectWorker({ grpc });
-    await work(new Pipeline(trial, grpc, admin, worker));
+    await work(new Pipeline(trial, grpc, admin, worker), join(folder, 'bucket'));
   } catch (error) {
     console.error(worker?.output().slice(-3_000));
     throw error;

@@ -98,3 +98,5 @@ export const topicCheckMs = 2_000;
 export const lastWriteMsMax = 2_000;
 /** Tables that a source remembers for a topic to which transforms send them. Above: it copies none again when that topic is lost, and warns. */
 export const topicOriginsMax = 2_000;
+/** Milliseconds without a transaction after which a source commits one, so that its transactional id does not expire. */
+export const idleTransactionMs = 3_600_000;

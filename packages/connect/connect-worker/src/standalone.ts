@@ -79,8 +79,6 @@ async function prepare(runtime: Runtime, pipelines: readonly Pipeline[], options
 
 /** A fenced task would fence its successor if it started again. */
 function isFatal(error: unknown): boolean {
-  // The transactional id of a source expires after a week without changes. No successor has used it in that time.
-  if (error instanceof OttlaClientError && error.kafkaError === 'INVALID_PRODUCER_ID_MAPPING') return false;
   const isRefused = error instanceof OttlaClientError && /AUTH\w+_FAILED$|TOO_LARGE$/.test(error.kafkaError ?? '');
   return isRefused || ['CONNECT_CONFIG', 'CONNECT_DATA', 'producerFenced'].includes(codeOf(error));
 }

@@ -17,6 +17,7 @@ import { isTopicName } from '../config/pipeline.ts';
 import {
   deadLetterBytesMax,
   idlePauseMs,
+  idleTransactionMs,
   keyChangePauseMs,
   queuedItemBytes,
   transactionGapMs,
@@ -256,12 +257,13 @@ class SourceFlow {
   async #write(): Promise<void> {
     const { run, producer } = this.#parts;
     const { clock, signal } = run.context;
+    let startMs = clock.monotonicMs();
     while ((this.#isReading || this.#queue.bytes > 0) && !signal.aborted) {
       if (this.#queue.bytes === 0) {
-        await this.#change();
+        await this.#idleUntil(startMs + idleTransactionMs);
         continue;
       }
-      const startMs = clock.monotonicMs();
+      startMs = clock.monotonicMs();
       const acknowledgements = await producer.transaction((open) => this.#send(open, startMs + transactionOpenMsMax));
       if (acknowledgements === undefined) return;
       for (const acknowledge of acknowledgements) if (!run.context.signal.aborted) await acknowledge();
@@ -269,6 +271,15 @@ class SourceFlow {
       const hasTime = gapMs > 0 && this.#isReading && !this.#queue.isClosed;
       if (hasTime && this.#queue.bytes < run.spec.runtime.memory.share.queueBytes / 4) await run.context.sleep(gapMs);
     }
+  }
+
+  /** After a week without a transaction, the producer would count as fenced. The tombstone for no topic changes nothing. */
+  async #idleUntil(dueMs: number): Promise<void> {
+    const { clock, timers } = this.#parts.run.context;
+    const timer = timers.after(Math.max(0, dueMs - clock.monotonicMs()), () => this.#changed());
+    await this.#change();
+    timer.cancel();
+    if (clock.monotonicMs() >= dueMs) this.#queue.topicRecords.push(this.#parts.positions.recordOfTopic('', null));
   }
 
   /** Fills a transaction. Aborts it, and returns undefined, if the reader ends at a batch that continues. */

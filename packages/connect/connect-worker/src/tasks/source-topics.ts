@@ -6,10 +6,11 @@
 import { type ConnectRecord, type SourcePosition, type SourceTask, warn } from '@ottla/connect';
 import { topicSettingsOf } from '../config/pipeline.ts';
 import { isUnauthorized } from '../keys.ts';
-import { missedWarningMs, topicOriginsMax } from '../limits.ts';
+import { missedWarningMs, topicCheckMs, topicOriginsMax } from '../limits.ts';
 import type { Positions, WrittenTopic } from './positions.ts';
 import type { Encoded } from './stages.ts';
-import type { TaskRun } from './task-run.ts';
+import { type TaskRun, unlessAborted } from './task-run.ts';
+import { offsetsOf } from './topic-reader.ts';
 import { declareUses, ensureTopic, findTopic, positionsTopicOf } from './topics.ts';
 
 interface TopicParts {
@@ -178,13 +179,11 @@ export class SourceTopics {
     void context.sleep(leftMs).then(() => context.signal.aborted || end());
   }
 
+  /** A topic serves no client until its restore ends. Only an operator may ask for the restores themselves. */
   async #isBeingRestored(topic: string): Promise<boolean> {
-    const described = await findTopic(this.#parts.run.spec.runtime.admin, topic, true);
-    return (
-      described !== undefined &&
-      described.life.continues.length > 0 &&
-      described.partitions.some(({ highWatermark }) => highWatermark < 0)
-    );
+    const { runtime } = this.#parts.run.spec;
+    if (((await findTopic(runtime.admin, topic))?.life.continues.length ?? 0) === 0) return false;
+    return (await unlessAborted(offsetsOf(runtime, topic, 'latest'), AbortSignal.timeout(topicCheckMs))) === undefined;
   }
 
   /** The list also lacks topics whose rights were revoked, and those have lost nothing. */

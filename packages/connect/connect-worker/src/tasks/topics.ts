@@ -60,9 +60,9 @@ export async function lifeOf(admin: Admin, topic: string): Promise<TopicLife> {
 }
 
 /** Undefined if the topic does not exist. */
-export async function findTopic(admin: Admin, topic: string, sizes = false): Promise<TopicDescription | undefined> {
+export async function findTopic(admin: Admin, topic: string): Promise<TopicDescription | undefined> {
   try {
-    return (await admin.describeTopics([topic], { sizes }))[0];
+    return (await admin.describeTopics([topic], { sizes: false }))[0];
   } catch (error) {
     if (error instanceof OttlaClientError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return undefined;
     throw error;
