@@ -32,6 +32,7 @@ interface Keeping {
 
 const locksConfig = 'share.partition.max.record.locks';
 const keepConfig = 'retention.keep.unfinished';
+const endlessRetention = { 'retention.ms': '-1', 'retention.bytes': '-1' };
 const retentionConfigs = [keepConfig, 'retention.ms', 'retention.bytes'];
 
 const hasError = (error: unknown, ...names: readonly string[]): boolean =>
@@ -194,7 +195,7 @@ export class SetUp {
       });
       if (described === undefined) return { retentionMs: await this.#retentionForWriters(), isNew: false };
       const keeping = keepingOf(described);
-      const isKept = await this.#replaceDefaultRetention(topic, described, [keepConfig, 'true']);
+      const isKept = await this.#replaceDefaultRetention(topic, described, { [keepConfig]: 'true' });
       return { ...keeping, retentionMs: isKept ? Infinity : keeping.retentionMs, isNew: false };
     } catch (error) {
       if (!hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
@@ -215,22 +216,24 @@ export class SetUp {
     }
   }
 
-  /** Sets the config unless somebody has chosen a retention, and resolves with whether it has. Otherwise `ottla doctor` names the risk. */
+  /** Sets the values unless somebody has chosen a retention, and resolves with whether it has. Otherwise `ottla doctor` names the risk. */
   async #replaceDefaultRetention(
     topic: string,
     configs: readonly ConfigDescription[],
-    [name, value]: readonly [string, string],
+    values: Readonly<Record<string, string>>,
   ): Promise<boolean> {
     const { admin, platform } = this.#parts;
     const isChosen = configs.some((one) => retentionConfigs.includes(one.name) && one.source !== 'default');
     if (isChosen || keepingOf(configs).isCompacted === true) return false;
+    const changes = Object.entries(values).map(([name, value]) => ({ name, operation: 'set' as const, value }));
+    const config = changes.map(({ name, value }) => `${name}=${value}`).join(' ');
     try {
-      await admin.alterConfigs({ type: 'topic', name: topic }, [{ name, operation: 'set', value }]);
-      platform.logger.info('queue.retention.set', { topic, config: `${name}=${value}` });
+      await admin.alterConfigs({ type: 'topic', name: topic }, changes);
+      platform.logger.info('queue.retention.set', { topic, config });
       return true;
     } catch (error) {
       if (isRetriable(error)) throw error;
-      const hint = `the default retention deletes jobs; run "ottla config set topic ${topic} ${name}=${value}"`;
+      const hint = `the default retention deletes jobs; run "ottla config set topic ${topic} ${config}"`;
       platform.logger.warn('queue.retention.not_set', { topic, reason: messageOf(error), hint });
       return false;
     }
@@ -240,7 +243,7 @@ export class SetUp {
   async #keepDeadLetters(name: string): Promise<void> {
     try {
       const configs = await this.#parts.admin.describeConfigs({ type: 'topic', name });
-      await this.#replaceDefaultRetention(name, configs, ['retention.ms', '-1']);
+      await this.#replaceDefaultRetention(name, configs, endlessRetention);
     } catch (error) {
       if (!isDenied(error) && !hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
     }
@@ -276,8 +279,7 @@ export class SetUp {
     const configs = {
       'errors.deadletterqueue.group.enable': 'true',
       'max.message.bytes': String(2 * 1024 * 1024),
-      'retention.ms': '-1',
-      'retention.bytes': '-1',
+      ...endlessRetention,
     };
     await this.#parts.admin.createTopics([{ name, partitions: 1, configs }]).catch((error: unknown) => {
       if (!hasError(error, 'TOPIC_ALREADY_EXISTS')) throw error;
