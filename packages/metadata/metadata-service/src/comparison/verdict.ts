@@ -40,16 +40,29 @@ export function judge(own: OwnView, peers: readonly PeerView[], supporters: read
   if (isOfEndedGeneration(own, peers))
     return { kind: 'overruled', reason: 'the cluster was restored from a copy, and continues in a later generation' };
   const opponent = findOpponent(own, peers);
-  if (opponent !== undefined && isMajority(supporters, opponent.voters))
+  if (opponent !== undefined && isMajority(supporters, opponent.voters) && areOfOwnCluster(own, supporters))
     return { kind: 'overruled', reason: `a majority of the voters (${nodesText(supporters)}) has other metadata` };
   if (status.leader === status.id) return { kind: 'accepted' };
-  const leader = peers.find(leads);
+  const leader = peers.find((peer) => leads(peer) && !isOfOtherCluster(own, peer));
   if (leader === undefined) return { kind: 'unknown' };
   if (!differs(own, leader)) return { kind: agrees(own, leader) ? 'accepted' : 'unknown' };
   const equal = peers.filter((peer) => peer.compared?.requestedChecksum === own.checksum && !differs(own, peer));
   if (isMajority([status.id, ...equal.map(({ nodeId }) => nodeId)], leader.voters)) return { kind: 'accepted' };
   const reason = `the leader, node ${leader.nodeId}, has other metadata, and no majority of the voters confirms either`;
   return { kind: 'disputed', reason };
+}
+
+/**
+ * A voter that was recovered alone, or restored from a snapshot file, has its old id and address, and is the majority of its own cluster.
+ * If the other voters still run, it must not make them give up their stores.
+ */
+function areOfOwnCluster({ status: { leader, membership } }: OwnView, supporters: readonly number[]): boolean {
+  return (leader !== undefined && supporters.includes(leader)) || isMajority(supporters, membership.voters);
+}
+
+/** Such a voter also leads, and is no reason to stop serving. */
+function isOfOtherCluster(own: OwnView, { members, voters }: PeerView): boolean {
+  return !members.includes(own.status.id) && !areOfOwnCluster(own, voters);
 }
 
 function isOfEndedGeneration({ status }: OwnView, peers: readonly PeerView[]): boolean {

@@ -26,11 +26,24 @@ function peer(nodeId: number, change: Partial<CompareMetadataResponse> = {}): Pe
 const other = { checksum: 77, requestedChecksum: 77 };
 const behind = { position: 5, checksum: 5, requestedChecksum: undefined };
 const restored = { ...behind, lastIndex: 4 };
+const recovered = { ...peer(2, other), leaderId: 2, voters: [2], members: [2] };
+const alone = { membership: membershipOf({ voters: [3 as NodeId], learners: [] }) };
 
 test.each<[string, string, OwnView, PeerView[], number[]]>([
   ['accepted', 'the leader has its checksum', own(), [peer(1)], []],
   ['accepted', 'the leader is of a version without checksums', own(), [{ ...peer(1), compared: undefined }], []],
   ['accepted', 'only the leader differs', own(), [peer(1, other), peer(2)], [1]],
+  ['accepted', 'it leads and another voter has become a cluster of its own', own({ leader: 3 }), [recovered], [2]],
+  ['accepted', 'it follows and another voter has become a cluster of its own', own(), [recovered, peer(1)], [2]],
+  [
+    'unknown',
+    'only a voter responds that has become a cluster of its own',
+    own({ leader: undefined }),
+    [recovered],
+    [2],
+  ],
+  ['accepted', 'it was recovered and the old voters return', own({ ...alone, leader: 3 }), [peer(1, other)], [1, 2]],
+  ['overruled', 'its leader has other voters, which confirm it', own(alone), [peer(1, other)], [1, 2]],
   ['unknown', 'nobody responds', own(), [], []],
   ['unknown', 'the leader has not applied its entries yet', own(), [peer(1, behind)], []],
   ['unknown', 'a deposed leader lacks its entries', own(), [peer(1, { ...restored, ledTerm: 1 })], []],
