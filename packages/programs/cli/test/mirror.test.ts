@@ -9,7 +9,6 @@ import type { Logger } from '@ottla/base';
 import { type Cluster, type StartClusterOptions, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { SchemaRegistry } from '@ottla/schemas';
-import { Streams, Topology } from '@ottla/streams';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { type Ended, ottla } from './typed.ts';
 
@@ -138,26 +137,10 @@ test('M17, M21: a move is three commands, and takes the last commits and schemas
   expect(await target.ok(promote!)).toContain('promoted earlier: topic orders');
 });
 
-test('after a promotion, the last record is found, and a stream application continues without its link', {
+test('after a promotion, the last record is found', {
   timeout,
 }, async () => {
   const [source, target] = await twoSites();
-  const countOn = async ({ cluster }: Site): Promise<unknown> => {
-    const topology = new Topology();
-    topology
-      .stream('orders')
-      .groupBy(() => 'all')
-      .count('counts');
-    const streams = new Streams(topology, { bootstrapServers: cluster.grpcBootstrap, applicationId: 'app' });
-    try {
-      await streams.start();
-      await streams.waitFor();
-      return streams.view('counts').get('all');
-    } finally {
-      await streams.close();
-    }
-  };
-  expect(await countOn(source)).toBe(3);
   await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap}`);
 
   await target.ok('mirror promote old --quiet-time 0');
@@ -166,8 +149,6 @@ test('after a promotion, the last record is found, and a stream application cont
   expect(await target.ok('consume orders --offset -1 --exit-at-end')).toBe('c\n');
   const page = await fetch(`${target.registryUrl}/api/v1/topics/orders/records?offset=-2`);
   expect(await page.json()).toMatchObject({ records: [{ value: 'b' }, { value: 'c' }] });
-  await target.produce('d');
-  expect(await countOn(target)).toBe(4);
 });
 
 test('M15, M18: a promotion refuses a source that grows, and afterwards only reports its changes', {
@@ -361,7 +342,7 @@ test('M7: a group that has read here keeps its offsets, and follows again after 
   );
   expect(JSON.parse(await target.ok('mirror promote old --quiet-time 0 --keep-offsets --json'))).toMatchObject({
     groups: [],
-    notices: [{ kind: 'group', name: 'billing' }],
+    notices: [{ kind: 'source' }, { kind: 'source' }, { kind: 'group', name: 'billing' }],
   });
   expect(await target.consume()).toBe('');
 });

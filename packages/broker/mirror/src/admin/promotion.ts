@@ -5,6 +5,7 @@ import type { MirrorPromotion, PromoteMirrorRequest, PromoteMirrorResponse } fro
 import type { MirrorAudit } from '@ottla/services';
 import { awaitsPromotion, Note } from '../plans/choice.ts';
 import { decidePromotion, lagOf, type Observation } from '../plans/decide-promotion.ts';
+import { leftAtOttla } from '../plans/left-behind.ts';
 import { forcedSyncMsMax } from '../plans/limits.ts';
 import { MirrorError, type Notice, namesText, remark, shownNotices } from '../plans/notices.ts';
 import { type PartitionOffsets, partitionKey } from '../plans/plan-offsets.ts';
@@ -178,6 +179,8 @@ export class Promotion {
       ),
       remark('group', '', `the offsets of groups were last copied ${when}; consumers repeat what they have read since`),
       ...sync.notices.filter((notice) => this.#concerns(notice)),
+      // A lost source cannot be asked whether it is an Ottla.
+      ...leftAtOttla,
       ...topics
         .filter(({ mirror }) => mirror.phase === 'stopped')
         .map(({ name, mirror }) => remark('topic', name, `the copy of ${name} had stopped: ${mirror.reason}`)),

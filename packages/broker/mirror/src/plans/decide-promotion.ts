@@ -45,7 +45,10 @@ export function decidePromotion(
   const before = since ?? now;
   const grown = grownPartitions(before, now);
   if (grown.length > 0)
-    return { kind: 'refuse', reason: `the source still gets records in ${namesText(grown)}; stop their producers` };
+    return {
+      kind: 'refuse',
+      reason: `the source still gets records in ${namesText(grown)}; stop their producers, and at an Ottla source delete their schedules`,
+    };
   const isUnchanged = endsText(before) === endsText(now) && committingGroups(before, now).length === 0;
   const wait = (reason: string): PromotionDecision => ({ kind: 'wait', reason, since: isUnchanged ? before : now });
   const obstacle = partitionObstacle(now) ?? groupObstacle(before, now, ignoreMembers);

@@ -3,6 +3,7 @@ import { SourceClient, type SourceConfig } from '@ottla/kafka-source';
 import { linkCoordinator, type MirrorLink, unknownLink } from '@ottla/metadata-core';
 import { sourceConfigOf } from '../context.ts';
 import { choiceOf, choiceSetting, isFinished } from '../plans/choice.ts';
+import { leftAtOttla } from '../plans/left-behind.ts';
 import { blocker, MirrorError, type Notice, remark } from '../plans/notices.ts';
 import { syncAccess } from './sync-access.ts';
 import { errorOf, type SyncContext } from './sync-context.ts';
@@ -63,9 +64,11 @@ export class LinkSync {
     return this.#connection;
   }
 
-  /** Of the last run of each part. All parts report an unreachable source with the same words. */
+  /** Of the last run of each part. All parts report an unreachable source with the same words. Advice for the move is no part of the status. */
   get notices(): Notice[] {
-    const all = [...this.#results.values()].flatMap(({ notices }) => notices);
+    const all = [...this.#results.values()]
+      .flatMap(({ notices }) => notices)
+      .filter((notice) => !leftAtOttla.includes(notice));
     return [...new Map(all.map((notice) => [notice.message, notice])).values()];
   }
 

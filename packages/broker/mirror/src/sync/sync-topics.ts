@@ -3,6 +3,7 @@ import { ErrorCode, type ProtocolOutcome, succeeded } from '@ottla/base';
 import { topicByName, topicsOfLink } from '@ottla/metadata-core';
 import { choiceOf, defaultChoice, isFinished, matching, promotedTopics } from '../plans/choice.ts';
 import { laterWrites } from '../plans/decide-promotion.ts';
+import { isOfOttla, leftAtOttla } from '../plans/left-behind.ts';
 import { blocker, type Notice, namesText, remark } from '../plans/notices.ts';
 import { followedTopics, planTopics, type TopicsPlan } from '../plans/plan-topics.ts';
 import { type ListedTopic, listTopics, readOffsets, withConfigs } from './read-source.ts';
@@ -20,6 +21,7 @@ export async function syncTopics(run: SyncRun): Promise<SyncResult & { readonly 
   if (isFinished(metadata.image(), run.link())) return { count: 0, topics: [], notices: [] };
   const plan = planTopics(metadata.image(), run.link(), described, context.defaults);
   const notices = [...plan.notices, ...(await perform(run, plan)), ...unchosen(run, names, followed)];
+  if (described.some(isOfOttla)) notices.push(...leftAtOttla);
   return { count: topics.length, topics, notices };
 }
 
