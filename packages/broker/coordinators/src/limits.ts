@@ -166,3 +166,6 @@ export const sharePagesShare = 0.5;
 export const pausedExpiryRetryMs = 60_000;
 /** Milliseconds after which a link stores an unchanged offset again, so that it does not expire before the source's. */
 export const mirroredOffsetRenewalMs = 3_600_000;
+
+/** The expired offsets of a group that its line in the log lists. Further ones are counted. */
+export const expiredOffsetsLoggedMax = 100;

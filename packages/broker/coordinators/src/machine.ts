@@ -50,6 +50,8 @@ export type CoordinatorEffect<Reply, Message = never> =
    * the coordinator is dropped, so `started` must send it again if the log shows that it is still needed.
    */
   | { readonly kind: 'send'; readonly message: Message }
+  /** Write a warning to the log of the node. */
+  | { readonly kind: 'warn'; readonly event: string; readonly fields: Readonly<Record<string, string>> }
   /** Call `expired` with this key at `atMs` on the monotonic clock. Replaces the earlier timer of the key. */
   | { readonly kind: 'timer'; readonly key: string; readonly atMs: number };
 

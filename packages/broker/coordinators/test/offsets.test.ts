@@ -107,6 +107,7 @@ test('offsets expire after the retention time, counted from the time at which th
 
   rig.wait(8 * day);
   expect([committed(rig, 't'), committed(rig, 'unused')]).toEqual([5, -1]);
+  expect(rig.warnings).toMatchObject([{ group: 'g', offsets: 'unused-0=1' }]);
   rig.ask('leave', { groupId: 'g', members: [{ memberId, groupInstanceId: null, reason: null }] });
   rig.wait(6 * day);
   expect(committed(rig, 't')).toBe(5);

@@ -22,6 +22,7 @@ export class Rig {
   pausesExpiry = false;
   nowMs = 1_000_000;
   readonly log: CoordinatorRecord[] = [];
+  readonly warnings: object[] = [];
   readonly replies = new Map<RequestId, GroupReply>();
   /** Replies whose records are not committed. */
   held: { readonly to: RequestId; readonly reply: GroupReply }[] = [];
@@ -122,6 +123,7 @@ export class Rig {
     for (const effect of effects) {
       if (effect.kind === 'append') this.log.push(...effect.records);
       else if (effect.kind === 'timer') this.#timers.set(effect.key, effect.atMs);
+      else if (effect.kind === 'warn') this.warnings.push(effect.fields);
       else if (effect.kind === 'send') throw new Error('a group coordinator sends no messages');
       else if (effect.when === 'committed' && this.holdsCommits) this.held.push(effect);
       else this.replies.set(effect.to, effect.reply);

@@ -1,5 +1,6 @@
 /** Which committed offsets have expired, as in Kafka (KIP-211). */
 import { noTopicId } from '@ottla/base';
+import { expiredOffsetsLoggedMax } from '../limits.ts';
 import type { CoordinatorRecord } from '../machine.ts';
 import type { Group } from './group.ts';
 import { kindOf } from './kinds.ts';
@@ -15,6 +16,7 @@ export function expireOffsets(turn: Turn, group: Group): CoordinatorRecord[] {
   const records: CoordinatorRecord[] = [];
   const { id, membership, offsets } = group;
   const since = kindOf(membership).retentionStart(membership);
+  const expired: string[] = [];
   for (const topic of [...offsets.topics]) {
     const mayExpire = since !== undefined && !membership.isSubscribedTo(topic);
     for (const [partition, offset] of offsets.ofTopic(topic)) {
@@ -22,11 +24,22 @@ export function expireOffsets(turn: Turn, group: Group): CoordinatorRecord[] {
       // The deletion would also remove the offset of the open transaction.
       if (offsets.isPending(topic, partition)) continue;
       if (!isExpired && !isOfDeletedTopic(turn, offset)) continue;
+      if (isExpired) expired.push(`${topic}-${partition}=${offset.offset}`);
       offsets.delete(topic, partition);
       records.push(offsetRecord(id, topic, partition, undefined));
     }
   }
+  if (expired.length > 0) warnOfExpiry(turn, id, expired);
   return records;
+}
+
+/** A member that returns cannot tell this group from a new one, so only this line explains the records that it skips or repeats. */
+function warnOfExpiry(turn: Turn, group: string, expired: readonly string[]): void {
+  const more = expired.length > expiredOffsetsLoggedMax ? ` and ${expired.length - expiredOffsetsLoggedMax} more` : '';
+  const offsets = expired.slice(0, expiredOffsetsLoggedMax).join(', ') + more;
+  const hint =
+    'if the group reads these partitions again, it may skip or repeat records; set its offsets first with "ottla group reset-offsets"';
+  turn.effects.push({ kind: 'warn', event: 'group.offsets.expired', fields: { group, offsets, hint } });
 }
 
 /** The metadata of this node contain all topics for which offsets were committed before it became the coordinator. */

@@ -1,4 +1,4 @@
-import { type Clock, type Compression, type Crc32c, ErrorCode, expiryMs, type Timers } from '@ottla/base';
+import { type Clock, type Compression, type Crc32c, ErrorCode, expiryMs, type Logger, type Timers } from '@ottla/base';
 import type {
   CoordinatorEffect,
   CoordinatorMachine,
@@ -25,6 +25,7 @@ export interface ActiveContext {
   readonly compression: Compression;
   readonly crc32c: Crc32c;
   readonly deadlines: Deadlines;
+  readonly logger: Logger;
 }
 
 /** The coordinator that has sent a message, as the receiver of the message sees it. */
@@ -245,6 +246,8 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
         this.#append(effect.records);
       } else if (effect.kind === 'timer') {
         this.#setTimer(effect.key, effect.atMs);
+      } else if (effect.kind === 'warn') {
+        this.#context.logger.warn(effect.event, effect.fields);
       } else if (effect.kind === 'send') {
         this.#unsent.push({ append: this.#lastAppend, message: effect.message });
       } else {

@@ -61,8 +61,16 @@ export class GenerationKeeper {
     if (log.leadership().kind !== 'leader' || generation <= image().generation.number) return;
     void submit({ kind: 'beginGeneration', generation, nowMs: platform.clock.wallMs() }).then((result) => {
       const outcome = result.kind === 'committed' ? (result.reply as BeginGenerationReply).outcome : result.outcome;
-      if (succeeded(outcome)) logger.info('metadata.generation', { generation });
-      else logger.error('metadata.generation.failed', { generation, error: outcome.message });
+      if (!succeeded(outcome)) {
+        logger.error('metadata.generation.failed', { generation, error: outcome.message });
+        return;
+      }
+      logger.info('metadata.generation', { generation });
+      // The metadata does not know where the restored logs end, so their topics begin no new life.
+      logger.warn('metadata.generation.positions', {
+        reason: 'offsets after the restored copy are used again, and clients cannot notice that',
+        hint: 'discard the job ids and positions that programs have got since the copy, and rebuild the tables of sinks with "ottla connect rebuild"',
+      });
     });
   }
 
