@@ -133,3 +133,6 @@ export const openSendSpansMax = 256;
 
 /** How often an instance checks that its topics are still the same ones. A task also checks that before it starts. */
 export const topicCheckMs = 5_000;
+
+/** An instance whose producer is fenced twice within this time stops. Otherwise it joins its group again. */
+export const fencedAgainMsMin = 3_600_000;

@@ -3,7 +3,14 @@ import { Admin } from '@ottla/admin';
 import { messageOf, randomUuid, type Timer } from '@ottla/base';
 import { type ClientPlatform, OttlaClientError, wait } from '@ottla/client-core';
 import type { Plan } from '../graph/plan.ts';
-import { noticeIntervalMs, purgeIntervalMs, recordReserveBytes, rejoinPauseMs, topicCheckMs } from '../limits.ts';
+import {
+  fencedAgainMsMin,
+  noticeIntervalMs,
+  purgeIntervalMs,
+  recordReserveBytes,
+  rejoinPauseMs,
+  topicCheckMs,
+} from '../limits.ts';
 import { openDiskStorage } from '../main.ts';
 import type { StreamsSettings } from '../options.ts';
 import { memoryStorage } from '../state/storage.ts';
@@ -42,6 +49,8 @@ export class Instance {
   /** Makes an instance without stages load its global tables again. */
   #reload: (() => void) | undefined;
   #isClosing = false;
+  /** On the wall clock, by which a transactional id expires. */
+  #fencedAtMs = -Infinity;
   #stopMember: (() => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
   #stopped: () => void = () => undefined;
@@ -177,7 +186,18 @@ export class Instance {
     // With the present rules of the topic, the task finds the record that was refused.
     if (isRefusal(thrown)) return refreshRules(this.parts);
     if (!(thrown instanceof OttlaClientError) || isPassing(thrown) || this.#isClosing) return false;
+    if (thrown.code === 'producerFenced') return this.#mayHaveExpired();
     return (await changeOfLives(this.parts.admin, layout, [...layout.lifeIds.keys()])) !== undefined;
+  }
+
+  /**
+   * The transactional id of an instance expires after seven days without input, and the next membership registers it again. An instance
+   * that is soon fenced a second time shares its id with another one, as after a copy of its state directory.
+   */
+  #mayHaveExpired(): boolean {
+    const previousMs = this.#fencedAtMs;
+    this.#fencedAtMs = this.parts.platform.clock.wallMs();
+    return this.#fencedAtMs - previousMs >= fencedAgainMsMin;
   }
 
   async #prepare(isFirst: boolean): Promise<Layout> {
