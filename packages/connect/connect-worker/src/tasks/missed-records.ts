@@ -47,5 +47,5 @@ export function missedWarningOf(
   wallMs: number,
 ): string | undefined {
   if (history.missedCount === 0 || wallMs - history.missedAtMs >= missedWarningMs) return undefined;
-  return `The sink lacks up to ${counted(history.missedCount, 'record')} of ${topic}, partition ${partition}, before offset ${history.missedEndOffset}. They were deleted before it had read them. Raise the retention of the topic, and publish them again, as with ottla connect snapshot at the source.`;
+  return `The sink lacks up to ${counted(history.missedCount, 'record')} of ${topic}, partition ${partition}, before offset ${history.missedEndOffset}. They were deleted before it had read them. Raise the retention of the topic, and publish them again, as with ottla connect snapshot at the source. That repeats no deletion, so mend the table of an sql-sink with ottla connect rebuild.`;
 }

@@ -56,9 +56,7 @@ export class Rows {
     }
     const isDelete = content.op === 'd';
     if (isDelete && formerKeyOf(record) !== undefined) return this.#ofFormerKey(record, content);
-    // Debezium's tombstone follows its delete event, which names the table.
-    if (isDelete && (!this.#config['delete.enabled'] || (this.#names.usesSource && record.value === null)))
-      return undefined;
+    if (isDelete && !this.#config['delete.enabled']) return undefined;
     if (!isDelete && content.row === null) throw new DataError(`An event with op ${content.op} has no row to write.`);
     const keyed = this.#keyOf(record, content);
     const key = keyed?.[0];
@@ -69,11 +67,9 @@ export class Rows {
       throw new DataError(
         'An update or delete needs a key. Set primary.key.mode to record_value, and primary.key.fields. Or give the table of the source a primary key, skip the records from before it, and copy the table again.',
       );
-    const shape = {
-      table: this.#names.of(record, content.source),
-      keySchema,
-      schema: isDelete ? undefined : content.schema,
-    };
+    const table = isDelete ? this.#names.ofDeletion(record, content.source) : this.#names.of(record, content.source);
+    if (table === undefined) return undefined;
+    const shape = { table, keySchema, schema: isDelete ? undefined : content.schema };
     const plan = this.#plans.get(shape);
     const completesKey = content.op === 'r' && this.#task.migrations?.awaitsCopy(shape.table) === true;
     try {

@@ -33,6 +33,8 @@ export class TableNames {
   readonly #known = new Map<string, TableName>();
   /** By table, the first topic that was written to it. */
   readonly #topics = new Map<string, Routed>();
+  /** By topic and partition, the offset of the last delete event. */
+  readonly #deleteOffsets = new Map<string, number>();
   readonly #task: NamingTask;
 
   constructor(config: SinkConfig, writer: Writer, task: NamingTask) {
@@ -62,6 +64,34 @@ export class TableNames {
     if (this.#known.size >= cachedShapesMax) this.#known.clear();
     this.#known.set(key, name);
     return name;
+  }
+
+  /**
+   * Undefined if there is nothing to delete. A tombstone usually follows the delete event that has named its table and deleted its row.
+   * But compaction removes that event, and then the tombstone must delete the row.
+   */
+  ofDeletion(record: SinkRecord, source: Struct | undefined): TableName | undefined {
+    if (!this.usesSource) return this.of(record, source);
+    const { topic, partition, offset } = record.origin;
+    if (record.value !== null) {
+      this.#deleteOffsets.set(`${topic}/${partition}`, offset);
+      return this.of(record, source);
+    }
+    if (this.#deleteOffsets.get(`${topic}/${partition}`) === offset - 1) return undefined;
+    // With a list, one topic may have the rows of several tables.
+    const table = this.#isIncluded === undefined ? (this.ofTombstone(record) ?? this.#ofTopicName(record)) : undefined;
+    if (table === undefined)
+      this.#task.warn(
+        `A tombstone in ${topic} came without the delete event that names its table, as after compaction, so a deleted row may stay. Mend the table with ottla connect rebuild.`,
+      );
+    return table;
+  }
+
+  /** A source names its topics `PREFIX.SCHEMA.TABLE`, and `#check` refuses records of another table. */
+  #ofTopicName(record: SinkRecord): TableName | undefined {
+    const [table, schema, prefix] = record.origin.topic.split('.').reverse();
+    const isNamed = prefix !== undefined && this.#fields.every((field) => field === 'table' || field === 'schema');
+    return isNamed ? this.of(record, { table, schema }) : undefined;
   }
 
   /** A tombstone has no `source`, so its headers name the table, or else the earlier records of its topic if those have had exactly one. */
