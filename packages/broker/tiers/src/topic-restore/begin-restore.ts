@@ -56,9 +56,11 @@ export async function prepareRestore(
     );
   const known = topicByName(metadata.image(), name);
   const earlierId = known?.restore?.source.pointId;
-  const isImplied = request.point === '' && (isRestoring(known) || !replace) && isRepeated(known, request, earlierId);
+  const isImplied =
+    request.point === '' && (isRestoring(known) || !replace) && isRepeated(metadata.image(), known, request, earlierId);
   const point = isImplied ? String(earlierId) : request.point;
-  const isDone = (pointId: number): boolean => isRepeated(known, request, pointId) && !maySkipMore(known, request);
+  const isDone = (pointId: number): boolean =>
+    isRepeated(metadata.image(), known, request, pointId) && !maySkipMore(known, request);
   if (isDone(Number(point))) return undefined;
   const found = await (point === ''
     ? defaultSource(context, request, check)
@@ -113,7 +115,7 @@ export function commandNow(
   const existing = topicByName(image, request.name);
   const skipsMore =
     maySkipMore(existing, request) && offsetsIn(skipped) > offsetsIn(existing?.restore?.source.skipped ?? []);
-  if (isRepeated(existing, request, pointId) && !skipsMore) return undefined;
+  if (isRepeated(image, existing, request, pointId) && !skipsMore) return undefined;
   mustBeReplaceable(existing, request, topicId);
   return { ...command, replacedId: existing?.id };
 }
@@ -158,12 +160,15 @@ function choosesRetention({ configs }: RestoreTopicRequest): boolean {
 
 /** A repetition with `replace` must not delete the records that clients have written since the first request. */
 function isRepeated(
+  { bucket }: MetadataImage,
   existing: TopicState | undefined,
   request: RestoreTopicRequest,
   pointId: number | undefined,
 ): boolean {
   if (existing?.id === request.againTopicId && !isRestoring(existing)) return false;
   const source = existing?.restore?.source;
+  // A restored copy of a cluster numbers the points in its own bucket from the start.
+  if (bucket.points.some(({ id, takenAtMs }) => id === pointId && takenAtMs !== source?.takenAtMs)) return false;
   return source?.name === request.topic && source.pointId === pointId && (source.withGroups || !request.groups);
 }
 
