@@ -42,7 +42,7 @@ function findingsOf(queue: QueueDescription): Finding[] {
     add(
       'warning',
       `has ${counted(dying, 'record')} of ${topic} whose dead letter is not written yet`,
-      `deliveries stop if this lasts; check that topic ${deadLetterTopic} exists and has errors.deadletterqueue.group.enable=true`,
+      `deliveries stop if this lasts; check that topic ${deadLetterTopic} exists and has errors.deadletterqueue.group.enable=true. If it was deleted, run "ottla topic create ${deadLetterTopic} --config errors.deadletterqueue.group.enable=true --config max.message.bytes=2MiB --config retention.ms=-1"`,
     );
   if (oldestReadyMs >= queueWaitWarningMs) {
     const remedy = paused

@@ -59,8 +59,10 @@ function sentencesOf({ kind, role, name, topic }: TopicUse): Sentences {
 }
 
 const ofJobs: Sentences = {
-  delete: 'loses all its jobs and results',
-  replace: 'loses the jobs that were added after the point',
+  delete:
+    'loses all its jobs and results; a new topic of this name uses the same job ids, unless the queue has uniqueIds',
+  replace:
+    'loses the jobs that were added after the point; below feature level 11, finished and cancelled jobs run again without --groups, and job ids are used again',
   rewind: 'runs the jobs that were finished or cancelled after the point',
   deleteRecords: 'counts the unfinished jobs among these records as lost',
   addPartitions:
@@ -112,7 +114,7 @@ function ofStreams(name: string): Record<TopicUse['role'], Sentences> {
   return {
     reads: {
       delete: `loses an input and stops; when the topic exists again, ${reset}`,
-      replace: `stops if its state has records from after the point; ${reset}`,
+      replace: `stops, because its state may have records from after the point; ${reset}`,
       addPartitions: `stops if it keeps state for this input; ${reset}`,
       deleteRecords: unread,
       expire: unread,
