@@ -95,6 +95,7 @@ export const shortParts = [
   suites('schemas', 'schemas python-grpc', { needs: 'python go' }),
   small('small-queues', 'share-java queue-crashes', { needs: 'kafka' }),
   small('small-streams', 'stream-operators', { needs: 'kafka-streams' }),
+  small('small-combinations', 'combinations', { needs: 'releases databases' }),
   suites('thin-client', 'thin-client'),
 ];
 
@@ -164,6 +165,7 @@ export const furtherParts = [
   suites('queues', 'queue-crashes queue-delays'),
   suites('beside-bullmq', 'beside-bullmq', { needs: 'redis' }),
   suites('keys', 'keys'),
+  suites('combinations', 'combinations', { needs: 'releases databases' }),
   suites('nestjs', 'nestjs'),
   suites('streams', 'stream-operators stream-crashes', { needs: 'kafka-streams kcat' }),
   suites('connect', 'connect connect-files'),
@@ -194,7 +196,7 @@ furtherParts.push(part('other-suites', `${e2e} --all-except node-clients ${[...w
 
 /** Suites that would keep the run waiting if they started last. */
 const longParts = words(
-  'runbook tiers sql-connectors mysql restore install stops upgrade queues sql-crashes other-suites',
+  'combinations runbook tiers sql-connectors mysql restore install stops upgrade queues sql-crashes other-suites',
 );
 
 /**

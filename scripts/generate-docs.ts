@@ -30,6 +30,7 @@ import {
 import { createGrpcNetwork } from '@ottla/rpc';
 import { declareLiveMetrics } from '../packages/programs/node/src/http/live-functions.ts';
 import { cliDocument } from './documents/cli.ts';
+import { combinationsDocument } from './documents/combinations.ts';
 import { connectDocument } from './documents/connect.ts';
 import { limitsDocument } from './documents/limits.ts';
 import { filesOf, page, read, root, table } from './documents/markdown.ts';
@@ -49,6 +50,7 @@ write('docs/reference/metrics.md', await metricsDocument());
 write('docs/reference/limits.md', await limitsDocument());
 write('docs/reference/cli.md', await cliDocument());
 write('docs/reference/connect.md', connectDocument());
+write('docs/reference/combinations.md', combinationsDocument());
 write('docs/reference/sdk.md', sdkDocument());
 for (const path of filesOf('README.md', 'docs/guides/*.md')) write(path, withSamples(read(path)));
 process.exit(stale === 0 ? 0 : 1);

@@ -64,6 +64,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
     return onNode(({ grpc }) => runNestJs(grpc));
   },
   keys: async () => (await import('./suites/keys.ts')).runKeys(),
+  combinations: async () => (await import('./suites/combinations.ts')).runCombinations(),
   mirror: async () => (await import('./suites/mirror.ts')).runMirror(),
   peers: async () => (await import('./suites/peers.ts')).runPeers(),
   'mirror-maker': async () => (await import('./suites/mirror-maker.ts')).runMirrorMaker(),

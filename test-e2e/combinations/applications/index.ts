@@ -1,0 +1,10 @@
+import type { Application } from '../application.ts';
+import { connectors } from './connectors.ts';
+import { copy } from './copy.ts';
+import { events } from './events.ts';
+import { group } from './group.ts';
+import { locks } from './locks.ts';
+import { queue } from './queue.ts';
+import { streams } from './streams.ts';
+
+export const applications: readonly Application[] = [group, copy, queue, events, streams, connectors, locks];

@@ -1,0 +1,85 @@
+/** The forms of `ottla topic restore`. */
+import { ok } from 'node:assert/strict';
+import { dayMs, minuteMs } from '../world/world.ts';
+import { keepPoint, type Operation, withBackup } from './operation.ts';
+
+const ofTopic = { target: 'topic', settings: withBackup } as const;
+
+export const topicRestores: readonly Operation[] = [
+  {
+    ...ofTopic,
+    name: 'restore deleted',
+    description: 'A program deletes the topic. Then `topic restore --groups --replace` from a point just before.',
+    run: async (trial, { topic, label, begin }) => {
+      await begin();
+      await keepPoint(trial, label);
+      // Through the SDK, as by the mistake of a program.
+      await trial.withAdmin((admin) => admin.deleteTopics([topic]));
+      await trial.pass(10_000);
+      await trial.ottla(`topic restore ${topic} --point ${label} --groups --replace`);
+    },
+  },
+  {
+    ...ofTopic,
+    name: 'restore beside',
+    description: '`topic restore --as` under another name.',
+    run: async (trial, { topic, label, begin }) => {
+      await keepPoint(trial, label);
+      await trial.work();
+      await begin();
+      await trial.ottla(`topic restore ${topic} --point ${label} --as ${label}`);
+    },
+  },
+  replacement('replace with groups', '--replace --groups'),
+  replacement('replace without groups', '--replace'),
+  {
+    ...ofTopic,
+    name: 'replace and undo',
+    description: '`topic restore --replace --groups`, and at once the command that it prints to undo that.',
+    run: async (trial, { topic, label, begin }) => {
+      await keepPoint(trial, label);
+      await trial.work();
+      await begin();
+      const report = await trial.ottla(`topic restore ${topic} --point ${label} --replace --groups`);
+      const [, undo] = /undo.*?ottla (topic restore [\w .-]*\w)/i.exec(report) ?? [];
+      if (undo === undefined) throw new Error('the report does not say how to undo the restore');
+      await trial.ottla(undo);
+    },
+  },
+  {
+    ...ofTopic,
+    name: 'replace from old point',
+    description:
+      '`topic restore --replace --groups` from a point that is older than the retention. Its records must stay.',
+    run: async (trial, { topic, label, begin }) => {
+      const records = await trial.read(topic);
+      const point = await keepPoint(trial, label);
+      trial.world.time.jumpWall(10 * dayMs);
+      await trial.work();
+      await begin();
+      await trial.ottla(`topic restore ${topic} --point ${label} --replace --groups`);
+      trial.ledger.returnTo(point, 'removed');
+      await trial.world.passQuickly(6 * minuteMs);
+      const restored = new Set((await trial.read(topic)).map(({ value }) => value));
+      ok(
+        records.every(({ value }) => restored.has(value)),
+        'restored records have expired',
+      );
+    },
+  },
+];
+
+function replacement(name: string, flags: string): Operation {
+  return {
+    ...ofTopic,
+    name,
+    description: `\`topic restore ${flags}\` from a point after which the application has worked.`,
+    run: async (trial, { topic, label, begin }) => {
+      const point = await keepPoint(trial, label);
+      await trial.work();
+      await begin();
+      await trial.ottla(`topic restore ${topic} --point ${label} ${flags}`);
+      trial.ledger.returnTo(point, 'removed');
+    },
+  };
+}
