@@ -7,7 +7,14 @@
  * 3. It lets the metadata elect: by a proposal with `isHandedOver`, or by the announcement of its shutdown.
  */
 import type { BrokerId, Logger, Timer } from '@ottla/base';
-import { awaitsHandOver, hasCapability, hostCountOf, isActive, type MetadataAccess } from '@ottla/metadata-core';
+import {
+  awaitsHandOver,
+  awaitsMoveEnd,
+  hasCapability,
+  hostCountOf,
+  isActive,
+  type MetadataAccess,
+} from '@ottla/metadata-core';
 import { handOverCheckMs, stopAwaitsAllMsMax, stopAwaitsAnyMsMax, unreplicatedShownMax } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
@@ -31,7 +38,7 @@ export interface IsrProposal {
 
 export class HandOvers {
   readonly #options: HandOversOptions;
-  /** The partitions whose hand-over the metadata has requested. `#timer` is set while there are any. */
+  /** The partitions whose hand-over, or confirmation of a move, the metadata has requested. `#timer` is set while there are any. */
   readonly #requested = new Set<Partition>();
   #timer: Timer | undefined;
   /** The followers for which a stopping broker waits; undefined if it does not stop. */
@@ -47,7 +54,7 @@ export class HandOvers {
     if (replicas === undefined) return;
     if (this.#stopAwaits !== undefined) replicas.setHandingOver(true);
     const mayBeCancelled = replicas.isHandingOver && this.#stopAwaits === undefined;
-    if (!awaitsHandOver(state, state.isr) && !mayBeCancelled) return;
+    if (!awaitsHandOver(state, state.isr) && !awaitsMoveEnd(state) && !mayBeCancelled) return;
     this.#requested.add(partition);
     this.#timer ??= this.#options.timers.after(handOverCheckMs, () => this.#checkRequested());
   }
@@ -71,7 +78,8 @@ export class HandOvers {
     if (isRequested && isComplete) return { isr, isHandedOver: true };
     // A single replica keeps records with acks=1 through a power loss. Its copy on this host could be elected afterwards, so it joins only with all.
     if (isRequested && state.isr.length === 1 && hostCountOf(image, isr) === 1) return undefined;
-    return next !== undefined || state.recovering ? { isr } : undefined;
+    const confirmsMove = !isRequested && awaitsMoveEnd(state);
+    return next !== undefined || state.recovering || confirmsMove ? { isr } : undefined;
   }
 
   /** Resolves when other replicas can take over all partitions without a loss, or after `stopAwaitsAnyMsMax`. A second call does not wait. */

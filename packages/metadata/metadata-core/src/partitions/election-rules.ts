@@ -49,6 +49,7 @@ export class ElectionRules {
     if (this.#last?.topic !== topic) {
       const { isActive: active, isSilent } = this;
       const awaitsHandOvers = hasCapability(this.#image, 'handOvers');
+      const comparesLogs = hasCapability(this.#image, 'logComparisons');
       this.#last = {
         topic,
         rules: {
@@ -57,9 +58,10 @@ export class ElectionRules {
           hostCountOf: this.hostCountOf,
           minInsyncReplicas: this.#minOf(topic),
           awaitsHandOvers,
-          comparesLogs: hasCapability(this.#image, 'logComparisons'),
+          comparesLogs,
           brokers: this.#image.brokers,
           allowsUnclean: () => this.allowsUnclean(topic),
+          needsConfirmation: (id) => comparesLogs && this.losesRecords(topic, id),
         },
       };
     }

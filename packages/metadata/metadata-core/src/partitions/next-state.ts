@@ -6,8 +6,8 @@ import type { BrokerId, LeaderEpoch } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
 import { noBroker } from '../state/broker.ts';
 import {
+  awaitsMoveEnd,
   completeReplicas,
-  isMoveComplete,
   type LogComparison,
   type PartitionState,
   type Reassignment,
@@ -33,6 +33,8 @@ export interface PartitionChangeWanted {
   readonly election?: Election;
   /** See `ChangePartition.isHandedOver`. */
   readonly isHandedOver?: boolean | undefined;
+  /** The leader has proposed this change, so its process runs. */
+  readonly isFromLeader?: boolean;
   /** Replicas that may have lost acknowledged records. They do not become or remain eligible leaders. */
   readonly lost?: readonly BrokerId[];
   /** Begins or continues a comparison of logs. */
@@ -56,6 +58,8 @@ export interface PartitionRules {
   readonly comparesLogs: boolean;
   readonly brokers: MetadataImage['brokers'];
   readonly allowsUnclean: () => boolean;
+  /** Whether a crash of this broker can lose acknowledged records, and all leaders are of a version that confirms the end of a move. */
+  readonly needsConfirmation: (id: BrokerId) => boolean;
 }
 
 /**
@@ -69,8 +73,11 @@ export function nextState(state: PartitionState, wanted: PartitionChangeWanted, 
   const comparison = wanted.comparison ?? state.comparison;
   const keepsLeader =
     comparison === undefined && rules.awaitsHandOvers && wanted.isHandedOver !== true && canLead(state.leader);
-  const isRemoved = reassignment?.removing.includes(state.leader) === true;
-  const placed = keepsLeader && isRemoved ? requested : withoutFinishedReassignment(requested);
+  const { placed, leader } = afterMove(
+    requested,
+    { ...wanted, leader: state.leader, keepsLeader, isCompared: comparison !== undefined },
+    rules,
+  );
   const hasMovedByHand = reassignment?.origin === 'hand' && placed.reassignment === undefined;
   const placedByHand = hasMovedByHand || (wanted.placedByHand ?? state.placedByHand === true);
   const eligibleLeaders = eligibleAfter(state, placed, { ...rules, lost: wanted.lost ?? none });
@@ -79,7 +86,7 @@ export function nextState(state: PartitionState, wanted: PartitionChangeWanted, 
   const elected =
     comparison !== undefined
       ? electByLogs({ ...state, comparison }, { ...placed, eligibleLeaders }, waitOf(wanted, rules), rules)
-      : elect({ ...placed, eligibleLeaders, leader: state.leader }, keepsLeader ? 'online' : election, rules);
+      : elect({ ...placed, eligibleLeaders, leader }, keepsLeader ? 'online' : election, rules);
   const [preferred = noBroker] = placed.replicas;
   const electsPreferred = keepsLeader && wantsPreferred && preferred !== state.leader && canLead(preferred);
   const recovering = elected.isUnclean || (wanted.recovering ?? state.recovering);
@@ -93,11 +100,31 @@ interface Placement {
   readonly reassignment: Reassignment | undefined;
 }
 
-function withoutFinishedReassignment(placed: Placement): Placement {
+interface Leadership extends Pick<PartitionChangeWanted, 'isFromLeader'> {
+  readonly leader: BrokerId;
+  readonly keepsLeader: boolean;
+  readonly isCompared: boolean;
+}
+
+/**
+ * Ends a complete move, unless a replica that it removes may have the last copy. That is so while logs are compared. With `flush.policy=os`,
+ * all that remain may have lost power and not be fenced yet. So one of them must lead, and show by a proposal that it runs.
+ */
+function afterMove(
+  placed: Placement,
+  { leader, keepsLeader, isCompared, isFromLeader }: Leadership,
+  { needsConfirmation }: PartitionRules,
+): { readonly placed: Placement; readonly leader: BrokerId } {
   const { replicas, isr, reassignment } = placed;
-  if (reassignment === undefined || !isMoveComplete(replicas, reassignment, isr)) return placed;
+  if (reassignment === undefined || isCompared || !awaitsMoveEnd(placed)) return { placed, leader };
   const target = replicas.filter((id) => !reassignment.removing.includes(id));
-  return { replicas: target, isr: isr.filter((id) => target.includes(id)), reassignment: undefined };
+  const isRemoved = reassignment.removing.includes(leader);
+  if (keepsLeader && isRemoved) return { placed, leader };
+  const ended = { replicas: target, isr: isr.filter((id) => target.includes(id)), reassignment: undefined };
+  const isConfirmed = isFromLeader === true && ended.isr.includes(leader);
+  if (isConfirmed || !ended.isr.every(needsConfirmation)) return { placed: ended, leader };
+  // The replicas that remain are listed first, so one of them is elected.
+  return { placed, leader: isRemoved ? noBroker : leader };
 }
 
 /**

@@ -29,7 +29,7 @@ export function planChangePartition(
   const { recovering, brokerId, isHandedOver } = command;
   const rules = new ElectionRules(image, context);
   const lost = !ids.includes(brokerId) && rules.losesRecords(topic.name, brokerId) ? [brokerId] : [];
-  const next = nextState(state, { isr, recovering, lost, isHandedOver }, rules.of(topic.name));
+  const next = nextState(state, { isr, recovering, lost, isHandedOver, isFromLeader: true }, rules.of(topic.name));
   // The end of a reassignment can remove the replica of the leader. The leader learns that as an error, as in Kafka.
   const isDeposed = next.leader !== brokerId;
   return {

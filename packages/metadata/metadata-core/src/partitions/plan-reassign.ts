@@ -10,12 +10,12 @@ import { type MetadataImage, topicByName } from '../image.ts';
 import { itemsPerCommandMax, replicasPerPartitionMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
-import { isActive, noBroker } from '../state/broker.ts';
+import { isActive } from '../state/broker.ts';
 import { sharedHostProblem } from '../state/broker-hosts.ts';
-import type { PartitionState, Reassignment } from '../state/partition.ts';
+import { completeReplicas, type PartitionState, type Reassignment } from '../state/partition.ts';
 import type { TopicState } from '../state/topic.ts';
 import { ElectionRules } from './election-rules.ts';
-import { nextState, type PartitionChangeWanted } from './next-state.ts';
+import { nextState, type PartitionChangeWanted, type PartitionRules } from './next-state.ts';
 import { partitionRecord } from './partition-records.ts';
 import type { ReassignedPartition, ReassignPartitions, ReassignPartitionsReply } from './reassignment-commands.ts';
 import { replicaBrokers } from './replica-brokers.ts';
@@ -46,7 +46,7 @@ export function planReassignPartitions(
     if ('code' in wanted) return { topic, partition, outcome: wanted };
     const next = nextState(
       state,
-      hasCapability(image, 'handOvers') ? withLeader(state, wanted) : wanted,
+      hasCapability(image, 'handOvers') ? withNeeded(state, wanted, rules.of(topic)) : wanted,
       rules.of(topic),
     );
     if (next !== state) records.push(partitionRecord(found.id, partition, next));
@@ -148,12 +148,24 @@ function reduced(
   );
 }
 
-/** A new replica may lead before its move is cancelled or changed. It then stays until it has handed over, like any leader that is removed. */
-function withLeader({ leader, isr }: PartitionState, wanted: PartitionChangeWanted): PartitionChangeWanted {
-  if (leader === noBroker || wanted.replicas === undefined || wanted.replicas.includes(leader)) return wanted;
-  const replicas = [...wanted.replicas, leader];
+/**
+ * A new replica may lead before its move is cancelled or changed, or have the last copy (see `afterMove`). It then stays until the
+ * leader has handed over or confirmed, like any replica that is removed.
+ */
+function withNeeded(
+  state: PartitionState,
+  wanted: PartitionChangeWanted,
+  rules: PartitionRules,
+): PartitionChangeWanted {
+  const { leader, isr, comparison } = state;
+  const { replicas: listed = state.replicas } = wanted;
+  const unsynced = wanted.isr?.every(rules.needsConfirmation) === true ? completeReplicas(state) : [];
+  const isNeeded = (id: BrokerId): boolean => id === leader || comparison !== undefined || unsynced.includes(id);
+  const kept = state.replicas.filter((id) => !listed.includes(id) && isNeeded(id));
+  if (kept.length === 0) return wanted;
+  const replicas = [...listed, ...kept];
   const { adding = [], removing = [] } = wanted.reassignment ?? {};
-  const reassignment = { ...wanted.reassignment, adding: [...adding, leader], removing: [...removing, leader] };
+  const reassignment = { ...wanted.reassignment, adding: [...adding, ...kept], removing: [...removing, ...kept] };
   return { ...wanted, replicas, isr: isr.filter((id) => replicas.includes(id)), reassignment };
 }
 

@@ -98,7 +98,7 @@ export function replicaCountOf({
  * A reassignment is complete when the new replicas are in the ISR. A replica that stays may be down, because the ISR gains at
  * least as many members as it loses. If the number of replicas falls, that is not so, and all that remain must be in the ISR.
  */
-export function isMoveComplete(
+function isMoveComplete(
   replicas: readonly BrokerId[],
   { adding, removing }: Reassignment,
   isr: readonly BrokerId[],
@@ -115,6 +115,15 @@ export function awaitsHandOver(
 ): boolean {
   if (electsPreferred === true) return true;
   return reassignment?.removing.includes(leader) === true && isMoveComplete(replicas, reassignment, isr);
+}
+
+/** Whether a move is complete and waits only for a proposal of the leader, see `afterMove`. */
+export function awaitsMoveEnd({
+  replicas,
+  isr,
+  reassignment,
+}: Pick<PartitionState, 'replicas' | 'isr'> & { readonly reassignment?: Reassignment | undefined }): boolean {
+  return reassignment !== undefined && isMoveComplete(replicas, reassignment, isr);
 }
 
 /** Whether the ISR has one member, which leads whenever it is in service. */

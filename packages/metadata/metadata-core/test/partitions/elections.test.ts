@@ -336,6 +336,40 @@ function changeIsr(image: MetadataImage, ...isr: number[]) {
   });
 }
 
+function reassign(image: MetadataImage, replicas?: readonly number[]): MetadataImage {
+  const partitions = [{ topic: 't', partition: 0, replicas: replicas?.map(id) }];
+  return run(image, { kind: 'reassignPartitions', partitions, allowReplicationFactorChange: true }).image;
+}
+
+test('with flush.policy=os, only a leader that remains ends a move', () => {
+  const before = replicated([['flush.policy', 'os']]);
+  const handed = handedOver(reassign(before, [2, 3]));
+
+  expect(partition(handed)).toMatchObject({ leader: 2, replicas: [2, 3, 1] });
+  expect(partition(changeIsr(handed, 1, 2, 3).image).replicas).toEqual([2, 3]);
+  expect(partition(fence(handed, 2, 3)).leader).toBe(1);
+  // A leader of an earlier version would never confirm.
+  expect(partition(reassign(level10(before), [1, 2])).replicas).toEqual([1, 2]);
+});
+
+test('with flush.policy=os, a cancelled move keeps a new replica that is in sync until the leader confirms', () => {
+  const single = changeIsr(reassign(replicated([['flush.policy', 'os']]), [1]), 1).image;
+
+  const cancelled = reassign(changeIsr(reassign(single, [1, 2, 3]), 1, 2).image);
+
+  expect(partition(cancelled).replicas).toEqual([1, 2]);
+  expect(partition(changeIsr(cancelled, 1, 2).image).replicas).toEqual([1]);
+});
+
+test('a move removes no replica while logs are compared', () => {
+  const none = fence(replicated([['min.insync.replicas', '1']]), 1, 2, 3);
+  const missingLogs = [{ topicId: topicByName(none, 't')!.id, partitions: [0 as PartitionIndex] }];
+
+  const moving = reassign(restart(none, 3, true, { missingLogs }), [3]);
+
+  expect(partition(report(report(report(moving, 3, ''), 2, '00'), 1, '0')).leader).toBe(2);
+});
+
 test('a leader hands over to another member when it leaves the ISR', () => {
   const { image, reply } = changeIsr(replicated(), 2, 3);
 
