@@ -6,7 +6,7 @@ import { skip } from '../lib/requirements.ts';
 import { eventually, type TestHost } from './test-host.ts';
 
 export async function wrongClock(host: TestHost): Promise<void> {
-  const clocks = await clockSkew.prepare!();
+  const clocks = await clockSkew.prepare!('processes');
   if ('missing' in clocks) {
     skip(clocks.missing);
     return;

@@ -19,7 +19,7 @@ async function oneSegment(volumeState = { isShort: true, freeBytes: 200_000 }) {
   const { manager, log } = await rig.withManager({ volume: { ...volumeState, makeRoom } });
   for (let offset = 0; offset < 40; offset += 1) {
     const isAborted = offset >= 28 && offset < 33;
-    const transaction = isAborted ? { transactional: true, producer: { id: 1, sequence: offset - 28 } } : {};
+    const transaction = isAborted ? { transactional: true, producer: { id: 1, epoch: 0, sequence: offset - 28 } } : {};
     const records = batch({ values: ['x'.repeat(10_000)], timestampMs: rig.nowMs, ...transaction });
     await rig.store(log, offset === 33 ? endTransaction(1, 'abort') : records, { origin: 'coordinator' });
     rig.time.jumpWall(hourMs);

@@ -2,7 +2,7 @@
 import { type BrokerEpoch, type BrokerId, ErrorCode, type PartitionIndex } from '@ottla/base';
 import type { MetadataCommand } from '@ottla/metadata-core';
 import { PartitionTable, Replication } from '@ottla/partitions';
-import { createRecordingMetrics, createSeededRandomness } from '@ottla/testing';
+import { createRecordingMetrics, createSeededRandomness, VirtualDisk } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { RegistrationRig } from '../cluster/registration/rig.ts';
 import { startTestNode } from '../support/test-node.ts';
@@ -33,7 +33,14 @@ test('FAULT-47 an unclean election is counted by the new leader, a clean one is 
       },
       nodeId,
       metadata,
-      platform: { clock: time.clock, timers: time.timers, randomness: createSeededRandomness(1), logger, metrics },
+      platform: {
+        clock: time.clock,
+        timers: time.timers,
+        randomness: createSeededRandomness(1),
+        logger,
+        metrics,
+        files: new VirtualDisk(),
+      },
       partitions: new PartitionTable(),
       server: undefined,
       replicaLagMsMax: 30_000,

@@ -250,6 +250,12 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
   beginTopicRestore: fc.record({
     topic: fc.record({ name: text, partitions: int, replicationFactor: int, assignments: fc.constant([]), configs }),
     replacedId: maybe(text),
+    sourceLife: maybe(
+      fc.record({
+        life: fc.record({ id: text, originId: text, continues: list(fc.record({ id: text, endOffsets: list(int) })) }),
+        endOffsets: list(int),
+      }),
+    ),
     source: fc.record({
       pointId: int,
       takenAtMs: int,
