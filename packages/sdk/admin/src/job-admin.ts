@@ -134,7 +134,7 @@ export class JobAdmin {
   }
 
   async #drain(
-    method: typeof jobsService.drainJobs,
+    method: typeof jobsService.drainJobs | typeof jobsService.removeDeadJobs,
     delayed: boolean,
     onProgress?: (jobs: number) => void,
   ): Promise<number> {

@@ -39,7 +39,7 @@ export function queueRegistrations(parts: GrpcListenerParts): RpcRegistration[] 
       replyOf(services.queues.jobs.drain(caller, request)),
     ),
     unary(parts, jobsService.removeDeadJobs, ({ services }, caller, request) =>
-      replyOf(services.queues.jobs.drain(caller, request, 'dead')),
+      replyOf(services.queues.jobs.drain(caller, { ...request, delayed: false }, 'dead')),
     ),
     unary(parts, jobsService.readJobEvents, ({ services }, caller, request) =>
       replyOf(services.queues.jobs.events(caller, request)),

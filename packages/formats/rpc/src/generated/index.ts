@@ -350,6 +350,8 @@ export {
   ListJobsResponse,
   ReadJobEventsRequest,
   ReadJobEventsResponse,
+  RemoveDeadJobsRequest,
+  RemoveDeadJobsResponse,
   jobsService,
 } from './jobs.ts';
 export {

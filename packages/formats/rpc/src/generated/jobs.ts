@@ -849,6 +849,114 @@ export function readDrainJobsResponse(reader: ProtoReader): DrainJobsResponse {
   return { jobs, startOffset, endOffset };
 }
 
+/** The message RemoveDeadJobsRequest. */
+export interface RemoveDeadJobsRequest {
+  readonly queue?: JobPartition | undefined;
+  readonly startOffset: number;
+  /** Exclusive. Absent: the end of what the group can read now. */
+  readonly endOffset?: number | undefined;
+}
+
+/** Encodes and decodes {@link RemoveDeadJobsRequest}. */
+export const RemoveDeadJobsRequest: MessageCodec<RemoveDeadJobsRequest> = {
+  encode: (message) => encodeWith(message, writeRemoveDeadJobsRequest, 0),
+  decode: (bytes) => readRemoveDeadJobsRequest(new ProtoReader(bytes)),
+};
+
+export function writeRemoveDeadJobsRequest(writer: ProtoWriter, message: RemoveDeadJobsRequest): void {
+  if (message.endOffset !== undefined) {
+    writer.int64(message.endOffset);
+    writer.tag(24);
+  }
+  if (message.startOffset !== 0) {
+    writer.int64(message.startOffset);
+    writer.tag(16);
+  }
+  if (message.queue !== undefined) {
+    const mark1 = writer.written;
+    writeJobPartition(writer, message.queue);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readRemoveDeadJobsRequest(reader: ProtoReader): RemoveDeadJobsRequest {
+  let queue: JobPartition | undefined;
+  let startOffset: number = 0;
+  let endOffset: number | undefined;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        queue = readJobPartition(reader);
+        reader.leave(outer);
+        break;
+      }
+      case 16:
+        startOffset = reader.int64();
+        break;
+      case 24:
+        endOffset = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { queue, startOffset, endOffset };
+}
+
+/** The message RemoveDeadJobsResponse. */
+export interface RemoveDeadJobsResponse {
+  readonly jobs: number;
+  readonly startOffset: number;
+  readonly endOffset: number;
+}
+
+/** Encodes and decodes {@link RemoveDeadJobsResponse}. */
+export const RemoveDeadJobsResponse: MessageCodec<RemoveDeadJobsResponse> = {
+  encode: (message) => encodeWith(message, writeRemoveDeadJobsResponse, 0),
+  decode: (bytes) => readRemoveDeadJobsResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeRemoveDeadJobsResponse(writer: ProtoWriter, message: RemoveDeadJobsResponse): void {
+  if (message.endOffset !== 0) {
+    writer.int64(message.endOffset);
+    writer.tag(24);
+  }
+  if (message.startOffset !== 0) {
+    writer.int64(message.startOffset);
+    writer.tag(16);
+  }
+  if (message.jobs !== 0) {
+    writer.int64(message.jobs);
+    writer.tag(8);
+  }
+}
+
+export function readRemoveDeadJobsResponse(reader: ProtoReader): RemoveDeadJobsResponse {
+  let jobs: number = 0;
+  let startOffset: number = 0;
+  let endOffset: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        jobs = reader.int64();
+        break;
+      case 16:
+        startOffset = reader.int64();
+        break;
+      case 24:
+        endOffset = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { jobs, startOffset, endOffset };
+}
+
 /** The message ReadJobEventsRequest. */
 export interface ReadJobEventsRequest {
   readonly queue?: JobPartition | undefined;
@@ -1065,7 +1173,7 @@ export const jobsService: {
   /** Cancels waiting jobs for up to two seconds. Repeat it with the offsets of the response until they are equal. */
   readonly drainJobs: RpcMethod<DrainJobsRequest, DrainJobsResponse>;
   /** Like `DrainJobs`, for the dead jobs only. Their letters stay. */
-  readonly removeDeadJobs: RpcMethod<DrainJobsRequest, DrainJobsResponse>;
+  readonly removeDeadJobs: RpcMethod<RemoveDeadJobsRequest, RemoveDeadJobsResponse>;
   /** Waits up to two seconds for events. The group needs `share.results.window.ms`. */
   readonly readJobEvents: RpcMethod<ReadJobEventsRequest, ReadJobEventsResponse>;
 } = {
@@ -1102,8 +1210,8 @@ export const jobsService: {
   removeDeadJobs: {
     path: '/ottla.v1.Jobs/RemoveDeadJobs',
     kind: 'unary',
-    request: DrainJobsRequest,
-    response: DrainJobsResponse,
+    request: RemoveDeadJobsRequest,
+    response: RemoveDeadJobsResponse,
   },
   readJobEvents: {
     path: '/ottla.v1.Jobs/ReadJobEvents',
