@@ -12,7 +12,7 @@ export function reportOrphans({ logManager, metadata, platform }: BrokerOptions)
       topicId,
       partition,
       sizeBytes,
-      hint: 'the partition is not in the metadata, and its records are kept; if the topic was not deleted, metadata was lost: stop this node, keep its data directory unchanged, and restore the metadata from a backup',
+      hint: 'the partition is not in the metadata, and its records are kept; after a restore of the metadata, its topic is newer than the copy. Otherwise, if the topic was not deleted, metadata was lost: stop this node, keep its data directory unchanged, and restore the metadata from a backup',
     });
   }
 }

@@ -71,7 +71,7 @@ function check(
 function refuseEpoch(core: LogCore, options: AppendOptions): RefusedAppend | undefined {
   assert(options.leaderEpoch >= 0 || options.origin === 'replica', 'a leader that appends has an epoch');
   if (options.origin === 'replica' || options.leaderEpoch >= core.epochs.last) return undefined;
-  const message = `leader epoch ${options.leaderEpoch} is behind epoch ${core.epochs.last} of this log`;
+  const message = `leader epoch ${options.leaderEpoch} is behind epoch ${core.epochs.last} of this log; if that lasts, see "ottla doctor"`;
   return refused('invalid', ErrorCode.NOT_LEADER_OR_FOLLOWER, message);
 }
 

@@ -121,7 +121,12 @@ export class DiagnosisService {
       ...this.#withHungDisks(nodeId, disk),
       partitions,
       kafka,
-      findings: [...(this.#context.findings?.() ?? []), ...ofMetadata, ...this.#unfreed(caller)],
+      findings: [
+        ...(this.#context.findings?.() ?? []),
+        ...ofMetadata,
+        ...this.#behindTheirLogs(),
+        ...this.#unfreed(caller),
+      ],
       openPorts,
       readPath,
       peers,
@@ -139,6 +144,18 @@ export class DiagnosisService {
       return { ...replica, topic: isVisible ? name : topicId };
     });
     return { damagedReplicas: shown, damagedReplicasOmitted: all.length - shown.length };
+  }
+
+  /** Metadata from an older copy, started without a generation, gives its leaders epochs that their logs have passed. */
+  #behindTheirLogs(): NodeFinding[] {
+    const { partitions, metadata } = this.#context;
+    const { length } = [...partitions].filter(
+      ({ isLeader, leaderEpoch, log }) => isLeader && leaderEpoch < log.lastEpoch,
+    );
+    if (length === 0) return [];
+    const found = `the metadata is older than the logs of partitions (${length}), which therefore refuse writes`;
+    const remedy = `if it is from a copy, stop all voters, and start them with --cluster-generation ${metadata.image().generation.number + 1}`;
+    return [{ level: 'problem', check: 'leader epochs', found, remedy }];
   }
 
   /** The operator has deleted records to make room, and must learn why the space is not back. */

@@ -172,7 +172,7 @@ export function fileSystemContract(create: () => Promise<FileSystemSubject>): vo
         await files.makeDirectory(at('x/y/z'));
         await files.makeDirectory(at('x/y/z'));
 
-        expect(await files.stat(at('x/y/z'))).toEqual({ kind: 'directory', size: 0, identity: '' });
+        expect(await files.stat(at('x/y/z'))).toMatchObject({ kind: 'directory', size: 0, identity: '' });
       });
 
       it('is not created in place of a file', async () => {

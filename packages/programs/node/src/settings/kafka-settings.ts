@@ -2,7 +2,7 @@
  * Makes sources with settings of Apache Kafka usable: translates those that have another name here, leaves out those
  * without a meaning, and refuses those that a user would rely on. Pure.
  */
-import type { SettingSource } from '@ottla/base';
+import { nearestName, type SettingSource } from '@ottla/base';
 import { isKafkaSetting } from '@ottla/metadata-core';
 import { securityProtocolOf } from './client-listeners.ts';
 import { environmentNameOf, nodeSettings } from './node-settings.ts';
@@ -54,9 +54,7 @@ export function translateKafkaSettings(given: readonly SettingSource[], known: R
     const ignored: string[] = [];
     for (const [name, text] of foreign) {
       const reason = reasonAgainst(name, text.trim(), lookup);
-      const written = source.name === 'environment' ? environmentNameOf(name) : name;
-      if (reason !== undefined)
-        problems.push(`${written} in the ${source.name} is a setting of Apache Kafka. ${reason}`);
+      if (reason !== undefined) problems.push(refusalOf(name, source, reason, known));
       else if (!translatedNames.has(name)) ignored.push(name + counterpartHint(name));
     }
     if (ignored.length > 0)
@@ -98,6 +96,15 @@ function reasonAgainst(name: string, text: string, lookup: Lookup): string | und
   if (name === 'controller.quorum.bootstrap.servers' && text.includes(',') && votersOf(lookup) === undefined)
     return 'Ottla needs the ids of the voters too. Set metadata.nodes, for example to 1@host-1:9094,2@host-2:9094,3@host-3:9094.';
   return undefined;
+}
+
+/** A user who only removed `ssl.client.auht` or `listener.name.external.ssl.client.auth` would have no protection. */
+function refusalOf(name: string, source: SettingSource, reason: string, known: ReadonlySet<string>): string {
+  const written = (one: string): string => (source.name === 'environment' ? environmentNameOf(one) : one);
+  const general = name.replace(/^listener\.name\..+?\.(?=(ssl|sasl)\.)/, '');
+  const meant = protecting.test(name) ? nearestName(general, known) : undefined;
+  const hint = meant === undefined ? '' : ` Did you mean ${written(meant)}, which applies to all listeners?`;
+  return `${written(name)} in the ${source.name} is a setting of Apache Kafka. ${reason}${hint}`;
 }
 
 function counterpartHint(name: string): string {

@@ -111,6 +111,13 @@ test.each([
   expect(() => settingsOfVariables({ [variable]: 'required' })).toThrow(`${variable} in the environment`);
 });
 
+test.each(['OTTLA_SSL_CLIENT_AUHT', 'OTTLA_LISTENER_NAME_EXTERNAL_SSL_CLIENT_AUTH'])(
+  'the refusal of %s names the variable that protects',
+  (variable) => {
+    expect(() => settingsOfVariables({ [variable]: 'required' })).toThrow('Did you mean OTTLA_SSL_CLIENT_AUTH,');
+  },
+);
+
 test('variables are translated like a file, and those of clients and of Kubernetes are no protections', () => {
   const variables = { OTTLA_BROKER_ID: '7', OTTLA_SASL_PASSWORD: 'secret', OTTLA_SSL_SERVICE_HOST: '10.0.0.1' };
 

@@ -96,7 +96,8 @@ function checkSpace(node: number, { disk }: NodeExamination): Finding {
   if (freeBytes < 0) return fine(check, node, 'unknown');
   const found = `${inGibibytes(freeBytes)} of ${inGibibytes(volumeBytes)} GiB at ${directory}`;
   if (freeBytes >= 2 * minFreeBytes) return fine(check, node, found);
-  const remedy = 'delete records or topics, shorten the retention, or enlarge the volume';
+  const remedy =
+    'delete records or topics (admin.deleteRecords, ottla topic delete), shorten the retention, delete files of other programs, or enlarge the volume';
   const isShort = freeBytes < minFreeBytes;
   const effect = isShort ? 'clients cannot write' : `below ${inGibibytes(minFreeBytes)} GiB clients cannot write`;
   return { level: isShort ? 'problem' : 'warning', check, node, found: `${found}; ${effect}`, remedy };
