@@ -23,10 +23,12 @@ import {
   effectiveGroupConfig,
   groupConfigsByName,
   groupNameProblem,
+  hasCapability,
   type NamedResource,
   type NodeDefaults,
   resourceOfKey,
   topicByName,
+  topicConfigDeclarations,
   topicNameProblem,
 } from '@ottla/metadata-core';
 import { submit } from '../submit.ts';
@@ -109,9 +111,7 @@ export class ConfigsService {
   ): ConfigDescription[] | undefined {
     if (!this.#context.admission.permits(caller, 'describeConfigs', { kind: 'topic', name: topic })) return undefined;
     const own = new Map([...configs].flatMap(([name, value]) => (value === null ? [] : [[name, value.trim()]])));
-    const { metadata, defaults } = this.#context;
-    const effective = effectiveConfigOf(metadata.image(), own, defaults);
-    return sorted([...effective.values()].map(describeEffective));
+    return this.#effectiveTopicConfigs(own);
   }
 
   /**
@@ -209,11 +209,19 @@ export class ConfigsService {
     if (topicByName(image, name) === undefined) return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     const own = configOf(image, { type: ConfigResourceType.topic, name });
     const key = JSON.stringify([...own]);
-    const description =
-      known.get(key) ??
-      sorted([...effectiveConfigOf(image, own, this.#context.defaults).values()].map(describeEffective));
+    const description = known.get(key) ?? this.#effectiveTopicConfigs(own);
     known.set(key, description);
     return description;
+  }
+
+  /** Users of Kafka's AlterConfigs write back all that they have read, so `retention.paused` is left out until the cluster accepts it. */
+  #effectiveTopicConfigs(own: ReadonlyMap<string, string>): ConfigDescription[] {
+    const image = this.#context.metadata.image();
+    const accepted = [...effectiveConfigOf(image, own, this.#context.defaults).values()].filter(
+      ({ declaration }) =>
+        declaration.name !== topicConfigDeclarations.retentionPaused.name || hasCapability(image, 'retentionPauses'),
+    );
+    return sorted(accepted.map(describeEffective));
   }
 
   #groupConfigs(name: string): readonly ConfigDescription[] {

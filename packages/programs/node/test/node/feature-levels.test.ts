@@ -42,6 +42,28 @@ test('a cluster of an earlier version keeps its feature levels until they are ra
   expect(after).toEqual({ ...before, level: metadataLevel, enables: [] });
 });
 
+test('the described configs of a topic can be written back at level 10, and after the upgrade', async () => {
+  const dataDir = join(root, 'level-10-configs');
+  await restoreOld(dataDir, 10);
+  await using node = await startNode({ dataDir });
+  const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  const resource = { type: 'topic', name: 'orders' } as const;
+  const writeBack = async (): Promise<string[]> => {
+    const configs = await admin.describeConfigs(resource);
+    await admin.alterConfigs(
+      resource,
+      configs.map(({ name, value = '' }) => ({ name, operation: 'set', value })),
+    );
+    return configs.map(({ name }) => name);
+  };
+  await admin.createTopics([{ name: 'orders' }]);
+
+  expect(await writeBack()).not.toContain('retention.paused');
+  await admin.raiseFeatureLevels();
+  expect(await writeBack()).toContain('retention.paused');
+  await admin.close();
+});
+
 test('both listeners refuse transactions at level 4, and the same producer works after the upgrade', async () => {
   const dataDir = join(root, 'level-4');
   await restoreOld(dataDir, 4);
