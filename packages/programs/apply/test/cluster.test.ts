@@ -107,6 +107,19 @@ it('a queue of a file works, and equals one that the SDK creates', async () => {
   expect(exports[0]).toEqual(exports[1]);
 });
 
+it('a new topic for dead letters keeps them without a worker, unless the file names a retention', async () => {
+  const text = 'queues: { a: , b: }\ntopics: { dlq.a: , dlq.b: { configs: { retention.bytes: 1GB } } }';
+  const { admin, clock, apply } = await started(text);
+
+  const topics = await clock.settle(admin.describeTopics(['dlq.a', 'dlq.b'], { sizes: false }));
+
+  expect(topics.map(({ configs }) => [configs.get('retention.ms'), configs.get('retention.bytes')])).toEqual([
+    ['-1', '-1'],
+    [undefined, '1000000000'],
+  ]);
+  expect(await apply(text)).toEqual([]);
+});
+
 it('a file with one entry that cannot be applied changes nothing', async () => {
   const { admin, clock, apply, exported } = await started(
     'topics: { a: { partitions: 2, configs: { cleanup.policy: compact } }, b: }',

@@ -71,9 +71,11 @@ export function topicsOf(file: ClusterFile, state: Groups): ReadonlyMap<string, 
   for (const queue of file.queues) {
     for (const topic of queue.topics) need(topic, queue.line, { configs: queueTopicConfigs });
     const name = deadLetterTopicOf(queue, state);
+    const namesRetention = Object.keys(topics.get(name)?.configs ?? {}).some((config) => config in endlessRetention);
+    const configs = { ...deadLetterTopicConfigs, ...(!namesRetention && endlessRetention) };
     // The export of a queue whose topic for dead letters was deleted must not bring that back.
     if (name !== '' && (topics.has(name) || getsDeadLetterTopic(queue, state)))
-      need(name, queue.line, { partitions: 1, configs: deadLetterTopicConfigs });
+      need(name, queue.line, { partitions: 1, configs });
   }
   return topics;
 }
@@ -133,7 +135,7 @@ function newTopic(topic: NeededTopic): Change {
   const entries = Object.entries({ ...initial.configs, ...topic.configs });
   const configs = Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== null));
   const unwanted = Object.entries(topic.configs).filter(([, value]) => value === null);
-  const automatic = configs[keyIndexConfig] === 'true' ? { ...automaticConfigs, ...keptHistories } : automaticConfigs;
+  const automatic = configs[keyIndexConfig] === 'true' ? { ...automaticConfigs, ...endlessRetention } : automaticConfigs;
   const removal = configChange('topic', name, automatic, Object.fromEntries(unwanted));
   const fields = [...differences({}, valuesOf(size)), ...configChange('topic', name, {}, configs).fields];
   return {
@@ -170,15 +172,16 @@ function* planTopic(topic: NeededTopic, present: TopicState): Generator<PlanItem
     };
   }
   if (steps.length > 0) yield { action: 'update', kind: 'topic', name, line, fields, steps };
-  const initial = present.configs[keyIndexConfig] === 'true' ? { ...initialConfigs, ...keptHistories } : initialConfigs;
+  const isKept = [keyIndexConfig, takesDeadLettersConfig].some((config) => present.configs[config] === 'true');
+  const initial = isKept ? { ...initialConfigs, ...endlessRetention } : initialConfigs;
   const chosen = lastingNames(present.configs).filter((config) => present.configs[config] !== initial[config]);
   yield* omissionNote(`topic ${name}`, chosen, configs);
 }
 
 /** A cluster of three or more brokers stores this with a topic that names no replication factor. */
 const automaticConfigs: Values = { 'min.insync.replicas': '2' };
-/** A cluster stores these with a new topic that has a key index and names no retention. */
-const keptHistories: Values = { 'retention.ms': '-1', 'retention.bytes': '-1' };
+/** For a new topic that names no retention. The cluster adds them with a key index, and the plan for dead letters. */
+const endlessRetention: Values = { 'retention.ms': '-1', 'retention.bytes': '-1' };
 const initialConfigs: Values = { ...automaticConfigs, ...queueTopicConfigs, ...deadLetterTopicConfigs };
 
 /** Each worker sets it if the group has no value. */
