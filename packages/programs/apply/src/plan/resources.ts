@@ -135,7 +135,8 @@ function newTopic(topic: NeededTopic): Change {
   const entries = Object.entries({ ...initial.configs, ...topic.configs });
   const configs = Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== null));
   const unwanted = Object.entries(topic.configs).filter(([, value]) => value === null);
-  const automatic = configs[keyIndexConfig] === 'true' ? { ...automaticConfigs, ...endlessRetention } : automaticConfigs;
+  const automatic =
+    configs[keyIndexConfig] === 'true' ? { ...automaticConfigs, ...endlessRetention } : automaticConfigs;
   const removal = configChange('topic', name, automatic, Object.fromEntries(unwanted));
   const fields = [...differences({}, valuesOf(size)), ...configChange('topic', name, {}, configs).fields];
   return {
