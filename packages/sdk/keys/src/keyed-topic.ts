@@ -92,7 +92,7 @@ export class KeyedTopic<Value = unknown> {
       partitioner,
       isolationLevel = 'read_committed',
       timeoutMs = 60_000,
-      onAmbiguousPosition = 'refuse',
+      onAmbiguousPosition = 'warn',
     } = options;
     warnOfUnknownOptions(platform.logger, options, optionNames);
     wordArgument('isolationLevel', isolationLevel, ['read_committed', 'read_uncommitted']);

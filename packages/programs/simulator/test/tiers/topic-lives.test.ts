@@ -43,7 +43,8 @@ async function valuesOf(records: AsyncIterable<KeyRecord<string>>): Promise<stri
 test('positions below the point stay valid, and later ones are refused although the key has them again', () =>
   World.run(async (world) => {
     const { admin } = world;
-    const open = (options = {}) => new KeyedTopic<string>('t', { ...world.client(), ...options });
+    const open = (options: object = { onAmbiguousPosition: 'refuse' }) =>
+      new KeyedTopic<string>('t', { ...world.client(), ...options });
     await admin.createTopics([{ name: 't', partitions: 1, configs: { 'key.index.enable': 'true' } }]);
     const old = open();
     await old.append('quiet', [{ value: 'q' }], { expected: null });
@@ -74,9 +75,7 @@ test('positions below the point stay valid, and later ones are refused although 
     expect(await valuesOf(old.history('k'))).toEqual(['a', 'b']);
     await old.append('k', [{ value: 'c' }], { expected: reused.position });
     expect(await valuesOf(open().history('k', { after: reused.position, lifeId: reused.lifeId }))).toEqual(['c']);
-    expect(await valuesOf(open({ onAmbiguousPosition: 'warn' }).history('k', { after: reused.position }))).toEqual([
-      'c',
-    ]);
+    expect(await valuesOf(open({}).history('k', { after: reused.position }))).toEqual(['c']);
     expect(world.warnings).toEqual([expect.stringContaining('keys.position.ambiguous')]);
   }));
 
