@@ -64,10 +64,10 @@ function check(
   // A paused leader may respond after its followers have lost their unsynced copies.
   const mayHaveLost = (member: Member): boolean =>
     logOn(member, key)?.settings.flushPolicy === 'os' && member.machine.starts !== starts[members.indexOf(member)];
-  if (holders.some(mayHaveLost)) return;
-  const hosts = ends.flatMap((end, index) =>
-    typeof end === 'number' && end >= endOffset ? [holders[index]?.hostId] : [],
-  );
+  const hosts = holders.flatMap((member, index) => {
+    const end = ends[index];
+    return typeof end === 'number' && (end >= endOffset || mayHaveLost(member)) ? [member.hostId] : [];
+  });
   const copies = new Set(hosts).size;
   if (copies >= minInsyncReplicasOf(members, topicOf(key))) return;
   report({
