@@ -10,6 +10,7 @@ import { mustContain, offline, type Procedure, type Stage } from './stage.ts';
 export const backups: readonly Procedure[] = [
   ['backup: a point is kept, proved and restored as a copy', keepPoint, 'Back up', 'Keep a point', 'Prove a point'],
   ['backup: one topic is restored', restoreTopic, 'Restore one topic'],
+  ['backup: a replacement is undone', undoReplacement, 'Undo a replacement', 'Retention after a restore'],
   ['backup: the cluster moves to another bucket', moveBucket, 'Give the cluster a bucket'],
   ['backup: a mistaken take-over is undone', undoTakeOver, 'Take the bucket over'],
   ['backup: an object is lost', loseObject, 'Lost objects'],
@@ -72,6 +73,23 @@ async function restoreTopic(stage: Stage): Promise<void> {
   mustEqual('the records beside the topic', await read(cluster, 'orders-old'), before);
   await cluster.mustCli('topic', 'restore', 'orders', '--point', point, '--groups', '--replace');
   await cluster.mustCli('backup', 'release', 'good');
+}
+
+async function undoReplacement(stage: Stage): Promise<void> {
+  const { cluster } = stage;
+  await cluster.mustCli('topic', 'create', 'clicks', '--partitions', '1', '--config', 'retention.ms=1h');
+  await write(cluster, 'clicks', ['first']);
+  const point = await takePoint(stage);
+  await write(cluster, 'clicks', ['second']);
+  const { stdout, stderr } = await cluster.cli('topic', 'restore', 'clicks', '--point', point, '--replace');
+  mustContain(stdout + stderr, 'PAUSED');
+  mustEqual('the replaced topic', await read(cluster, 'clicks'), ['first']);
+  const [, undo = ''] = /to undo this, run "ottla ([^"]+)"/.exec(stdout + stderr) ?? [];
+  await cluster.mustCli(...undo.split(' '));
+  mustContain((await cluster.cli('doctor')).stdout, 'resume-retention');
+  await cluster.mustCli('topic', 'alter', 'clicks', '--config', 'retention.ms=90d');
+  await cluster.mustCli('topic', 'resume-retention', 'clicks');
+  mustEqual('the topic after the undo', await read(cluster, 'clicks'), ['first', 'second']);
 }
 
 async function moveBucket(stage: Stage): Promise<void> {

@@ -117,7 +117,7 @@ test('FAULT-26: a node that has lost acknowledged entries because of a flipped b
 
   expect(found).toMatchObject({ kind: 'refused', reason: 'damaged' });
   expect(found.kind === 'refused' ? found.message : '').toMatch(
-    /\.log is damaged at byte \d+: .*restore the data directory/s,
+    /\.log is damaged at byte \d+: .*replace only its folder metadata/s,
   );
   expect(await readFile(log)).toEqual(content);
 });
