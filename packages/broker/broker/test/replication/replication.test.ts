@@ -43,6 +43,8 @@ test('FAULT-47 an unclean election is counted by the new leader, a clean one is 
       },
       partitions: new PartitionTable(),
       server: undefined,
+      logDirectory: '/logs',
+      isRegistered: () => true,
       replicaLagMsMax: 30_000,
       lacksSpace: () => false,
       logManager,
