@@ -97,7 +97,8 @@ export class ClusterNemesis {
       `${member.host} has taken the step ${step.kind}: ${victims.map(({ host }) => host).join(' ')} will lose power`,
     );
     if (trap.stalls) {
-      const stalledMs = chance.between(100, 1500);
+      const [leastMs, mostMs] = trap.stallMs ?? [100, 1500];
+      const stalledMs = chance.between(leastMs, mostMs);
       for (const other of others) {
         // The records can arrive later at the joining broker than the request at the metadata leader.
         const additionalMs = other.id === step.joining ? chance.pick([0, 300]) : 0;

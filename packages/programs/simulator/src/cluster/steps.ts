@@ -29,6 +29,8 @@ export interface Trap {
   readonly victim: 'here' | 'joining' | 'other' | 'all';
   /** Whether the node can send nothing to others for a while, so that its last request arrives late. */
   readonly stalls: boolean;
+  /** The shortest and the longest stall. Default: 100 to 1500. */
+  readonly stallMs?: readonly [number, number];
 }
 
 const events: ReadonlyMap<string, StepKind> = new Map([

@@ -84,7 +84,8 @@ export const staleBrokerEpoch: ClusterPlant = {
     // The broker must be registered again before the request arrives.
     syncMs: [0.2, 2],
     wireMs: [0.05, 0.5],
-    sessionTimeoutMs: 3000,
-    trap: { kind: 'isr-proposed', victim: 'joining', stalls: true },
+    sessionTimeoutMs: 6000,
+    // Its start waits 2 s for the stalled voter, with which it compares its metadata.
+    trap: { kind: 'isr-proposed', victim: 'joining', stalls: true, stallMs: [2100, 2700] },
   },
 };

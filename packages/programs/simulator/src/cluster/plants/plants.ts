@@ -81,7 +81,7 @@ export const findingSeeds: ReadonlyMap<string, number> = new Map([
   ['proposed-isr-only', 1],
   ['early-expansion', 2],
   ['stale-high-watermark-joins', 16],
-  ['stale-broker-epoch', 3],
+  ['stale-broker-epoch', 2],
   ['leader-alone-acknowledges', 1],
   ['min-isr-ignored', 2],
   ['deposed-leader-acknowledges', 1],
