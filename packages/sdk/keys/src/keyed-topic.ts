@@ -88,15 +88,10 @@ export class KeyedTopic<Value = unknown> {
     textArgument('topic', topic);
     const settings = resolveClientOptions(options);
     const platform = platformOf(options);
-    const {
-      partitioner,
-      isolationLevel = 'read_committed',
-      timeoutMs = 60_000,
-      onAmbiguousPosition = 'warn',
-    } = options;
+    const { partitioner, isolationLevel = 'read_committed', timeoutMs = 60_000, onAmbiguousPosition } = options;
     warnOfUnknownOptions(platform.logger, options, optionNames);
     wordArgument('isolationLevel', isolationLevel, ['read_committed', 'read_uncommitted']);
-    wordArgument('onAmbiguousPosition', onAmbiguousPosition, ['refuse', 'warn']);
+    wordArgument('onAmbiguousPosition', onAmbiguousPosition ?? 'warn', ['refuse', 'warn']);
     integerOption('timeoutMs', timeoutMs, 1);
     if (partitioner !== undefined && typeof partitioner !== 'function')
       throw new InvalidOptionError(
@@ -104,7 +99,7 @@ export class KeyedTopic<Value = unknown> {
       );
     this.#serde = objectOption('serde', options.serde, ['serialize', 'deserialize']) ?? (serdes.json as Serde<Value>);
     this.#link = new TopicLink(topic, new Connection(settings, platform), timeoutMs);
-    const guard = new PositionGuard(topic, platform.logger, onAmbiguousPosition === 'refuse');
+    const guard = new PositionGuard(topic, platform.logger, onAmbiguousPosition);
     this.#reader = new KeyReader(this.#link, guard, partitioner, isolationLevel === 'read_uncommitted');
     this.#appender = new Appender(this.#link, guard);
   }

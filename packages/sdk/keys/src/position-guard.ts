@@ -17,16 +17,16 @@ export interface KeyPosition {
 export class PositionGuard {
   readonly #topic: string;
   readonly #logger: Logger;
-  readonly #refusesAmbiguous: boolean;
+  readonly #onAmbiguous: 'refuse' | 'warn' | undefined;
   /** The lives in which this client has returned positions. A topic that was created again does not know them. */
   readonly #usedLifeIds = new Set<string>();
   /** The highest position that was returned for a key, by life, partition and key. The least recent one comes first. */
   readonly #confirmed = new Map<string, number>();
 
-  constructor(topic: string, logger: Logger, refusesAmbiguous: boolean) {
+  constructor(topic: string, logger: Logger, onAmbiguous: 'refuse' | 'warn' | undefined) {
     this.#topic = topic;
     this.#logger = logger;
-    this.#refusesAmbiguous = refusesAmbiguous;
+    this.#onAmbiguous = onAmbiguous;
   }
 
   /** The application gets this position. */
@@ -50,7 +50,10 @@ export class PositionGuard {
     const reusedOffset = this.#firstReusedOffset(life, partition);
     if (position < reusedOffset || position <= (this.#confirmed.get(nameOf(life, given)) ?? -1)) return;
     const reason = `may be stale: the topic was restored or created again, and uses the positions from ${reusedOffset} on a second time. Pass the lifeId that came with the position to have it checked`;
-    if (this.#refusesAmbiguous) throw this.#refusal(given, reason);
+    // A client that has outlived a replacement may have returned this position before it. A new one cannot know.
+    const usedEarlierLife = [...this.#usedLifeIds].some((id) => id !== life.id);
+    if (this.#onAmbiguous === undefined ? usedEarlierLife : this.#onAmbiguous === 'refuse')
+      throw this.#refusal(given, reason);
     this.#logger.warn('keys.position.ambiguous', { reason: `a position in topic ${this.#topic} ${reason}` });
   }
 
