@@ -40,11 +40,7 @@ export function judge(own: OwnView, peers: readonly PeerView[], supporters: read
   if (isOfEndedGeneration(own, peers))
     return { kind: 'overruled', reason: 'the cluster was restored from a copy, and continues in a later generation' };
   const opponent = findOpponent(own, peers);
-  // Voters that differ from the first leader of a generation give up their stores. If they overruled it too, no store would be left.
-  const staying = supporters.filter(
-    (id) => !peers.some(({ nodeId, commitTerm }) => nodeId === id && isOfLaterGeneration(status.term, commitTerm)),
-  );
-  if (opponent !== undefined && isMajority(staying, opponent.voters) && areOfOwnCluster(own, supporters))
+  if (opponent !== undefined && isMajority(supporters, opponent.voters) && areOfOwnCluster(own, supporters))
     return { kind: 'overruled', reason: `a majority of the voters (${nodesText(supporters)}) has other metadata` };
   if (status.leader === status.id) return { kind: 'accepted' };
   const leader = peers.find((peer) => leads(peer) && !isOfOtherCluster(own, peer));
