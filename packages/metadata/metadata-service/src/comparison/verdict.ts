@@ -40,7 +40,11 @@ export function judge(own: OwnView, peers: readonly PeerView[], supporters: read
   if (isOfEndedGeneration(own, peers))
     return { kind: 'overruled', reason: 'the cluster was restored from a copy, and continues in a later generation' };
   const opponent = findOpponent(own, peers);
-  if (opponent !== undefined && isMajority(supporters, opponent.voters) && areOfOwnCluster(own, supporters))
+  // Voters that differ from the first leader of a generation give up their stores. If they overruled it too, no store would be left.
+  const yields = ({ compared, commitTerm }: PeerView): boolean =>
+    status.leader === status.id && compared?.forkedTerm === status.term && isOfLaterGeneration(status.term, commitTerm);
+  const staying = supporters.filter((id) => !peers.some((peer) => peer.nodeId === id && yields(peer)));
+  if (opponent !== undefined && isMajority(staying, opponent.voters) && areOfOwnCluster(own, supporters))
     return { kind: 'overruled', reason: `a majority of the voters (${nodesText(supporters)}) has other metadata` };
   if (status.leader === status.id) return { kind: 'accepted' };
   const leader = peers.find((peer) => leads(peer) && !isOfOtherCluster(own, peer));

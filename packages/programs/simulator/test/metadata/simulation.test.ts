@@ -23,6 +23,10 @@ it('restored copies fork a cluster only if it lacks generations in its terms and
   expect(unguarded.violations).not.toEqual([]);
 }, 120_000);
 
+it('the first leader of a generation keeps its store while the other voters set theirs aside', async () => {
+  expect((await metadataRestoresScenario.run(154, {})).violations).toEqual([]);
+}, 120_000);
+
 /** The number of seeds for these planted bugs. `--plant all` searches for all of them. */
 const seedsMax = 12;
 
