@@ -83,6 +83,8 @@ export interface CompareMetadataResponse {
   readonly difference: string;
   /** The term of the node if it has committed entries that the leader of this term lacks, otherwise 0. */
   readonly forkedTerm: number;
+  /** The node has caught up with a leader since its start, so it lacks nothing that it once confirmed, even if its disk is an older copy. */
+  readonly hasCaughtUp: boolean;
 }
 
 /** Encodes and decodes {@link CompareMetadataResponse}. */
@@ -92,6 +94,10 @@ export const CompareMetadataResponse: MessageCodec<CompareMetadataResponse> = {
 };
 
 export function writeCompareMetadataResponse(writer: ProtoWriter, message: CompareMetadataResponse): void {
+  if (message.hasCaughtUp) {
+    writer.bool(message.hasCaughtUp);
+    writer.tag(64);
+  }
   if (message.forkedTerm !== 0) {
     writer.int64(message.forkedTerm);
     writer.tag(56);
@@ -130,6 +136,7 @@ export function readCompareMetadataResponse(reader: ProtoReader): CompareMetadat
   let lastIndex: number = 0;
   let difference: string = '';
   let forkedTerm: number = 0;
+  let hasCaughtUp: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -154,11 +161,14 @@ export function readCompareMetadataResponse(reader: ProtoReader): CompareMetadat
       case 56:
         forkedTerm = reader.int64();
         break;
+      case 64:
+        hasCaughtUp = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { requestedChecksum, position, checksum, ledTerm, lastIndex, difference, forkedTerm };
+  return { requestedChecksum, position, checksum, ledTerm, lastIndex, difference, forkedTerm, hasCaughtUp };
 }
 
 /** The message ProbeBackRequest. */

@@ -40,6 +40,7 @@ export class MetadataComparison {
   /** Undefined during a comparison, so that there is one at a time. */
   #timer: Timer | undefined;
   #isStopped = false;
+  #hasCaughtUp = false;
   /** The next comparison is due after this time, or when `situationOf` changes. */
   #next = { inMs: 0, situation: '' };
   #disputes = 0;
@@ -61,7 +62,7 @@ export class MetadataComparison {
     this.#schedule();
   }
 
-  /** For the start of a node: resolves when a comparison that began after this call has accepted its metadata. */
+  /** For a starting node that has caught up: resolves when a comparison that began after this call has accepted its metadata. */
   untilAccepted(): Promise<void> {
     return new Promise((resolve) => {
       this.#whenAccepted = resolve;
@@ -96,6 +97,7 @@ export class MetadataComparison {
       ledTerm: status.role === 'leader' ? status.term : 0,
       forkedTerm: status.hasForked ? status.term : 0,
       lastIndex: status.lastIndex,
+      hasCaughtUp: this.#hasCaughtUp,
       difference: this.#difference ?? '',
     };
   }
@@ -121,6 +123,7 @@ export class MetadataComparison {
       this.#follow(verdict);
       if (verdict.kind === 'accepted' && whenAccepted !== undefined) {
         this.#whenAccepted = undefined;
+        this.#hasCaughtUp = true;
         whenAccepted();
       }
     }

@@ -12,7 +12,10 @@ import type { PositionChecksum } from './checksum-history.ts';
 
 /** This node before it asked. */
 export interface OwnView extends PositionChecksum {
-  readonly status: Pick<RaftStatus, 'id' | 'term' | 'leader' | 'commit' | 'commitTerm' | 'hasForked' | 'membership'>;
+  readonly status: Pick<
+    RaftStatus,
+    'id' | 'term' | 'leader' | 'commit' | 'commitTerm' | 'hasForked' | 'membership' | 'isMembershipCommitted'
+  >;
   readonly checksumAt: (position: number) => number | undefined;
 }
 
@@ -39,13 +42,15 @@ export function judge(own: OwnView, peers: readonly PeerView[], supporters: read
   const { status } = own;
   if (isOfEndedGeneration(own, peers))
     return { kind: 'overruled', reason: 'the cluster was restored from a copy, and continues in a later generation' };
+  const lacking = majorityWithoutOwnEntries(own, peers);
+  if (lacking !== undefined) return overruledBy(lacking);
   const opponent = findOpponent(own, peers);
   // Voters that differ from the first leader of a generation give up their stores. If they overruled it too, no store would be left.
   const yields = ({ compared, commitTerm }: PeerView): boolean =>
     status.leader === status.id && compared?.forkedTerm === status.term && isOfLaterGeneration(status.term, commitTerm);
   const staying = supporters.filter((id) => !peers.some((peer) => peer.nodeId === id && yields(peer)));
   if (opponent !== undefined && isMajority(staying, opponent.voters) && areOfOwnCluster(own, supporters))
-    return { kind: 'overruled', reason: `a majority of the voters (${nodesText(supporters)}) has other metadata` };
+    return overruledBy(supporters);
   if (status.leader === status.id) return { kind: 'accepted' };
   const leader = peers.find((peer) => leads(peer) && !isOfOtherCluster(own, peer));
   if (leader === undefined) return { kind: 'unknown' };
@@ -54,6 +59,24 @@ export function judge(own: OwnView, peers: readonly PeerView[], supporters: read
   if (isMajority([status.id, ...equal.map(({ nodeId }) => nodeId)], leader.voters)) return { kind: 'accepted' };
   const reason = `the leader, node ${leader.nodeId}, has other metadata, and no majority of the voters confirms either`;
   return { kind: 'disputed', reason };
+}
+
+function overruledBy(voters: readonly number[]): Verdict {
+  return { kind: 'overruled', reason: `a majority of the voters (${nodesText(voters)}) has other metadata` };
+}
+
+/**
+ * Every majority has each committed entry, unless it was restored and has continued from there. Checksums cannot show that if the snapshot
+ * of this node is beyond their logs. It would win the next election, and its snapshot would replace what they have committed since.
+ */
+function majorityWithoutOwnEntries({ status }: OwnView, peers: readonly PeerView[]): readonly number[] | undefined {
+  const { voters, outgoing } = status.membership;
+  // New voters may still be copying the log.
+  if (!status.isMembershipCommitted || outgoing.length > 0) return undefined;
+  const lacks = ({ compared }: PeerView): boolean =>
+    compared?.hasCaughtUp === true && compared.lastIndex < status.commit;
+  const lacking = voters.filter((id) => peers.some((peer) => peer.nodeId === id && lacks(peer)));
+  return isMajority(lacking, voters) ? lacking : undefined;
 }
 
 /**

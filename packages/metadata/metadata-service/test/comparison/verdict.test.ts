@@ -12,20 +12,22 @@ function own(change: object = {}): OwnView {
   return {
     position: 10,
     checksum: 10,
-    status: status as OwnView['status'],
+    status: { isMembershipCommitted: true, ...status } as OwnView['status'],
     checksumAt: (at) => (at <= 10 ? at : undefined),
   };
 }
 
 function peer(nodeId: number, change: Partial<CompareMetadataResponse> = {}): PeerView {
   const equal = { position: 10, checksum: 10, requestedChecksum: 10, lastIndex: 9, forkedTerm: 0, difference: '' };
-  const compared = { ...equal, ledTerm: nodeId === 1 ? 2 : 0, ...change };
+  const compared = { ...equal, hasCaughtUp: false, ledTerm: nodeId === 1 ? 2 : 0, ...change };
   return { nodeId, leaderId: 1, voters, members: voters, commitTerm: 2, compared };
 }
 
 const other = { checksum: 77, requestedChecksum: 77 };
 const behind = { position: 5, checksum: 5, requestedChecksum: undefined };
 const restored = { ...behind, lastIndex: 4 };
+const copying = { ...restored, ledTerm: 0 };
+const continued = { ...copying, hasCaughtUp: true };
 const recovered = { ...peer(2, other), leaderId: 2, voters: [2], members: [2] };
 const alone = { membership: membershipOf({ voters: [3 as NodeId], learners: [] }) };
 
@@ -50,6 +52,9 @@ test.each<[string, string, OwnView, PeerView[], number[]]>([
   ['disputed', 'the leader differs and the third voter is down', own(), [peer(1, other)], [1]],
   ['disputed', 'all three differ', own(), [peer(1, other), peer(2, { requestedChecksum: 78 })], [1]],
   ['overruled', 'both others agree on other metadata', own(), [peer(1, other), peer(2, other)], [1, 2]],
+  ['overruled', 'both others have continued without its entries', own(), [peer(1, continued), peer(2, continued)], []],
+  ['unknown', 'one voter lags and the other has just been restored', own(), [peer(1, continued), peer(2, copying)], []],
+  ['unknown', 'new voters lag', own({ isMembershipCommitted: false }), [peer(1, continued), peer(2, continued)], []],
   ['overruled', 'both others were restored', own(), [peer(1, restored), peer(2, restored)], [1, 2]],
   [
     'overruled',

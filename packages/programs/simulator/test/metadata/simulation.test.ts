@@ -27,6 +27,10 @@ it('the first leader of a generation keeps its store while the other voters set 
   expect((await metadataRestoresScenario.run(154, {})).violations).toEqual([]);
 }, 120_000);
 
+it('the snapshot of a voter that was not restored does not replace what the restored ones have committed', async () => {
+  expect((await metadataRestoresScenario.run(228, {})).violations).toEqual([]);
+}, 120_000);
+
 /** The number of seeds for these planted bugs. `--plant all` searches for all of them. */
 const seedsMax = 12;
 
