@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root } from '../scripts/run.mjs';
 import { endEngine, provide, systemInstallation } from './needs.mjs';
-import { capacityOf, fullParts, furtherParts, shortParts } from './parts.mjs';
+import { capacityOf, fullParts, shortParts } from './parts.mjs';
 import { shell, stopAll } from './shell.mjs';
 
 const usage = `Usage: .ci/run [--full] [--only PART…] [--resume] [--no-install] [--list]
@@ -55,7 +55,7 @@ process.exitCode = report() ? 0 : 1;
 
 function readOptions() {
   const names = ['full', 'only', 'resume', 'no-install', 'list', 'help'];
-  const all = [...shortParts, ...furtherParts];
+  const all = [...new Set([...fullParts, ...shortParts])];
   try {
     const flags = Object.fromEntries(names.map((name) => [name, { type: 'boolean' }]));
     const { values, positionals } = parseArgs({ options: flags, allowPositionals: true });

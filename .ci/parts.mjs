@@ -106,7 +106,7 @@ const chaos = (name, scenarios) =>
   });
 
 /** What `--full` adds. */
-export const furtherParts = [
+const furtherParts = [
   part('searches', 'npm run -s verify -- searches', { uses: alone }),
   simulation('cluster', '1-16'),
   simulation('elections', '1-40'),
@@ -149,7 +149,7 @@ export const furtherParts = [
     // All runs of this suite write the same files.
     uses: { suites: 1, engine: 1 },
   }),
-  suites('runbook', 'runbook', { needs: 'helm faults' }),
+  ...['nodes', 'hosts'].map((cases) => suites(`runbook-${cases}`, 'runbook', { cases, needs: 'helm faults' })),
   suites('deletion', 'deletion', { needs: 'faults kcat' }),
   suites('faults', 'faults'),
   suites('cluster', 'cluster frozen histories'),
@@ -196,7 +196,7 @@ furtherParts.push(part('other-suites', `${e2e} --all-except node-clients ${[...w
 
 /** Suites that would keep the run waiting if they started last. */
 const longParts = words(
-  'combinations runbook tiers sql-connectors mysql restore install stops upgrade queues sql-crashes other-suites',
+  'combinations runbook-hosts runbook-nodes tiers sql-connectors mysql restore install stops upgrade queues sql-crashes other-suites',
 );
 
 /**

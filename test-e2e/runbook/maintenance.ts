@@ -21,6 +21,9 @@ async function closeSession({ cluster }: Stage): Promise<void> {
     const session = await coordination.openSession();
     await session.lock('/locks/report');
     mustContain(await cluster.mustCli('lock', 'list', '--waiting'), '/locks/report');
+    await session.lock('/locks/printer');
+    await cluster.mustCli('lock', 'release', '/locks/printer', '--force');
+    mustEqual('the other locks', (await cluster.mustCli('lock', 'list')).match(/\/locks\/\w+/g), ['/locks/report']);
     await cluster.mustCli('session', 'close', String(session.id), '--force');
     mustEqual('the locks', JSON.parse(await cluster.mustCli('lock', 'list', '--json')), []);
   } finally {

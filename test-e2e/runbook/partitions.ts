@@ -8,10 +8,12 @@ import { mustContain, type Procedure, type Stage, untilInSync } from './stage.ts
 
 const leaderless = 'A partition without a leader';
 const damaged = 'A damaged partition';
+const firstSegment = `${'0'.repeat(20)}.log`;
 
 export const partitions: readonly Procedure[] = [
   ['a damaged partition repairs itself, or is deleted by hand', repair, damaged],
   ['a damaged partition without a whole replica', giveUpSegment, damaged],
+  ['a damaged partition gets one file back', restoreSegment, damaged],
   [
     'a partition from a crashed copy has an open transaction',
     restoreFromCrash,
@@ -47,8 +49,27 @@ async function giveUpSegment(stage: Stage): Promise<void> {
   await stage.replicate('broken');
 }
 
+async function restoreSegment(stage: Stage): Promise<void> {
+  const { cluster } = stage;
+  const values = ['first', 'second', 'third'];
+  const { member, path } = await stage.createOn('mended', [stage.member(1)]);
+  const copy = join(stage.folder, firstSegment);
+  for (const value of values) await write(cluster, 'mended', [value]);
+  await stage.whileStopped(member, () => {
+    cpSync(join(path, firstSegment), copy);
+    changeByte(path, 'second');
+  });
+  await stage.untilPrinted(/of mended is damaged/, 'doctor');
+  await stage.whileStopped(member, () => {
+    cpSync(copy, join(path, firstSegment));
+    rmSync(join(path, 'damage.json'));
+  });
+  mustEqual('the records of the restored segment', await read(cluster, 'mended'), values);
+  await stage.replicate('mended');
+}
+
 function changeByte(directory: string, value: string): void {
-  const segment = join(directory, `${'0'.repeat(20)}.log`);
+  const segment = join(directory, firstSegment);
   const bytes = readFileSync(segment);
   bytes.write('?', bytes.indexOf(value));
   writeFileSync(segment, bytes);
