@@ -123,6 +123,7 @@ export class Admin {
   /** Throws an `InvalidOptionError`. Connects at the first use. */
   constructor(options: ClientOptions = {}) {
     this.#connection = new Connection(resolveClientOptions(options), platformOf(options));
+    this.#connection.closeWithClient('control', this);
     const known = { ...clientOptionNames, event: 'admin.option.unknown', of: 'new Admin' };
     warnOfUnknownOptions(this.#connection.platform.logger, options, known);
     const call = this.#connection.callAny.bind(this.#connection);

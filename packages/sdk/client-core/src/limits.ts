@@ -6,6 +6,9 @@ export const messageBytesMax = 67_108_864;
 /** Nodes and bootstrap servers that a call to any node tries before it fails. */
 export const attemptsPerCallMax = 8;
 
+/** The bytes of one HTTP response. A longer one fails the call. */
+export const httpResponseBytesMax = 67_108_864;
+
 /** Topics in one metadata request. More topics need several requests. */
 export const topicsPerRequestMax = 1_000;
 

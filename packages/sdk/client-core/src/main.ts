@@ -5,7 +5,7 @@ import { createNodeCompression, createNodeRandomness, nodeClock, nodeCrc32c, nod
 import { createGrpcNetwork } from '@ottla/rpc';
 import { createConsoleLogger } from './console-logger.ts';
 import { batchMemoryKeptBytesMax, timerMsMax } from './limits.ts';
-import type { ClientOptions } from './options.ts';
+import { type ClientOptions, withClientDefaults } from './options.ts';
 import type { ClientPlatform } from './platform.ts';
 
 /**
@@ -22,7 +22,8 @@ const clientTimers: Timers = {
 };
 
 /** The platform of a client with these options. */
-export function platformOf({ platform, logger }: ClientOptions): ClientPlatform {
+export function platformOf(options: ClientOptions): ClientPlatform {
+  const { platform, logger } = withClientDefaults(options);
   const base = platform ?? defaultClientPlatform();
   return { ...base, logger: logger ?? base.logger };
 }

@@ -6,10 +6,16 @@ import { InvalidOptionError } from './errors/errors.ts';
 import { type Credentials, credentialsOf, type SaslOptions } from './login/sasl-options.ts';
 import { checkOpenTelemetry, type OpenTelemetryApi } from './open-telemetry.ts';
 import type { ClientPlatform } from './platform.ts';
+import type { ClosablePart, PartKind, SharedResources, SharingClient } from './shared-resources.ts';
 import { type TlsOptions, tlsClientOf } from './tls-options.ts';
 
 /** Options of every client. */
 export interface ClientOptions {
+  /**
+   * The result of `connect`. This object then uses the connections, the login and the options of that client, and closes with it.
+   * Default: it has its own.
+   */
+  readonly client?: SharingClient | undefined;
   /**
    * Some nodes of the cluster, with the `host:port` of their gRPC listeners: a list, or one string with commas.
    * Default: `127.0.0.1:9093`.
@@ -42,6 +48,8 @@ export interface ClientOptions {
 
 /** All options with their effective values. */
 export interface ClientSettings {
+  /** Set with the option `client`. */
+  readonly shared?: SharedResources;
   readonly bootstrapServers: readonly ServerAddress[];
   readonly tls?: TlsClient;
   readonly clientId: string;
@@ -59,15 +67,20 @@ export const bootstrapServerDefault = '127.0.0.1:9093';
 export const clientIdDefault = 'ottla-client';
 
 /** Sets the defaults and checks all options. Throws an `InvalidOptionError`. */
-export function resolveClientOptions(options: ClientOptions): ClientSettings {
+export function resolveClientOptions(given: ClientOptions): ClientSettings {
   // A string has no property `bootstrapServers`, so without this check the client would connect to the default server.
-  objectArgument('options', options, "an object, for example { bootstrapServers: '127.0.0.1:9093' }");
+  objectArgument('options', given, "an object, for example { bootstrapServers: '127.0.0.1:9093' }");
+  const options = withClientDefaults(given);
+  const shared = given.client && clients.get(given.client)?.shared;
   const bootstrapServers = bootstrapServersOf(options);
   objectOption('logger', options.logger, ['debug', 'info', 'warn', 'error']);
   checkOpenTelemetry(options.openTelemetry);
   return {
     bootstrapServers,
-    ...(options.tls === undefined || options.tls === false ? {} : { tls: tlsClientOf(options.tls) }),
+    ...(shared && { shared }),
+    ...(shared !== undefined || options.tls === undefined || options.tls === false
+      ? {}
+      : { tls: tlsClientOf(options.tls) }),
     clientId: textArgument('clientId', options.clientId ?? clientIdDefault),
     credentials: credentialsOf(options.sasl),
     requestTimeoutMs: integerOption('requestTimeoutMs', options.requestTimeoutMs ?? 30_000, 1),
@@ -75,6 +88,37 @@ export function resolveClientOptions(options: ClientOptions): ClientSettings {
     retryBackoffMs: integerOption('retryBackoffMs', options.retryBackoffMs ?? 100, 0),
     retryBackoffMaxMs: integerOption('retryBackoffMaxMs', options.retryBackoffMaxMs ?? 1_000, 0),
   };
+}
+
+const clients = new WeakMap<SharingClient, { readonly options: ClientOptions; readonly shared: SharedResources }>();
+
+/** The options that belong to the connections, so that a part cannot have other ones than its client. */
+export const connectionOptionNames = ['bootstrapServers', 'tls', 'sasl', 'platform'] as const;
+
+/** Makes an object valid as the option `client`. */
+export function registerClient(client: SharingClient, options: ClientOptions, shared: SharedResources): void {
+  clients.set(client, { options, shared });
+}
+
+/** For a part without a `Connection`: the option `client` closes it, unless the returned function was called. */
+export function closeWithClient({ client }: ClientOptions, kind: PartKind, part: ClosablePart): () => void {
+  return (client && clients.get(client)?.shared.adopt(kind, part)) ?? (() => undefined);
+}
+
+/** Replaces the option `client` by the options of that client. Throws an `InvalidOptionError`. */
+export function withClientDefaults(options: ClientOptions): ClientOptions {
+  if (options.client === undefined) return options;
+  const defaults = clients.get(options.client)?.options;
+  if (defaults === undefined)
+    throw new InvalidOptionError(
+      'client must be the result of await connect(), from the same package as this class: ottla or ottla-client',
+    );
+  const fixed = connectionOptionNames.find((name) => options[name] !== undefined);
+  if (fixed !== undefined)
+    throw new InvalidOptionError(`all parts of a client share ${fixed}; give it to connect, or make a second client`);
+  // `openTelemetry: undefined` is the only way to turn off the traces of one part.
+  const own = Object.entries(options).filter(([name, value]) => value !== undefined || name === 'openTelemetry');
+  return { ...defaults, ...Object.fromEntries(own), client: undefined };
 }
 
 /** At least one address. Throws an `InvalidOptionError`. */

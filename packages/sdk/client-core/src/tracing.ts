@@ -6,7 +6,7 @@ import { ottlaVersion, randomUuid } from '@ottla/base';
 import { spanLinksMax } from './limits.ts';
 import { platformOf } from './main.ts';
 import type { OpenTelemetryApi, SpanAttributes, SpanIds, SpanLink, TraceContext } from './open-telemetry.ts';
-import { bootstrapServersOf, type ClientOptions, clientIdDefault } from './options.ts';
+import { bootstrapServersOf, type ClientOptions, clientIdDefault, withClientDefaults } from './options.ts';
 import { TracedSpan } from './traced-span.ts';
 
 export interface TracedHeader {
@@ -53,7 +53,8 @@ export class Tracing {
   readonly #group: SpanAttributes;
 
   /** Undefined if the options do not ask for traces. `group` is that of a client which reads. */
-  static of(options: ClientOptions, group?: string): Tracing | undefined {
+  static of(given: ClientOptions, group?: string): Tracing | undefined {
+    const options = withClientDefaults(given);
     if (!options.openTelemetry) return undefined;
     const [{ host, port }] = bootstrapServersOf(options);
     // The instances of a service share their `clientId`, on which quotas depend, and the conventions ask for a unique id.

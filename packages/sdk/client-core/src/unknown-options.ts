@@ -24,6 +24,7 @@ export interface KnownOptions<Options = unknown> {
 /** The options of every client. */
 export const clientOptionNames: Required<Pick<KnownOptions<ClientOptions>, 'names' | 'renamed' | 'advice'>> = {
   names: {
+    client: true,
     bootstrapServers: true,
     clientId: true,
     sasl: true,
@@ -64,7 +65,8 @@ export function warnOfUnknownOptions(logger: Logger, options: object, known: Kno
       (outer === undefined ? undefined : exactAdvice(option, outer, ` of ${outer.of}`)) ??
       nearestAdvice(option, known);
     const lacksServers =
-      /bootstrapServers\??$/.test(advice) && (options as ClientOptions).bootstrapServers === undefined;
+      /bootstrapServers\??$/.test(advice) &&
+      ((options as ClientOptions).bootstrapServers ?? (options as ClientOptions).client) === undefined;
     const effect = lacksServers ? ` and connects to ${bootstrapServerDefault}` : '';
     logger.warn(known.event, { option, advice: `${known.of} ignores this option${effect}; ${advice}` });
   }

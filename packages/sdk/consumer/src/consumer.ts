@@ -46,6 +46,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   /** Throws an `InvalidOptionError`. */
   constructor(options: ConsumerOptions<Key, Value> = {}) {
     this.#parts = consumerParts(options);
+    this.#parts.connection.closeWithClient('reader', this);
     offerTransactionalReader(this, () => transactionalReader(this.#parts, this.#ofGroup('sendOffsets')));
   }
 

@@ -119,6 +119,7 @@ export class Coordination {
   /** Throws an `InvalidOptionError`. Connects at the first use. */
   constructor(options: ClientOptions = {}) {
     this.#connection = new Connection(resolveClientOptions(options), platformOf(options), { silenceMsMax });
+    this.#connection.closeWithClient('control', this);
     const known = { ...clientOptionNames, event: 'coordination.option.unknown', of: 'new Coordination' };
     warnOfUnknownOptions(this.#connection.platform.logger, options, known);
     this.#servers = new Servers(this.#connection);

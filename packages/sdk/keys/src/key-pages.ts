@@ -52,7 +52,9 @@ export class KeyPages {
   constructor(topic: string, options: KeyPagesOptions) {
     textArgument('topic', topic);
     const timeoutMs = integerOption('timeoutMs', options.timeoutMs, 1);
-    this.#link = new TopicLink(topic, new Connection(resolveClientOptions(options), platformOf(options)), timeoutMs);
+    const connection = new Connection(resolveClientOptions(options), platformOf(options));
+    connection.closeWithClient('control', this);
+    this.#link = new TopicLink(topic, connection, timeoutMs);
     this.#topicId = options.topicId;
   }
 

@@ -98,7 +98,9 @@ export class KeyedTopic<Value = unknown> {
         `partitioner is ${shown(partitioner)}; it must be a function such as partitionOfKey`,
       );
     this.#serde = objectOption('serde', options.serde, ['serialize', 'deserialize']) ?? (serdes.json as Serde<Value>);
-    this.#link = new TopicLink(topic, new Connection(settings, platform), timeoutMs);
+    const connection = new Connection(settings, platform);
+    connection.closeWithClient('writer', this);
+    this.#link = new TopicLink(topic, connection, timeoutMs);
     const guard = new PositionGuard(topic, platform.logger, onAmbiguousPosition);
     this.#reader = new KeyReader(this.#link, guard, partitioner, isolationLevel === 'read_uncommitted');
     this.#appender = new Appender(this.#link, guard);

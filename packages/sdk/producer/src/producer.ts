@@ -100,6 +100,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     };
     if (options.keySerializer?.loadToSerialize !== undefined || options.valueSerializer?.loadToSerialize !== undefined)
       this.#loads = new SerializerLoads(this.#preparing, settings, platform);
+    this.#connection.closeWithClient('writer', this);
     const { transactionalId } = settings;
     if (transactionalId === undefined) return;
     this.#transactions = new Transactions<Key, Value>({

@@ -12,6 +12,7 @@ import {
   type ClientOptions,
   type ClientPlatform,
   clientOptionNames,
+  closeWithClient,
   InvalidOptionError,
   integerOption,
   listArgument,
@@ -74,6 +75,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   readonly #jobs: JobAdmin;
   readonly #feed: EventFeed;
   readonly #results: JobResults;
+  readonly #leaveClient: () => void;
   /** Resolves when topic and group exist. */
   #jobsPrepared: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
@@ -124,6 +126,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     this.#feed = new EventFeed(this.#jobs, this.#platform, this.name);
     const setUp = (): Promise<void> => this.#withJobs(() => Promise.resolve());
     this.#results = new JobResults({ jobs: this.#jobs, feed: this.#feed, timers: this.#platform.timers, setUp });
+    this.#leaveClient = closeWithClient(options, 'queue', this);
   }
 
   /** Adds a job. Resolves with its id when it is replicated and on disk. */
@@ -355,6 +358,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     this.#feed.stop();
     await this.#sender.close(deadlineMs - clock.monotonicMs());
     await this.#admin.close();
+    this.#leaveClient();
   }
 
   async #withJobs<Result>(use: (jobs: JobAdmin) => Promise<Result>): Promise<Result> {

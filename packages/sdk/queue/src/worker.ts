@@ -81,6 +81,7 @@ export class Worker {
     this.#concurrency = parts.concurrency;
     this.#platform = platformOf(parts.client);
     this.#connection = new Connection(resolveClientOptions(parts.client), this.#platform);
+    this.#connection.closeWithClient('reader', this);
     this.#pacer = new StartPacer(this.#platform, (hasBlocked) =>
       hasBlocked ? this.#checkLocks() : this.#startHandlers(),
     );

@@ -1,8 +1,5 @@
 /** The limits of the registry client and the serializers. */
 
-/** The bytes of one response. A longer one fails the call. */
-export const responseBytesMax: number = 64 * 1024 * 1024;
-
 /** The schemas that one serializer keeps for reading, and the topics for writing. The oldest one is dropped, and loaded again if needed. */
 export const cachedSchemasMax = 10_000;
 

@@ -13,19 +13,20 @@ import {
   objectArgument,
   platformOf,
   resolveClientOptions,
+  sendHttp,
   tlsRequestOptions,
   wait,
   warnOfUnknownOptions,
+  withClientDefaults,
 } from '@ottla/client-core';
-import { sendHttp } from './main.ts';
 import { RegistryError } from './types.ts';
 
 export interface RegistryOptions
   extends Pick<
     ClientOptions,
-    'tls' | 'sasl' | 'requestTimeoutMs' | 'retryBackoffMs' | 'retryBackoffMaxMs' | 'logger' | 'platform'
+    'client' | 'tls' | 'sasl' | 'requestTimeoutMs' | 'retryBackoffMs' | 'retryBackoffMaxMs' | 'logger' | 'platform'
   > {
-  /** The HTTP addresses of some nodes: a list, or one string with commas. Default: `http://127.0.0.1:9095`. */
+  /** The HTTP addresses of some nodes: a list, or one string with commas. Default: those of `client`, or `http://127.0.0.1:9095`. */
   readonly url?: string | readonly string[] | undefined;
   /** How often a call tries all addresses again. Producers and consumers go on retrying after that. Default: 2. */
   readonly retries?: number;
@@ -50,13 +51,18 @@ export class RegistryCalls {
     this.#settings = resolveClientOptions(options);
     this.#platform = platformOf(options);
     this.#retries = integerOption('retries', options.retries ?? 2, 0);
-    this.#tls = options.tls === false ? undefined : options.tls;
-    const urls = [options.url ?? new URL(registryUrlDefault).host].flat().join(',').split(',');
+    const { tls } = withClientDefaults(options);
+    this.#tls = tls === false ? undefined : tls;
+    const urls = [options.url ?? this.#settings.shared?.httpUrls() ?? new URL(registryUrlDefault).host]
+      .flat()
+      .join(',')
+      .split(',');
     this.#servers = urls.map((url) => serverOf(url.trim(), this.#tls !== undefined));
     warnOfUnknownOptions(this.#platform.logger, options, {
       event: 'registry.option.unknown',
       of: 'new SchemaRegistry',
       names: {
+        client: true,
         url: true,
         retries: true,
         tls: true,

@@ -1,6 +1,7 @@
 /** One instance of a stream application. */
 import {
   ClosedError,
+  closeWithClient,
   InvalidOptionError,
   integerArgument,
   partitionOfKey,
@@ -51,6 +52,7 @@ export interface WaitOptions {
  */
 export class Streams {
   readonly #input: InstanceInput;
+  readonly #leaveClient: () => void;
   #instance: Instance | undefined;
   #running: Promise<void> | undefined;
   #isClosed = false;
@@ -65,6 +67,7 @@ export class Streams {
     warnOfUnknownOptions(platform.logger, options, streamsOptionNames);
     const counts = { ...newCounts(), written: 0, restored: 0, commits: 0, rejoins: 0 };
     this.#input = { plan: new Plan(graph, settings.applicationId), settings, platform, counts };
+    this.#leaveClient = closeWithClient(options, 'streams', this);
   }
 
   /**
@@ -166,6 +169,7 @@ export class Streams {
     this.#instance?.stop();
     // `run` reports a failure.
     await this.#running?.catch(() => undefined);
+    this.#leaveClient();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,16 +1,17 @@
 /** The channels to the servers that were used so far, by address. */
-import type { RpcChannel, RpcMethod, RpcNetwork } from '@ottla/base';
+import type { RpcChannel, RpcMethod } from '@ottla/base';
 import { addressText, type ServerAddress } from '../address.ts';
 import { messageBytesMax } from '../limits.ts';
+import type { PartChannel, SharedResources } from '../shared-resources.ts';
 import type { OpensStream } from './request-stream.ts';
 import { verifiedChannel } from './verified-channel.ts';
 
 export class Channels {
-  readonly #rpc: RpcNetwork;
+  readonly #rpc: Pick<SharedResources, 'channel'>;
   readonly #silenceMsMax: number | undefined;
-  readonly #byAddress = new Map<string, RpcChannel>();
+  readonly #byAddress = new Map<string, PartChannel>();
 
-  constructor(rpc: RpcNetwork, silenceMsMax: number | undefined) {
+  constructor(rpc: Pick<SharedResources, 'channel'>, silenceMsMax: number | undefined) {
     this.#rpc = rpc;
     this.#silenceMsMax = silenceMsMax;
   }
@@ -28,6 +29,7 @@ export class Channels {
   reconnect(address: ServerAddress): void {
     const channel = this.#byAddress.get(addressText(address));
     this.#byAddress.delete(addressText(address));
+    channel?.retire?.();
     channel?.close();
   }
 
@@ -60,6 +62,7 @@ export class Channels {
     const wanted = new Set(addresses.map(addressText));
     for (const [key, channel] of this.#byAddress) {
       if (wanted.has(key)) continue;
+      channel.retire?.();
       channel.close();
       this.#byAddress.delete(key);
     }

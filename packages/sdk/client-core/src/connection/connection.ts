@@ -1,6 +1,6 @@
 /** The connections of a client to the cluster: channels to the nodes, and calls to any node or to a specific one. */
 import { RpcError, type RpcMethod } from '@ottla/base';
-import { asRpcError } from '@ottla/rpc';
+import { asRpcError, clusterService, type GetMetadataRequest, type GetMetadataResponse } from '@ottla/rpc';
 import { addressText, type ServerAddress } from '../address.ts';
 import { ClosedError } from '../errors/errors.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
@@ -10,6 +10,7 @@ import { withLogin } from '../login/logged-in-channel.ts';
 import type { ClientSettings } from '../options.ts';
 import type { ClientPlatform } from '../platform.ts';
 import { backoff } from '../retry/retry-plan.ts';
+import type { ClosablePart, PartKind, SharedResources } from '../shared-resources.ts';
 import { withTls } from '../tls-options.ts';
 import { wait } from '../wait.ts';
 import { Channels } from './channels.ts';
@@ -22,6 +23,8 @@ export interface ConnectionOptions {
    * the network, which is long.
    */
   readonly silenceMsMax?: number;
+  /** Makes channels that have TLS and a login already. Default: the option `client`, if it is set. */
+  readonly network?: Pick<SharedResources, 'channel'>;
 }
 
 /** open → closed. */
@@ -37,18 +40,32 @@ export class Connection {
   /** The first and the last of the successive responses in which a node led no partition, by address. */
   readonly #notLeader = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
   #closed = false;
+  #leaveClient: (() => void) | undefined;
 
-  constructor(settings: ClientSettings, platform: ClientPlatform, { silenceMsMax }: ConnectionOptions = {}) {
+  constructor(settings: ClientSettings, platform: ClientPlatform, { silenceMsMax, network }: ConnectionOptions = {}) {
     this.settings = settings;
     this.platform = platform;
-    this.#login = settings.credentials && new ClientLogin(settings.credentials, platform, settings.requestTimeoutMs);
-    this.channels = new Channels(withLogin(withTls(platform.rpc, settings.tls), this.#login), silenceMsMax);
+    const { shared = network, credentials } = settings;
+    if (shared === undefined)
+      this.#login = credentials && new ClientLogin(credentials, platform, settings.requestTimeoutMs);
+    this.channels = new Channels(shared ?? withLogin(withTls(platform.rpc, settings.tls), this.#login), silenceMsMax);
     this.#turn = platform.randomness.uint32() % settings.bootstrapServers.length;
     this.#callMetadata = new Map([['ottla-client-id', settings.clientId]]);
   }
 
   get isClosed(): boolean {
     return this.#closed;
+  }
+
+  /** With the option `client`, that client closes `part`, which owns this connection. */
+  closeWithClient(kind: PartKind, part: ClosablePart): void {
+    this.#leaveClient = this.settings.shared?.adopt(kind, part);
+  }
+
+  /** Rejects with a client error. */
+  readMetadata(request: GetMetadataRequest): Promise<GetMetadataResponse> {
+    const together = this.#closed ? undefined : this.settings.shared?.readMetadata(request, this.settings);
+    return together ?? this.readAny(clusterService.getMetadata, request, 'the metadata of the cluster');
   }
 
   /** Sets the nodes of the cluster, according to its metadata. */
@@ -63,6 +80,7 @@ export class Connection {
    * old metadata.
    */
   avoid(node: ServerAddress): void {
+    this.settings.shared?.avoid(node);
     const servers = this.#servers;
     const isIt = (): boolean => {
       const next = servers[this.#turn % servers.length];
@@ -180,7 +198,8 @@ export class Connection {
   }
 
   get #servers(): readonly ServerAddress[] {
-    return [...this.#learned, ...this.settings.bootstrapServers];
+    const learned = this.#learned.length > 0 ? this.#learned : (this.settings.shared?.nodes ?? []);
+    return [...learned, ...this.settings.bootstrapServers];
   }
 
   #pauseAfter(attempts: number): Promise<void> {
@@ -190,6 +209,7 @@ export class Connection {
 
   close(): void {
     this.#closed = true;
+    this.#leaveClient?.();
     this.#login?.close();
     this.channels.close();
   }

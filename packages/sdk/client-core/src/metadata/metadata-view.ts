@@ -4,7 +4,6 @@
  */
 
 import { isError } from '@ottla/base';
-import { clusterService } from '@ottla/rpc';
 import { textArgument } from '../arguments.ts';
 import type { Connection } from '../connection/connection.ts';
 import { topicsPerRequestMax } from '../limits.ts';
@@ -96,11 +95,7 @@ export class MetadataView {
           allTopics: false,
           allowAutoCreate: this.#options.allowAutoCreate,
         };
-        const answer = await this.#connection.readAny(
-          clusterService.getMetadata,
-          request,
-          'the metadata of the cluster',
-        );
+        const answer = await this.#connection.readMetadata(request);
         this.#view = withAnswer(this.#view, answer, this.#connection.settings.bootstrapServers[0]?.host);
         this.#connection.learn([...this.#view.nodes.values()]);
         for (const { name, partitions, created } of answer.topics)

@@ -3,7 +3,7 @@
  * for it. After any failure the membership ends with all uncommitted work, and the instance makes a new one.
  */
 import { counted } from '@ottla/base';
-import { InvalidStateError, RequestFailedError } from '@ottla/client-core';
+import { InvalidStateError, RequestFailedError, withClientDefaults } from '@ottla/client-core';
 import { Consumer, type MissedOffsets, partitionKey, type TopicPartition, WakeupError } from '@ottla/consumer';
 import { StreamsError } from '../errors.ts';
 import {
@@ -67,7 +67,9 @@ export class Member {
       onMissed: (missed) => this.#missed.push(missed),
       ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
       // The description of the group shows client ids, so the other instances find the address there.
-      ...(address === undefined ? {} : { clientId: `${client.clientId ?? ''}${addressMark}${encodeURI(address)}` }),
+      ...(address === undefined
+        ? {}
+        : { clientId: `${withClientDefaults(client).clientId ?? ''}${addressMark}${encodeURI(address)}` }),
     });
     this.#writer = new Writer(parts, this.consumer);
     this.#load = decodingLoader(

@@ -1,7 +1,7 @@
 /** Sends one HTTP request over the real network. Redirects are not followed, so a login goes to no other server. */
 import { request as plainRequest } from 'node:http';
 import type { RequestOptions } from 'node:https';
-import { responseBytesMax } from './limits.ts';
+import { httpResponseBytesMax } from './limits.ts';
 
 export interface HttpRequest {
   readonly server: URL;
@@ -29,7 +29,7 @@ export async function sendHttp({
       response.on('data', (chunk: Buffer) => {
         chunks.push(chunk);
         bytes += chunk.length;
-        if (bytes > responseBytesMax) abort(`the response has more than ${responseBytesMax} bytes`);
+        if (bytes > httpResponseBytesMax) abort(`the response has more than ${httpResponseBytesMax} bytes`);
       });
       response.on('error', reject);
       response.on('end', () => resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() }));

@@ -1,0 +1,39 @@
+/** The resources that a part gets through the option `client`. `@ottla/client` implements them, so other programs do not load that code. */
+import type { RpcChannel, RpcChannelOptions } from '@ottla/base';
+import type { GetMetadataRequest, GetMetadataResponse } from '@ottla/rpc';
+import type { ServerAddress } from './address.ts';
+
+/** The `Client` of `ottla/client`. */
+export interface SharingClient {
+  readonly [Symbol.toStringTag]: 'OttlaClient';
+}
+
+/** The kind of a part decides when its client closes it. */
+export type PartKind = 'streams' | 'reader' | 'transactions' | 'queue' | 'writer' | 'control';
+
+export interface ClosablePart {
+  close(timeoutMs: number): Promise<void> | void;
+}
+
+export interface PartChannel extends RpcChannel {
+  /** Set if the connection is shared: no part begins further calls on it. Open calls continue. */
+  retire?(): void;
+}
+
+export interface SharedResources {
+  /** A channel with the TLS and the login of the client. Closing it does not affect other parts. */
+  channel(options: RpcChannelOptions): PartChannel;
+  /** The nodes in the last metadata that the client has read. */
+  readonly nodes: readonly ServerAddress[];
+  /** Reads metadata together with other parts. Undefined: the part must send this request itself. */
+  readMetadata(
+    request: GetMetadataRequest,
+    part: { readonly clientId: string; readonly requestTimeoutMs: number },
+  ): Promise<GetMetadataResponse> | undefined;
+  /** The next request for metadata begins with another node than this. */
+  avoid(node: ServerAddress): void;
+  /** The HTTP addresses of the cluster. Throws an `InvalidOptionError` if they are not known. */
+  httpUrls(): readonly string[];
+  /** The client closes the part, unless the returned function was called. Throws a `ClosedError` if the client is closed. */
+  adopt(kind: PartKind, part: ClosablePart): () => void;
+}
