@@ -49,15 +49,24 @@ export interface FollowKeyOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The fields of an `OttlaClientError`, and the mark by which `instanceof` of that class recognizes an error of this file. */
+const clientError = { [Symbol.for('ottla.clientError')]: true, retriable: false, outcome: 'definitelyFailed' };
+
+const invalidOption = (message: string): TypeError =>
+  Object.assign(new TypeError(message), clientError, { code: 'invalidOption' });
+
 /** A node has refused to continue, and another attempt would not help. */
 export class FollowKeyError extends Error {
   override readonly name = 'FollowKeyError';
   /** Such as `FORBIDDEN` or `OFFSET_OUT_OF_RANGE`. */
   readonly code: string;
+  declare readonly retriable: false;
+  declare readonly outcome: 'definitelyFailed';
 
   constructor(message: string, code: string) {
     super(message);
     this.code = code;
+    Object.assign(this, clientError);
   }
 }
 
@@ -119,9 +128,9 @@ export async function* followKey(options: FollowKeyOptions): AsyncGenerator<Live
 /** Checks the options, whose mistakes would otherwise look like a network that is down. */
 function urlsOf({ urls, topic, key, token, after, lifeId, partition, skipDeleted }: FollowKeyOptions): string[] {
   if (!Array.isArray(urls) || urls.length === 0 || !urls.every((url: string) => /^(https?:\/)?\//i.test(url)))
-    throw new TypeError("urls must be a list of addresses, such as ['https://ottla.example.com']");
-  if (typeof topic !== 'string' || typeof key !== 'string') throw new TypeError('topic and key must be text');
-  if (typeof token !== 'function') throw new TypeError('token must be a function that gets a new token');
+    throw invalidOption("urls must be a list of addresses, such as ['https://ottla.example.com']");
+  if (typeof topic !== 'string' || typeof key !== 'string') throw invalidOption('topic and key must be text');
+  if (typeof token !== 'function') throw invalidOption('token must be a function that gets a new token');
   const query = new URLSearchParams({ key });
   for (const [name, value] of Object.entries({ after, lifeId, partition, skipDeleted }))
     if (value !== undefined && value !== null) query.set(name, String(value));

@@ -1,3 +1,4 @@
+import { OttlaClientError } from '@ottla/client-core';
 import { type Duration, msOf } from './duration.ts';
 import { delayMsMax } from './limits.ts';
 
@@ -51,13 +52,16 @@ export class RetryLaterError extends Error {
 }
 
 /** `result` has no value for the job. */
-export class JobFailedError extends Error {
+export class JobFailedError extends OttlaClientError<'jobFailed'> {
   override readonly name: string = 'JobFailedError';
   /** `completed`: the result was too large, or no JSON. `finished`: the queue does not know the outcome. `missing`: there is no such job. */
   readonly state: 'failed' | 'cancelled' | 'completed' | 'finished' | 'missing';
 
   constructor(state: JobFailedError['state'], message: string) {
-    super(message);
+    // In the other states the handler has succeeded, or may have.
+    super('jobFailed', message, {
+      outcome: state === 'failed' || state === 'cancelled' ? 'definitelyFailed' : 'unknown',
+    });
     this.state = state;
   }
 }

@@ -1,5 +1,5 @@
 /** The errors of stream processing. */
-import { OttlaError } from '@ottla/base';
+import { OttlaClientError } from '@ottla/client-core';
 
 /**
  * - `invalidTopology`: the program describes something that cannot run.
@@ -12,7 +12,15 @@ import { OttlaError } from '@ottla/base';
 export type StreamsErrorCode =
   'invalidTopology' | 'incompatibleTopology' | 'recordFailed' | 'inputMissed' | 'notHere' | 'stateInUse';
 
-export class StreamsError extends OttlaError<StreamsErrorCode> {}
+export class StreamsError extends OttlaClientError<StreamsErrorCode> {}
+
+/**
+ * Whether the error comes from the instance's own producer, consumer or admin. A `recordFailed` does not, even if its cause is the
+ * timeout of a client that the application's function uses. It must stop the instance, and not be repeated for ever.
+ */
+export function isClusterError(error: unknown): error is OttlaClientError {
+  return error instanceof OttlaClientError && !(error instanceof StreamsError);
+}
 
 export function invalidTopology(message: string): StreamsError {
   return new StreamsError('invalidTopology', message);

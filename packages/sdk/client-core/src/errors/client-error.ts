@@ -1,5 +1,5 @@
 /** The base class of all errors of Ottla's clients. */
-import { OttlaError } from '@ottla/base';
+import { isError, OttlaError } from '@ottla/base';
 
 /**
  * What is known about the effect of a failed operation. `definitelyFailed`: it had none. `unknown`: it may have
@@ -34,7 +34,17 @@ export type ClientErrorCode =
   | 'producerFenced'
   | 'commitUnknown'
   | 'conflict'
-  | 'splitKey';
+  | 'splitKey'
+  | 'jobFailed'
+  | 'invalidTopology'
+  | 'incompatibleTopology'
+  | 'recordFailed'
+  | 'inputMissed'
+  | 'notHere'
+  | 'stateInUse';
+
+/** `ottla/browser` imports nothing, so its errors cannot extend the class. They have its fields and this property. */
+const clientErrorMark = Symbol.for('ottla.clientError');
 
 /** `code` is a literal for programs. `message` is for people: what happened, to what, and what to do. */
 export abstract class OttlaClientError<Code extends ClientErrorCode = ClientErrorCode> extends OttlaError<Code> {
@@ -47,5 +57,12 @@ export abstract class OttlaClientError<Code extends ClientErrorCode = ClientErro
     this.kafkaError = details.kafkaError;
     this.retriable = details.retriable ?? false;
     this.outcome = details.outcome ?? 'definitelyFailed';
+  }
+
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    // biome-ignore lint/complexity/noThisInStatic: it is the subclass on the right of instanceof
+    if (Function.prototype[Symbol.hasInstance].call(this, value)) return true;
+    // biome-ignore lint/complexity/noThisInStatic: subclasses inherit this method, and the mark counts only for the base class
+    return this === OttlaClientError && isError(value) && clientErrorMark in value;
   }
 }

@@ -1,7 +1,9 @@
 /** A started instance: its storage and clients, and one membership after another. */
+
 import { Admin } from '@ottla/admin';
 import { messageOf, randomUuid, type Timer } from '@ottla/base';
-import { type ClientPlatform, OttlaClientError, wait } from '@ottla/client-core';
+import { type ClientPlatform, wait } from '@ottla/client-core';
+import { isClusterError } from '../errors.ts';
 import type { Plan } from '../graph/plan.ts';
 import {
   fencedAgainMsMin,
@@ -157,8 +159,7 @@ export class Instance {
         return;
       } catch (thrown) {
         const isKnownNow = await this.#isExplained(thrown, layout).catch(() => false);
-        if (!isKnownNow && !isPassing(thrown) && (limit === undefined || !(thrown instanceof OttlaClientError)))
-          throw thrown;
+        if (!isKnownNow && !isPassing(thrown) && (limit === undefined || !isClusterError(thrown))) throw thrown;
         platform.logger.warn('streams.work.discarded', { reason: messageOf(thrown) });
       } finally {
         stopChores();
@@ -185,7 +186,7 @@ export class Instance {
   async #isExplained(thrown: unknown, layout: Layout): Promise<boolean> {
     // With the present rules of the topic, the task finds the record that was refused.
     if (isRefusal(thrown)) return refreshRules(this.parts);
-    if (!(thrown instanceof OttlaClientError) || isPassing(thrown) || this.#isClosing) return false;
+    if (!isClusterError(thrown) || isPassing(thrown) || this.#isClosing) return false;
     if (thrown.code === 'producerFenced') return this.#mayHaveExpired();
     return (await changeOfLives(this.parts.admin, layout, [...layout.lifeIds.keys()])) !== undefined;
   }

@@ -1,5 +1,5 @@
 /** Reads what the output topics demand, so that a task can fail one record instead of a whole transaction. */
-import { OttlaClientError } from '@ottla/client-core';
+import { isClusterError } from '../errors.ts';
 import type { TopicRules } from '../task/records.ts';
 import { manifestTopicOf } from './manifest.ts';
 import { type InstanceParts, isPassing } from './parts.ts';
@@ -20,8 +20,8 @@ export async function refreshRules(parts: InstanceParts): Promise<boolean> {
 
 /** Whether a node has refused a record for a reason that the rules cover. */
 export function isRefusal(error: unknown): boolean {
-  if (!(error instanceof OttlaClientError)) return false;
-  const { kafkaError, cause } = error as OttlaClientError;
+  if (!isClusterError(error)) return false;
+  const { kafkaError, cause } = error;
   return refusals.includes(kafkaError) || isRefusal(cause);
 }
 
@@ -33,7 +33,7 @@ async function rulesOf({ admin, settings }: InstanceParts, topic: string): Promi
         (await admin.describeConfigs({ type: 'topic', name })).map((config) => [config.name, config.value]),
       );
     } catch (thrown) {
-      if (!(thrown instanceof OttlaClientError)) throw thrown;
+      if (!isClusterError(thrown)) throw thrown;
       if (thrown.kafkaError !== 'UNKNOWN_TOPIC_OR_PARTITION') {
         if (isPassing(thrown)) throw thrown;
         return undefined;

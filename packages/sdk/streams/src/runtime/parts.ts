@@ -1,6 +1,8 @@
 /** What the parts of a running instance share. */
+
 import type { Admin } from '@ottla/admin';
-import { type ClientPlatform, OttlaClientError, wait } from '@ottla/client-core';
+import { type ClientPlatform, wait } from '@ottla/client-core';
+import { isClusterError } from '../errors.ts';
 import type { Plan } from '../graph/plan.ts';
 import { rejoinPauseMs } from '../limits.ts';
 import type { StreamsSettings } from '../options.ts';
@@ -44,8 +46,8 @@ const passingKafkaErrors: readonly (string | undefined)[] = [
 
 /** Whether a failure comes from the state of the cluster, so that another attempt can succeed. */
 export function isPassing(error: unknown): boolean {
-  if (!(error instanceof OttlaClientError)) return false;
-  const { retriable, code, kafkaError, cause } = error as OttlaClientError;
+  if (!isClusterError(error)) return false;
+  const { retriable, code, kafkaError, cause } = error;
   return retriable || passingCodes.includes(code) || passingKafkaErrors.includes(kafkaError) || isPassing(cause);
 }
 
