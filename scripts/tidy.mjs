@@ -24,6 +24,7 @@ checkLayers();
 checkLengths();
 checkWords();
 checkRealms();
+checkPauses();
 checkReadmes();
 problems.push(...importProblems(files, read), ...documentProblems(files, read));
 
@@ -90,6 +91,29 @@ function checkRealms() {
   for (const path of files.filter((file) => callsNode.test(file) && !file.endsWith('/ottla-error.ts'))) {
     const [found] = /instanceof (Range|Type|Aggregate)?Error\b/.exec(read(path)) ?? [];
     if (found !== undefined) problems.push(`${path}: "${found}" fails across realms; use isError of @ottla/base`);
+  }
+}
+
+/** The product has one back-off and one sleep. `browser.ts` has its own, because it may import nothing. */
+function checkPauses() {
+  const copies = [
+    [
+      /Ms\w* \* 2 \*\* \(?[a-zA-Z]|Math\.min\((2 \* [\w.#]+Ms|[\w.#]+Ms \* 2),|Ms \*= 2\b/,
+      'use backoffMs or doubledMs',
+    ],
+    [/\bchance: [\d.]+/, 'clients would retry in step; use chanceOf'],
+    [
+      /new Promise(<void>)?\(\((\w+)\) => (\{\s*|void )?([\w.#]+\.after\(.*, \2\)|setTimeout\(\2,.*\))(;\s*\})?\)/,
+      'use wait',
+    ],
+  ];
+  const exempt = /simulat|\/foundation\/(platform-virtual|testing)\/|\/(base\/src\/backoff|keys\/src\/browser)\.ts$/;
+  for (const path of files.filter((file) => /^packages\/.*\/src\/.*\.ts$/.test(file) && !exempt.test(file))) {
+    const text = read(path);
+    for (const [pattern, mend] of copies) {
+      const [found] = pattern.exec(text) ?? [];
+      if (found !== undefined) problems.push(`${path}: "${found}": ${mend} of @ottla/base`);
+    }
   }
 }
 

@@ -3,7 +3,7 @@
  * and does not wait, so after a few failures the attempts for this user from this address are checked one in each delay.
  * Other addresses are not affected: nobody can lock a user out.
  */
-import type { Platform } from '@ottla/base';
+import { doubledMs, type Platform, wait } from '@ottla/base';
 import {
   freeLoginFailuresMax,
   hostFailuresPerDoubling,
@@ -60,9 +60,9 @@ export class LoginThrottle {
     if (waitMs > loginWaitMsMax) return tooManyFailures;
     this.#count(host, 1);
     try {
-      if (waitMs > 0) await this.#wait(waitMs);
+      if (waitMs > 0) await wait(this.#platform.timers, waitMs);
       const result = await check();
-      if (result.refusal?.isRetriable === false) await this.#wait(this.#failed(host, user));
+      if (result.refusal?.isRetriable === false) await wait(this.#platform.timers, this.#failed(host, user));
       else if (result.refusal === undefined && user !== undefined) this.#failures.delete(keyOf(host, user));
       return result;
     } finally {
@@ -96,7 +96,7 @@ export class LoginThrottle {
 
   #delayMs(failures: number): number {
     const mostMs = Math.max(this.#firstDelayMs, loginDelayMsMax);
-    return Math.min(mostMs, this.#firstDelayMs * 2 ** Math.min(failures - 1, 30));
+    return doubledMs(this.#firstDelayMs, mostMs, failures);
   }
 
   #recent(key: string): Failures | undefined {
@@ -110,10 +110,6 @@ export class LoginThrottle {
     this.#pending += change;
     if (count === 0) this.#pendingByHost.delete(host);
     else this.#pendingByHost.set(host, count);
-  }
-
-  #wait(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#platform.timers.after(ms, resolve));
   }
 }
 

@@ -1,4 +1,4 @@
-import { assert } from '@ottla/base';
+import { assert, backoffMs } from '@ottla/base';
 import { CustomIds } from './custom-ids.ts';
 import { History } from './history.ts';
 import { KeyChains } from './key-chains.ts';
@@ -201,7 +201,7 @@ export class Records {
     if (rules.readsOptions) this.history.note(offset, { error: errorOf(how.cause) });
     const flags = (table.state(offset) & (chainFlags | Flag.unread)) | (how.isSuspect ? Flag.suspect : 0);
     table.setState(offset, Phase.available | flags);
-    this.offerAfter(offset, how.delayMs ?? backoffMs(rules.backoff, deliveries, this.#random));
+    this.offerAfter(offset, how.delayMs ?? retryDelayMs(rules.backoff, deliveries, this.#random));
   }
 
   /** The record has failed for good. Its key stays blocked until the dead letter is written. */
@@ -271,7 +271,8 @@ function errorOf({ kind, reason }: Cause): string {
   return reason.length === 0 ? generalErrors[kind] : decoder.decode(reason);
 }
 
-function backoffMs({ type, firstMs, maxMs, jitter }: Backoff, deliveries: number, random: () => number): number {
-  const fullMs = type === 'fixed' ? firstMs : Math.min(firstMs * 2 ** (deliveries - 1), Math.max(firstMs, maxMs));
-  return fullMs === 0 || jitter === 0 ? fullMs : fullMs * (1 - jitter * random());
+function retryDelayMs({ type, firstMs, maxMs, jitter }: Backoff, deliveries: number, random: () => number): number {
+  const longestMs = type === 'fixed' ? firstMs : Math.max(firstMs, maxMs);
+  const chance = firstMs === 0 || jitter === 0 ? 0 : random();
+  return backoffMs({ firstMs, maxMs: longestMs, jitter: [1, 1 - jitter] }, deliveries, chance);
 }

@@ -1,5 +1,6 @@
 export * from './assert.ts';
 export * from './aws-sdk.ts';
+export * from './backoff.ts';
 export * from './budget.ts';
 export * from './decimal.ts';
 export * from './errors/compression-error.ts';
@@ -64,5 +65,6 @@ export * from './throttled-log.ts';
 export * from './throttled-repeater.ts';
 export * from './topic-life.ts';
 export * from './version.ts';
+export * from './wait.ts';
 export * from './workers/same-thread-pool.ts';
 export * from './workers/task-queue.ts';

@@ -4,6 +4,8 @@
  * method throws a typed error that says what, why, and what to do.
  */
 import {
+  type AbortOptions,
+  abortable,
   addressText,
   type ClientOptions,
   ClosedError,
@@ -18,7 +20,6 @@ import {
 } from '@ottla/client-core';
 import { Coordination } from '@ottla/coordination';
 import { adminService, quorumService, replicasService } from '@ottla/rpc';
-import { type AbortOptions, abortable } from './abortable.ts';
 import { AclAdmin } from './acl-admin.ts';
 import { BalancerAdmin } from './balancer-admin.ts';
 import { callOfBroker, describeCluster } from './call.ts';

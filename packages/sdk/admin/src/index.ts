@@ -1,6 +1,18 @@
 export { type ContinuedLife, isValidPosition, type LifePosition, sharedEndOffset, type TopicLife } from '@ottla/base';
 export type { SaslOptions, TokenProvider } from '@ottla/client-core';
-export type { AbortOptions } from './abortable.ts';
+export {
+  type AbortOptions,
+  type ClientErrorCode,
+  ClosedError,
+  ConnectionFailedError,
+  type Duration,
+  type FailureOutcome,
+  InvalidOptionError,
+  InvalidStateError,
+  OttlaClientError,
+  RequestFailedError,
+  TimedOutError,
+} from '@ottla/client-core';
 export type { AclAdmin } from './acl-admin.ts';
 export { aclRights } from './acl-rights.ts';
 export type * from './acl-types.ts';

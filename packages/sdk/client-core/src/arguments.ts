@@ -60,14 +60,6 @@ export function wordArgument<Word extends string>(name: string, value: unknown, 
   throw new InvalidOptionError(`${name} is ${shown(value)}; it must be ${words.join(', ')}`);
 }
 
-/** Returns a timeout in milliseconds, 0 or more; `Infinity` means no limit. Throws an `InvalidOptionError`. */
-export function timeoutArgument(name: string, value: unknown): number {
-  if (typeof value === 'number' && value >= 0) return value;
-  throw new InvalidOptionError(
-    `${name} is ${shown(value)}; it must be a number of milliseconds from 0 on, or Infinity`,
-  );
-}
-
 /**
  * Returns a boolean, or throws an `InvalidOptionError`. Other values are refused, because the string "false" would
  * count as true.

@@ -1,9 +1,10 @@
-export { murmur2, partitionOfKey } from '@ottla/base';
+export { murmur2, partitionOfKey, wait } from '@ottla/base';
 export * from './address.ts';
 export * from './arguments.ts';
 export * from './connection/connection.ts';
 export * from './connection/request-stream.ts';
 export * from './connection/streamed-call.ts';
+export * from './duration.ts';
 export * from './errors/client-error.ts';
 export * from './errors/errors.ts';
 export * from './errors/from-server.ts';
@@ -29,4 +30,4 @@ export type { TracedSpan } from './traced-span.ts';
 export * from './tracing.ts';
 export * from './transactional-reader.ts';
 export * from './unknown-options.ts';
-export * from './wait.ts';
+export * from './waiting.ts';

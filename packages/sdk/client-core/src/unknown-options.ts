@@ -2,7 +2,9 @@
  * Warns of options that a client does not know. JavaScript accepts any property, so KafkaJS's `autoCommit: false` would be ignored in
  * silence. It is no error, because programs pass objects with further properties.
  */
+
 import { type Logger, nearestName } from '@ottla/base';
+import { InvalidOptionError } from './errors/errors.ts';
 import { bootstrapServerDefault, type ClientOptions } from './options.ts';
 
 /** The options of a constructor or call. */
@@ -70,6 +72,27 @@ export function warnOfUnknownOptions(logger: Logger, options: object, known: Kno
     const effect = lacksServers ? ` and connects to ${bootstrapServerDefault}` : '';
     logger.warn(known.event, { option, advice: `${known.of} ignores this option${effect}; ${advice}` });
   }
+}
+
+/** A caller that passes one of these relies on it: ignoring `transaction` would store a record whose transaction is aborted. */
+const safetyOptions = ['transaction', 'expected', 'idempotencyKey', 'customId', 'validateOnly', 'dryRun'];
+
+/**
+ * Checks the options of a call. It warns of unknown ones, and throws an `InvalidOptionError` for an unknown one that promises safety,
+ * or that is a misspelling of such an option of the call. Without unknown options it allocates nothing.
+ */
+export function checkCallOptions(logger: Logger, options: object, known: KnownOptions): void {
+  let hasUnknown = false;
+  for (const option in options) {
+    if (option in known.names || (options as Record<string, unknown>)[option] === undefined) continue;
+    hasUnknown = true;
+    const meant = nearestName(option, Object.keys(known.names));
+    if (safetyOptions.some((name) => name === option || name === meant))
+      throw new InvalidOptionError(
+        `${known.of} cannot honour the option ${option}, and has done nothing; ${exactAdvice(option, known, '') ?? nearestAdvice(option, known)}`,
+      );
+  }
+  if (hasUnknown) warnOfUnknownOptions(logger, options, known);
 }
 
 /** `group.id`, `group_id` and `groupID` all mean `groupId`. */

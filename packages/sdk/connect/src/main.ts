@@ -1,7 +1,7 @@
 /** The context of plug-ins on the real machine: its clock, its timers and its directories. */
 import { lstatSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { type Logger, printable, silentLogger } from '@ottla/base';
+import { type Logger, printable, silentLogger, type Timers, wait } from '@ottla/base';
 import { ConnectConfigError } from './errors.ts';
 import { surplusWarningsMax, timerMsMax, warningsMax } from './limits.ts';
 import type { PluginContext } from './plugin.ts';
@@ -38,7 +38,7 @@ export function createPluginContext(options: ContextOptions = {}): PluginContext
       next: (task) => process.nextTick(task),
     },
     warn: warningsIn(logger, options.warned),
-    sleep: (delayMs) => sleep(delayMs, signal),
+    sleep: (delayMs) => wait(sleepTimers, delayMs, signal),
     resolvePath: (path) => allowedPath(path, directories),
   };
 }
@@ -85,18 +85,13 @@ function warningsIn(logger: Logger, warned: ContextOptions['warned']): Warn {
   };
 }
 
-function sleep(delayMs: number, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return Promise.resolve();
-  return new Promise((done) => {
-    const end = (): void => {
-      clearTimeout(handle);
-      signal.removeEventListener('abort', end);
-      done();
-    };
-    const handle = setTimeout(end, Math.min(delayMs, timerMsMax));
-    signal.addEventListener('abort', end);
-  });
-}
+/** Unlike the timers of the context, a sleep keeps the process alive. */
+const sleepTimers: Pick<Timers, 'after'> = {
+  after: (delayMs, fire) => {
+    const handle = setTimeout(fire, Math.min(delayMs, timerMsMax));
+    return { cancel: () => clearTimeout(handle) };
+  },
+};
 
 function allowedPath(path: string, directories: readonly string[]): string {
   const real = path.includes('\0') ? undefined : realPathOf(resolve(directories[0] ?? '.', path));

@@ -1,13 +1,22 @@
 export type { SaslOptions, TokenProvider } from '@ottla/client-core';
 export {
+  type AbortOptions,
+  type ClientErrorCode,
   ClosedError,
+  ConnectionFailedError,
   CorruptBatchError,
   DeserializationError,
   type Deserializer,
   type DeserializerContext,
+  type Duration,
+  type FailureOutcome,
+  InvalidOptionError,
+  InvalidStateError,
   OffsetOutOfRangeError,
   OttlaClientError,
+  RequestFailedError,
   serdes,
+  TimedOutError,
   type UnreachablePartition,
   WakeupError,
 } from '@ottla/client-core';

@@ -1,7 +1,12 @@
 export type { SaslOptions, TokenProvider } from '@ottla/client-core';
 export {
+  type AbortOptions,
+  type ClientErrorCode,
   ClosedError,
   ConnectionFailedError,
+  type Duration,
+  type FailureOutcome,
+  InvalidOptionError,
   InvalidStateError,
   OttlaClientError,
   RequestFailedError,

@@ -3,7 +3,6 @@ import { ErrorCode, type RpcMethod, type TopicLife } from '@ottla/base';
 import {
   addressText,
   asClientError,
-  backoff,
   ClosedError,
   type Connection,
   type Correlated,
@@ -15,9 +14,11 @@ import {
   type OttlaClientError,
   RequestFailedError,
   RequestStream,
+  retryPauseMs,
   type ServerAddress,
   TimedOutError,
   type TopicView,
+  wait,
 } from '@ottla/client-core';
 import type { ItemError, KeyedPartition } from '@ottla/rpc';
 import { StalePositionError } from './errors.ts';
@@ -47,8 +48,8 @@ export class TopicLink {
   readonly #metadata: MetadataView;
   /** By method and node. */
   readonly #streams = new Map<string, RequestStream<Correlated, Correlated>[]>();
-  /** Each function ends a pause. */
-  readonly #pauses = new Set<() => void>();
+  /** Ends the pauses at the close. */
+  readonly #closing = new AbortController();
   /** The topic at the first use. */
   #first: TopicView | undefined;
 
@@ -108,11 +109,10 @@ export class TopicLink {
     if (!error.retriable && !mayBeNewer) throw error;
     if (kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION' && attempts.count >= missingTopicAttemptsMax)
       throw new RequestFailedError(message, { kafkaError });
-    const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax } = settings;
-    const pauseMs = backoff({ attempts: attempts.count, backoffMs, backoffMsMax, chance: 0.5 });
+    const pauseMs = retryPauseMs({ platform, settings }, attempts.count);
     if (platform.clock.monotonicMs() + pauseMs > attempts.untilMs)
       throw new TimedOutError(`no result within ${this.#timeoutMs} ms: ${message}`, { cause: error, kafkaError });
-    await this.#pause(pauseMs);
+    await wait(platform.timers, pauseMs, this.#closing.signal);
     this.ensureOpen();
     // The next attempt uses the old metadata then, and has its own error.
     await this.#metadata.refresh().catch(() => undefined);
@@ -157,7 +157,7 @@ export class TopicLink {
   close(): void {
     for (const stream of [...this.#streams.values()].flat()) stream.close();
     this.connection.close();
-    for (const end of this.#pauses) end();
+    this.#closing.abort();
   }
 
   #topic(): TopicView {
@@ -187,17 +187,5 @@ export class TopicLink {
       this.#streams.set(name, [...streams, stream]);
     }
     return stream;
-  }
-
-  #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        this.#pauses.delete(end);
-        resolve();
-      };
-      const timer = this.connection.platform.timers.after(delayMs, end);
-      this.#pauses.add(end);
-    });
   }
 }

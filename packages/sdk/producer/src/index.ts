@@ -1,12 +1,21 @@
 export type { SaslOptions, TokenProvider } from '@ottla/client-core';
 export {
+  type AbortOptions,
   BufferFullError,
+  type ClientErrorCode,
   ClosedError,
+  ConnectionFailedError,
+  type Duration,
+  type FailureOutcome,
+  InvalidOptionError,
+  InvalidStateError,
   OttlaClientError,
+  RequestFailedError,
   SerializationError,
   type Serializer,
   type SerializerContext,
   serdes,
+  TimedOutError,
   type UnreachablePartition,
 } from '@ottla/client-core';
 export * from './options.ts';

@@ -1,5 +1,5 @@
 /** One attempt at a job, from its bytes to its verdict. */
-import { type ClientPlatform, InvalidStateError, SerializationError, TimedOutError } from '@ottla/client-core';
+import { type ClientPlatform, InvalidStateError, SerializationError, TimedOutError, within } from '@ottla/client-core';
 import type { BatchRecord } from '@ottla/record-batch';
 import { WorkVerdict } from '@ottla/rpc';
 import type { HeldJob } from './held-job.ts';
@@ -7,7 +7,6 @@ import { type AnyTopic, deserialize, loadSchemas } from './job-codec.ts';
 import { backoffMsOf, jobHeaders, numberIn } from './job-headers.ts';
 import { jobValueCharsMax, timeoutMsMax } from './limits.ts';
 import { isRejection, postponementMsOf, reasonOf } from './thrown.ts';
-import { within } from './within.ts';
 import type { OutcomeDetails } from './work-stream.ts';
 
 /** The worker, as its attempts see it. */

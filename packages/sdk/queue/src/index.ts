@@ -9,9 +9,25 @@ export type {
   QueuePartition,
   ScheduleDescription,
 } from '@ottla/admin';
-export { OttlaClientError, serdes } from '@ottla/client-core';
+export {
+  type AbortOptions,
+  BufferFullError,
+  type ClientErrorCode,
+  ClosedError,
+  ConnectionFailedError,
+  DeserializationError,
+  type Duration,
+  type FailureOutcome,
+  InvalidOptionError,
+  InvalidStateError,
+  OttlaClientError,
+  RequestFailedError,
+  SerializationError,
+  serdes,
+  TimedOutError,
+} from '@ottla/client-core';
+export { CommitUnknownError, ProducerFencedError, TransactionFailedError } from '@ottla/producer';
 export type { AddedJob } from './added-job.ts';
-export type { Duration } from './duration.ts';
 export type { QueueEvent, QueueListener } from './event-feed.ts';
 export { groupConfigsOf } from './group-configs.ts';
 export { type Job, JobFailedError, type JobHandler, RejectJobError, RetryLaterError } from './job.ts';

@@ -1,5 +1,5 @@
 /** The options of a job as the headers of its record. Nodes follow its time, priority, id and attempts; workers the others. */
-import { parseJobId } from '@ottla/base';
+import { backoffMs, parseJobId } from '@ottla/base';
 import { flagOption, InvalidOptionError, shown, textArgument, wordArgument } from '@ottla/client-core';
 import { msOf } from './duration.ts';
 import { customIdBytesMax, delayMsMax, timeoutMsMax } from './limits.ts';
@@ -69,8 +69,8 @@ export function backoffMsOf(headers: Headers, attempt: number, random: () => num
     /^(fixed|exponential),(\d+),(\d+),(\d?\d|100)$/.exec(headers[jobHeaders.backoff] ?? '') ?? [];
   if (type === undefined) return undefined;
   const [firstMs = 0, maxMs = 0, jitterPercent = 0] = numbers.map(Number);
-  const fullMs = type === 'fixed' ? firstMs : Math.min(firstMs * 2 ** (attempt - 1), Math.max(firstMs, maxMs));
-  return Math.ceil(Math.min(fullMs, delayMsMax) * (1 - (jitterPercent / 100) * random()));
+  const longestMs = Math.min(type === 'fixed' ? firstMs : Math.max(firstMs, maxMs), delayMsMax);
+  return Math.ceil(backoffMs({ firstMs, maxMs: longestMs, jitter: [1, 1 - jitterPercent / 100] }, attempt, random()));
 }
 
 /** Undefined unless the header is a number from 1 to `most`. */

@@ -1,10 +1,9 @@
 import type { JobAdmin, JobStatus } from '@ottla/admin';
 import type { Timers } from '@ottla/base';
-import { ClosedError, OttlaClientError, TimedOutError } from '@ottla/client-core';
+import { ClosedError, OttlaClientError, TimedOutError, within } from '@ottla/client-core';
 import type { EventFeed, QueueEvent } from './event-feed.ts';
 import { JobFailedError } from './job.ts';
 import { resultCheckMs } from './limits.ts';
-import { within } from './within.ts';
 
 type Outcome = Pick<JobStatus, 'id' | 'state' | 'result' | 'error' | 'duplicateOf'>;
 /** Without an outcome, the job is looked up again. */

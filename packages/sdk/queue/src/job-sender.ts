@@ -6,6 +6,7 @@ import {
   InvalidOptionError,
   RequestFailedError,
   resolveClientOptions,
+  within,
 } from '@ottla/client-core';
 import { Producer } from '@ottla/producer';
 import { type AnyTopic, encodeJob, type JobRecord } from './job-codec.ts';
@@ -13,7 +14,6 @@ import { headersOf, needsJobOptions } from './job-headers.ts';
 import { partitionCountAgeMsMax, stalledAddMs } from './limits.ts';
 import { dueMsOf, type NewJob } from './options.ts';
 import type { SetUp } from './set-up.ts';
-import { within } from './within.ts';
 
 interface SenderParts {
   readonly client: ClientOptions;

@@ -1,5 +1,5 @@
 import type { Admin, ConfigDescription } from '@ottla/admin';
-import { messageOf } from '@ottla/base';
+import { backoffMs, chanceOf, messageOf } from '@ottla/base';
 import {
   type ClientPlatform,
   ClosedError,
@@ -7,10 +7,10 @@ import {
   OttlaClientError,
   TimedOutError,
   wait,
+  within,
 } from '@ottla/client-core';
 import { activeJobsMax } from './limits.ts';
 import { baseConfigs, deadLetterConfig, defaultConfigs, orderConfig } from './options.ts';
-import { within } from './within.ts';
 
 interface SetUpParts {
   readonly admin: Admin;
@@ -289,7 +289,7 @@ export class SetUp {
   /** Repeats a step during elections and restarts, and if another process creates the same topic at the same time. */
   async retry<Result>(step: () => Promise<Result>, finalErrors: readonly string[] = []): Promise<Result> {
     const { platform, topic, timeoutMs } = this.#parts;
-    const { clock, timers } = platform;
+    const { clock, timers, randomness } = platform;
     const untilMs = clock.monotonicMs() + timeoutMs;
     let reason = 'no node answers';
     const late = (): never => {
@@ -297,7 +297,8 @@ export class SetUp {
         outcome: 'unknown',
       });
     };
-    for (let pauseMs = 50; ; pauseMs = Math.min(2 * pauseMs, 1_000)) {
+    for (let attempts = 1; ; attempts += 1) {
+      const pauseMs = backoffMs({ firstMs: 50, maxMs: 1_000 }, attempts, chanceOf(randomness));
       try {
         return await within(timers, untilMs - clock.monotonicMs(), step(), late);
       } catch (error) {

@@ -1,5 +1,21 @@
 /** The registry client, serializers and typed topics. */
-export { ConnectionFailedError, OttlaClientError, serdes } from '@ottla/client-core';
+export {
+  type AbortOptions,
+  BufferFullError,
+  type ClientErrorCode,
+  ClosedError,
+  ConnectionFailedError,
+  DeserializationError,
+  type Duration,
+  type FailureOutcome,
+  InvalidOptionError,
+  InvalidStateError,
+  OttlaClientError,
+  RequestFailedError,
+  SerializationError,
+  serdes,
+  TimedOutError,
+} from '@ottla/client-core';
 export { CodecError, type CompatibilityLevel, SchemaError, type SchemaType } from '@ottla/schema-formats';
 export * from './formats.ts';
 export { type ImportedVersion, type ImportOptions, importSchemas } from './import-schemas.ts';

@@ -1,5 +1,25 @@
 /** Stateful stream processing as a library. */
-export { type Serde, serdes } from '@ottla/client-core';
+export {
+  type AbortOptions,
+  BufferFullError,
+  type ClientErrorCode,
+  ClosedError,
+  ConnectionFailedError,
+  CorruptBatchError,
+  DeserializationError,
+  type Duration,
+  type FailureOutcome,
+  InvalidOptionError,
+  InvalidStateError,
+  OffsetOutOfRangeError,
+  OttlaClientError,
+  RequestFailedError,
+  type Serde,
+  SerializationError,
+  serdes,
+  TimedOutError,
+} from '@ottla/client-core';
+export { CommitUnknownError, ProducerFencedError, TransactionFailedError } from '@ottla/producer';
 export type * from './dsl/options.ts';
 export { jsonTopic, Topology } from './dsl/topology.ts';
 export type * from './dsl/types.ts';

@@ -1,4 +1,4 @@
-import { type BufferRef, describeError, ErrorCode, messageOf, type TopicId } from '@ottla/base';
+import { type BufferRef, describeError, ErrorCode, messageOf, type TopicId, wait } from '@ottla/base';
 import type { FetchRequestInput, FetchResponse } from '@ottla/kafka-protocol';
 import type { SourceClient } from '@ottla/kafka-source';
 import type { RateLimit } from '../core/pacing.ts';
@@ -62,7 +62,7 @@ export class FetchLoop {
     while (this.#copiers.size > 0) {
       const limitedMs = Math.min(this.#link.rate.waitMs(clock.monotonicMs()), fetchWaitMs);
       const pauseMs = limitedMs > 0 ? limitedMs : await this.#round();
-      if (pauseMs > 0) await new Promise<void>((resolve) => void timers.after(Math.ceil(pauseMs), resolve));
+      if (pauseMs > 0) await wait(timers, Math.ceil(pauseMs));
     }
     this.#isRunning = false;
   }

@@ -1,5 +1,5 @@
 /** When the next request to the source may be sent. */
-import { assert } from '@ottla/base';
+import { assert, doubledMs } from '@ottla/base';
 import { fetchBytesMax, rateWindowMs, retryMsMax, retryMsMin } from '../limits.ts';
 
 /** The time whose bytes one request may ask for, and the most that an idle link saves up. */
@@ -60,7 +60,7 @@ export class RateLimit {
   }
 }
 
-/** The pause after this many failures in a row. */
+/** The pause after this many failures in a row. It has no jitter, so that partitions that failed together share their next fetch. */
 export function retryMs(failures: number): number {
-  return Math.min(retryMsMax, retryMsMin * 2 ** (failures - 1));
+  return doubledMs(retryMsMin, retryMsMax, failures);
 }

@@ -6,7 +6,7 @@
  * 2. It waits until each member of the ISR has the earlier ones.
  * 3. It lets the metadata elect: by a proposal with `isHandedOver`, or by the announcement of its shutdown.
  */
-import type { BrokerId, Logger, Timer } from '@ottla/base';
+import { type BrokerId, type Logger, type Timer, wait } from '@ottla/base';
 import {
   awaitsHandOver,
   awaitsMoveEnd,
@@ -93,7 +93,7 @@ export class HandOvers {
     while (waiting.length > 0 && nowMs() - beganMs < stopAwaitsAnyMsMax) {
       if (nowMs() - beganMs >= stopAwaitsAllMsMax) this.#stopAwaits = 'any';
       for (const partition of waiting) check(partition);
-      await new Promise<void>((resolve) => void timers.after(handOverCheckMs, resolve));
+      await wait(timers, handOverCheckMs);
       waiting = this.#irreplaceable();
     }
     // A replica that joins the ISR from now on must have the records too.

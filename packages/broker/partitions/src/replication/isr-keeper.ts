@@ -7,6 +7,7 @@ import {
   type Logger,
   type Metrics,
   type Timer,
+  wait,
 } from '@ottla/base';
 import { type ChangePartition, hasCapability, isActive, type MetadataAccess } from '@ottla/metadata-core';
 import { isrCheckMs, replicaAbsenceMsMax } from '../limits.ts';
@@ -147,7 +148,7 @@ export class IsrKeeper {
     let result = await metadata.submit(command);
     let isOpen = result.kind === 'unknown';
     while (isOpen && partition.state.partitionEpoch === partitionEpoch && !this.#isClosed) {
-      await this.#pause();
+      await wait(this.#options.timers, isrCheckMs);
       result = await metadata.submit(command);
       // If only the repetition was refused, the first command may still take effect.
       isOpen = result.kind !== 'committed';
@@ -201,12 +202,6 @@ export class IsrKeeper {
       recovering: false,
       ...(isHandedOver && { isHandedOver }),
     };
-  }
-
-  #pause(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#options.timers.after(isrCheckMs, resolve);
-    });
   }
 }
 

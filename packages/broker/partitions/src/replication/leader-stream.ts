@@ -9,6 +9,7 @@
 import {
   type BrokerId,
   type BufferRef,
+  backoffMs,
   type Logger,
   type Offset,
   type RpcChannel,
@@ -76,9 +77,9 @@ export class LeaderStream implements ReplicaLink {
   #channel: RpcChannel | undefined;
   #address: LeaderAddress | undefined;
   #retry: Timer | undefined;
-  #retryMs = replicaRetryMsMin;
+  #retries = 0;
   #pause: Timer | undefined;
-  #pauseMs = replicationPauseMsMin;
+  #failures = 0;
   #lastId = 0;
   /** What is sent at the end of this turn. */
   #subscribe: ReplicaSubscription[] = [];
@@ -179,17 +180,22 @@ export class LeaderStream implements ReplicaLink {
 
   /** The leader may learn of a new partition or epoch a moment later than this broker, so the pauses begin with the shortest. */
   #retrySoon(): void {
-    if (this.#retryMs === replicaRetryMsMin) return;
-    this.#retryMs = replicaRetryMsMin;
+    if (this.#retries === 0) return;
+    this.#retries = 0;
     if (this.#retry === undefined) return;
     this.#retry.cancel();
     this.#retry = this.#retryTimer();
   }
 
   #retryTimer(): Timer {
-    return this.#options.timers.after(this.#retryMs, () => {
+    const pauseMs = backoffMs(
+      { firstMs: replicaRetryMsMin, maxMs: replicaRetryMsMax },
+      this.#retries + 1,
+      this.#options.chance(),
+    );
+    return this.#options.timers.after(pauseMs, () => {
       this.#retry = undefined;
-      this.#retryMs = Math.min(this.#retryMs * 2, replicaRetryMsMax);
+      this.#retries += 1;
       const replicas = [...this.#retrying];
       this.#retrying.clear();
       if (this.#phase === 'open') for (const waiting of replicas) waiting.retry();
@@ -292,7 +298,7 @@ export class LeaderStream implements ReplicaLink {
       return;
     }
     this.#phase = 'open';
-    this.#pauseMs = replicationPauseMsMin;
+    this.#failures = 0;
     this.#clear();
     this.problems.over('stream', 'replication.connected', { leader: this.to });
     for (const replica of this.#replicas.values()) replica.subscribe();
@@ -322,8 +328,13 @@ export class LeaderStream implements ReplicaLink {
     if (this.#phase === 'closed') return;
     this.#phase = 'waiting';
     const { timers, chance } = this.#options;
-    this.#pause = timers.after(this.#pauseMs * (0.5 + chance() / 2), () => this.#open());
-    this.#pauseMs = Math.min(this.#pauseMs * 2, replicationPauseMsMax);
+    this.#failures += 1;
+    const pauseMs = backoffMs(
+      { firstMs: replicationPauseMsMin, maxMs: replicationPauseMsMax },
+      this.#failures,
+      chance(),
+    );
+    this.#pause = timers.after(pauseMs, () => this.#open());
   }
 }
 

@@ -1,5 +1,5 @@
 /** Waits for the end of preferred elections, so that a client finds the new leaders in its next request. */
-import { ErrorCode, outcome, succeeded, type Timers } from '@ottla/base';
+import { ErrorCode, outcome, succeeded, type Timers, wait } from '@ottla/base';
 import { type ElectLeadersReply, type MetadataAccess, type PartitionState, topicByName } from '@ottla/metadata-core';
 import { electionCheckMs, electionWaitMsMax } from '../limits.ts';
 
@@ -19,7 +19,7 @@ export async function completedElections(
     succeeded(result.outcome) ? topicByName(metadata.image(), result.topic)?.partitions[result.partition] : undefined;
   for (let waitedMs = 0; waitedMs < electionWaitMsMax; waitedMs += electionCheckMs) {
     if (!accepted.some((result) => stateOf(result)?.electsPreferred === true)) break;
-    await new Promise<void>((resolve) => void timers.after(electionCheckMs, resolve));
+    await wait(timers, electionCheckMs);
   }
   return accepted.map((result) => {
     const state = stateOf(result);

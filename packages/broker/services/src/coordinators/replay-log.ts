@@ -1,5 +1,5 @@
 /** Reads the log of a coordinator's partition, in turns that let other work run. */
-import { type Compression, messageOf, releaseAll, type Timers } from '@ottla/base';
+import { type Compression, messageOf, nextTurn, releaseAll, type Timers, wait } from '@ottla/base';
 import type { CoordinatorMachine } from '@ottla/coordinators';
 import type { PartitionLog } from '@ottla/log';
 import {
@@ -58,7 +58,7 @@ export async function replayLog(
       releaseAll(read.bufferRefs);
     }
     // Records that were appended by an earlier leadership may not be written yet.
-    await pause(timers, read.nextOffset === offset ? coordinatorReadPauseMs : 0);
+    await (read.nextOffset === offset ? wait(timers, coordinatorReadPauseMs) : nextTurn(timers));
     offset = read.nextOffset;
   }
   return { ...count, problem: undefined };
@@ -86,12 +86,5 @@ export function replayBatches(
       count.records += 1;
       if (key === null || !machine.replay({ key, value: value ?? undefined, producer })) count.skipped += 1;
     }
-  });
-}
-
-function pause(timers: Timers, ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    if (ms === 0) timers.soon(resolve);
-    else timers.after(ms, resolve);
   });
 }

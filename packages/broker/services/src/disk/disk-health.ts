@@ -7,7 +7,7 @@
  * Three rules prevent flapping. A disk that answers each call in time is working, however slow it is. A broker stays if the others wait about
  * as long, because no other leader would be faster. The calm time begins at the timeout, and doubles with each withdrawal.
  */
-import { assert } from '@ottla/base';
+import { assert, doubledMs } from '@ottla/base';
 import { betterDiskFactor, diskCalmTimeoutsMax, diskHangsForgottenMs } from '../limits.ts';
 
 export interface DiskHealth {
@@ -49,7 +49,7 @@ export function stepDiskHealth(state: DiskHealth, input: DiskInput): void {
 
 /** For how long the disk must be calm before it is working again. */
 export function calmMsWanted({ phase, timeoutMs, withdrawals }: DiskHealth): number {
-  return phase === 'withdrawn' ? timeoutMs * Math.min(2 ** (withdrawals - 1), diskCalmTimeoutsMax) : timeoutMs;
+  return phase === 'withdrawn' ? doubledMs(timeoutMs, timeoutMs * diskCalmTimeoutsMax, withdrawals) : timeoutMs;
 }
 
 function ticked(state: DiskHealth, elapsedMs: number, waitedMs: number): void {

@@ -1,5 +1,5 @@
 import type { Admission } from '@ottla/admission';
-import { type BrokerId, expiryMs, type Platform, type ThrottledLog, type Timers } from '@ottla/base';
+import { type BrokerId, expiryMs, type Platform, type ThrottledLog } from '@ottla/base';
 import type { MetadataAccess, NodeDefaults } from '@ottla/metadata-core';
 import type { PartitionTable } from '@ottla/partitions';
 import type { Moment } from '@ottla/queue-core';
@@ -34,12 +34,4 @@ export interface QueuesContext extends QueuesOptions {
 
 export function momentOf({ clock }: Pick<QueuesOptions, 'clock'>): Moment {
   return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs(), expiryMs: expiryMs(clock) };
-}
-
-/** With 0, it resolves after other work had its turn. */
-export function pause(timers: Timers, ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    if (ms === 0) timers.soon(resolve);
-    else timers.after(ms, resolve);
-  });
 }

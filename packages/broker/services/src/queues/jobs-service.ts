@@ -1,4 +1,4 @@
-import { describeError, ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import { describeError, ErrorCode, nextTurn, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { levelProblem, topicByName } from '@ottla/metadata-core';
 import { findPartition, type Submitted, topicNamed } from '@ottla/partitions';
@@ -20,7 +20,7 @@ import {
   type ReadJobEventsResponse,
 } from '@ottla/rpc';
 import { jobResponseBytesMax, listedJobs, queueMeasureMsMax } from '../limits.ts';
-import { momentOf, pause } from './context.ts';
+import { momentOf } from './context.ts';
 import { detailsOf, readDetails } from './job-details.ts';
 import type { LedQueue } from './led-queue.ts';
 import type { SessionHost } from './queue-session.ts';
@@ -156,7 +156,7 @@ export class JobsService {
       jobs += step.count;
       startOffset = step.nextOffset;
       queue.stepSoon();
-      await pause(this.#host.timers, 0);
+      await nextTurn(this.#host.timers);
       await queue.waitUntil((core) => step.nextOffset >= endOffset || core.jobs.isRead(step.nextOffset), untilMs);
     }
     if (startOffset < endOffset && startOffset <= request.startOffset) return unread(queue);

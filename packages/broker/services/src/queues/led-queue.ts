@@ -1,4 +1,13 @@
-import { ErrorCode, type LeaderEpoch, messageOf, type Offset, randomHex, type Timer } from '@ottla/base';
+import {
+  ErrorCode,
+  type LeaderEpoch,
+  messageOf,
+  nextTurn,
+  type Offset,
+  randomHex,
+  type Timer,
+  wait,
+} from '@ottla/base';
 import type { Partition, ReadWaiter } from '@ottla/partitions';
 import { needsLoad, Queue } from '@ottla/queue-core';
 import type { ShareAddress } from '@ottla/rpc';
@@ -10,7 +19,7 @@ import {
   queueRetryMs,
   wallClockCheckMs,
 } from '../limits.ts';
-import { momentOf, pause } from './context.ts';
+import { momentOf } from './context.ts';
 import { writeDeadLetters } from './dead-letters.ts';
 import { QueueReport, type ReportHost } from './queue-report.ts';
 import { type LoadedState, loadState } from './queue-store.ts';
@@ -207,7 +216,7 @@ export class LedQueue implements ReadWaiter {
   async #load(): Promise<void> {
     const host = this.#host;
     // A load that fails at once would unregister this queue before the constructor's caller has registered it.
-    await pause(host.timers, 0);
+    await nextTurn(host.timers);
     while (this.closedWith === undefined) {
       const state = this.partition.knowsCommitted ? await loadState(host, this.address, this.#epoch) : undefined;
       // The configs decide where a group begins. With outdated ones it could skip records for good.
@@ -218,7 +227,7 @@ export class LedQueue implements ReadWaiter {
       const code = typeof state === 'number' ? loadErrors.get(state) : undefined;
       if (code !== undefined) this.close(code);
       else if (this.#isIdle) this.close(ErrorCode.NONE);
-      else await pause(host.timers, queueRetryMs);
+      else await wait(host.timers, queueRetryMs);
     }
   }
 
@@ -251,7 +260,7 @@ export class LedQueue implements ReadWaiter {
       partitionCount: () => host.metadata.image().topics.get(this.partition.topicId)?.partitions.length ?? 1,
     });
     for (let from = 0; from < pages.length && this.closedWith === undefined; from += queuePagesPerTurnMax) {
-      if (from > 0) await pause(host.timers, 0);
+      if (from > 0) await nextTurn(host.timers);
       if (core.restore(pages.slice(from, from + queuePagesPerTurnMax), momentOf(host))) continue;
       core.close();
       throw new Error('the stored state cannot be read; set the offsets of the group to begin again');
@@ -322,7 +331,7 @@ export class LedQueue implements ReadWaiter {
         scanned: this.scanned,
       }));
     if (this.core !== core) return;
-    if (wanted === undefined || scan === undefined) return pause(this.#host.timers, queueRetryMs);
+    if (wanted === undefined || scan === undefined) return wait(this.#host.timers, queueRetryMs);
     this.readError = 'errorCode' in scan ? (scan.errorCode as ErrorCode) : ErrorCode.NONE;
     if ('errorCode' in scan) {
       core.readFailed(wanted);

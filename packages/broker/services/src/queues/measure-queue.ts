@@ -1,10 +1,9 @@
 /** What the leader of a partition does for descriptions and redrives. Both load the queue if necessary. */
-import { describeError, ErrorCode, type Offset, releaseAll } from '@ottla/base';
+import { describeError, ErrorCode, nextTurn, type Offset, releaseAll } from '@ottla/base';
 import { findPartition, type Partition, topicWithId } from '@ottla/partitions';
 import { RecordBatchError } from '@ottla/record-batch';
 import { peerSharesService, type QueuePartition, type ShareAddress } from '@ottla/rpc';
 import { expiringJobsShare, queueMeasureMsMax, queuesMeasuredPerTurnMax } from '../limits.ts';
-import { pause } from './context.ts';
 import { dueMsOf } from './job-headers.ts';
 import type { LedQueue } from './led-queue.ts';
 import type { SessionHost } from './queue-session.ts';
@@ -15,7 +14,7 @@ export function serveMeasures(host: SessionHost): void {
   host.server.handle(peerSharesService.measureShares, async ({ addresses }) => {
     const measuring: Promise<QueuePartition>[] = [];
     for (const [index, address] of addresses.entries()) {
-      if (index > 0 && index % queuesMeasuredPerTurnMax === 0) await pause(host.timers, 0);
+      if (index > 0 && index % queuesMeasuredPerTurnMax === 0) await nextTurn(host.timers);
       measuring.push(measure(host, address).catch(() => unmeasured(address.partition, ErrorCode.KAFKA_STORAGE_ERROR)));
     }
     return { partitions: await Promise.all(measuring) };
@@ -25,7 +24,7 @@ export function serveMeasures(host: SessionHost): void {
     if (typeof queue === 'number') return { code: queue, records: 0 };
     let records = 0;
     for (let from = startOffset; from < endOffset; ) {
-      await pause(host.timers, 0);
+      await nextTurn(host.timers);
       if (queue.core === undefined) break;
       if (!queue.dropDeletedRecords(true)) continue;
       const { count, nextOffset } = queue.core.redrive(from, endOffset);

@@ -1,9 +1,9 @@
-import { type BufferRef, ErrorCode, releaseAll, type TopicId } from '@ottla/base';
+import { type BufferRef, ErrorCode, releaseAll, type TopicId, wait } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { type CurrentLeader, findPermitted, type Partition, topicWithId } from '@ottla/partitions';
 import type { Acknowledgement, AcquiredRange, Holder, Verdict } from '@ottla/queue-core';
 import { delayMsMax, deliveryBytesMax, jobValueCharsMax, queueRetryMs } from '../limits.ts';
-import { momentOf, pause, type QueuesContext } from './context.ts';
+import { momentOf, type QueuesContext } from './context.ts';
 import type { LedQueue } from './led-queue.ts';
 import { countOf, type RangeBatches, readRanges } from './read-ranges.ts';
 
@@ -235,7 +235,7 @@ export class QueueSession {
       this.putBack(taken);
       return { deliveries: failures, lockedAtMs, bytes: 0, bufferRefs: [] };
     }
-    if (bytes === 0 && deliveries.some(({ error }) => isUnreadable(error))) await pause(timers, queueRetryMs);
+    if (bytes === 0 && deliveries.some(({ error }) => isUnreadable(error))) await wait(timers, queueRetryMs);
     return taken;
   }
 

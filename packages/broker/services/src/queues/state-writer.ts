@@ -1,8 +1,8 @@
-import { ErrorCode, type Timer } from '@ottla/base';
+import { ErrorCode, nextTurn, type Timer, wait } from '@ottla/base';
 import type { Queue } from '@ottla/queue-core';
 import { peerSharesService, type ShareAddress, type ShareOffsets } from '@ottla/rpc';
 import { queueLazyWriteMs, queueRetryMs, queueStoreWaitMsMax } from '../limits.ts';
-import { pause, type QueuesContext } from './context.ts';
+import type { QueuesContext } from './context.ts';
 import { callCoordinator } from './queue-store.ts';
 
 /** The requests that wait for the same write. */
@@ -80,14 +80,14 @@ export class StateWriter {
     if (this.#isWriting) return;
     this.#isWriting = true;
     const { timers } = this.#context;
-    await pause(timers, 0);
+    await nextTurn(timers);
     for (let isDone = false; this.#closedWith === undefined && (!isDone || this.#next !== undefined); ) {
       if (this.#next !== undefined) this.#taken.push(this.#next);
       this.#next = undefined;
       const result = await this.#writeOnce();
       isDone = result === 'complete';
       if (isDone) for (const { resolve } of this.#taken.splice(0)) resolve(ErrorCode.NONE);
-      if (result === 'failed') await pause(timers, queueRetryMs);
+      if (result === 'failed') await wait(timers, queueRetryMs);
     }
     this.#isWriting = false;
   }

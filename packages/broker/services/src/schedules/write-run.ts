@@ -1,10 +1,10 @@
 /** Writes the record of a claimed run, unless an earlier leader or attempt has written it. */
 import { nodeCaller } from '@ottla/admission';
-import { describeError, ErrorCode, type Offset, releaseAll } from '@ottla/base';
+import { describeError, ErrorCode, nextTurn, type Offset, releaseAll, wait } from '@ottla/base';
 import { type Partition, topicWithId } from '@ottla/partitions';
 import { batchProducerId, batchRecordCount, RecordBatchBuilder, RecordBatchError } from '@ottla/record-batch';
 import { coordinatorCommitMsMax, queueScanBytesMax } from '../limits.ts';
-import { pause, type QueuesContext } from '../queues/context.ts';
+import type { QueuesContext } from '../queues/context.ts';
 import { customIdHeader } from '../queues/job-headers.ts';
 import { batchesIn, openBatch } from '../queues/scan-log.ts';
 import { type ClaimedRun, fromBase64, placeOf, type StoredSchedule } from './stored-schedule.ts';
@@ -77,7 +77,7 @@ async function findRun(
       releaseAll(read.bufferRefs);
     }
     // The end of the log is not written yet.
-    await pause(context.timers, read.nextOffset === startOffset ? 10 : 0);
+    await (read.nextOffset === startOffset ? wait(context.timers, 10) : nextTurn(context.timers));
     if (log.endOffset < endOffsetMax || log.state !== 'open') throw new Error('the log has changed');
     startOffset = read.nextOffset;
   }

@@ -1,5 +1,15 @@
 /** Sends the markers of a transaction to the leaders of its partitions, until all are committed. */
-import { type BrokerId, type Clock, describeError, ErrorCode, type ThrottledLog } from '@ottla/base';
+import {
+  type BrokerId,
+  backoffMs,
+  type Clock,
+  chanceOf,
+  describeError,
+  doubledMs,
+  ErrorCode,
+  type Randomness,
+  type ThrottledLog,
+} from '@ottla/base';
 import type { TransactionInput, TransactionMarkers, TransactionPartition } from '@ottla/coordinators';
 import { type MetadataAccess, topicByName } from '@ottla/metadata-core';
 import type { Deadlines } from '@ottla/partitions';
@@ -13,6 +23,7 @@ export interface MarkerSenderContext {
   readonly metadata: MetadataAccess;
   readonly peers: PeerCalls;
   readonly clock: Clock;
+  readonly randomness: Randomness;
   readonly deadlines: Deadlines;
   readonly problems: ThrottledLog;
 }
@@ -27,10 +38,10 @@ export async function sendMarkers(
   markers: TransactionMarkers,
   sender: Sender<TransactionInput>,
 ): Promise<void> {
-  const { clock, deadlines, problems } = context;
+  const { clock, deadlines, problems, randomness } = context;
   const { transactionalId } = markers;
   let { partitions } = markers;
-  for (let pauseMs = markerRetryMsMin; sender.isOpen(); pauseMs = Math.min(2 * pauseMs, markerRetryMsMax)) {
+  for (let attempts = 1; sender.isOpen(); attempts += 1) {
     const unwritten = await attempt(context, { ...markers, partitions }, sender.epoch);
     const [first] = unwritten;
     if (first === undefined) {
@@ -39,7 +50,7 @@ export async function sendMarkers(
     }
     if (!sender.isOpen()) return;
     const { topic, partition, code } = first;
-    if (pauseMs === markerRetryMsMax)
+    if (doubledMs(markerRetryMsMin, markerRetryMsMax, attempts) === markerRetryMsMax)
       problems.warn('markers', 'transaction.markers.delayed', {
         transactionalId,
         topic,
@@ -47,6 +58,7 @@ export async function sendMarkers(
         reason: describeError(code).sentence,
       });
     partitions = unwritten;
+    const pauseMs = backoffMs({ firstMs: markerRetryMsMin, maxMs: markerRetryMsMax }, attempts, chanceOf(randomness));
     await new Promise<void>((expire) => deadlines.add({ atMs: clock.monotonicMs() + pauseMs, place: -1, expire }));
   }
 }

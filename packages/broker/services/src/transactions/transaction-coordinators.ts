@@ -1,4 +1,12 @@
-import { type BrokerId, ErrorCode, type Logger, type ResolvedSettings, ThrottledLog, type TopicId } from '@ottla/base';
+import {
+  type BrokerId,
+  ErrorCode,
+  type Logger,
+  type Randomness,
+  type ResolvedSettings,
+  ThrottledLog,
+  type TopicId,
+} from '@ottla/base';
 import {
   partitionOfGroup,
   type RequestId,
@@ -37,6 +45,7 @@ export interface TransactionCoordinatorsContext extends ActiveContext {
   readonly defaults: NodeDefaults;
   readonly settings: ResolvedSettings;
   readonly logger: Logger;
+  readonly randomness: Randomness;
   readonly peers: PeerCalls;
   readonly producers: Pick<ProducersService, 'takeId'>;
   /** The limit of the heap. Default: none. */

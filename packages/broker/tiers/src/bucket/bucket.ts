@@ -1,4 +1,11 @@
-import { type ListedObject, type ObjectRange, type ObjectStore, ObjectStoreError, type Platform } from '@ottla/base';
+import {
+  type ListedObject,
+  type ObjectRange,
+  type ObjectStore,
+  ObjectStoreError,
+  type Platform,
+  wait,
+} from '@ottla/base';
 import { cachedDocumentBytesMax, requestMsPerMebibyte, silenceChecks } from '../limits.ts';
 import { layoutVersion } from './layout.ts';
 import { retryPauseMs } from './retry.ts';
@@ -149,7 +156,7 @@ export class Bucket {
   }
 
   pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => void this.#ports.timers.after(delayMs, resolve));
+    return wait(this.#ports.timers, delayMs);
   }
 
   /** Requests in flight and later ones fail. */

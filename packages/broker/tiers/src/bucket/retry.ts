@@ -1,5 +1,5 @@
 /** Decides whether a failed request to the bucket is repeated, and when. Pure. */
-import { type ObjectStoreError, StoreThrottledError } from '@ottla/base';
+import { backoffMs, type ObjectStoreError, StoreThrottledError } from '@ottla/base';
 import { requestAttemptsMax, requestRetryMs, requestRetryMsMax, throttledMsMax } from '../limits.ts';
 
 export interface FailedRequest {
@@ -29,5 +29,5 @@ export function retryPauseMs(failed: FailedRequest, outageMsMax: number): number
   const isThrottled = error instanceof StoreThrottledError;
   if (!isThrottled && !wasReached) return undefined;
   if (waitedMs >= Math.max(outageMsMax, isThrottled ? throttledMsMax : 0)) return undefined;
-  return Math.round((Math.min(requestRetryMsMax, requestRetryMs * 2 ** attempts) * (1 + jitter)) / 2);
+  return Math.round(backoffMs({ firstMs: requestRetryMs, maxMs: requestRetryMsMax }, attempts + 1, jitter));
 }

@@ -1,4 +1,4 @@
-import { type BrokerId, expiryMs, messageOf } from '@ottla/base';
+import { type BrokerId, backoffMs, chanceOf, expiryMs, messageOf } from '@ottla/base';
 import { bucketFeature, hasCapability, isActive, type MetadataImage } from '@ottla/metadata-core';
 import type { StorageContext } from '../context.ts';
 import { keptPoints } from '../core/points.ts';
@@ -138,10 +138,11 @@ export class Coordinator {
       await work();
       this.#failures = 0;
     } catch (error) {
-      const pauseMs = Math.min(
-        failurePauseMsMax,
-        this.#context.config().backupIntervalMs / 4,
-        failurePauseMsMin * 2 ** this.#failures,
+      const maxMs = Math.min(failurePauseMsMax, this.#context.config().backupIntervalMs / 4);
+      const pauseMs = backoffMs(
+        { firstMs: failurePauseMsMin, maxMs },
+        this.#failures + 1,
+        chanceOf(this.#context.randomness),
       );
       this.#retryAtMs = clock.monotonicMs() + pauseMs;
       this.#failures += 1;

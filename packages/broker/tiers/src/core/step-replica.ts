@@ -7,7 +7,7 @@
  *   idle ── due, on a leader ──▶ running ── ended ──▶ idle
  *                                   '────── failed ─▶ idle, after a pause
  */
-import { assert } from '@ottla/base';
+import { assert, doubledMs } from '@ottla/base';
 import { failurePauseMsMax, failurePauseMsMin, pinMsMax } from '../limits.ts';
 import { judgePin, lostPin, type Pin, type PinFacts, type PinResult } from './pin.ts';
 
@@ -94,7 +94,7 @@ export function openPin({ pin }: ReplicaState): Pin | undefined {
 
 /** The pause after the latest failure. It doubles with each one. */
 export function pauseMs({ failure }: ReplicaState): number {
-  return Math.min(failurePauseMsMax, failurePauseMsMin * 2 ** ((failure?.count ?? 1) - 1));
+  return doubledMs(failurePauseMsMin, failurePauseMsMax, failure?.count ?? 1);
 }
 
 function dueRetention({ retention }: ReplicaState, facts: LeaderFacts, nowMs: number): ReplicaEffect[] {

@@ -1,4 +1,4 @@
-import { type BrokerId, messageOf, type TopicId } from '@ottla/base';
+import { type BrokerId, backoffMs, chanceOf, messageOf, type TopicId } from '@ottla/base';
 import {
   type AdvanceTopicRestore,
   hasCapability,
@@ -157,7 +157,12 @@ export class TopicRestores {
         });
     }
     attempts.retryAtMs =
-      context.clock.monotonicMs() + Math.min(failurePauseMsMax, failurePauseMsMin * 2 ** attempts.failures);
+      context.clock.monotonicMs() +
+      backoffMs(
+        { firstMs: failurePauseMsMin, maxMs: failurePauseMsMax },
+        attempts.failures + 1,
+        chanceOf(context.randomness),
+      );
     attempts.isRunning = false;
     this.#running -= 1;
     this.runDueWork();

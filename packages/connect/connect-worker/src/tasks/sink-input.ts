@@ -7,7 +7,7 @@ import { crc32 } from '../main.ts';
 import type { MemoryShare } from '../memory-budget.ts';
 import { PartitionMerge, sizeOf } from './partition-merge.ts';
 import type { StoredRecord } from './stages.ts';
-import { backoffMs, type TaskRun } from './task-run.ts';
+import { retryPauseMs, type TaskRun } from './task-run.ts';
 
 interface InputOptions {
   readonly recordsMax: number;
@@ -110,7 +110,7 @@ export class SinkInput {
       input.merge.assign(one.partition);
       this.#consumer.seek(one, one.offset);
       if (input.pausedUntilMs <= this.#nowMs)
-        input.pausedUntilMs = this.#nowMs + backoffMs(input.postponements++, postponedMsMax);
+        input.pausedUntilMs = this.#nowMs + retryPauseMs(input.postponements++, postponedMsMax);
     }
     this.#regulate();
   }

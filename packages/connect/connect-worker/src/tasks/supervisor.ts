@@ -5,7 +5,7 @@ import { backoffMsMin, healthyAfterMs, statusWarningsMax, traceCharsMax } from '
 import type { Runtime } from '../runtime.ts';
 import { runSink } from './sink-run.ts';
 import { runSource } from './source-run.ts';
-import { backoffMs, type TaskEvents, TaskRun, traceOf, unlessAborted } from './task-run.ts';
+import { retryPauseMs, type TaskEvents, TaskRun, traceOf, unlessAborted } from './task-run.ts';
 
 export interface TaskStatus {
   readonly state: 'UNASSIGNED' | 'RUNNING' | 'PAUSED' | 'FAILED';
@@ -82,7 +82,7 @@ export class Supervisor {
         const trace = traceOf(error, pipeline);
         if (this.#options.isFatal?.(error) === true) return trace;
         if (context.clock.monotonicMs() - startMs > healthyAfterMs) failures = 0;
-        const pauseMs = backoffMs(failures + 1, pipeline?.common['errors.retry.delay.max.ms'] ?? 30_000);
+        const pauseMs = retryPauseMs(failures + 1, pipeline?.common['errors.retry.delay.max.ms'] ?? 30_000);
         const restartMs = Math.max(pauseMs, (isRetriable(error) ? error.retryAfterMs : undefined) ?? 0);
         this.#runtime.logger.warn('connect.task.failed', {
           connector,

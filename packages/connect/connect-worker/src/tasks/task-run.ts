@@ -1,5 +1,5 @@
 /** One attempt of a task, from its start to its stop or failure: what sources and sinks have in common. */
-import { isError, messageOf, ThrottledLog } from '@ottla/base';
+import { backoffMs, isError, messageOf, ThrottledLog } from '@ottla/base';
 import { createPluginContext, isRetriable, type TaskContext } from '@ottla/connect';
 import type { Pipeline } from '../config/pipeline.ts';
 import { backoffMsMin, taskStopMsMax, topicCheckMs, traceCharsMax } from '../limits.ts';
@@ -116,7 +116,7 @@ export class TaskRun {
         if (!isRetriable(error) || isOver || signal.aborted) throw error;
         const delayMs = Math.max(
           error.retryAfterMs ?? 0,
-          backoffMs(failures, pipeline.common['errors.retry.delay.max.ms']),
+          retryPauseMs(failures, pipeline.common['errors.retry.delay.max.ms']),
         );
         logger.warn('connect.call.retried', { reason: error.message, delayMs });
         events.running(traceOf(error, pipeline));
@@ -136,8 +136,8 @@ export class TaskRun {
   }
 }
 
-export function backoffMs(failures: number, delayMsMax: number): number {
-  return Math.min(delayMsMax, backoffMsMin * 2 ** Math.min(failures, 20));
+export function retryPauseMs(failures: number, delayMsMax: number): number {
+  return Math.ceil(backoffMs({ firstMs: backoffMsMin, maxMs: delayMsMax }, failures + 1, Math.random()));
 }
 
 /** Resolves with undefined when the signal aborts. A later rejection of `work` is ignored. */

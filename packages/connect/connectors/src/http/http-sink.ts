@@ -1,4 +1,5 @@
 /** Sends batches one after another. The worker does the waiting: it repeats a `put` that threw a `RetriableError`. */
+import { doubledMs } from '@ottla/base';
 import { ConnectConfigError, DataError, RetriableError, type SinkContext, type SinkRecord } from '@ottla/connect';
 import type { DirectSink } from '../fail-after-commit.ts';
 import { httpSinkBackoffMsMax, httpSinkBodyBytesMax } from '../limits.ts';
@@ -114,11 +115,11 @@ export class HttpSink implements DirectSink {
 
   #throwIfAttemptsRemain(batch: Batch, { status, text, retryAfterMs = 0 }: Outcome): void {
     const { 'retry.backoff.ms': firstMs, 'max.retries': retriesMax = Infinity } = this.#config;
-    const backoffMs = Math.max(firstMs, Math.min(firstMs * 2 ** batch.failures, httpSinkBackoffMsMax));
+    const pauseMs = doubledMs(firstMs, Math.max(firstMs, httpSinkBackoffMsMax), batch.failures + 1);
     batch.failures += 1;
     if (status !== 429) batch.counted += 1;
     if (batch.counted <= retriesMax)
-      throw new RetriableError(`${text}.`, { retryAfterMs: Math.max(backoffMs, retryAfterMs) });
+      throw new RetriableError(`${text}.`, { retryAfterMs: Math.max(pauseMs, retryAfterMs) });
   }
 
   #isRetriable(status: number): boolean {

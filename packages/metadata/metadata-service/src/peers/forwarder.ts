@@ -13,11 +13,14 @@
  */
 import {
   assert,
+  backoffMs,
   type Clock,
+  chanceOf,
   ErrorCode,
   type Logger,
   type MetadataOffset,
   outcome,
+  type Randomness,
   type RpcError,
   type RpcNetwork,
   ThrottledLog,
@@ -51,6 +54,7 @@ export interface ForwarderOptions {
   readonly platform: {
     readonly clock: Clock;
     readonly timers: Timers;
+    readonly randomness: Randomness;
     readonly logger: Logger;
     readonly rpc: RpcNetwork;
   };
@@ -77,9 +81,9 @@ export class Forwarder {
   /** Links to former leaders with requests in flight. */
   readonly #retired = new Set<LeaderLink>();
   #pause: Timer | undefined;
-  #pauseMs: number = linkPauseMsMin;
+  #linkFailures = 0;
   #ticker: Timer | undefined;
-  #retryMs: number = leaderRetryMsMin;
+  #retries = 0;
   #next = 0;
   #open = 0;
   #openBytes = 0;
@@ -117,10 +121,10 @@ export class Forwarder {
     if (this.#link !== undefined && this.#link.to !== leader) this.#retire(this.#link);
     this.#pause?.cancel();
     this.#pause = undefined;
-    this.#pauseMs = linkPauseMsMin;
+    this.#linkFailures = 0;
     this.#ticker?.cancel();
     this.#ticker = undefined;
-    this.#retryMs = leaderRetryMsMin;
+    this.#retries = 0;
     this.#retry();
     this.#tickLater();
   }
@@ -228,9 +232,14 @@ export class Forwarder {
   /** Schedules the next attempt of waiting requests, and the check of their timeouts. */
   #tickLater(): void {
     if (this.#isStopped || (this.#waiting.length === 0 && this.#readBack.isEmpty)) return;
-    this.#ticker ??= this.#options.platform.timers.after(this.#retryMs, () => {
+    const pauseMs = backoffMs(
+      { firstMs: leaderRetryMsMin, maxMs: leaderRetryMsMax },
+      this.#retries + 1,
+      chanceOf(this.#options.platform.randomness),
+    );
+    this.#ticker ??= this.#options.platform.timers.after(pauseMs, () => {
       this.#ticker = undefined;
-      this.#retryMs = Math.min(this.#retryMs * 2, leaderRetryMsMax);
+      this.#retries += 1;
       this.#expire();
       this.#retry();
       this.#tickLater();
@@ -290,7 +299,7 @@ export class Forwarder {
       hello: { clusterId, from: nodeId, to: leader },
       pingLimit: this.#pingLimit,
       opened: () => {
-        this.#pauseMs = linkPauseMsMin;
+        this.#linkFailures = 0;
         this.#leaderReached(link.to);
         this.#retry();
       },
@@ -311,11 +320,16 @@ export class Forwarder {
       error: error.message,
     });
     assert(this.#pause === undefined, 'while a link exists, no reconnect is scheduled');
-    this.#pause = this.#options.platform.timers.after(this.#pauseMs, () => {
+    this.#linkFailures += 1;
+    const pauseMs = backoffMs(
+      { firstMs: linkPauseMsMin, maxMs: linkPauseMsMax },
+      this.#linkFailures,
+      chanceOf(this.#options.platform.randomness),
+    );
+    this.#pause = this.#options.platform.timers.after(pauseMs, () => {
       this.#pause = undefined;
       this.#retry();
     });
-    this.#pauseMs = Math.min(this.#pauseMs * 2, linkPauseMsMax);
   }
 
   #leaderReached(leader: number): void {

@@ -1,5 +1,5 @@
 /** Probes new members before a change of members writes anything, so that a wrong address changes nothing. */
-import { type Clock, RpcError, type RpcNetwork, type Timers } from '@ottla/base';
+import { type Clock, RpcError, type RpcNetwork, type Timers, wait } from '@ottla/base';
 import { newMemberAnswerMsMax, newMemberProbeMsMax, newMemberRetryMs } from '../limits.ts';
 import { probePeer } from './probe-peer.ts';
 import {
@@ -35,9 +35,7 @@ async function probe(newMember: NewMember, untilMs: number, options: ProbeOption
     const verdict = await ask(newMember, Math.max(1, Math.min(newMemberAnswerMsMax, leftMs)), options);
     const isOver = options.isCancelled() || options.clock.monotonicMs() + newMemberRetryMs >= untilMs;
     if (verdict.kind !== 'again' || isOver) return verdict;
-    await new Promise<void>((resolve) => {
-      options.timers.after(newMemberRetryMs, resolve);
-    });
+    await wait(options.timers, newMemberRetryMs);
   }
 }
 

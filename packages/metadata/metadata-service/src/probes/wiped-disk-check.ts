@@ -10,7 +10,7 @@
  * A node that is only a broker never votes. It may come back with an empty disk, and joins again before it starts its log.
  * So does a standby. Any other learner, such as a replaced voter, is refused: nobody has checked that its replicas exist elsewhere.
  */
-import type { RpcNetwork, Timer, Timers } from '@ottla/base';
+import { backoffMs, chanceOf, type Platform, type Timer } from '@ottla/base';
 import type { LogIndex, Place, Term } from '@ottla/raft-core';
 import { BootstrapError, wipedVoterError } from '@ottla/raft-node';
 import { wipedDiskRetryMsMax, wipedDiskRetryMsMin } from '../limits.ts';
@@ -19,7 +19,7 @@ import { type FoundMember, queryMembers } from './query-members.ts';
 export interface WipedDiskCheckOptions {
   readonly clusterId: string;
   readonly nodeId: number;
-  readonly platform: { readonly timers: Timers; readonly rpc: RpcNetwork };
+  readonly platform: Pick<Platform, 'timers' | 'randomness' | 'rpc'>;
   /** Possible peer addresses of members, as `host:port`. */
   readonly addresses: readonly string[];
   /**
@@ -39,7 +39,7 @@ export class WipedDiskCheck {
   #isAsking = false;
   #faults: readonly string[] = [];
   #joinsAt: Place | undefined;
-  #pauseMs: number = wipedDiskRetryMsMin;
+  #failures = 0;
 
   constructor(options: WipedDiskCheckOptions) {
     this.#options = options;
@@ -113,8 +113,13 @@ export class WipedDiskCheck {
 
   #pause(): Promise<void> {
     return new Promise((resolve) => {
-      this.#timer = this.#options.platform.timers.after(this.#pauseMs, resolve);
-      this.#pauseMs = Math.min(this.#pauseMs * 2, wipedDiskRetryMsMax);
+      this.#failures += 1;
+      const pauseMs = backoffMs(
+        { firstMs: wipedDiskRetryMsMin, maxMs: wipedDiskRetryMsMax },
+        this.#failures,
+        chanceOf(this.#options.platform.randomness),
+      );
+      this.#timer = this.#options.platform.timers.after(pauseMs, resolve);
     });
   }
 }

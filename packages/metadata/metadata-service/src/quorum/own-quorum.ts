@@ -10,6 +10,7 @@ import {
   type RpcNetwork,
   success,
   type Timers,
+  wait,
 } from '@ottla/base';
 import type {
   LocalQuorum,
@@ -147,9 +148,7 @@ export class OwnQuorum implements QuorumAccess {
         );
       if (role !== 'leader' && leader !== undefined)
         return outcome(ErrorCode.NEW_LEADER_ELECTED, `Node ${leader} leads the metadata now, and not node ${to}.`);
-      await new Promise<void>((resolve) => {
-        timers.after(transferPollMs, resolve);
-      });
+      await wait(timers, transferPollMs);
     }
   }
 }

@@ -1,5 +1,5 @@
 /** A node that is only a broker: its peer port opens first, because the leader probes it before it creates its log. */
-import type { RpcRegistration } from '@ottla/base';
+import type { Platform, RpcRegistration } from '@ottla/base';
 import {
   openPeerListener,
   type PeerListener,
@@ -16,7 +16,9 @@ export interface JoiningNode {
   listen(options: Omit<PeerListenerOptions, 'registrations'>, own: readonly RpcRegistration[]): Promise<void>;
 }
 
-export function joiningNode(options: QuorumJoinOptions): JoiningNode {
+export function joiningNode(
+  options: QuorumJoinOptions & { readonly platform: Pick<Platform, 'randomness'> },
+): JoiningNode {
   const join = new QuorumJoin(options);
   const check = new WipedDiskCheck({ ...options, join: (members) => join.join(members, true) });
   let listener: PeerListener | undefined;

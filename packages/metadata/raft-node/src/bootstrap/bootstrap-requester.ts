@@ -4,7 +4,7 @@
  *     asking --no answer--> pausing --after a pause, or after a request from the other one--> asking
  *        `------ an answer ------> over
  */
-import { RpcError, type Timer, type Timers } from '@ottla/base';
+import { backoffMs, RpcError, type Timer, type Timers } from '@ottla/base';
 import { type MeetResponse, MeetVerdict } from '@ottla/rpc';
 import { bootstrapRetryMsMax, bootstrapRetryMsMin } from '../limits.ts';
 import { unreachedText } from '../transport/unreached.ts';
@@ -25,7 +25,7 @@ export interface BootstrapRequesterOptions {
 export class BootstrapRequester {
   readonly #options: BootstrapRequesterOptions;
   #phase: 'asking' | 'pausing' | 'over' = 'asking';
-  #pauseMs: number = bootstrapRetryMsMin;
+  #failures = 0;
   #timer: Timer | undefined;
   /** The reason why there is no answer yet. */
   fault = 'no response yet';
@@ -41,7 +41,7 @@ export class BootstrapRequester {
 
   /** Ends a pause, because the other initial voter is running. */
   wake(): void {
-    this.#pauseMs = bootstrapRetryMsMin;
+    this.#failures = 0;
     if (this.#phase !== 'pausing') return;
     this.#timer?.cancel();
     void this.#ask();
@@ -80,8 +80,9 @@ export class BootstrapRequester {
     this.fault = unreachedText(error, this.#options.initialVoter.address);
     this.#phase = 'pausing';
     const { timers, chance } = this.#options;
-    this.#timer = timers.after(this.#pauseMs * (0.5 + chance() / 2), () => void this.#ask());
-    this.#pauseMs = Math.min(this.#pauseMs * 2, bootstrapRetryMsMax);
+    this.#failures += 1;
+    const pauseMs = backoffMs({ firstMs: bootstrapRetryMsMin, maxMs: bootstrapRetryMsMax }, this.#failures, chance());
+    this.#timer = timers.after(pauseMs, () => void this.#ask());
   }
 
   #refusalIn({ verdict, reason }: MeetResponse): BootstrapRefusal | undefined {

@@ -4,7 +4,7 @@
  * again. Runs on the leader. If it loses the leadership, completed steps remain, and the next call on the new leader
  * continues from there.
  */
-import type { Clock, Timers } from '@ottla/base';
+import { type Clock, type Timers, wait } from '@ottla/base';
 import { isJoint, type Membership, type MembershipTarget, type NodeId, type RaftStatus } from '@ottla/raft-core';
 import { caughtUpEntries, caughtUpSilentTicks, memberChangeUndoMsMax, membershipPollMs } from '../limits.ts';
 import type { ProposalOutcome } from '../loop/open-requests.ts';
@@ -141,7 +141,7 @@ export class MembershipDriver {
       if (step.kind === 'committed') return undefined;
       if (step.kind !== 'refused' || step.reason !== 'changePending') return { kind: 'stopped', step };
       if (this.#nowMs() >= bounds.endMs) return { kind: 'late', behind: [] };
-      await this.#pause();
+      await wait(this.#options.timers, membershipPollMs);
     }
   }
 
@@ -159,18 +159,12 @@ export class MembershipDriver {
       if (status.role !== 'leader') return { kind: 'stopped', step: { kind: 'refused', reason: 'notLeader' } };
       if (isCancelled()) return { kind: 'cancelled' };
       if (this.#nowMs() >= endMs) return { kind: 'late', behind: learnersAmong(status, behind(status, voters)) };
-      await this.#pause();
+      await wait(this.#options.timers, membershipPollMs);
     }
   }
 
   #nowMs(): number {
     return this.#options.clock.monotonicMs();
-  }
-
-  #pause(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#options.timers.after(membershipPollMs, resolve);
-    });
   }
 }
 

@@ -9,7 +9,7 @@
  * Messages wait in a bounded queue. If it is full, the oldest are dropped and reported. The receiver answers each frame
  * with a heartbeat. A stream without heartbeats is closed and opened again.
  */
-import { assert, type RpcChannel, RpcError, type RpcStream, type Timer, type Timers } from '@ottla/base';
+import { assert, backoffMs, type RpcChannel, RpcError, type RpcStream, type Timer, type Timers } from '@ottla/base';
 import { bytesOf, type Message, type NodeId } from '@ottla/raft-core';
 import { type DeliverRequest, type DeliverResponse, type RaftHello, raftService } from '@ottla/rpc';
 import {
@@ -52,7 +52,7 @@ export class PeerLink {
   #isFull = false;
   #queue: Queued[] = [];
   #queuedBytes = 0;
-  #pauseMs: number = reconnectMsMin;
+  #failures = 0;
   #timer: Timer | undefined;
   /** Runs while a frame has no answer. */
   #silence: Timer | undefined;
@@ -107,7 +107,7 @@ export class PeerLink {
     if (this.#phase === 'open' || this.#phase === 'closed') return;
     this.#timer?.cancel();
     this.#endStream('the node has another address');
-    this.#pauseMs = reconnectMsMin;
+    this.#failures = 0;
     this.#open();
   }
 
@@ -115,7 +115,7 @@ export class PeerLink {
   wake(): void {
     if (this.#phase !== 'waiting') return;
     this.#timer?.cancel();
-    this.#pauseMs = reconnectMsMin;
+    this.#failures = 0;
     this.#open();
   }
 
@@ -217,7 +217,7 @@ export class PeerLink {
       return;
     }
     this.#phase = 'open';
-    this.#pauseMs = reconnectMsMin;
+    this.#failures = 0;
     this.#options.opened();
     this.flush();
   }
@@ -234,8 +234,9 @@ export class PeerLink {
     this.#options.broken(error, wasOpen);
     this.#options.dropped();
     const { timers, chance } = this.#options;
-    this.#timer = timers.after(this.#pauseMs * (0.5 + chance() / 2), () => this.#open());
-    this.#pauseMs = Math.min(this.#pauseMs * 2, reconnectMsMax);
+    this.#failures += 1;
+    const pauseMs = backoffMs({ firstMs: reconnectMsMin, maxMs: reconnectMsMax }, this.#failures, chance());
+    this.#timer = timers.after(pauseMs, () => this.#open());
   }
 
   #takeFrame(): readonly Queued[] {

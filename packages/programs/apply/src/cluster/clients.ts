@@ -1,5 +1,7 @@
 /** The SDK clients through which a cluster is read and changed, and the rules for calling them. */
+
 import type { Admin } from '@ottla/admin';
+import { backoffMs, chanceOf } from '@ottla/base';
 import { type ClientPlatform, ConnectionFailedError, OttlaClientError, platformOf, wait } from '@ottla/client-core';
 import type { SchemaRegistry } from '@ottla/schemas';
 import { applyRetryMsMax, callsInFlightMax } from '../limits.ts';
@@ -16,9 +18,9 @@ export async function retrying<Result>(
   clients: Pick<Clients, 'platform'>,
   call: () => Promise<Result>,
 ): Promise<Result> {
-  const { clock, timers } = clients.platform ?? (realPlatform ??= platformOf({}));
+  const { clock, timers, randomness } = clients.platform ?? (realPlatform ??= platformOf({}));
   const untilMs = clock.monotonicMs() + applyRetryMsMax;
-  for (let pauseMs = 50; ; pauseMs = Math.min(2 * pauseMs, 1_000)) {
+  for (let attempts = 1; ; attempts += 1) {
     try {
       return await call();
     } catch (error) {
@@ -26,7 +28,7 @@ export async function retrying<Result>(
         error instanceof OttlaClientError && error.retriable && !(error instanceof ConnectionFailedError);
       if (!isTransient || clock.monotonicMs() >= untilMs) throw error;
     }
-    await wait(timers, pauseMs);
+    await wait(timers, backoffMs({ firstMs: 50, maxMs: 1_000 }, attempts, chanceOf(randomness)));
   }
 }
 

@@ -1,4 +1,5 @@
 /** `ottla cluster members [add | remove | readmit]`: the members of the metadata quorum. */
+import { setTimeout as delay } from 'node:timers/promises';
 import type { MemberChange, QuorumView } from '@ottla/admin';
 import type { Command } from 'commander';
 import { duration } from '../input/typed-values.ts';
@@ -151,7 +152,7 @@ async function undone(flags: ChangeFlags, wanted: Required<MemberChange>): Promi
     const { health } = await queryServers(flags, () => Promise.resolve());
     if (health.quorum === undefined) break;
     if (!health.quorum.changing) return leftToDo(wanted, health.quorum);
-    await new Promise((resolve) => setTimeout(resolve, settledLookMs));
+    await delay(settledLookMs);
   }
   return { left: wanted, done: [] };
 }

@@ -3,6 +3,7 @@
  * goes to standard error.
  */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import { type Admin, isTransient, type MemberChange } from '@ottla/admin';
 import { notice, noticeInterruption } from '../output/print.ts';
 import { isThrough, progressLine } from './member-progress.ts';
@@ -37,7 +38,7 @@ export async function changeUntilDone(
         return;
       } catch (error) {
         if (!(isTransient(error) || (attempt > 1 && isNoMember(error))) || performance.now() >= endMs) throw error;
-        await new Promise((resolve) => setTimeout(resolve, retryAfterMs));
+        await delay(retryAfterMs);
       }
     }
   } finally {

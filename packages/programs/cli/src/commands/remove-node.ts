@@ -5,6 +5,7 @@
  *     cordon ─▶ move the replicas ─▶ remove from the quorum ─▶ wait until it is fenced ─▶ unregister
  */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Admin, ClusterHealth } from '@ottla/admin';
 import { nodesText } from '@ottla/base';
 import type { Command } from 'commander';
@@ -164,6 +165,6 @@ async function isRegisteredWhenFenced(admin: Admin, nodeId: number): Promise<boo
   for (const endMs = performance.now() + removalMsMax; ; ) {
     const broker = (await admin.describeQuorum()).brokers.find(({ id }) => id === nodeId);
     if (broker === undefined || broker.fenced || performance.now() >= endMs) return broker !== undefined;
-    await new Promise((resolve) => setTimeout(resolve, removalPollMs));
+    await delay(removalPollMs);
   }
 }

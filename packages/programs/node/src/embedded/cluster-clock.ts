@@ -1,4 +1,5 @@
 /** The time of a cluster in the caller's process. Tests that use it run with both clocks. */
+import { setTimeout as delay } from 'node:timers/promises';
 
 export interface ClusterClock {
   /** The wall clock of the nodes, in milliseconds since the Unix epoch. */
@@ -19,7 +20,7 @@ export interface ClusterClock {
 
 export const realClusterClock: ClusterClock = {
   wallMs: () => Date.now(),
-  advance: (durationMs) => new Promise((resolve) => void setTimeout(resolve, durationMs)),
+  advance: (durationMs) => delay(durationMs),
   jump: () => Promise.reject(new Error("a real clock cannot jump; start the cluster with clock: 'virtual'")),
   settle: (work) => work,
 };

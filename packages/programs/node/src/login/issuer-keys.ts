@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure } from 'node:https';
-import { messageOf, type Platform, systemCodeOf, ThrottledLog } from '@ottla/base';
+import { messageOf, type Platform, systemCodeOf, ThrottledLog, wait } from '@ottla/base';
 import type { TokenSettings } from '@ottla/broker';
 import { materialOf, readPem, type TlsMaterial } from '@ottla/platform-node';
 import type * as Jose from 'jose';
@@ -56,7 +56,7 @@ export class IssuerKeys {
   async #load(): Promise<Jose.JWTVerifyGetKey | undefined> {
     const { clock, timers } = this.#platform;
     const pauseMs = this.#triedAtMs + tokenKeysPauseMs - clock.monotonicMs();
-    if (pauseMs > 0) await new Promise<void>((resolve) => timers.after(pauseMs, resolve));
+    if (pauseMs > 0) await wait(timers, pauseMs);
     try {
       const { createLocalJWKSet } = await import('jose');
       this.#known = createLocalJWKSet(parsed(await download(this.#settings)));

@@ -1,7 +1,7 @@
 /** Creates the user `admin` from `admin.password.file`, before the listeners for clients open. */
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { ErrorCode, errorByCode, fileSystemError, type Platform, passwordOfFile, succeeded } from '@ottla/base';
+import { ErrorCode, errorByCode, fileSystemError, type Platform, passwordOfFile, succeeded, wait } from '@ottla/base';
 import { type Broker, loginSettings } from '@ottla/broker';
 import { firstUserRetryMs } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
@@ -25,7 +25,7 @@ export async function createFirstUser(
       return;
     }
     if (errorByCode(result.code)?.retriable !== true) throw problem(result.message);
-    await watch.waitFor(reason, new Promise<void>((go) => timers.after(firstUserRetryMs, go)));
+    await watch.waitFor(reason, wait(timers, firstUserRetryMs));
   }
 }
 

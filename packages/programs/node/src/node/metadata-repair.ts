@@ -2,7 +2,7 @@
  * Sets a forked or damaged metadata store aside, so that the next start copies the metadata from the leader. The records in `logs/` stay.
  * The old store goes into a subdirectory of `metadata/`, because that directory may be a mount point, which cannot be renamed.
  */
-import { type FileSystem, messageOf, type Platform } from '@ottla/base';
+import { type FileSystem, messageOf, type Platform, wait } from '@ottla/base';
 import { MetadataLogError, queryMembers } from '@ottla/metadata-service';
 import { type LogIndex, type NodeId, type Place, raftRules, type Term } from '@ottla/raft-core';
 import { resetStore } from '@ottla/raft-node';
@@ -79,7 +79,7 @@ async function placeAsLearner({ rpc, timers }: Platform, { made, watch }: Repair
     if (latest !== undefined && (joinsByItself || latest.members.includes(nodeId)))
       return { index: latest.commit as LogIndex, term: latest.commitTerm as Term };
     if (!joinsByItself) return undefined;
-    await new Promise<void>((resolve) => void timers.after(damagedStoreRetryMs, resolve));
+    await wait(timers, damagedStoreRetryMs);
   }
   return undefined;
 }

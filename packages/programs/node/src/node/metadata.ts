@@ -1,5 +1,5 @@
 /** Opens the metadata of a node, and waits until the node has joined the cluster and has all acknowledged metadata. */
-import { type BrokerId, ErrorCode, messageOf, type Platform, type RpcRegistration } from '@ottla/base';
+import { type BrokerId, ErrorCode, messageOf, type Platform, type RpcRegistration, wait } from '@ottla/base';
 import { brokerSettings, nodeDefaults } from '@ottla/broker';
 import type { BalancerPlanner, MetadataPlanner } from '@ottla/metadata-core';
 import {
@@ -230,7 +230,7 @@ export async function joinCluster(
   { directory, identity }: Pick<MetadataOptions, 'directory' | 'identity'>,
   { platform, watch }: { readonly platform: Pick<Platform, 'timers'>; readonly watch: StartWatch },
 ): Promise<void> {
-  const again = (): Promise<void> => new Promise((resolve) => void platform.timers.after(caughtUpAgainMs, resolve));
+  const again = (): Promise<void> => wait(platform.timers, caughtUpAgainMs);
   for (;;) {
     await giveItsId(service, identity.clusterId);
     if (watch.isGivenUp || (service.image().cluster.clusterId !== '' && (await service.caughtUp()))) break;

@@ -1,5 +1,5 @@
 /** The reason for which a start waits, for operators, and whether the start was cancelled. */
-import type { Logger, Timer, Timers } from '@ottla/base';
+import { doubledMs, type Logger, type Timer, type Timers } from '@ottla/base';
 import { waitingLogMsFirst, waitingLogMsMax } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
 
@@ -61,7 +61,7 @@ export class StartWatch {
     const next = (delayMs: number): void => {
       timer = timers.after(delayMs, () => {
         logger.warn('node.waiting', { reason: this.#reason() });
-        next(Math.min(delayMs * 2, waitingLogMsMax));
+        next(doubledMs(delayMs, waitingLogMsMax, 2));
       });
     };
     next(waitingLogMsFirst);

@@ -1,6 +1,6 @@
 /** One broker of a host. Between `start` and `stop`, its process is started again whenever it ends. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf } from '@ottla/base';
+import { doubledMs, messageOf } from '@ottla/base';
 import type { Link } from '../http/link.ts';
 import type { NodePorts } from '../node/ports-file.ts';
 import type { NodeError } from '../node-error.ts';
@@ -17,7 +17,7 @@ interface KeptBrokerOptions extends ProcessOptions {
 /** The delay before the next start. `lastDelayMs` is 0 after the first one. */
 export function restartDelayMs(lastDelayMs: number, ranMs: number): number {
   if (lastDelayMs === 0 || ranMs >= steadyRunMs) return restartDelayMsFirst;
-  return Math.min(2 * lastDelayMs, restartDelayMsMax);
+  return doubledMs(lastDelayMs, restartDelayMsMax, 2);
 }
 
 export class KeptBroker {

@@ -1,7 +1,6 @@
 import type { RpcMethod } from '@ottla/base';
-import { type Connection, OttlaClientError, RequestFailedError, wait } from '@ottla/client-core';
+import { abortable, type Connection, OttlaClientError, RequestFailedError, wait } from '@ottla/client-core';
 import { clusterService, mirrorsService } from '@ottla/rpc';
-import { abortable } from '../abortable.ts';
 import { mirrorCallMsMax, mirrorRetries } from '../limits.ts';
 import type { MirrorStatus } from './mirror-types.ts';
 

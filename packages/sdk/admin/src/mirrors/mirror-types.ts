@@ -1,5 +1,5 @@
 /** The options and results of `admin.mirrors`. */
-import type { AbortOptions } from '../abortable.ts';
+import type { AbortOptions } from '@ottla/client-core';
 
 /** The source of a link, and the things that it copies. A pattern is a regular expression for whole names. */
 export interface MirrorOptions {

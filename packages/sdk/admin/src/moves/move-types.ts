@@ -1,5 +1,5 @@
 /** The parameters and results of `admin.moves`. */
-import type { AbortOptions } from '../abortable.ts';
+import type { AbortOptions } from '@ottla/client-core';
 import type { OngoingReassignment } from '../types.ts';
 
 /**

@@ -1,6 +1,5 @@
 /** `admin.moves`: complete procedures that move replicas between brokers. */
-import { integerArgument, integerOption, listArgument } from '@ottla/client-core';
-import { abortable } from '../abortable.ts';
+import { abortable, integerArgument, integerOption, listArgument } from '@ottla/client-core';
 import { replacementMsMax } from '../limits.ts';
 import type { MoveAim, ProposedMove, TopicPartition } from '../types.ts';
 import { cordon, cordonedAmong } from './cordon.ts';

@@ -1,6 +1,5 @@
 /** Repeats a step towards an aim, for example while replicas are copied. */
-import { type ClientPlatform, wait } from '@ottla/client-core';
-import { type AbortOptions, abortable } from '../abortable.ts';
+import { type AbortOptions, abortable, type ClientPlatform, wait } from '@ottla/client-core';
 import { isTransient } from '../error-kinds.ts';
 import { moveFailuresMsMax, movePollMs } from '../limits.ts';
 
@@ -30,6 +29,6 @@ export async function untilReached(
       if (!isTransient(error) || clock.monotonicMs() - failingSinceMs >= moveFailuresMsMax) throw error;
       failed?.(error);
     }
-    await abortable(signal, () => wait(timers, movePollMs));
+    await abortable(signal, () => wait(timers, movePollMs, signal));
   }
 }

@@ -1,5 +1,5 @@
 /** The connections of a client to the cluster: channels to the nodes, and calls to any node or to a specific one. */
-import { RpcError, type RpcMethod } from '@ottla/base';
+import { doubledMs, RpcError, type RpcMethod, wait } from '@ottla/base';
 import { asRpcError, clusterService, type GetMetadataRequest, type GetMetadataResponse } from '@ottla/rpc';
 import { addressText, type ServerAddress } from '../address.ts';
 import { ClosedError } from '../errors/errors.ts';
@@ -9,10 +9,9 @@ import { ClientLogin } from '../login/client-login.ts';
 import { withLogin } from '../login/logged-in-channel.ts';
 import type { ClientSettings } from '../options.ts';
 import type { ClientPlatform } from '../platform.ts';
-import { backoff } from '../retry/retry-plan.ts';
+import { retryPauseMs } from '../retry/retry-plan.ts';
 import type { ClosablePart, PartKind, SharedResources } from '../shared-resources.ts';
 import { withTls } from '../tls-options.ts';
-import { wait } from '../wait.ts';
 import { Channels } from './channels.ts';
 import { WrongNodeError } from './verified-channel.ts';
 
@@ -155,7 +154,7 @@ export class Connection {
       const server = servers[this.#turn % servers.length];
       if (server === undefined) throw new ClosedError(`${about}: no server address is known`);
       const isLast = attempt >= attempts;
-      const timeoutMs = isLast ? requestTimeoutMs : Math.min(requestTimeoutMs, answerMsMax * 2 ** (attempt - 1));
+      const timeoutMs = isLast ? requestTimeoutMs : doubledMs(answerMsMax, requestTimeoutMs, attempt);
       try {
         const response = await this.#call(server, method, request, timeoutMs);
         if (!isNotHere(response)) return response;
@@ -203,8 +202,7 @@ export class Connection {
   }
 
   #pauseAfter(attempts: number): Promise<void> {
-    const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax } = this.settings;
-    return wait(this.platform.timers, backoff({ attempts, backoffMs, backoffMsMax, chance: 0.5 }));
+    return wait(this.platform.timers, retryPauseMs(this, attempts));
   }
 
   close(): void {

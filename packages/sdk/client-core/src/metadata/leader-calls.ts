@@ -3,13 +3,13 @@
  * questions. Each group of questions is retried independently, while that can help.
  */
 
+import { wait } from '@ottla/base';
 import type { ServerAddress } from '../address.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { OttlaClientError } from '../errors/client-error.ts';
 import { ClosedError, TimedOutError } from '../errors/errors.ts';
 import { asClientError } from '../errors/from-server.ts';
-import { backoff } from '../retry/retry-plan.ts';
-import { wait } from '../wait.ts';
+import { retryPauseMs } from '../retry/retry-plan.ts';
 import { leaderlessError, leaderOf } from './cluster-view.ts';
 import type { MetadataView } from './metadata-view.ts';
 
@@ -145,8 +145,7 @@ class Run<Question extends AboutPartition, Answer> {
     const { platform, settings } = this.#connection;
     const { mayRepeat = isRetriable, about, timeoutMs } = this.#options;
     const { aboutOne = ({ topic, partition }) => `${about} of ${topic}-${partition}` } = this.#options;
-    const { retryBackoffMs, retryBackoffMaxMs } = settings;
-    const pauseMs = backoff({ attempts, backoffMs: retryBackoffMs, backoffMsMax: retryBackoffMaxMs, chance: 0.5 });
+    const pauseMs = retryPauseMs({ platform, settings }, attempts);
     const isLate = platform.clock.monotonicMs() + pauseMs > this.#endsAtMs;
     const again: Failed<Question, Answer>[] = [];
     for (const one of failed) {

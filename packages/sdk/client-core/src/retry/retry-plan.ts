@@ -1,7 +1,7 @@
 /**
  * Decides what follows a failure: a retry after a pause, or an error with what is known about the effect. It is pure.
  */
-import { ErrorCode, errorByCode, type RpcError } from '@ottla/base';
+import { backoffMs, chanceOf, clientJitter, ErrorCode, errorByCode, type Randomness, type RpcError } from '@ottla/base';
 import type { FailureOutcome } from '../errors/client-error.ts';
 import { outcomeOfCode } from '../errors/from-server.ts';
 
@@ -46,8 +46,20 @@ export function planRetry(failure: Failure, state: RetryState): RetryDecision {
 
 /** The pause before the next attempt. It doubles each time up to a maximum, and varies randomly by up to a fifth. */
 export function backoff(state: Pick<RetryState, 'attempts' | 'backoffMs' | 'backoffMsMax' | 'chance'>): number {
-  const doubled = state.backoffMs * 2 ** Math.min(state.attempts - 1, 30);
-  return Math.round(Math.min(doubled, state.backoffMsMax) * (0.8 + 0.4 * state.chance));
+  const rule = { firstMs: state.backoffMs, maxMs: state.backoffMsMax, jitter: clientJitter };
+  return Math.round(backoffMs(rule, state.attempts, state.chance));
+}
+
+/** The settings and the randomness of a client. A `Connection` has both. */
+interface RetryingClient {
+  readonly settings: { readonly retryBackoffMs: number; readonly retryBackoffMaxMs: number };
+  readonly platform: { readonly randomness: Randomness };
+}
+
+/** The pause of a client after this many failed attempts. */
+export function retryPauseMs({ settings, platform }: RetryingClient, attempts: number): number {
+  const chance = chanceOf(platform.randomness);
+  return backoff({ attempts, backoffMs: settings.retryBackoffMs, backoffMsMax: settings.retryBackoffMaxMs, chance });
 }
 
 /** What this failure alone says about the effect. */

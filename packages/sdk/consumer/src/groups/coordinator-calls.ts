@@ -1,11 +1,11 @@
 /** Finds the coordinator of the group, and commits and fetches offsets there. */
-import { errorByCode, type RpcMethod } from '@ottla/base';
+import { doubledMs, errorByCode, type RpcMethod } from '@ottla/base';
 import {
   addressText,
-  backoff,
   type Connection,
   errorOfItem,
   OttlaClientError,
+  retryPauseMs,
   type ServerAddress,
   TimedOutError,
   wait,
@@ -120,14 +120,14 @@ export class CoordinatorCalls {
     { about, timeoutMs, preferred }: CallOptions,
   ): Promise<Response> {
     const { clock, timers } = this.#connection.platform;
-    const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax, requestTimeoutMs } = this.#connection.settings;
+    const { requestTimeoutMs } = this.#connection.settings;
     const endsAtMs = clock.monotonicMs() + timeoutMs;
     let isRedirected = false;
     for (let attempts = 1; ; attempts += 1) {
       const requested: ServerAddress = (isRedirected ? undefined : preferred?.()) ?? this.address;
       isRedirected = false;
       // A coordinator that is cut off from the other nodes accepts a commit and cannot complete it.
-      const answerMsMax = Math.min(requestTimeoutMs, coordinatorAnswerMsMax * 2 ** (attempts - 1));
+      const answerMsMax = doubledMs(coordinatorAnswerMsMax, requestTimeoutMs, attempts);
       let error: OttlaClientError;
       try {
         const response = await this.#connection.callAt(requested, method, make(), about, answerMsMax);
@@ -152,7 +152,7 @@ export class CoordinatorCalls {
         const isCurrent = addressText(requested) === addressText(this.address);
         if (isCurrent && (isLost || error.kafkaError === 'COORDINATOR_NOT_AVAILABLE')) this.lost();
       }
-      const pauseMs = backoff({ attempts, backoffMs, backoffMsMax, chance: 0.5 });
+      const pauseMs = retryPauseMs(this.#connection, attempts);
       const isLate = clock.monotonicMs() + pauseMs > endsAtMs;
       if (isLate || this.#connection.isClosed || !mayRepeat(error, attempts)) throw error;
       await wait(timers, pauseMs);

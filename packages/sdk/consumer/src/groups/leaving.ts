@@ -3,7 +3,7 @@
  * cannot be reached in time, the partitions move when the session has timed out.
  */
 import { RpcError, type RpcStream, type Timer } from '@ottla/base';
-import { backoff, type Connection, errorOfItem } from '@ottla/client-core';
+import { type Connection, errorOfItem, retryPauseMs } from '@ottla/client-core';
 import { type JoinRequest, type JoinResponse, membershipService } from '@ottla/rpc';
 import type { CoordinatorCalls } from './coordinator-calls.ts';
 
@@ -72,8 +72,7 @@ export class Leaving {
     this.#stream = undefined;
     if (this.#isOver) return;
     this.#attempts += 1;
-    const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax } = this.#connection.settings;
-    const pauseMs = backoff({ attempts: this.#attempts, backoffMs, backoffMsMax, chance: 0.5 });
+    const pauseMs = retryPauseMs(this.#connection, this.#attempts);
     this.#pause = this.#connection.platform.timers.after(pauseMs, () => this.#attempt());
   }
 

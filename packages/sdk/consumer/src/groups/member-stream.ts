@@ -1,13 +1,13 @@
 /**
  * The stream to the coordinator: sends the state of the member as a heartbeat, and reports the answers. It reconnects by itself.
  */
-import { ErrorCode, RpcError, type RpcStream, type Timer } from '@ottla/base';
+import { doubledMs, ErrorCode, RpcError, type RpcStream, type Timer } from '@ottla/base';
 import {
   addressText,
-  backoff,
   type Connection,
   errorOfItem,
   type OttlaClientError,
+  retryPauseMs,
   type ServerAddress,
 } from '@ottla/client-core';
 import { type ItemError, type JoinRequest, type JoinResponse, membershipService } from '@ottla/rpc';
@@ -198,9 +198,7 @@ export class MemberStream {
     this.#drop();
     this.#events.disconnected();
     this.#failures += 1;
-    const { retryBackoffMs, retryBackoffMaxMs } = this.#connection.settings;
-    const pause = { attempts: this.#failures, backoffMs: retryBackoffMs, backoffMsMax: retryBackoffMaxMs };
-    this.#sendAfter(pauseMs ?? backoff({ ...pause, chance: 0.5 }));
+    this.#sendAfter(pauseMs ?? retryPauseMs(this.#connection, this.#failures));
   }
 
   #endSession(): void {
@@ -224,7 +222,7 @@ export class MemberStream {
   get #silentMsMax(): number {
     const ofMember = this.#sessionTimeoutMs / 2;
     if (this.#confirmedAtMs !== undefined) return ofMember;
-    return Math.min(ofMember, coordinatorAnswerMsMax * 2 ** this.#failures);
+    return doubledMs(coordinatorAnswerMsMax, ofMember, this.#failures + 1);
   }
 
   #sendAfter(delayMs: number): void {

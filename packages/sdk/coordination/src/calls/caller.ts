@@ -16,12 +16,12 @@ import {
   planRetry,
   RequestFailedError,
   TimedOutError,
+  wait,
 } from '@ottla/client-core';
 import type { CallRequest, CallResponse } from '@ottla/rpc';
 import { attemptsPerRequest, leaderlessMsMax } from '../limits.ts';
 import { Lane, type LaneEnd } from './lane.ts';
 import { Lanes } from './lanes.ts';
-import { pause } from './pause.ts';
 import type { Servers } from './servers.ts';
 
 /** The content of a request. */
@@ -111,7 +111,8 @@ export class Caller {
       this.#throwIfClosed(options.about, known);
       if (decision.kind === 'fail' || (!options.repeatable && known === 'unknown'))
         throw known === 'unknown' ? asUnknown(attempt.error) : attempt.error;
-      await pause(decision.afterMs, timers, options.signal);
+      await wait(timers, decision.afterMs, options.signal);
+      options.signal?.throwIfAborted();
     }
   }
 

@@ -7,7 +7,7 @@
  * contains the whole state.
  */
 import { RpcError, type RpcStream, type Timer } from '@ottla/base';
-import { backoff, type Connection, errorOfRpc, planRetry, type ServerAddress } from '@ottla/client-core';
+import { type Connection, errorOfRpc, planRetry, type ServerAddress, wait } from '@ottla/client-core';
 import {
   coordinationService,
   type ElectionName,
@@ -18,7 +18,6 @@ import {
 } from '@ottla/rpc';
 import { Lane } from '../calls/lane.ts';
 import type { Lanes } from '../calls/lanes.ts';
-import { pause } from '../calls/pause.ts';
 import type { Servers } from '../calls/servers.ts';
 import { Inbox } from './inbox.ts';
 
@@ -119,11 +118,7 @@ async function pauseAfter(
   const state = { ...bounds, retries: Number.MAX_SAFE_INTEGER, leftMs: Infinity, mayHaveTakenEffect: false };
   const decision = planRetry({ kind: 'call', error, sent: true }, state);
   if (decision.kind === 'fail') throw errorOfRpc(error, 'watch');
-  try {
-    await pause(backoff(bounds), platform.timers, signal);
-  } catch {
-    // The pause was cancelled. The caller checks the signal.
-  }
+  await wait(platform.timers, decision.afterMs, signal);
 }
 
 /** One stream. */

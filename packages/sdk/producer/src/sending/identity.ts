@@ -6,7 +6,7 @@
  * A transactional producer requests nothing here: each transaction assigns its identity, and revokes it when it fails.
  */
 import type { ProducerId } from '@ottla/base';
-import { asClientError, backoff, type Connection, type OttlaClientError } from '@ottla/client-core';
+import { asClientError, type Connection, type OttlaClientError, retryPauseMs } from '@ottla/client-core';
 import { type InitProducerIdResponse, logService } from '@ottla/rpc';
 
 export interface HeldIdentity {
@@ -93,9 +93,7 @@ export class Identity {
       this.#changed();
       return;
     }
-    const { retryBackoffMs, retryBackoffMaxMs } = this.#connection.settings;
-    const pause = { attempts: this.#failures, backoffMs: retryBackoffMs, backoffMsMax: retryBackoffMaxMs, chance: 0.5 };
-    this.#connection.platform.timers.after(backoff(pause), () => {
+    this.#connection.platform.timers.after(retryPauseMs(this.#connection, this.#failures), () => {
       this.#asking = false;
       this.#changed();
     });

@@ -1,14 +1,14 @@
 /** The stream to one coordinator: that of the transactional id, or that of a group. It follows redirects and repeats requests. */
-import { ErrorCode } from '@ottla/base';
+import { doubledMs, ErrorCode } from '@ottla/base';
 import {
   asClientError,
-  backoff,
   ClosedError,
   type Connection,
   errorOfItem,
   type MetadataView,
   type OttlaClientError,
   RequestStream,
+  retryPauseMs,
   type ServerAddress,
   wait,
 } from '@ottla/client-core';
@@ -45,7 +45,6 @@ export class CoordinatorLink {
   /** Repeats the request while that can help, for at most the timeout. Rejects with a client error. */
   async call({ about, request, unanswered }: LinkCall): Promise<TransactResponse> {
     const { clock, timers } = this.#connection.platform;
-    const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax } = this.#connection.settings;
     const endsAtMs = clock.monotonicMs() + this.#timeoutMs;
     for (let attempts = 1; ; attempts += 1) {
       if (this.#connection.isClosed) throw new ClosedError(`${about}: the producer is closed`);
@@ -56,7 +55,7 @@ export class CoordinatorLink {
       if (!error.retriable && error.kafkaError !== 'STALE_MEMBER_EPOCH') throw error;
       unanswered?.();
       if (isRedirect && attempts <= 2) continue;
-      const pauseMs = backoff({ attempts, backoffMs, backoffMsMax, chance: 0.5 });
+      const pauseMs = retryPauseMs(this.#connection, attempts);
       if (clock.monotonicMs() + pauseMs > endsAtMs) throw error;
       await wait(timers, pauseMs);
     }
@@ -75,7 +74,7 @@ export class CoordinatorLink {
   ): Promise<{ response: TransactResponse } | { error: OttlaClientError; isRedirect: boolean }> {
     const { requestTimeoutMs } = this.#connection.settings;
     // A first `init` that is processed after its repetition fences this producer, so it is not repeated early.
-    const answerMsMax = request.producerId < 0 ? Infinity : coordinatorAnswerMsMax * 2 ** (attempts - 1);
+    const answerMsMax = request.producerId < 0 ? Infinity : doubledMs(coordinatorAnswerMsMax, Infinity, attempts);
     const { address, stream } = this.#target ?? this.#connect(this.#anyNode());
     try {
       const response = await new Promise<TransactResponse>((answered, failed) => {

@@ -81,7 +81,12 @@ export class RegistrationRig {
         incarnationId: this.#processes.toString(16).padStart(32, '0'),
       },
       metadata,
-      platform: { clock: this.time.clock, timers: this.time.timers, logger: this.logger },
+      platform: {
+        clock: this.time.clock,
+        timers: this.time.timers,
+        randomness: createSeededRandomness(id),
+        logger: this.logger,
+      },
       rack: undefined,
       sessionTimeoutMs,
       heartbeatIntervalMs,

@@ -5,6 +5,8 @@
  */
 import {
   type BrokerId,
+  backoffMs,
+  chanceOf,
   ErrorCode,
   outcome,
   type Platform,
@@ -40,7 +42,7 @@ import {
 export interface RegistrationOptions {
   readonly self: BrokerSelf;
   readonly metadata: MetadataAccess;
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'randomness' | 'logger'>;
   readonly rack: string | undefined;
   /** `broker.host.id`. Default: this broker. */
   readonly hostId?: number | undefined;
@@ -77,7 +79,7 @@ export class Registration {
   #isWorking = false;
   #isAwake = false;
   #pause: Timer | undefined;
-  #pauseMs = registrationPauseMsMin;
+  #failures = 0;
   #reported = '';
   #whenIdle: ((result: ProtocolOutcome) => void)[] = [];
 
@@ -238,7 +240,7 @@ export class Registration {
   #take(done: Done): void {
     if (done.kind === 'done') {
       this.#reported = '';
-      this.#pauseMs = registrationPauseMsMin;
+      this.#failures = 0;
       this.#isAwake = true;
       return;
     }
@@ -250,8 +252,13 @@ export class Registration {
       return;
     }
     if (this.#isAwake) return;
-    this.#pause = this.#options.platform.timers.after(this.#pauseMs, () => this.#wake());
-    this.#pauseMs = Math.min(this.#pauseMs * 2, registrationPauseMsMax);
+    this.#failures += 1;
+    const pauseMs = backoffMs(
+      { firstMs: registrationPauseMsMin, maxMs: registrationPauseMsMax },
+      this.#failures,
+      chanceOf(this.#options.platform.randomness),
+    );
+    this.#pause = this.#options.platform.timers.after(pauseMs, () => this.#wake());
   }
 
   /** Logs each reason for a failure once. */

@@ -1,0 +1,35 @@
+/** Durations as applications write them. */
+import { parseTypedSetting } from '@ottla/base';
+import { shown } from './arguments.ts';
+import { InvalidOptionError } from './errors/errors.ts';
+
+/** Milliseconds, or text with a unit such as '30s', '15m' or '7d'. */
+export type Duration = number | string;
+
+const declaration = { kind: 'duration', name: 'duration', documentation: '', default: 0, applies: 'dynamic' } as const;
+
+/** NaN for a value that is no duration. */
+export function millisecondsOf(duration: unknown): number {
+  if (typeof duration === 'number') return duration;
+  const parsed = typeof duration === 'string' ? parseTypedSetting(declaration, duration) : undefined;
+  return parsed?.ok === true ? parsed.value : Number.NaN;
+}
+
+/** Returns whole milliseconds within the bounds, or throws an `InvalidOptionError`. */
+export function durationOption(name: string, value: Duration, least: number, most = 2_147_483_647): number {
+  const ms = millisecondsOf(value);
+  if (Number.isInteger(ms) && ms >= least && ms <= most) return ms;
+  const given = typeof value === 'number' ? value : shown(value);
+  throw new InvalidOptionError(
+    `${name} is ${given}; it must be an integer from ${least} to ${most} milliseconds, or text such as '30s'`,
+  );
+}
+
+/** Returns a timeout in milliseconds, 0 or more; `Infinity` means no limit. Throws an `InvalidOptionError`. */
+export function timeoutArgument(name: string, value: unknown): number {
+  const ms = millisecondsOf(value);
+  if (ms >= 0) return ms;
+  throw new InvalidOptionError(
+    `${name} is ${shown(value)}; it must be a number of milliseconds from 0 on, or Infinity, or text such as '30s'`,
+  );
+}
