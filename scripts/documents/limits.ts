@@ -13,8 +13,9 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Streams by key': {
     'broker/log': 'KEY_PAGE_RECORDS_MAX KEY_PAGE_BYTES_MAX',
-    'broker/services': 'keyWaitMsMax keyReadsMax keyAppendsPerRequestMax appendedKeysBytesMax appendIdBytesMax',
-    'sdk/keys': 'appendBytesMax locatedKeysMax confirmedKeysMax',
+    'broker/services':
+      'keyWaitMsMax keyReadsMax keyAppendsPerRequestMax appendedKeysBytesMax appendIdBytesMax deduplicatedRecordsMax',
+    'sdk/keys': 'appendBytesMax heldKeyWaitMsMax locatedKeysMax confirmedKeysMax',
   },
   Balancer: {
     'metadata/metadata-core': 'plannedMovesMax reportedLogsMax stuckIntervals diskMarginPercent repairDiskPercent',
@@ -133,7 +134,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'SDKs and tests': {
     'sdk/client-core': 'spanLinksMax',
-    'sdk/producer': 'idempotentInFlightMax closeTimeoutMsDefault',
+    'sdk/producer': 'idempotentInFlightMax pooledTransactionsMax closeTimeoutMsDefault',
     'sdk/streams':
       'eventTimeMsMax windowKeyBytesMax windowsPerRecordMax uncommittedEntriesMax deletionsKeptMs leadRecordsMax repartitionLagMax',
     'sdk/consumer': 'fetchBytesMax leaveTimeoutMsMax lastRecordsMax',

@@ -128,7 +128,7 @@ export function servicesOf(
     server,
   };
   const queues = new Queues(queueOptions);
-  const keys = new KeysService({ ...platform, ...context, produce });
+  const keys = new KeysService({ ...platform, ...context, produce, gate: transactions.gate });
   // `ottla doctor` compares the clocks of the machines, which a node may have corrected for its own use.
   const machineClock = platform.clock instanceof NodeClock ? platform.clock.machine : platform.clock;
   const mirroring = new LazyMirroring(async () => {

@@ -73,6 +73,7 @@ class ReadServer implements RequestServer<ReadKeyRequest> {
       recordsMax,
       maxWaitMs,
       readsCommitted: !request.readUncommitted,
+      transaction: request.transaction,
     };
     const waiting = maxWaitMs > 0 ? new AbortController() : undefined;
     call.wait<KeyReadResult>(
@@ -152,7 +153,7 @@ function append(call: AppendCall, { correlationId, target = noTarget, appends: s
 }
 
 function appendOf(
-  { key, expectedPosition, id, firstAttempt, records: sent }: ConditionalAppend,
+  { key, expectedPosition, id, firstAttempt, terms, records: sent }: ConditionalAppend,
   nowMs: number,
 ): KeyAppend {
   const records = sent.map(({ value, headers, timestampMs }) => ({
@@ -160,16 +161,27 @@ function appendOf(
     timestampMs: timestampMs ?? nowMs,
     headers: headers.map((header) => ({ key: header.key, value: header.value ?? null })),
   }));
-  return { key, expectedPosition, id, isFirstAttempt: firstAttempt, records };
+  const plain = { key, expectedPosition, id, isFirstAttempt: firstAttempt, records };
+  if (terms === undefined) return plain;
+  const { transaction, baseSequence, deduplicateMs: windowMs } = terms;
+  return {
+    ...plain,
+    // An earlier release would store an append with both positions, and ignore its terms. So no client may come to rely on that form.
+    expectedPosition: expectedPosition === undefined ? terms.expectedPosition : undefined,
+    transaction: transaction && { ...transaction, baseSequence },
+    deduplication: windowMs === undefined ? undefined : { windowMs, nowMs },
+  };
 }
 
 function wireResult(result: KeyAppendResult): ConditionalAppendResult {
   return {
-    error: result.kind === 'failed' ? result.outcome : undefined,
+    error: 'outcome' in result ? result.outcome : undefined,
     conflict: result.kind === 'conflict',
     position: result.kind === 'failed' ? -1 : result.position,
     duplicate: result.kind === 'repeated',
     mayBeStored: 'mayBeCommitted' in result && result.mayBeCommitted,
+    held: result.kind === 'held',
+    idReused: result.kind === 'idReused',
   };
 }
 

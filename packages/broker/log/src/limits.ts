@@ -336,3 +336,5 @@ export const TRIM_COPY_FACTOR_MAX = 8;
 
 /** The share of the free space that such a copy may take. The metadata needs the remainder meanwhile. */
 export const TRIM_FREE_SHARE_MAX = 0.75;
+/** Keys of a partition for which it is remembered that their transactions have ended, while an older one is open. Others are read again. */
+export const DECIDED_KEYS_MAX = 256;

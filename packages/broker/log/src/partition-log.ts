@@ -82,6 +82,10 @@ export interface LogProducers {
   noteRefused(batch: Uint8Array): void;
   /** Whether `append` would find that an idempotent producer has sent this batch before. */
   isRepeated(batch: Uint8Array): boolean;
+  /** Rises by one with each marker that is appended. It may begin again after a restart or a truncation. */
+  readonly markerCount: number;
+  /** Whether the transaction of a producer's record at this offset has no marker below the high watermark. Only for leaders. */
+  isUndecided(producerId: number, offset: number, highWatermark: number): boolean;
   describe(): readonly ProducerDescription[];
   /** Undefined if the log has no state of this producer. */
   describeOne(producerId: number): ProducerDescription | undefined;

@@ -249,6 +249,8 @@ export const keyAppendsPerRequestMax = 1000;
 export const appendedKeysBytesMax: number = 8 * 1024 * 1024;
 /** Bytes of the id of a conditional append. Above: INVALID_REQUEST. */
 export const appendIdBytesMax = 128;
+/** Records of one key that deduplication searches for an id. If its window has more, the append gets POLICY_VIOLATION. */
+export const deduplicatedRecordsMax = 10_000;
 /** Checks of one condition while the key keeps changing. Then the append gets OFFSET_NOT_AVAILABLE. */
 export const conditionChecksMax = 8;
 /** Bytes up to which conditional appends share a batch. A read of one record reads its whole batch. */

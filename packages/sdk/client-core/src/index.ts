@@ -29,5 +29,6 @@ export { type TlsOptions, tlsRequestOptions, withTls } from './tls-options.ts';
 export type { TracedSpan } from './traced-span.ts';
 export * from './tracing.ts';
 export * from './transactional-reader.ts';
+export * from './transactional-writer.ts';
 export * from './unknown-options.ts';
 export * from './waiting.ts';

@@ -75,7 +75,16 @@ export function warnOfUnknownOptions(logger: Logger, options: object, known: Kno
 }
 
 /** A caller that passes one of these relies on it: ignoring `transaction` would store a record whose transaction is aborted. */
-const safetyOptions = ['transaction', 'expected', 'idempotencyKey', 'customId', 'validateOnly', 'dryRun'];
+const safetyOptions = [
+  'transaction',
+  'tx',
+  'expected',
+  'deduplicate',
+  'idempotencyKey',
+  'customId',
+  'validateOnly',
+  'dryRun',
+];
 
 /**
  * Checks the options of a call. It warns of unknown ones, and throws an `InvalidOptionError` for an unknown one that promises safety,

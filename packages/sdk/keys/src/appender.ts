@@ -1,5 +1,5 @@
 /** Sends conditional appends. Those of one turn for one partition share a request, and each is repeated by itself. */
-import { randomHex } from '@ottla/base';
+import { ErrorCode, randomHex } from '@ottla/base';
 import {
   asClientError,
   ClosedError,
@@ -9,13 +9,35 @@ import {
   SerializationError,
   TimedOutError,
 } from '@ottla/client-core';
-import { type ConditionalAppend, type ConditionalAppendResult, keysService, type NewKeyedRecord } from '@ottla/rpc';
+import {
+  type AppendTerms,
+  type ConditionalAppend,
+  type ConditionalAppendResult,
+  keysService,
+  type NewKeyedRecord,
+} from '@ottla/rpc';
 import { aboutKey, bytesOfText, recordBytes } from './encoding.ts';
-import { ConflictError } from './errors.ts';
+import { ConflictError, IdReusedError, KeyHeldError } from './errors.ts';
 import { appendBytesMax, appendsPerRequestMax, requestBytesMax } from './limits.ts';
 import type { PositionGuard } from './position-guard.ts';
 import type { TopicLink } from './topic-link.ts';
 import type { Appended, AppendOptions } from './types.ts';
+
+/** One append, ready to be sent. */
+export interface EncodedAppend {
+  readonly partition: number;
+  readonly key: Uint8Array;
+  readonly records: NewKeyedRecord[];
+  readonly options: Pick<AppendOptions, 'expected' | 'lifeId' | 'id' | 'signal'>;
+  readonly deduplicateMs: number | undefined;
+}
+
+/** The transaction of an append. */
+interface Enlistment extends Pick<AppendTerms, 'transaction' | 'baseSequence'> {
+  readonly ensureUsable: () => void;
+  /** Another transaction holds the key. Resolves with whether the append is tried again. */
+  readonly waitForKey: () => Promise<boolean>;
+}
 
 interface OpenRequest {
   readonly appends: ConditionalAppend[];
@@ -37,13 +59,9 @@ export class Appender {
     this.#idPrefix = randomHex(link.connection.platform.randomness).slice(0, 16);
   }
 
-  async append(
-    partition: number,
-    key: Uint8Array,
-    records: NewKeyedRecord[],
-    options: AppendOptions,
-  ): Promise<Appended> {
+  async append(append: EncodedAppend, enlistment?: Enlistment): Promise<Appended> {
     const link = this.#link;
+    const { partition, key, records, options } = append;
     const bytes = records.reduce((sum, record) => sum + key.length + recordBytes(record), 0);
     if (bytes > appendBytesMax)
       throw new SerializationError(
@@ -55,30 +73,32 @@ export class Appender {
     this.#serial += 1;
     const id = bytesOfText(options.id ?? this.#idPrefix + this.#serial.toString(36));
     const { expected, lifeId } = options;
+    const terms = termsOf(append, enlistment);
+    const expectedPosition = terms === undefined ? (expected ?? -1) : undefined;
     let mayBeStored = false;
     for (const attempts = link.newAttempts(); ; ) {
+      options.signal?.throwIfAborted();
+      enlistment?.ensureUsable();
       const firstAttempt = !mayBeStored && options.id === undefined;
       let error: OttlaClientError;
       try {
         const { life } = link;
         if (expected !== null) this.#guard.check(life, { key, partition, position: expected, lifeId });
         const request = this.#requestFor(partition, bytes, life.id);
-        const slot = request.appends.push({ key, expectedPosition: expected ?? -1, records, id, firstAttempt }) - 1;
+        const slot = request.appends.push({ key, expectedPosition, terms, records, id, firstAttempt }) - 1;
         const result = (await request.results)[slot] as ConditionalAppendResult;
         const { position } = result;
         if (position >= 0) this.#guard.returned(life, { key, partition, position });
-        if (result.conflict) {
-          const outcome = result.mayBeStored ? 'unknown' : 'definitelyFailed';
-          error = new ConflictError(aboutKey(link.name, key), expected, position < 0 ? null : position, outcome);
-        } else if (result.error === undefined)
+        if (!result.conflict && result.error === undefined)
           return { partition, position, isRepeated: result.duplicate, lifeId: life.id };
-        else error = errorOfItem(result.error, aboutKey(link.name, key));
+        error = errorOfResult(result, aboutKey(link.name, key), expected, terms);
         mayBeStored ||= result.mayBeStored;
       } catch (thrown) {
         error = asClientError(thrown, aboutKey(link.name, key));
         mayBeStored ||= error.outcome === 'unknown';
       }
-      if (error instanceof ConflictError) throw error;
+      if (error instanceof KeyHeldError && (await enlistment?.waitForKey()) === true) continue;
+      if (error instanceof ConflictError || error instanceof IdReusedError) throw error;
       try {
         await link.prepareRetry(error, attempts);
       } catch (thrown) {
@@ -117,6 +137,40 @@ export class Appender {
     });
     return response.results;
   }
+}
+
+function termsOf(
+  { options, deduplicateMs }: EncodedAppend,
+  enlistment: Enlistment | undefined,
+): AppendTerms | undefined {
+  if (enlistment === undefined && deduplicateMs === undefined) return undefined;
+  const { transaction, baseSequence = 0 } = enlistment ?? {};
+  return { expectedPosition: options.expected ?? -1, transaction, baseSequence, deduplicateMs };
+}
+
+function errorOfResult(
+  result: ConditionalAppendResult,
+  about: string,
+  expected: number | null,
+  terms: AppendTerms | undefined,
+): OttlaClientError {
+  const { error } = result;
+  const position = result.position < 0 ? null : result.position;
+  if (error === undefined)
+    return new ConflictError(about, expected, position, result.mayBeStored ? 'unknown' : 'definitelyFailed');
+  if (result.idReused) return new IdReusedError(about, result.position);
+  if (result.held && terms?.transaction !== undefined) return new KeyHeldError(about, position);
+  // A node of 0.5.0 skips the terms, and misses the position in them.
+  if (
+    terms !== undefined &&
+    error.code === ErrorCode.INVALID_REQUEST &&
+    error.message.includes('needs expected_position')
+  )
+    return new RequestFailedError(
+      `${about}: its leader is older than 0.6.0, and has no appends in transactions or with deduplication; upgrade all nodes, and run "ottla cluster upgrade --execute"`,
+      { kafkaError: 'UNSUPPORTED_VERSION' },
+    );
+  return errorOfItem(error, about);
 }
 
 /** An earlier attempt may have stored the records, whatever the last one says. */

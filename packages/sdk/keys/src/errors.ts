@@ -21,6 +21,30 @@ export class ConflictError extends OttlaClientError<'conflict'> {
   }
 }
 
+/** Another open transaction holds the key. This transaction has failed, so that two never wait for each other. A pool runs it again. */
+export class KeyHeldError extends ConflictError {
+  override readonly retriable: boolean = true;
+
+  constructor(about: string, position: number | null) {
+    super(about, position, position, 'definitelyFailed');
+    this.message = `${about} is held by another open transaction; abort this one, and run it again`;
+  }
+}
+
+/** An earlier append of the key has this id and other records. Nothing was stored. */
+export class IdReusedError extends OttlaClientError<'idReused'> {
+  /** The position of the last record of the earlier append. */
+  readonly position: number;
+
+  constructor(about: string, position: number) {
+    super(
+      'idReused',
+      `${about} has an append with the same id and other records, which ends at position ${position}. Give each command its own id, and repeat it with the same values and headers, so without a new time or random number in them`,
+    );
+    this.position = position;
+  }
+}
+
 /** Several partitions have records of the key, so these have no common order. */
 export class SplitKeyError extends OttlaClientError<'splitKey'> {
   readonly partitions: readonly number[];

@@ -1,17 +1,17 @@
 /** Reads pages of a key, and finds its partition. */
 
 import type { TopicLife } from '@ottla/base';
-import { errorOfItem, integerArgument, partitionOfKey } from '@ottla/client-core';
+import { errorOfItem, integerArgument, partitionOfKey, transactionalWriterOf } from '@ottla/client-core';
 import { keysService, type ReadKeyRequest, type ReadKeyResponse } from '@ottla/rpc';
 import { aboutKey, nameOfKey } from './encoding.ts';
 import { SplitKeyError } from './errors.ts';
 import { locatedKeysMax } from './limits.ts';
 import type { PositionGuard } from './position-guard.ts';
 import type { TopicLink } from './topic-link.ts';
-import type { KeyedTopicOptions, KeyOptions } from './types.ts';
+import type { InTransaction, KeyedTopicOptions, KeyOptions } from './types.ts';
 
 export type PageRange = Partial<
-  Pick<ReadKeyRequest, 'startOffset' | 'endOffset' | 'backwards' | 'maxRecords' | 'maxWaitMs'>
+  Pick<ReadKeyRequest, 'startOffset' | 'endOffset' | 'backwards' | 'maxRecords' | 'maxWaitMs' | 'transaction'>
 >;
 
 /** A response, and the life of its positions. */
@@ -26,6 +26,11 @@ export interface Location {
 }
 
 export const lastRecord = (): PageRange => ({ backwards: true, maxRecords: 1 });
+
+/** The transaction of a read, as its request names it. Throws an `InvalidOptionError`. */
+export function transactionOf({ transaction }: InTransaction): PageRange['transaction'] {
+  return transaction === undefined ? undefined : transactionalWriterOf(transaction).identity;
+}
 
 export class KeyReader {
   readonly link: TopicLink;

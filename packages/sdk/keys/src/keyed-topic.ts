@@ -1,11 +1,14 @@
 import {
+  type AbortOptions,
+  abortable,
   ClosedError,
   Connection,
-  clientOptionNames,
+  checkCallOptions,
+  type Duration,
+  durationOption,
   InvalidOptionError,
-  integerOption,
+  InvalidStateError,
   type KnownOptions,
-  listArgument,
   objectArgument,
   objectOption,
   platformOf,
@@ -14,61 +17,44 @@ import {
   serdes,
   shown,
   textArgument,
+  timeoutArgument,
+  transactionalWriterOf,
   warnOfUnknownOptions,
   wordArgument,
 } from '@ottla/client-core';
+import { appendInTransaction } from './append-in-transaction.ts';
 import { Appender } from './appender.ts';
 import { bytesOfKey, decodeRecord, encodeRecord, loaded } from './encoding.ts';
-import { KeyReader, lastRecord, partitionsWithKey } from './key-reader.ts';
+import { KeyReader, lastRecord, partitionsWithKey, transactionOf } from './key-reader.ts';
+import {
+  appendNames,
+  checkAppend,
+  deduplicateMsOf,
+  followNames,
+  historyNames,
+  lastNames,
+  optionNames,
+  partitionsOfNames,
+  updateNames,
+} from './options.ts';
 import { followedPages, historyPages, type Page } from './pages.ts';
 import { PositionGuard } from './position-guard.ts';
 import { TopicLink } from './topic-link.ts';
 import type {
   Appended,
   AppendOptions,
+  Decide,
   FollowOptions,
   HistoryOptions,
+  InTransaction,
   Key,
   KeyedTopicOptions,
   KeyOptions,
   KeyRecord,
   NewKeyRecord,
+  UpdateOptions,
 } from './types.ts';
-
-const event = 'keys.option.unknown';
-const optionNames: KnownOptions<KeyedTopicOptions<unknown>> = {
-  ...clientOptionNames,
-  event,
-  of: 'new KeyedTopic',
-  names: {
-    ...clientOptionNames.names,
-    serde: true,
-    isolationLevel: true,
-    partitioner: true,
-    timeoutMs: true,
-    onAmbiguousPosition: true,
-  },
-  renamed: { ...clientOptionNames.renamed, valueSerializer: 'serde', valueDeserializer: 'serde' },
-};
-const historyNames: KnownOptions<HistoryOptions> = {
-  event,
-  of: 'history',
-  names: {
-    partition: true,
-    after: true,
-    lifeId: true,
-    skipDeleted: true,
-    onDeleted: true,
-    before: true,
-    backwards: true,
-    limit: true,
-  },
-};
-const followNames: KnownOptions<FollowOptions> = {
-  event,
-  of: 'follow',
-  names: { partition: true, after: true, lifeId: true, skipDeleted: true, onDeleted: true, signal: true },
-};
+import { updateKey } from './update.ts';
 
 /**
  * Reads and writes single keys of a topic with `key.index.enable=true`. It connects at its first use. All calls reject with an
@@ -79,6 +65,7 @@ export class KeyedTopic<Value = unknown> {
   readonly #reader: KeyReader;
   readonly #appender: Appender;
   readonly #serde: Serde<Value>;
+  readonly #readsUncommitted: boolean;
   #appending = 0;
   #onIdle: (() => void) | undefined;
   #closing: Promise<void> | undefined;
@@ -88,11 +75,11 @@ export class KeyedTopic<Value = unknown> {
     textArgument('topic', topic);
     const settings = resolveClientOptions(options);
     const platform = platformOf(options);
-    const { partitioner, isolationLevel = 'read_committed', timeoutMs = 60_000, onAmbiguousPosition } = options;
+    const { partitioner, isolationLevel = 'read_committed', onAmbiguousPosition } = options;
     warnOfUnknownOptions(platform.logger, options, optionNames);
     wordArgument('isolationLevel', isolationLevel, ['read_committed', 'read_uncommitted']);
     wordArgument('onAmbiguousPosition', onAmbiguousPosition ?? 'warn', ['refuse', 'warn']);
-    integerOption('timeoutMs', timeoutMs, 1);
+    const timeoutMs = durationOption('timeoutMs', options.timeoutMs ?? 60_000, 1);
     if (partitioner !== undefined && typeof partitioner !== 'function')
       throw new InvalidOptionError(
         `partitioner is ${shown(partitioner)}; it must be a function such as partitionOfKey`,
@@ -102,15 +89,24 @@ export class KeyedTopic<Value = unknown> {
     connection.closeWithClient('writer', this);
     this.#link = new TopicLink(topic, connection, timeoutMs);
     const guard = new PositionGuard(topic, platform.logger, onAmbiguousPosition);
-    this.#reader = new KeyReader(this.#link, guard, partitioner, isolationLevel === 'read_uncommitted');
+    this.#readsUncommitted = isolationLevel === 'read_uncommitted';
+    this.#reader = new KeyReader(this.#link, guard, partitioner, this.#readsUncommitted);
     this.#appender = new Appender(this.#link, guard);
   }
 
   /** The last record of a key, which may be a tombstone; undefined if it has none. */
-  async last(key: Key, options: KeyOptions = {}): Promise<KeyRecord<Value> | undefined> {
-    const bytes = bytesOfKey(key);
+  async last(key: Key, options: KeyOptions & InTransaction = {}): Promise<KeyRecord<Value> | undefined> {
+    this.#checkNames(options, lastNames);
+    return abortable(options.signal, () => this.#last(bytesOfKey(key), options));
+  }
+
+  async #last(bytes: Uint8Array, options: KeyOptions & InTransaction): Promise<KeyRecord<Value> | undefined> {
+    const transaction = transactionOf(options);
     const { partition, last } = await this.#reader.locate(bytes, options);
-    const { records, life } = last ?? (await this.#reader.page(bytes, partition, lastRecord));
+    const { records, life } =
+      last === undefined || (last.blocked && transaction !== undefined)
+        ? await this.#reader.page(bytes, partition, () => ({ ...lastRecord(), transaction }))
+        : last;
     const [record] = records;
     if (record === undefined) return undefined;
     this.#reader.guard.returned(life, { key: bytes, partition, position: record.position });
@@ -121,7 +117,8 @@ export class KeyedTopic<Value = unknown> {
   history(key: Key, options: HistoryOptions = {}): AsyncGenerator<KeyRecord<Value>, void> {
     const bytes = bytesOfKey(key);
     this.#checkNames(options, historyNames);
-    return this.#decoded(bytes, historyPages(this.#reader, bytes, options));
+    const records = this.#decoded(bytes, historyPages(this.#reader, bytes, options));
+    return options.signal === undefined ? records : untilAborted(records, options.signal);
   }
 
   /** The history of a key, and then each new record once. The loop ends with `signal` or `close`. */
@@ -133,35 +130,66 @@ export class KeyedTopic<Value = unknown> {
 
   /**
    * Stores all records or none, if the key has the expected position. Resolves when all in-sync replicas have them. Otherwise it rejects
-   * with a `ConflictError`, which has the current position.
+   * with a `ConflictError`, which has the current position. In a transaction, each rejection fails the whole transaction.
+   *
+   * @example
+   * ```ts
+   * await using orders = new KeyedTopic<string>('orders');
+   * const { position, lifeId } = await orders.append('order-7', [{ value: 'placed' }], { expected: null });
+   * await orders.append('order-7', [{ value: 'paid' }], { expected: position, lifeId, id: 'payment-12', deduplicate: '24h' });
+   * ```
    */
-  async append(key: Key, records: readonly NewKeyRecord<Value>[], options: AppendOptions): Promise<Appended> {
-    const { name } = this.#link;
-    const bytes = bytesOfKey(key);
-    checkAppend(records, options);
-    if (this.#closing !== undefined) throw new ClosedError(`the client of topic ${name} is closed`);
-    this.#appending += 1;
-    try {
-      const loading = this.#serde.loadToSerialize?.(name, 'value');
-      if (loading !== undefined) await loaded(loading, name);
-      const encoded = records.map((record) => encodeRecord(this.#serde, name, record));
-      const count = this.#link.partitionCount();
-      const known = this.#reader.known(bytes, options, typeof count === 'number' ? count : await count);
-      const partition = known ?? (await this.#reader.locate(bytes, options)).partition;
-      return await this.#appender.append(partition, bytes, encoded, options);
-    } finally {
-      this.#appending -= 1;
-      if (this.#appending === 0) this.#onIdle?.();
-    }
+  append(key: Key, records: readonly NewKeyRecord<Value>[], options: AppendOptions): Promise<Appended> {
+    return this.#write(options, appendNames, () => {
+      checkAppend(records, options);
+      return this.#append(bytesOfKey(key), records, options, deduplicateMsOf(options));
+    });
+  }
+
+  /**
+   * Calls `decide` with the whole history of a key, and appends the records that it returns. After a conflict it reads the new records and
+   * decides again, for up to `timeoutMs`. Resolves with undefined if `decide` returns no record, and rejects with what `decide` throws.
+   *
+   * @example
+   * ```ts
+   * await using accounts = new KeyedTopic<number>('accounts');
+   * await accounts.update('ada', (history) => {
+   *   const balance = history.reduce((sum, { value }) => sum + value, 0);
+   *   return balance >= 70 ? [{ value: -70 }] : [];
+   * });
+   * ```
+   */
+  update(key: Key, decide: Decide<Value>, options: UpdateOptions = {}): Promise<Appended | undefined> {
+    return this.#write(options, updateNames, () => {
+      if (this.#readsUncommitted)
+        throw new InvalidStateError(
+          'update would decide on aborted records; use a KeyedTopic without isolationLevel read_uncommitted',
+        );
+      const bytes = bytesOfKey(key);
+      // The update searches the history for its id, so the broker need not.
+      const deduplicateMs = options.id === undefined ? undefined : 0;
+      return updateKey(
+        {
+          link: this.#link,
+          key: bytes,
+          history: (range) => this.history(bytes, range),
+          append: (records, condition) => this.#append(bytes, records, condition, deduplicateMs),
+        },
+        decide,
+        options,
+      );
+    });
   }
 
   /** The partitions that have records of a key. There are several if producers use different partitioners. */
-  async partitionsOf(key: Key): Promise<number[]> {
-    return partitionsWithKey(await this.#reader.search(bytesOfKey(key)));
+  async partitionsOf(key: Key, options: AbortOptions = {}): Promise<number[]> {
+    this.#checkNames(options, partitionsOfNames);
+    return partitionsWithKey(await abortable(options.signal, () => this.#reader.search(bytesOfKey(key))));
   }
 
-  /** Waits up to `timeoutMs` for the appends in flight, and ends all reads. */
-  close(timeoutMs = 30_000): Promise<void> {
+  /** Waits up to `timeout` for the appends and updates in flight, and ends all reads. */
+  async close(timeout: Duration = 30_000): Promise<void> {
+    const timeoutMs = timeoutArgument('timeout', timeout);
     this.#closing ??= new Promise((resolve) => {
       this.#onIdle = () => {
         this.#onIdle = undefined;
@@ -175,9 +203,56 @@ export class KeyedTopic<Value = unknown> {
     return this.#closing;
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
+  /** The commit of its transaction waits for a write, and so does `close`. It is not `async`, because only the tracked promise is handled. */
+  #write<Result>(
+    options: KeyOptions & InTransaction,
+    known: KnownOptions,
+    work: () => Promise<Result>,
+  ): Promise<Result> {
+    const counted = async (): Promise<Result> => {
+      this.#checkNames(options, known);
+      if (this.#closing !== undefined) throw new ClosedError(`the client of topic ${this.#link.name} is closed`);
+      this.#appending += 1;
+      try {
+        return await abortable(options.signal, work);
+      } finally {
+        this.#appending -= 1;
+        if (this.#appending === 0) this.#onIdle?.();
+      }
+    };
+    const transaction = (options as InTransaction | undefined)?.transaction;
+    try {
+      return transaction === undefined ? counted() : transactionalWriterOf(transaction).track(counted);
+    } catch (error) {
+      return Promise.reject(error as InvalidOptionError);
+    }
+  }
+
+  async #append(
+    key: Uint8Array,
+    given: readonly NewKeyRecord<Value>[],
+    options: AppendOptions,
+    deduplicateMs: number | undefined,
+  ): Promise<Appended> {
+    const { name } = this.#link;
+    const loading = this.#serde.loadToSerialize?.(name, 'value');
+    if (loading !== undefined) await loaded(loading, name);
+    const records = given.map((record) => encodeRecord(this.#serde, name, record));
+    const count = this.#link.partitionCount();
+    const known = this.#reader.known(key, options, typeof count === 'number' ? count : await count);
+    const partition = known ?? (await this.#reader.locate(key, options)).partition;
+    const append = { partition, key, records, options, deduplicateMs };
+    if (options.transaction === undefined) return await this.#appender.append(append);
+    return appendInTransaction(this.#link, this.#appender, transactionalWriterOf(options.transaction), append);
+  }
+
   #checkNames(options: object, known: KnownOptions): void {
-    objectArgument('options', options, 'an object, for example { after: position }');
-    warnOfUnknownOptions(this.#link.connection.platform.logger, options, known);
+    objectArgument('options', options, known === appendNames ? 'an object with expected' : 'an object');
+    checkCallOptions(this.#link.connection.platform.logger, options, known);
   }
 
   async *#decoded(
@@ -194,15 +269,11 @@ export class KeyedTopic<Value = unknown> {
   }
 }
 
-/** A missing condition is refused. `expected: last?.position` would otherwise write without one. */
-function checkAppend(records: readonly unknown[], options: AppendOptions): void {
-  if (listArgument('records', records).length === 0)
-    throw new InvalidOptionError('records is empty; an append needs at least one');
-  const { expected, id, lifeId } = objectArgument('options', options, 'an object with expected');
-  if (lifeId !== undefined) textArgument('lifeId', lifeId);
-  if (id !== undefined) textArgument('id', id);
-  if (expected === null || (Number.isSafeInteger(expected) && expected >= 0)) return;
-  throw new InvalidOptionError(
-    `expected is ${shown(expected)}; it must be the position of the key's last record, or null if the key must be new. A Producer writes without a condition`,
-  );
+/** Throws the reason of the signal. A history that ended quietly, as `follow` does, would look complete. */
+async function* untilAborted<Item>(items: AsyncGenerator<Item, void>, signal: AbortSignal): AsyncGenerator<Item, void> {
+  for (;;) {
+    const next = await abortable(signal, () => items.next());
+    if (next.done === true) return;
+    yield next.value;
+  }
 }

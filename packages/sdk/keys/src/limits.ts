@@ -14,6 +14,8 @@ export const locatedKeysMax = 10_000;
 export const followWaitMsMax = 5000;
 /** The same while the key has no record, so that another partitioner may still put it into any partition. */
 export const searchWaitMsMax = 1000;
+/** Milliseconds that an append in a transaction waits for a key that another transaction holds. Then it fails with a `KeyHeldError`. */
+export const heldKeyWaitMsMax = 1000;
 /** Bytes of the blocks that short texts share. An allocation for each would be a large part of an append. */
 export const textBlockBytes = 8192;
 

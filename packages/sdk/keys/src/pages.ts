@@ -4,7 +4,7 @@ import type { KeyedRecord } from '@ottla/rpc';
 import { Cursor } from './cursor.ts';
 import { aboutKey } from './encoding.ts';
 import { SplitKeyError } from './errors.ts';
-import type { KeyReader } from './key-reader.ts';
+import { type KeyReader, transactionOf } from './key-reader.ts';
 import { followWaitMsMax, searchWaitMsMax } from './limits.ts';
 import type { FollowOptions, HistoryOptions } from './types.ts';
 
@@ -21,7 +21,12 @@ export async function* historyPages(reader: KeyReader, key: Uint8Array, options:
   let left = options.limit === undefined ? Infinity : integerArgument('limit', options.limit, 0);
   const { partition } = await reader.locate(key, options);
   while (left > 0) {
-    const range = { endOffset, backwards, maxRecords: Math.min(left, 2 ** 31 - 1) };
+    const range = {
+      endOffset,
+      backwards,
+      maxRecords: Math.min(left, 2 ** 31 - 1),
+      transaction: transactionOf(options),
+    };
     const page = await reader.page(key, partition, (life) => ({
       ...range,
       startOffset: cursor.startOffsetIn(life, partition),

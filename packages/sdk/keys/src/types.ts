@@ -1,5 +1,5 @@
 /** Options and results, as applications see them. */
-import type { ClientOptions, Serde } from '@ottla/client-core';
+import type { AbortOptions, ClientOptions, Duration, Serde } from '@ottla/client-core';
 
 /** Text is encoded as UTF-8. */
 export type Key = string | Uint8Array;
@@ -13,15 +13,21 @@ export interface KeyedTopicOptions<Value> extends ClientOptions {
   /** The rule by which all producers place keys, such as `partitionOfKey`. Default: unknown, so a key is searched in all partitions. */
   readonly partitioner?: (key: Uint8Array, partitionCount: number) => number;
   /** How long a request is repeated after errors that can pass. `follow` has no limit after its first response. Default: 60 000. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: Duration;
   /** After a restore: what happens to a position without `lifeId` that may be of an earlier life. Default: `refuse` if this client has used that life, otherwise `warn`. */
   readonly onAmbiguousPosition?: 'refuse' | 'warn';
 }
 
 /** Options of each call. */
-export interface KeyOptions {
+export interface KeyOptions extends AbortOptions {
   /** Uses only this partition. Default: the partition of the key. */
   readonly partition?: number | undefined;
+}
+
+/** The option of the calls that can belong to a transaction. */
+export interface InTransaction {
+  /** An open transaction of a client or producer. Appends count only if it commits, and reads see its appends. Default: none. */
+  readonly transaction?: { commit(): Promise<void> } | undefined;
 }
 
 /** Options of `history` and `follow`. */
@@ -37,7 +43,7 @@ export interface KeyReadOptions extends KeyOptions {
 }
 
 /** Options of `history`. */
-export interface HistoryOptions extends KeyReadOptions {
+export interface HistoryOptions extends KeyReadOptions, InTransaction {
   /** Only records before this position. Default: up to the last one. */
   readonly before?: number | undefined;
   /** Begins with the newest record. Default: false. */
@@ -53,14 +59,27 @@ export interface FollowOptions extends KeyReadOptions {
 }
 
 /** Options of `append`. */
-export interface AppendOptions extends KeyOptions {
+export interface AppendOptions extends KeyOptions, InTransaction {
   /** The position of the key's last record, from a read, an append or a conflict; null if the key must have no record. */
   readonly expected: number | null;
   /** The `lifeId` that came with `expected`. Default: see `onAmbiguousPosition`. */
   readonly lifeId?: string | undefined;
   /** With the same id and the same `expected`, a repetition by any process returns the first result. Default: a new id for each call. */
   readonly id?: string | undefined;
+  /** For this time, such as `'24h'`, a repetition with this option and the same `id` is recognised whatever `expected` is. Default: none. */
+  readonly deduplicate?: Duration | undefined;
 }
+
+/** Options of `update`. */
+export interface UpdateOptions extends Omit<KeyReadOptions, 'after' | 'lifeId'>, InTransaction {
+  /** Names the command. A repetition returns the first result for as long as the history has its records. Default: none. */
+  readonly id?: string | undefined;
+}
+
+/** Returns the records that follow a history. It may be called several times, so it should have no effects. */
+export type Decide<Value> = (
+  history: readonly KeyRecord<Value>[],
+) => readonly NewKeyRecord<Value>[] | Promise<readonly NewKeyRecord<Value>[]>;
 
 /** A record to append. */
 export interface NewKeyRecord<Value> {
@@ -94,6 +113,6 @@ export interface Appended {
   readonly position: number;
   /** The life of the topic. If you store the position, store this beside it, and pass both. */
   readonly lifeId: string;
-  /** Whether an earlier attempt had stored the records. */
+  /** Whether an earlier attempt had stored the records. In a transaction: whether an earlier call had. */
   readonly isRepeated: boolean;
 }

@@ -38,3 +38,6 @@ export const keylessTurnBytesMax: number = 64 * 1024;
  * `transactional.id.expiration.ms` is longer, or the coordinator does not tell that setting.
  */
 export const idRenewalMsMax = 86_400_000;
+
+/** Transactions that run or wait in one pool. A further one fails with a `BufferFullError`. */
+export const pooledTransactionsMax = 10_000;

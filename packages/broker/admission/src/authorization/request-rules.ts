@@ -134,6 +134,7 @@ export const grpcRules: RequestRules = {
   'Log/DeleteRecords': needs('delete topic'),
   'Keys/ReadKey': needs('read topic'),
   'Keys/AppendToKeys': needs('write topic'),
+  'Keys/AppendToKeys: in a transaction': needs('write topic', 'write transactionalId'),
   'Messages/Publish': needs('write topic'),
   'Messages/PublishOne': needs('write topic'),
   'Messages/PublishBatch': needs('write topic'),

@@ -136,6 +136,22 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
       target: { ...place, topicId: '' },
       appends: [{ key: value, expectedPosition: -1, records: [{ headers: [] }], id: value, firstAttempt: true }],
     }),
+    sample(
+      rpc.keysService.appendToKeys,
+      {
+        target: { ...place, topicId: '' },
+        appends: [
+          {
+            key: value,
+            terms: { expectedPosition: -1, transaction: producer, baseSequence: 0 },
+            records: [{ headers: [] }],
+            id: value,
+            firstAttempt: true,
+          },
+        ],
+      },
+      'in a transaction',
+    ),
     sample(messages.publish, { records }),
     sample(messages.publishOne, { record: { id: 1, topic: 't', headers: [] } }),
     sample(messages.publishBatch, { records }),

@@ -39,6 +39,8 @@ export interface EndInput extends Request, ProducerEpoch {
    * goes on after the first (KAFKA-20785).
    */
   readonly fencesAfterTimeout?: boolean;
+  /** Whether the reply waits until all partitions have their markers. */
+  readonly awaitsMarkers?: boolean | undefined;
 }
 
 /** The requests of producers. */

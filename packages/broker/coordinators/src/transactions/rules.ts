@@ -105,7 +105,7 @@ export function decideEnd(known: Transaction | undefined, input: EndInput, conte
   const outcome = isCommitted(known);
   const isRepeated = input.raisesEpoch ? known.raisesEpoch && missesEpoch(known, input) : problem === undefined;
   if (outcome !== undefined && isRepeated) {
-    if (outcome === input.commit) return { kind: 'accept', next: known };
+    if (outcome === input.commit) return ended(known, input);
     const hasTimedOut = !outcome && known.updatedMs - known.startedMs >= known.timeoutMs;
     return refuse(hasTimedOut && input.fencesAfterTimeout ? ErrorCode.PRODUCER_FENCED : ErrorCode.INVALID_TXN_STATE);
   }
@@ -115,7 +115,11 @@ export function decideEnd(known: Transaction | undefined, input: EndInput, conte
   const abortsNothing = input.raisesEpoch && !input.commit;
   if (known.state !== 'Ongoing' && !abortsNothing) return refuse(ErrorCode.INVALID_TXN_STATE);
   const next = ending(known, input, context);
-  return next === undefined ? noProducerId : { kind: 'accept', next };
+  return next === undefined ? noProducerId : ended(next, input);
+}
+
+function ended(next: Transaction, { awaitsMarkers = false }: EndInput): Decision {
+  return { kind: awaitsMarkers && isEnding(next) ? 'wait' : 'accept', next };
 }
 
 /** The transaction with its outcome. Undefined if that needs a new producer id, and there is none. */

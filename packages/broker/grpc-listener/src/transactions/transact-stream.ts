@@ -58,7 +58,12 @@ async function resultOf(call: TransactCall, request: TransactRequest): Promise<R
   if (asked.kind === 'init') await transactions.findCoordinator(call.caller, transactionalId);
   const { outcome: result, ...identity } = await (asked.kind === 'init'
     ? transactions.init(call.caller, { ...producer, timeoutMs: asked.value.timeoutMs })
-    : transactions.end(call.caller, { ...producer, commit: asked.value.commit, raisesEpoch: true }));
+    : transactions.end(call.caller, {
+        ...producer,
+        commit: asked.value.commit,
+        awaitsMarkers: asked.value.awaitMarkers,
+        raisesEpoch: true,
+      }));
   return result.code === ErrorCode.NONE
     ? { ...nothing, ...identity, idExpirationMs: transactions.idExpirationMs }
     : refusal(call, result, transactionalId, 'transactions');

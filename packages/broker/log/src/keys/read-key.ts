@@ -3,6 +3,7 @@ import { type KeyHash, keyHashOf, type NewRecord } from '@ottla/record-batch';
 import { KEY_PAGE_BYTES_MAX, KEY_PAGE_RECORDS_MAX } from '../limits.ts';
 import type { KeyIndex } from './key-index.ts';
 import { type KeyRecord, KeyRecords } from './key-records.ts';
+import { firstUndecided, type OwnTransaction } from './undecided-record.ts';
 
 export interface KeyRead {
   readonly key: Uint8Array;
@@ -12,6 +13,8 @@ export interface KeyRead {
   readonly backwards: boolean;
   readonly recordsMax: number;
   readonly readsCommitted: boolean;
+  /** The records of this open transaction count as committed. */
+  readonly transaction?: OwnTransaction | undefined;
 }
 
 export interface KeyPage {
@@ -25,6 +28,8 @@ export interface KeyPage {
   readonly endOffset: number;
   /** Whether the key has a record at `endOffset` whose transaction may still be open. */
   readonly isBlocked: boolean;
+  /** The producer of that record. */
+  readonly blockingProducerId: number | undefined;
 }
 
 /** Reads below the current end of the index. Throws a `KeyIndexError`, or the error of a disk or bucket. */
@@ -34,10 +39,11 @@ export async function readKey(index: KeyIndex, read: KeyRead): Promise<KeyPage> 
   for (;;) {
     const indexEnd = index.endOffset;
     const unstableOffset = log.firstUnstableOffset;
-    const endOffset = read.readsCommitted ? await stableEndOf(index, key) : indexEnd;
+    const undecided = read.readsCommitted ? await firstUndecided(index, key, read.transaction) : undefined;
+    const endOffset = undecided?.offset ?? indexEnd;
     const found = await readRange(index, key, { ...read, endOffset: Math.min(read.endOffset, endOffset) });
     index.ensureCurrent();
-    const page = { ...found, endOffset, isBlocked: endOffset < indexEnd };
+    const page = { ...found, endOffset, isBlocked: undecided !== undefined, blockingProducerId: undecided?.producerId };
     if (found.records.length > 0 || !log.settings.compacted || read.endOffset <= endOffset) return page;
     // The key had offset 5 when the read began. If 9 was written since and compaction has removed 5, "no record" was never true.
     for (const { committedEnd } = index; index.endOffset < committedEnd; ) await index.advance();
@@ -58,27 +64,6 @@ export function keyRecordBytes({ value, headers = [] }: Pick<NewRecord, 'value' 
     (sum, one) => sum + 10 + 3 * one.key.length + (one.value?.length ?? 0),
     40 + (value?.length ?? 0),
   );
-}
-
-/**
- * The last stable offset of one key: its first transactional record from the partition's last stable offset on. So an open transaction
- * of other keys does not hide the appends of this one.
- */
-async function stableEndOf(index: KeyIndex, key: KeyHash): Promise<number> {
-  const { endOffset } = index;
-  const { log, records } = index.source;
-  const unstableOffset = log.firstUnstableOffset ?? endOffset;
-  if (unstableOffset >= endOffset) return endOffset;
-  const startOffset = Math.max(unstableOffset, records.startOffset);
-  const [row] = await index.find({
-    key,
-    startOffset,
-    endOffset,
-    backwards: false,
-    rowsMax: 1,
-    onlyTransactional: true,
-  });
-  return row?.offset ?? endOffset;
 }
 
 async function readRange(

@@ -68,6 +68,11 @@ export class ProducerStates {
   #hasForgotten = false;
   /** For producers without a state: the rejected batch that must be sent again first. Undefined if there is none. */
   #refused: Map<number, RefusedBatch> | undefined;
+  #markerCount = 0;
+
+  get markerCount(): number {
+    return this.#markerCount;
+  }
 
   get count(): number {
     return this.#entries.size;
@@ -94,6 +99,12 @@ export class ProducerStates {
     const open = this.firstOpenTransaction;
     const ending = this.#ending?.firstOffsetAt(highWatermark);
     return ending === undefined ? open : Math.min(ending, open ?? ending);
+  }
+
+  isUndecided(producerId: number, offset: number, highWatermark: number): boolean {
+    if (offset >= (this.#open.get(producerId) ?? Infinity)) return true;
+    const ended = this.#entries.get(producerId)?.ended;
+    return ended !== undefined && offset >= ended.startOffset && ended.markerOffset >= highWatermark;
   }
 
   /** Deleted batches may have ended the open transactions. Those that go on are opened again by their next batch. */
@@ -192,6 +203,7 @@ export class ProducerStates {
 
   /** Updates the state with a marker. Returns the first offset of the transaction that it ends, or undefined. */
   noteMarker(marker: TransactionMarker, nowMs: number): number | undefined {
+    this.#markerCount += 1;
     if (marker.producerId === resetProducerId) {
       this.#entries = noEntries;
       this.#open = noneOpen;
@@ -205,6 +217,7 @@ export class ProducerStates {
     entry.transactionStart = -1;
     this.#open.delete(marker.producerId);
     if (start < 0) return undefined;
+    entry.ended = { startOffset: start, markerOffset: marker.offset };
     this.#ending ??= new EndingTransactions();
     this.#ending.add(start, marker.offset);
     return start;

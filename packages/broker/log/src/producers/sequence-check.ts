@@ -62,6 +62,8 @@ export interface ProducerEntry {
   /** Wall time of the last append of records or of a marker. */
   lastSeenMs: number;
   batches: KnownBatch[];
+  /** The last transaction with a marker. Snapshots lack it: a leader serves keys only when all that it has recovered is committed. */
+  ended?: { readonly startOffset: number; readonly markerOffset: number };
 }
 
 export const next: SequenceVerdict = Object.freeze({ kind: 'next' });

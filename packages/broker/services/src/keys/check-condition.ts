@@ -1,16 +1,10 @@
 /** Compares the condition of an append with the committed records of its key. */
-import { ErrorCode } from '@ottla/base';
-import { type KeyIndex, type KeyRecord, readKey } from '@ottla/log';
+import { ErrorCode, outcome } from '@ottla/base';
+import { type KeyIndex, readKey } from '@ottla/log';
 import { type KeyHash, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
 import { appendedKeysBytesMax, appendIdBytesMax, keyAppendsPerRequestMax } from '../limits.ts';
-import {
-  appendIdHeader,
-  type KeyAppend,
-  type KeyAppendResult,
-  KeyRefusal,
-  keyFailure,
-  noPosition,
-} from './keys-types.ts';
+import { type KeyAppend, type KeyAppendResult, KeyRefusal, noPosition } from './keys-types.ts';
+import { mayLackRecords, repetitionAfterExpected, repetitionInWindow } from './repetitions.ts';
 
 /** Throws a `KeyRefusal` if a request is too large. */
 export function checkRequestSize(appends: readonly KeyAppend[]): void {
@@ -28,7 +22,7 @@ export function checkRequestSize(appends: readonly KeyAppend[]): void {
 /** Why an append is invalid; undefined if it is valid. */
 export function appendProblem({ expectedPosition, records, id }: KeyAppend): string | undefined {
   if (expectedPosition === undefined || expectedPosition < noPosition)
-    return "An append needs expected_position: the position of the key's last record, or -1 if the key must be new.";
+    return "An append needs expected_position, either in its terms or without terms: the position of the key's last record, or -1 if the key must be new.";
   if (records.length === 0) return 'An append needs at least one record.';
   if (id.length > appendIdBytesMax) return `The id of an append has at most ${appendIdBytesMax} bytes.`;
   const hasValidTimes = records.every(({ timestampMs }) => timestampMs >= 0 && timestampMs <= TIMESTAMP_MS_MAX);
@@ -42,10 +36,10 @@ export function appendProblem({ expectedPosition, records, id }: KeyAppend): str
 export function holdsByIndex(
   index: KeyIndex,
   key: KeyHash,
-  { expectedPosition }: KeyAppend,
+  { expectedPosition, deduplication }: KeyAppend,
 ): boolean | Promise<boolean> {
   const { log, records } = index.source;
-  if (log.firstUnstableOffset !== undefined) return false;
+  if (log.firstUnstableOffset !== undefined || (deduplication?.windowMs ?? 0) > 0) return false;
   const startOffset = Math.max(records.startOffset, expectedPosition ?? 0);
   const rows = index.find({ key, startOffset, endOffset: index.endOffset, backwards: true, rowsMax: 1 });
   const holds = ([last]: Awaited<typeof rows>): boolean => {
@@ -59,7 +53,7 @@ export function holdsByIndex(
 
 /** The result of an append that must not be written; undefined if its condition holds. */
 export async function checkByRecords(index: KeyIndex, append: KeyAppend): Promise<KeyAppendResult | undefined> {
-  const { key, expectedPosition = noPosition, isFirstAttempt } = append;
+  const { key, expectedPosition = noPosition, isFirstAttempt, transaction } = append;
   const page = await readKey(index, {
     key,
     startOffset: 0,
@@ -67,45 +61,21 @@ export async function checkByRecords(index: KeyIndex, append: KeyAppend): Promis
     backwards: true,
     recordsMax: 1,
     readsCommitted: true,
+    transaction,
   });
   const position = page.records[0]?.offset ?? noPosition;
+  // The search follows the read of the position. In the other order, it would miss a transaction that commits in between.
+  const duplicate = await repetitionInWindow(index, append);
+  if (duplicate !== undefined) return duplicate;
   if (position === expectedPosition && !page.isBlocked) return undefined;
-  const stored = isFirstAttempt ? undefined : await positionOfRepeated(index, append);
-  if (stored !== undefined) return { kind: 'repeated', position: stored };
-  if (page.isBlocked) return inTransaction;
-  const { log, records } = index.source;
-  const mayBeRemoved = log.settings.compacted || log.compactedOffset > 0 || records.startOffset > expectedPosition + 1;
+  const repeated = isFirstAttempt ? undefined : await repetitionAfterExpected(index, append);
+  if (repeated !== undefined) return repeated;
+  if (page.isBlocked) return { kind: 'held', position, outcome: inTransaction };
+  const mayBeRemoved = append.deduplication === undefined && mayLackRecords(index, expectedPosition + 1);
   return { kind: 'conflict', position, mayBeCommitted: !isFirstAttempt && (mayBeRemoved || append.id.length === 0) };
 }
 
-const inTransaction = keyFailure(
+const inTransaction = outcome(
   ErrorCode.CONCURRENT_TRANSACTIONS,
   'The position of the key depends on a transaction that is still open; try again when it has ended.',
 );
-
-/** If an earlier attempt was stored, its records are the first ones of the key after the expected position. */
-async function positionOfRepeated(index: KeyIndex, append: KeyAppend): Promise<number | undefined> {
-  const { key, id, expectedPosition = noPosition } = append;
-  let startOffset = expectedPosition + 1;
-  for (let recordsMax = append.records.length; recordsMax > 0 && id.length > 0; ) {
-    const { records } = await readKey(index, {
-      key,
-      startOffset,
-      endOffset: Infinity,
-      backwards: false,
-      recordsMax,
-      readsCommitted: true,
-    });
-    const own = records.find((record) => hasId(record, id));
-    const last = records.at(-1);
-    if (own !== undefined || last === undefined) return own?.offset;
-    startOffset = last.offset + 1;
-    recordsMax -= records.length;
-  }
-  return undefined;
-}
-
-function hasId({ headers }: KeyRecord, id: Uint8Array): boolean {
-  const { key, value } = headers.at(-1) ?? {};
-  return key === appendIdHeader && value?.length === id.length && value.every((byte, at) => byte === id[at]);
-}

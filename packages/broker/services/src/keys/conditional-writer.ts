@@ -10,15 +10,17 @@
  */
 
 import { nodeCaller } from '@ottla/admission';
-import { ErrorCode, outcome, type Platform } from '@ottla/base';
+import { ErrorCode, outcome, type Platform, type ProducerId } from '@ottla/base';
 import { type KeyIndex, keyRecordBytes } from '@ottla/log';
 import { AppendQueue, topicWithId } from '@ottla/partitions';
 import { batchHeaderBytes, type KeyHash, noHeaders, RecordBatchBuilder } from '@ottla/record-batch';
 import { produceWaitMsMax, sharedBatchBytesMax } from '../limits.ts';
 import type { ProduceService } from '../produce/produce-service.ts';
 import type { ProduceResult } from '../produce/produce-types.ts';
+import type { WritePass } from '../transactions/write-gate.ts';
 import type { IndexedPartition } from './indexed-partition.ts';
-import { appendIdHeader, type KeyAppend, type KeyAppendResult, KeyRefusal } from './keys-types.ts';
+import { appendIdHeader, appendStampHeader, type KeyAppend, type KeyAppendResult, KeyRefusal } from './keys-types.ts';
+import { identifyingHeaders } from './repetitions.ts';
 
 export interface WriterContext extends Pick<Platform, 'compression' | 'crc32c' | 'timers'> {
   readonly produce: ProduceService;
@@ -30,6 +32,16 @@ interface CheckedAppend {
   readonly key: KeyHash;
   readonly index: KeyIndex;
   readonly checkedEnd: number;
+  /** For an append in a transaction. */
+  readonly pass: WritePass | undefined;
+}
+
+/** The state of the log that a round has seen. */
+interface Round {
+  readonly index: KeyIndex;
+  readonly leaderEpoch: number;
+  /** `#recordOffsets` at the beginning, plus the records that the round has appended. */
+  recordOffsets: number;
 }
 
 interface Waiting {
@@ -77,18 +89,27 @@ export class ConditionalWriter {
     const refusal = partition.refusalOf('client', 'all');
     if (refusal !== undefined) throw new KeyRefusal(refusal.errorCode, refusal.message);
     // Other producers are not held while a replica is silent, or while the index is far behind.
-    await indexed.committed(() => endOffset);
+    await indexed.committed(endOffset);
     await indexed.caughtUp();
     const release = await partition.appendQueue.hold();
     try {
-      await indexed.committed(() => partition.log.endOffset);
-      const index = await indexed.caughtUp();
-      let logEnd = index.endOffset;
-      for (const group of this.#grouped(await this.#takeUnchanged(index)))
-        logEnd = await this.#store(group, index, logEnd);
+      const { leaderEpoch } = partition;
+      const recordOffsets = this.#recordOffsets;
+      await indexed.committed(partition.log.endOffset);
+      const round = { index: await indexed.caughtUp(), leaderEpoch, recordOffsets };
+      for (const group of this.#grouped(await this.#takeUnchanged(round.index))) await this.#store(group, round);
     } finally {
       release();
     }
+  }
+
+  /**
+   * Changes with each append except a marker. Markers do not use the append queue, and a busy partition gets some in most rounds. They cannot
+   * break a condition, which holds only if no other transaction has an undecided record of the key.
+   */
+  get #recordOffsets(): number {
+    const { log } = this.#indexed.partition;
+    return log.endOffset - log.producers.markerCount;
   }
 
   async #takeUnchanged(index: KeyIndex): Promise<Waiting[]> {
@@ -118,7 +139,8 @@ export class ConditionalWriter {
     const groups: Waiting[][] = [];
     let groupBytes = Infinity;
     for (const waiting of taken) {
-      const { bytes } = waiting;
+      // A batch has one producer, so an append in a transaction fills one.
+      const bytes = waiting.checked.pass === undefined ? waiting.bytes : Infinity;
       if (groupBytes + bytes > bytesMax) {
         groups.push([]);
         groupBytes = 0;
@@ -129,10 +151,14 @@ export class ConditionalWriter {
     return groups;
   }
 
-  /** Appends one batch if the log still ends at `logEnd`; markers do not use the append queue. Resolves with the end after it. */
-  async #store(group: readonly Waiting[], index: KeyIndex, logEnd: number): Promise<number> {
-    const { topicId, index: partition, log } = this.#indexed.partition;
-    const guard = { queue: new AppendQueue(), holds: () => index.isCurrent && log.endOffset === logEnd };
+  /** Appends one batch, if the log has no record that the round has not seen. */
+  async #store(group: readonly Waiting[], round: Round): Promise<void> {
+    const { topicId, index: partition } = this.#indexed.partition;
+    const holds = (): boolean =>
+      round.index.isCurrent &&
+      this.#indexed.partition.leaderEpoch === round.leaderEpoch &&
+      this.#recordOffsets === round.recordOffsets;
+    const guard = { queue: new AppendQueue(), pass: group[0]?.checked.pass, holds };
     const partitions = [{ topic: topicWithId(topicId), partition, batches: this.#batchOf(group) }];
     const request = {
       acks: 'all',
@@ -150,13 +176,11 @@ export class ConditionalWriter {
     });
     if (!guard.queue.isFree) (await guard.queue.hold())();
     const [refusal] = refusals;
-    if (refusal === undefined) return group.reduce((end, { checked }) => end + checked.append.records.length, logEnd);
-    let end = logEnd;
-    if (!guard.holds()) for (const { resolve } of group) resolve(undefined);
+    if (refusal === undefined) for (const { checked } of group) round.recordOffsets += checked.append.records.length;
+    else if (!holds()) for (const { resolve } of group) resolve(undefined);
     else if (group.length === 1) finish(group, refusal);
     // A record that fails the topic's validation must not fail the appends of other clients.
-    else for (const waiting of group) end = await this.#store([waiting], index, end);
-    return end;
+    else for (const waiting of group) await this.#store([waiting], round);
   }
 
   /** The responses leave in the next turn. The index reads the batch after that, while the writers prepare their next appends. */
@@ -168,7 +192,10 @@ export class ConditionalWriter {
 
   #batchOf(group: readonly Waiting[]): Uint8Array {
     const expectedBytes = group.reduce((sum, { bytes }) => sum + bytes, batchHeaderBytes);
-    const builder = new RecordBatchBuilder({ expectedBytes });
+    const transaction = group[0]?.checked.append.transaction;
+    const builder = new RecordBatchBuilder({ expectedBytes, transactional: transaction !== undefined });
+    if (transaction !== undefined)
+      builder.setProducer({ ...transaction, producerId: transaction.producerId as ProducerId });
     for (const { checked } of group) {
       const { key, records, id } = checked.append;
       for (const [at, { value, timestampMs, headers = noHeaders }] of records.entries()) {
@@ -177,7 +204,7 @@ export class ConditionalWriter {
           key,
           value,
           timestampMs,
-          headers: hasId ? [...headers, { key: appendIdHeader, value: id }] : headers,
+          headers: hasId ? [...headers, ...identifyingHeaders(checked.append)] : headers,
         });
       }
     }
@@ -186,10 +213,10 @@ export class ConditionalWriter {
 }
 
 /** The approximate size of an append in a batch. It is never too low. */
-export function appendBytes({ key, records, id }: KeyAppend): number {
+export function appendBytes({ key, records, id, deduplication }: KeyAppend): number {
   return records.reduce(
     (sum, record) => sum + key.length + keyRecordBytes(record),
-    appendIdHeader.length + id.length + 4,
+    appendIdHeader.length + id.length + 4 + (deduplication === undefined ? 0 : appendStampHeader.length + 28),
   );
 }
 

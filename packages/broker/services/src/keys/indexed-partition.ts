@@ -82,10 +82,10 @@ export class IndexedPartition {
     return index;
   }
 
-  /** Resolves when the high watermark has reached an offset, which may rise meanwhile. */
-  async committed(endOffset: () => number): Promise<void> {
+  /** Resolves when the high watermark has reached an offset. */
+  async committed(endOffset: number): Promise<void> {
     const { partition } = this;
-    const isOver = (): boolean => !partition.isLeader || partition.highWatermark >= endOffset();
+    const isOver = (): boolean => !partition.isLeader || partition.highWatermark >= endOffset;
     if (!isOver()) {
       let resolve = (): void => undefined;
       const reached = new Promise<void>((done) => (resolve = done));

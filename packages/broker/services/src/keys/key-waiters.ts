@@ -2,34 +2,40 @@ import type { KeyIndex } from '@ottla/log';
 import type { Cancel, ReadWaiter } from '@ottla/partitions';
 import type { IndexedPartition } from './indexed-partition.ts';
 
+interface KeyWaiter {
+  readonly wake: () => void;
+  /** Whether the transaction that stopped the read is still undecided. */
+  readonly isBlocked: () => boolean;
+}
+
 /** The reads that wait for a key of one partition. The index reads new records once, and only the readers of their keys are woken. */
 export class KeyWaiters implements ReadWaiter {
   readonly #indexed: IndexedPartition;
-  /** By the hash of their key; `transaction` has those that wait for the last stable offset. No set is empty. */
-  readonly #waiters = new Map<number | 'transaction', Set<() => void>>();
+  /** By the hash of their key; `transaction` has those that wait for the end of one. No set is empty. */
+  readonly #waiters = new Map<number | 'transaction', Set<KeyWaiter>>();
 
   constructor(indexed: IndexedPartition) {
     this.#indexed = indexed;
   }
 
   /** Calls `wake` until the wait is cancelled, perhaps without a reason, and never during this call. */
-  add(index: KeyIndex, event: number | 'transaction', wake: () => void): Cancel {
+  add(index: KeyIndex, event: number | 'transaction', waiter: KeyWaiter): Cancel {
     const { partition } = this.#indexed;
     const waiters = this.#waiters.get(event) ?? new Set();
-    this.#waiters.set(event, waiters.add(wake));
+    this.#waiters.set(event, waiters.add(waiter));
     index.onRow ??= (hash) => this.#wake(hash);
     partition.watch(this);
     if (index.needsAdvance) this.#scan();
     return () => {
-      if (waiters.delete(wake) && waiters.size === 0) this.#waiters.delete(event);
+      if (waiters.delete(waiter) && waiters.size === 0) this.#waiters.delete(event);
       if (this.#waiters.size > 0) return;
       index.onRow = undefined;
       partition.unwatch(this);
     };
   }
 
-  moreBytes(_bytes: number, stableBytes: number): void {
-    if (stableBytes > 0) this.#wake('transaction');
+  moreBytes(): void {
+    for (const { wake, isBlocked } of this.#waiters.get('transaction') ?? []) if (!isBlocked()) wake();
     this.#scan();
   }
 
@@ -46,6 +52,6 @@ export class KeyWaiters implements ReadWaiter {
   }
 
   #wake(event: number | 'transaction'): void {
-    for (const wake of this.#waiters.get(event) ?? []) wake();
+    for (const { wake } of this.#waiters.get(event) ?? []) wake();
   }
 }

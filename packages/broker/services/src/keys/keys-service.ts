@@ -1,11 +1,12 @@
-import type { Admission } from '@ottla/admission';
 import { Budget, type CancelSignal, ErrorCode } from '@ottla/base';
 import { type KeyIndex, readKey } from '@ottla/log';
 import type { Caller } from '@ottla/login';
-import { type MetadataAccess, partitionOf } from '@ottla/metadata-core';
+import { partitionOf } from '@ottla/metadata-core';
 import { type Cancel, findPermitted, type Partition, type Purgatory, topicDenial } from '@ottla/partitions';
 import { keyHashOf } from '@ottla/record-batch';
 import { conditionChecksMax, fetchWaitMsMax, keyReadsMax } from '../limits.ts';
+import type { WritePass } from '../transactions/write-gate.ts';
+import { attemptInTransaction, checkTransactions, type TermsContext, termsProblem } from './append-terms.ts';
 import { appendProblem, checkByRecords, checkRequestSize, holdsByIndex } from './check-condition.ts';
 import { type KeyedReplica, KeyIndexes, type KeyIndexesContext } from './key-indexes.ts';
 import {
@@ -19,9 +20,7 @@ import {
   keyFailure,
 } from './keys-types.ts';
 
-interface KeysContext extends KeyIndexesContext {
-  readonly metadata: MetadataAccess;
-  readonly admission: Admission;
+interface KeysContext extends KeyIndexesContext, TermsContext {
   readonly waiting: Purgatory;
   /** Whether this broker is cut off from the metadata. */
   readonly isSilent: () => boolean;
@@ -54,17 +53,18 @@ export class KeysService {
         const { partition } = indexed;
         if (request.startOffset > partition.log.endOffset) await this.#refuseFutureOffset(partition);
         const index = await indexed.caughtUp();
-        const unstableOffset = partition.log.firstUnstableOffset;
         const page = await this.#inTurn(index, () => readKey(index, request));
         if (page.records.length > 0 || clock.monotonicMs() >= untilMs || signal?.aborted === true)
           return { kind: 'page', ...page, logStartOffset: partition.records.startOffset };
         const key = keyHashOf(request.key);
-        const isUnchanged = page.isBlocked
-          ? partition.log.firstUnstableOffset === unstableOffset
-          : index.isUnchangedSince(key, page.endOffset);
+        const { blockingProducerId: producerId, endOffset } = page;
+        const isBlocked = (): boolean =>
+          producerId !== undefined &&
+          partition.log.producers.isUndecided(producerId, endOffset, partition.highWatermark);
+        const isUnchanged = page.isBlocked ? isBlocked() : index.isUnchangedSince(key, endOffset);
         if (isUnchanged && partition.isLeader)
           await this.#wait(untilMs, signal, (wake) =>
-            waiters.add(index, page.isBlocked ? 'transaction' : key.hash, wake),
+            waiters.add(index, page.isBlocked ? 'transaction' : key.hash, { wake, isBlocked }),
           );
       }
     } catch (error) {
@@ -75,6 +75,7 @@ export class KeysService {
   /** One result for each append. They are independent of each other. */
   async append(caller: Caller, target: KeyPartition, appends: readonly KeyAppend[]): Promise<KeyAppendResult[]> {
     try {
+      checkTransactions(this.#context, caller, appends);
       const replica = await this.#replicaFor(caller, 'write', target);
       checkRequestSize(appends);
       const { partition } = replica.indexed;
@@ -94,18 +95,20 @@ export class KeysService {
     }
   }
 
-  async #appendOne({ indexed, writer }: KeyedReplica, first: KeyIndex, append: KeyAppend): Promise<KeyAppendResult> {
+  async #appendOne(replica: KeyedReplica, first: KeyIndex, append: KeyAppend): Promise<KeyAppendResult> {
+    const { indexed } = replica;
+    const { transaction } = append;
     const problem = appendProblem(append);
     if (problem !== undefined) return keyFailure(ErrorCode.INVALID_REQUEST, problem);
-    const key = keyHashOf(append.key);
+    const refusal = termsProblem(this.#context, indexed.partition, append);
+    if (refusal !== undefined) return keyFailure(refusal.code, refusal.message);
     try {
       for (let checks = 0; checks < conditionChecksMax; checks += 1) {
-        const index = checks === 0 ? first : await indexed.caughtUp();
-        const checkedEnd = index.endOffset;
-        const holds = holdsByIndex(index, key, append);
-        const refused =
-          holds === true || (await holds) ? undefined : await this.#inTurn(index, () => checkByRecords(index, append));
-        const result = refused ?? (await writer.write({ append, key, index, checkedEnd }));
+        const result = await (transaction === undefined
+          ? this.#attempt(replica, checks === 0 ? first : await indexed.caughtUp(), append)
+          : attemptInTransaction(this.#context, indexed.partition, transaction, async (pass) =>
+              this.#attempt(replica, await indexed.caughtUp(), append, pass),
+            ));
         if (result !== undefined) return result;
       }
       return keyFailure(
@@ -115,6 +118,21 @@ export class KeysService {
     } catch (error) {
       return failureOf(error);
     }
+  }
+
+  /** Resolves with undefined if the key has changed between the check and the write. */
+  async #attempt(
+    { writer }: KeyedReplica,
+    index: KeyIndex,
+    append: KeyAppend,
+    pass?: WritePass,
+  ): Promise<KeyAppendResult | undefined> {
+    const key = keyHashOf(append.key);
+    const checkedEnd = index.endOffset;
+    const holds = holdsByIndex(index, key, append);
+    const refused =
+      holds === true || (await holds) ? undefined : await this.#inTurn(index, () => checkByRecords(index, append));
+    return refused ?? (await writer.write({ append, key, index, checkedEnd, pass }));
   }
 
   async #replicaFor(caller: Caller, operation: 'read' | 'write', target: KeyPartition): Promise<KeyedReplica> {

@@ -10,6 +10,9 @@ export const noPosition = -1;
 /** The last header of the last record of a conditional append. It is in the log, so each later leader recognises a repetition. */
 export const appendIdHeader = 'ottla-append-id';
 
+/** The header before it, if the append is deduplicated: `TIME:RECORDS`. Timestamps cannot end a window, because writers choose them. */
+export const appendStampHeader = 'ottla-append-stamp';
+
 export interface KeyPartition {
   readonly topic: TopicReference;
   readonly lifeId?: string | undefined;
@@ -38,11 +41,22 @@ export interface KeyAppend {
   /** Empty: none. */
   readonly id: Uint8Array;
   readonly isFirstAttempt: boolean;
+  readonly transaction?: AppendTransaction | undefined;
+  /** `nowMs` is the wall time at which the append arrived. */
+  readonly deduplication?: { readonly windowMs: number; readonly nowMs: number } | undefined;
+}
+
+export interface AppendTransaction {
+  readonly transactionalId: string;
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  readonly baseSequence: number;
 }
 
 export type KeyAppendResult =
   | KeyFailure
   | { readonly kind: 'appended' | 'repeated'; readonly position: number }
+  | { readonly kind: 'held' | 'idReused'; readonly position: number; readonly outcome: ProtocolOutcome }
   | { readonly kind: 'conflict'; readonly position: number; readonly mayBeCommitted: boolean };
 
 /** Ends a request by key with an error of the protocol, before anything is appended. */

@@ -134,7 +134,8 @@ export class ProduceService {
     if (batches === undefined) return failure(ErrorCode.INVALID_RECORD);
     const refusal = this.#refusalBeforeChecks(request, partition, batches);
     if (refusal !== undefined) return noteRefused(partition, batches, refusal);
-    if (isTransactional(batches)) return this.#appendInTransaction(call, partition, batches);
+    if (isTransactional(batches) && request.guard?.pass === undefined)
+      return this.#appendInTransaction(call, partition, batches);
     const checked = checkBatch(this.#context, partition, batches);
     const queue = request.guard?.queue ?? partition.appendQueue;
     delayed.beginWait(slot, partition, request.acks);
@@ -209,7 +210,7 @@ export class ProduceService {
 
 /** The verdicts on the batch itself, of its transaction and of its condition, at the moment of the append. */
 function faultInTurn(request: ProduceRequest, partition: Partition, batch: ReadyBatch): ProduceResult | undefined {
-  const { refusal = ErrorCode.NONE } = batch;
+  const refusal = batch.refusal ?? request.guard?.pass?.use() ?? ErrorCode.NONE;
   if (refusal !== ErrorCode.NONE) return failure(refusal, gateMessages.get(refusal));
   const { prepared, schemaFault } = batch.checked;
   const fault = prepared === undefined ? undefined : faultOf(prepared);
@@ -231,7 +232,7 @@ const noTransactionalId = {
 };
 
 /** The causes that the usual sentence of the code does not name. */
-const gateMessages: ReadonlyMap<ErrorCode, string> = new Map([
+export const gateMessages: ReadonlyMap<ErrorCode, string> = new Map([
   [ErrorCode.NOT_ENOUGH_REPLICAS, 'The coordinator of the transaction has not confirmed the write; send it again.'],
   [ErrorCode.TRANSACTION_ABORTABLE, 'The partition does not belong to an open transaction of this producer.'],
   [ErrorCode.POLICY_VIOLATION, 'The coordinator of the transaction has no memory for more partitions.'],

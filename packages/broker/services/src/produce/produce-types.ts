@@ -2,6 +2,7 @@ import type { BufferRef, ErrorCode } from '@ottla/base';
 import type { TopicReference } from '@ottla/metadata-core';
 import type { Acks, AppendQueue, CurrentLeader } from '@ottla/partitions';
 import type { RecordFault } from '@ottla/registry';
+import type { WritePass } from '../transactions/write-gate.ts';
 
 /** Batches for several partitions, one for each. */
 export interface ProduceRequest {
@@ -18,9 +19,9 @@ export interface ProduceRequest {
   readonly bufferRef?: BufferRef | undefined;
   /**
    * For a caller that holds the append queue of the request's only partition. The batch waits in `queue` instead, and is refused unless
-   * `holds` is true in the step of its append.
+   * `holds` is true in the step of its append. For a batch of a transaction, the caller has checked the rights and brings the pass.
    */
-  readonly guard?: { readonly queue: AppendQueue; holds(): boolean };
+  readonly guard?: { readonly queue: AppendQueue; readonly pass?: WritePass | undefined; holds(): boolean };
 }
 
 /** One batch for one partition. The caller must not change the bytes afterwards. */

@@ -355,10 +355,12 @@ export {
   jobsService,
 } from './jobs.ts';
 export {
+  AppendTerms,
   AppendToKeysRequest,
   AppendToKeysResponse,
   ConditionalAppend,
   ConditionalAppendResult,
+  KeyTransaction,
   KeyedPartition,
   KeyedRecord,
   NewKeyedRecord,

@@ -97,6 +97,8 @@ export interface ReadKeyRequest {
   readonly readUncommitted: boolean;
   /** How long the server may wait if the range has no record yet, in milliseconds. */
   readonly maxWaitMs: number;
+  /** The records of this open transaction count as committed. */
+  readonly transaction?: KeyTransaction | undefined;
 }
 
 /** Encodes and decodes {@link ReadKeyRequest}. */
@@ -107,6 +109,12 @@ export const ReadKeyRequest: MessageCodec<ReadKeyRequest> = {
 };
 
 export function writeReadKeyRequest(writer: ProtoWriter, message: ReadKeyRequest): void {
+  if (message.transaction !== undefined) {
+    const mark10 = writer.written;
+    writeKeyTransaction(writer, message.transaction);
+    writer.lengthSince(mark10);
+    writer.tag(82);
+  }
   if (message.maxWaitMs !== 0) {
     writer.int32(message.maxWaitMs);
     writer.tag(72);
@@ -163,6 +171,7 @@ export function readReadKeyRequest(reader: ProtoReader): ReadKeyRequest {
   let maxRecords: number = 0;
   let readUncommitted: boolean = false;
   let maxWaitMs: number = 0;
+  let transaction: KeyTransaction | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -196,11 +205,68 @@ export function readReadKeyRequest(reader: ProtoReader): ReadKeyRequest {
       case 72:
         maxWaitMs = reader.int32();
         break;
+      case 82: {
+        const outer = reader.enter();
+        transaction = readKeyTransaction(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { correlationId, target, key, startOffset, endOffset, backwards, maxRecords, readUncommitted, maxWaitMs };
+  return { correlationId, target, key, startOffset, endOffset, backwards, maxRecords, readUncommitted, maxWaitMs, transaction };
+}
+
+/** A transaction of the service Transactions. */
+export interface KeyTransaction {
+  readonly transactionalId: string;
+  readonly producerId: number;
+  readonly producerEpoch: number;
+}
+
+/** Encodes and decodes {@link KeyTransaction}. */
+export const KeyTransaction: MessageCodec<KeyTransaction> = {
+  encode: (message) => encodeWith(message, writeKeyTransaction, 0),
+  decode: (bytes) => readKeyTransaction(new ProtoReader(bytes)),
+};
+
+export function writeKeyTransaction(writer: ProtoWriter, message: KeyTransaction): void {
+  if (message.producerEpoch !== 0) {
+    writer.int32(message.producerEpoch);
+    writer.tag(24);
+  }
+  if (message.producerId !== 0) {
+    writer.int64(message.producerId);
+    writer.tag(16);
+  }
+  if (message.transactionalId !== '') {
+    writer.string(message.transactionalId);
+    writer.tag(10);
+  }
+}
+
+export function readKeyTransaction(reader: ProtoReader): KeyTransaction {
+  let transactionalId: string = '';
+  let producerId: number = 0;
+  let producerEpoch: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        transactionalId = reader.string();
+        break;
+      case 16:
+        producerId = reader.int64();
+        break;
+      case 24:
+        producerEpoch = reader.int32();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { transactionalId, producerId, producerEpoch };
 }
 
 /** The message ReadKeyResponse. */
@@ -462,7 +528,7 @@ export function readAppendToKeysRequest(reader: ProtoReader): AppendToKeysReques
 /** Records of one key, of which all or none are stored. */
 export interface ConditionalAppend {
   readonly key: Uint8Array;
-  /** The position that the key must have; -1 if it must have no record. Absent: INVALID_REQUEST. */
+  /** The position that the key must have; -1 if it must have no record. Exactly one of this field and `terms` must be set. */
   readonly expectedPosition?: number | undefined;
   /** At least one. Together they must fit into `max.message.bytes`. */
   readonly records: readonly NewKeyedRecord[];
@@ -473,6 +539,8 @@ export interface ConditionalAppend {
   readonly id: Uint8Array;
   /** The append was never sent before. This saves the search for its id. */
   readonly firstAttempt: boolean;
+  /** Needs feature level 11. It replaces expected_position, so that a node that does not know it responds with INVALID_REQUEST. */
+  readonly terms?: AppendTerms | undefined;
 }
 
 /** Encodes and decodes {@link ConditionalAppend}. */
@@ -483,6 +551,12 @@ export const ConditionalAppend: MessageCodec<ConditionalAppend> = {
 };
 
 export function writeConditionalAppend(writer: ProtoWriter, message: ConditionalAppend): void {
+  if (message.terms !== undefined) {
+    const mark6 = writer.written;
+    writeAppendTerms(writer, message.terms);
+    writer.lengthSince(mark6);
+    writer.tag(50);
+  }
   if (message.firstAttempt) {
     writer.bool(message.firstAttempt);
     writer.tag(40);
@@ -521,6 +595,7 @@ export function readConditionalAppend(reader: ProtoReader): ConditionalAppend {
   const records: NewKeyedRecord[] = [];
   let id: Uint8Array = noBytes;
   let firstAttempt: boolean = false;
+  let terms: AppendTerms | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -543,11 +618,93 @@ export function readConditionalAppend(reader: ProtoReader): ConditionalAppend {
       case 40:
         firstAttempt = reader.bool();
         break;
+      case 50: {
+        const outer = reader.enter();
+        terms = readAppendTerms(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { key, expectedPosition, records, id, firstAttempt };
+  return { key, expectedPosition, records, id, firstAttempt, terms };
+}
+
+/** The condition of an append in a transaction, or with deduplication. */
+export interface AppendTerms {
+  /** As in ConditionalAppend. Absent: INVALID_REQUEST. */
+  readonly expectedPosition?: number | undefined;
+  /** The records count only if it commits. Until it ends, it holds the key: no other conditional append of the key is stored. */
+  readonly transaction?: KeyTransaction | undefined;
+  /**
+   * In a transaction: the producer's next sequence number in the partition. No other write of it may be in flight there. The records use
+   * up their numbers unless the result is an error, a conflict or a duplicate.
+   */
+  readonly baseSequence: number;
+  /**
+   * The append is a duplicate if the key got one with this field and this id less than so many milliseconds ago, whatever position is
+   * expected. The last record stores the leader's time and the number of records in the header `ottla-append-stamp`, as in
+   * `1700000000000:2`. 0 only stores that header, for a writer that has searched the history itself.
+   */
+  readonly deduplicateMs?: number | undefined;
+}
+
+/** Encodes and decodes {@link AppendTerms}. */
+export const AppendTerms: MessageCodec<AppendTerms> = {
+  encode: (message) => encodeWith(message, writeAppendTerms, 0),
+  decode: (bytes) => readAppendTerms(new ProtoReader(bytes)),
+};
+
+export function writeAppendTerms(writer: ProtoWriter, message: AppendTerms): void {
+  if (message.deduplicateMs !== undefined) {
+    writer.int64(message.deduplicateMs);
+    writer.tag(32);
+  }
+  if (message.baseSequence !== 0) {
+    writer.int32(message.baseSequence);
+    writer.tag(24);
+  }
+  if (message.transaction !== undefined) {
+    const mark2 = writer.written;
+    writeKeyTransaction(writer, message.transaction);
+    writer.lengthSince(mark2);
+    writer.tag(18);
+  }
+  if (message.expectedPosition !== undefined) {
+    writer.int64(message.expectedPosition);
+    writer.tag(8);
+  }
+}
+
+export function readAppendTerms(reader: ProtoReader): AppendTerms {
+  let expectedPosition: number | undefined;
+  let transaction: KeyTransaction | undefined;
+  let baseSequence: number = 0;
+  let deduplicateMs: number | undefined;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        expectedPosition = reader.int64();
+        break;
+      case 18: {
+        const outer = reader.enter();
+        transaction = readKeyTransaction(reader);
+        reader.leave(outer);
+        break;
+      }
+      case 24:
+        baseSequence = reader.int32();
+        break;
+      case 32:
+        deduplicateMs = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { expectedPosition, transaction, baseSequence, deduplicateMs };
 }
 
 /** A record to append. */
@@ -673,13 +830,17 @@ export interface ConditionalAppendResult {
   readonly conflict: boolean;
   /** The position of the last appended record; after a conflict, that of the key. */
   readonly position: number;
-  /** An earlier attempt with this id and this expected position has stored the records. */
+  /** An earlier append with this id has stored the records. Not set for an earlier attempt with the same transaction and sequence number. */
   readonly duplicate: boolean;
   /**
    * With an error: this attempt may have stored the records. With a conflict: an earlier attempt may have, because it had no id, or
    * because compaction or retention may have removed its records.
    */
   readonly mayBeStored: boolean;
+  /** With CONCURRENT_TRANSACTIONS: another open transaction holds the key. `position` is the one before its records. */
+  readonly held: boolean;
+  /** With INVALID_REQUEST: the append that ends at `position` has this id and other records. */
+  readonly idReused: boolean;
 }
 
 /** Encodes and decodes {@link ConditionalAppendResult}. */
@@ -689,6 +850,14 @@ export const ConditionalAppendResult: MessageCodec<ConditionalAppendResult> = {
 };
 
 export function writeConditionalAppendResult(writer: ProtoWriter, message: ConditionalAppendResult): void {
+  if (message.idReused) {
+    writer.bool(message.idReused);
+    writer.tag(56);
+  }
+  if (message.held) {
+    writer.bool(message.held);
+    writer.tag(48);
+  }
   if (message.mayBeStored) {
     writer.bool(message.mayBeStored);
     writer.tag(40);
@@ -719,6 +888,8 @@ export function readConditionalAppendResult(reader: ProtoReader): ConditionalApp
   let position: number = 0;
   let duplicate: boolean = false;
   let mayBeStored: boolean = false;
+  let held: boolean = false;
+  let idReused: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -740,11 +911,17 @@ export function readConditionalAppendResult(reader: ProtoReader): ConditionalApp
       case 40:
         mayBeStored = reader.bool();
         break;
+      case 48:
+        held = reader.bool();
+        break;
+      case 56:
+        idReused = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { error, conflict, position, duplicate, mayBeStored };
+  return { error, conflict, position, duplicate, mayBeStored, held, idReused };
 }
 
 /** The methods of the service ottla.v1.Keys. */

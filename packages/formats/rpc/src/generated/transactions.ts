@@ -153,6 +153,11 @@ export function readInitTransactions(reader: ProtoReader): InitTransactions {
 export interface EndTransaction {
   /** False aborts. */
   readonly commit: boolean;
+  /**
+   * Respond only when all partitions have the outcome, so that a following read by key has the records. Repeat the call after
+   * CONCURRENT_TRANSACTIONS.
+   */
+  readonly awaitMarkers?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link EndTransaction}. */
@@ -162,6 +167,10 @@ export const EndTransaction: MessageCodec<EndTransaction> = {
 };
 
 export function writeEndTransaction(writer: ProtoWriter, message: EndTransaction): void {
+  if (message.awaitMarkers !== undefined) {
+    writer.bool(message.awaitMarkers);
+    writer.tag(16);
+  }
   if (message.commit) {
     writer.bool(message.commit);
     writer.tag(8);
@@ -170,17 +179,21 @@ export function writeEndTransaction(writer: ProtoWriter, message: EndTransaction
 
 export function readEndTransaction(reader: ProtoReader): EndTransaction {
   let commit: boolean = false;
+  let awaitMarkers: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
       case 8:
         commit = reader.bool();
         break;
+      case 16:
+        awaitMarkers = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { commit };
+  return { commit, awaitMarkers };
 }
 
 /** The message TransactResponse. */

@@ -50,6 +50,7 @@ const capabilities = {
   jobOptions: { level: 10, words: 'Priorities, ids, results and limits of jobs' },
   restoredQueues: { level: 11, words: 'Queues and schedules that outlast the restore of their topic' },
   topicLives: { level: 11, words: 'Positions that are checked after a restore' },
+  appendTerms: { level: 11, words: 'Conditional appends in transactions or with deduplication' },
   declaredUses: { level: 11, words: 'Declared uses of topics' },
   retentionPauses: { level: 11, words: 'Pauses of retention' },
   logComparisons: { level: 11, words: 'Elections that compare the logs of replicas' },

@@ -17,6 +17,7 @@ import { type Bytes, type KeyFlags, keyBytes, keyCommand, lifeIdHelp, withKeyedT
 interface AppendFlags extends KeyFlags, ProduceSchemaFlags {
   readonly expected: number | 'none';
   readonly id?: string;
+  readonly deduplicate?: string;
   readonly file?: string;
   readonly delimiter: string;
   readonly raw?: boolean;
@@ -35,6 +36,7 @@ export function addRecordAppendCommand(record: Command): void {
     )
     .option('--life-id <id>', lifeIdHelp)
     .option('--id <text>', 'with the same id and the same --expected, a repetition stores nothing and succeeds')
+    .option('--deduplicate <duration>', 'recognise --id for this time, such as 24h, whatever --expected is')
     .option('--file <path>', 'read this file instead of standard input', pathOption('--file'))
     .option('--delimiter <text>', 'separator of records in the input', '\\n')
     .option('--raw', 'keep the exact bytes of the input: also \\r before a newline, and a byte-order mark')
@@ -56,6 +58,7 @@ function expectedFrom(text: string): number | 'none' {
 }
 
 async function append(name: string, typedKey: string, typed: readonly string[], flags: AppendFlags): Promise<void> {
+  if (flags.deduplicate !== undefined && flags.id === undefined) throw new UsageError('--deduplicate needs --id');
   const key = keyBytes(typedKey, flags);
   const headers = flags.header.map((text) => nameAndRest('--header', text));
   const records = (await valuesOf(name, typed, flags)).map((value) => ({ value, headers }));
@@ -64,6 +67,7 @@ async function append(name: string, typedKey: string, typed: readonly string[], 
     expected: flags.expected === 'none' ? null : flags.expected,
     lifeId: flags.lifeId,
     id: flags.id,
+    deduplicate: flags.deduplicate,
     partition: flags.partition,
   };
   try {

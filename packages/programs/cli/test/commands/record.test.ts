@@ -63,6 +63,13 @@ test('a repetition succeeds, and a conflict has the current position', async () 
   expect(await printed('history retried k')).toBe('0 a\n');
 });
 
+test('--deduplicate recognises an id at another position', async () => {
+  await printed('append retried paid a --expected none --id one --deduplicate 1h');
+
+  expect(await printed('append retried paid a --expected 1 --id one --deduplicate 1h')).toContain('an earlier attempt');
+  expect((await record('append retried paid b --expected 1 --id one --deduplicate 1h')).err).toContain('other records');
+});
+
 test('takes a binary key, and values with a schema', async () => {
   const registry = `--registry-url http://127.0.0.1:${node.ports.http}`;
   const schema = await fileOf('n.avsc', '{"type":"record","name":"N","fields":[{"name":"n","type":"int"}]}');

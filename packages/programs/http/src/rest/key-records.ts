@@ -4,6 +4,7 @@ import { silentLogger } from '@ottla/base';
 import { HttpError } from '@ottla/http-guards';
 import {
   ConflictError,
+  IdReusedError,
   KeyedTopic,
   type KeyRecord,
   OttlaClientError,
@@ -53,6 +54,7 @@ interface Appending extends NamedKey {
   readonly expected: number | null;
   readonly lifeId?: string;
   readonly id?: string;
+  readonly deduplicate?: number | string;
   readonly records: readonly GivenRecord[];
 }
 
@@ -191,6 +193,12 @@ const append: Operation<Appending> = {
     expected: positionOrNull("The position of the key's last record; null if the key must have none."),
     'lifeId?': lifeOfRequest,
     'id?': { ...text('With the same id and the same `expected`, a repetition gets the first result.'), minLength: 1 },
+    'deduplicate?': {
+      ...text(
+        'For this time, such as `24h` or milliseconds, the id is recognised whatever `expected` is. With other records, the code is `ID_REUSED`.',
+      ),
+      type: ['string', 'integer'],
+    },
     records: { ...list(members(contentMembers)), minItems: 1, maxItems: httpRecordsMax },
   }),
   answer: members({
@@ -202,7 +210,7 @@ const append: Operation<Appending> = {
   }),
   run: (call) => {
     const { c, param, input } = call;
-    const { expected, lifeId, id, partition } = input;
+    const { expected, lifeId, id, deduplicate, partition } = input;
     const key = bytesFrom(input.key, input.keyEncoding, 'key') as Buffer;
     const texts = [...partsOf(partsOf(call.text).get('records') ?? '').values()];
     const common = { topic: param('topic'), trace: traceHeadersOf(c, texts.length) };
@@ -210,7 +218,7 @@ const append: Operation<Appending> = {
       recordOf(common, given, texts[index] ?? '', `records/${index}/`),
     );
     return withTopic(call, async (topic, remarks) => {
-      const appended = await topic.append(key, records, { expected, lifeId, id, partition });
+      const appended = await topic.append(key, records, { expected, lifeId, id, deduplicate, partition });
       return { ...appended, ...remarks };
     });
   },
@@ -251,6 +259,8 @@ function keyRefusalOf(error: unknown, isAppend: boolean): HttpError | undefined 
   const more = isAppend && error.outcome === 'unknown' ? { mayBeStored: true } : {};
   if (error instanceof ConflictError)
     return new HttpError(409, message, { more: { position: error.position, ...more } });
+  if (error instanceof IdReusedError)
+    return new HttpError(422, message, { code: 'ID_REUSED', more: { position: error.position } });
   if (error instanceof SplitKeyError)
     return new HttpError(409, message, { code: 'SPLIT_KEY', more: { partitions: error.partitions } });
   if (error instanceof StalePositionError) return new HttpError(409, message, { code: 'STALE_POSITION' });

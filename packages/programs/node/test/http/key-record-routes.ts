@@ -72,6 +72,25 @@ export function describeKeyRecordRoutes(): void {
       expect(await valuesIn('key=raced')).toEqual([`${winner}`, `${winner}`, '[9223372036854775807]', null]);
     });
 
+    it('deduplicates by id whatever is expected, and refuses other records', async () => {
+      const command = { key: 'paid', id: 'one', deduplicate: '1h', records: [{ value: 'a' }] };
+      const { position } = await ok('POST', records, { ...command, expected: null });
+
+      expect(await ok('POST', records, { ...command, expected: position })).toMatchObject({
+        position,
+        isRepeated: true,
+      });
+      expect(await send('POST', records, { ...command, expected: position, records: [{ value: 'b' }] })).toMatchObject({
+        status: 422,
+        body: { code: 'ID_REUSED', position },
+      });
+      for (const wrong of [{ deduplicate: 'soon' }, { id: undefined }, { transaction: 't' }])
+        expect(await send('POST', records, { ...command, expected: position, ...wrong })).toMatchObject({
+          status: 400,
+        });
+      expect(await valuesIn('key=paid')).toEqual(['a']);
+    });
+
     it.each(['a//b/../c', '..', '', '007', 'Zoë 🙂+&=%FF#?'])('takes the key %j', async (key) => {
       await ok('POST', records, appendOf(key, 'v'));
 

@@ -32,6 +32,7 @@ export type ClientErrorCode =
   | 'sessionLost'
   | 'transactionFailed'
   | 'producerFenced'
+  | 'idReused'
   | 'commitUnknown'
   | 'conflict'
   | 'splitKey'

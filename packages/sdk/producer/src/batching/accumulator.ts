@@ -63,7 +63,7 @@ export class Accumulator {
     this.#queues.get(topic)?.[partition]?.open !== undefined;
 
   append(topic: string, partition: number, record: NewRecord): Appended {
-    const queue = this.#queue(topic, partition);
+    const queue = this.queueOf(topic, partition);
     const before = queue.open;
     const bytesBefore = before?.builder.estimatedSizeBytes ?? 0;
     if (before?.tryAppend(record) === true) {
@@ -120,7 +120,7 @@ export class Accumulator {
     return new PendingBatch({ topic, partition, createdAtMs, order: this.#order++ }, builder);
   }
 
-  #queue(topic: string, partition: number): PartitionQueue {
+  queueOf(topic: string, partition: number): PartitionQueue {
     let queues = this.#queues.get(topic);
     if (queues === undefined) this.#queues.set(topic, (queues = []));
     return (queues[partition] ??= new PartitionQueue(topic, partition));

@@ -6,6 +6,7 @@
  * alone. The first batch of an epoch is sent alone too. A new partition leader that has no state of the producer would otherwise
  * store a later one before it.
  */
+import type { LentSequence } from '@ottla/client-core';
 import { sequenceCount } from '../limits.ts';
 import type { PendingBatch } from './pending-batch.ts';
 
@@ -15,6 +16,8 @@ export class PartitionQueue {
   readonly #waiting: PendingBatch[] = [];
   readonly #underWay = new Set<PendingBatch>();
   #nextSequence = 0;
+  /** Set while a conditional append has the next sequence number. No batch is sent then. */
+  #loan: LentSequence | undefined;
   /** Whether no batch is known to be stored since the sequence numbers began at 0. */
   #isNewEpoch = true;
   /** The last batch that was in flight then. */
@@ -58,7 +61,7 @@ export class PartitionQueue {
    */
   sendableAtMs(lingerMs: number): number | undefined {
     const first = this.#waiting[0];
-    if (first === undefined) return undefined;
+    if (first === undefined || this.#loan !== undefined) return undefined;
     if (first.attempts > 0) return this.#underWay.size > 0 ? undefined : first.retryAtMs;
     if (this.#isNewEpoch && this.#underWay.size > 0) return undefined;
     if ([...this.#underWay].some(({ attempts }) => attempts > 0)) return undefined;
@@ -82,9 +85,25 @@ export class PartitionQueue {
     return base;
   }
 
+  /** Only for an idle queue. The loan ends with its epoch, so a late response of an aborted transaction cannot change the next one. */
+  lendSequence(): LentSequence & { giveBack(): void } {
+    const loan = {
+      baseSequence: this.#nextSequence,
+      advance: (recordCount: number): void => {
+        if (this.#loan === loan) this.nextSequence(recordCount);
+      },
+      giveBack: (): void => {
+        if (this.#loan === loan) this.#loan = undefined;
+      },
+    };
+    this.#loan = loan;
+    return loan;
+  }
+
   /** Restarts the sequence numbers at 0, in a new epoch. */
   resetSequences(): void {
     this.#nextSequence = 0;
+    this.#loan = undefined;
     this.#isNewEpoch = true;
     for (const { order } of this.#underWay) this.#lastOfEarlierEpoch = Math.max(this.#lastOfEarlierEpoch, order);
   }

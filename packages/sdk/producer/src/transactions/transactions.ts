@@ -9,11 +9,14 @@ import {
   type MetadataView,
   type OttlaClientError,
   placesArgument,
+  withTransactionalWriter,
 } from '@ottla/client-core';
 import type { TransactRequest } from '@ottla/rpc';
+import type { Accumulator } from '../batching/accumulator.ts';
 import { idRenewalMsMax } from '../limits.ts';
 import type { ProducerSettings } from '../options.ts';
 import type { HeldIdentity } from '../sending/identity.ts';
+import { ConditionalWrites } from './conditional-writes.ts';
 import { ConsumerOffsets, commitRequestOf } from './consumer-offsets.ts';
 import { CoordinatorLink } from './coordinator-link.ts';
 import { CommitUnknownError, ProducerFencedError, TransactionFailedError } from './errors.ts';
@@ -31,6 +34,7 @@ export interface TransactionParts<Key, Value> {
   readonly settings: ProducerSettings;
   readonly connection: Connection;
   readonly metadata: MetadataView;
+  readonly accumulator: Accumulator;
   readonly producer: Pick<Transaction<Key, Value>, 'send' | 'sendMany'> & { flush(): Promise<void> };
   /** Records get this identity from now on. */
   readonly opened: (identity: HeldIdentity) => void;
@@ -45,6 +49,7 @@ interface Begun {
   readonly pending: Set<Promise<unknown>>;
   /** The last `sendOffsets`. They run one after another, so that a retry never puts an older offset over a newer one. */
   offsets: Promise<unknown>;
+  appends?: ConditionalWrites;
   failure?: TransactionFailedError;
   ending?: Promise<void>;
   outcome?: TransactionState['outcome'];
@@ -91,9 +96,11 @@ export class Transactions<Key, Value> {
         // An abort without a response stays due, and the application's error says more.
         if (error instanceof ProducerFencedError) throw error;
       });
-      throw thrown;
+      throw begun.appends?.explained(thrown);
     }
-    await (begun.ending ?? this.#commit(begun));
+    await (begun.ending ?? this.#commit(begun)).catch((thrown: unknown) => {
+      throw begun.appends?.explained(thrown);
+    });
     return result;
   }
 
@@ -155,18 +162,27 @@ export class Transactions<Key, Value> {
   }
 
   #handleOf(begun: Begun): Transaction<Key, Value> {
-    const { producer } = this.#parts;
+    const { producer, transactionalId, accumulator } = this.#parts;
+    begun.appends = new ConditionalWrites({
+      identity: { transactionalId, ...begun.identity },
+      accumulator,
+      transaction: begun,
+      flush: () => producer.flush(),
+      track: (write) => this.track(write),
+      writing: () => this.#step({ kind: 'wrote' }),
+    });
     const ifOpen = <Result>(write: () => Promise<Result>): Promise<Result> =>
       begun.ending === undefined
         ? write()
         : Promise.reject(new InvalidStateError('the transaction has ended; begin a new one'));
-    return {
+    const handle: Transaction<Key, Value> = {
       send: (record) => ifOpen(() => producer.send(record)),
       sendMany: (records) => ifOpen(() => producer.sendMany(records)),
       sendOffsets: (consumer, offsets) => ifOpen(() => this.track(this.#sendOffsets(begun, consumer, offsets))),
       commit: () => this.#commit(begun),
       abort: () => this.#abort(begun),
     };
+    return withTransactionalWriter(handle, begun.appends);
   }
 
   async #sendOffsets(begun: Begun, consumer: object, offsets?: readonly ChosenOffset[]): Promise<void> {
@@ -301,7 +317,10 @@ export class Transactions<Key, Value> {
 
   #callOf(due: CoordinatorCall): TransactRequest['call'] {
     if (due === 'init') return { kind: 'init', value: { timeoutMs: this.#parts.settings.transactionTimeoutMs } };
-    return { kind: 'end', value: { commit: due === 'commit' } };
+    const commit = due === 'commit';
+    // Otherwise the next command could read its key without the events of this one.
+    const awaitMarkers = commit && this.#last?.appends?.hasWritten === true ? true : undefined;
+    return { kind: 'end', value: { commit, awaitMarkers } };
   }
 
   #assertUsable(): void {

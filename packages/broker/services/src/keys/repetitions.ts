@@ -1,0 +1,151 @@
+/** Recognises an append that is stored already. All that it needs is in the headers of the log, so each later leader decides alike. */
+import { ErrorCode, outcome } from '@ottla/base';
+import { type KeyIndex, type KeyRecord, readKey } from '@ottla/log';
+import type { NewRecord } from '@ottla/record-batch';
+import { deduplicatedRecordsMax } from '../limits.ts';
+import {
+  appendIdHeader,
+  appendStampHeader,
+  type KeyAppend,
+  type KeyAppendResult,
+  keyFailure,
+  noPosition,
+} from './keys-types.ts';
+
+type Content = Pick<NewRecord, 'value' | 'headers'>;
+
+/** A repetition belongs to another trace, and is the same command all the same. */
+const uncomparedHeaders: ReadonlySet<string> = new Set([
+  appendIdHeader,
+  appendStampHeader,
+  'traceparent',
+  'tracestate',
+  'baggage',
+]);
+
+/** The headers that the last record of an append gets after its own. */
+export function identifyingHeaders({ id, records, deduplication }: KeyAppend): NonNullable<NewRecord['headers']> {
+  const idHeader = { key: appendIdHeader, value: id };
+  if (deduplication === undefined) return [idHeader];
+  const value = Uint8Array.from(`${deduplication.nowMs}:${records.length}`, (digit) => digit.charCodeAt(0));
+  return [{ key: appendStampHeader, value }, idHeader];
+}
+
+/** Whether compaction or retention may have removed records from this offset on. */
+export function mayLackRecords({ source: { log, records } }: KeyIndex, startOffset: number): boolean {
+  return log.settings.compacted || log.compactedOffset > 0 || records.startOffset > startOffset;
+}
+
+/** If an earlier attempt was stored, its records are the first ones of the key after the expected position. */
+export async function repetitionAfterExpected(
+  index: KeyIndex,
+  append: KeyAppend,
+): Promise<KeyAppendResult | undefined> {
+  const { id, records, expectedPosition = noPosition } = append;
+  if (id.length === 0) return undefined;
+  const startOffset = expectedPosition + 1;
+  let count = 0;
+  for await (const record of recordsOf(index, append, { startOffset, recordsMax: records.length })) {
+    count += 1;
+    if (hasId(record, id)) {
+      const knownCount = stampOf(record)?.count ?? (mayLackRecords(index, startOffset) ? records.length : count);
+      return compared(index, append, record.offset, knownCount);
+    }
+  }
+  return undefined;
+}
+
+/** Searches from the newest record back to the first deduplicated append before the window. */
+export async function repetitionInWindow(index: KeyIndex, append: KeyAppend): Promise<KeyAppendResult | undefined> {
+  const { id, deduplication } = append;
+  if (deduplication === undefined || deduplication.windowMs === 0) return undefined;
+  const sinceMs = deduplication.nowMs - deduplication.windowMs;
+  let count = 0;
+  for await (const record of recordsOf(index, append, { backwards: true, recordsMax: deduplicatedRecordsMax + 1 })) {
+    const stamp = stampOf(record);
+    if (stamp !== undefined && stamp.atMs <= sinceMs) break;
+    if (stamp !== undefined && hasId(record, id)) return compared(index, append, record.offset, stamp.count);
+    count += 1;
+    // A long history from before the use of deduplication has no stamps, so only its timestamps can show its age.
+    if (count > deduplicatedRecordsMax && (stamp?.atMs ?? record.timestampMs) > sinceMs)
+      return keyFailure(
+        ErrorCode.POLICY_VIOLATION,
+        `The key has more than ${deduplicatedRecordsMax} records in the window of ${deduplication.windowMs} ms, so the id cannot be checked; deduplicate within a shorter time.`,
+      );
+  }
+  return undefined;
+}
+
+/** Compares an append with the stored one that has its id. The records of an append have consecutive offsets. */
+async function compared(index: KeyIndex, append: KeyAppend, position: number, count: number): Promise<KeyAppendResult> {
+  const startOffset = position + 1 - count;
+  const message = `The append that ends at position ${position} has the same id and other records; give each command its own id.`;
+  const reused = { kind: 'idReused', position, outcome: outcome(ErrorCode.INVALID_REQUEST, message) } as const;
+  if (count !== append.records.length) return reused;
+  for await (const stored of recordsOf(index, append, { startOffset, endOffset: position + 1, recordsMax: count }))
+    if (!isSameContent(stored, append.records[stored.offset - startOffset] as Content)) return reused;
+  return { kind: 'repeated', position };
+}
+
+interface RecordRange {
+  readonly startOffset?: number;
+  readonly endOffset?: number;
+  readonly backwards?: boolean;
+  readonly recordsMax: number;
+}
+
+/** The pages grow, because most searches end after a few records. */
+async function* recordsOf(
+  index: KeyIndex,
+  { key, transaction }: KeyAppend,
+  range: RecordRange,
+): AsyncGenerator<KeyRecord> {
+  const { backwards = false } = range;
+  let { startOffset = 0, endOffset = Infinity, recordsMax: left } = range;
+  for (let pageSize = 4; left > 0; pageSize *= 2) {
+    const recordsMax = Math.min(pageSize, left);
+    const { records, isFull } = await readKey(index, {
+      key,
+      transaction,
+      startOffset,
+      endOffset,
+      backwards,
+      recordsMax,
+      readsCommitted: true,
+    });
+    yield* records;
+    const last = records.at(-1);
+    if (last === undefined || !isFull) return;
+    if (backwards) endOffset = last.offset;
+    else startOffset = last.offset + 1;
+    left -= records.length;
+  }
+}
+
+function hasId({ headers }: KeyRecord, id: Uint8Array): boolean {
+  const last = headers.at(-1);
+  return last?.key === appendIdHeader && isSame(last.value, id);
+}
+
+function stampOf({ headers }: KeyRecord): { readonly atMs: number; readonly count: number } | undefined {
+  const header = headers.at(-2);
+  if (header?.key !== appendStampHeader || header.value === null) return undefined;
+  const match = /^(\d{1,15}):(\d{1,9})$/.exec(String.fromCharCode(...header.value.subarray(0, 32)));
+  return match === null ? undefined : { atMs: Number(match[1]), count: Number(match[2]) };
+}
+
+function isSameContent(stored: Content, sent: Content): boolean {
+  const comparedOf = ({ headers = [] }: Content) => headers.filter(({ key }) => !uncomparedHeaders.has(key));
+  const storedHeaders = comparedOf(stored);
+  const sentHeaders = comparedOf(sent);
+  return (
+    isSame(stored.value, sent.value) &&
+    storedHeaders.length === sentHeaders.length &&
+    storedHeaders.every(({ key, value }, at) => key === sentHeaders[at]?.key && isSame(value, sentHeaders[at].value))
+  );
+}
+
+function isSame(one: Uint8Array | null, other: Uint8Array | null): boolean {
+  if (one === null || other === null) return one === other;
+  return one.length === other.length && one.every((byte, at) => byte === other[at]);
+}

@@ -1,0 +1,101 @@
+/** Reads a key, lets the application decide, appends, and repeats that after a conflict. */
+import { backoffMs, chanceOf } from '@ottla/base';
+import { InvalidOptionError, shown, textArgument, wait } from '@ottla/client-core';
+import { aboutKey } from './encoding.ts';
+import { ConflictError, IdReusedError, KeyHeldError } from './errors.ts';
+import type { TopicLink } from './topic-link.ts';
+import type {
+  Appended,
+  AppendOptions,
+  Decide,
+  HistoryOptions,
+  KeyRecord,
+  NewKeyRecord,
+  UpdateOptions,
+} from './types.ts';
+
+/** The calls for one key. */
+interface UpdatedKey<Value> {
+  readonly link: TopicLink;
+  readonly key: Uint8Array;
+  readonly history: (options: HistoryOptions) => AsyncIterable<KeyRecord<Value>>;
+  readonly append: (records: readonly NewKeyRecord<Value>[], options: AppendOptions) => Promise<Appended>;
+}
+
+/** Of the writers that have read the same position, one wins. The pauses spread the others. */
+const pauses = { firstMs: 2, maxMs: 250 };
+
+export async function updateKey<Value>(
+  target: UpdatedKey<Value>,
+  decide: Decide<Value>,
+  options: UpdateOptions,
+): Promise<Appended | undefined> {
+  if (typeof decide !== 'function')
+    throw new InvalidOptionError(
+      `decide is ${shown(decide)}; it must be a function from the history to the new records`,
+    );
+  const { clock, timers, randomness } = target.link.connection.platform;
+  const { partition, skipDeleted, onDeleted, transaction, signal } = options;
+  const id = options.id === undefined ? undefined : Buffer.from(textArgument('id', options.id));
+  const { untilMs } = target.link.newAttempts();
+  const history: KeyRecord<Value>[] = [];
+  for (let attempts = 1; ; attempts += 1) {
+    const { position: after, lifeId } = history.at(-1) ?? {};
+    for await (const record of target.history({
+      after,
+      lifeId,
+      partition,
+      skipDeleted,
+      onDeleted,
+      transaction,
+      signal,
+    }))
+      history.push(record);
+    const earlier = id && history.findLast((record) => headerOf(record, 'ottla-append-id')?.equals(id));
+    if (earlier !== undefined) {
+      // A repeated withdrawal of 70 from 100 must not be refused because 30 are left. So it is decided on the history before it.
+      const count = Number(headerOf(earlier, 'ottla-append-stamp')?.toString().split(':')[1] ?? 1);
+      const before = history.filter(({ position }) => position <= earlier.position - count);
+      const repeated = await decided(decide, before);
+      if (repeated.length !== count) throw new IdReusedError(aboutKey(target.link.name, target.key), earlier.position);
+      return target.append(repeated, following(before, options));
+    }
+    const records = await decided(decide, history);
+    if (records.length === 0) return undefined;
+    try {
+      return await target.append(records, following(history, options));
+    } catch (error) {
+      if (!(error instanceof ConflictError) || error instanceof KeyHeldError) throw error;
+      if (error.outcome === 'unknown' || clock.monotonicMs() >= untilMs) throw error;
+      // Retention or compaction has removed the key.
+      if ((error.position ?? -1) < (history.at(-1)?.position ?? -1)) history.length = 0;
+    }
+    await wait(timers, backoffMs(pauses, attempts, chanceOf(randomness)), signal);
+  }
+}
+
+/** The function gets a copy, because it may sort or reverse its argument. */
+async function decided<Value>(
+  decide: Decide<Value>,
+  history: readonly KeyRecord<Value>[],
+): Promise<readonly NewKeyRecord<Value>[]> {
+  const records: unknown = await decide([...history]);
+  if (Array.isArray(records)) return records as NewKeyRecord<Value>[];
+  throw new InvalidOptionError(
+    `decide has returned ${shown(records)}; it must return a list such as [{ value }], or [] to store nothing`,
+  );
+}
+
+function following(
+  history: readonly KeyRecord<unknown>[],
+  { id, transaction, signal, partition }: UpdateOptions,
+): AppendOptions {
+  const last = history.at(-1);
+  return { expected: last?.position ?? null, lifeId: last?.lifeId, partition, id, transaction, signal };
+}
+
+/** `keys.proto` describes the headers that the broker adds. They come after those of the application. */
+function headerOf({ headers }: KeyRecord<unknown>, name: string): Buffer | undefined {
+  const value = headers.findLast(({ key }) => key === name)?.value;
+  return value ? Buffer.from(value.buffer, value.byteOffset, value.length) : undefined;
+}

@@ -1,0 +1,218 @@
+/** Runs many transactions at once. A producer has one at a time, so the pool keeps several, and gives each a random transactional id. */
+import { Budget, backoffMs, chanceOf, randomHex } from '@ottla/base';
+import {
+  type AbortOptions,
+  abortable,
+  BufferFullError,
+  type ClientPlatform,
+  ClosedError,
+  checkCallOptions,
+  closeWithClient,
+  type Duration,
+  durationOption,
+  InvalidOptionError,
+  InvalidStateError,
+  integerOption,
+  type KnownOptions,
+  OttlaClientError,
+  objectArgument,
+  platformOf,
+  TimedOutError,
+  textArgument,
+  timeoutArgument,
+  wait,
+  warnOfUnknownOptions,
+  within,
+} from '@ottla/client-core';
+import { closeTimeoutMsDefault, pooledTransactionsMax } from './limits.ts';
+import { producerOptionNames } from './option-names.ts';
+import { type ProducerOptions, resolveProducerOptions } from './options.ts';
+import { Producer } from './producer.ts';
+import { ProducerFencedError } from './transactions/errors.ts';
+import type { Transaction } from './transactions/transaction.ts';
+
+/** Options of `new TransactionPool`. Each of its producers gets the other options of a `Producer`. */
+export interface TransactionPoolOptions<Key = string | Uint8Array, Value = string | Uint8Array>
+  extends Omit<ProducerOptions<Key, Value>, 'transactionalId' | 'transactionTimeoutMs'> {
+  /** The transactional ids begin with it, so the user needs the right to write the ids with this prefix. Default: `ottla-tx-`. */
+  readonly transactionalIdPrefix?: string;
+  /** Transactions that are open at once. Further ones wait up to `maxBlockMs`. Default: 16. */
+  readonly concurrency?: number;
+  /** A transaction is aborted this long after its first write. So long, a killed process holds its keys. Default: 10 000. */
+  readonly transactionTimeoutMs?: Duration;
+}
+
+type Work<Key, Value, Result> = (transaction: Transaction<Key, Value>) => Result | Promise<Result>;
+
+const optionNames: KnownOptions = {
+  ...producerOptionNames,
+  of: 'new TransactionPool',
+  names: { ...producerOptionNames.names, transactionalIdPrefix: true, concurrency: true },
+};
+const callNames: KnownOptions<AbortOptions> = { event: optionNames.event, of: 'transaction', names: { signal: true } };
+const rerunPauses = { firstMs: 20, maxMs: 1000 };
+
+/**
+ * Transactions for a server that handles many requests at once.
+ *
+ * @example
+ * ```ts
+ * await using pool = new TransactionPool({ bootstrapServers: '127.0.0.1:9093' });
+ * await pool.transaction(async (transaction) => {
+ *   await transaction.send({ topic: 'orders', key: 'a', value: 'paid' });
+ *   await transaction.send({ topic: 'invoices', key: 'a', value: 'due' });
+ * });
+ * ```
+ */
+export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Array> {
+  readonly #options: ProducerOptions<Key, Value>;
+  readonly #platform: ClientPlatform;
+  readonly #prefix: string;
+  readonly #maxBlockMs: number;
+  readonly #turns: Budget;
+  readonly #producers = new Set<Producer<Key, Value>>();
+  /** The producers without a transaction. */
+  readonly #idle: Producer<Key, Value>[] = [];
+  readonly #running = new Set<Promise<unknown>>();
+  /** Aborted when `close` has stopped waiting. */
+  readonly #stop = new AbortController();
+  readonly #leaveClient: () => void;
+  #closing: Promise<void> | undefined;
+
+  /** Throws an `InvalidOptionError`. */
+  constructor(options: TransactionPoolOptions<Key, Value> = {}) {
+    const {
+      transactionalIdPrefix = 'ottla-tx-',
+      concurrency = 16,
+      transactionTimeoutMs = 10_000,
+    } = objectArgument('options', options, 'an object');
+    if ((options as ProducerOptions<Key, Value>).transactionalId !== undefined)
+      throw new InvalidOptionError(
+        'a pool chooses its transactional ids; pass transactionalIdPrefix, or give transactionalId to a Producer',
+      );
+    const ofProducers = Object.entries(options).filter(([name]) => name in producerOptionNames.names);
+    this.#options = {
+      ...Object.fromEntries(ofProducers),
+      transactionTimeoutMs: durationOption('transactionTimeoutMs', transactionTimeoutMs, 1),
+    };
+    this.#prefix = textArgument('transactionalIdPrefix', transactionalIdPrefix);
+    this.#maxBlockMs = resolveProducerOptions({ ...this.#options, transactionalId: this.#prefix }).maxBlockMs;
+    this.#platform = platformOf(options);
+    warnOfUnknownOptions(this.#platform.logger, options, optionNames);
+    this.#turns = new Budget(integerOption('concurrency', concurrency, 1));
+    this.#leaveClient = closeWithClient(options, 'transactions', this);
+  }
+
+  /**
+   * Like `Producer.transaction`. If another transaction holds a key that `work` appends to, this one is aborted, and `work` runs again, for up
+   * to `maxBlockMs`. So `work` should have no effects outside of its transaction. The signal aborts the transaction, unless its commit has begun.
+   */
+  async transaction<Result>(work: Work<Key, Value, Result>, options: AbortOptions = {}): Promise<Result> {
+    if (typeof work !== 'function') throw new InvalidOptionError('transaction needs a function');
+    checkCallOptions(this.#platform.logger, objectArgument('options', options, 'an object with a signal'), callNames);
+    if (this.#closing !== undefined) throw closedError();
+    if (this.#running.size >= pooledTransactionsMax)
+      throw new BufferFullError(`${pooledTransactionsMax} transactions run or wait; begin fewer at once`);
+    const { signal } = options;
+    return abortable(signal, () => {
+      const running = this.#repeat((transaction) =>
+        abortable(signal, async () => work({ ...transaction, sendOffsets })),
+      );
+      this.#running.add(running);
+      return running.finally(() => this.#running.delete(running));
+    });
+  }
+
+  /** Refuses new transactions, and waits up to `timeout` for those that run or wait. The coordinator aborts any others at their timeout. */
+  async close(timeout: Duration = closeTimeoutMsDefault): Promise<void> {
+    this.#closing ??= this.#close(timeoutArgument('timeout', timeout));
+    return this.#closing;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
+  async #close(timeoutMs: number): Promise<void> {
+    await within(this.#platform.timers, timeoutMs, Promise.allSettled(this.#running), () => []);
+    this.#stop.abort(closedError());
+    await Promise.all([...this.#producers].map((producer) => producer.close(0)));
+    this.#leaveClient();
+  }
+
+  async #repeat<Result>(work: Work<Key, Value, Result>): Promise<Result> {
+    const { clock, timers, randomness } = this.#platform;
+    const untilMs = clock.monotonicMs() + this.#maxBlockMs;
+    for (let attempts = 1; ; attempts += 1) {
+      const endTurn = await this.#takeTurn(untilMs - clock.monotonicMs());
+      try {
+        return await this.#runOnce(work).finally(endTurn);
+      } catch (error) {
+        const wasHeld = error instanceof OttlaClientError && error.code === 'conflict' && error.retriable;
+        const pauseMs = backoffMs(rerunPauses, attempts, chanceOf(randomness));
+        if (!wasHeld || clock.monotonicMs() + pauseMs >= untilMs) throw error;
+        await wait(timers, pauseMs, this.#stop.signal);
+      }
+    }
+  }
+
+  async #takeTurn(timeoutMs: number): Promise<() => void> {
+    const late = new AbortController();
+    const timer = this.#platform.timers.after(Math.max(0, timeoutMs), () => late.abort());
+    try {
+      return await this.#turns.take(1, late.signal);
+    } catch {
+      throw new TimedOutError(
+        `the transaction has not begun within maxBlockMs (${this.#maxBlockMs} ms), because ${this.#producers.size} others are open; raise concurrency, and do not begin a transaction inside another one`,
+      );
+    } finally {
+      timer.cancel();
+    }
+  }
+
+  async #runOnce<Result>(work: Work<Key, Value, Result>): Promise<Result> {
+    const { signal } = this.#stop;
+    signal.throwIfAborted();
+    const idle = this.#idle.pop();
+    const producer = idle ?? this.#newProducer();
+    let hasBegun = false;
+    try {
+      const result = await producer.transaction((transaction) => {
+        hasBegun = true;
+        return abortable(signal, async () => work(transaction));
+      });
+      this.#idle.push(producer);
+      return result;
+    } catch (error) {
+      if (!(error instanceof ProducerFencedError)) {
+        this.#idle.push(producer);
+        throw error;
+      }
+      this.#producers.delete(producer);
+      await producer.close(0);
+      // An idle producer has lost its id, for example by a restore of the cluster.
+      if (hasBegun || idle === undefined) throw error;
+      return this.#runOnce(work);
+    }
+  }
+
+  #newProducer(): Producer<Key, Value> {
+    const producer = new Producer({
+      ...this.#options,
+      transactionalId: this.#prefix + randomHex(this.#platform.randomness),
+    });
+    this.#producers.add(producer);
+    return producer;
+  }
+}
+
+/** Each later abort of that producer would rewind the consumer. It throws, so that a call without `await` also aborts. */
+function sendOffsets(): never {
+  throw new InvalidStateError(
+    'the transactions of a pool take no offsets; use a Producer with a transactionalId for this consumer',
+  );
+}
+
+function closedError(): ClosedError {
+  return new ClosedError('the pool of transactions is closed; make a new one');
+}
