@@ -29,6 +29,11 @@ export function scheduleFor({ id, partitions }: TopicState, schedule: StoredSche
   };
 }
 
+/** Whether the restore of this topic undoes the one that has added the schedule. */
+export function isUndone({ restore }: TopicState, { absentFrom }: StoredSchedule): boolean {
+  return absentFrom !== undefined && absentFrom === restore?.source.topicId;
+}
+
 /** Adds the schedules that the source had at the point, unless their names are taken. It can be repeated. */
 export async function restoreSchedules(
   { metadata, logger }: { readonly metadata: MetadataAccess; readonly logger: Logger },
@@ -36,12 +41,13 @@ export async function restoreSchedules(
   topic: TopicState & { readonly restore: TopicRestore },
 ): Promise<void> {
   const { source, replaced } = topic.restore;
-  const owners = replaced === undefined ? [topic.id] : [topic.id, replaced.topicId];
   for (const stored of scheduleKeys(point).map(readSchedule)) {
     if (stored?.topicId !== source.topicId) continue;
     const image = metadata.image();
-    if (owners.some((id) => keyAt(image, schedulePath(id, stored.name)) !== undefined)) continue;
-    const schedule = scheduleFor(topic, stored);
+    if (keyAt(image, schedulePath(topic.id, stored.name)) !== undefined) continue;
+    const carried = replaced && readSchedule(keyAt(image, schedulePath(replaced.topicId, stored.name)));
+    if (carried !== undefined && !isUndone(topic, carried)) continue;
+    const schedule = { ...scheduleFor(topic, stored), absentFrom: replaced?.topicId };
     const problem = limitProblem(image, schedule);
     if (problem !== undefined) {
       logger.warn('topic.restore.schedule.skipped', {

@@ -4,7 +4,7 @@ import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import { scheduleClockStepMsMax, scheduleRetryMs, wallClockCheckMs } from '../limits.ts';
 import type { QueuesContext, QueuesOptions } from '../queues/context.ts';
 import { dueRun, nextRunMs } from './planned-times.ts';
-import { scheduleFor } from './restored-schedules.ts';
+import { isUndone, scheduleFor } from './restored-schedules.ts';
 import {
   placeOf,
   readSchedule,
@@ -176,7 +176,7 @@ export class Scheduler implements HostedCoordinator {
 function afterDeletion(image: MetadataImage, schedule: StoredSchedule): StoredSchedule | undefined {
   const next = replacementOf(image.topics.values(), schedule.topicId);
   if (next === undefined || keyAt(image, schedulePath(next.id, schedule.name)) !== undefined) return undefined;
-  return scheduleFor(next, schedule);
+  return isUndone(next, schedule) ? undefined : scheduleFor(next, schedule);
 }
 
 /** A clock that was 30 days ahead for a moment has planned the next run of an hourly schedule in 30 days. */

@@ -32,6 +32,8 @@ export interface StoredSchedule extends Times {
   readonly options?:
     | { readonly headers: Readonly<Record<string, string>>; readonly skipIfUnfinished: boolean }
     | undefined;
+  /** From feature level 11 on: a restore has added the schedule when it replaced this topic, which lacked it. */
+  readonly absentFrom?: TopicId | undefined;
   readonly nextMs: number;
   readonly runsPerSecond: number;
   readonly last: ClaimedRun | null;

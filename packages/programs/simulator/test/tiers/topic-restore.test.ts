@@ -277,6 +277,29 @@ test.each([
   },
 );
 
+test('an undo removes the schedule that the restore has added, and keeps the others', async () => {
+  const world = await World.started({});
+  const put = (name: string) => world.settle(world.admin.schedules.put({ topic: 't', name, cron: '0 0 1 1 *' }));
+  const replace = async (point: number) => {
+    const { undoPoint } = await world.restore('t', { point, groups: true, replace: true });
+    await world.point();
+    const names = (await world.settle(world.admin.uses.list(['t']))).uses.map(({ name }) => name);
+    return { undoPoint: undoPoint!.id, names: names.sort() };
+  };
+  await world.create('t', {});
+  await put('old');
+  const point = await world.point();
+  await world.settle(world.admin.deleteTopics(['t']));
+  await world.create('t', {});
+  await put('new');
+
+  const restored = await replace(point);
+  const undone = await replace(restored.undoPoint);
+  const redone = await replace(undone.undoPoint);
+
+  expect([restored.names, undone.names, redone.names]).toEqual([['new', 'old'], ['new'], ['new', 'old']]);
+});
+
 test('a refused restore deletes nothing, and one with a lost object stays closed and out of new points until the object is back', async () => {
   const world = await World.started({ 'remote.sweep.interval.ms': '3600000' });
   await world.create('t', {});
