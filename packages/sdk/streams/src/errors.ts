@@ -28,5 +28,5 @@ export function invalidTopology(message: string): StreamsError {
 
 /** For a message that advises a reset. */
 export function resetCommand(applicationId: string): string {
-  return `"ottla streams reset ${applicationId} --execute"`;
+  return `"ottla streams reset ${applicationId} --execute" (without --execute, it tells whether the inputs have lost records)`;
 }

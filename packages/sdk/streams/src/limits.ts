@@ -136,3 +136,5 @@ export const topicCheckMs = 5_000;
 
 /** An instance whose producer is fenced twice within this time stops. Otherwise it joins its group again. */
 export const fencedAgainMsMin = 3_600_000;
+/** Milliseconds that a closing instance spends on declaring its new output topics. Above: its next start declares them. */
+export const lastDeclarationMsMax = 2_000;

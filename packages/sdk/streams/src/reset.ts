@@ -11,6 +11,8 @@ export interface ApplicationReset {
   readonly topics: readonly string[];
   /** The input topics that are read from their beginning again. */
   readonly inputs: readonly string[];
+  /** The inputs whose first records are deleted, as by retention. The new results lack those records. */
+  readonly cutInputs: readonly { readonly topic: string; readonly deletedOffsets: number }[];
 }
 
 /**
@@ -40,6 +42,14 @@ export async function resetApplication(
         `application ${applicationId} has ${counted(group.members.length, 'running instance')}; stop all of them first`,
       );
     const inputs = [...new Set(group?.offsets.map(({ topic }) => topic))].filter((topic) => !topics.includes(topic));
+    // The group has no offsets for an input that was replaced, or after they have expired.
+    const declared = (await admin.uses.list()).uses.flatMap(({ kind, name, role, topic }) =>
+      kind === 'streams' && name === applicationId && role === 'reads' ? topic : [],
+    );
+    const cutInputs = await cutTopics(
+      admin,
+      [...existing].filter((name) => inputs.includes(name) || declared.includes(name)),
+    );
     if (!preview) {
       // The manifest goes last. After a reset that has failed halfway, it makes the application refuse to start.
       if (topics.length > 0) await admin.deleteTopics(topics);
@@ -47,8 +57,22 @@ export async function resetApplication(
       await admin.uses.withdraw({ kind: 'streams', name: applicationId });
       await admin.deleteTopics([manifestTopic]);
     }
-    return { applicationId, topics: [...topics, manifestTopic], inputs };
+    return { applicationId, topics: [...topics, manifestTopic], inputs, cutInputs };
   } finally {
     await admin.close();
   }
+}
+
+async function cutTopics(admin: Admin, names: readonly string[]): Promise<ApplicationReset['cutInputs']> {
+  const cut: ApplicationReset['cutInputs'][number][] = [];
+  for (const topic of names) {
+    const [described] = await admin.describeTopics([topic], { sizes: false });
+    const partitions = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition }));
+    const deletedOffsets = (await admin.listOffsets(partitions, 'earliest')).reduce(
+      (sum, { offset }) => sum + offset,
+      0,
+    );
+    if (deletedOffsets > 0) cut.push({ topic, deletedOffsets });
+  }
+  return cut;
 }

@@ -92,6 +92,30 @@ test('an output that its first record creates is declared, and its loss is named
   expect((await settle(admin.uses.list(['lost', 'lost-out']))).uses).toEqual([]);
 });
 
+test('a run that ends before the first periodic check declares the output that it has created', async () => {
+  await create(1, 'short');
+  await send('short', 'a');
+
+  await settle((await started(counting('short'), 'short')).close());
+
+  expect((await settle(admin.uses.list(['short-out']))).uses).toMatchObject([{ name: 'short', role: 'writes' }]);
+});
+
+test('a reset names an input that has lost records, also when the group has no offsets', async () => {
+  await create(1, 'cut');
+  await send('cut', 'a a b');
+  await settle((await started(counting('cut'), 'cut')).close());
+  const cutInputs = async (preview: boolean) =>
+    (await settle(resetApplication('cut', { ...client, preview }))).cutInputs;
+  expect(await cutInputs(true)).toEqual([]);
+
+  await settle(admin.deleteRecords({ topic: 'cut', partition: 0 }, 2));
+
+  expect(await cutInputs(true)).toEqual([{ topic: 'cut', deletedOffsets: 2 }]);
+  await settle(admin.deleteGroups(['cut']));
+  expect(await cutInputs(false)).toEqual([{ topic: 'cut', deletedOffsets: 2 }]);
+});
+
 test('a live map loads a new topic of the same name from its beginning', async () => {
   await create(1, 'rates');
   await settle(producer.send({ topic: 'rates', key: 'old', value: '1' }));

@@ -1,7 +1,7 @@
 /** `ottla streams reset`. */
 import { resetApplication } from '@ottla/streams';
 import type { Command } from 'commander';
-import { type ClientFlags, clientCommand, clientOptionsOf, say, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, clientOptionsOf, counted, say, withAdmin } from './client-options.ts';
 import { consultOtherUses } from './topic-uses.ts';
 
 /** Adds the commands. */
@@ -25,6 +25,10 @@ async function reset(applicationId: string, flags: ClientFlags & { readonly exec
   const lines = [
     ...result.topics.map((topic) => `${executed ? 'deleted' : 'would delete'} topic ${topic}`),
     ...result.inputs.map((topic) => `${executed ? 'will' : 'would'} read ${topic} from its beginning`),
+    ...result.cutInputs.map(
+      ({ topic, deletedOffsets }) =>
+        `INCOMPLETE: ${topic} has lost its first ${counted(deletedOffsets, 'offset')} to retention or a deletion, and the new results ${executed ? 'will' : 'would'} lack those records. If a backup has them, use "ottla topic restore" before the next start`,
+    ),
     ...(executed ? [] : ['nothing was changed; add --execute']),
   ];
   say(flags, lines, { ...result, ...affected, executed });

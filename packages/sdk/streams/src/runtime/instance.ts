@@ -156,6 +156,7 @@ export class Instance {
       };
       try {
         await member.run();
+        await this.#outputs.finish();
         return;
       } catch (thrown) {
         const isKnownNow = await this.#isExplained(thrown, layout).catch(() => false);

@@ -2,6 +2,7 @@
 import type { Admin, TopicDescription } from '@ottla/admin';
 import { messageOf } from '@ottla/base';
 import { OttlaClientError, RequestFailedError } from '@ottla/client-core';
+import { lastDeclarationMsMax } from '../limits.ts';
 import { lostOutputText } from './changed-topics.ts';
 import { manifestTopicOf } from './manifest.ts';
 import type { InstanceParts } from './parts.ts';
@@ -49,6 +50,18 @@ export class OutputWatch {
     } catch (thrown) {
       if (!isClosing()) platform.logger.warn('streams.chore.failed', { reason: messageOf(thrown) });
     }
+  }
+
+  /** A short run may create an output and end between two checks. */
+  async finish(): Promise<void> {
+    const { plan, platform } = this.#parts;
+    if (this.#isDeclared && [...plan.outputs()].every((name) => this.#topicIds.has(name))) return;
+    await new Promise<void>((resolve) => {
+      const timer = platform.timers.after(lastDeclarationMsMax, resolve);
+      void this.check()
+        .then(() => timer.cancel())
+        .then(resolve);
+    });
   }
 
   #declare(): Promise<boolean> {
