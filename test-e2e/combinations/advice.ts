@@ -87,11 +87,6 @@ export const advice: Readonly<Record<string, Advice>> = {
     isUrgent: true,
     text: 'The command names each schedule that is deleted with its topic. Set it again.',
   },
-  'reused ids': {
-    verdict: 'named',
-    message: /same job ids/,
-    text: 'The command says that a new topic of this name uses the same job ids. Discard the ids that you have stored, or give the queue `uniqueIds` from its start.',
-  },
   'lost letters': {
     verdict: 'named',
     message: /dead letter is not written yet.*run "ottla ([^"]+)"/,
@@ -119,12 +114,6 @@ export const advice: Readonly<Record<string, Advice>> = {
     message: /Delete the connector's offsets.*snapshot\.vanished\.keys to delete/,
     text: 'The database has discarded changes that the cluster has lost. Set `snapshot.vanished.keys: delete`, and delete the offsets of the source, which then copies its tables again.',
   },
-  'reused offsets': {
-    verdict: 'named',
-    message: /metadata\.generation\.positions/,
-    isUrgent: true,
-    text: 'Offsets after the copy are used again, and **no client notices that**. Only the node warns, with `metadata.generation.positions`. Discard the job ids and the positions of keys that you have got since the copy.',
-  },
   'sink lacks records': {
     verdict: 'named',
     message: /The sink lacks up to .* ottla connect rebuild/,
@@ -134,11 +123,6 @@ export const advice: Readonly<Record<string, Advice>> = {
     verdict: 'named',
     message: /ottla connect rebuild reports (shop[\w.]*\w)/,
     text: 'The copy has rows that the topic lacks. `ottla connect rebuild SINK TOPIC --execute` makes it equal to the table again.',
-  },
-  'sink ahead': {
-    verdict: 'named',
-    message: /rebuild the tables of sinks/,
-    text: 'The sink has stored offsets that are used again. The node warns with `metadata.generation.positions`. Run `ottla connect rebuild` for each topic.',
   },
   'vanished keys': {
     verdict: 'named',

@@ -257,8 +257,12 @@ export class Trial implements Surroundings {
       ...this.remedies,
     };
     for (const [name, remedy] of Object.entries(remedies)) {
-      const match = advice[name]!.message.exec(text);
-      if (match === null || advice[name]!.verdict !== verdict || this.#followed.has(match[0])) continue;
+      const { message } = advice[name]!;
+      // An advice may be given for each of several topics.
+      const match = [...text.matchAll(new RegExp(message, `${message.flags}g`))].find(
+        ([found]) => !this.#followed.has(found),
+      );
+      if (match === undefined || advice[name]!.verdict !== verdict) continue;
       if ((advice[name]!.isUrgent ?? false) !== isUrgent) continue;
       this.world.note(`following the advice "${name}"`);
       this.#followed.set(match[0], name);

@@ -31,7 +31,6 @@ class Shop implements Installation {
     'sink lacks records': () => this.#rebuildAll(),
     'vanished keys': ([, table]) => requestSnapshot('shop', table!, this.#request()),
     rebuild: ([, named]) => requestRebuild('reports', named!, this.#request()),
-    'sink ahead': () => this.#rebuildAll(),
     'slot ahead': () => {
       this.#source['snapshot.vanished.keys'] = 'delete';
       this.#resetsOffsets = true;

@@ -34,7 +34,6 @@ class Bank implements Installation {
       this.#surroundings.ledger.acceptLoss();
     },
     'fixed partitions': () => copyIntoLarger(this.#surroundings),
-    'reused offsets': () => Object.assign(this.#stored, { writer: emptyAccounts(), reader: emptyAccounts() }),
     'cut history': () => this.#surroundings.ledger.acceptLoss(),
   };
   readonly #surroundings: Surroundings;

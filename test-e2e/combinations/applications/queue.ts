@@ -32,13 +32,7 @@ class Mailer implements Installation {
       this.#firstLetter = this.#handledAtLastCheck;
       return this.#surroundings.ottla(command!);
     },
-    'reused offsets': () => {
-      for (const input of this.#surroundings.ledger.having('undone')) this.#added.delete(input);
-    },
     'deleted schedule': () => this.#withQueue(setSchedule),
-    'reused ids': () => {
-      for (const input of this.#surroundings.ledger.having('removed')) this.#added.delete(input);
-    },
     'queue stays behind': () => this.#withQueue((mails) => this.#beginAgain(mails)),
   };
   readonly #surroundings: Surroundings;

@@ -6,7 +6,7 @@ import { restoreSnapshotOn } from '../../../packages/programs/node/src/snapshot/
 import type { Trial } from '../trial.ts';
 import { dataDir, Site } from '../world/site.ts';
 import { minuteMs } from '../world/world.ts';
-import { keepPoint, type Operation, withBackup, withFile } from './operation.ts';
+import { keepPoint, type Operation, type Step, withBackup, withFile } from './operation.ts';
 
 export const clusterRestores: readonly Operation[] = [
   {
@@ -38,21 +38,11 @@ export const clusterRestores: readonly Operation[] = [
     name: 'restore directories',
     description: 'All nodes start from earlier copies of their data directories, with `--cluster-generation`.',
     run: async (trial, { begin }) => {
-      const { site, ledger } = trial;
-      await trial.stop();
-      await site.stop();
-      const point = ledger.point();
-      const copies = site.machines.map((machine) => machine.copyData());
-      await site.start();
-      await trial.work();
-      await begin();
-      await trial.stop();
-      site.kill();
-      for (const putBack of copies) putBack();
+      const { site } = trial;
+      await returnToCopies(trial, begin);
       site.settings['cluster.generation'] = String(Number(site.settings['cluster.generation'] ?? 0) + 1);
       await site.start();
       await trial.ottla('storage take-over --execute');
-      ledger.returnTo(point, 'undone');
     },
   },
   {
@@ -61,28 +51,63 @@ export const clusterRestores: readonly Operation[] = [
     run: async (trial, { begin }) => {
       await begin();
       await trial.stop();
-      const snapshot = await withFile(async (path) => {
-        await trial.ottla(`snapshot save ${path}`);
-        return readFileSync(path);
-      });
-      const { site } = trial;
-      await site.stop();
-      site.machines.length = 1;
-      const machine = site.machines[0]!;
-      machine.loseMetadata();
-      const platform = machine.platform();
-      const { files } = platform;
-      await files.rename(dataDir, '/lost');
-      const file = await files.open('/snapshot', 'create');
-      await file.write([snapshot], 0);
-      await file.close();
-      await restoreSnapshotOn(platform, { file: '/snapshot', dataDir, nodeId: machine.id });
-      await files.rename('/lost/logs', `${dataDir}/logs`);
-      await site.start();
-      await trial.ottla('storage take-over --execute');
+      const snapshot = await saveSnapshot(trial);
+      await trial.site.stop();
+      await restoreSnapshot(trial, snapshot);
+    },
+  },
+  {
+    name: 'restore older logs',
+    description:
+      '`snapshot restore` of a file, with a copy of the logs of one node. The application has worked after both.',
+    run: async (trial, { begin }) => {
+      await trial.stop();
+      const snapshot = await saveSnapshot(trial);
+      await returnToCopies(trial, begin);
+      await restoreSnapshot(trial, snapshot);
     },
   },
 ];
+
+/** Copies the data directories, lets the application work, and puts the copies back. The nodes stay stopped. */
+async function returnToCopies(trial: Trial, begin: Step['begin']): Promise<void> {
+  const { site, ledger } = trial;
+  await trial.stop();
+  await site.stop();
+  const point = ledger.point();
+  const copies = site.machines.map((machine) => machine.copyData());
+  await site.start();
+  await trial.work();
+  await begin();
+  await trial.stop();
+  site.kill();
+  for (const putBack of copies) putBack();
+  ledger.returnTo(point, 'undone');
+}
+
+function saveSnapshot(trial: Trial): Promise<Uint8Array> {
+  return withFile(async (path) => {
+    await trial.ottla(`snapshot save ${path}`);
+    return readFileSync(path);
+  });
+}
+
+async function restoreSnapshot(trial: Trial, snapshot: Uint8Array): Promise<void> {
+  const { site } = trial;
+  site.machines.length = 1;
+  const machine = site.machines[0]!;
+  machine.loseMetadata();
+  const platform = machine.platform();
+  const { files } = platform;
+  await files.rename(dataDir, '/lost');
+  const file = await files.open('/snapshot', 'create');
+  await file.write([snapshot], 0);
+  await file.close();
+  await restoreSnapshotOn(platform, { file: '/snapshot', dataDir, nodeId: machine.id });
+  await files.rename('/lost/logs', `${dataDir}/logs`);
+  await site.start();
+  await trial.ottla('storage take-over --execute');
+}
 
 /** The command itself would write to a real disk. */
 async function restoreCluster(trial: Trial, point: string, takeOver: boolean): Promise<void> {

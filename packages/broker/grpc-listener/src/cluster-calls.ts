@@ -1,6 +1,7 @@
 /** The calls of the `Cluster` service: the nodes, and the leaders of partitions. */
 
 import { nodeCaller } from '@ottla/admission';
+import { awaitsSharedEnd, ErrorCode } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
 import { topicNamed } from '@ottla/partitions';
 import type { DescribeClusterResponse, GetMetadataRequest, GetMetadataResponse, Node, TopicMetadata } from '@ottla/rpc';
@@ -75,6 +76,11 @@ function metadataOf(topic: TopicDescription, why: TopicDescription['outcome']): 
       replicaIds: partition.replicas,
       inSyncReplicaIds: partition.isr,
       offlineReplicaIds: partition.offlineReplicas,
+      // A client keeps the life with the leader. With an open end, it would give a new job the id of a lost one.
+      ...(awaitsSharedEnd(topic.life, partition.index) && {
+        error: itemError(ErrorCode.LEADER_NOT_AVAILABLE),
+        leaderId: -1,
+      }),
     })),
   };
 }

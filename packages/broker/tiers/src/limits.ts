@@ -162,7 +162,7 @@ export const undoPointHoldMsMin: number = 60 * 60_000;
 /** A replacement is refused if the attempts to take the point that would undo it fail for this long. */
 export const undoPointProblemMsMax = 60_000;
 
-/** If the client has not asked for this long, a newer point is taken. The request to the coordinator is repeated as often. */
+/** If the client has not asked for this long, its topic takes writes again, and a newer point is needed. The request to the coordinator is repeated as often. */
 export const undoPointIdleMsMax = 5000;
 
 /** How often a replacement checks whether that point is complete. */

@@ -29,6 +29,7 @@ import { ChunkCache } from './reading/chunk-cache.ts';
 import { type TierRules, tierRules } from './rules.ts';
 import { RestoreRequests } from './topic-restore/restore-requests.ts';
 import { TopicRestores } from './topic-restore/topic-restores.ts';
+import { TopicSeals } from './topic-restore/topic-seals.ts';
 
 export interface NodeStorageOptions {
   readonly store: ObjectStore;
@@ -47,6 +48,7 @@ export class NodeStorage implements RemoteStorage {
   readonly #ownership: Ownership;
   readonly #coordinator: Coordinator;
   readonly #restores: TopicRestores;
+  readonly #seals: TopicSeals;
   readonly #restoreRequests: RestoreRequests;
   /** By `archiveKey`. */
   readonly #partitions = new Map<string, TieredPartition>();
@@ -79,11 +81,11 @@ export class NodeStorage implements RemoteStorage {
     };
     this.#ownership = new Ownership(this.#context);
     this.#coordinator = new Coordinator(this.#context, this.#ownership);
-    this.#restoreRequests = new RestoreRequests(this.#context);
-    this.#restores = new TopicRestores(
-      this.#context,
-      (id, index) => this.#partitions.get(archiveKey(id, index))?.partition,
-    );
+    const findPartition = (topicId: TopicId, index: number): Partition | undefined =>
+      this.#partitions.get(archiveKey(topicId, index))?.partition;
+    this.#seals = new TopicSeals(this.#context, findPartition);
+    this.#restoreRequests = new RestoreRequests(this.#context, this.#seals);
+    this.#restores = new TopicRestores(this.#context, findPartition);
     declareReadings(
       this.#context,
       () => this.#described(),
@@ -209,6 +211,7 @@ export class NodeStorage implements RemoteStorage {
       if (tiers.partition.isClosed) this.#partitions.delete(key);
     }
     this.#restores.runDueWork();
+    this.#seals.runDueWork();
     this.#timer = timers.after(tickMs, () => this.#tick());
   }
 

@@ -1,5 +1,5 @@
 import type { TopicId } from '@ottla/base';
-import { archiveKey, emptyImage, type MetadataImage, noArchive, noBucket } from '@ottla/metadata-core';
+import { archiveKey, emptyImage, type MetadataImage, noArchive, noBucket, replayAll } from '@ottla/metadata-core';
 import { expect, test } from 'vitest';
 import { numbered, type PartitionObject } from '../src/bucket/layout.ts';
 import { catalogGarbage, fateOf, type Reach } from '../src/core/garbage.ts';
@@ -14,7 +14,7 @@ const image: MetadataImage = {
   ...emptyImage,
   bucket: { ...noBucket, era: 1000 },
   topics: emptyImage.topics.set(topicId, topic),
-  deletedTopics: { ...emptyImage.deletedTopics, newer: emptyImage.deletedTopics.newer.set(deleted.topicId, true) },
+  deletedTopics: replayAll(emptyImage, [{ kind: 'topicDeleted', topicId: deleted.topicId }]).deletedTopics,
   archives: emptyImage.archives
     .set(archiveKey(topicId, 0), { ...noArchive, era: 1000, version: 5 })
     .set(archiveKey(topicId, 1), { ...noArchive, version: 5 }),

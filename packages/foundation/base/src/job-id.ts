@@ -1,6 +1,6 @@
 /**
- * The id of a job is its partition and offset, such as `0-42`. A restore uses offsets again, so a job that is added after one also names
- * the life of its topic: `0-42@1a2b3c4d5e6f`. A job keeps its id through later restores.
+ * The id of a job is its partition and offset, such as `0-42`. A restore or a second creation uses offsets again, so a later job also
+ * names the life of its topic: `0-42@1a2b3c4d5e6f`. A job keeps its id through later restores.
  */
 import { isValidPosition, type TopicLife } from './topic-life.ts';
 

@@ -7,7 +7,7 @@
 export interface TopicLife {
   /** 32 hexadecimal digits. It is the id of the topic, except after a restore of the whole cluster, which keeps the ids of topics. */
   readonly id: string;
-  /** The life in which a chain of restores began. It equals `id` if the topic was never restored. */
+  /** The life in which a chain of restores began. It equals `id` only in the first life of the first topic with this name. */
   readonly originId: string;
   /** The lives that this one was restored or mirrored from, and those that it has replaced. The most recent ones come first. */
   readonly continues: readonly ContinuedLife[];
@@ -18,6 +18,8 @@ export interface ContinuedLife {
   readonly id: string;
   /** By partition. Below its end, each offset names the same record in both lives. A missing end is 0. */
   readonly endOffsets: readonly number[];
+  /** Where the other life had come to when a restore replaced it. Missing if that is unknown. */
+  readonly replacedAt?: { readonly endOffsets: readonly number[] } | undefined;
 }
 
 /** A stored position in a partition. */
@@ -32,6 +34,18 @@ export interface LifePosition {
 /** The life of a topic that was created empty. */
 export function firstLife(topicId: string): TopicLife {
   return { id: topicId, originId: topicId, continues: [] };
+}
+
+/** Stands for an end that is not known yet. */
+export const openEndOffset: number = Number.MAX_SAFE_INTEGER;
+
+/**
+ * Whether the nodes have started from copies of their data, and no leader has reported yet where this partition's copy ends. No position
+ * in it can be checked until then.
+ */
+export function awaitsSharedEnd(life: TopicLife | undefined, partition: number): boolean {
+  // A mirror has an open end too, but it is its own origin.
+  return life?.continues[0]?.endOffsets[partition] === openEndOffset && life.id !== life.originId;
 }
 
 /** The offset below which two lives have the same records: `Infinity` for the same life, and 0 for an unrelated one. */

@@ -7,6 +7,7 @@ import type {
   ChangeArchive,
   ChangeBucket,
   RaiseArchiveStart,
+  SealTopic,
 } from './archives/commands.ts';
 import type {
   RegisterBroker,
@@ -21,7 +22,7 @@ import type { AlterCredentials, AlterCredentialsReply } from './credentials/comm
 import type { Campaign, CampaignReply, Resign, ResignReply } from './elections/commands.ts';
 import type { InitialiseCluster, InitialiseClusterReply } from './features/cluster.ts';
 import type { UpdateFeatures, UpdateFeaturesReply } from './features/feature.ts';
-import type { BeginGeneration, BeginGenerationReply } from './generation/commands.ts';
+import type { BeginGeneration, BeginGenerationReply, ReportSharedEnds } from './generation/commands.ts';
 import type { Transact, TransactReply } from './keys/commands.ts';
 import type { ChangeMirror, ChangeMirrorReply } from './mirrors/commands.ts';
 import type {
@@ -84,6 +85,8 @@ export type MetadataCommand =
   | AdvanceTopicRestore
   | ChangeMirror
   | ChangeRegistry
+  | SealTopic
+  | ReportSharedEnds
   | BeginGeneration;
 
 /** The reply to each kind of command. */
@@ -122,6 +125,8 @@ export interface RepliesByKind {
   readonly advanceTopicRestore: ArchiveReply;
   readonly changeMirror: ChangeMirrorReply;
   readonly changeRegistry: ChangeRegistryReply;
+  readonly sealTopic: ArchiveReply;
+  readonly reportSharedEnds: BeginGenerationReply;
   readonly beginGeneration: BeginGenerationReply;
 }
 

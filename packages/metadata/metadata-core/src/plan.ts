@@ -5,7 +5,7 @@
 
 import { planCreateAcls, planDeleteAcls } from './acls/plan.ts';
 import { planChangeArchive, planChangeBucket, planRaiseArchiveStart } from './archives/plan.ts';
-import { planAdvanceTopicRestore, planBeginTopicRestore } from './archives/plan-restore.ts';
+import { planAdvanceTopicRestore, planBeginTopicRestore, planSealTopic } from './archives/plan-restore.ts';
 import { planRegisterBroker, planSetBrokerState, planUnregisterBroker } from './brokers/plan.ts';
 import { planInitialiseCluster } from './cluster/plan.ts';
 import { planUpdateFeatures } from './cluster/plan-features.ts';
@@ -13,7 +13,7 @@ import type { MetadataCommand, RepliesByKind, ReplyTo } from './command.ts';
 import { planAlterConfigs, planIncrementalAlterConfigs } from './config-changes/plan.ts';
 import { planAlterCredentials } from './credentials/plan.ts';
 import { planCampaign, planResign } from './elections/plan.ts';
-import { planBeginGeneration } from './generation/plan.ts';
+import { planBeginGeneration, planReportSharedEnds } from './generation/plan.ts';
 import type { MetadataImage } from './image.ts';
 import { planTransact } from './keys/plan.ts';
 import { planChangeMirror } from './mirrors/plan.ts';
@@ -89,6 +89,8 @@ const planners: Planners = {
   advanceTopicRestore: planAdvanceTopicRestore,
   changeMirror: planChangeMirror,
   changeRegistry: planChangeRegistry,
+  sealTopic: planSealTopic,
+  reportSharedEnds: planReportSharedEnds,
   beginGeneration: planBeginGeneration,
 };
 

@@ -5,7 +5,14 @@
 import type { BrokerEpoch, BrokerId, PartitionIndex, ProducerId, TopicId } from '@ottla/base';
 import type { FeatureLevelSet } from './features/feature.ts';
 import type { AclSet } from './records/acls.ts';
-import type { ArchiveSet, BucketSet, TopicLifeSet, TopicRestoreAdvanced, TopicRestoreSet } from './records/archives.ts';
+import type {
+  ArchiveSet,
+  BucketSet,
+  TopicLifeSet,
+  TopicRestoreAdvanced,
+  TopicRestoreSet,
+  TopicSealSet,
+} from './records/archives.ts';
 import type { CoordinationRecord } from './records/coordination.ts';
 import type { CredentialDeleted, CredentialSet } from './records/credentials.ts';
 import type { ChecksumReached, GenerationBegun, GenerationReached } from './records/generation.ts';
@@ -41,6 +48,7 @@ export type MetadataRecord =
   | ArchiveSet
   | BucketSet
   | TopicLifeSet
+  | TopicSealSet
   | TopicRestoreSet
   | TopicRestoreAdvanced
   | MirrorRecord
@@ -111,6 +119,8 @@ export interface TopicCreated {
 export interface TopicDeleted {
   readonly kind: 'topicDeleted';
   readonly topicId: TopicId;
+  /** Missing below the feature level of lives. */
+  readonly name?: string;
 }
 
 /** The complete state of a partition: a new one with the next index of its topic, or an existing one. */

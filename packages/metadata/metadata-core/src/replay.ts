@@ -23,7 +23,13 @@ import { replayMirror } from './replay/mirrors.ts';
 import { replayPartitionsSet } from './replay/partitions.ts';
 import { replayQuotaSet } from './replay/quotas.ts';
 import { replayRegistry } from './replay/schemas.ts';
-import { replayTopicCreated, replayTopicDeleted, replayTopicLife, replayTopicRestore } from './replay/topics.ts';
+import {
+  replayTopicCreated,
+  replayTopicDeleted,
+  replayTopicLife,
+  replayTopicRestore,
+  replayTopicSeal,
+} from './replay/topics.ts';
 import { archiveKey } from './state/archive.ts';
 import { replayRequestDone } from './state/request-names.ts';
 
@@ -50,6 +56,8 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
       return replayTopicDeleted(image, record);
     case 'topicLifeSet':
       return replayTopicLife(image, record);
+    case 'topicSealSet':
+      return replayTopicSeal(image, record);
     case 'topicRestoreSet':
     case 'topicRestoreAdvanced':
       return replayTopicRestore(image, record);

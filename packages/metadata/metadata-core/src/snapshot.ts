@@ -13,7 +13,7 @@ import { archiveKey } from './state/archive.ts';
 import { configKey, resourceOfKey } from './state/config-resource.ts';
 import type { CoordinationState } from './state/coordination-state.ts';
 import { firstUser, ScramMechanism } from './state/credential.ts';
-import { deletedIds } from './state/deleted-topics.ts';
+import { deletionsInOrder } from './state/deleted-topics.ts';
 import { requestRecords } from './state/request-names.ts';
 
 /**
@@ -32,7 +32,8 @@ export function* snapshotRecords(image: MetadataImage): IterableIterator<Metadat
     };
   yield* brokerRecords(image);
   // Earlier versions ignore the deletion of an unknown topic, so these records need no level.
-  for (const topicId of deletedIds(image.deletedTopics)) yield { kind: 'topicDeleted', topicId };
+  for (const [topicId, name] of deletionsInOrder(image.deletedTopics))
+    yield { kind: 'topicDeleted', topicId, ...(name !== '' && { name }) };
   for (const id of sorted(image.topics.keys())) yield* topicRecords(image, id);
   for (const key of sorted(image.configs.keys())) yield* configRecords(image, key);
   for (const key of sorted(image.quotas.keys())) yield* quotaRecords(image, key);
@@ -82,6 +83,7 @@ function* topicRecords(image: MetadataImage, topicId: TopicId): IterableIterator
   if (topic === undefined) return;
   yield { kind: 'topicCreated', topicId, name: topic.name };
   if (topic.life !== undefined) yield { kind: 'topicLifeSet', topicId, life: topic.life };
+  if (topic.seal !== undefined) yield { kind: 'topicSealSet', topicId, seal: topic.seal };
   if (topic.restore !== undefined) yield { kind: 'topicRestoreSet', topicId, restore: topic.restore };
   yield* topicMirrorRecords(topic);
   for (const [index, state] of topic.partitions.entries()) yield partitionRecord(topicId, index, state);

@@ -412,7 +412,7 @@ function plain(image: MetadataImage): { readonly coordination: unknown } & Reado
     topics: [...image.topics],
     topicIds: [...image.topicIds],
     topicNamesFolded: [...image.topicNamesFolded],
-    deletedTopics: [[...image.deletedTopics.older], [...image.deletedTopics.newer]],
+    deletedTopics: [[...image.deletedTopics.older.ids], [...image.deletedTopics.newer.ids]],
     quotas: [...image.quotas].map(([key, { entity, limits }]) => [key, entity, [...limits]]),
     configs: [...image.configs].map(([key, values]) => [key, [...values]]),
   };

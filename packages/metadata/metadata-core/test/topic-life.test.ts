@@ -1,8 +1,9 @@
 import { firstLife, isValidPosition, sharedEndOffset, type TopicLife } from '@ottla/base';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { restoredLife } from '../src/index.ts';
+import { emptyImage, lifeOf, replayAll, restoredLife, snapshotRecords, topicByName } from '../src/index.ts';
 import { continuedLivesMax } from '../src/limits.ts';
+import { clusterOf, createTopics, newTopic, run } from './cluster-of-tests.ts';
 
 const a = firstLife('a');
 
@@ -48,4 +49,19 @@ test('a long chain forgets old lives, but not its origin', () => {
   expect(life.continues).toHaveLength(continuedLivesMax + 1);
   expect(sharedEndOffset(life, undefined, 0)).toBe(7);
   expect(sharedEndOffset(life, 'life-0', 0)).toBe(0);
+});
+
+test('a position without a life is stale in a topic that is created again, also after a snapshot', () => {
+  const first = run(clusterOf([undefined]), createTopics(newTopic('t'))).image;
+  const deleted = run(first, { kind: 'deleteTopics', topics: [{ name: 't', topicId: undefined }] }).image;
+
+  const { image } = run(
+    replayAll(emptyImage, [...snapshotRecords(deleted)]),
+    createTopics(newTopic('t'), newTopic('u')),
+  );
+
+  expect(['t', 'u'].map((name) => sharedEndOffset(lifeOf(topicByName(image, name)!), undefined, 0))).toEqual([
+    0,
+    Infinity,
+  ]);
 });

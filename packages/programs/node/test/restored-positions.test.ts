@@ -75,3 +75,20 @@ test('positions, cursors and state directories from after the point are not used
     await node.stop();
   }
 });
+
+test('a history says that it may be cut once its partition has lost records', async () => {
+  await using node = await startNode({ memory: true });
+  const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  await admin.createTopics([{ name: 't', partitions: 1, configs: { 'key.index.enable': 'true' } }]);
+  await append(node, 'a', null);
+  await append(node, 'b', 0);
+  expect(await call(node, 'key/records?key=k')).not.toHaveProperty('mayBeCut');
+
+  await admin.deleteRecords({ topic: 't', partition: 0 }, 1).finally(() => admin.close());
+
+  for (const direction of ['forward', 'backward'])
+    expect(await call(node, `key/records?key=k&direction=${direction}`)).toMatchObject({
+      records: [{ value: 'b' }],
+      mayBeCut: true,
+    });
+});

@@ -1,6 +1,6 @@
 /**
- * Refuses positions that belong to another life of the topic. A position with its `lifeId` is decided exactly. One without is safe below
- * the offsets that were used twice, and above them only if this client has returned it in the present life.
+ * Refuses positions that belong to another life of the topic. A position with its `lifeId` is decided exactly. One without is safe outside
+ * the offsets that were used twice, and among them only if this client has returned it in the present life.
  */
 import { isValidPosition, type Logger, sharedEndOffset, type TopicLife } from '@ottla/base';
 import { aboutKey, nameOfKey } from './encoding.ts';
@@ -32,7 +32,7 @@ export class PositionGuard {
   /** The application gets this position. */
   returned(life: TopicLife, given: KeyPosition): void {
     this.#usedLifeIds.add(life.id);
-    if (given.position < this.#firstReusedOffset(life, given.partition)) return;
+    if (this.#earlierUseOf(life, given) === 'none') return;
     const name = nameOf(life, given);
     const highest = Math.max(given.position, this.#confirmed.get(name) ?? 0);
     this.#confirmed.delete(name);
@@ -47,22 +47,28 @@ export class PositionGuard {
       if (isValidPosition(life, { lifeId, partition, endOffset: position + 1 })) return;
       throw this.#refusal(given, 'is stale: the topic was restored or created again without that record');
     }
-    const reusedOffset = this.#firstReusedOffset(life, partition);
-    if (position < reusedOffset || position <= (this.#confirmed.get(nameOf(life, given)) ?? -1)) return;
-    const reason = `may be stale: the topic was restored or created again, and uses the positions from ${reusedOffset} on a second time. Pass the lifeId that came with the position to have it checked`;
-    // A client that has outlived a replacement may have returned this position before it. A new one cannot know.
-    const usedEarlierLife = [...this.#usedLifeIds].some((id) => id !== life.id);
-    if (this.#onAmbiguous === undefined ? usedEarlierLife : this.#onAmbiguous === 'refuse')
+    const earlierUse = this.#earlierUseOf(life, given);
+    if (earlierUse === 'none' || position <= (this.#confirmed.get(nameOf(life, given)) ?? -1)) return;
+    const reason =
+      'may be stale: the topic was restored or created again, and uses positions a second time. Pass the lifeId that came with the position to have it checked';
+    // An unknown end is no reason to refuse: a program that hands bare positions from process to process would fail for good.
+    if (this.#onAmbiguous === undefined ? earlierUse === 'known' : this.#onAmbiguous === 'refuse')
       throw this.#refusal(given, reason);
     this.#logger.warn('keys.position.ambiguous', { reason: `a position in topic ${this.#topic} ${reason}` });
   }
 
-  #firstReusedOffset(life: TopicLife, partition: number): number {
-    let offset = Infinity;
-    for (const id of this.#usedLifeIds) offset = Math.min(offset, sharedEndOffset(life, id, partition));
+  /** Whether another life has had another record at this position. A client that has used such a life may have returned it itself. */
+  #earlierUseOf(life: TopicLife, { partition, position }: KeyPosition): 'none' | 'possible' | 'known' {
     // A mirror that was never restored continues its source, but has used no offset twice.
-    if (life.originId === life.id) return offset;
-    return Math.min(offset, ...life.continues.map(({ id }) => sharedEndOffset(life, id, partition)));
+    const earlierIds = life.originId === life.id ? [] : [life.originId, ...life.continues.map(({ id }) => id)];
+    let use: 'none' | 'possible' = 'none';
+    for (const id of [...this.#usedLifeIds, ...earlierIds]) {
+      if (position < sharedEndOffset(life, id, partition)) continue;
+      const ends = life.continues.find((other) => other.id === id)?.replacedAt?.endOffsets;
+      if (ends === undefined ? this.#usedLifeIds.has(id) : position < (ends[partition] ?? 0)) return 'known';
+      if (ends === undefined) use = 'possible';
+    }
+    return use;
   }
 
   #refusal({ key, partition, position }: KeyPosition, reason: string): StalePositionError {

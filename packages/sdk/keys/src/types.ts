@@ -14,7 +14,7 @@ export interface KeyedTopicOptions<Value> extends ClientOptions {
   readonly partitioner?: (key: Uint8Array, partitionCount: number) => number;
   /** How long a request is repeated after errors that can pass. `follow` has no limit after its first response. Default: 60 000. */
   readonly timeoutMs?: Duration;
-  /** After a restore: what happens to a position without `lifeId` that may be of an earlier life. Default: `refuse` if this client has used that life, otherwise `warn`. */
+  /** After a restore: what happens to a position without `lifeId` that may be of an earlier life. Default: `refuse` if that life is known to have reached it or this client has used that life, otherwise `warn`. */
   readonly onAmbiguousPosition?: 'refuse' | 'warn';
 }
 

@@ -69,19 +69,22 @@ test('a chosen retention stays, the worker and doctor name the risk, and their a
   expect(await settle(queue.getJob(id))).toMatchObject({ state: 'completed' });
 });
 
-test('after a topic is created again, neither a wait nor a unique id gets the result of another job', async () => {
-  await start();
-  const old = await settle(queueOf({ keepResults: '1h', uniqueIds: true }).add('ada'));
-  const waiting = queueOf().result('0-0').catch(String);
-  await advance(1_000);
+test.each([false, true])(
+  'after a topic is created again, no wait and no id gets another job (uniqueIds: %s)',
+  async (uniqueIds) => {
+    await start();
+    const old = await settle(queueOf({ keepResults: '1h', uniqueIds }).add('ada'));
+    const waiting = queueOf().result('0-0').catch(String);
+    await advance(1_000);
 
-  await settle(admin.deleteTopics(['jobs']));
-  const queue = queueOf({ uniqueIds: true });
-  const id = await settle(queue.add('bob'));
-  expect(await settle(queue.cancel(old))).toBe(false);
-  collect(queue, (job) => job.id);
+    await settle(admin.deleteTopics(['jobs']));
+    const queue = queueOf({ uniqueIds });
+    const id = await settle(queue.add('bob'));
+    expect(await settle(queue.cancel(old))).toBe(false);
+    collect(queue, (job) => job.id);
 
-  expect(await settle(queue.result(id))).toBe(id);
-  await expect(settle(queue.result(old))).rejects.toThrow('created again');
-  expect(await settle(waiting)).toContain('created again');
-});
+    expect(await settle(queue.result(id))).toBe(id);
+    await expect(settle(queue.result(old))).rejects.toThrow('created again');
+    expect(await settle(waiting)).toContain('created again');
+  },
+);

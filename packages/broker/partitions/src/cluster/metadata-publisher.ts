@@ -306,9 +306,10 @@ export class MetadataPublisher {
   /** The end of a restore shows a topic to clients. A promotion lets them write, and turns its retention on. */
   #updateAccess({ topicsChanged }: MetadataDelta, image: MetadataImage): void {
     for (const topic of topicsChanged) {
-      const isOpen = copyingModeOf(topic) === undefined;
+      const isOpen = copyingModeOf(topic) === undefined && topic.seal === undefined;
       for (const partition of this.#context.partitions.topicWithId(topic.id)?.partitions ?? []) {
-        if (partition === undefined || (isOpen && partition.mode.kind === 'open')) continue;
+        if (partition === undefined || (isOpen && partition.mode.kind === 'open' && partition.mode.isSealed !== true))
+          continue;
         const settings = this.#settings(image, topic.name);
         if (settings.mode.kind === partition.mode.kind) partition.takeMode(settings.mode);
         else this.#apply(partition, settings);

@@ -39,7 +39,9 @@ interface NodeLogSettings extends Pick<LogSettings, 'producerIdExpirationMs' | '
 /** The effective settings of a topic on this node. */
 export function topicSettings(image: MetadataImage, topic: string, node: NodeLogSettings): TopicSettings {
   const config = resolveTopicConfig(image, topic, node.defaults);
-  const mode = copyingModeOf(topicByName(image, topic)) ?? { kind: 'open', schemaRule: schemaRuleOf(topic, config) };
+  const state = topicByName(image, topic);
+  const isSealed = state?.seal !== undefined;
+  const mode = copyingModeOf(state) ?? { kind: 'open', schemaRule: schemaRuleOf(topic, config), isSealed };
   // A mirror follows the start of its source. Its segments end elsewhere, so the same limits would delete other records.
   const expires = config.cleanupPolicy.includes('delete') && mode.kind !== 'mirror';
   const log: LogSettings = Object.freeze({

@@ -10,8 +10,8 @@ import type { SchemaRule } from './schema-rule.ts';
  *   mirror ── promotion ──▶ open ◀── end of the restore ── restoring
  */
 export type PartitionMode =
-  /** Clients and coordinators write. `schemaRule` is the validation that the topic demands of produced records. */
-  | { readonly kind: 'open'; readonly schemaRule: SchemaRule | undefined }
+  /** Clients and coordinators write. `schemaRule` is the validation that the topic demands of produced records. See also `TopicSeal`. */
+  | { readonly kind: 'open'; readonly schemaRule: SchemaRule | undefined; readonly isSealed?: boolean }
   /** A link writes, and clients only read. */
   | { readonly kind: 'mirror'; readonly whyReadOnly: string }
   /** A backup point is copied in, and `findPartition` hides the partition from clients. */
@@ -62,6 +62,9 @@ export function refusalOf(facts: WriteFacts, writer: Writer, acks: Acks): Refuse
   const { mode, needsReplicas, usesReserve } = writerRules[writer];
   if (!facts.isLeader) return refused('role', ErrorCode.NOT_LEADER_OR_FOLLOWER);
   if (facts.mode.kind !== mode) return refusedIn(facts.mode);
+  // Clients repeat the write after this code, and so reach the restored topic.
+  if (writer === 'client' && facts.mode.kind === 'open' && facts.mode.isSealed === true)
+    return refused('mode', ErrorCode.NOT_LEADER_OR_FOLLOWER, 'The topic is being replaced by a backup.');
   const awaitsReplicas = needsReplicas === 'always' || (needsReplicas === 'withAcksAll' && acks === 'all');
   if (awaitsReplicas && !facts.hasEnoughReplicas)
     return refused('replicas', ErrorCode.NOT_ENOUGH_REPLICAS, fewReplicas);

@@ -11,6 +11,7 @@ import { declareReplicationReadings } from './replication-readings.ts';
 import type { ReplicationServer } from './replication-server.ts';
 import { ReplicationThrottle } from './replication-throttle.ts';
 import { SetAsideRecords } from './set-aside-records.ts';
+import { SharedEndReporter } from './shared-end-reporter.ts';
 
 export interface ReplicationOptions extends RepairParts {
   readonly rpc: Pick<RpcNetwork, 'channel'>;
@@ -35,6 +36,7 @@ export class Replication {
   readonly repairs: ReplicaRepairs;
   readonly setAside: SetAsideRecords;
   readonly #reporter: LogReporter;
+  readonly #sharedEnds: SharedEndReporter;
   readonly #longerFollowers: LongerFollowers;
   readonly #manager: ReplicaManager;
   readonly #isr: IsrKeeper;
@@ -55,6 +57,7 @@ export class Replication {
     const setAside = this.setAside.store.bind(this.setAside);
     this.#manager = new ReplicaManager({ nodeId, image, rpc, platform, lacksSpace, setAside });
     this.#reporter = new LogReporter({ ...options, ...common });
+    this.#sharedEnds = new SharedEndReporter(metadata, timers);
     const requestComparison = (partition: Partition): void => this.#reporter.requestComparison(partition);
     const longerFollowers = new LongerFollowers({ image, logger, requestComparison });
     this.#longerFollowers = longerFollowers;
@@ -80,6 +83,7 @@ export class Replication {
   roleChanged(partition: Partition): void {
     this.#longerFollowers.roleChanged(partition);
     this.#manager.update(partition);
+    this.#sharedEnds.roleChanged(partition);
     this.#isr.handOvers.follow(partition);
   }
 
@@ -107,6 +111,7 @@ export class Replication {
     this.repairs.close();
     this.setAside.close();
     this.#reporter.close();
+    this.#sharedEnds.close();
     this.#manager.close();
     this.#server?.close();
   }

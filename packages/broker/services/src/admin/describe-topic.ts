@@ -23,7 +23,7 @@ export function describeTopic(topic: TopicState, context: Context): TopicDescrip
     outcome: success,
     name: topic.name,
     topicId: topic.id,
-    life: life.continues.length > 0 ? life : undefined,
+    life: life.continues.length > 0 || life.originId !== life.id ? life : undefined,
     internal: isInternalTopic(topic.name),
     partitions: topic.partitions.map((state, index) => describePartition({ topic, state, index }, context)),
   };

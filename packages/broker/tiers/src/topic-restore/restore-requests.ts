@@ -1,11 +1,12 @@
-import { ErrorCode, messageOf, outcome, succeeded } from '@ottla/base';
-import { isRestoring, type KeptPoint, levelProblem } from '@ottla/metadata-core';
+import { ErrorCode, messageOf, outcome, succeeded, type TopicId } from '@ottla/base';
+import { hasCapability, isRestoring, type KeptPoint, levelProblem, type SealedEnds } from '@ottla/metadata-core';
 import type { Submitted } from '@ottla/partitions';
 import type { RestoreTopicRequest, RestoreTopicResponse } from '@ottla/rpc';
 import type { StorageContext } from '../context.ts';
 import { pointHoldMs, restoreChecksMax, restoreCheckWaitMs } from '../limits.ts';
 import { commandNow, type PreparedRestore, prepareRestore } from './begin-restore.ts';
 import { SourceCheck } from './source-check.ts';
+import type { TopicSeals } from './topic-seals.ts';
 import { holdPoint, UndoPoint } from './undo-point.ts';
 
 interface Preparation {
@@ -15,16 +16,23 @@ interface Preparation {
   readonly result: Promise<PreparedRestore | undefined>;
 }
 
+interface KeptPresent {
+  readonly point: KeptPoint;
+  readonly sealed: SealedEnds | undefined;
+}
+
 /**
  * Serves the requests to restore a topic. The check of a point may take hours, so it runs on while the client repeats its request. Only
  * a request commits the restore: after Ctrl-C during the check, no topic is replaced.
  */
 export class RestoreRequests {
   readonly #context: StorageContext;
+  readonly #seals: TopicSeals;
   /** By the JSON of the request. At most `restoreChecksMax`. */
   readonly #preparations = new Map<string, Preparation>();
 
-  constructor(context: StorageContext) {
+  constructor(context: StorageContext, seals: TopicSeals) {
+    this.#seals = seals;
     this.#context = context;
   }
 
@@ -83,7 +91,7 @@ export class RestoreRequests {
     if (command === undefined) return { ok: true, reply: done() };
     const { pointId } = command.source;
     const replaced = command.replacedId && metadata.image().topics.get(command.replacedId);
-    let kept: KeptPoint | undefined;
+    let kept: KeptPresent | undefined;
     // No client has written to a topic that is still being restored, and no point would have it.
     if (
       replaced !== undefined &&
@@ -92,16 +100,25 @@ export class RestoreRequests {
       this.#context.config().backupEnable
     ) {
       // Each new point lets an earlier one expire, which must not be the source.
-      if (await this.#setHold(pointId, true)) kept = await undoPoint.poll(replaced.id, pointId);
+      if (await this.#setHold(pointId, true)) kept = await this.#keepPresent(undoPoint, replaced.id, pointId);
       else await bucket.pause(restoreCheckWaitMs);
       if (kept === undefined) return { ok: true, reply: { ...pending, chosenPointId: pointId } };
-      logger.info('topic.restore.undo_point', { topic: request.name, point: kept.id });
+      logger.info('topic.restore.undo_point', { topic: request.name, point: kept.point.id });
     }
-    const submitted = await metadata.submit(command);
+    const submitted = await metadata.submit({ ...command, ...(kept?.sealed && { sealed: kept.sealed }) });
     const verdict = submitted.kind === 'committed' ? submitted.reply.outcome : submitted.outcome;
     if (!succeeded(verdict)) return { ok: false, outcome: verdict };
     await this.#setHold(pointId, false);
-    return { ok: true, reply: { ...done(), begun: true, ...safeguardsOf(kept, prepared?.pause) } };
+    return { ok: true, reply: { ...done(), begun: true, ...safeguardsOf(kept?.point, prepared?.pause) } };
+  }
+
+  /** Undefined if the client must ask again. */
+  #keepPresent(undoPoint: UndoPoint, topicId: TopicId, sourcePointId: number): Promise<KeptPresent | undefined> {
+    const poll = async (sealed?: SealedEnds | string): Promise<KeptPresent | undefined> => {
+      const point = await undoPoint.poll(topicId, sourcePointId, sealed);
+      return point === undefined || typeof sealed === 'string' ? undefined : { point, sealed };
+    };
+    return hasCapability(this.#context.metadata.image(), 'topicSeals') ? this.#seals.during(topicId, poll) : poll();
   }
 
   #preparationOf(key: string, request: RestoreTopicRequest): Preparation {

@@ -1,6 +1,6 @@
 /** The point of the present that is taken before a topic is replaced. A restore from it undoes the replacement. */
 import type { TopicId } from '@ottla/base';
-import type { KeptPoint } from '@ottla/metadata-core';
+import type { KeptPoint, SealedEnds } from '@ottla/metadata-core';
 import { peerBackupService } from '@ottla/rpc';
 import { coordinatorOf } from '../cluster/coordinator.ts';
 import { changeBucket } from '../cluster/ownership.ts';
@@ -18,6 +18,7 @@ export class UndoPoint {
   readonly #context: StorageContext;
   /** Points with an id above `afterId` have the topic as it was when this was set, or later. */
   #wanted: { readonly topicId: TopicId; readonly afterId: number } | undefined;
+  #sealId: string | undefined;
   #requestedAtMs = -Infinity;
   #polledAtMs = -Infinity;
   #failingSinceMs: number | undefined;
@@ -26,14 +27,23 @@ export class UndoPoint {
     this.#context = context;
   }
 
-  /** Resolves with the complete and held point, or with undefined if the client must ask again. Throws if no point can be taken. */
-  async poll(topicId: TopicId, sourcePointId: number): Promise<KeptPoint | undefined> {
+  /**
+   * Resolves with the complete and held point, or with undefined if the client must ask again. Throws if no point can be taken.
+   * `sealed` comes from `TopicSeals.during`, and is undefined below the feature level of seals.
+   */
+  async poll(topicId: TopicId, sourcePointId: number, sealed?: SealedEnds | string): Promise<KeptPoint | undefined> {
     const { clock } = this.#context;
     // After Ctrl-C and a repeated command, the earlier point would lack the records that were written in between.
     if (this.#wanted?.topicId !== topicId || clock.monotonicMs() - this.#polledAtMs > undoPointIdleMsMax)
       this.#wanted = undefined;
-    const problem = await this.#request(topicId);
-    const point = await this.#heldPoint();
+    if (typeof sealed === 'object' && sealed.sealId !== this.#sealId) {
+      this.#sealId = sealed.sealId;
+      this.#wanted = undefined;
+    }
+    const problem = typeof sealed === 'string' ? sealed : await this.#request(topicId);
+    let point: KeptPoint | undefined;
+    if (typeof sealed === 'string') await this.#context.bucket.pause(undoPointPollMs);
+    else point = await this.#heldPoint();
     this.#polledAtMs = clock.monotonicMs();
     this.#failingSinceMs = problem === '' ? undefined : (this.#failingSinceMs ?? this.#polledAtMs);
     if (point !== undefined || this.#polledAtMs - (this.#failingSinceMs ?? Infinity) < undoPointProblemMsMax)

@@ -4,8 +4,15 @@
  *
  * A sink that stores offsets knows its earlier ones. For the others, the key `lives/NAME/TOPIC` has those of the last close.
  */
-import { messageOf, sharedEndOffset, type TopicLife } from '@ottla/base';
-import { type EarlierOffset, type PartitionOffset, type SinkTask, type TopicPartition, warn } from '@ottla/connect';
+import { awaitsSharedEnd, messageOf, sharedEndOffset, type TopicLife } from '@ottla/base';
+import {
+  type EarlierOffset,
+  type PartitionOffset,
+  RetriableError,
+  type SinkTask,
+  type TopicPartition,
+  warn,
+} from '@ottla/connect';
 import { jsonOf, type Key } from '@ottla/coordination';
 import { isUnauthorized, keyPathOf, keysBelow } from '../keys.ts';
 import { lastWriteMsMax, missedWarningMs } from '../limits.ts';
@@ -80,7 +87,7 @@ export class SinkLives {
     stored: Stored,
     exact: readonly EarlierOffset[] | undefined,
   ): Promise<PartitionOffset[]> {
-    const life = await lifeOf(this.#run.spec.runtime.admin, topic);
+    const life = await this.#run.retrying(() => this.#lifeWithEnds(topic, partitions));
     this.#lifeIds.set(topic, life.id);
     const starts: PartitionOffset[] = [];
     const read: Record<number, [string, number]> = {};
@@ -100,6 +107,13 @@ export class SinkLives {
     if (loss !== stored.loss || Object.keys(read).length > 0) await this.#store(topic, { read, ...(loss && { loss }) });
     this.#showLoss(topic, loss);
     return starts;
+  }
+
+  async #lifeWithEnds(topic: string, partitions: readonly number[]): Promise<TopicLife> {
+    const life = await lifeOf(this.#run.spec.runtime.admin, topic);
+    const waiting = partitions.find((partition) => awaitsSharedEnd(life, partition));
+    if (waiting === undefined) return life;
+    throw new RetriableError(`Partition ${waiting} of ${topic} has had no leader since the cluster was restored.`);
   }
 
   /** Other tasks write the other partitions of the topic. */

@@ -614,6 +614,95 @@ export function readScheduleBackupPointResponse(reader: ProtoReader): ScheduleBa
   return { afterId };
 }
 
+/** Names the topic and its seal. */
+export interface DescribeSealedTopicRequest {
+  readonly topicId: string;
+  readonly sealId: string;
+}
+
+/** Encodes and decodes {@link DescribeSealedTopicRequest}. */
+export const DescribeSealedTopicRequest: MessageCodec<DescribeSealedTopicRequest> = {
+  encode: (message) => encodeWith(message, writeDescribeSealedTopicRequest, 0),
+  decode: (bytes) => readDescribeSealedTopicRequest(new ProtoReader(bytes)),
+};
+
+export function writeDescribeSealedTopicRequest(writer: ProtoWriter, message: DescribeSealedTopicRequest): void {
+  if (message.sealId !== '') {
+    writer.string(message.sealId);
+    writer.tag(18);
+  }
+  if (message.topicId !== '') {
+    writer.string(message.topicId);
+    writer.tag(10);
+  }
+}
+
+export function readDescribeSealedTopicRequest(reader: ProtoReader): DescribeSealedTopicRequest {
+  let topicId: string = '';
+  let sealId: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        topicId = reader.string();
+        break;
+      case 18:
+        sealId = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topicId, sealId };
+}
+
+/** Empty if the node does not know the seal. */
+export interface DescribeSealedTopicResponse {
+  /** By partition. -1 if the node does not lead it, or has not finished its writes. */
+  readonly endOffsets: readonly number[];
+}
+
+/** Encodes and decodes {@link DescribeSealedTopicResponse}. */
+export const DescribeSealedTopicResponse: MessageCodec<DescribeSealedTopicResponse> = {
+  encode: (message) => encodeWith(message, writeDescribeSealedTopicResponse, 0),
+  decode: (bytes) => readDescribeSealedTopicResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeDescribeSealedTopicResponse(writer: ProtoWriter, message: DescribeSealedTopicResponse): void {
+  if (message.endOffsets.length > 0) {
+    const mark1 = writer.written;
+    for (let index = message.endOffsets.length - 1; index >= 0; index -= 1)
+      writer.int64(message.endOffsets[index] as number);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readDescribeSealedTopicResponse(reader: ProtoReader): DescribeSealedTopicResponse {
+  const endOffsets: number[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        reader.element();
+        endOffsets.push(reader.int64());
+        break;
+      case 10: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          endOffsets.push(reader.int64());
+        }
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { endOffsets };
+}
+
 /** Carried by `PeerCalls.Carry`. */
 export const peerBackupService: {
   /** The broker acknowledges nothing more until the release or a timeout, and reports the ends of the partitions that it leads. */
@@ -625,6 +714,8 @@ export const peerBackupService: {
   readonly describeOwnStorage: RpcMethod<DescribeOwnStorageRequest, DescribeOwnStorageResponse>;
   /** The progress of the open steps of a topic's restore that this broker leads. */
   readonly describeOwnRestore: RpcMethod<DescribeOwnRestoreRequest, DescribeOwnRestoreResponse>;
+  /** The ends of a topic that takes no more writes, because a restore is about to replace it. From feature level 11. */
+  readonly describeSealedTopic: RpcMethod<DescribeSealedTopicRequest, DescribeSealedTopicResponse>;
   /** To the broker that takes the points. */
   readonly scheduleBackupPoint: RpcMethod<ScheduleBackupPointRequest, ScheduleBackupPointResponse>;
 } = {
@@ -657,6 +748,12 @@ export const peerBackupService: {
     kind: 'unary',
     request: DescribeOwnRestoreRequest,
     response: DescribeOwnRestoreResponse,
+  },
+  describeSealedTopic: {
+    path: '/ottla.peer.v1.PeerBackup/DescribeSealedTopic',
+    kind: 'unary',
+    request: DescribeSealedTopicRequest,
+    response: DescribeSealedTopicResponse,
   },
   scheduleBackupPoint: {
     path: '/ottla.peer.v1.PeerBackup/ScheduleBackupPoint',

@@ -211,7 +211,7 @@ export function readNode(reader: ProtoReader): Node {
 export interface TopicLife {
   /** 32 hexadecimal digits. It is the id of the topic, except after a restore of the whole cluster. */
   readonly id: string;
-  /** The life in which a chain of restores began. */
+  /** The life of positions that were stored without one. It equals `id` only in the first life of the first topic with this name. */
   readonly originId: string;
   /** The lives that this one was restored or mirrored from, and those that it has replaced. */
   readonly continues: readonly ContinuedLife[];
@@ -272,6 +272,8 @@ export interface ContinuedLife {
   readonly id: string;
   /** By partition. Below its end, each offset names the same record in both lives. A missing end is 0. */
   readonly endOffsets: readonly number[];
+  /** Where the other life had come to when a restore replaced it. Missing if that is unknown. */
+  readonly replacedAt?: LifeEnd | undefined;
 }
 
 /** Encodes and decodes {@link ContinuedLife}. */
@@ -281,6 +283,12 @@ export const ContinuedLife: MessageCodec<ContinuedLife> = {
 };
 
 export function writeContinuedLife(writer: ProtoWriter, message: ContinuedLife): void {
+  if (message.replacedAt !== undefined) {
+    const mark3 = writer.written;
+    writeLifeEnd(writer, message.replacedAt);
+    writer.lengthSince(mark3);
+    writer.tag(26);
+  }
   if (message.endOffsets.length > 0) {
     const mark2 = writer.written;
     for (let index = message.endOffsets.length - 1; index >= 0; index -= 1)
@@ -297,6 +305,7 @@ export function writeContinuedLife(writer: ProtoWriter, message: ContinuedLife):
 export function readContinuedLife(reader: ProtoReader): ContinuedLife {
   let id: string = '';
   const endOffsets: number[] = [];
+  let replacedAt: LifeEnd | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -316,9 +325,62 @@ export function readContinuedLife(reader: ProtoReader): ContinuedLife {
         reader.leave(outer);
         break;
       }
+      case 26: {
+        const outer = reader.enter();
+        replacedAt = readLifeEnd(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { id, endOffsets };
+  return { id, endOffsets, replacedAt };
+}
+
+/** The last state of a life. */
+export interface LifeEnd {
+  /** By partition. */
+  readonly endOffsets: readonly number[];
+}
+
+/** Encodes and decodes {@link LifeEnd}. */
+export const LifeEnd: MessageCodec<LifeEnd> = {
+  encode: (message) => encodeWith(message, writeLifeEnd, 0),
+  decode: (bytes) => readLifeEnd(new ProtoReader(bytes)),
+};
+
+export function writeLifeEnd(writer: ProtoWriter, message: LifeEnd): void {
+  if (message.endOffsets.length > 0) {
+    const mark1 = writer.written;
+    for (let index = message.endOffsets.length - 1; index >= 0; index -= 1)
+      writer.int64(message.endOffsets[index] as number);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readLifeEnd(reader: ProtoReader): LifeEnd {
+  const endOffsets: number[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        reader.element();
+        endOffsets.push(reader.int64());
+        break;
+      case 10: {
+        const outer = reader.enter();
+        while (reader.more()) {
+          reader.element();
+          endOffsets.push(reader.int64());
+        }
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { endOffsets };
 }

@@ -1,7 +1,7 @@
 import type { BrokerId, ProtocolOutcome, TopicId } from '@ottla/base';
 import type { TopicRestoreAdvanced } from '../records/archives.ts';
 import type { ArchivePointer, BucketState } from '../state/archive.ts';
-import type { RestoreSource } from '../state/topic.ts';
+import type { RestoreSource, TopicSeal } from '../state/topic.ts';
 import type { LifeAtPoint } from '../state/topic-life.ts';
 import type { NewTopic } from '../topics/commands.ts';
 
@@ -41,8 +41,24 @@ export interface BeginTopicRestore {
   readonly source: RestoreSource;
   /** Missing below the feature level of lives. */
   readonly sourceLife?: LifeAtPoint | undefined;
+  /** The seal that the replaced topic must still have, and its ends under that seal. */
+  readonly sealed?: SealedEnds | undefined;
   /** See `TopicRestore`. */
   readonly coordinators: readonly number[];
+}
+
+export interface SealedEnds {
+  readonly sealId: string;
+  /** By partition. */
+  readonly endOffsets: readonly number[];
+}
+
+/** Sets this seal if the topic has none, or removes it if the topic has it. */
+export interface SealTopic {
+  readonly kind: 'sealTopic';
+  readonly topicId: TopicId;
+  readonly seal: TopicSeal;
+  readonly isSealed: boolean;
 }
 
 /** Reports a step whose records are committed. So it also counts if it comes from a deposed leader. */

@@ -19,7 +19,7 @@ import { isRestoring, noRestoreCounts, type TopicRestore } from '../state/topic.
 import { lifeOf, restoredLife } from '../state/topic-life.ts';
 import { planTopicsAsGiven } from '../topics/plan-create.ts';
 import { planDeleteTopics } from '../topics/plan-delete.ts';
-import type { AdvanceTopicRestore, ArchiveReply, BeginTopicRestore } from './commands.ts';
+import type { AdvanceTopicRestore, ArchiveReply, BeginTopicRestore, SealTopic } from './commands.ts';
 
 /** The replaced topic stays if the new one cannot be created. */
 export function planBeginTopicRestore(
@@ -37,6 +37,7 @@ export function planBeginTopicRestore(
   const problem =
     levelProblem(image, 'topicRestores') ??
     sourceProblem(image, source.pointId) ??
+    sealProblem(image, command) ??
     [...deletion.reply.topics, created].find((one) => !succeeded(one.outcome))?.outcome;
   if (problem !== undefined) return { records: [], reply: { outcome: problem } };
   const partitions = Array.from({ length: created.partitions }, (_, index) => index);
@@ -77,12 +78,37 @@ function groupSteps(
 
 function lifeRecords(
   image: MetadataImage,
-  { sourceLife, replacedId }: BeginTopicRestore,
+  { sourceLife, replacedId, sealed }: BeginTopicRestore,
   topicId: TopicId,
 ): TopicLifeSet[] {
   if (sourceLife === undefined || !hasCapability(image, 'topicLives')) return [];
   const replaced = replacedId === undefined ? undefined : image.topics.get(replacedId);
-  return [{ kind: 'topicLifeSet', topicId, life: restoredLife(topicId, sourceLife, replaced && lifeOf(replaced)) }];
+  return [
+    {
+      kind: 'topicLifeSet',
+      topicId,
+      life: restoredLife(topicId, sourceLife, replaced && lifeOf(replaced), sealed?.endOffsets),
+    },
+  ];
+}
+
+export function planSealTopic(image: MetadataImage, { topicId, seal, isSealed }: SealTopic): Plan<ArchiveReply> {
+  const problem = levelProblem(image, 'topicSeals');
+  const topic = image.topics.get(topicId);
+  const changes = problem === undefined && topic !== undefined && topic.seal?.id === (isSealed ? undefined : seal.id);
+  return {
+    records: changes ? [{ kind: 'topicSealSet', topicId, seal: isSealed ? seal : undefined }] : [],
+    reply: { outcome: problem ?? success },
+  };
+}
+
+function sealProblem(image: MetadataImage, { replacedId, sealed }: BeginTopicRestore): ProtocolOutcome | undefined {
+  if (replacedId === undefined || sealed === undefined || image.topics.get(replacedId)?.seal?.id === sealed.sealId)
+    return undefined;
+  return outcome(
+    ErrorCode.REQUEST_TIMED_OUT,
+    'The topic may have got records after the point that would undo its replacement. No topic was changed; try again.',
+  );
 }
 
 /** Two leaders may report the same step. It is counted once. */

@@ -106,8 +106,12 @@ export const recordFormats: RecordFormats<RecordKind> = {
   },
   topicDeleted: {
     number: 6,
-    write: (record, fields) => void fields.text(1, record.topicId),
-    read: (fields) => ({ kind: 'topicDeleted', topicId: fields.text(1) as TopicId }),
+    write: (record, fields) => void fields.text(1, record.topicId).text(2, record.name ?? ''),
+    read: (fields) => ({
+      kind: 'topicDeleted',
+      topicId: fields.text(1) as TopicId,
+      ...(fields.text(2) !== '' && { name: fields.text(2) }),
+    }),
   },
   partitionSet: {
     number: 7,

@@ -1,10 +1,12 @@
 /** The formats of the records about the restore of a topic. The rules are in record-kinds.ts. */
-import type { TopicId } from '@ottla/base';
+import type { BrokerId, ContinuedLife, TopicId } from '@ottla/base';
 import type { RestoreCounts, TopicRestore } from '../state/topic.ts';
 import { type FieldReader, FieldWriter } from './fields.ts';
 import type { RecordFormats } from './record-format.ts';
 
-export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestoreAdvanced' | 'topicLifeSet'> = {
+export const topicRestoreFormats: RecordFormats<
+  'topicRestoreSet' | 'topicRestoreAdvanced' | 'topicLifeSet' | 'topicSealSet'
+> = {
   topicRestoreSet: {
     number: 55,
     write({ topicId, restore: { source, coordinators, partitions, counts, replaced } }, fields) {
@@ -62,8 +64,14 @@ export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestor
     number: 57,
     write({ topicId, life }, fields) {
       fields.text(1, topicId).text(2, life.id).text(3, life.originId);
-      for (const { id, endOffsets } of life.continues)
-        fields.nested(4, new FieldWriter().text(1, id).numbers(2, endOffsets));
+      for (const { id, endOffsets, replacedAt } of life.continues)
+        fields.nested(
+          4,
+          new FieldWriter()
+            .text(1, id)
+            .numbers(2, endOffsets)
+            .numbers(3, replacedAt?.endOffsets ?? []),
+        );
     },
     read: (fields) => ({
       kind: 'topicLifeSet',
@@ -71,11 +79,33 @@ export const topicRestoreFormats: RecordFormats<'topicRestoreSet' | 'topicRestor
       life: {
         id: fields.text(2),
         originId: fields.text(3),
-        continues: fields.nested(4).map((one) => ({ id: one.text(1), endOffsets: one.numbers(2) })),
+        continues: fields.nested(4).map(readContinued),
       },
     }),
   },
+  topicSealSet: {
+    number: 58,
+    write: ({ topicId, seal }, fields) =>
+      void fields
+        .text(1, topicId)
+        .text(2, seal?.id ?? '')
+        .number(3, seal?.brokerId ?? 0),
+    read: (fields) => ({
+      kind: 'topicSealSet',
+      topicId: fields.text(1) as TopicId,
+      seal: fields.text(2) === '' ? undefined : { id: fields.text(2), brokerId: fields.number(3) as BrokerId },
+    }),
+  },
 };
+
+function readContinued(fields: FieldReader): ContinuedLife {
+  const lastEnds = fields.numbers(3);
+  return {
+    id: fields.text(1),
+    endOffsets: fields.numbers(2),
+    ...(lastEnds.length > 0 && { replacedAt: { endOffsets: lastEnds } }),
+  };
+}
 
 function readReplaced(fields: FieldReader): Pick<TopicRestore, 'replaced'> {
   const [one] = fields.nested(30);

@@ -51,6 +51,7 @@ const capabilities = {
   restoredQueues: { level: 11, words: 'Queues and schedules that outlast the restore of their topic' },
   topicLives: { level: 11, words: 'Positions that are checked after a restore' },
   appendTerms: { level: 11, words: 'Conditional appends in transactions or with deduplication' },
+  topicSeals: { level: 11, words: 'Writes that wait during the replacement of their topic' },
   declaredUses: { level: 11, words: 'Declared uses of topics' },
   retentionPauses: { level: 11, words: 'Pauses of retention' },
   logComparisons: { level: 11, words: 'Elections that compare the logs of replicas' },

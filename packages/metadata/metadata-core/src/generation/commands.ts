@@ -1,4 +1,4 @@
-import type { ProtocolOutcome } from '@ottla/base';
+import type { ProtocolOutcome, TopicId } from '@ottla/base';
 
 /** Begins a generation. Does nothing and succeeds if the generation has already begun. */
 export interface BeginGeneration {
@@ -10,4 +10,17 @@ export interface BeginGeneration {
 
 export interface BeginGenerationReply {
   readonly outcome: ProtocolOutcome;
+}
+
+/** Leaders report where their logs ended when the generation began. The first report of a partition counts. */
+export interface ReportSharedEnds {
+  readonly kind: 'reportSharedEnds';
+  readonly ends: readonly SharedEnd[];
+}
+
+export interface SharedEnd {
+  readonly topicId: TopicId;
+  readonly partition: number;
+  readonly leaderEpoch: number;
+  readonly endOffset: number;
 }

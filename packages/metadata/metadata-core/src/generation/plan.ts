@@ -1,10 +1,10 @@
-import { ErrorCode, outcome, success } from '@ottla/base';
+import { awaitsSharedEnd, ErrorCode, outcome, success, type TopicId, type TopicLife } from '@ottla/base';
 import { fencingRecords } from '../brokers/fence.ts';
 import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { Revision } from '../state/revision.ts';
-import type { BeginGeneration, BeginGenerationReply } from './commands.ts';
+import type { BeginGeneration, BeginGenerationReply, ReportSharedEnds } from './commands.ts';
 
 /**
  * An upper bound of the changes per millisecond. So a revision that is computed from the time is above all earlier
@@ -28,6 +28,26 @@ export function planBeginGeneration(
   const next = firstRevisionAt(image, nowMs);
   return {
     records: [...fencingRecords(image, ended, context), { kind: 'generationBegun', generation, revision: next }],
+    reply: { outcome: success },
+  };
+}
+
+/** The report of a deposed leader is ignored, because its successor may have a shorter log. */
+export function planReportSharedEnds(image: MetadataImage, { ends }: ReportSharedEnds): Plan<BeginGenerationReply> {
+  const lives = new Map<TopicId, TopicLife>();
+  for (const { topicId, partition, leaderEpoch, endOffset } of ends) {
+    const topic = image.topics.get(topicId);
+    const life = lives.get(topicId) ?? topic?.life;
+    if (life === undefined || !awaitsSharedEnd(life, partition)) continue;
+    if (topic?.partitions[partition]?.leaderEpoch !== leaderEpoch || endOffset < 0) continue;
+    const continues = life.continues.map((other) => ({
+      ...other,
+      endOffsets: other.endOffsets.with(partition, Math.min(endOffset, other.endOffsets[partition] ?? 0)),
+    }));
+    lives.set(topicId, { ...life, continues });
+  }
+  return {
+    records: [...lives].map(([topicId, life]) => ({ kind: 'topicLifeSet', topicId, life })),
     reply: { outcome: success },
   };
 }

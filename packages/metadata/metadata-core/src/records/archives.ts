@@ -1,6 +1,6 @@
 import type { TopicId, TopicLife } from '@ottla/base';
 import type { ArchivePointer, BucketState } from '../state/archive.ts';
-import type { RestoreCounts, TopicRestore } from '../state/topic.ts';
+import type { RestoreCounts, TopicRestore, TopicSeal } from '../state/topic.ts';
 
 export interface ArchiveSet {
   readonly kind: 'archiveSet';
@@ -35,4 +35,11 @@ export interface TopicLifeSet {
   readonly kind: 'topicLifeSet';
   readonly topicId: TopicId;
   readonly life: TopicLife;
+}
+
+/** Seals a topic, or opens it again. */
+export interface TopicSealSet {
+  readonly kind: 'topicSealSet';
+  readonly topicId: TopicId;
+  readonly seal: TopicSeal | undefined;
 }

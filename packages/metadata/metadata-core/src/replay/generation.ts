@@ -1,8 +1,12 @@
 import type { LeaderEpoch, ProducerId } from '@ottla/base';
+import { hasCapability } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { leaderEpochsPerGeneration } from '../limits.ts';
 import type { GenerationBegun, GenerationReached } from '../records/generation.ts';
 import { atRevision, type CoordinationState, noCoordination, withKey } from '../state/coordination-state.ts';
+import { isRestoring } from '../state/topic.ts';
+import { lifeInGeneration } from '../state/topic-life.ts';
+import { isInternalTopic } from '../state/topic-name.ts';
 import { pausedLinks } from './mirrors.ts';
 
 /**
@@ -17,7 +21,7 @@ export function replayGenerationBegun(image: MetadataImage, record: GenerationBe
   for (const key of image.coordination.keys.values())
     if (key.session === undefined) coordination = withKey(coordination, key);
   return {
-    ...withLaterEpochs(image),
+    ...withLaterEpochs(withNewLives(image, revision)),
     // The revision is computed from the time. A cluster never allocates more producer ids than revisions.
     nextProducerId: Math.max(image.nextProducerId, revision) as ProducerId,
     // The bucket may have objects that this metadata does not know, so nothing may be deleted before a take-over.
@@ -26,6 +30,19 @@ export function replayGenerationBegun(image: MetadataImage, record: GenerationBe
     coordination: atRevision(coordination, revision),
     generation: { number: generation, due: Math.max(generation, image.generation.due) },
   };
+}
+
+/** A link or a restore that still fills a topic writes the same records at the same offsets again, so that life goes on. */
+function withNewLives(image: MetadataImage, revision: number): MetadataImage {
+  if (!hasCapability(image, 'topicLives')) return image;
+  let { topics } = image;
+  // The request that has set a seal belongs to the past, and a restored copy may have no bucket and so nobody who removes it.
+  for (const { seal: _, ...topic } of image.topics.values()) {
+    const isFilled = isRestoring(topic) || (topic.mirror !== undefined && topic.mirror.phase !== 'promoted');
+    const keepsLife = isFilled || isInternalTopic(topic.name);
+    topics = topics.set(topic.id, keepsLife ? topic : { ...topic, life: lifeInGeneration(topic, revision) });
+  }
+  return { ...image, topics };
 }
 
 function withLaterEpochs(image: MetadataImage): MetadataImage {

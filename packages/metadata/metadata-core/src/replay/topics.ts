@@ -1,6 +1,6 @@
 import type { MetadataImage } from '../image.ts';
 import type { TopicCreated, TopicDeleted } from '../record.ts';
-import type { TopicLifeSet, TopicRestoreAdvanced, TopicRestoreSet } from '../records/archives.ts';
+import type { TopicLifeSet, TopicRestoreAdvanced, TopicRestoreSet, TopicSealSet } from '../records/archives.ts';
 import { archiveKey } from '../state/archive.ts';
 import { ConfigResourceType, configKey } from '../state/config-resource.ts';
 import { withDeleted } from '../state/deleted-topics.ts';
@@ -22,7 +22,7 @@ export function replayTopicCreated(image: MetadataImage, record: TopicCreated): 
 /** Deletes a topic with its partitions and configs, and remembers its id. In a snapshot, the topic does not exist. */
 export function replayTopicDeleted(image: MetadataImage, record: TopicDeleted): MetadataImage {
   const topic = image.topics.get(record.topicId);
-  const deletedTopics = withDeleted(image.deletedTopics, record.topicId);
+  const deletedTopics = withDeleted(image.deletedTopics, record.topicId, record.name);
   if (topic === undefined) return deletedTopics === image.deletedTopics ? image : { ...image, deletedTopics };
   return {
     ...image,
@@ -40,6 +40,13 @@ export function replayTopicDeleted(image: MetadataImage, record: TopicDeleted): 
 export function replayTopicLife(image: MetadataImage, { topicId, life }: TopicLifeSet): MetadataImage {
   const topic = image.topics.get(topicId);
   return topic === undefined ? image : { ...image, topics: image.topics.set(topicId, { ...topic, life }) };
+}
+
+export function replayTopicSeal(image: MetadataImage, { topicId, seal }: TopicSealSet): MetadataImage {
+  const topic = image.topics.get(topicId);
+  if (topic === undefined) return image;
+  const { seal: _, ...open } = topic;
+  return { ...image, topics: image.topics.set(topicId, seal === undefined ? open : { ...open, seal }) };
 }
 
 export function replayTopicRestore(

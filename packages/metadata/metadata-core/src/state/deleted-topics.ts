@@ -6,30 +6,41 @@ import type { TopicId } from '@ottla/base';
 import { PersistentMap } from '../collections/persistent-map.ts';
 import { deletedTopicsKept } from '../limits.ts';
 
-/** Two sets, so that old ids are forgotten without an order among them. */
+/** Two groups, so that old topics are forgotten without an order among them. */
 export interface DeletedTopics {
   /** Empty, or `deletedTopicsKept` ids. */
-  readonly older: PersistentMap<TopicId, true>;
+  readonly older: Deletions;
   /** Fewer than `deletedTopicsKept` ids. */
-  readonly newer: PersistentMap<TopicId, true>;
+  readonly newer: Deletions;
 }
 
-const none = PersistentMap.empty<TopicId, true>();
+interface Deletions {
+  /** With the name of each topic, which is empty below the feature level of lives. */
+  readonly ids: PersistentMap<TopicId, string>;
+  readonly names: PersistentMap<string, true>;
+}
+
+const none: Deletions = { ids: PersistentMap.empty(), names: PersistentMap.empty() };
 
 export const noDeletedTopics: DeletedTopics = Object.freeze({ older: none, newer: none });
 
 /** Whether the deletion of this topic was committed. False also if that is too long ago. */
 export function wasDeleted({ older, newer }: DeletedTopics, topicId: TopicId): boolean {
-  return newer.has(topicId) || older.has(topicId);
+  return newer.ids.has(topicId) || older.ids.has(topicId);
 }
 
-export function withDeleted(deleted: DeletedTopics, topicId: TopicId): DeletedTopics {
+/** Whether programs may have stored positions of a deleted topic with this name. */
+export function wasNameUsed({ older, newer }: DeletedTopics, name: string): boolean {
+  return newer.names.has(name) || older.names.has(name);
+}
+
+export function withDeleted(deleted: DeletedTopics, topicId: TopicId, name = ''): DeletedTopics {
   if (wasDeleted(deleted, topicId)) return deleted;
-  const newer = deleted.newer.set(topicId, true);
-  return newer.size < deletedTopicsKept ? { older: deleted.older, newer } : { older: newer, newer: none };
+  const newer = { ids: deleted.newer.ids.set(topicId, name), names: deleted.newer.names.set(name, true) };
+  return newer.ids.size < deletedTopicsKept ? { older: deleted.older, newer } : { older: newer, newer: none };
 }
 
-/** All ids, in an order in which `withDeleted` builds the same sets. */
-export function deletedIds({ older, newer }: DeletedTopics): readonly TopicId[] {
-  return [...[...older.keys()].sort(), ...[...newer.keys()].sort()];
+/** All deletions, in an order in which `withDeleted` builds the same groups. */
+export function deletionsInOrder({ older, newer }: DeletedTopics): readonly (readonly [TopicId, string])[] {
+  return [older, newer].flatMap(({ ids }) => [...ids].sort(([one], [other]) => (one < other ? -1 : 1)));
 }

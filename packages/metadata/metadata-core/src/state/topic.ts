@@ -1,4 +1,4 @@
-import type { TopicId, TopicLife } from '@ottla/base';
+import type { BrokerId, TopicId, TopicLife } from '@ottla/base';
 import type { TopicMirror } from './mirror.ts';
 import type { PartitionState } from './partition.ts';
 
@@ -9,10 +9,20 @@ export interface TopicState {
   readonly partitions: readonly PartitionState[];
   /** Missing in the first life of a topic. Read it with `lifeOf`. */
   readonly life?: TopicLife;
+  /** Missing unless a restore is about to replace the topic. */
+  readonly seal?: TopicSeal;
   /** Missing unless the topic was made from a backup point. It stays after the end, so that a repeated request finds the result. */
   readonly restore?: TopicRestore;
   /** Missing unless a link has created the topic. It stays after a promotion, until the link is deleted. */
   readonly mirror?: TopicMirror;
+}
+
+/** Clients cannot write a sealed topic, so the point that undoes its replacement has all acknowledged records. */
+export interface TopicSeal {
+  /** Random. A topic that still has this seal has taken no write since it was set. */
+  readonly id: string;
+  /** The broker that serves the request to restore. */
+  readonly brokerId: BrokerId;
 }
 
 /** The topic in a backup point from which another one is filled. */

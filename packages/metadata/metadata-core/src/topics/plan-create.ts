@@ -26,7 +26,9 @@ import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
 import { ConfigResourceType } from '../state/config-resource.ts';
+import { wasNameUsed } from '../state/deleted-topics.ts';
 import type { PartitionState } from '../state/partition.ts';
+import { recreatedLife } from '../state/topic-life.ts';
 import { foldTopicName, isInternalTopic, repeatedNames, topicNameProblem } from '../state/topic-name.ts';
 import { weighConfig, weighTopic } from '../state/weights.ts';
 import type { CreatedTopic, CreateTopics, CreateTopicsReply, NewTopic } from './commands.ts';
@@ -62,6 +64,9 @@ export function planTopicsAsGiven(
     const topicId = context.randomTopicId();
     assert(!working.topics.has(topicId), 'a random topic id was never used before');
     const topicRecords = recordsOf(topic, topicId, planned.partitions);
+    // A mirror has the offsets of its source, whatever had its name before.
+    if (topic.mirror === undefined && wasNameUsed(image.deletedTopics, topic.name))
+      topicRecords.push({ kind: 'topicLifeSet', topicId, life: recreatedLife(topicId) });
     working = replayAll(working, topicRecords);
     if (!command.validateOnly) records.push(...topicRecords);
     replies.push(reply(working, topic.name, command.validateOnly));

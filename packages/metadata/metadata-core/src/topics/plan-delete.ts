@@ -2,6 +2,7 @@
 import { ErrorCode, noTopicId, outcome, type ProtocolOutcome, success, type TopicId } from '@ottla/base';
 import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { brokerConfigValue } from '../configs/effective-config.ts';
+import { hasCapability } from '../features/levels.ts';
 import { type MetadataImage, topicByName } from '../image.ts';
 import { itemsPerCommandMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
@@ -33,7 +34,10 @@ export function planDeleteTopics(
     }
     return deleteOne(image, reference, gone);
   });
-  const records = [...gone].map((topicId): MetadataRecord => ({ kind: 'topicDeleted', topicId }));
+  const records = [...gone].map((topicId): MetadataRecord => {
+    const name = hasCapability(image, 'topicLives') ? image.topics.get(topicId)?.name : undefined;
+    return { kind: 'topicDeleted', topicId, ...(name !== undefined && { name }) };
+  });
   return { records, reply: { topics } };
 }
 

@@ -325,7 +325,16 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
     partition: 5,
     counts: { offsets: 1, markers: 2, groups: 3, skippedGroups: 4 },
   })),
+  topicSealSet: [
+    { kind: 'topicSealSet', topicId, seal: { id: 'a', brokerId: 2 as BrokerId } },
+    { kind: 'topicSealSet', topicId, seal: undefined },
+  ],
   topicLifeSet: [
+    {
+      kind: 'topicLifeSet',
+      topicId,
+      life: { id: 'b', originId: 'a', continues: [{ id: 'a', endOffsets: [0], replacedAt: { endOffsets: [0] } }] },
+    },
     {
       kind: 'topicLifeSet',
       topicId,

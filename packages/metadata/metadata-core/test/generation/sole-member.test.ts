@@ -1,5 +1,5 @@
 /** The metadata after `ottla recover` and `ottla snapshot restore`. */
-import type { BrokerId } from '@ottla/base';
+import { awaitsSharedEnd, type BrokerId, sharedEndOffset } from '@ottla/base';
 import { expect, test } from 'vitest';
 import {
   ConfigResourceType,
@@ -62,4 +62,18 @@ test('a node that was cordoned takes new partitions again, because no other can'
 
   expect(configOf(cordoned, resource).size).toBe(1);
   expect(configOf(soleMemberImage(cordoned, self, 1_000), resource).size).toBe(0);
+});
+
+test('a topic begins a new life, which shares with the lost one what the present leader reports first', () => {
+  const image = continuedBy(self);
+  const { id: topicId, partitions } = topicByName(image, 'orders')!;
+  const { leaderEpoch } = partitions[0]!;
+  const report = (epoch: number, endOffset: number) => ({ topicId, partition: 0, leaderEpoch: epoch, endOffset });
+  const ends = [report(leaderEpoch - 1, 9), report(leaderEpoch, 5), report(leaderEpoch, 3)];
+
+  const life = run(image, { kind: 'reportSharedEnds', ends }).image.topics.get(topicId)!.life!;
+
+  expect(sharedEndOffset(life, topicId, 0)).toBe(5);
+  expect([awaitsSharedEnd(life, 0), awaitsSharedEnd(life, 1)]).toEqual([false, true]);
+  expect(soleMemberImage(lost, self, 2_000).topics.get(topicId)?.life?.id).not.toBe(life.id);
 });

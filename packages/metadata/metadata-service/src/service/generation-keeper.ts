@@ -7,7 +7,12 @@
  * keeps the setting: an unnecessary generation ends locks, but a missing one could give a lock to two holders.
  */
 import { type Logger, succeeded, type Timer } from '@ottla/base';
-import type { BeginGeneration, BeginGenerationReply, MetadataImage } from '@ottla/metadata-core';
+import {
+  type BeginGeneration,
+  type BeginGenerationReply,
+  hasCapability,
+  type MetadataImage,
+} from '@ottla/metadata-core';
 import { isVoter, membersOf } from '@ottla/raft-core';
 import { generationCheckMs } from '../limits.ts';
 import { queryMembers } from '../probes/query-members.ts';
@@ -66,9 +71,9 @@ export class GenerationKeeper {
         return;
       }
       logger.info('metadata.generation', { generation });
-      // The metadata does not know where the restored logs end, so their topics begin no new life.
+      if (hasCapability(image(), 'topicLives')) return;
       logger.warn('metadata.generation.positions', {
-        reason: 'offsets after the restored copy are used again, and clients cannot notice that',
+        reason: 'offsets after the restored copy are used again, and below feature level 11 clients cannot notice that',
         hint: 'discard the job ids and positions that programs have got since the copy, and rebuild the tables of sinks with "ottla connect rebuild"',
       });
     });

@@ -252,7 +252,13 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
     replacedId: maybe(text),
     sourceLife: maybe(
       fc.record({
-        life: fc.record({ id: text, originId: text, continues: list(fc.record({ id: text, endOffsets: list(int) })) }),
+        life: fc.record({
+          id: text,
+          originId: text,
+          continues: list(
+            fc.record({ id: text, endOffsets: list(int), replacedAt: maybe(fc.record({ endOffsets: list(int) })) }),
+          ),
+        }),
         endOffsets: list(int),
       }),
     ),
@@ -266,6 +272,7 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
       skipped: fc.array(fc.record({ topic: fc.string(), partition: int, startOffset: int, endOffset: int })),
     }),
     coordinators: list(int),
+    sealed: maybe(fc.record({ sealId: text, endOffsets: list(int) })),
   }),
   changeMirror: fc.record({
     link: text,
@@ -277,6 +284,10 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
       fc.record({ kind: fc.constant('note'), notes: configs }),
       fc.record({ kind: fc.constant('promote'), topicIds: list(text) }),
     ),
+  }),
+  sealTopic: fc.record({ topicId: text, seal: fc.record({ id: text, brokerId: int }), isSealed: fc.boolean() }),
+  reportSharedEnds: fc.record({
+    ends: list(fc.record({ topicId: text, partition: int, leaderEpoch: int, endOffset: int })),
   }),
   advanceTopicRestore: fc.record({
     topicId: text,
@@ -359,6 +370,8 @@ const replies: { readonly [Of in Kind]: Arbitrary<FieldsOf<RepliesByKind[Of]>> }
   beginTopicRestore: fc.record({ outcome }),
   changeMirror: fc.record({ outcome }),
   advanceTopicRestore: fc.record({ outcome }),
+  sealTopic: fc.record({ outcome }),
+  reportSharedEnds: fc.record({ outcome }),
 };
 
 export const kindsOfCommands: readonly Kind[] = Object.keys(commands) as Kind[];

@@ -112,3 +112,22 @@ test.each([
 ])('refuses %s', async (line, code, reason) => {
   expect(await record(line)).toEqual({ code, out: '', err: expect.stringContaining(reason) });
 });
+
+test('a position of a deleted topic is refused with its --life-id, and named without it', async () => {
+  const begin = async (): Promise<string> => {
+    await admin.createTopics([{ name: 'again', partitions: 1, configs: { 'key.index.enable': 'true' } }]);
+    return (JSON.parse(await printed('append again k a --expected none --json')) as { lifeId: string }).lifeId;
+  };
+  const earlier = await begin();
+  await admin.deleteTopics(['again']);
+  const present = await begin();
+
+  for (const line of ['append again k b --expected 0', 'history again k --after 0', 'follow again k --after 0'])
+    expect(await record(line, '--life-id', earlier)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('is stale'),
+    });
+  await printed('append again k c --expected 0 --life-id', present);
+  expect(await printed('history again k --after 0 --life-id', present)).toBe('1 c\n');
+  expect((await record('history again k --after 0')).err).toContain('may be stale');
+});

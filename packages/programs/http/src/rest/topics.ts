@@ -67,7 +67,13 @@ const describeTopic: Operation = {
     life: members({
       id: text('A restore or a new creation uses offsets again, and begins another life.'),
       originId: text(),
-      continues: list(members({ id: text(), endOffsets: list(integer(), 'Both lives have the records below them.') })),
+      continues: list(
+        members({
+          id: text(),
+          endOffsets: list(integer(), 'Both lives have the records below them.'),
+          'replacedAt?': members({ endOffsets: list(integer(), 'The ends of that life when a restore replaced it.') }),
+        }),
+      ),
     }),
     internal: flag(),
     configs: { type: 'object', additionalProperties: text(), description: 'Those set on the topic itself.' },

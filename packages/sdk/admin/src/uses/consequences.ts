@@ -59,8 +59,7 @@ function sentencesOf({ kind, role, name, topic }: TopicUse): Sentences {
 }
 
 const ofJobs: Sentences = {
-  delete:
-    'loses all its jobs and results; a new topic of this name uses the same job ids, unless the queue has uniqueIds',
+  delete: 'loses all its jobs and results; below feature level 11, a new topic of this name uses the same job ids',
   replace:
     'loses the jobs that were added after the point; below feature level 11, finished and cancelled jobs run again without --groups, and job ids are used again',
   rewind: 'runs the jobs that were finished or cancelled after the point',

@@ -42,7 +42,8 @@ function consequenceOf(
   { name, topicId, life }: PresentTopic,
   earlierId: string,
 ): { stops: boolean; reason: string } {
-  const isRestored = life.originId !== topicId;
+  // A topic that was created again continues nothing, except itself after a restore of the whole cluster.
+  const isRestored = life.originId !== topicId && life.continues.length > 0 && life.continues.at(-1)?.id !== topicId;
   if (!isRestored && life.continues.some(({ id }) => id === earlierId))
     return {
       stops: false,

@@ -1,4 +1,4 @@
-/** The checks of the commands about the bucket. */
+/** The checks of the commands about the bucket and about restores. */
 
 import type { ContinuedLife, TopicLife } from '@ottla/base';
 import type {
@@ -11,8 +11,13 @@ import type {
   KeptPoint,
   LifeAtPoint,
   RaiseArchiveStart,
+  ReportSharedEnds,
   RestoreCounts,
   RestoreSource,
+  SealedEnds,
+  SealTopic,
+  SharedEnd,
+  TopicSeal,
 } from '@ottla/metadata-core';
 import { type Check, fields, flag, integer, list, maybe, named, one, text } from './check.ts';
 
@@ -101,7 +106,27 @@ export const lifeAtPoint: Check<LifeAtPoint> = fields<LifeAtPoint>({
   life: fields<TopicLife>({
     id: text,
     originId: text,
-    continues: list(fields<ContinuedLife>({ id: text, endOffsets: list(integer) })),
+    continues: list(
+      fields<ContinuedLife>({
+        id: text,
+        endOffsets: list(integer),
+        replacedAt: maybe(fields<NonNullable<ContinuedLife['replacedAt']>>({ endOffsets: list(integer) })),
+      }),
+    ),
   }),
   endOffsets: list(integer),
+});
+
+export const sealedEnds: Check<SealedEnds> = fields<SealedEnds>({ sealId: text, endOffsets: list(integer) });
+
+export const sealTopic: Check<SealTopic> = fields<SealTopic>({
+  kind: one('sealTopic'),
+  topicId: named,
+  seal: fields<TopicSeal>({ id: text, brokerId: integer }),
+  isSealed: flag,
+});
+
+export const reportSharedEnds: Check<ReportSharedEnds> = fields<ReportSharedEnds>({
+  kind: one('reportSharedEnds'),
+  ends: list(fields<SharedEnd>({ topicId: named, partition: integer, leaderEpoch: integer, endOffset: integer })),
 });

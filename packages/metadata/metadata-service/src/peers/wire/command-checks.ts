@@ -61,7 +61,10 @@ import {
   changeBucket,
   lifeAtPoint,
   raiseArchiveStart,
+  reportSharedEnds,
   restoreSource,
+  sealedEnds,
+  sealTopic,
 } from './archive-checks.ts';
 import {
   bytes,
@@ -331,10 +334,13 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     replacedId: maybe(named<TopicId>),
     source: restoreSource,
     sourceLife: maybe(lifeAtPoint),
+    sealed: maybe(sealedEnds),
     coordinators: list(integer),
   }),
   advanceTopicRestore,
   changeMirror,
   changeRegistry,
+  sealTopic,
+  reportSharedEnds,
   beginGeneration: fields<BeginGeneration>({ kind: one('beginGeneration'), generation: integer, nowMs: integer }),
 };
