@@ -73,8 +73,18 @@ export const advice: Readonly<Record<string, Advice>> = {
   },
   'owned topic': {
     verdict: 'refused',
-    message: /because it has an owner\. With --force/,
-    text: 'The command names the owner of the topic, and changes nothing. `--force` deletes it; the rest of the cell is the result of that.',
+    message: /because it has an owner\. With --force.*/,
+    text: 'The command names the owner of the topic, and changes nothing. `--force` deletes it; the rest of the cell is the result of that. For a change source, first set `snapshot.vanished.keys: delete`.',
+  },
+  backlog: {
+    verdict: 'refused',
+    message: /Let it catch up first/,
+    text: 'The application is stopped, and would miss records that it has not read. Let it catch up, and repeat the command.',
+  },
+  'unfinished jobs': {
+    verdict: 'refused',
+    message: /Keep cleanup\.policy=delete/,
+    text: 'Compaction would remove unfinished jobs, so nothing is changed. A queue needs `cleanup.policy=delete`.',
   },
   'lost jobs': {
     verdict: 'named',
@@ -86,11 +96,6 @@ export const advice: Readonly<Record<string, Advice>> = {
     message: /schedule digest is deleted too/,
     isUrgent: true,
     text: 'The command names each schedule that is deleted with its topic. Set it again.',
-  },
-  'lost letters': {
-    verdict: 'named',
-    message: /dead letter is not written yet.*run "ottla ([^"]+)"/,
-    text: 'The letters are lost, and a job that dies holds up the later ones of its key. `ottla doctor` has the command that creates the topic again.',
   },
   'queue stays behind': {
     verdict: 'named',
@@ -111,8 +116,8 @@ export const advice: Readonly<Record<string, Advice>> = {
   },
   'slot ahead': {
     verdict: 'stopped',
-    message: /Delete the connector's offsets.*snapshot\.vanished\.keys to delete/,
-    text: 'The database has discarded changes that the cluster has lost. Set `snapshot.vanished.keys: delete`, and delete the offsets of the source, which then copies its tables again.',
+    message: /Delete the connector's offsets.*snapshot\.vanished\.keys to delete.*ottla connect rebuild/,
+    text: 'The database has discarded changes that the cluster has lost. Set `snapshot.vanished.keys: delete`, and delete the offsets of the source, which then copies its tables again. Then run `ottla connect rebuild` for each table.',
   },
   'sink lacks records': {
     verdict: 'named',
@@ -123,11 +128,6 @@ export const advice: Readonly<Record<string, Advice>> = {
     verdict: 'named',
     message: /ottla connect rebuild reports (shop[\w.]*\w)/,
     text: 'The copy has rows that the topic lacks. `ottla connect rebuild SINK TOPIC --execute` makes it equal to the table again.',
-  },
-  'vanished keys': {
-    verdict: 'named',
-    message: /that its topic had before the snapshot.* Run: ottla connect snapshot shop (\S+)/,
-    text: 'The source copies its tables again, and warns of rows that were deleted meanwhile. `ottla connect snapshot` deletes them.',
   },
   rights: {
     verdict: 'stopped',

@@ -35,6 +35,8 @@ export interface Installation {
   open(process: Process): Instance;
   /** What the user of this application does about a message, by the name of its advice. */
   readonly remedies: Readonly<Record<string, (match: RegExpExecArray) => unknown>>;
+  /** The operator deletes the helper topic on purpose. `refusal` is empty, or says what to do before `--force`. */
+  giveUpHelperTopic?(refusal: string): void;
   uninstall?(): Promise<void>;
 }
 

@@ -116,12 +116,29 @@ export class Trial implements Surroundings {
     return text;
   };
 
-  /** Runs a command that may be refused, and then follows the advice. Returns whether it was accepted. */
-  async attempt(line: string): Promise<boolean> {
+  /** Runs a command that may be refused, and then follows the advice. Returns its output if it was accepted. */
+  async attempt(line: string): Promise<string | undefined> {
     const { code, text } = await this.#command(line);
     if (code !== 0 && !(await this.#follow('refused', text)))
       throw new Error(`refused without a known remedy: ${text}`);
-    return code === 0;
+    return code === 0 ? text : undefined;
+  }
+
+  /** Like `attempt`, but repeats a command that was refused because of a backlog. Returns its output, or undefined after another refusal. */
+  async attemptCaughtUp(line: string): Promise<string | undefined> {
+    let output: string | undefined;
+    this.remedies = {
+      backlog: async () => {
+        await this.work();
+        await this.stop();
+        output = await this.ottla(line);
+      },
+    };
+    return (await this.attempt(line)) ?? output;
+  }
+
+  giveUpHelperTopic(refusal = ''): void {
+    this.#installation?.giveUpHelperTopic?.(refusal);
   }
 
   async withAdmin<Result>(use: (admin: Admin) => Promise<Result>): Promise<Result> {

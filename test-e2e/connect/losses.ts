@@ -57,6 +57,26 @@ export async function deletedTopic({ grpc, folder }: Place): Promise<void> {
   }
 }
 
+export async function deletedPositions({ grpc, folder }: Place): Promise<void> {
+  await using admin = closingAdmin(grpc);
+  const file = join(folder, 'in.yaml');
+  const topic = 'forgetting';
+  const endOffset = async (): Promise<number> =>
+    (await admin.listOffsets([{ topic, partition: 0 }], 'latest'))[0]!.offset;
+  writeFileSync(file, JSON.stringify({ ...source, name: 'in', topic }));
+  await admin.createTopics([{ name: topic, partitions: 1 }]);
+  for (const round of ['first', 'deleted', 'restart', 'reset']) {
+    if (round === 'deleted') await admin.deleteTopics(['forgetting-offsets.in']);
+    const flags = ['--plugin', pluginFile, '--group', topic, ...(round === 'reset' ? ['--reset-offsets'] : [])];
+    const before = await endOffset();
+    const run = startConnectRun(file, { grpc, flags });
+    await waitUntil('the source writes', waitMs, async () => (await endOffset()) > before + 1).finally(() =>
+      run.stop(),
+    );
+    deepStrictEqual(run.output().includes('the source has begun again'), ['deleted', 'restart'].includes(round), round);
+  }
+}
+
 async function untilDoctorFinds(grpc: string, pattern: RegExp): Promise<void> {
   await using admin = closingAdmin(grpc);
   await waitUntil(`doctor finds ${pattern}`, waitMs, async () => {

@@ -55,6 +55,26 @@ export const pipelineCases: Cases = {
       await pipeline.untilEqual('others', 'items');
     }),
 
+  'pipeline: a table is rebuilt from the beginning of its topic, without its source': (trial) =>
+    withPipeline(trial, async (pipeline) => {
+      const topic = pipeline.topicOf('items');
+      const command = `ottla connect rebuild out ${topic}`;
+      await createTables(trial);
+      await pipeline.start();
+      await pipeline.untilEqual('items');
+      await trial.run('update FROM.items set n = 2 where id <= 10; delete from FROM.items where id > 12');
+      await pipeline.untilEqual('items');
+      await pipeline.worker.rest('DELETE', `/connectors/${trial.from}`);
+      await trial.run('delete from TO.items where id < 5; insert into TO.items values (99, 1)');
+
+      match(await pipeline.follow(`${command} --execute`, 1), /give --from-beginning/);
+      await pipeline.follow(`${command} --from-beginning --execute`);
+
+      await pipeline.untilEqual('items');
+      await pipeline.admin.deleteRecords({ topic, partition: 0 }, 1);
+      match(await pipeline.follow(`${command} --from-beginning`), /has deleted its first records/);
+    }),
+
   'pipeline: a restore that waits for its objects holds up no other table': (trial) =>
     withPipeline(trial, async (pipeline, bucket) => {
       const { admin, worker } = pipeline;

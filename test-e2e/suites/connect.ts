@@ -6,7 +6,7 @@ import { continuingBatches } from '../connect/continuing.ts';
 import { deployedWorkers } from '../connect/deployed.ts';
 import { badRecords, checkNamesProblems, finiteSource, replacedRunIsFenced } from '../connect/foreground.ts';
 import { backPressure, logins, outageAndSecrets } from '../connect/in-process.ts';
-import { crashLoop, deletedTopic } from '../connect/losses.ts';
+import { crashLoop, deletedPositions, deletedTopic } from '../connect/losses.ts';
 import { nodeLoadsNoConnect } from '../connect/not-loaded.ts';
 import { storedSecrets } from '../connect/stored-secrets.ts';
 import { workersTakeOver } from '../connect/takeover.ts';
@@ -25,6 +25,7 @@ const scenarios = {
   workersTakeOver,
   crashLoop,
   deletedTopic,
+  deletedPositions,
   deployedWorkers,
   nodeLoadsNoConnect,
 };

@@ -1,6 +1,6 @@
 import { fail, ok } from 'node:assert/strict';
 import type { ClientOptions } from '@ottla/client-core';
-import { requestRebuild, requestSnapshot, runConnectors } from '@ottla/connect-worker';
+import { requestRebuild, runConnectors } from '@ottla/connect-worker';
 import type { Postgres, Session } from '../../lib/postgres.ts';
 import {
   type Application,
@@ -29,11 +29,11 @@ class Shop implements Installation {
   readonly remedies: Installation['remedies'] = {
     'expired id': restart,
     'sink lacks records': () => this.#rebuildAll(),
-    'vanished keys': ([, table]) => requestSnapshot('shop', table!, this.#request()),
     rebuild: ([, named]) => requestRebuild('reports', named!, this.#request()),
     'slot ahead': () => {
       this.#source['snapshot.vanished.keys'] = 'delete';
       this.#resetsOffsets = true;
+      this.#rebuildsAfterCopy = true;
     },
   };
   readonly #surroundings: Surroundings;
@@ -41,6 +41,7 @@ class Shop implements Installation {
   readonly #source: Record<string, string>;
   readonly #sink: Record<string, string>;
   #resetsOffsets = false;
+  #rebuildsAfterCopy = false;
 
   constructor(surroundings: Surroundings, session: Session) {
     const { port } = surroundings.database!;
@@ -86,6 +87,11 @@ class Shop implements Installation {
         background(runConnectors([this.#sink], options));
       },
       check: async () => {
+        if (this.#rebuildsAfterCopy) {
+          await this.#checkPublished();
+          this.#rebuildsAfterCopy = false;
+          await this.#rebuildAll();
+        }
         for (const table of tables) {
           const rows = await this.#rowsOf(table);
           const copied = await this.#rowsOf(`copy_${table}`);
@@ -100,6 +106,10 @@ class Shop implements Installation {
     };
   }
 
+  giveUpHelperTopic(refusal: string): void {
+    if (refusal.includes('set snapshot.vanished.keys to delete')) this.#source['snapshot.vanished.keys'] = 'delete';
+  }
+
   uninstall(): Promise<void> {
     return this.#session.close();
   }
@@ -108,7 +118,7 @@ class Shop implements Installation {
     for (const table of tables) await requestRebuild('reports', `shop.public.${table}`, this.#request());
   }
 
-  /** For the calls behind `ottla connect snapshot` and `rebuild`. The commands themselves would end this process. */
+  /** For the call behind `ottla connect rebuild`. The command itself would end this process. */
   #request(): { client: ClientOptions; signal: AbortSignal; execute: true } {
     return { client: this.#surroundings.client(), signal: AbortSignal.timeout(300_000), execute: true };
   }

@@ -28,10 +28,7 @@ type Data = number | 'digest';
 class Mailer implements Installation {
   readonly remedies: Installation['remedies'] = {
     'lost jobs': () => this.#surroundings.ledger.acceptLoss(),
-    'lost letters': ([, command]) => {
-      this.#firstLetter = this.#handledAtLastCheck;
-      return this.#surroundings.ottla(command!);
-    },
+    'unfinished jobs': () => undefined,
     'deleted schedule': () => this.#withQueue(setSchedule),
     'queue stays behind': () => this.#withQueue((mails) => this.#beginAgain(mails)),
   };
@@ -75,6 +72,10 @@ class Mailer implements Installation {
         this.#handledAtLastCheck = this.#handled.length;
       },
     };
+  }
+
+  giveUpHelperTopic(): void {
+    this.#firstLetter = this.#handledAtLastCheck;
   }
 
   async #withQueue(use: (mails: Queue<Data>) => Promise<unknown>): Promise<void> {

@@ -15,7 +15,6 @@ export const streams: Application = {
   install: ({ ledger, read, ottla }) => ({
     remedies: {
       'missed records': () => ledger.acceptLoss(),
-      compacted: () => ledger.acceptLoss(),
       reset: async ([, command]) => {
         await ottla(`${command} --execute`);
         ledger.acceptLoss();

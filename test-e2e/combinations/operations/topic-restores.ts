@@ -40,8 +40,8 @@ export const topicRestores: readonly Operation[] = [
       await keepPoint(trial, label);
       await trial.work();
       await begin();
-      const report = await trial.ottla(`topic restore ${topic} --point ${label} --replace --groups`);
-      const [, undo] = /undo.*?ottla (topic restore [\w .-]*\w)/i.exec(report) ?? [];
+      const report = await trial.attemptCaughtUp(`topic restore ${topic} --point ${label} --replace --groups`);
+      const [, undo] = /undo.*?ottla (topic restore [\w .-]*\w)/i.exec(report ?? '') ?? [];
       if (undo === undefined) throw new Error('the report does not say how to undo the restore');
       await trial.ottla(undo);
     },
@@ -57,7 +57,7 @@ export const topicRestores: readonly Operation[] = [
       trial.world.time.jumpWall(10 * dayMs);
       await trial.work();
       await begin();
-      await trial.ottla(`topic restore ${topic} --point ${label} --replace --groups`);
+      await trial.attemptCaughtUp(`topic restore ${topic} --point ${label} --replace --groups`);
       trial.ledger.returnTo(point, 'removed');
       await trial.world.passQuickly(6 * minuteMs);
       const restored = new Set((await trial.read(topic)).map(({ value }) => value));
@@ -78,7 +78,7 @@ function replacement(name: string, flags: string): Operation {
       const point = await keepPoint(trial, label);
       await trial.work();
       await begin();
-      await trial.ottla(`topic restore ${topic} --point ${label} ${flags}`);
+      await trial.attemptCaughtUp(`topic restore ${topic} --point ${label} ${flags}`);
       trial.ledger.returnTo(point, 'removed');
     },
   };

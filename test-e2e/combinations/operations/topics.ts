@@ -10,7 +10,7 @@ export const topicOperations: readonly Operation[] = [
     target: 'topic',
     run: async (trial, { topic, begin }) => {
       await begin();
-      await trial.ottla(`topic delete ${topic}`);
+      await trial.attemptCaughtUp(`topic delete ${topic}`);
       trial.ledger.returnTo([], 'removed');
       const [create] = trial.application.setUp;
       if (create !== undefined) await trial.ottla(`${create} --if-not-exists`);
@@ -22,8 +22,13 @@ export const topicOperations: readonly Operation[] = [
     target: 'helperTopic',
     run: async (trial, { topic, begin }) => {
       await begin();
-      trial.remedies = { 'owned topic': () => trial.ottla(`topic delete ${topic} --force`) };
-      await trial.attempt(`topic delete ${topic}`);
+      trial.remedies = {
+        'owned topic': ([refusal]) => {
+          trial.giveUpHelperTopic(refusal);
+          return trial.ottla(`topic delete ${topic} --force`);
+        },
+      };
+      if (await trial.attempt(`topic delete ${topic}`)) trial.giveUpHelperTopic();
     },
   },
   {
@@ -57,7 +62,7 @@ export const topicOperations: readonly Operation[] = [
       const keyed = async (): Promise<number> => (await trial.read(topic)).filter(({ key }) => key !== '').length;
       const before = await keyed();
       if (
-        !(await trial.attempt(
+        !(await trial.attemptCaughtUp(
           `topic alter ${topic} --config cleanup.policy=compact --config max.compaction.lag.ms=10s`,
         ))
       )

@@ -1,4 +1,4 @@
-/** Topics that are deleted and created again. Restores are tested in the simulator, which has a bucket. */
+/** Topics that are deleted and created again. The suite `combinations` has restores and a deleted changelog. */
 import { type LogFields, silentLogger } from '@ottla/base';
 import { Producer } from '@ottla/producer';
 import { expect, test } from 'vitest';
@@ -25,22 +25,20 @@ async function createAgain(topic: string): Promise<void> {
   await create(1, topic);
 }
 
-test.each(['changelog', 'repartition'])(
-  'a deleted %s topic stops the application, and the advice brings all counts back',
-  async (name) => {
-    await create(1, name);
-    await send(name, 'a b');
-    const ended = (await started(counting(name), name)).run().catch(String);
+test('a deleted repartition topic stops the application, and the advice brings all counts back', async () => {
+  const name = 'repartition';
+  await create(1, name);
+  await send(name, 'a b');
+  const ended = (await started(counting(name), name)).run().catch(String);
 
-    await settle(admin.deleteTopics([`${name}-counts-${name}`]));
-    await send(name, 'a');
+  await settle(admin.deleteTopics([`${name}-counts-${name}`]));
+  await send(name, 'a');
 
-    expect(await settle(ended)).toMatch(/internal topic .* was deleted.*streams reset/);
-    await expect(started(counting(name), name)).rejects.toThrow(/was deleted.*streams reset/);
-    await settle(resetApplication(name, client));
-    expect(countsOf(await started(counting(name), name))).toEqual({ a: 2, b: 1 });
-  },
-);
+  expect(await settle(ended)).toMatch(/internal topic .* was deleted.*streams reset/);
+  await expect(started(counting(name), name)).rejects.toThrow(/was deleted.*streams reset/);
+  await settle(resetApplication(name, client));
+  expect(countsOf(await started(counting(name), name))).toEqual({ a: 2, b: 1 });
+});
 
 test('a manifest without ids continues, but not with a changelog that a producer has created', async () => {
   const forgetIds = async (): Promise<void> =>

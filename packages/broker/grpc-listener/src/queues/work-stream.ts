@@ -140,6 +140,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const missing = requiredConfigs.filter((config) => !configs.has(config));
     if (missing.length > 0) return unconfigured(groupId, missing);
     this.#caller.openCall?.keepWhile('queue', check);
+    services.queues.keepDeadLettersOf(groupId);
     const session = services.queues.openSession(groupId);
     session.changed = () => this.#take();
     this.#started = {

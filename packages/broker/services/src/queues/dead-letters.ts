@@ -9,6 +9,7 @@ import { peerSharesService } from '@ottla/rpc';
 import type { ShareRules } from '../groups/share-rules.ts';
 import { deadLetterBytesMax, deliveryBytesMax, peerCallMsMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
+import { replaceDeletedLetterTopic } from './dead-letter-topic.ts';
 import { readRanges } from './read-ranges.ts';
 import { recordsIn } from './scan-log.ts';
 
@@ -36,6 +37,7 @@ export async function writeDeadLetters(
   const { deadLetterTopic: topic } = source.rules;
   // The group has lost its topic for dead letters since these records failed.
   if (topic === '') return intents.map(({ offset }) => offset);
+  await replaceDeletedLetterTopic(context, source.groupId, source.rules);
   const image = context.metadata.image();
   const partitions = topicByName(image, topic)?.partitions ?? [];
   const takesDeadLetters = topicConfigDeclarations.errorsDeadletterqueueGroupEnable;

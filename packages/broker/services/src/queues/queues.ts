@@ -6,6 +6,7 @@ import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
 import { queueHeapShare } from '../limits.ts';
 import { BusyQueues } from './busy-queues.ts';
 import type { QueuesOptions } from './context.ts';
+import { keepDeadLetters } from './dead-letter-topic.ts';
 import { serveDeadLetters } from './dead-letters.ts';
 import { JobsService } from './jobs-service.ts';
 import { LedQueue, type QueueHost } from './led-queue.ts';
@@ -75,6 +76,11 @@ export class Queues implements HostedCoordinator {
   openSession(groupId: string): QueueSession {
     this.#holders += 1;
     return new QueueSession(this.#host, groupId, this.#holders);
+  }
+
+  /** A worker of `ottla/queue` has begun. */
+  keepDeadLettersOf(groupId: string): void {
+    void keepDeadLetters(this.#host, this.rulesOf(groupId).deadLetterTopic);
   }
 
   rulesOf(groupId: string): ShareRules {

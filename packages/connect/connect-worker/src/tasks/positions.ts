@@ -76,7 +76,7 @@ export class Positions {
   /** The committed positions. It waits for transactions that are open at the call, so it misses no earlier commit. */
   async readWithTopics(
     signal?: AbortSignal,
-  ): Promise<{ positions: SourcePosition[]; topics: Map<string, WrittenTopic> }> {
+  ): Promise<{ positions: SourcePosition[]; topics: Map<string, WrittenTopic>; isEmpty: boolean }> {
     const place = { topic: this.#topic, partition: 0 };
     const endOffset = await this.#endOffset();
     const { clock } = createPluginContext();
@@ -85,6 +85,7 @@ export class Positions {
     const consumer = new Consumer({ ...this.#runtime.client, ...options });
     const latest = new Map<string, string>();
     const decoder = new TextDecoder();
+    let isEmpty = true;
     try {
       if (endOffset > 0) consumer.assign([place]);
       while (endOffset > 0 && (consumer.positionNow(place) ?? 0) < endOffset) {
@@ -93,6 +94,7 @@ export class Positions {
           throw new Error(`The topic ${this.#topic} was not read to its end in time.`);
         for (const { key, value } of await consumer.poll(50)) {
           if (key === null) continue;
+          isEmpty = false;
           if (value === null) latest.delete(decoder.decode(key));
           else latest.set(decoder.decode(key), decoder.decode(value));
         }
@@ -107,7 +109,7 @@ export class Positions {
       if (connector === this.#connector) positions.push({ partition, offset: JSON.parse(value) as JsonObject });
       if (connector === null) topics.set(partition['topic'] as string, JSON.parse(value) as WrittenTopic);
     }
-    return { positions, topics };
+    return { positions, topics, isEmpty };
   }
 
   async #endOffset(): Promise<number> {

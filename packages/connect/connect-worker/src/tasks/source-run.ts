@@ -66,7 +66,7 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
   // After the fence no predecessor can commit, so the positions that are read next are final.
   await producer.initTransactions();
   const requestsOf = connector.takesSnapshots === true ? await followRequests(run) : undefined;
-  const { positions: known, topics: written } = await positions.readWithTopics(run.context.signal);
+  const { positions: known, topics: written, isEmpty } = await positions.readWithTopics(run.context.signal);
   const isOutbox = pipeline.steps.some((step) => step.plugin.name === 'outbox');
   const keyChanges = connector.takesSnapshots === true ? new KeyChanges() : undefined;
   const flow = new SourceFlow({ run, stages, bad, positions, producer, keyChanges }, known);
@@ -83,7 +83,7 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
     ...(requestsOf && { snapshotRequests: requestsOf(known) }),
   });
   run.defer(() => source.stop?.());
-  const topics = new SourceTopics({ run, positions, source, isOutbox }, written);
+  const topics = new SourceTopics({ run, positions, source, isOutbox, isFirstStart: isEmpty }, written);
   await topics.start((topic) => transformed(stages, { topic, value: {} })?.topic);
   run.started();
   return flow.run(source, topics);

@@ -18,6 +18,8 @@ interface TopicParts {
   readonly positions: Positions;
   readonly source: SourceTask;
   readonly isOutbox: boolean;
+  /** The topic of the positions has no record, not even the tombstones of a reset. */
+  readonly isFirstStart: boolean;
 }
 
 export class SourceTopics {
@@ -47,6 +49,7 @@ export class SourceTopics {
   async start(routed: (origin: string) => string | undefined): Promise<void> {
     const { run, source } = this.#parts;
     const ids = await this.#presentIds();
+    if (this.#parts.isFirstStart) await this.#findLostPositions();
     for (const [topic, written] of this.#written) {
       const topicId = ids.get(topic) ?? '';
       if (written.topicId !== '' && written.topicId !== topicId) await this.#lose(topic, { ...written, topicId });
@@ -150,6 +153,13 @@ export class SourceTopics {
     this.#isDeclared = false;
   }
 
+  /** The stored id of that topic was deleted with it. Only its life shows that it had a predecessor. */
+  async #findLostPositions(): Promise<void> {
+    const found = await findTopic(this.#parts.run.spec.runtime.admin, this.#positionsTopic);
+    if (found !== undefined && found.life.originId !== found.topicId)
+      await this.#lose(this.#positionsTopic, { topicId: found.topicId, origins: [] });
+  }
+
   async #lose(topic: string, present: WrittenTopic): Promise<void> {
     const { context } = this.#parts.run;
     if (!this.mayDrop || topic === this.#positionsTopic || present.origins.length >= topicOriginsMax)
@@ -173,7 +183,7 @@ export class SourceTopics {
     const end = warn(
       context,
       topic === this.#positionsTopic
-        ? `The topic ${topic} was replaced, so the source has gone back to older positions. Its topics may have records twice.`
+        ? `The topic ${topic} was deleted or replaced, so the source has begun again or gone back to older positions. Its topics may have records twice, or lack changes from the time between.`
         : `The topic ${topic} was deleted or replaced, and may lack records that the source had published. To publish all again, stop the connector and run ottla connect offsets with --reset, or give ottla connect run --reset-offsets.`,
     );
     void context.sleep(leftMs).then(() => context.signal.aborted || end());

@@ -1,4 +1,5 @@
 /** One attempt of a task, from its start to its stop or failure: what sources and sinks have in common. */
+import { setMaxListeners } from 'node:events';
 import { backoffMs, isError, messageOf, ThrottledLog } from '@ottla/base';
 import { createPluginContext, isRetriable, type TaskContext } from '@ottla/connect';
 import type { Pipeline } from '../config/pipeline.ts';
@@ -39,6 +40,8 @@ export class TaskRun {
     const { name: connector, taskCount } = pipeline;
     const logger = pipeline.scrubber.logger(runtime.logger.child({ connector, task }));
     const { signal } = this.#abort;
+    // Each repeated check and each lasting warning sleeps on this signal, so a source with a few tables passes Node's limit of 10.
+    setMaxListeners(0, signal);
     const warned = (warnings: readonly string[]): void =>
       spec.events.warned(warnings.map((one) => pipeline.scrubber.text(one)));
     this.spec = spec;

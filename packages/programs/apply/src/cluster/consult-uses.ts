@@ -15,8 +15,17 @@ export async function consultUses(
   );
   const notes = new Set<string>();
   const problems: Problem[] = [];
-  for (const [{ name, line }, { consequences, incompleteBecause }] of found) {
+  for (const [{ name, line, steps }, { consequences, incompleteBecause }] of found) {
     if (incompleteBecause !== undefined) notes.add(`not all uses of topics are known: ${incompleteBecause}`);
+    // A node of an earlier release never knows the uses.
+    if (
+      incompleteBecause?.includes('runs a version before') === false &&
+      steps.some(({ kind }) => kind === 'deleteTopic')
+    )
+      problems.push({
+        line,
+        message: `topic ${name} cannot be pruned while not all its uses are known: ${incompleteBecause}. Try again`,
+      });
     for (const { message, needsForce } of consequences) {
       if (!needsForce) notes.add(`topic ${name}: ${message}`);
       else

@@ -5,7 +5,14 @@ import { configsFrom } from '../input/typed-configs.ts';
 import { printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
-import { configuring, consultUses, sayPlan, type UseFlags, withUseFlags } from './topic-uses.ts';
+import {
+  configuring,
+  consultInheritingTopics,
+  consultUses,
+  sayPlan,
+  type UseFlags,
+  withUseFlags,
+} from './topic-uses.ts';
 
 interface DescribeFlags extends ClientFlags {
   readonly all?: boolean;
@@ -80,10 +87,13 @@ async function alter(
   { flags, changes }: { readonly flags: UseFlags; readonly changes: readonly ConfigChange[] },
 ): Promise<void> {
   const resource = resourceOf(type, name);
-  if (type !== 'topic' && flags.plan === true) throw new UsageError('--plan is only for topics');
+  if (type === 'group' && flags.plan === true) throw new UsageError('--plan is only for topics and brokers');
   const result = await withAdmin(flags, async (admin) => {
-    if (type === 'topic') await admin.alterConfigs(resource, changes, { validateOnly: true });
-    const affected = type === 'topic' ? await consultUses(admin, name, [configuring(changes)], flags) : {};
+    if (type !== 'group') await admin.alterConfigs(resource, changes, { validateOnly: true });
+    const affected =
+      type === 'topic'
+        ? await consultUses(admin, name, [configuring(changes)], flags)
+        : await consultInheritingTopics(admin, changes, flags);
     if (flags.plan !== true) await admin.alterConfigs(resource, changes);
     return affected;
   });

@@ -91,9 +91,10 @@ async function restore(name: string, flags: RestoreFlags): Promise<void> {
 async function announceReplacement(admin: Admin, topic: string, flags: RestoreFlags): Promise<Affected> {
   if (!(await admin.listTopics()).some(({ name }) => name === topic)) return {};
   const affected = await consultUses(admin, topic, [{ kind: 'replace', groups: flags.groups }], flags);
-  if (flags.undo && flags.json !== true && !(await admin.storage.describe()).backup.enabled)
-    notice(`the backup is off, so no point of the present is taken, and the replacement of ${topic} cannot be undone`);
-  return affected;
+  if (!flags.undo || (await admin.storage.describe()).backup.enabled) return affected;
+  const warning = `the backup is off, so no point of the present is taken, and the replacement of ${topic} cannot be undone`;
+  if (flags.json !== true) notice(warning);
+  return { ...affected, warnings: [...(affected.warnings ?? []), warning] };
 }
 
 function safeguardLines(

@@ -1,16 +1,21 @@
 /** Consults the uses of a topic before a command changes it, and `ottla topic forget-uses`. */
+
+import { setTimeout } from 'node:timers/promises';
 import {
   type Admin,
   type ConfigChange,
   type Consequence,
+  type Consequences,
   consequencesOf,
   type TopicOperation,
   type TopicUse,
   titleOfUse,
 } from '@ottla/admin';
+import { messageOf } from '@ottla/base';
 import { Argument, type Command } from 'commander';
 import { notice } from '../output/print.ts';
 import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
+import { endangeredBacklogs, removesTopic, setsCompaction } from './topic-backlogs.ts';
 
 export interface UseFlags extends ClientFlags {
   readonly plan?: boolean;
@@ -21,12 +26,16 @@ export interface UseFlags extends ClientFlags {
 export interface Affected {
   readonly consequences?: readonly Consequence[];
   readonly usesIncompleteBecause?: string;
+  /** Effects that belong to no known use. */
+  readonly warnings?: readonly string[];
+  /** With `--plan`: why the command would need `--force`. */
+  readonly refusedBecause?: string;
 }
 
 export function withUseFlags(command: Command): Command {
   return command
     .option('--plan', 'show what this does to the users of the topic, and change nothing')
-    .option('--force', 'also if it destroys what a stream application, a connector or a link owns');
+    .option('--force', 'also if it destroys what an application owns or has not read, or if not all uses are known');
 }
 
 /** Prints the consequences on standard error, and throws if one needs `--force`. With `--plan` it only returns them. */
@@ -36,21 +45,102 @@ export async function consultUses(
   operations: readonly TopicOperation[],
   flags: UseFlags,
 ): Promise<Affected> {
-  const { consequences, incompleteBecause } = await admin.uses.consequences(topic, ...operations);
+  const { consequences, incompleteBecause } = await knownConsequences(admin, topic, operations);
   // A misspelt name must not look like an unused topic, nor a deleted topic with a declared use like an existing one.
   if (flags.plan === true || consequences.length > 0) await admin.describeTopics([topic], { sizes: false });
+  const refusedBecause =
+    flags.force === true ? undefined : await refusalOf(admin, operations, { consequences, incompleteBecause });
+  if (refusedBecause !== undefined && flags.plan !== true)
+    throw Object.assign(new Error(`topic ${topic} was not changed, because ${refusedBecause}`), { code: 'topicInUse' });
+  const warnings = operations.flatMap(consumerWarnings).map((warning) => `topic ${topic}: ${warning}`);
   const affected = {
+    ...(warnings.length > 0 && { warnings }),
+    ...(refusedBecause !== undefined && { refusedBecause }),
     ...(consequences.length > 0 && { consequences }),
     ...(incompleteBecause !== undefined && { usesIncompleteBecause: incompleteBecause }),
   };
-  const destructive = consequences.filter(({ needsForce }) => needsForce).map(({ message }) => message);
-  if (destructive.length > 0 && flags.force !== true && flags.plan !== true) {
-    const message = `topic ${topic} was not changed, because it has an owner. With --force, ${destructive.join('; ')}`;
-    throw Object.assign(new Error(message), { code: 'topicInUse' });
-  }
   if (flags.json === true) return affected;
-  for (const warning of operations.flatMap(consumerWarnings)) notice(`topic ${topic}: ${warning}`);
+  for (const warning of warnings) notice(warning);
   if (flags.plan !== true) for (const line of linesOf(affected)) notice(line);
+  return affected;
+}
+
+/** Coordinators load their groups for a moment after a start or an election, which must not fail a script. */
+const listingAttemptsMax = 10;
+const listingPauseMs = 500;
+
+async function knownConsequences(
+  admin: Admin,
+  topic: string,
+  operations: readonly TopicOperation[],
+): Promise<Consequences> {
+  for (let attempts = 1; ; attempts += 1) {
+    const found = await admin.uses.consequences(topic, ...operations);
+    const mayBeLoading = found.incompleteBecause?.includes('coordinator') === true;
+    if (!mayBeLoading || !operations.some(removesTopic) || attempts === listingAttemptsMax) return found;
+    await setTimeout(listingPauseMs);
+  }
+}
+
+async function refusalOf(
+  admin: Admin,
+  operations: readonly TopicOperation[],
+  { consequences, incompleteBecause }: Consequences,
+): Promise<string | undefined> {
+  const destructive = consequences.filter(({ needsForce }) => needsForce).map(({ message }) => message);
+  if (destructive.length > 0) return `it has an owner. With --force, ${destructive.join('; ')}`;
+  if (isOutage(incompleteBecause))
+    return operations.some(removesTopic)
+      ? `not all its uses are known: ${incompleteBecause}. Try again when "ottla doctor" finds no outage, or add --force`
+      : undefined;
+  const backlogs = await endangeredBacklogs(
+    admin,
+    operations,
+    consequences.map(({ use }) => use),
+  );
+  return backlogs.length === 0 ? undefined : `${backlogs.join('; ')}, or add --force`;
+}
+
+/** A node of an earlier release never knows the uses, and scripts must keep working with it. */
+function isOutage(incompleteBecause: string | undefined): boolean {
+  return incompleteBecause?.includes('runs a version before') === false;
+}
+
+/** The defaults of brokers that can remove records, with the config of a topic that overrides each. */
+const inheritedConfigs: Readonly<Record<string, string>> = {
+  'log.retention.ms': 'retention.ms',
+  'log.retention.bytes': 'retention.bytes',
+  'log.cleanup.policy': 'cleanup.policy',
+};
+
+/** Like `consultUses`, for each topic in use that inherits one of these configs of brokers. */
+export async function consultInheritingTopics(
+  admin: Admin,
+  changes: readonly ConfigChange[],
+  flags: UseFlags,
+): Promise<Affected> {
+  const ofTopics = changes.flatMap((change) => {
+    const name = inheritedConfigs[change.name];
+    return name === undefined ? [] : { ...change, name };
+  });
+  if (ofTopics.length === 0) return {};
+  const { uses, incompleteBecause } = await admin.uses.list();
+  const used = new Set(uses.map(({ topic }) => topic));
+  const all: Affected[] = incompleteBecause === undefined ? [] : [{ usesIncompleteBecause: incompleteBecause }];
+  for (const { name } of (await admin.listTopics()).filter((topic) => used.has(topic.name))) {
+    const configs = await admin.describeConfigs({ type: 'topic', name }).catch((error: unknown) => {
+      // The right to configure the cluster includes none on its topics.
+      all.push({ usesIncompleteBecause: messageOf(error) });
+      return [];
+    });
+    const inherited = ofTopics.filter((change) =>
+      configs.some((one) => one.name === change.name && one.source !== 'topic'),
+    );
+    if (inherited.length > 0)
+      all.push(await consultUses(admin, name, [configuring(inherited)], { ...flags, json: true }));
+  }
+  const affected = combined(all);
+  if (flags.json !== true && flags.plan !== true) for (const line of linesOf(affected)) notice(line);
   return affected;
 }
 
@@ -60,8 +150,7 @@ function consumerWarnings(operation: TopicOperation): string[] {
     return [
       'consumer groups lose their positions, and read the restored records again or skip them; --groups avoids that',
     ];
-  const compacts = operation.kind === 'configure' && operation.configs['cleanup.policy']?.includes('compact') === true;
-  return compacts ? ['readers that are behind get only the last record of each key'] : [];
+  return setsCompaction(operation) ? ['readers that are behind get only the last record of each key'] : [];
 }
 
 /** Before an owner deletes its own topics: prints what that does to their other users. */
@@ -83,6 +172,7 @@ export function combined(all: readonly Affected[]): Affected {
   const consequences = all.flatMap((one) => one.consequences ?? []);
   return {
     ...all.find((one) => one.usesIncompleteBecause !== undefined),
+    ...all.find((one) => one.refusedBecause !== undefined),
     ...(consequences.length > 0 && { consequences }),
   };
 }
@@ -91,7 +181,9 @@ export function combined(all: readonly Affected[]): Affected {
 export function sayPlan(flags: UseFlags, affected: Affected): void {
   const lines = linesOf(affected);
   if (lines.length === 0) lines.push('no known use is affected; consumer groups and plain producers are not checked');
-  const needsForce = affected.consequences?.some((one) => one.needsForce) === true;
+  const hasOwner = affected.consequences?.some((one) => one.needsForce) === true;
+  if (!hasOwner && affected.refusedBecause !== undefined) lines.push(affected.refusedBecause);
+  const needsForce = hasOwner || affected.refusedBecause !== undefined;
   lines.push(`nothing was changed; ${needsForce ? 'replace --plan with --force' : 'leave --plan out'} to do it`);
   say(flags, lines, { planned: true, consequences: [], ...affected });
 }

@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { Admin } from '@ottla/admin';
-import { type Node, startNode } from '@ottla/node';
+import { type Node, startCluster, startNode } from '@ottla/node';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { type Ended, ottla } from '../typed.ts';
 
@@ -169,4 +170,49 @@ test('a config of a mirror topic is refused if the link would undo it', async ()
     code: 0,
     err: expect.stringContaining('link east overwrites'),
   });
+});
+
+test('a default of the brokers is checked against the topics that inherit it', async () => {
+  await admin.createTopics([{ name: 'inherits' }, { name: 'chosen', configs: { 'retention.ms': '-1' } }]);
+  const topics = ['inherits', 'chosen'].map((topic) => ({ topic, role: 'owns' as const }));
+  await admin.uses.declare({ kind: 'streams', name: 'defaults', topics });
+  const command = 'config set broker all log.retention.ms=1d';
+
+  const { out } = await run(command, '--plan');
+
+  expect(out).toContain('topic inherits: stream application defaults loses the state');
+  expect(out).not.toContain('topic chosen');
+  expect(await run(command)).toMatchObject({ code: 1, err: expect.stringContaining('has an owner') });
+  expect(await run(command, '--force')).toMatchObject({ code: 0, err: expect.stringContaining('topic inherits') });
+  expect(await run('config unset broker all log.retention.ms')).toMatchObject({ code: 0 });
+});
+
+test('the JSON of a replacement says that it cannot be undone', async () => {
+  const settings = { 'remote.storage.url': pathToFileURL(mkdtempSync(join(folder, 'bucket-'))).href };
+  await using other = await startNode({ dataDir: join(folder, 'node'), settings });
+  await ottla('topic', 'create', 't', '--bootstrap-server', other.grpcBootstrap);
+
+  const { out } = await ottla(
+    ...'topic restore t --replace --groups --plan --json --bootstrap-server'.split(' '),
+    other.grpcBootstrap,
+  );
+
+  expect(JSON.parse(out)).toMatchObject({ warnings: [expect.stringContaining('cannot be undone')] });
+});
+
+test('a deletion needs --force while the queues of a coordinator are unknown', { timeout: 240_000 }, async () => {
+  const settings = { 'offsets.topic.num.partitions': 3, 'offsets.topic.replication.factor': 1 };
+  await using cluster = await startCluster({ brokers: 3, settings });
+  const own = new Admin({ bootstrapServers: cluster.grpcBootstrap });
+  await own.createTopics([{ name: 't' }]);
+  await own.queues.create('mail', 't').finally(() => own.close());
+  const command = ['topic', 'delete', 't', '--bootstrap-server', cluster.grpcBootstrap];
+
+  await cluster.kill(2);
+
+  expect(await ottla(...command)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('not all its uses are known'),
+  });
+  expect(await ottla(...command, '--force')).toMatchObject({ code: 0 });
 });

@@ -50,33 +50,39 @@ test('one user sets a queue up, a second one adds jobs, and a third one works', 
   await expect(worker.pause()).rejects.toThrow('group');
 });
 
-test('the roles are enough from the first job on, and a watcher changes nothing', async () => {
-  await using node = await startNode({
-    memory: true,
-    security: true,
-    settings: { 'offsets.topic.num.partitions': '1' },
-  });
-  const options = { bootstrapServers: node.grpcBootstrap, ...node.security?.clientOptions };
-  const admin = new Admin(options);
-  const queueOf = async (role: 'adder' | 'worker' | 'watcher'): Promise<Queue<string>> => {
-    const sasl = { username: role, password: `the password of ${role}` };
-    await admin.users.create(role, sasl.password);
-    const rights = aclRights.ofQueues(role, [{ resourceType: 'topic', resourceName: 'jobs', pattern: 'literal' }]);
-    await admin.acls.create(rights.map((right) => ({ ...right, principal: role })));
-    return new Queue<string>('jobs', { ...options, sasl, ...(role === 'worker' && { keepResults: '1h' }) });
-  };
-  await using adder = await queueOf('adder');
-  await using worker = await queueOf('worker');
-  await using watcher = await queueOf('watcher');
-  await admin.close();
+test.each([false, true])(
+  'the roles are enough from the first job on, and a watcher changes nothing (dlq.jobs exists: %s)',
+  async (hasLetterTopic) => {
+    await using node = await startNode({
+      memory: true,
+      security: true,
+      settings: { 'offsets.topic.num.partitions': '1' },
+    });
+    const options = { bootstrapServers: node.grpcBootstrap, ...node.security?.clientOptions };
+    const admin = new Admin(options);
+    const queueOf = async (role: 'adder' | 'worker' | 'watcher'): Promise<Queue<string>> => {
+      const sasl = { username: role, password: `the password of ${role}` };
+      await admin.users.create(role, sasl.password);
+      const rights = aclRights.ofQueues(role, [{ resourceType: 'topic', resourceName: 'jobs', pattern: 'literal' }]);
+      await admin.acls.create(rights.map((right) => ({ ...right, principal: role })));
+      return new Queue<string>('jobs', { ...options, sasl, ...(role === 'worker' && { keepResults: '1h' }) });
+    };
+    await using adder = await queueOf('adder');
+    await using worker = await queueOf('worker');
+    await using watcher = await queueOf('watcher');
+    if (hasLetterTopic)
+      await admin.createTopics([{ name: 'dlq.jobs', configs: { 'errors.deadletterqueue.group.enable': 'true' } }]);
+    await admin.close();
 
-  const id = await adder.add('mail', { delay: 1 });
-  worker.work(({ data }) => `sent ${data}`);
-  await worker.result(id);
+    const id = await adder.add('mail', { delay: 1 });
+    worker.work(({ data }) => `sent ${data}`);
+    await worker.result(id);
 
-  expect([await watcher.result(id), (await watcher.counts()).completed]).toEqual(['sent mail', 1]);
-  for (const change of ['drain', 'removeDead', 'redrive', 'pause'] as const)
-    await expect(watcher[change]()).rejects.toThrow('group');
-  await expect(watcher.cancel(id)).rejects.toThrow('group');
-  await expect(adder.result(id)).rejects.toThrow('group');
-});
+    expect([await watcher.result(id), (await watcher.counts()).completed]).toEqual(['sent mail', 1]);
+    await expect.poll(async () => (await watcher.describe()).deadLettersExpire, { timeout: 60_000 }).toBeFalsy();
+    for (const change of ['drain', 'removeDead', 'redrive', 'pause'] as const)
+      await expect(watcher[change]()).rejects.toThrow('group');
+    await expect(watcher.cancel(id)).rejects.toThrow('group');
+    await expect(adder.result(id)).rejects.toThrow('group');
+  },
+);

@@ -71,7 +71,7 @@ const ofJobs: Sentences = {
 };
 
 const ofDeadLetters: Sentences = {
-  delete: 'loses its dead letters, and can write none until the topic exists again',
+  delete: 'loses its dead letters, and needs the topic again for the next one',
   replace: 'loses the dead letters from after the point',
   deleteRecords: 'loses these dead letters',
   expire: 'loses the dead letters that retention deletes',
@@ -151,7 +151,8 @@ function ofConnector(name: string, topic: string): Record<TopicUse['role'], Sent
       addPartitions: 'continues keys in other partitions, so readers may see their changes out of order',
     },
     owns: {
-      delete: 'loses its positions, and publishes everything again',
+      delete:
+        'loses its positions, and publishes everything again; a change source misses the rows that are deleted meanwhile, unless you first set snapshot.vanished.keys to delete',
       replace: 'returns to its positions at the point, and repeats what it has published since',
       addPartitions: 'expects all its positions in the partitions that it has created',
       deleteRecords: 'loses the positions in these records',

@@ -1,0 +1,59 @@
+/** Finds accepted work that an operation would remove from a topic, while its reader goes on with a wrong result. */
+import { type Admin, type TopicOperation, type TopicUse, titleOfUse } from '@ottla/admin';
+
+/** A sentence with a remedy for each such reader. `uses` are those that the operations affect. */
+export async function endangeredBacklogs(
+  admin: Admin,
+  operations: readonly TopicOperation[],
+  uses: readonly TopicUse[],
+): Promise<string[]> {
+  const compacts = operations.some(setsCompaction);
+  // The source copies its table into the next topic, but that copy repeats no deletion of a row.
+  const losesChanges =
+    operations.some(removesTopic) && uses.some(({ kind, role }) => kind === 'connector' && role === 'writes');
+  const sentences: string[] = [];
+  for (const use of new Set(uses)) {
+    if (use.role !== 'reads' || use.name === '') continue;
+    if (use.kind === 'queue' && compacts && (await hasUnfinishedJobs(admin, use)))
+      sentences.push(`${titleOfUse(use)} has unfinished jobs, which compaction may remove. Keep cleanup.policy=delete`);
+    const isConcerned = use.kind === 'streams' ? compacts : use.kind === 'connector' && losesChanges;
+    if (isConcerned && (await isStoppedBehind(admin, use)))
+      sentences.push(
+        `${titleOfUse(use)} is stopped, and would miss records that it has not read. Let it catch up first`,
+      );
+  }
+  return sentences;
+}
+
+export function setsCompaction(operation: TopicOperation): boolean {
+  return operation.kind === 'configure' && operation.configs['cleanup.policy']?.includes('compact') === true;
+}
+
+export function removesTopic({ kind }: TopicOperation): boolean {
+  return kind === 'delete' || kind === 'replace';
+}
+
+async function hasUnfinishedJobs(admin: Admin, { name, topic }: TopicUse): Promise<boolean> {
+  const { ready, active, delayed, blocked } = await admin.queues.describeTopic(name, topic);
+  return ready + active + delayed + blocked > 0;
+}
+
+/** A running reader nearly always has some lag, so it would make the command fail by chance. */
+async function isStoppedBehind(admin: Admin, { kind, name, topic }: TopicUse): Promise<boolean> {
+  const groupId = kind === 'connector' ? name.replace('/', '-') : name;
+  if (!(await admin.listGroups()).groups.some((group) => group.groupId === groupId)) return false;
+  const [[group], [described]] = await Promise.all([
+    admin.describeGroups([groupId]),
+    admin.describeTopics([topic], { sizes: false }),
+  ]);
+  // Just after a restore, the group is at its offsets of the point. That must not prevent the undoing of the restore.
+  const restoredEndOf = (partition: number): number =>
+    Math.max(0, ...(described?.life.continues ?? []).map(({ endOffsets }) => endOffsets[partition] ?? 0));
+  return (
+    group?.members.length === 0 &&
+    group.offsets.some(
+      (one) =>
+        one.topic === topic && one.lag > 0 && (kind === 'streams' || one.endOffset > restoredEndOf(one.partition)),
+    )
+  );
+}
