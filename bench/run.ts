@@ -1,5 +1,7 @@
 /** The benchmarks: runs scenarios by name, prints the results, and writes JSON and documents. See README.md. */
 import { writeFileSync } from 'node:fs';
+import { isolationScenario } from './isolation/beside-idle.ts';
+import { kafkaIsolationScenario } from './isolation/beside-kafka.ts';
 import { cleanUpAtEnd } from './lib/cleanup.ts';
 import { describeMachine } from './lib/machine.ts';
 import { type BenchOptions, readOptions, usage } from './lib/options.ts';
@@ -54,6 +56,7 @@ const scenarios: readonly Scenario[] = [
   timestampsScenario,
   consumeScenario,
   latencyScenario,
+  isolationScenario,
   startScenario,
   memoryScenario,
   compactionScenario,
@@ -133,7 +136,8 @@ function offeredWith({ versus, versusCommit, nodes }: BenchOptions): readonly Sc
       ? scenarios
       : [commitScenario(versusCommit), replicatedWritesScenario(versusCommit)];
   if (versusCommit !== undefined) throw new Error('--vs and --vs-commit exclude each other: run one after the other');
-  if (versus === 'kafka') return nodes === 3 ? besideThreeNodes : [...besideOneNode, manyPartitionsScenario];
+  if (versus === 'kafka')
+    return nodes === 3 ? besideThreeNodes : [...besideOneNode, manyPartitionsScenario, kafkaIsolationScenario];
   if (versus === 'etcd') return [etcdScenario];
   throw new Error(`--vs must be kafka or etcd, not ${versus}; --vs-commit compares with a commit`);
 }

@@ -96,7 +96,7 @@ export const usage = `npm run bench -- [options] [scenario …]
   --write-docs       stores the figures of this run in bench/figures and generates docs/performance
   --vs kafka         beside Apache Kafka, which is fetched from Maven Central; needs java, mvn and kcat; all of it, or the
                      named parts: throughput, reads, writes, many-partitions, durability, loads, tls,
-                     latency, groups, start, transactions (memory is told with throughput)
+                     latency, isolation, groups, start, transactions (memory is told with throughput)
   --nodes 3          with --vs kafka: three nodes of each, three replicas, acks=all; all of it, or the named parts:
                      throughput, writes, loads, latency, stall
   --vs-commit REV    beside another commit of Ottla, with default settings: 512 MB for each case, one node and three;

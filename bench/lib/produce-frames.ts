@@ -4,11 +4,12 @@ import {
   decodeProduceResponse,
   encodeProduceRequest,
   encodeProduceResponse,
+  FrameSplitter,
   openResponse,
   startRequest,
   startResponse,
 } from '@ottla/kafka-protocol';
-import { benchClientId } from './kafka-connection.ts';
+import { benchClientId, type KafkaConnection } from './kafka-connection.ts';
 
 /** The version in use: the last one without flexible encoding that has topic names. Kafka 4 and Ottla support it. */
 const version = 8;
@@ -40,4 +41,17 @@ export function produceErrorIn(frame: Uint8Array): number {
   const answer = decodeProduceResponse(openResponse(frame, ApiKey.Produce, version).body, version);
   const partitions = answer.responses[0]?.partitionResponses ?? [];
   return (partitions.find(({ errorCode }) => errorCode !== 0) ?? partitions[0])?.errorCode ?? -1;
+}
+
+/** Sends a `produceFrame`, and rejects if its response has an error. */
+export async function sendProduce(connection: KafkaConnection, frame: Buffer): Promise<void> {
+  const splitter = new FrameSplitter(1024 * 1024);
+  const errorCode = await new Promise<number>((resolve, reject) => {
+    connection.onFailure(reject);
+    connection.take = (bytes) => {
+      for (const response of splitter.push(Buffer.from(bytes))) resolve(produceErrorIn(response));
+    };
+    connection.socket.write(frame);
+  });
+  if (errorCode !== 0) throw new Error(`a write failed with error ${errorCode}`);
 }

@@ -36,6 +36,8 @@ export interface ClassicMembersLoad {
   readonly partitions: number;
   readonly members: number;
   readonly rounds: number;
+  /** Default: Kafka's 3 s. */
+  readonly heartbeatMs?: number;
 }
 
 /** For each round, from the request to leave until the others have read a record of every partition. */
@@ -260,7 +262,7 @@ class Member {
 
   async #isStable(): Promise<boolean> {
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, heartbeatIntervalMs);
+      const timer = setTimeout(resolve, this.#load.heartbeatMs ?? heartbeatIntervalMs);
       this.#endPause = () => {
         clearTimeout(timer);
         resolve();

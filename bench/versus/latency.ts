@@ -73,14 +73,14 @@ export async function measureLatency(match: Match, { id, program, size }: Latenc
   );
   const raiseRate = async (to: Candidate): Promise<Step[]> => {
     const sustained: Step[] = [];
-    for (let rate = firstStepPerSecond; rate < firstStepPerSecond * 2 ** steps; rate *= 2) {
+    await searchRate(steps, async (rate) => {
       progress(`${to.name} at ${rate} records/s`);
       // The second attempt keeps a slow start at a new rate from ending the search.
       let latencies = await measure(to, { ...step, recordsPerSecond: rate });
       if (!isSustained(latencies)) latencies = await measure(to, { ...step, recordsPerSecond: rate });
-      if (!isSustained(latencies)) break;
-      sustained.push({ rate, latencies });
-    }
+      if (isSustained(latencies)) sustained.push({ rate, latencies });
+      return isSustained(latencies);
+    });
     return sustained;
   };
   const raised = { Kafka: await raiseRate(kafka), Ottla: await raiseRate(ottla) };
@@ -93,7 +93,7 @@ export async function measureLatency(match: Match, { id, program, size }: Latenc
       table('produce to acknowledgement', runs, ({ toAck }) => toAck),
       {
         title: 'Highest sustained rate, records/s',
-        note: `the rate doubles from ${short(firstStepPerSecond)}; it is sustained if p90 from produce to consume stays below ${sustainedP90MsMax} ms`,
+        note: `the rate doubles from ${short(firstStepPerSecond)}, and is then narrowed to 9 %; it is sustained if p90 from produce to consume stays below ${sustainedP90MsMax} ms`,
         columns: ['Kafka', 'Ottla'],
         rows: [
           [rates.kafka, rates.ottla].map((rate) => (rate === 0 ? `below ${short(firstStepPerSecond)}` : short(rate))),
@@ -105,6 +105,15 @@ export async function measureLatency(match: Match, { id, program, size }: Latenc
       ? []
       : [`the ratios of latency, because a server did not sustain ${recordsPerSecond} records/s`],
   };
+}
+
+/** Doubles the rate until it is too high, and then halves the remaining range. Each sustained rate is above the one before. */
+async function searchRate(doublingsMax: number, sustains: (rate: number) => Promise<boolean>): Promise<void> {
+  const rateAt = (doublings: number): number => Math.round((firstStepPerSecond * 2 ** doublings) / 100) * 100;
+  let reached = -1;
+  while (reached + 1 < doublingsMax && (await sustains(rateAt(reached + 1)))) reached += 1;
+  if (reached < 0) return;
+  for (const part of [1 / 2, 1 / 4, 1 / 8]) if (await sustains(rateAt(reached + part))) reached += part;
 }
 
 const isSustained = ({ toConsume }: OpenLoopLatencies): boolean => atPercentile(toConsume, 90) < sustainedP90MsMax;
@@ -123,7 +132,7 @@ function ratios({ first, second }: Pairs<OpenLoopLatencies>): Measure[] {
 function rateRatio({ kafka, ottla }: { readonly kafka: number; readonly ottla: number }): Measure[] {
   if (kafka === 0 || ottla === 0) return [];
   return [
-    { name: 'highest sustained rate, in steps of a factor of 2', unit: 'of Kafka', value: ratiosOf([ottla], [kafka]) },
+    { name: 'highest sustained rate, in steps of 9 %', unit: 'of Kafka', value: ratiosOf([ottla], [kafka]) },
   ];
 }
 
