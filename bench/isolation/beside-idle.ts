@@ -57,7 +57,9 @@ async function measureRound(node: BenchNode, probe: Probe, name: string, keys: n
   });
   try {
     await probe.during('the build of an index by key', async () => {
-      await admin.alterConfigs({ type: 'topic', name }, [{ name: 'key.index.enable', operation: 'set', value: 'true' }]);
+      await admin.alterConfigs({ type: 'topic', name }, [
+        { name: 'key.index.enable', operation: 'set', value: 'true' },
+      ]);
       if ((await keyed.last(`key-${keys - 1}`)) === undefined) throw new Error('the index lacks the last key');
     });
   } finally {

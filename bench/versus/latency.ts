@@ -131,9 +131,7 @@ function ratios({ first, second }: Pairs<OpenLoopLatencies>): Measure[] {
 
 function rateRatio({ kafka, ottla }: { readonly kafka: number; readonly ottla: number }): Measure[] {
   if (kafka === 0 || ottla === 0) return [];
-  return [
-    { name: 'highest sustained rate, in steps of 9 %', unit: 'of Kafka', value: ratiosOf([ottla], [kafka]) },
-  ];
+  return [{ name: 'highest sustained rate, in steps of 9 %', unit: 'of Kafka', value: ratiosOf([ottla], [kafka]) }];
 }
 
 function table(title: string, runs: Pairs<OpenLoopLatencies>, pick: (run: OpenLoopLatencies) => Percentiles): Table {

@@ -4,6 +4,7 @@
  */
 import {
   assert,
+  backgroundStep,
   type FileSystem,
   FileSystemError,
   forEachParallel,
@@ -38,7 +39,6 @@ import {
   CLOSE_PARALLEL_MAX,
   COMPACTION_KEYS_MAX,
   INDEX_CACHE_BYTES_MAX,
-  LOGS_PER_TURN_MAX,
   OPEN_FILES_MAX,
   OPEN_FILES_SHARE,
   OPEN_PARALLEL_MAX,
@@ -46,6 +46,7 @@ import {
   RANGE_IN_TAIL_BYTES_MIN,
   READ_AHEAD_BYTES_MAX,
   TAIL_CACHE_BYTES_MAX,
+  UPKEEP_CHECKS_PER_STEP,
   UPKEEP_INTERVAL_MS,
   UPKEEP_PARALLEL_MAX,
   WRITE_AHEAD_BYTES,
@@ -61,7 +62,6 @@ import type { PartitionLog } from './partition-log.ts';
 import { takeCleanStop, writeCleanStop } from './recovery/clean-stop.ts';
 import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
 import { isDamageError } from './recovery/recovery-damage.ts';
-import { Turns } from './scheduling/turns.ts';
 import type { LogSettings } from './settings.ts';
 import { PendingTotal, type PendingWrites } from './state/pending-total.ts';
 import { Compactor } from './upkeep/compaction/compactor.ts';
@@ -180,10 +180,9 @@ class DiskLogManager implements LogManager {
     await this.#waitingForFiles(() => replayJournal(ports, directory, (name) => shortSegments.add(name)));
     await this.#waitingForFiles(() => files.syncDirectory(directory));
     await this.#journal?.open();
-    const turns = this.#turns();
     const topicSyncs = new Map<TopicId, Promise<void>>();
     await forEachParallel(found, OPEN_PARALLEL_MAX, async (one) => {
-      await turns.next();
+      await backgroundStep(this.#shared.ports);
       // The process may have been killed after it created the partition's directory and before the name was durable.
       const syncTopic = (): Promise<void> => files.syncDirectory(topicDirectory(directory, one.topicId));
       const topicSync = topicSyncs.get(one.topicId) ?? this.#waitingForFiles(syncTopic);
@@ -283,11 +282,10 @@ class DiskLogManager implements LogManager {
     await this.#upkeep;
     await this.#journal?.close();
     const entries: CleanStopEntry[] = [];
-    const turns = this.#turns();
     let isComplete = (this.#isComplete || this.#isLossReported) && this.offline.length === 0;
     if (this.#journal?.isEmpty === false) isComplete = false;
     await forEachParallel([...this.logs.values()], CLOSE_PARALLEL_MAX, async (log) => {
-      await turns.next();
+      await backgroundStep(this.#shared.ports);
       const line = await log.close();
       if (line === undefined) isComplete = false;
       else entries.push(line);
@@ -309,10 +307,6 @@ class DiskLogManager implements LogManager {
     }
   }
 
-  #turns(): Turns {
-    return new Turns(this.#options.ports.timers, LOGS_PER_TURN_MAX);
-  }
-
   #arm(): void {
     if (this.#isClosed) return;
     this.#timer = this.#options.ports.timers.after(UPKEEP_INTERVAL_MS, () => {
@@ -328,10 +322,13 @@ class DiskLogManager implements LogManager {
     this.#shared.readBuffers.upkeep();
     this.#shared.tailBudget.upkeep();
     const nowMs = this.#options.ports.clock.wallMs();
-    const turns = this.#turns();
-    const due = [...this.logs.values()].filter((log) => log.needsUpkeep(nowMs));
+    const due: DiskPartitionLog[] = [];
+    for (const [index, log] of [...this.logs.values()].entries()) {
+      if ((index + 1) % UPKEEP_CHECKS_PER_STEP === 0) await backgroundStep(this.#shared.ports);
+      if (log.needsUpkeep(nowMs)) due.push(log);
+    }
     await forEachParallel(due, UPKEEP_PARALLEL_MAX, async (log) => {
-      await turns.next();
+      await backgroundStep(this.#shared.ports);
       if (!this.#isClosed) await log.upkeep(nowMs, () => this.#isClosed);
     });
   }

@@ -108,6 +108,9 @@ export const TAIL_UNREAD_UPKEEPS = 5;
 /** Maintenance runs for which the tail cache keeps a batch in a borrowed buffer. Later readers get it from its segment. */
 export const TAIL_LOAN_UPKEEPS = 5;
 
+/** A tail cache with at most this many bytes copies such a batch instead. Opening its segment would cost a reader far more. */
+export const TAIL_COPIED_BYTES_MAX = 4096;
+
 /** Bytes in the tail caches of all logs. The oldest of all are dropped. A node uses a share of `memory.max.bytes` instead. */
 export const TAIL_CACHE_BYTES_MAX: number = 64 * 1024 * 1024;
 
@@ -144,8 +147,8 @@ export const OPEN_PARALLEL_MAX = 8;
 /** Logs that are closed at the same time. The others wait. */
 export const CLOSE_PARALLEL_MAX = 32;
 
-/** Logs that are maintained, closed or saved before other work gets its turn. */
-export const LOGS_PER_TURN_MAX = 64;
+/** Logs that open a segment for writing at the same time. The others wait, so that other file calls find a short queue. */
+export const WRITE_OPENS_PARALLEL_MAX = 16;
 
 /**
  * Bytes of one log's line in `clean-stop`. A log with more data after its checkpoint makes a new checkpoint instead.
@@ -261,6 +264,9 @@ export const EPOCHS_MAX = 10_000;
 /** Free bytes from which a log accepts appends again after the volume was full. Maintenance checks this. */
 export const SPACE_RESUME_BYTES: number = 1024 * 1024;
 
+/** Logs that are asked whether they need maintenance in one step of background work. */
+export const UPKEEP_CHECKS_PER_STEP = 128;
+
 /** Milliseconds between two maintenance runs. */
 export const UPKEEP_INTERVAL_MS = 1000;
 
@@ -282,8 +288,8 @@ export const READ_ATTEMPTS_MAX = 3;
  */
 export const COMPACTION_KEYS_MAX = 2_000_000;
 
-/** Keys that compaction looks up before other work gets its turn. */
-export const COMPACTION_KEYS_PER_TURN_MAX = 10_000;
+/** Keys that compaction looks up in one step of background work. */
+export const COMPACTION_KEYS_PER_STEP = 500;
 
 /** Milliseconds after a failed compaction until it is tried again. */
 export const COMPACTION_RETRY_MS = 60_000;

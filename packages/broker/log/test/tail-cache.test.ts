@@ -1,7 +1,12 @@
 /** The shares of the logs in the memory for the latest records. */
 import { expect, test } from 'vitest';
 import { TailBudget, TailCache } from '../src/caches/tail-cache.ts';
-import { TAIL_CACHE_LOG_BYTES_MAX, TAIL_UNREAD_UPKEEPS } from '../src/limits.ts';
+import {
+  TAIL_CACHE_LOG_BYTES_MAX,
+  TAIL_COPIED_BYTES_MAX,
+  TAIL_LOAN_UPKEEPS,
+  TAIL_UNREAD_UPKEEPS,
+} from '../src/limits.ts';
 
 const chunkBytes = TAIL_CACHE_LOG_BYTES_MAX / 8;
 
@@ -60,4 +65,21 @@ test('a log that nobody has read for a while keeps nothing, until a reader retur
   cache.noteReader();
 
   expect([soonAfterRead, later, appendUnread(3)]).toEqual([0, [undefined, 0], 3]);
+});
+
+test('at the end of a loan, a log with few bytes keeps a copy, so that a rebalance opens no segments', () => {
+  const budget = new TailBudget(TAIL_CACHE_LOG_BYTES_MAX);
+  const requests = [Buffer.alloc(3, 7), Buffer.alloc(TAIL_COPIED_BYTES_MAX + 1, 7)];
+  const caches = requests.map((bytes) => {
+    const cache = new TailCache(budget);
+    const bufferRef = { memoryBytes: 0, retain: () => undefined, release: () => void bytes.fill(0) };
+    cache.add({ bytes, bufferRef, startOffset: 0, endOffset: 1 }, 1);
+    return cache;
+  });
+
+  for (let run = 0; run < TAIL_LOAN_UPKEEPS; run += 1) budget.upkeep();
+
+  const request = { startOffset: 0, endOffsetMax: 1, bytesMax: 1e6, minOneBatch: true };
+  expect(caches.map((cache) => cache.read(request)?.chunks)).toEqual([[Uint8Array.of(7, 7, 7)], undefined]);
+  expect(requests.map(([first]) => first)).toEqual([0, 0]);
 });

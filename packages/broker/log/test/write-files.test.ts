@@ -6,7 +6,7 @@ import { FileSystemError, type LeaderEpoch, type PartitionIndex } from '@ottla/b
 import { allLost, VirtualDisk } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
 import { type LogManager, type LogSettings, openLogManager, type PartitionLog } from '../src/index.ts';
-import { OPEN_PARALLEL_MAX } from '../src/limits.ts';
+import { OPEN_PARALLEL_MAX, WRITE_OPENS_PARALLEL_MAX } from '../src/limits.ts';
 import { batch, Rig, readAll, topicId } from './rig.ts';
 
 async function logsOf(
@@ -75,6 +75,39 @@ function runOutOfFiles(
 }
 
 describe('files for writing', () => {
+  it('are created for a few logs at a time, and a log with a full segment does not wait for them', async () => {
+    const rig = await slowRig({ segmentBytes: 100 });
+    const files = countOpen(rig);
+    const logs = await logsOf(rig, await rig.open(), 6 * WRITE_OPENS_PARALLEL_MAX);
+    const write = (log: PartitionLog): Promise<unknown> => {
+      log.append(batch(), { leaderEpoch: 0 as LeaderEpoch, origin: 'client', nowMs: rig.time.clock.wallMs() });
+      return log.sync();
+    };
+    const busy = logs.pop() as PartitionLog;
+    await rig.run(write(busy));
+
+    const firstWrites = Promise.all(logs.map(write));
+    const openAfterRoll = await rig.run(write(busy).then(files.open));
+    await rig.run(firstWrites);
+
+    expect(openAfterRoll).toBeLessThan(3 * WRITE_OPENS_PARALLEL_MAX);
+    expect(files.most()).toBeGreaterThan(logs.length);
+  });
+
+  it('stay open for the logs in use when one more log needs a file', async () => {
+    const rig = await slowRig({ flushPolicy: 'os' });
+    const files = countOpen(rig);
+    const logs = await logsOf(rig, await rig.open({ writeFilesMax: 20 }), 21);
+
+    for (const some of [logs.slice(0, 20), logs.slice(1)]) {
+      for (const log of some)
+        log.append(batch(), { leaderEpoch: 0 as LeaderEpoch, origin: 'client', nowMs: rig.time.clock.wallMs() });
+      await rig.time.advance(200);
+    }
+
+    expect(files.open()).toBe(20);
+  });
+
   it('are limited over many logs, without a loss of records, also after a power loss', async () => {
     const rig = new Rig();
     await rig.disk.makeDirectory('/data');

@@ -9,6 +9,7 @@ import {
   type ObjectRange,
   type ObjectStore,
   ObjectStoreError,
+  type ObjectStoreTools,
   systemCodeOf,
 } from '@ottla/base';
 import { directoryRequestsMax, listedKeysMax, pieceBytesMax } from './limits.ts';
@@ -25,9 +26,11 @@ export class DirectoryStore implements ObjectStore {
   readonly url: string;
   readonly #root: string;
   readonly #requests = new RequestQueue(directoryRequestsMax);
+  readonly #tools: ObjectStoreTools;
   #wasClaimed = false;
 
-  constructor(root: string) {
+  constructor(root: string, tools: ObjectStoreTools) {
+    this.#tools = tools;
     this.#root = resolve(root);
     this.url = pathToFileURL(this.#root).href;
   }
@@ -126,7 +129,7 @@ export class DirectoryStore implements ObjectStore {
   ): Promise<Result> {
     try {
       return await this.#requests.run(watch, (moved) =>
-        this.#mustBeMounted().then(() => work(join(this.#root, key), moved)),
+        this.#tools.scheduleFileCalls(() => this.#mustBeMounted().then(() => work(join(this.#root, key), moved))),
       );
     } catch (cause) {
       if (cause instanceof ObjectStoreError) throw cause;

@@ -29,7 +29,7 @@ export async function openObjectStore(options: StoreOptions): Promise<ObjectStor
   // The messages leave the URL out, because a mistaken one may contain a key.
   const url = URL.canParse(options.url) ? new URL(options.url) : undefined;
   if (url?.protocol === 'file:' && url.host === '' && url.search + url.hash === '' && /^file:\//i.test(options.url))
-    return new DirectoryStore(fileURLToPath(url));
+    return new DirectoryStore(fileURLToPath(url), options);
   if (url === undefined ? /^[./~]/.test(options.url) : url.protocol === 'file:')
     throw invalid(
       'the URL of the bucket has a wrong form; write file:// and an absolute path, with %23 for # and %3F for ?',

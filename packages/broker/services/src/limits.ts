@@ -61,6 +61,9 @@ export const topicsDeletedPerCommandMax = 500;
  * more than the buffer pool keeps, and has nothing to do while they are read.
  */
 export const fullResponseBytes: number = 16 * 1024 * 1024;
+/** Batches that one produce request appends before other work gets its turn. */
+export const batchesAppendedPerTurnMax = 128;
+
 /** Partitions that one fetch or lookup reads before other work gets its turn. */
 export const partitionsReadPerTurnMax = 500;
 

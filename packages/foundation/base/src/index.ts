@@ -1,5 +1,6 @@
 export * from './assert.ts';
 export * from './aws-sdk.ts';
+export { type BackgroundPorts, backgroundStep } from './background.ts';
 export * from './backoff.ts';
 export * from './budget.ts';
 export * from './decimal.ts';

@@ -16,3 +16,12 @@ export const workerTasksWaitingMax = 10_000;
  * unless it is the only one.
  */
 export const workerTaskBytesWaitingMax: number = 256 * 1024 * 1024;
+
+/** Milliseconds of a turn of the event loop for all background work together. Further steps wait for the next turn. */
+export const backgroundSliceMs = 0.5;
+
+/** On a busy node the slice is this share of the time that other work took in the last turn, so that the background does not starve. */
+export const backgroundShare = 0.25;
+
+/** Steps in one slice. This bound also holds in virtual time, where steps take no time. */
+export const backgroundStepsPerTurnMax = 64;

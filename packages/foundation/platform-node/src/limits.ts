@@ -27,6 +27,21 @@ export const writeListChunksMax = 1024;
 /** Bytes from which a list takes no further write, so that the first writes do not wait long for the last ones. */
 export const writeListBytesMax: number = 1024 * 1024;
 
+/** Milliseconds after a synced write for which other file calls leave one thread of the pool free. */
+export const threadReservedMs = 30_000;
+
+/** File calls in the pool for each of its threads, while none is reserved or turns are long. Further calls wait, except writes. */
+export const fileCallsPerThreadMax = 8;
+
+/** For each millisecond by which the turns of the event loop exceed this, one more file call enters the pool. */
+export const shortTurnMs = 1;
+
+/** Milliseconds after which a running file call no longer keeps others waiting. */
+export const fileCallHungMs = 1000;
+
+/** Entries of a directory that are removed at the same time. */
+export const removalsAtOnceMax = 2;
+
 /** The longest timer of Node, in milliseconds. A longer delay uses several timers. */
 export const timerStretchMsMax: number = 2 ** 31 - 1;
 

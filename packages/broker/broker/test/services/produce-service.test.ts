@@ -30,3 +30,25 @@ test.each([
   expect([...node.logManager.logs.values()].map((log) => log.endOffset)).toEqual([written]);
   await node.stop();
 });
+
+test('a request for many partitions appends in several turns, and the next request does not overtake it', async () => {
+  const node = await startTestNode();
+  const topic = { name: 't', partitions: 300, replicationFactor: 1, assignments: [], configs: new Map() };
+  await node.settle(node.metadata.submit({ kind: 'createTopics', topics: [topic], validateOnly: false }));
+  await node.time.advance(1000);
+  const produce = (indexes: readonly number[]): Promise<number[]> =>
+    new Promise((resolve) => {
+      const partitions = indexes.map((partition) => ({ topic: topicNamed('t'), partition, batches: batchOf(['a']) }));
+      const request = { acks: 'all', timeoutMs: 1000, transactionalId: undefined, partitions } as const;
+      node.broker.services.produce.produce(testCaller, request, (results) =>
+        resolve(results.map(({ baseOffset }) => baseOffset)),
+      );
+    });
+  const all = Array.from({ length: topic.partitions }, (_, index) => index);
+
+  const offsets = Promise.all([produce(all), produce([299])]);
+
+  expect([...node.logManager.logs.values()].filter((log) => log.endOffset > 0)).toHaveLength(128);
+  expect(await node.settle(offsets)).toEqual([all.map(() => 0), [1]]);
+  await node.stop();
+});

@@ -6,7 +6,13 @@
  */
 import type { BufferRef } from '@ottla/base';
 import { batchEndOffset, wholeBatchBytes } from '@ottla/record-batch';
-import { TAIL_CACHE_LOG_BYTES_MAX, TAIL_LOAN_UPKEEPS, TAIL_UNREAD_BYTES, TAIL_UNREAD_UPKEEPS } from '../limits.ts';
+import {
+  TAIL_CACHE_LOG_BYTES_MAX,
+  TAIL_COPIED_BYTES_MAX,
+  TAIL_LOAN_UPKEEPS,
+  TAIL_UNREAD_BYTES,
+  TAIL_UNREAD_UPKEEPS,
+} from '../limits.ts';
 
 interface TailChunk {
   readonly cache: TailCache;
@@ -82,12 +88,14 @@ export class TailBudget {
     return this.#upkeeps;
   }
 
-  /** Drops old chunks in borrowed buffers. Otherwise logs that have become idle could use up the loans of all others for ever. */
+  /** Drops or copies old chunks in borrowed buffers. Otherwise logs that have become idle could use up the loans of all others for ever. */
   upkeep(): void {
     this.#upkeeps += 1;
     for (const chunk of this.#chunks) {
       if (this.#loans === 0 || this.#upkeeps - chunk.addedAtUpkeep < TAIL_LOAN_UPKEEPS) return;
-      if (isBorrowed(chunk)) chunk.cache.dropThrough(chunk);
+      if (!isBorrowed(chunk)) continue;
+      if (chunk.cache.bytes > TAIL_COPIED_BYTES_MAX) chunk.cache.dropThrough(chunk);
+      else this.#copy(chunk);
     }
   }
 
@@ -108,6 +116,13 @@ export class TailBudget {
     this.#dropped += 1;
     if (isBorrowed(chunk)) this.#loans -= 1;
     if (this.#dropped * 2 > this.#chunks.length + staleChunksMax) this.#compact();
+  }
+
+  #copy(chunk: TailChunk): void {
+    chunk.bytes = new Uint8Array(chunk.bytes);
+    chunk.bufferRef?.release();
+    chunk.bufferRef = undefined;
+    this.#loans -= 1;
   }
 
   #dropOldest(): void {

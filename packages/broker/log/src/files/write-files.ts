@@ -3,8 +3,8 @@
  * with the oldest last write has closed its file. Unsynced bytes of that log are synced first. It reopens the file for
  * its next write.
  */
-import type { FileHandle, FileSystem, Timers } from '@ottla/base';
-import { WRITE_FILE_RETRY_MS } from '../limits.ts';
+import { Budget, type FileHandle, type FileSystem, type Timers } from '@ottla/base';
+import { WRITE_FILE_RETRY_MS, WRITE_OPENS_PARALLEL_MAX } from '../limits.ts';
 import { isOutOfFiles } from './file-shortage.ts';
 
 /** A writer that can close its file for a while. */
@@ -30,6 +30,7 @@ export class WriteFiles {
   /** The writers that are closing their file. */
   readonly #closing = new Map<FileUser, Promise<void>>();
   readonly #waiting = new Set<() => void>();
+  readonly #opens = new Budget(WRITE_OPENS_PARALLEL_MAX);
   #opening = 0;
 
   constructor(ports: { readonly files: FileSystem; readonly timers: Timers }, filesMax: number) {
@@ -60,6 +61,14 @@ export class WriteFiles {
     }
   }
 
+  /**
+   * Runs `prepare`, which opens a segment, for a few writers at a time. A writer that has just filled a segment does not wait
+   * behind the first writes of a thousand others. They may also be waiting for its file.
+   */
+  inTurn(writer: FileUser, prepare: () => Promise<FileHandle>): Promise<FileHandle> {
+    return this.#writers.has(writer) || this.#closing.has(writer) ? prepare() : this.#opens.use(1, prepare);
+  }
+
   /** The writer is using its file. */
   used(writer: FileUser): void {
     // The order matters only near the limit, and keeping it would cost each write.
@@ -69,9 +78,9 @@ export class WriteFiles {
     this.#writers.add(writer);
   }
 
-  /** The writer has nothing to write at the moment. */
+  /** The writer has nothing to write at the moment. It keeps its file if enough others are closing theirs, because it may need it next. */
   idle(writer: FileUser): void {
-    if (this.#waiting.size > 0 && this.#writers.has(writer)) this.#ask(writer);
+    if (this.#waiting.size > this.#closing.size && this.#writers.has(writer)) this.#ask(writer);
   }
 
   /** The writer has closed its file. */

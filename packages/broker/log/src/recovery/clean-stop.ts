@@ -7,11 +7,17 @@
  *   all complete                                       (missing if a log may lack records that it had acknowledged)
  *   <topic id>/<partition> <JSON of the log's state>
  */
-import { type Crc32c, type FileSystem, FileSystemError, type Logger, type Timers } from '@ottla/base';
+import {
+  type BackgroundPorts,
+  backgroundStep,
+  type Crc32c,
+  type FileSystem,
+  FileSystemError,
+  type Logger,
+} from '@ottla/base';
 import { temporarySuffix } from '../files/paths.ts';
 import { parseHeaded, removeIfPresent, type SideFileKind, writeHeaded } from '../files/side-file.ts';
-import { CLEAN_STOP_BYTES_MAX, LOGS_PER_TURN_MAX } from '../limits.ts';
-import { Turns } from '../scheduling/turns.ts';
+import { CLEAN_STOP_BYTES_MAX } from '../limits.ts';
 import { type CleanStopEntry, parseCleanStopEntry } from './clean-stop-entry.ts';
 
 const kind: SideFileKind = { name: 'ottla-clean-stop', version: 1 };
@@ -22,10 +28,9 @@ const newline = 0x0a;
 const space = 0x20;
 
 /** The ports that the file needs. */
-export interface CleanStopPorts {
+export interface CleanStopPorts extends BackgroundPorts {
   readonly files: FileSystem;
   readonly crc32c: Crc32c;
-  readonly timers: Timers;
   readonly logger: Logger;
 }
 
@@ -72,12 +77,11 @@ export async function writeCleanStop(
   directory: string,
   { logs, isComplete }: { readonly logs: readonly CleanStopEntry[]; readonly isComplete: boolean },
 ): Promise<void> {
-  const turns = new Turns(ports.timers, LOGS_PER_TURN_MAX);
   const encoder = new TextEncoder();
   const lines: Uint8Array[] = isComplete ? [encoder.encode(completeLine)] : [];
   let bytes = isComplete ? completeLine.length : 0;
   for (const log of logs) {
-    await turns.next();
+    await backgroundStep(ports);
     const line = encoder.encode(`${keyOf(log)} ${JSON.stringify(log)}\n`);
     // The other logs are recovered from their own files.
     if (bytes + line.length > CLEAN_STOP_BYTES_MAX) break;

@@ -16,7 +16,7 @@ export async function openForWriting(core: LogCore, segment: Segment, user: File
   const { place, shared } = core;
   for (let attempt = 0; ; attempt += 1) {
     try {
-      return await fileOf(core, segment, user);
+      return await shared.writeFiles.inTurn(user, () => fileOf(core, segment, user));
     } catch (error) {
       if (!isOutOfFiles(error) || core.status.state !== 'open') throw error;
       const { topicId, partition } = place;

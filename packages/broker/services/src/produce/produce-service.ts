@@ -23,7 +23,7 @@ import {
   batchProducerId,
   batchSizeBytes,
 } from '@ottla/record-batch';
-import { produceWaitMsMax } from '../limits.ts';
+import { batchesAppendedPerTurnMax, produceWaitMsMax } from '../limits.ts';
 import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
 import { transactionRefusal } from '../transactions/transactions-service.ts';
 import type { WriteGate } from '../transactions/write-gate.ts';
@@ -36,6 +36,8 @@ import type { ValidationContext } from './record-validation.ts';
 /** The collaborators of the service. */
 export interface ProduceContext extends ValidationContext {
   readonly clock: Clock;
+  /** Runs a task in a later turn of the event loop. */
+  readonly soon: (task: () => void) => void;
   readonly metadata: MetadataAccess;
   readonly partitions: PartitionTable;
   readonly admission: Admission;
@@ -47,7 +49,7 @@ export interface ProduceContext extends ValidationContext {
 /**
  * Appends the batches of produce requests, partition by partition, in the order of the calls. The append is done when
  * the call returns, unless this batch or an earlier one is still being prepared by the worker pool, or waits
- * for the coordinator of its transaction. The answer is given
+ * for the coordinator of its transaction, or for a later turn of a request with many partitions. The answer is given
  * once: when every partition has the durability that `acks` demands, or at the timeout. It never contains
  * UNKNOWN_SERVER_ERROR, because Kafka's producers then send the batch again under a new producer id.
  */
@@ -67,9 +69,11 @@ export class ProduceService {
       answer(done.results);
     });
     const nowMs = this.#context.clock.wallMs();
+    let turn: Promise<void> | undefined;
     for (let slot = 0; slot < request.partitions.length; slot += 1) {
+      if (slot > 0 && slot % batchesAppendedPerTurnMax === 0) turn = this.#turnAfter(turn);
       const item = request.partitions[slot];
-      if (item !== undefined) this.#produceOne({ caller, request, delayed, slot, nowMs }, item);
+      if (item !== undefined) this.#produceOne({ caller, request, delayed, slot, nowMs, turn }, item);
     }
     if (!delayed.isOpen) {
       this.#measure(delayed.results);
@@ -82,6 +86,17 @@ export class ProduceService {
       waiting.leave(delayed);
       delayed.abandon();
     };
+  }
+
+  async #turnAfter(turn: Promise<void> | undefined): Promise<void> {
+    await turn;
+    await new Promise<void>((resolve) => this.#context.soon(resolve));
+  }
+
+  /** A batch of a later turn waits in the append queue of its partition, so the client's next request cannot overtake it. */
+  #check({ turn }: ProduceCall, partition: Partition, batches: Uint8Array): CheckedBatch | Promise<CheckedBatch> {
+    const check = () => checkBatch(this.#context, partition, batches);
+    return turn === undefined ? check() : turn.then(check);
   }
 
   #measure(results: readonly ProduceResult[]): void {
@@ -136,7 +151,7 @@ export class ProduceService {
     if (refusal !== undefined) return noteRefused(partition, batches, refusal);
     if (isTransactional(batches) && request.guard?.pass === undefined)
       return this.#appendInTransaction(call, partition, batches);
-    const checked = checkBatch(this.#context, partition, batches);
+    const checked = this.#check(call, partition, batches);
     const queue = request.guard?.queue ?? partition.appendQueue;
     delayed.beginWait(slot, partition, request.acks);
     if (!(checked instanceof Promise) && queue.isFree) this.#store(call, partition, { batches, checked }, call.nowMs);
@@ -169,7 +184,7 @@ export class ProduceService {
         this.#store(call, partition, { batches, checked: ready, refusal: pass.use() }, this.#context.clock.wallMs());
         request.bufferRef?.release();
       };
-      const checked = checkBatch(this.#context, partition, batches);
+      const checked = this.#check(call, partition, batches);
       if (!(checked instanceof Promise) && partition.appendQueue.isFree) append(checked);
       else partition.appendQueue.add(checked, append);
     });
@@ -261,6 +276,8 @@ interface ProduceCall {
   readonly slot: number;
   /** The wall time of the batches that are appended during the call. */
   readonly nowMs: number;
+  /** The later turn of the event loop in which the batch is checked and appended, if any. */
+  readonly turn: Promise<void> | undefined;
 }
 
 /**

@@ -43,6 +43,8 @@ export interface ObjectRange {
 
 /** What a client of S3 needs from the platform. */
 export interface ObjectStoreTools {
+  /** Runs `work`, which makes one file call at a time, when the node's own files leave room for it. */
+  readonly scheduleFileCalls: <Result>(work: () => Promise<Result>) => Promise<Result>;
   readonly crc32c: (bytes: Uint8Array, previous?: number) => number;
   /** Of the joined parts, in base64. */
   readonly md5: (parts: readonly Uint8Array[]) => string;

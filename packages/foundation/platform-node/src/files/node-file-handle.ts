@@ -3,7 +3,8 @@
  * immediately, so a late write would go to another file.
  */
 import { getSystemErrorName } from 'node:util';
-import { type FileHandle, FileSystemError, fileSystemError } from '@ottla/base';
+import { type FileHandle, type FileMode, FileSystemError, fileSystemError } from '@ottla/base';
+import { type CallKind, fileScheduler } from './file-scheduler.ts';
 import type { GatheredWrites } from './gathered-writes.ts';
 import { linuxCalls } from './linux-calls.ts';
 import { NodeFilePages } from './node-file-pages.ts';
@@ -15,6 +16,7 @@ const listErrors: ReadonlySet<string> = new Set(['EAGAIN', 'EINTR', 'EINVAL', 'E
 
 /** How a file is written. */
 export interface WriteWay {
+  readonly mode: FileMode;
   /** Whether the system has synced each write when it returns. */
   readonly syncsWrites: boolean;
   /** Undefined if each write is handed over alone. */
@@ -54,14 +56,15 @@ export class NodeFileHandle implements FileHandle {
   }
 
   read(target: Uint8Array, position: number): Promise<number> {
-    return this.run('read', () => readFully(this.calls, this.descriptor, target, position));
+    return this.run('read', 'reads', () => readFully(this.calls, this.descriptor, target, position));
   }
 
   write(chunks: readonly Uint8Array[], position: number): Promise<void> {
     if (this.untrusted !== undefined) return Promise.reject(this.untrusted);
+    if (this.way.mode === 'synced') fileScheduler.reserveThread();
     const writing =
       this.writeGathered(chunks, position) ??
-      this.run('write to', () => writeFully(this.calls, this.descriptor, chunks, position));
+      this.run('write to', 'foreground', () => writeFully(this.calls, this.descriptor, chunks, position));
     return this.openPages?.changing(writing) ?? writing;
   }
 
@@ -73,7 +76,9 @@ export class NodeFileHandle implements FileHandle {
     if (this.untrusted !== undefined) throw this.untrusted;
     if (this.way.syncsWrites && this.closing === undefined) return;
     try {
-      await this.run('sync', () => this.calls.syncData(this.descriptor));
+      await this.run('sync', this.way.mode === 'synced' ? 'foreground' : 'syncs', () =>
+        this.calls.syncData(this.descriptor),
+      );
     } catch (thrown) {
       const failure = fileSystemError('sync', this.path, thrown);
       if (failure.code !== 'closed') this.untrusted = failure;
@@ -82,12 +87,12 @@ export class NodeFileHandle implements FileHandle {
   }
 
   truncate(size: number): Promise<void> {
-    const truncating = this.run('truncate', () => this.calls.truncate(this.descriptor, size));
+    const truncating = this.run('truncate', 'names', () => this.calls.truncate(this.descriptor, size));
     return this.openPages?.changing(truncating) ?? truncating;
   }
 
   size(): Promise<number> {
-    return this.run('read the size of', () => this.calls.size(this.descriptor));
+    return this.run('read the size of', 'reads', () => this.calls.size(this.descriptor));
   }
 
   close(): Promise<void> {
@@ -136,19 +141,19 @@ export class NodeFileHandle implements FileHandle {
       });
     }
     try {
-      await this.calls.close(this.descriptor);
+      await fileScheduler.run(this.way.mode === 'read' ? 'reads' : 'names', () => this.calls.close(this.descriptor));
     } catch (thrown) {
       throw fileSystemError('close', this.path, thrown);
     }
   }
 
-  private async run<T>(action: string, operation: () => Promise<T>): Promise<T> {
+  private async run<T>(action: string, kind: CallKind | 'foreground', operation: () => Promise<T>): Promise<T> {
     if (this.closing !== undefined) {
       throw new FileSystemError('closed', this.path, `cannot ${action} ${this.path}: it was closed`);
     }
     this.underWay += 1;
     try {
-      return await operation();
+      return await (kind === 'foreground' ? operation() : fileScheduler.run(kind, operation));
     } catch (thrown) {
       throw fileSystemError(action, this.path, thrown);
     } finally {

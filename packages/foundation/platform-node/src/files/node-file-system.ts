@@ -15,10 +15,12 @@ import {
   systemCodeOf,
 } from '@ottla/base';
 import { lockDirectory } from './directory-lock.ts';
+import { fileScheduler } from './file-scheduler.ts';
 import { GatheredWrites } from './gathered-writes.ts';
 import { NodeFileHandle } from './node-file-handle.ts';
 import { whyNoPages } from './node-file-pages.ts';
 import { openFilesLimit } from './open-files-limit.ts';
+import { removeTree } from './remove-tree.ts';
 import { nodeSystemCalls, type SystemCalls } from './system-calls.ts';
 
 const flagsOf: Readonly<Record<FileMode, number>> = {
@@ -69,10 +71,13 @@ class NodeFileSystem implements FileSystem {
     // On other systems, the flag does not empty the cache of the drive.
     const syncsWrites = mode === 'synced' && this.system === 'linux';
     const flags = flagsOf[mode] | (syncsWrites ? constants.O_DSYNC : 0);
-    const descriptor = await this.calls.open(path, flags).catch(explainFileError('open', path));
+    const descriptor = await fileScheduler
+      .run(mode === 'read' ? 'reads' : 'names', () => this.calls.open(path, flags))
+      .catch(explainFileError('open', path));
     // A write that waits for the disk would hold up the others of its list.
     const gathered = mode === 'synced' ? undefined : this.gathered;
     return new NodeFileHandle(this.calls, path, descriptor, {
+      mode,
       syncsWrites,
       gathered,
       allowsNativeCalls: this.allowsNativeCalls,
@@ -91,7 +96,9 @@ class NodeFileSystem implements FileSystem {
   }
 
   async list(path: string): Promise<readonly DirectoryEntry[]> {
-    const found = await fsPromises.readdir(path, { withFileTypes: true }).catch(explainFileError('list', path));
+    const found = await scheduled(() => fsPromises.readdir(path, { withFileTypes: true })).catch(
+      explainFileError('list', path),
+    );
     const entries: DirectoryEntry[] = found.map((entry) => ({
       name: entry.name,
       kind: isDirectory(path, entry) ? 'directory' : 'file',
@@ -101,7 +108,7 @@ class NodeFileSystem implements FileSystem {
 
   async stat(path: string): Promise<FileStat | undefined> {
     try {
-      const found = await fsPromises.stat(path, { bigint: true });
+      const found = await scheduled(() => fsPromises.stat(path, { bigint: true }));
       if (found.isDirectory()) return { kind: 'directory', size: 0, identity: '', device: String(found.dev) };
       return { kind: 'file', size: Number(found.size), identity: `${found.ino}.${found.ctimeNs}` };
     } catch (thrown) {
@@ -112,21 +119,21 @@ class NodeFileSystem implements FileSystem {
   }
 
   async makeDirectory(path: string): Promise<void> {
-    await makeWithParents(path).catch(explainFileError('make the directory', path));
+    await scheduled(() => makeWithParents(path)).catch(explainFileError('make the directory', path));
   }
 
   async remove(path: string): Promise<void> {
-    await this.calls.unlink(path).catch(explainFileError('remove', path));
+    await scheduled(() => this.calls.unlink(path)).catch(explainFileError('remove', path));
   }
 
   async removeDirectory(path: string): Promise<void> {
-    await fsPromises.rm(path, { recursive: true, force: true }).catch(explainFileError('remove the directory', path));
+    await removeTree(path).catch(explainFileError('remove the directory', path));
   }
 
   /** Checks which of the two paths is missing, so that the error message names the right one. */
   async rename(from: string, to: string): Promise<void> {
     try {
-      await this.calls.rename(from, to);
+      await scheduled(() => this.calls.rename(from, to));
     } catch (thrown) {
       const missing = systemCodeOf(thrown) === 'ENOENT' && fs.existsSync(from) ? dirname(to) : from;
       throw fileSystemError('rename', missing, thrown);
@@ -134,7 +141,7 @@ class NodeFileSystem implements FileSystem {
   }
 
   async syncDirectory(path: string): Promise<void> {
-    await this.#syncAll(path).catch(explainFileError('sync the directory', path));
+    await scheduled(() => this.#syncAll(path)).catch(explainFileError('sync the directory', path));
   }
 
   async #syncAll(directory: string): Promise<void> {
@@ -148,17 +155,23 @@ class NodeFileSystem implements FileSystem {
   }
 
   async freeBytes(path: string): Promise<number> {
-    const volume = await fsPromises.statfs(path).catch(explainFileError('read the free space at', path));
+    const volume = await scheduled(() => fsPromises.statfs(path)).catch(
+      explainFileError('read the free space at', path),
+    );
     return volume.bavail * volume.bsize;
   }
 
   async volumeBytes(path: string): Promise<number> {
-    const volume = await fsPromises.statfs(path).catch(explainFileError('read the size of the volume at', path));
+    const volume = await scheduled(() => fsPromises.statfs(path)).catch(
+      explainFileError('read the size of the volume at', path),
+    );
     return volume.blocks * volume.bsize;
   }
 
   async occupiedBytes(path: string): Promise<number> {
-    const volume = await fsPromises.statfs(path).catch(explainFileError('read the used space at', path));
+    const volume = await scheduled(() => fsPromises.statfs(path)).catch(
+      explainFileError('read the used space at', path),
+    );
     return (volume.blocks - volume.bfree) * volume.bsize;
   }
 
@@ -171,8 +184,18 @@ class NodeFileSystem implements FileSystem {
   }
 }
 
+function scheduled<Result>(work: () => Promise<Result>): Promise<Result> {
+  return fileScheduler.run('names', work);
+}
+
 /** Node's recursive `mkdir` never ends if the system reports a missing parent although it exists, as below /proc. */
 async function makeWithParents(path: string): Promise<void> {
+  try {
+    await fsPromises.mkdir(path);
+    return;
+  } catch {
+    // It exists, or a parent is missing. Any other error occurs again below.
+  }
   const missing: string[] = [];
   for (let at = path; !(await isThere(at)); at = dirname(at)) missing.push(at);
   for (const next of missing.reverse()) {

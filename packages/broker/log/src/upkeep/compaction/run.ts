@@ -1,11 +1,10 @@
 /** What the steps of one compaction run share, and how they read the log. */
-import { expiryMs } from '@ottla/base';
+import { backgroundStep, expiryMs } from '@ottla/base';
 import { DECOMPRESSION_LIMITS, keyRowWords, listKeysTask } from '@ottla/record-batch';
 import { isGone } from '../../files/file-pool.ts';
-import { COMPACTION_KEYS_PER_TURN_MAX } from '../../limits.ts';
+import { COMPACTION_KEYS_PER_STEP } from '../../limits.ts';
 import type { LogCore } from '../../log-core.ts';
 import { visitBatches } from '../../reading/record-scan.ts';
-import { Turns } from '../../scheduling/turns.ts';
 import type { Segment } from '../../segments/segment.ts';
 
 /** The run ends early because the log is being closed, is no longer to be compacted, or has lost segments. */
@@ -33,16 +32,14 @@ export class CompactionRun {
   /** The end of the last tombstone or transaction marker that the run has removed because of its age. */
   removedTombstonesEnd = 0;
   readonly #isStopped: () => boolean;
-  readonly #turns: Turns;
   readonly #truncations: number;
 
   constructor(core: LogCore, isStopped: () => boolean) {
-    const { clock, timers } = core.shared.ports;
+    const { clock } = core.shared.ports;
     this.core = core;
     this.nowMs = clock.wallMs();
     // The clock may have jumped since the compactor has chosen this log.
     this.#isStopped = expiryMs(clock) === -Infinity ? () => true : isStopped;
-    this.#turns = new Turns(timers, COMPACTION_KEYS_PER_TURN_MAX);
     this.#truncations = core.status.truncations;
   }
 
@@ -109,8 +106,7 @@ export class CompactionRun {
     visit: (at: number, offset: number) => boolean,
   ): Promise<void> {
     for (let row = 0; row < rows.length; row += keyRowWords) {
-      const turn = this.#turns.next();
-      if (turn !== undefined) await turn;
+      if (row > 0 && row % (COMPACTION_KEYS_PER_STEP * keyRowWords) === 0) await backgroundStep(this.core.shared.ports);
       if (!visit(row + 1, firstOffset + (rows[row] as number))) return;
     }
   }
