@@ -29,6 +29,8 @@ export const isolationScenario: Scenario = {
 async function measure({ options, progress }: BenchContext, node: BenchNode, writer: Program): Promise<ScenarioResult> {
   const probe = new Probe(oneNode('Ottla', node.process.ports.kafka, node.process.pid), writer, options.seconds);
   await probe.warmUp(options.quick ? 100 : 8000);
+  // These come first, because the node is not idle while it removes the files of a round.
+  for (let round = 0; round < options.pairs; round += 1) await probe.during('none', () => Promise.resolve());
   for (let round = 1; round <= options.pairs; round += 1) {
     progress(`round ${round}`);
     await measureRound(node, probe, `keys-${round}`, options.quick ? 1000 : 500_000);
@@ -44,7 +46,6 @@ async function measureRound(node: BenchNode, probe: Probe, name: string, keys: n
   const copy = `${name}-restored`;
   const enableBackup = (value: string): Promise<void> =>
     admin.alterConfigs({ type: 'broker', name: '' }, [{ name: 'backup.enable', operation: 'set', value }]);
-  await probe.during('none', () => Promise.resolve());
   await node.createTopic({ name, partitions: 1, flushPolicy: 'group' });
   await sendRepeatedly(probe.server, keyedFrames(name, keys), 4);
   await probe.during('a backup', () => enableBackup('true').then(() => admin.storage.backUp()));

@@ -1,10 +1,14 @@
 /**
  * A long run at half of the measured throughput with active retention: whether the heap remains level, and the event
- * loop responsive. The heap grows and shrinks with the garbage collector, so the trend is that of the minimum of each
- * minute.
+ * loop responsive. The heap grows and shrinks with the garbage collector, so the trend is that of the heap after a
+ * forced collection in each minute.
  */
 
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { cpuSecondsOf, residentBytesOf } from '../../test-e2e/lib/process-stat.ts';
+import { waitUntil } from '../../test-e2e/lib/processes.ts';
+import { makeFolder, removeFolder } from '../lib/cleanup.ts';
 import { readMetrics } from '../lib/metrics.ts';
 import { type BenchNode, withNode } from '../lib/nodes.ts';
 import { sleep } from '../lib/pace.ts';
@@ -32,6 +36,8 @@ const warmupSecondsMax = 300;
 interface Sample {
   readonly seconds: number;
   readonly heapBytes: number;
+  /** After a forced collection, which only some samples have. */
+  readonly liveBytes: number | undefined;
   readonly residentBytes: number;
   readonly loopDelayMaxMs: number;
   readonly cpuSeconds: number;
@@ -40,18 +46,26 @@ interface Sample {
 export const soakScenario: Scenario = {
   name: 'soak',
   about: 'half of the measured throughput for a long time, with retention (--minutes)',
-  run: (context) =>
-    withNode((node) =>
-      withProgram('loads/produce-kafka.ts', (producer) =>
-        withProgram('loads/follow-kafka.ts', (follower) => soak(context, { node, producer, follower })),
-      ),
-    ),
+  run: (context) => {
+    const folder = makeFolder('soak');
+    const heapFile = join(folder, 'heap');
+    const collector = new URL(`../lib/collect-heap.mjs?file=${encodeURIComponent(heapFile)}`, import.meta.url);
+    return withNode(
+      (node) =>
+        withProgram('loads/produce-kafka.ts', (producer) =>
+          withProgram('loads/follow-kafka.ts', (follower) => soak(context, { node, producer, follower, heapFile })),
+        ),
+      [],
+      ['--expose-gc', '--import', collector.href],
+    ).finally(() => removeFolder(folder));
+  },
 };
 
 interface Parties {
   readonly node: BenchNode;
   readonly producer: Program;
   readonly follower: Program;
+  readonly heapFile: string;
 }
 
 async function soak(context: BenchContext, parties: Parties): Promise<ScenarioResult> {
@@ -63,10 +77,10 @@ async function soak(context: BenchContext, parties: Parties): Promise<ScenarioRe
   context.progress(`full: ${(half / 5e5).toFixed(0)} MB/s; ${minutes} minutes at half of it`);
   const samples: Sample[] = [];
   const sampling = new AbortController();
-  const sampled = sampleUntil(sampling.signal, context, parties.node, samples);
+  const sampled = sampleUntil(sampling.signal, context, parties, samples);
   const { produced, followed } = await load(parties, minutes * 60, half).finally(() => sampling.abort());
   await sampled;
-  return report({ samples, produced, followed, quick });
+  return report({ samples, produced, followed });
 }
 
 /** Produces and reads at the same time. */
@@ -93,11 +107,11 @@ async function load(
 async function sampleUntil(
   stop: AbortSignal,
   { options, progress }: BenchContext,
-  node: BenchNode,
+  parties: Parties,
   samples: Sample[],
 ): Promise<void> {
-  const { sampleMs } = options.quick ? times.quick : times.usual;
-  const { pid, ports } = node.process;
+  const { sampleMs, floorSeconds } = options.quick ? times.quick : times.usual;
+  const { pid, ports } = parties.node.process;
   const started = performance.now();
   await readMetrics(ports.http); // starts a new maximum of the event-loop delay
   for (let reported = 0; !stop.aborted; ) {
@@ -107,6 +121,8 @@ async function sampleUntil(
     samples.push({
       seconds,
       heapBytes: metrics.get('nodejs_heap_size_used_bytes') ?? Number.NaN,
+      liveBytes:
+        samples.length % Math.round((floorSeconds * 1_000) / sampleMs) === 0 ? await collect(parties) : undefined,
       residentBytes: residentBytesOf(pid),
       loopDelayMaxMs: (metrics.get('ottla_event_loop_delay_max_seconds') ?? Number.NaN) * 1_000,
       cpuSeconds: cpuSecondsOf(pid),
@@ -115,6 +131,16 @@ async function sampleUntil(
     reported += 60;
     progress(`${(seconds / 60).toFixed(0)} of ${options.minutes} minutes: ${sampleText(samples.at(-1))}`);
   }
+}
+
+async function collect({ node, heapFile }: Parties): Promise<number> {
+  rmSync(heapFile, { force: true });
+  process.kill(node.process.pid, 'SIGUSR2');
+  await waitUntil('the node has collected its garbage', 60_000, () => existsSync(heapFile));
+  // The forced pause is no delay of the node's own. It shows in the metrics after the next sample of the event loop.
+  await sleep(100);
+  await readMetrics(node.process.ports.http);
+  return Number(readFileSync(heapFile, 'utf8'));
 }
 
 function sampleText(sample: Sample | undefined): string {
@@ -127,14 +153,15 @@ interface Found {
   readonly samples: readonly Sample[];
   readonly produced: LoadOutcome;
   readonly followed: LoadOutcome;
-  readonly quick: boolean;
 }
 
-function report({ samples, produced, followed, quick }: Found): ScenarioResult {
+function report({ samples, produced, followed }: Found): ScenarioResult {
   const last = samples.at(-1)?.seconds ?? 0;
   const warm = samples.filter(({ seconds }) => seconds >= Math.min(warmupSecondsMax, last * warmupShare));
   const heap = warm.map(({ seconds, heapBytes }) => [seconds / 3_600, heapBytes / MiB] as const);
-  const floor = floorOf(heap, (quick ? times.quick : times.usual).floorSeconds / 3_600);
+  const floor = warm.flatMap(({ seconds, liveBytes }) =>
+    liveBytes === undefined ? [] : [[seconds / 3_600, liveBytes / MiB] as const],
+  );
   const one = (name: string, unit: string, value: number, wanted?: string) => ({
     name,
     unit,
@@ -148,7 +175,7 @@ function report({ samples, produced, followed, quick }: Found): ScenarioResult {
     measures: [
       one('produced', 'MB/s', produced.bytes / 1e6 / produced.seconds),
       one('read', 'MB/s', followed.bytes / 1e6 / followed.seconds),
-      one('slope of the heap (floor of each minute)', 'MiB/h', slopeOf(floor), '<= 2'),
+      one('slope of the heap (after collections)', 'MiB/h', slopeOf(floor), '<= 2'),
       one('slope of the heap (all samples)', 'MiB/h', slopeOf(heap)),
       one(
         'slope of resident memory',
@@ -169,24 +196,13 @@ function report({ samples, produced, followed, quick }: Found): ScenarioResult {
         axes: 'linear',
         lines: [
           { label: 'heap used', points: minutes(heap) },
-          { label: 'floor of the heap', points: minutes(floor) },
+          { label: 'heap after collections', points: minutes(floor) },
           { label: 'resident', points: samples.map((each) => [each.seconds / 60, each.residentBytes / MiB]) },
         ],
       },
     ],
     skipped: Number.isNaN(delayMs) ? ['heap or event-loop delay: /metrics of this build does not tell them'] : [],
   };
-}
-
-/** The minimum of each window. The last window is incomplete, so it is omitted. */
-function floorOf(points: ReadonlyArray<readonly [number, number]>, window: number): Array<readonly [number, number]> {
-  const floors = new Map<number, readonly [number, number]>();
-  for (const point of points) {
-    const key = Math.floor(point[0] / window);
-    const least = floors.get(key);
-    if (least === undefined || point[1] < least[1]) floors.set(key, point);
-  }
-  return [...floors.values()].slice(0, -1);
 }
 
 const tableRows = 12;
