@@ -88,6 +88,7 @@ const slow = [
   'packages/broker/broker/test/listeners/{pauses,kafka/share-groups}.test.ts',
   'packages/broker/queue-core/test/queue.test.ts',
   'packages/sdk/queue/test/queue.test.ts',
+  'packages/sdk/client/test/{bundles,client,connect,sockets}.test.ts',
   'packages/sdk/streams/test/{changed-topics,cluster,surprises}.test.ts',
   'packages/programs/node/test/restored-positions.test.ts',
   'packages/programs/cli/test/{lost-node,mirror,moves,readmitted-node,commands/schema,commands/topic-uses}.test.ts',

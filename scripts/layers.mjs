@@ -133,7 +133,6 @@ export const layers = [
   { path: 'sdk/coordination', pure: false, imports: ['base', 'rpc', 'client-core'] },
   { path: 'sdk/admin', pure: false, imports: ['base', 'rpc', 'client-core', 'coordination'] },
   { path: 'sdk/queue', pure: false, imports: ['base', 'record-batch', 'rpc', 'client-core', 'producer', 'admin'] },
-  { path: 'sdk/nestjs', pure: false, imports: ['client-core', 'queue'] },
   { path: 'sdk/keys', pure: false, imports: ['base', 'rpc', 'client-core'] },
   { path: 'formats/schema-formats', pure: false, imports: ['base'] },
   { path: 'sdk/schemas', pure: false, imports: ['base', 'client-core', 'schema-formats', 'producer', 'consumer'] },
@@ -142,6 +141,12 @@ export const layers = [
     pure: false,
     imports: ['base', 'platform-node', 'client-core', 'producer', 'consumer', 'admin'],
   },
+  {
+    path: 'sdk/client',
+    pure: false,
+    imports: ['base', 'rpc', 'client-core', 'producer', 'consumer', 'admin', 'coordination', 'queue', 'keys'],
+  },
+  { path: 'sdk/nestjs', pure: false, imports: ['client-core', 'queue', 'client'] },
   { path: 'sdk/http-guards', pure: false, imports: ['base', 'client-core'] },
   {
     path: 'programs/http',
@@ -215,6 +220,7 @@ export const layers = [
       'tiers',
       'mirror',
       'apply',
+      'client',
     ],
   },
   {
@@ -223,6 +229,7 @@ export const layers = [
     imports: [
       'base',
       'node',
+      'client-core',
       'producer',
       'consumer',
       'admin',

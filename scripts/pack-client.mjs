@@ -13,7 +13,7 @@ const leftOut = ['index', 'streams', 'connect'];
 const entries = Object.keys(entryPoints).filter((file) => 'name' in entryPoints[file] && !leftOut.includes(file));
 
 /** The build fails if the clients import another package. */
-const imported = ['@bufbuild/protobuf', '@grpc/grpc-js', 're2js'];
+const imported = ['@bufbuild/protobuf', '@grpc/grpc-js', 're2js', 'yaml'];
 /** These are loaded by name at their first use, which the build does not see. */
 const native = ['@node-rs/crc32', '@toondepauw/node-zstd', 'lz4-napi', 'snappy'];
 const peers = ['@nestjs/common', '@nestjs/core', '@opentelemetry/api'];
@@ -47,16 +47,18 @@ async function pack(folder, target) {
 }
 
 function clientManifest(whole) {
-  const exported = entries.map((name) => {
-    const entry = whole.exports[`./${name}`];
-    return [`./${name}`, { types: entry.require.types, ...pick(entry, ['require', 'default']) }];
-  });
+  const exported = Object.fromEntries(
+    entries.map((name) => {
+      const entry = whole.exports[`./${name}`];
+      return [`./${name}`, { types: entry.require.types, ...pick(entry, ['require', 'default']) }];
+    }),
+  );
   return {
     name: 'ottla-client',
     description: 'The clients of Ottla for records, jobs, schemas, administration and coordination, without the broker',
     ...pick(whole, ['version', 'license', 'type', 'engines']),
     typesVersions: { '*': pick(whole.typesVersions['*'], entries) },
-    exports: { ...Object.fromEntries(exported), './package.json': './package.json' },
+    exports: { '.': exported['./client'], ...exported, './package.json': './package.json' },
     dependencies: pick(whole.dependencies, [...imported, ...native]),
     peerDependencies: pick(whole.peerDependencies, peers),
     peerDependenciesMeta: pick(whole.peerDependenciesMeta, peers),

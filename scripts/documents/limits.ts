@@ -133,6 +133,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'connect/connectors': 'fileRecordBytesMax s3SilenceMsMax httpSinkBodyBytesMax retryAfterMsMax',
   },
   'SDKs and tests': {
+    'sdk/client': 'callsPerConnectionMax sharedCallsPerPartMax partsBeforeWarningMax closeStepMsMin',
     'sdk/client-core': 'spanLinksMax',
     'sdk/producer': 'idempotentInFlightMax pooledTransactionsMax closeTimeoutMsDefault',
     'sdk/streams':

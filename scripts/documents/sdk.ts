@@ -4,6 +4,7 @@ import { filesOf, page, read, sentencesOf, table } from './markdown.ts';
 
 /** The documented classes and interfaces of each import, by their package. */
 const entries = [
+  ['ottla/client', 'sdk/client', ['Client', 'ConnectOptions', 'NewClientOptions', 'KeyTokenOptions']],
   ['All clients', 'sdk/client-core', ['ClientOptions', 'Serializer', 'Deserializer']],
   ['ottla/producer', 'sdk/producer', ['Producer', 'ProducerOptions', 'ProducerRecord', 'Transaction']],
   ['ottla/consumer', 'sdk/consumer', ['Consumer', 'ConsumerOptions', 'RunOptions', 'RebalanceListener']],

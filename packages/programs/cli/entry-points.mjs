@@ -8,6 +8,7 @@ export const entryPoints = {
   // The same for the process of its HTTP routes.
   'http-main': { module: 'programs/node/dist/http-main.js' },
   index: { module: 'programs/node/dist/index.js', name: 'ottla' },
+  client: { module: 'sdk/client/dist/index.js', name: 'ottla/client' },
   producer: { module: 'sdk/producer/dist/index.js', name: 'ottla/producer' },
   consumer: { module: 'sdk/consumer/dist/index.js', name: 'ottla/consumer' },
   admin: { module: 'sdk/admin/dist/index.js', name: 'ottla/admin' },

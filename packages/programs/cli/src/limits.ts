@@ -31,8 +31,6 @@ export const readmissionRetryMs = 500;
 /** Bytes of a file with a new password. A larger one is refused. */
 export const passwordFileBytesMax = 8192;
 
-/** Bytes of a profile, or of a file with a password or a token. Above: refused. */
-export const smallFileBytesMax = 65_536;
 /** Deleted rules for which `acl revoke` checks whether another rule still allows the same. */
 export const revokedCheckedMax = 20;
 /** Milliseconds for which `cluster remove` repeats the change of the members, and waits until the broker is fenced. */

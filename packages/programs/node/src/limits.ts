@@ -7,6 +7,9 @@ export const grpcMessageBytesMax: number = 64 * 1024 * 1024;
  * open this many calls, and the event loop is blocked until they are set up.
  */
 export const grpcStreamsPerConnectionMax = 100;
+
+/** Milliseconds that the stop of an embedded cluster gives its clients to close. Then their unsent records are rejected. */
+export const clusterClientsCloseMs = 2_000;
 /**
  * Milliseconds in which requests in flight may finish when a node stops. Then they are cancelled. Acknowledged data is
  * safe.

@@ -26,7 +26,7 @@ import { resolveNodeSettings } from './settings/resolve.ts';
  *
  * ```ts
  * const cluster = await startCluster({ brokers: 3 });
- * const producer = new Producer({ bootstrapServers: cluster.grpcBootstrap });
+ * const client = await cluster.connect();
  * await cluster.kill(0);
  * await cluster.restart(0);
  * ```

@@ -9,6 +9,9 @@ export const attemptsPerCallMax = 8;
 /** The bytes of one HTTP response. A longer one fails the call. */
 export const httpResponseBytesMax = 67_108_864;
 
+/** Bytes of a profile, or of a file with a password or a token. Above: refused. */
+export const smallFileBytesMax = 65_536;
+
 /** Topics in one metadata request. More topics need several requests. */
 export const topicsPerRequestMax = 1_000;
 

@@ -1,6 +1,7 @@
 // oxlint-disable typescript/no-extraneous-class -- Nest identifies a module by its class
 import { type DynamicModule, type FactoryProvider, Global, Module, type ModuleMetadata } from '@nestjs/common';
 import { ModuleRef, ModulesContainer } from '@nestjs/core';
+import { Client } from '@ottla/client';
 import { InvalidOptionError } from '@ottla/client-core';
 import { getQueueToken } from './decorators.ts';
 import { ProcessorRunner } from './processor-runner.ts';
@@ -80,8 +81,9 @@ Module({
       inject: [ModulesContainer, { token: rootOptionsToken, optional: true }],
       useFactory: createRegistry,
     },
+    { provide: Client, inject: [QueueRegistry], useFactory: ({ client }: QueueRegistry) => client },
   ],
-  exports: [QueueRegistry],
+  exports: [QueueRegistry, Client],
 })(QueueRegistryModule);
 
 function createRegistry(modules: ModulesContainer, options: QueueModuleOptions | undefined): QueueRegistry {

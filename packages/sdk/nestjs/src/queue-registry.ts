@@ -1,10 +1,21 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { OnApplicationShutdown } from '@nestjs/common';
-import { flagOption, InvalidOptionError, integerOption, objectArgument } from '@ottla/client-core';
+import { Client } from '@ottla/client';
+import {
+  clientOptionNames,
+  connectionOptionNames,
+  flagOption,
+  InvalidOptionError,
+  integerOption,
+  objectArgument,
+  withClientDefaults,
+} from '@ottla/client-core';
 import { Queue, type QueueOptions, type QueueTopic } from '@ottla/queue';
 
 /** The options of `new Queue` in it are defaults for all queues. */
 export interface QueueModuleOptions extends Omit<QueueOptions, 'group'> {
+  /** The result of `connect`, which the module closes at the shutdown. Default: a client with the options beside this one. */
+  readonly client?: Client | undefined;
   /** False for a process that only adds jobs: its processors get no workers. Default: true. */
   readonly workers?: boolean;
   /** How long a shutdown waits for active jobs. Then they go to other workers, without using an attempt. Default: 30 000. */
@@ -25,6 +36,7 @@ export class QueueRegistry implements OnApplicationShutdown {
   readonly hasWorkers: boolean;
   readonly closeTimeoutMs: number;
   readonly defaults: QueueOptions;
+  readonly client: Client;
   readonly #queues = new Map<string, { readonly queue: AnyQueue; readonly options: RegisterQueueOptions }>();
 
   constructor(options: QueueModuleOptions = {}) {
@@ -36,6 +48,8 @@ export class QueueRegistry implements OnApplicationShutdown {
     this.hasWorkers = flagOption('workers', workers);
     this.closeTimeoutMs = integerOption('closeTimeoutMs', closeTimeoutMs, 0, 86_400_000);
     this.defaults = defaults;
+    const common = Object.entries(withClientDefaults(defaults)).filter(([name]) => name in clientOptionNames.names);
+    this.client = defaults.client ?? new Client(Object.fromEntries(common));
   }
 
   /** With two sets of options for one name, the order of the modules would decide which one the worker gets. */
@@ -43,7 +57,7 @@ export class QueueRegistry implements OnApplicationShutdown {
     const { name, topic = name, ...rest } = options;
     // With `bootstrapServers: process.env.UNSET`, the queue would otherwise connect to localhost instead of the cluster of `forRoot`.
     const own = Object.fromEntries(Object.entries<unknown>(rest).filter(([, value]) => value !== undefined));
-    const entry = this.#queues.get(name) ?? { options, queue: new Queue(topic, { ...this.defaults, ...own }) };
+    const entry = this.#queues.get(name) ?? { options, queue: new Queue(topic, this.#withDefaults(own)) };
     if (!isDeepStrictEqual(entry.options, options))
       throw new InvalidOptionError(
         `queue ${name} is registered twice with different options; give both the same, or register it in one module that has exports: [QueueModule], and import that`,
@@ -54,6 +68,16 @@ export class QueueRegistry implements OnApplicationShutdown {
 
   /** Nest calls this hook after it has closed the HTTP server, so the last requests can still add jobs. */
   async onApplicationShutdown(): Promise<void> {
-    await Promise.all([...this.#queues.values()].map(({ queue }) => queue.close(this.closeTimeoutMs)));
+    // A consumer of the client may still add jobs to a queue that has connections of its own.
+    await this.client
+      .close(this.closeTimeoutMs)
+      .finally(() => Promise.all([...this.#queues.values()].map(({ queue }) => queue.close(this.closeTimeoutMs))));
+  }
+
+  /** A queue with an address or login of its own cannot share the connections. */
+  #withDefaults(own: QueueOptions): QueueOptions {
+    if (connectionOptionNames.some((name) => name in own)) return { ...withClientDefaults(this.defaults), ...own };
+    const { bootstrapServers: _servers, tls: _tls, sasl: _sasl, platform: _platform, ...defaults } = this.defaults;
+    return { ...defaults, client: this.client, ...own };
   }
 }

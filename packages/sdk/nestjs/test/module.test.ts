@@ -8,6 +8,7 @@ import {
   Scope,
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { Client } from '@ottla/client';
 import { type Job, type JobEvent, type Queue, RetryLaterError } from '@ottla/queue';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { advance, collect, connection, queueOf, settle, sleep, start, stop } from '../../queue/test/virtual-queues.ts';
@@ -210,3 +211,25 @@ test('an undefined option of a queue leaves the default of forRoot', async () =>
 
   expect(await settle(queue.getJob(id))).toMatchObject({ attemptsMax: 2 });
 });
+
+test.each(['its own', 'a given'])(
+  'queues and injected parts belong to %s client, which the shutdown closes',
+  async (kind) => {
+    const given = { client: new Client(connection()), bootstrapServers: undefined, platform: undefined };
+    const apart = QueueModule.registerQueue(
+      { name: 'jobs' },
+      { name: 'apart', bootstrapServers: connection().bootstrapServers },
+    );
+    const mailer = { provide: 'mailer', inject: [Client], useFactory: (client: Client) => ({ client }) };
+    const jobs = await boot([mailer], kind === 'a given' ? (given as object) : {}, [apart]);
+    const { client } = app!.get<{ client: Client }>('mailer');
+    await settle(Promise.all([jobs.add('one'), app!.get<Queue>(getQueueToken('apart')).add('two')]));
+    const sent = (await client.producer({ lingerMs: 60_000 })).send({ topic: 'mails', value: 'last' });
+
+    await shutDown();
+
+    expect(client === given.client).toBe(kind === 'a given');
+    expect(await sent).toMatchObject({ offset: 0 });
+    await expect(client.ping()).rejects.toMatchObject({ code: 'closed' });
+  },
+);

@@ -17,11 +17,11 @@ export {
   serdes,
   TimedOutError,
   type UnreachablePartition,
+CommitUnknownError, ProducerFencedError, TransactionFailedError
 } from '@ottla/client-core';
 export * from './options.ts';
 export * from './partitioner.ts';
 export * from './producer.ts';
 export * from './record.ts';
 export * from './transaction-pool.ts';
-export * from './transactions/errors.ts';
 export type { Transaction } from './transactions/transaction.ts';

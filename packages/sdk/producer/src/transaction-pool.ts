@@ -23,12 +23,12 @@ import {
   wait,
   warnOfUnknownOptions,
   within,
+ProducerFencedError
 } from '@ottla/client-core';
 import { closeTimeoutMsDefault, pooledTransactionsMax } from './limits.ts';
 import { producerOptionNames } from './option-names.ts';
 import { type ProducerOptions, resolveProducerOptions } from './options.ts';
 import { Producer } from './producer.ts';
-import { ProducerFencedError } from './transactions/errors.ts';
 import type { Transaction } from './transactions/transaction.ts';
 
 /** Options of `new TransactionPool`. Each of its producers gets the other options of a `Producer`. */

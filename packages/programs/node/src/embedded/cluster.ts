@@ -1,7 +1,10 @@
 /** A running cluster in the caller's process, with the faults that a test can cause. */
-import type { ErrorName } from '@ottla/base';
+import { type ErrorName, hostAndPort } from '@ottla/base';
+import type { Client, ConnectOptions } from '@ottla/client';
+import { clusterClientsCloseMs } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
 import type { TestSecurity } from '../security/test-security.ts';
+import { isWildcard } from '../settings/client-listeners.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { Node } from '../start-node.ts';
 import type { ClusterClock } from './cluster-clock.ts';
@@ -30,6 +33,10 @@ export interface Cluster {
   readonly clock: ClusterClock;
   /** Set with the option `security`. */
   readonly security?: TestSecurity;
+  /** The options of `connect` for this cluster, for an application that makes its own client. They ignore the `OTTLA_*` variables. */
+  readonly clientOptions: ConnectOptions;
+  /** Makes a client that `stop` closes. With `security` it is the super user, unless you give `sasl`. It needs no `clock.settle`. */
+  connect(options?: ConnectOptions): Promise<Client>;
   /** Restarts a node with its data and ports. A running node is stopped first. */
   restart(index: number): Promise<Node>;
   /** Ends a node as SIGKILL does. Its data remains, and `restart` starts it again. */
@@ -50,7 +57,7 @@ export interface Cluster {
    * Default: one request.
    */
   failNext(api: FailingApi, error: ErrorName, times?: number): void;
-  /** Stops all nodes. Those in memory end at once, so close the clients first. May be called more than once. */
+  /** Closes the clients of `connect`, and stops all nodes. Those in memory end at once, so close other clients first. May be called more than once. */
   stop(): Promise<void>;
   /** The same, for `await using cluster = await startCluster(…)`. */
   [Symbol.asyncDispose](): Promise<void>;
@@ -78,7 +85,10 @@ export async function startMembers(parts: ClusterParts): Promise<Cluster> {
 
 class RunningCluster implements Cluster {
   readonly nodes: Node[];
+  /** `withTestSecurity` sets it. */
+  declare readonly security?: TestSecurity;
   readonly #parts: ClusterParts;
+  readonly #clients: Client[] = [];
   readonly #restarts = new Set<Promise<Node>>();
   #cancelRestarts: () => void = () => undefined;
   readonly #stopRequested = new Promise<void>((resolve) => {
@@ -114,6 +124,22 @@ class RunningCluster implements Cluster {
 
   get grpcBootstrap(): string {
     return this.nodes.map(({ grpcBootstrap }) => grpcBootstrap).join();
+  }
+
+  get clientOptions(): ConnectOptions {
+    const common = { bootstrapServers: this.grpcBootstrap, env: {} };
+    // Virtual time stands still during `await connect()`, so no node would respond.
+    if (!this.#parts.machines.servesKafkaClients) return { ...common, platform: this.clientPlatform, lazy: true };
+    const httpUrl = this.nodes.map(({ host, ports }) => hostAndPort(isWildcard(host) ? '127.0.0.1' : host, ports.http));
+    return { ...common, httpUrl, ...this.security?.clientOptions };
+  }
+
+  async connect(options: ConnectOptions = {}): Promise<Client> {
+    if (this.#stopping !== undefined) throw wrong('the cluster is stopped');
+    const { connect } = await import('@ottla/client');
+    const client = await connect({ ...this.clientOptions, ...options });
+    this.#clients.push(client);
+    return client;
   }
 
   async restart(index: number): Promise<Node> {
@@ -188,6 +214,9 @@ class RunningCluster implements Cluster {
     await Promise.allSettled(this.#restarts);
     const { machines } = this.#parts;
     machines.heal();
+    // The nodes must stop also if a client fails to close. Its own `close` reports that error.
+    if (this.#clients.length > 0)
+      await this.clock.settle(Promise.allSettled(this.#clients.map((client) => client.close(clusterClientsCloseMs))));
     if (machines.isInMemory) await Promise.all(machines.all.map((machine) => machine.kill()));
     else await stopAll(this.nodes);
   }

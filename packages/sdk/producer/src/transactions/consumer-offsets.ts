@@ -4,9 +4,9 @@ import {
   type TransactionalPositions,
   type TransactionalReader,
   transactionalReaderOf,
+TransactionFailedError
 } from '@ottla/client-core';
 import type { CommitOffsetsRequest } from '@ottla/rpc';
-import { TransactionFailedError } from './errors.ts';
 
 export class ConsumerOffsets {
   /** The consumers of the last transaction that committed offsets, and of later ones. A transaction may fail before `sendOffsets`. */

@@ -10,6 +10,7 @@ import {
   type OttlaClientError,
   placesArgument,
   withTransactionalWriter,
+CommitUnknownError, ProducerFencedError, TransactionFailedError
 } from '@ottla/client-core';
 import type { TransactRequest } from '@ottla/rpc';
 import type { Accumulator } from '../batching/accumulator.ts';
@@ -19,7 +20,6 @@ import type { HeldIdentity } from '../sending/identity.ts';
 import { ConditionalWrites } from './conditional-writes.ts';
 import { ConsumerOffsets, commitRequestOf } from './consumer-offsets.ts';
 import { CoordinatorLink } from './coordinator-link.ts';
-import { CommitUnknownError, ProducerFencedError, TransactionFailedError } from './errors.ts';
 import type { Transaction } from './transaction.ts';
 import {
   type CoordinatorCall,

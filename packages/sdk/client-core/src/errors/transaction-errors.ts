@@ -1,5 +1,5 @@
 /** The three ways in which a transaction fails. Each needs another reaction. */
-import { type FailureOutcome, OttlaClientError } from '@ottla/client-core';
+import { type FailureOutcome, OttlaClientError } from './client-error.ts';
 
 /** Errors that end one transaction, and say nothing about the next. */
 const ofOneTransaction: ReadonlySet<string | undefined> = new Set([

@@ -1,0 +1,198 @@
+/** The object from which all parts come. */
+import type { Admin } from '@ottla/admin';
+import {
+  type AbortOptions,
+  abortable,
+  type ClientOptions,
+  clientOptionNames,
+  type Duration,
+  InvalidOptionError,
+  objectArgument,
+  registerClient,
+  type SharingClient,
+  timeoutArgument,
+  warnOfUnknownOptions,
+} from '@ottla/client-core';
+import type { Consumer, ConsumerOptions } from '@ottla/consumer';
+import type { Coordination } from '@ottla/coordination';
+import type { KeyedTopic, KeyedTopicOptions } from '@ottla/keys';
+import type { Producer, ProducerOptions, Transaction, TransactionPool } from '@ottla/producer';
+import type { Queue, QueueOptions, QueueTopic } from '@ottla/queue';
+import { type KeyToken, type KeyTokenOptions, KeyTokens } from './key-tokens.ts';
+import { closeMsDefault } from './limits.ts';
+import { load } from './modules.ts';
+import { type NewClientOptions, newClientOptionNames, type PartOptions } from './options.ts';
+import { Resources } from './resources.ts';
+
+/**
+ * The result of `connect`. Its parts share connections, metadata and login. Each call makes a new part, so keep the part.
+ *
+ * open → closing → closed.
+ */
+export class Client implements SharingClient {
+  readonly [Symbol.toStringTag] = 'OttlaClient' as const;
+  readonly #resources: Resources;
+  readonly #tokens: KeyTokens;
+  readonly #transactionOptions: NonNullable<NewClientOptions['transactions']>;
+  #transactions: Promise<TransactionPool> | undefined;
+  #closing: Promise<void> | undefined;
+
+  /** Unlike `connect`, this reads no variable or profile, and contacts no node. Throws an `InvalidOptionError`. */
+  constructor(options: NewClientOptions = {}) {
+    this.#resources = new Resources(options);
+    if (this.#resources.settings.shared !== undefined)
+      throw new InvalidOptionError('a client cannot be a part of another one; leave out the option client');
+    warnOfUnknownOptions(this.#resources.platform.logger, options, newClientOptionNames);
+    this.#tokens = new KeyTokens(this.#resources, options.tls);
+    this.#transactionOptions = objectArgument('transactions', options.transactions ?? {}, 'an object');
+    const defaults = Object.entries(options).filter(([name]) => Object.hasOwn(clientOptionNames.names, name));
+    registerClient(this, Object.fromEntries(defaults), this.#resources);
+  }
+
+  /**
+   * Makes a producer.
+   *
+   * @example
+   * const producer = await client.producer({ compressionType: 'lz4' });
+   * await producer.send({ topic: 'orders', key: 'ada', value: '2 apples' });
+   */
+  async producer<Key = string | Uint8Array, Value = string | Uint8Array>(
+    options: PartOptions<ProducerOptions<Key, Value>> = {},
+  ): Promise<Producer<Key, Value>> {
+    const { Producer } = await load.producer();
+    return new Producer(this.#forPart(options));
+  }
+
+  /**
+   * Makes a consumer.
+   *
+   * @example
+   * const consumer = await client.consumer({ groupId: 'shipping' });
+   * consumer.subscribe(['orders']);
+   * await consumer.run({ eachRecord: (record) => console.log(record.offset) });
+   */
+  async consumer<Key = Uint8Array | null, Value = Uint8Array | null>(
+    options: PartOptions<ConsumerOptions<Key, Value>> = {},
+  ): Promise<Consumer<Key, Value>> {
+    const { Consumer } = await load.consumer();
+    return new Consumer(this.#forPart(options));
+  }
+
+  /**
+   * Makes a queue of jobs, from a name or a typed topic.
+   *
+   * @example
+   * const emails = await client.queue<{ to: string }>('emails', { attempts: 3 });
+   * await emails.add({ to: 'ada@example.com' });
+   */
+  async queue<Data = unknown, Key = string | null, Received = Data, ReceivedKey = Key>(
+    topic: string | QueueTopic<Data, Key, Received, ReceivedKey>,
+    options: PartOptions<QueueOptions> = {},
+  ): Promise<Queue<Data, Key, Received, ReceivedKey>> {
+    const { Queue } = await load.queue();
+    return new Queue(topic, this.#forPart(options));
+  }
+
+  /**
+   * Makes a part that reads and appends the records of single keys.
+   *
+   * @example
+   * const ledger = await client.keyedTopic<number>('ledger');
+   * await ledger.append('ada', [{ value: 100 }], { expected: null });
+   */
+  async keyedTopic<Value = unknown>(
+    topic: string,
+    options: PartOptions<KeyedTopicOptions<Value>> = {},
+  ): Promise<KeyedTopic<Value>> {
+    const { KeyedTopic } = await load.keys();
+    return new KeyedTopic(topic, this.#forPart(options));
+  }
+
+  /** Makes a part that manages topics, groups, users and nodes. */
+  async admin(options: PartOptions<ClientOptions> = {}): Promise<Admin> {
+    const { Admin } = await load.admin();
+    return new Admin(this.#forPart(options));
+  }
+
+  /** Makes a part for keys, locks and elections. */
+  async coordination(options: PartOptions<ClientOptions> = {}): Promise<Coordination> {
+    const { Coordination } = await load.coordination();
+    return new Coordination(this.#forPart(options));
+  }
+
+  /**
+   * Commits the records, events and jobs of `work` together, or none if it throws. Many calls can run at once. `work` runs again if
+   * another transaction held one of its keys, so it must have no other effects.
+   *
+   * @example
+   * const receipts = await client.queue<string>('receipts');
+   * await client.transaction(async (transaction) => {
+   *   await transaction.send({ topic: 'payments', value: 'order 7' });
+   *   await receipts.add('order 7', { transaction });
+   * });
+   */
+  async transaction<Result>(
+    work: (transaction: Transaction<string | Uint8Array, string | Uint8Array>) => Result | Promise<Result>,
+    options: AbortOptions = {},
+  ): Promise<Result> {
+    this.#resources.parts.checkOpen();
+    this.#transactions ??= this.#openTransactions();
+    return (await this.#transactions).transaction(work, options);
+  }
+
+  /**
+   * Gets a token with which a web page follows one key, or the keys with a prefix. The client must have the right to read the topic.
+   *
+   * @example
+   * const { token } = await client.keyToken('ledger', { key: 'ada', expiresIn: '10m' });
+   */
+  async keyToken(topic: string, options: KeyTokenOptions): Promise<KeyToken> {
+    const { signal } = objectArgument('options', options, "an object, for example { key: 'ada' }");
+    return abortable(signal, () => this.#tokens.issue(topic, options));
+  }
+
+  /** The HTTP addresses of the cluster, as `followKey` takes them. Throws an `InvalidOptionError` if they are not known. */
+  httpUrls(): readonly string[] {
+    return this.#resources.httpUrls();
+  }
+
+  /** Resolves when a node has responded and accepted the login. It needs no rights, so it suits a readiness probe. */
+  async ping({ signal }: AbortOptions = {}): Promise<void> {
+    this.#resources.parts.checkOpen();
+    await abortable(signal, () => this.#resources.metadata.read([]));
+  }
+
+  /**
+   * Closes all parts: first streams, consumers and workers, then transactions, then queues and producers, and last admin and
+   * coordination. So running handlers can still write; do not await this in one. Default timeout: 30 seconds.
+   */
+  async close(timeout: Duration = closeMsDefault): Promise<void> {
+    const timeoutMs = timeoutArgument('timeout', timeout);
+    this.#closing ??= this.#resources.close(timeoutMs);
+    return this.#closing;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
+  #forPart<Options extends object>(options: Options): Options & ClientOptions {
+    return { ...objectArgument('options', options, 'an object'), client: this };
+  }
+
+  /** The pool is a part before its code is loaded, so that `close` waits for a transaction that has just been called. */
+  #openTransactions(): Promise<TransactionPool> {
+    const opening = load
+      .producer()
+      .then(({ TransactionPool }) => new TransactionPool(this.#forPart(this.#transactionOptions)));
+    this.#resources.adopt('transactions', {
+      // `transaction` has reported invalid options.
+      close: (timeoutMs) =>
+        opening.then(
+          (pool) => pool.close(timeoutMs),
+          () => undefined,
+        ),
+    });
+    return opening;
+  }
+}

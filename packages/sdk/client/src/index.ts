@@ -1,0 +1,29 @@
+export {
+  type AbortOptions,
+  BufferFullError,
+  type ClientErrorCode,
+  ClosedError,
+  CommitUnknownError,
+  ConnectionFailedError,
+  CorruptBatchError,
+  DeserializationError,
+  type Duration,
+  type FailureOutcome,
+  InvalidOptionError,
+  InvalidStateError,
+  OffsetOutOfRangeError,
+  OttlaClientError,
+  ProducerFencedError,
+  RequestFailedError,
+  type SaslOptions,
+  SerializationError,
+  serdes,
+  TimedOutError,
+  type TokenProvider,
+  TransactionFailedError,
+  WakeupError,
+} from '@ottla/client-core';
+export { Client } from './client.ts';
+export type { KeyToken, KeyTokenOptions } from './key-tokens.ts';
+export { connect } from './main.ts';
+export type { ConnectOptions, NewClientOptions, PartOptions } from './options.ts';

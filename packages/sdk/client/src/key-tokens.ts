@@ -1,0 +1,152 @@
+/** Requests tokens for live pages from the HTTP port of a node, with the TLS options and the login of the client. */
+import { ErrorCode, messageOf, RpcError } from '@ottla/base';
+import {
+  type ClientOptions,
+  ConnectionFailedError,
+  checkCallOptions,
+  type Duration,
+  durationOption,
+  errorOfRpc,
+  InvalidOptionError,
+  type KnownOptions,
+  OttlaClientError,
+  RequestFailedError,
+  retryPauseMs,
+  sendHttp,
+  shown,
+  textArgument,
+  tlsRequestOptions,
+  wait,
+} from '@ottla/client-core';
+import { asRpcError } from '@ottla/rpc';
+import { tokenFirstResponseMsMax, tokenRoundsMax } from './limits.ts';
+import type { Resources } from './resources.ts';
+
+export interface KeyTokenOptions {
+  /** The key that the page may follow. */
+  readonly key?: string | Uint8Array;
+  /** In place of `key`: all keys that begin with it. End it with a separator, because `user-1` also opens `user-12`. */
+  readonly prefix?: string | Uint8Array;
+  /** At most `'24h'`. Default: `'15m'`. */
+  readonly expiresIn?: Duration;
+  /** Ends the wait. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface KeyToken {
+  /** For the option `token` of `followKey`. */
+  readonly token: string;
+  /** Milliseconds since 1970. */
+  readonly expiresAtMs: number;
+}
+
+const optionNames: KnownOptions<KeyTokenOptions> = {
+  event: 'client.option.unknown',
+  of: 'keyToken',
+  names: { key: true, prefix: true, expiresIn: true, signal: true },
+  renamed: { ttl: 'expiresIn' },
+};
+
+interface TokenRequest {
+  readonly topic: string;
+  readonly body: string;
+  readonly timeoutMs: number;
+}
+
+const portHint = 'httpUrl (OTTLA_HTTP_URL) must name the HTTP port of a node, 9095 unless set otherwise';
+
+export class KeyTokens {
+  readonly #resources: Resources;
+  readonly #tls: ClientOptions['tls'];
+  /** The index of the address that has answered last. */
+  #current = 0;
+
+  constructor(resources: Resources, tls: ClientOptions['tls']) {
+    this.#resources = resources;
+    this.#tls = tls;
+  }
+
+  /** Nodes store nothing for a token, so a request can always be repeated. */
+  async issue(topic: string, options: KeyTokenOptions): Promise<KeyToken> {
+    const { platform, settings, parts } = this.#resources;
+    textArgument('topic', topic);
+    checkCallOptions(platform.logger, options, optionNames);
+    const body = bodyOf(options);
+    const urls = this.#resources.httpUrls();
+    const first = this.#current;
+    for (let attempts = 1; ; attempts += 1) {
+      parts.checkOpen();
+      options.signal?.throwIfAborted();
+      const index = (first + attempts - 1) % urls.length;
+      const isLast = attempts === urls.length * tokenRoundsMax;
+      const timeoutMs = Math.min(settings.requestTimeoutMs, isLast ? Infinity : tokenFirstResponseMsMax * attempts);
+      try {
+        const token = await this.#request(new URL(urls[index] as string), { topic, body, timeoutMs });
+        this.#current = index;
+        return token;
+      } catch (error) {
+        if (isLast || !(error instanceof OttlaClientError && error.retriable)) throw error;
+      }
+      if (attempts % urls.length === 0)
+        await wait(platform.timers, retryPauseMs(this.#resources, attempts / urls.length));
+    }
+  }
+
+  async #request(server: URL, { topic, body, timeoutMs }: TokenRequest): Promise<KeyToken> {
+    const about = `a token for topic ${topic}`;
+    const { login, settings } = this.#resources;
+    const header = login?.header();
+    const authorization = await Promise.resolve(header).catch((thrown: unknown) => {
+      throw errorOfRpc(asRpcError(thrown), about);
+    });
+    const { status, text } = await sendHttp({
+      server,
+      method: 'POST',
+      path: `${server.pathname.replace(/\/$/, '')}/api/v1/topics/${encodeURIComponent(topic)}/key/tokens`,
+      headers: { 'content-type': 'application/json', ...(authorization && { authorization }) },
+      body,
+      timeoutMs,
+      tls: this.#tls ? tlsRequestOptions(this.#tls) : undefined,
+    }).catch((cause: unknown) => {
+      throw new ConnectionFailedError(
+        `${about}: ${server.origin} cannot be reached (${messageOf(cause)}); ${portHint}`,
+        { cause },
+      );
+    });
+    const { token, expiresAtMs, error, code } = membersOf(text);
+    if (typeof token === 'string' && typeof expiresAtMs === 'number') return { token, expiresAtMs };
+    // The function `sasl.token` may have a newer token than the one that the login has kept.
+    const mayBeOutdated = status === 401 && settings.credentials?.kind === 'provided' && typeof header === 'string';
+    if (mayBeOutdated) login?.failure(new RpcError('unauthenticated', about), header, false);
+    const reason = typeof error === 'string' ? error : `${server.origin} responds with status ${status}; ${portHint}`;
+    throw new RequestFailedError(`${about}: ${reason}`, {
+      kafkaError: typeof code === 'string' && code in ErrorCode ? code : undefined,
+      retriable: mayBeOutdated || [429, 502, 503, 504].includes(status),
+    });
+  }
+}
+
+function bodyOf({ key, prefix, expiresIn = '15m' }: KeyTokenOptions): string {
+  if ((key === undefined) === (prefix === undefined))
+    throw new InvalidOptionError('keyToken needs either key or prefix');
+  const name = key === undefined ? 'prefix' : 'key';
+  const given = key ?? prefix;
+  if (typeof given !== 'string' && !ArrayBuffer.isView(given))
+    throw new InvalidOptionError(`${name} is ${shown(given)}; it must be text or bytes`);
+  // A number such as 600 was probably meant as seconds.
+  const validMs = durationOption('expiresIn', expiresIn, 1_000);
+  return JSON.stringify({
+    [name]: Buffer.from(given).toString('base64'),
+    keyEncoding: 'base64',
+    expiresIn: `${validMs}ms`,
+  });
+}
+
+function membersOf(text: string): Readonly<Record<string, unknown>> {
+  try {
+    return Object(JSON.parse(text)) as Record<string, unknown>;
+  } catch {
+    // A proxy has responded, and the caller reports the status.
+    return {};
+  }
+}

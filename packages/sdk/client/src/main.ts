@@ -1,0 +1,67 @@
+/** `connect`: makes a client from options, the variables of the process and a profile. */
+import {
+  addressText, bootstrapServersOf, ConnectionFailedError, flagOption,
+  objectArgument,
+  type Profile,
+  platformOf,
+  profileInEnvironment,
+  readProfile,
+  saslOfProfile,
+  textArgument,
+  tlsOfProfile,
+  variableOf,
+  warnOfUnknownOptions,
+} from '@ottla/client-core';
+import { Client } from './client.ts';
+import { loadAll } from './modules.ts';
+import { type ConnectOptions, connectOptionNames, type NewClientOptions, newClientOptionNames } from './options.ts';
+
+/**
+ * Connects to a cluster. Address, TLS and login come from the options, or else from the `OTTLA_*` variables and the profile of the
+ * command `ottla`. Rejects with an `OttlaClientError` if no node responds, or if the login is refused.
+ *
+ * @example
+ * await using client = await connect();
+ * const producer = await client.producer();
+ * await producer.send({ topic: 'greetings', value: 'hello' });
+ */
+export async function connect(options: ConnectOptions = {}): Promise<Client> {
+  const { lazy = false, signal } = objectArgument(
+    'options',
+    options,
+    "an object, for example { bootstrapServers: '127.0.0.1:9093' }",
+  );
+  flagOption('lazy', lazy);
+  const all = { ...options, ...(await connectionOf(options)) };
+  const client = new Client(
+    Object.fromEntries(Object.entries(all).filter(([name]) => Object.hasOwn(newClientOptionNames.names, name))),
+  );
+  warnOfUnknownOptions(platformOf(all).logger, all, connectOptionNames);
+  try {
+    if (options.platform !== undefined) await loadAll();
+    if (!lazy) await client.ping({ signal });
+    return client;
+  } catch (error) {
+    await client.close(0);
+    if (!(error instanceof ConnectionFailedError)) throw error;
+    const servers = bootstrapServersOf(all).map(addressText).join(', ');
+    throw new ConnectionFailedError(`cannot connect to ${servers} (bootstrapServers, OTTLA_BOOTSTRAP_SERVER): ${error.message}`, { cause: error });
+  }
+}
+
+async function connectionOf(options: ConnectOptions): Promise<NewClientOptions> {
+  const env = objectArgument('env', options.env ?? process.env, 'an object such as process.env');
+  const variables = profileInEnvironment(env);
+  const path = options.profile === undefined ? variables.profile : textArgument('profile', options.profile);
+  const stored: Profile =
+    path === undefined ? {} : readProfile(path, variables, { yaml: await import('yaml'), subject: 'the profile' });
+  const profile = { ...stored, ...variables };
+  const bootstrapServers = options.bootstrapServers ?? profile.bootstrapServer;
+  const nameOf = (name: string): string => (path === undefined ? variableOf(name) : `${name} (${variableOf(name)})`);
+  return {
+    ...(bootstrapServers === undefined ? {} : { bootstrapServers }),
+    httpUrl: options.httpUrl ?? profile.httpUrl,
+    tls: options.tls ?? tlsOfProfile(profile, env),
+    sasl: options.sasl ?? saslOfProfile(profile, env, nameOf),
+  };
+}

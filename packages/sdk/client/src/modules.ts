@@ -1,0 +1,30 @@
+/** Loads the code of each part at its first use. This package imports only types from the parts otherwise. */
+
+interface Modules {
+  readonly producer: () => Promise<typeof import('@ottla/producer')>;
+  readonly consumer: () => Promise<typeof import('@ottla/consumer')>;
+  readonly queue: () => Promise<typeof import('@ottla/queue')>;
+  readonly keys: () => Promise<typeof import('@ottla/keys')>;
+  readonly admin: () => Promise<typeof import('@ottla/admin')>;
+  readonly coordination: () => Promise<typeof import('@ottla/coordination')>;
+}
+
+export const load: Modules = {
+  producer: once(() => import('@ottla/producer')),
+  consumer: once(() => import('@ottla/consumer')),
+  queue: once(() => import('@ottla/queue')),
+  keys: once(() => import('@ottla/keys')),
+  admin: once(() => import('@ottla/admin')),
+  coordination: once(() => import('@ottla/coordination')),
+};
+
+/** For virtual time, which would run on by an amount that differs each time while a file is read. */
+export async function loadAll(): Promise<void> {
+  await Promise.all(Object.values({ ...load }).map((one) => one()));
+}
+
+/** A second `import` of a module may also take turns of the event loop. */
+function once<Module>(importModule: () => Promise<Module>): () => Promise<Module> {
+  let loading: Promise<Module> | undefined;
+  return () => (loading ??= importModule());
+}

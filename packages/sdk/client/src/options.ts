@@ -1,0 +1,85 @@
+/** The options of a client. */
+import {
+  addressText,
+  type ClientOptions,
+  type ClientSettings,
+  clientOptionNames,
+  InvalidOptionError,
+  type KnownOptions,
+  textArgument,
+} from '@ottla/client-core';
+import type { TransactionPoolOptions } from '@ottla/producer';
+
+/** The options of a part, without those that all parts share. */
+export type PartOptions<Options> = Omit<Options, 'client' | 'bootstrapServers' | 'tls' | 'sasl' | 'platform'>;
+
+/** The common options in it are defaults for all parts. */
+export interface NewClientOptions extends Omit<ClientOptions, 'client'> {
+  /**
+   * The HTTP addresses of some nodes, for `keyToken` and the schema registry: a list, or one string with commas. Default: port 9095 of
+   * the bootstrap servers that have port 9093.
+   */
+  readonly httpUrl?: string | readonly string[] | undefined;
+  /** The options of the producers behind `transaction`, such as `transactionalIdPrefix` and `concurrency`. */
+  readonly transactions?: PartOptions<TransactionPoolOptions>;
+}
+
+/** An option has priority over its variable, and a variable over the profile. */
+export interface ConnectOptions extends NewClientOptions {
+  /** The path of a profile, as `ottla security init` writes it. Default: `OTTLA_PROFILE`, or none. */
+  readonly profile?: string | undefined;
+  /** The source of the `OTTLA_*` variables. `{}` ignores them. Default: `process.env`. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
+  /** True: contacts no node before a part needs one, so that a service can start while the cluster is down. Default: false. */
+  readonly lazy?: boolean;
+  /** Ends the wait for the first response. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const { client: _client, ...commonNames } = clientOptionNames.names;
+
+export const newClientOptionNames: KnownOptions<NewClientOptions> = {
+  event: 'client.option.unknown',
+  of: 'new Client',
+  names: { ...commonNames, httpUrl: true, transactions: true },
+  renamed: { ...clientOptionNames.renamed, servers: 'bootstrapServers', url: 'bootstrapServers' },
+  advice: { profile: 'only connect reads a profile', groupId: 'give it to client.consumer' },
+};
+
+export const connectOptionNames: KnownOptions<ConnectOptions> = {
+  ...newClientOptionNames,
+  of: 'connect',
+  names: { ...newClientOptionNames.names, profile: true, env: true, lazy: true, signal: true },
+};
+
+/** Whole URLs without a final slash. Throws an `InvalidOptionError`. */
+export function httpUrlsOf(given: string | readonly string[], { tls }: ClientSettings): readonly string[] {
+  const texts = [given].flat().map((text) => textArgument('httpUrl', text));
+  return texts
+    .join()
+    .split(',')
+    .map((text) => httpUrlOf(text.trim(), tls === undefined ? 'http' : 'https'));
+}
+
+function httpUrlOf(text: string, scheme: string): string {
+  if (text.includes('@')) throw new InvalidOptionError('httpUrl must contain no login; the option sasl applies to it');
+  const whole = text.includes('://') ? text : `${scheme}://${text}`;
+  if (!/^https?:/i.test(whole) || !URL.canParse(whole) || /^\d+$/.test(text))
+    throw new InvalidOptionError(
+      `httpUrl (OTTLA_HTTP_URL) is "${text}"; it must be a URL such as ${scheme}://127.0.0.1:9095`,
+    );
+  return whole.replace(/\/$/, '');
+}
+
+/** Beside another gRPC port than 9093, port 9095 may belong to another cluster, which must not get the login. */
+export function defaultHttpUrls(settings: ClientSettings): readonly string[] {
+  const usual = settings.bootstrapServers.filter(({ port }) => port === 9093);
+  if (usual.length > 0)
+    return httpUrlsOf(
+      usual.map(({ host }) => addressText({ host, port: 9095 })),
+      settings,
+    );
+  throw new InvalidOptionError(
+    `the HTTP port beside ${settings.bootstrapServers.map(addressText).join(', ')} is not known; give connect the option httpUrl, or set OTTLA_HTTP_URL`,
+  );
+}

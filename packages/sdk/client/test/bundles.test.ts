@@ -1,0 +1,60 @@
+/** The code that a program gets from the built package if it only produces. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import { expect, test } from 'vitest';
+
+const root = fileURLToPath(new URL('../../../..', import.meta.url));
+
+async function bundle(contents: string) {
+  const { metafile, outputFiles } = await build({
+    stdin: { contents, resolveDir: root },
+    absWorkingDir: root,
+    outdir: 'unused',
+    bundle: true,
+    splitting: true,
+    write: false,
+    metafile: true,
+    platform: 'node',
+    format: 'esm',
+    logLevel: 'error',
+  });
+  return { inputs: metafile.inputs, text: outputFiles.map(({ text }) => text).join() };
+}
+
+/** The build names the source of each module in a comment. */
+function packagesIn(files: Iterable<string>): string[] {
+  const names = [...files].flatMap((file) => {
+    if (file.includes('node_modules/yaml/')) return ['yaml'];
+    return file.startsWith('dist/')
+      ? (readFileSync(join(root, file), 'utf8').match(/(?<=^\/\/ packages\/sdk\/)[\w-]+/gm) ?? [])
+      : [];
+  });
+  return [...new Set(names)].sort();
+}
+
+test('a bundle of ottla/producer has no code of the client, of profiles or of other parts', async () => {
+  const { inputs, text } = await bundle("export { Producer } from 'ottla/producer';");
+
+  expect(packagesIn(Object.keys(inputs))).toEqual(['client-core', 'producer']);
+  expect(text.match(/function (platformOf|readProfile|sendHttp)\b/g)).toEqual(['function platformOf']);
+});
+
+test('ottla/client loads no part before its use, and a producer loads no other part', async () => {
+  const { inputs } = await bundle("export { connect } from 'ottla/client';");
+  const loadedWith = (entry: string): Set<string> => {
+    const files = new Set([entry]);
+    for (const file of files)
+      for (const { path, kind } of inputs[file]?.imports ?? []) if (kind !== 'dynamic-import') files.add(path);
+    return files;
+  };
+
+  const atStart = loadedWith('<stdin>');
+  const lazy = [...atStart]
+    .flatMap((file) => inputs[file]?.imports ?? [])
+    .filter(({ kind }) => kind === 'dynamic-import');
+
+  expect(packagesIn(atStart)).toEqual(['client', 'client-core']);
+  expect(lazy.map(({ path }) => packagesIn(loadedWith(path)))).toContainEqual(['client-core', 'producer']);
+});
