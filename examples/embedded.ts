@@ -1,19 +1,18 @@
 /** A real node in this process, in memory and on free ports, as for tests. */
 
 import { startNode } from 'ottla';
-import { Consumer } from 'ottla/consumer';
-import { Producer } from 'ottla/producer';
+import { connect } from 'ottla/client';
 
 const node = await startNode({ memory: true });
-const producer = new Producer({ bootstrapServers: node.grpcBootstrap });
+const client = await connect({ bootstrapServers: node.grpcBootstrap, env: {} });
+const producer = await client.producer();
 const { partition, offset } = await producer.send({ topic: 'greetings', key: 'first', value: 'hello' });
 console.log(`stored at greetings/${partition}/${offset}`);
 
-const consumer = new Consumer({ bootstrapServers: node.grpcBootstrap, autoOffsetReset: 'earliest' });
+const consumer = await client.consumer({ autoOffsetReset: 'earliest' });
 consumer.assign([{ topic: 'greetings', partition }]);
 const [record] = await consumer.poll(5000);
 console.log(`read ${String(record?.value === null ? null : Buffer.from(record?.value ?? []).toString())}`);
 
-await consumer.close();
-await producer.close();
+await client.close();
 await node.stop();

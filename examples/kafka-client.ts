@@ -1,6 +1,6 @@
 /** A Kafka client and the SDK with one topic of a running node: the same records through two listeners. */
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
-import { Consumer, serdes } from 'ottla/consumer';
+import { connect, serdes } from 'ottla/client';
 
 const [kafkaServer = '127.0.0.1:9092', grpcServer = '127.0.0.1:9093'] = process.argv.slice(2);
 const topic = 'example-listeners';
@@ -11,12 +11,12 @@ await producer.connect();
 await producer.send({ topic, messages: [{ key: 'carol', value: '1 melon' }] });
 await producer.disconnect();
 
-const consumer = new Consumer({
-  bootstrapServers: grpcServer,
+const client = await connect({ bootstrapServers: grpcServer });
+const consumer = await client.consumer({
   autoOffsetReset: 'earliest',
   keyDeserializer: serdes.string,
   valueDeserializer: serdes.string,
 });
 consumer.assign(await consumer.partitionsFor(topic));
 for (const { key, value } of await consumer.poll(5000)) console.log(key, value);
-await consumer.close();
+await client.close();

@@ -1,16 +1,15 @@
 /** The SDKs against a running node: JSON values, a header, and reading everything from the beginning. */
-import { Consumer, serdes } from 'ottla/consumer';
-import { Producer } from 'ottla/producer';
+import { connect, serdes } from 'ottla/client';
 
 interface Order {
   readonly fruit: string;
   readonly count: number;
 }
 
-const bootstrapServers = process.argv[2] ?? '127.0.0.1:9093';
 const topic = 'example-orders';
 
-const producer = new Producer<string, unknown>({ bootstrapServers, valueSerializer: serdes.json });
+const client = await connect(process.argv[2] === undefined ? {} : { bootstrapServers: process.argv[2] });
+const producer = await client.producer<string, unknown>({ valueSerializer: serdes.json });
 const orders: Order[] = [
   { fruit: 'apple', count: 2 },
   { fruit: 'pear', count: 1 },
@@ -19,10 +18,8 @@ for (const order of orders) {
   const stored = await producer.send({ topic, key: order.fruit, value: order, headers: { source: 'example' } });
   console.log(`${order.fruit} is stored at ${stored.partition}/${stored.offset}`);
 }
-await producer.close();
 
-const consumer = new Consumer({
-  bootstrapServers,
+const consumer = await client.consumer({
   autoOffsetReset: 'earliest',
   keyDeserializer: serdes.string,
   valueDeserializer: serdes.json,
@@ -36,4 +33,4 @@ for await (const record of consumer) {
   left -= 1;
   if (left === 0) break;
 }
-await consumer.close();
+await client.close();

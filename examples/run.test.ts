@@ -6,11 +6,11 @@ import { describe, expect, it } from 'vitest';
 import { compiled } from '../packages/foundation/testing/test/support/compiled.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const runMsMax = 60_000;
+const runMsMax = 110_000;
 
 /** Runs a program with one file. Returns its output. Rejects if it fails. */
-function run(file: URL): Promise<string> {
-  const child = spawn(process.execPath, [compiled(file)], {
+function run(file: URL, args = [compiled(file)]): Promise<string> {
+  const child = spawn(process.execPath, args, {
     cwd: root,
     timeout: runMsMax,
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -42,6 +42,16 @@ describe('an example', () => {
     expect(files.filter((name) => /from '@ottla\//.test(readFileSync(`${root}examples/${name}`, 'utf8')))).toEqual([]);
   });
 
+  it('the shop passes its test, and has fewer than 150 lines with it', async () => {
+    const texts = readdirSync(`${root}examples/shop`).map((name) =>
+      readFileSync(`${root}examples/shop/${name}`, 'utf8'),
+    );
+    const test = new URL('shop/test.ts', import.meta.url);
+
+    expect(texts.join('').split('\n').length).toBeLessThan(150);
+    expect(await run(test, ['--import', 'tsx', fileURLToPath(test)])).toMatch(/pass 1\n[^]*fail 0\n/);
+  });
+
   it.each([
     ['embedded.ts', /^stored at greetings\/\d+\/0\nread hello\n$/],
     [
@@ -51,11 +61,7 @@ describe('an example', () => {
     ['testing/node-test.ts', /pass 1\n[^]*fail 0\n/],
     ['coordination/dynamic-configuration.ts', /\{ greeting: 'hello' \}\n\{ greeting: 'hello, world' \}\n$/],
     ['coordination/service-registry.ts', /10\.0\.0\.1:80[^]*the shop is at \[ '10\.0\.0\.2:80' \]\n$/],
-  ])(
-    '%s runs as it stands',
-    async (file, printed) => {
-      expect(await run(new URL(file, import.meta.url))).toMatch(printed);
-    },
-    90_000,
-  );
+  ])('%s runs as it stands', async (file, printed) => {
+    expect(await run(new URL(file, import.meta.url))).toMatch(printed);
+  });
 });

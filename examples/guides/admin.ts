@@ -1,8 +1,9 @@
-import { Admin } from 'ottla/admin';
+import { connect } from 'ottla/client';
 
-const admin = new Admin({ bootstrapServers: '127.0.0.1:9093' });
+const client = await connect();
+const admin = await client.admin();
 await admin.createTopics([{ name: 'audit', partitions: 3, configs: { 'retention.ms': '86400000' } }]);
 await admin.createPartitions('audit', 6);
 const [audit] = await admin.describeTopics(['audit']);
 console.log(`${audit?.partitions.length} partitions`);
-await admin.close();
+await client.close();

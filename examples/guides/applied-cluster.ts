@@ -1,10 +1,9 @@
 import { startCluster } from 'ottla';
-import { Admin } from 'ottla/admin';
 
 const cluster = await startCluster({ brokers: 1, apply: 'examples/apply/cluster.yaml' });
-const admin = new Admin({ bootstrapServers: cluster.grpcBootstrap });
+const client = await cluster.connect();
+const admin = await client.admin();
 
 for (const { name } of await admin.listTopics()) console.log(name);
 
-await admin.close();
 await cluster.stop();

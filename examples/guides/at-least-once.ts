@@ -1,7 +1,7 @@
-import { Consumer, serdes } from 'ottla/consumer';
+import { connect, serdes } from 'ottla/client';
 
-const consumer = new Consumer({
-  bootstrapServers: '127.0.0.1:9093',
+const client = await connect();
+const consumer = await client.consumer({
   groupId: 'bookkeeping',
   autoOffsetReset: 'earliest',
   enableAutoCommit: false,
@@ -10,4 +10,4 @@ const consumer = new Consumer({
 consumer.subscribe(['payments']);
 for (const { value } of await consumer.poll(30_000)) console.log('book', value);
 await consumer.commit();
-await consumer.close();
+await client.close();

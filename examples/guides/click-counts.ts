@@ -1,4 +1,4 @@
-import { Producer } from 'ottla/producer';
+import { connect } from 'ottla/client';
 import { jsonTopic, Streams, Topology } from 'ottla/streams';
 
 const topology = new Topology();
@@ -9,12 +9,12 @@ const counts = topology
   .count('clicks-by-page');
 counts.toStream().to('page-counts');
 
-const bootstrapServers = '127.0.0.1:9093';
-const producer = new Producer({ bootstrapServers });
+const client = await connect();
+const producer = await client.producer();
 const written = await producer.send({ topic: 'page-clicks', key: 'ann', value: '{"page":"/home"}' });
 
-const streams = new Streams(topology, { applicationId: 'clicks', bootstrapServers });
+const streams = new Streams(topology, { applicationId: 'clicks', client });
 await streams.start();
 await streams.waitFor(written);
 console.log([...streams.view(counts).range()]);
-await Promise.all([streams.close(), producer.close()]);
+await client.close();

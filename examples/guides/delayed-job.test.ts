@@ -1,11 +1,11 @@
 import { startCluster } from 'ottla';
-import { Queue } from 'ottla/queue';
 import { expect, test } from 'vitest';
 
 test('a reminder is sent after a day', async () => {
   await using cluster = await startCluster({ brokers: 1, clock: 'virtual' });
-  const { clock, clientPlatform: platform, grpcBootstrap: bootstrapServers } = cluster;
-  const reminders = new Queue<string>('reminders', { bootstrapServers, platform });
+  const { clock } = cluster;
+  const client = await cluster.connect();
+  const reminders = await client.queue<string>('reminders');
   const sent: string[] = [];
   reminders.work((job) => sent.push(job.data));
   await clock.settle(reminders.add('water the plants', { delay: '1d' }));
@@ -15,5 +15,4 @@ test('a reminder is sent after a day', async () => {
   await clock.jump(3_600_000);
 
   expect(sent).toEqual(['water the plants']);
-  await clock.settle(reminders.close());
 });

@@ -1,11 +1,9 @@
-import { Consumer, serdes } from 'ottla/consumer';
-import { Producer, TransactionFailedError } from 'ottla/producer';
+import { connect, serdes, TransactionFailedError } from 'ottla/client';
 
-const bootstrapServers = '127.0.0.1:9093';
-const producer = new Producer({ bootstrapServers, transactionalId: 'receipts-1' });
+const client = await connect();
+const producer = await client.producer({ transactionalId: 'receipts-1' });
 await producer.initTransactions();
-const consumer = new Consumer({
-  bootstrapServers,
+const consumer = await client.consumer({
   groupId: 'receipts',
   autoOffsetReset: 'earliest',
   enableAutoCommit: false,
@@ -28,4 +26,4 @@ for (let copied = 0; copied === 0; ) {
     if (!(error instanceof TransactionFailedError && error.retriable)) throw error;
   }
 }
-await Promise.all([consumer.close(), producer.close()]);
+await client.close();

@@ -1,12 +1,13 @@
-import { Queue } from 'ottla/queue';
+import { connect } from 'ottla/client';
 
-const emails = new Queue<{ to: string }>('emails', { bootstrapServers: '127.0.0.1:9093' });
+const client = await connect();
+const emails = await client.queue<{ to: string }>('emails');
 await emails.add({ to: 'ada@example.com' }, { key: 'ada', delay: '1s' });
 
 emails.work(
   (job) => {
     console.log(`sent to ${job.data.to} in attempt ${job.attempt}`);
-    void emails.close(); // ends this sample; no await, because close waits for this handler
+    void client.close(); // ends this sample; no await, because close waits for this handler
   },
   { concurrency: 10 },
 );

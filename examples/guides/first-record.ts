@@ -1,12 +1,10 @@
-import { Consumer, serdes } from 'ottla/consumer';
-import { Producer } from 'ottla/producer';
+import { connect, serdes } from 'ottla/client';
 
-const producer = new Producer({ bootstrapServers: '127.0.0.1:9093' });
+const client = await connect();
+const producer = await client.producer();
 await producer.send({ topic: 'greetings', key: 'alice', value: 'hello' });
-await producer.close();
 
-const consumer = new Consumer({
-  bootstrapServers: '127.0.0.1:9093',
+const consumer = await client.consumer({
   groupId: 'readers',
   autoOffsetReset: 'earliest',
   valueDeserializer: serdes.string,
@@ -17,4 +15,4 @@ for await (const record of consumer) {
   break;
 }
 await consumer.commit();
-await consumer.close();
+await client.close();

@@ -1,12 +1,12 @@
-import { Consumer, serdes } from 'ottla/consumer';
+import { connect, serdes } from 'ottla/client';
 
-const consumer = new Consumer({
-  bootstrapServers: '127.0.0.1:9093',
+const client = await connect();
+const consumer = await client.consumer({
   groupId: 'shipping',
   autoOffsetReset: 'earliest',
   valueDeserializer: serdes.string,
 });
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void consumer.close());
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void client.close());
 
 consumer.subscribe(['parcels']);
 await consumer.run({

@@ -1,7 +1,7 @@
-import { Queue } from 'ottla/queue';
+import { connect } from 'ottla/client';
 
-const thumbnails = new Queue<{ width: number }>('thumbnails', {
-  bootstrapServers: '127.0.0.1:9093',
+const client = await connect();
+const thumbnails = await client.queue<{ width: number }>('thumbnails', {
   keepResults: '1h',
 });
 await thumbnails.add({ width: 64 }, { customId: 'photo-7', priority: 'high', delay: '1d' });
@@ -15,4 +15,4 @@ for (const id of ['photo-7', second]) {
 thumbnails.work(({ customId, data }) => `${customId}-${data.width}.webp`);
 await thumbnails.promote('photo-7');
 console.log(await thumbnails.result(second, { timeout: '30s' }));
-await thumbnails.close();
+await client.close();

@@ -1,7 +1,8 @@
-import { Queue, RejectJobError } from 'ottla/queue';
+import { connect } from 'ottla/client';
+import { RejectJobError } from 'ottla/queue';
 
-const charges = new Queue<{ cents: number }>('charges', {
-  bootstrapServers: '127.0.0.1:9093',
+const client = await connect();
+const charges = await client.queue<{ cents: number }>('charges', {
   attempts: 3,
   backoff: { delay: '100ms' },
 });
@@ -20,4 +21,4 @@ await new Promise<void>((done) => {
     { concurrency: 10, onError: (error, job) => console.log(`job ${job?.id}: ${String(error)}`) },
   );
 });
-await charges.close();
+await client.close();

@@ -1,5 +1,6 @@
-import { Queue } from 'ottla/queue';
+import { connect } from 'ottla/client';
 
-const reports = new Queue<{ kind: string }>('reports', { bootstrapServers: '127.0.0.1:9093' });
+const client = await connect();
+const reports = await client.queue<{ kind: string }>('reports');
 await reports.schedule('nightly', { cron: '30 2 * * *', timeZone: 'Europe/Berlin' }, { kind: 'sales' });
-await reports.close();
+await client.close();

@@ -1,6 +1,8 @@
-import { absent, Coordination, textOf } from 'ottla/coordination';
+import { connect } from 'ottla/client';
+import { absent, textOf } from 'ottla/coordination';
 
-const coordination = new Coordination({ bootstrapServers: '127.0.0.1:9093' });
+const client = await connect();
+const coordination = await client.coordination();
 const seen = await coordination.put('/config/greeting', 'hello');
 await coordination.compareAndSet('/config/greeting', seen, 'hello, world');
 await coordination.transaction({
@@ -8,4 +10,4 @@ await coordination.transaction({
   operations: [{ kind: 'put', path: '/config/language', value: 'en' }],
 });
 for await (const key of coordination.list('/config/')) console.log(key.path, textOf(key));
-await coordination.close();
+await client.close();

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { KeyedTopic } from 'ottla/keys';
+import { connect } from 'ottla/client';
 
-const node = 'http://127.0.0.1:9095';
-const ledger = new KeyedTopic<number>('ledger', { bootstrapServers: '127.0.0.1:9093' });
+const client = await connect();
+const ledger = await client.keyedTopic<number>('ledger');
 const account = 'ada'; // Your application takes it from the session of its user.
 const helper = readFileSync(new URL(import.meta.resolve('ottla/browser')), 'utf8');
 
@@ -15,26 +15,22 @@ const page = `<!doctype html><h1>0</h1><button>deposit</button> <button>withdraw
   const show = (tag, text) => (document.querySelector(tag).textContent = text);
   for (const button of document.querySelectorAll('button'))
     button.onclick = async () => show('output', await post(button.textContent).catch(String));
-  const events = followKey({ urls: ['${node}'], topic: 'ledger', key: '${account}', token: () => post('token') });
+  const urls = ${JSON.stringify(client.httpUrls())};
+  const events = followKey({ urls, topic: 'ledger', key: '${account}', token: () => post('token') });
   let balance = 0;
   for await (const event of events) show('h1', (balance += JSON.parse(event.value)));
 </script>`;
 
 async function book(amount: number): Promise<string> {
-  let balance = 0;
-  let expected: number | null = null;
-  for await (const event of ledger.history(account)) [balance, expected] = [balance + event.value, event.position];
-  if (balance + amount < 0) return 'refused';
-  await ledger.append(account, [{ value: amount }], { expected });
-  return 'booked';
+  const appended = await ledger.update(account, (history) => {
+    const balance = history.reduce((sum, event) => sum + event.value, 0);
+    return balance + amount < 0 ? [] : [{ value: amount }];
+  });
+  return appended === undefined ? 'refused' : 'booked';
 }
 
 async function token(): Promise<string> {
-  const post = { method: 'POST', headers: { 'content-type': 'application/json' } };
-  const body = JSON.stringify({ key: account, expiresIn: '10m' });
-  const response = await fetch(`${node}/api/v1/topics/ledger/key/tokens`, { ...post, body });
-  if (!response.ok) throw new Error(await response.text());
-  return ((await response.json()) as { token: string }).token;
+  return (await client.keyToken('ledger', { key: account, expiresIn: '10m' })).token;
 }
 
 const actions = new Map(Object.entries({ '/token': token, '/deposit': () => book(100), '/withdraw': () => book(-70) }));

@@ -1,6 +1,8 @@
-import { Coordination, holds } from 'ottla/coordination';
+import { connect } from 'ottla/client';
+import { holds } from 'ottla/coordination';
 
-const coordination = new Coordination({ bootstrapServers: '127.0.0.1:9093' });
+const client = await connect();
+const coordination = await client.coordination();
 const session = await coordination.openSession({ timeoutMs: 10_000 });
 await coordination.put('/workers/anna', '10.0.0.1:80', { session });
 
@@ -11,4 +13,4 @@ const { held } = await coordination.transaction({
 });
 console.log(`written under the lock: ${held}`);
 await lock.release();
-await coordination.close();
+await client.close();

@@ -1,5 +1,6 @@
 import { Injectable, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
+import { connect } from 'ottla/client';
 import { InjectQueue, Processor, QueueModule, WorkerHost } from 'ottla/nestjs';
 import type { Job, Queue } from 'ottla/queue';
 
@@ -26,7 +27,7 @@ class WelcomeProcessor extends WorkerHost {
 
 @Module({
   imports: [
-    QueueModule.forRoot({ bootstrapServers: '127.0.0.1:9093' }),
+    QueueModule.forRootAsync({ useFactory: async () => ({ client: await connect() }) }),
     QueueModule.registerQueue({ name: 'welcomes', attempts: 3, keepResults: '1h' }),
   ],
   providers: [SignUpService, WelcomeProcessor],

@@ -1,13 +1,12 @@
-import { startNode } from 'ottla';
-import { Producer } from 'ottla/producer';
+import { startCluster } from 'ottla';
 import { expect, test } from 'vitest';
 
 test('an order is stored', async () => {
-  await using node = await startNode({ memory: true });
-  const producer = new Producer({ bootstrapServers: node.grpcBootstrap });
+  await using cluster = await startCluster({ brokers: 1 });
+  const client = await cluster.connect();
+  const producer = await client.producer();
 
   const { offset } = await producer.send({ topic: 'orders', key: 'alice', value: '2 apples' });
 
   expect(offset).toBe(0);
-  await producer.close();
 });

@@ -1,7 +1,7 @@
-import { Consumer, serdes } from 'ottla/consumer';
+import { connect, serdes } from 'ottla/client';
 
-const consumer = new Consumer({
-  bootstrapServers: '127.0.0.1:9093',
+const client = await connect();
+const consumer = await client.consumer({
   groupId: 'archive',
   autoOffsetReset: 'earliest',
   enableAutoCommit: false,
@@ -11,4 +11,4 @@ consumer.subscribe(['parcels']);
 const records = await consumer.poll(30_000);
 console.log(records.map(({ value }) => value));
 await consumer.commit();
-await consumer.close();
+await client.close();

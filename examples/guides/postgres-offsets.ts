@@ -1,17 +1,17 @@
-import { Consumer, serdes } from 'ottla/consumer';
+import { connect, serdes } from 'ottla/client';
 import pg from 'pg';
 
 // Reads PGHOST, PGUSER and so on. The timeout releases the locks of a frozen instance.
 const db = new pg.Client({ idle_in_transaction_session_timeout: 30_000 });
 await db.connect();
-const consumer = new Consumer({
-  bootstrapServers: '127.0.0.1:9093',
+const client = await connect();
+const consumer = await client.consumer({
   groupId: 'ledger',
   autoOffsetReset: 'earliest',
   isolationLevel: 'read_committed',
   valueDeserializer: serdes.string,
 });
-process.once('SIGTERM', () => void consumer.close());
+process.once('SIGTERM', () => void client.close());
 
 async function nextOffset(partition: number, lock = ''): Promise<number> {
   const { rows } = await db.query<{ next: string }>(`select next from offsets where part = $1 ${lock}`, [partition]);

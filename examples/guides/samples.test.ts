@@ -21,7 +21,7 @@ interface Sample {
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const copies = join(root, '.cache', `samples-${process.pid}`);
 /** These guides come last, because their schemas and queues would change the ids and lists that the others print. */
-const lastGuides = ['http.md', 'apply.md'];
+const lastGuides = ['http.md', 'apply.md', 'client.md'];
 const guides = [...readdirSync(join(root, 'docs/guides')).filter((name) => !lastGuides.includes(name)), ...lastGuides];
 const pages = ['README.md', ...guides.map((name) => `docs/guides/${name}`)];
 const runMsMax = 60_000;
@@ -92,6 +92,7 @@ function run(sample: Sample): Promise<{ printed: string; complaints: string; suc
     NO_COLOR: '1',
     FORCE_COLOR: '0',
     OTTLA_BOOTSTRAP_SERVER: node.grpcBootstrap,
+    OTTLA_HTTP_URL: `127.0.0.1:${node.ports.http}`,
     OTTLA_REGISTRY_URL: `127.0.0.1:${node.ports.http}`,
   };
   const child = spawn(command, args, { cwd: root, env, timeout: runMsMax, stdio: ['ignore', 'pipe', 'pipe'] });

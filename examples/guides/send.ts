@@ -1,6 +1,7 @@
-import { Producer, serdes } from 'ottla/producer';
+import { connect, serdes } from 'ottla/client';
 
-const producer = new Producer<string, unknown>({ bootstrapServers: '127.0.0.1:9093', valueSerializer: serdes.json });
+const client = await connect();
+const producer = await client.producer<string, unknown>({ valueSerializer: serdes.json });
 const { partition, offset } = await producer.send({
   topic: 'invoices',
   key: 'alice',
@@ -8,4 +9,4 @@ const { partition, offset } = await producer.send({
   headers: { source: 'shop' },
 });
 console.log(`stored at ${partition}/${offset}`);
-await producer.close();
+await client.close();

@@ -1,14 +1,13 @@
 import * as openTelemetry from '@opentelemetry/api';
 import { NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
-import { Consumer, serdes } from 'ottla/consumer';
+import { connect, serdes } from 'ottla/client';
 
 new NodeTracerProvider().register();
 
-const consumer = new Consumer({
-  bootstrapServers: '127.0.0.1:9093',
+const client = await connect({ openTelemetry });
+const consumer = await client.consumer({
   autoOffsetReset: 'earliest',
   valueDeserializer: serdes.string,
-  openTelemetry,
 });
 consumer.assign([{ topic: 'refunds', partition: 0 }]);
 for await (const record of consumer) {
@@ -17,4 +16,4 @@ for await (const record of consumer) {
   });
   break; // a real consumer goes on
 }
-await consumer.close();
+await client.close();

@@ -3,9 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import * as openTelemetry from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
-import { Admin } from 'ottla/admin';
-import { Producer } from 'ottla/producer';
-import { Queue } from 'ottla/queue';
+import { connect } from 'ottla/client';
 import { jsonTopic, Streams, Topology } from 'ottla/streams';
 
 // A real program exports its spans to a collector.
@@ -13,13 +11,13 @@ const exporter = new InMemorySpanExporter();
 new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
 const tracer = openTelemetry.trace.getTracer('shop');
 
-const client = { bootstrapServers: '127.0.0.1:9093', openTelemetry };
-const admin = new Admin(client);
+const client = await connect({ openTelemetry });
+const admin = await client.admin();
 const topics = await admin.listTopics();
 if (!topics.some(({ name }) => name === 'purchases')) await admin.createTopics([{ name: 'purchases' }]);
 
 // The web server. An instrumentation of HTTP would make this span for you.
-const producer = new Producer(client);
+const producer = await client.producer();
 const server = createServer((_request, response) => {
   void tracer.startActiveSpan('POST /purchases', async (span) => {
     await producer.send({ topic: 'purchases', key: 'ada', value: '{"total":40}' });
@@ -30,13 +28,13 @@ const server = createServer((_request, response) => {
 await once(server.listen(0, '127.0.0.1'), 'listening');
 
 // The stream adds a job for each purchase.
-const bills = new Queue<{ total: number }>('bills', client);
+const bills = await client.queue<{ total: number }>('bills');
 const topology = new Topology();
 topology
   .stream(jsonTopic<{ total: number }>('purchases'))
   .dropNulls()
   .mapAsync((purchase) => bills.add(purchase));
-const streams = new Streams(topology, { ...client, applicationId: 'billing-stream' });
+const streams = new Streams(topology, { client, applicationId: 'billing-stream' });
 await streams.start();
 
 await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/purchases`, { method: 'POST' });
@@ -49,7 +47,7 @@ await new Promise<void>((resolve) => {
   });
 });
 server.close();
-await Promise.all([admin.close(), producer.close(), streams.close(), bills.close()]);
+await client.close();
 
 function printChildren(parentId: string | undefined, indent: string): void {
   for (const span of exporter.getFinishedSpans().filter((one) => one.parentSpanContext?.spanId === parentId)) {

@@ -1,5 +1,5 @@
 /** Counts the words of the topic `lines`, and writes each new count to `word-counts`. Start it again to share the work. */
-import { Admin } from 'ottla/admin';
+import { connect } from 'ottla/client';
 import { Streams, Topology } from 'ottla/streams';
 
 const topology = new Topology();
@@ -12,14 +12,13 @@ topology
   .mapValues(String)
   .to('word-counts');
 
-const bootstrapServers = process.env['OTTLA_BOOTSTRAP_SERVER'] ?? '127.0.0.1:9093';
-const admin = new Admin({ bootstrapServers });
+const client = await connect();
+const admin = await client.admin();
 for (const name of ['lines', 'word-counts'])
   await admin.createTopics([{ name }]).catch((error: unknown) => {
     if ((error as { kafkaError?: string }).kafkaError !== 'TOPIC_ALREADY_EXISTS') throw error;
   });
-await admin.close();
 
-const streams = new Streams(topology, { applicationId: 'word-count', bootstrapServers });
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void streams.close());
+const streams = new Streams(topology, { applicationId: 'word-count', client });
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void client.close());
 await streams.run();

@@ -11,16 +11,17 @@ import type { Member } from '../cluster/real-cluster.ts';
 import { launchBrowser, until } from '../console/browser.ts';
 import { childrenOf } from '../lib/process-stat.ts';
 import { root, sleep, waitUntil } from '../lib/processes.ts';
+import { withConnectOptions } from '../lib/sample-options.ts';
 import { readersOn, type Stage, tokenFrom, topic, urlOf, waitMs } from './stage.ts';
 
 /** The sample of docs/guides/live-pages.md, with other ports. */
 export async function guideWorks({ cluster, sitePort }: Stage): Promise<void> {
   const sample = readFileSync(join(root, 'examples/guides/live-account.ts'), 'utf8');
   assert.ok(sample.split('\n').length < 60, 'the sample has 60 lines or more');
-  const code = sample
-    .replaceAll('3000', `${sitePort}`)
-    .replace('http://127.0.0.1:9095', urlOf(cluster.members[0]!))
-    .replace('127.0.0.1:9093', cluster.bootstrap());
+  const code = withConnectOptions(sample.replaceAll('3000', `${sitePort}`), {
+    bootstrapServers: cluster.bootstrap(),
+    httpUrl: urlOf(cluster.members[0]!),
+  });
   const copy = join(root, '.cache', `live-account-${process.pid}.mjs`);
   mkdirSync(join(root, '.cache'), { recursive: true });
   writeFileSync(copy, transformSync(code, { loader: 'ts' }).code);

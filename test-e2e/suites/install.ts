@@ -1,5 +1,5 @@
 /** The package `ottla` in an empty directory, from a git URL and from a tarball: types, embedding, SDKs, the command, and users' tools. */
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -18,7 +18,7 @@ const resolutions = {
   bundler: ['--module', 'esnext', '--moduleResolution', 'bundler'],
 };
 
-const sdks = ['producer', 'consumer', 'admin', 'coordination', 'schemas', 'queue', 'keys', 'streams'];
+const sdks = ['client', 'producer', 'consumer', 'admin', 'coordination', 'schemas', 'queue', 'keys', 'streams'];
 
 const expected = { value: 'hello', greeting: 'hello', nodes: 3, hasConsole: true };
 
@@ -49,7 +49,7 @@ async function tryInstallation(project: string, source: string): Promise<string[
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), JSON.stringify({ name: 'user', private: true, type: 'module' }));
   copyFileSync(`${root}test-e2e/install/job.ts`, join(project, 'job.ts'));
-  await run(project, ['npm', 'install', '--no-audit', '--no-fund', source, '@types/node@20']);
+  await run(project, ['npm', 'install', '--no-audit', '--no-fund', source, '@types/node@20', 'tsx@4']);
   // prom-client brings the API of OpenTelemetry. Our types and the SDKs must not need it.
   const telemetry = join(project, 'node_modules/@opentelemetry');
   renameSync(telemetry, join(project, 'opentelemetry'));
@@ -68,6 +68,9 @@ async function tryInstallation(project: string, source: string): Promise<string[
   if (!String(topics).includes('greetings')) problems.push(`the command listed ${String(topics)}`);
   if (!existsSync(join(project, 'node_modules/ottla/deploy/migration/compare.sh')))
     problems.push('compare.sh of the guide for moving from Kafka is missing');
+  cpSync(`${root}examples/shop`, join(project, 'shop'), { recursive: true });
+  await run(project, [process.execPath, '--import', 'tsx', 'shop/test.ts']);
+  console.log('  the shop passes its test');
   problems.push(...(await tryDemo(project)), ...(await tryPackageIndex(project, 'sendfile')));
   rmSync(join(project, 'node_modules/koffi'), { recursive: true });
   return [...problems, ...(await tryPackageIndex(project, 'copy'))];

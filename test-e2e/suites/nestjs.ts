@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { Queue } from '@ottla/queue';
 import { run } from '../install/tools.ts';
 import { root, runToEnd } from '../lib/processes.ts';
+import { withConnectOptions } from '../lib/sample-options.ts';
 import { isChosen } from '../lib/settings.ts';
 
 /** NestJS 12 consists of ES modules, which Jest on Node 20 cannot require. */
@@ -91,7 +92,7 @@ function writeProject(project: string, bootstrapServers: string): void {
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), JSON.stringify({ name: 'user', private: true }));
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
-  writeFileSync(join(project, 'sample.ts'), sample.replace('127.0.0.1:9093', bootstrapServers));
+  writeFileSync(join(project, 'sample.ts'), withConnectOptions(sample, { bootstrapServers }));
   writeFileSync(join(project, 'module.test.js'), jestTest);
   copyFileSync(`${root}test-e2e/install/nest-app.ts`, join(project, 'main.ts'));
 }

@@ -11,6 +11,7 @@ import { transformSync } from 'esbuild';
 import { endWithUs, gatherOutput } from '../lib/node-process.ts';
 import { findPostgres, Postgres } from '../lib/postgres.ts';
 import { root, sleep, waitUntil } from '../lib/processes.ts';
+import { withConnectOptions } from '../lib/sample-options.ts';
 
 const topic = 'payments';
 const partitions = [0, 1, 2];
@@ -118,7 +119,10 @@ class Ledger {
 
   start(group: string): ChildProcess {
     const sample = readFileSync(`${root}examples/guides/postgres-offsets.ts`, 'utf8');
-    const here = sample.replace('127.0.0.1:9093', this.#grpc).replace("groupId: 'ledger'", `groupId: '${group}'`);
+    const here = withConnectOptions(sample, { bootstrapServers: this.#grpc }).replace(
+      "groupId: 'ledger'",
+      `groupId: '${group}'`,
+    );
     const file = `${root}.cache/compiled/postgres-offsets-${group}.mjs`;
     mkdirSync(`${root}.cache/compiled`, { recursive: true });
     writeFileSync(file, transformSync(here, { loader: 'ts', target: 'node20' }).code);

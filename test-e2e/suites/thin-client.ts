@@ -16,11 +16,12 @@ import { build } from 'esbuild';
 import { run } from '../install/tools.ts';
 import { startNodeProcess } from '../lib/node-process.ts';
 import { root } from '../lib/processes.ts';
+import { withConnectOptions } from '../lib/sample-options.ts';
 
 const installedBytesMax = 30_000_000;
 const serverPackages = ['ottla', 'level', 'classic-level', 'lmdb', 'pg', 'koffi', 'hono', 'pino', 'prom-client'];
 /** The entry for NestJS needs its peers. */
-const entries = ['producer', 'consumer', 'queue', 'admin', 'coordination', 'keys', 'browser', 'schemas'];
+const entries = ['client', 'producer', 'consumer', 'queue', 'admin', 'coordination', 'keys', 'browser', 'schemas'];
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
 const compiler = [process.execPath, `${root}node_modules/typescript-native/bin/tsc`];
@@ -127,8 +128,14 @@ async function runBesideWholePackage(project: string): Promise<void> {
 /** Copies a program of the repository, and makes it import the thin clients. Returns the path of the copy. */
 function copyProgram(path: string, project: string, address = '127.0.0.1:9093'): string {
   const copy = join(project, basename(path));
-  const text = readFileSync(root + path, 'utf8');
-  writeFileSync(copy, text.replaceAll("'ottla/", "'ottla-client/").replaceAll('127.0.0.1:9093', address));
+  const thin = readFileSync(root + path, 'utf8')
+    .replace(
+      'const client = await cluster.connect()',
+      "await using client = await (await import('ottla/client')).connect(cluster.clientOptions)",
+    )
+    .replaceAll("'ottla/client'", "'ottla-client'")
+    .replaceAll("'ottla/", "'ottla-client/");
+  writeFileSync(copy, withConnectOptions(thin, { bootstrapServers: address }));
   return copy;
 }
 

@@ -1,6 +1,9 @@
 /** `connect`: makes a client from options, the variables of the process and a profile. */
 import {
-  addressText, bootstrapServersOf, ConnectionFailedError, flagOption,
+  addressText,
+  bootstrapServersOf,
+  ConnectionFailedError,
+  flagOption,
   objectArgument,
   type Profile,
   platformOf,
@@ -45,7 +48,10 @@ export async function connect(options: ConnectOptions = {}): Promise<Client> {
     await client.close(0);
     if (!(error instanceof ConnectionFailedError)) throw error;
     const servers = bootstrapServersOf(all).map(addressText).join(', ');
-    throw new ConnectionFailedError(`cannot connect to ${servers} (bootstrapServers, OTTLA_BOOTSTRAP_SERVER): ${error.message}`, { cause: error });
+    throw new ConnectionFailedError(
+      `cannot connect to ${servers} (bootstrapServers, OTTLA_BOOTSTRAP_SERVER): ${error.message}`,
+      { cause: error },
+    );
   }
 }
 

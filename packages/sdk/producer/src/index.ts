@@ -4,20 +4,22 @@ export {
   BufferFullError,
   type ClientErrorCode,
   ClosedError,
+  CommitUnknownError,
   ConnectionFailedError,
   type Duration,
   type FailureOutcome,
   InvalidOptionError,
   InvalidStateError,
   OttlaClientError,
+  ProducerFencedError,
   RequestFailedError,
   SerializationError,
   type Serializer,
   type SerializerContext,
   serdes,
   TimedOutError,
+  TransactionFailedError,
   type UnreachablePartition,
-CommitUnknownError, ProducerFencedError, TransactionFailedError
 } from '@ottla/client-core';
 export * from './options.ts';
 export * from './partitioner.ts';

@@ -16,6 +16,7 @@ import {
   type KnownOptions,
   OttlaClientError,
   objectArgument,
+  ProducerFencedError,
   platformOf,
   TimedOutError,
   textArgument,
@@ -23,7 +24,6 @@ import {
   wait,
   warnOfUnknownOptions,
   within,
-ProducerFencedError
 } from '@ottla/client-core';
 import { closeTimeoutMsDefault, pooledTransactionsMax } from './limits.ts';
 import { producerOptionNames } from './option-names.ts';

@@ -3,8 +3,8 @@ import {
   type ChosenOffset,
   type TransactionalPositions,
   type TransactionalReader,
+  TransactionFailedError,
   transactionalReaderOf,
-TransactionFailedError
 } from '@ottla/client-core';
 import type { CommitOffsetsRequest } from '@ottla/rpc';
 

@@ -4,13 +4,15 @@ import {
   asClientError,
   type ChosenOffset,
   ClosedError,
+  CommitUnknownError,
   type Connection,
   InvalidStateError,
   type MetadataView,
   type OttlaClientError,
+  ProducerFencedError,
   placesArgument,
+  TransactionFailedError,
   withTransactionalWriter,
-CommitUnknownError, ProducerFencedError, TransactionFailedError
 } from '@ottla/client-core';
 import type { TransactRequest } from '@ottla/rpc';
 import type { Accumulator } from '../batching/accumulator.ts';
