@@ -1,6 +1,8 @@
 /** One attempt of a task, from its start to its stop or failure: what sources and sinks have in common. */
+
 import { setMaxListeners } from 'node:events';
-import { backoffMs, isError, messageOf, ThrottledLog } from '@ottla/base';
+import { backoffMs, chanceOf, isError, messageOf, ThrottledLog } from '@ottla/base';
+import { defaultClientPlatform } from '@ottla/client-core';
 import { createPluginContext, isRetriable, type TaskContext } from '@ottla/connect';
 import type { Pipeline } from '../config/pipeline.ts';
 import { backoffMsMin, taskStopMsMax, topicCheckMs, traceCharsMax } from '../limits.ts';
@@ -140,7 +142,8 @@ export class TaskRun {
 }
 
 export function retryPauseMs(failures: number, delayMsMax: number): number {
-  return Math.ceil(backoffMs({ firstMs: backoffMsMin, maxMs: delayMsMax }, failures + 1, Math.random()));
+  const chance = chanceOf(defaultClientPlatform().randomness);
+  return Math.ceil(backoffMs({ firstMs: backoffMsMin, maxMs: delayMsMax }, failures + 1, chance));
 }
 
 /** Resolves with undefined when the signal aborts. A later rejection of `work` is ignored. */
