@@ -75,7 +75,12 @@ const simulations = [
 ];
 
 /** The samples of the documents, each of which starts as a process. `npm run verify` runs them with the other checks of documents. */
-const samples = ['examples/guides/samples.test.ts', 'examples/streams/streams.test.ts', 'examples/run.test.ts'];
+const samples = [
+  'examples/guides/samples.test.ts',
+  'examples/streams/streams.test.ts',
+  'examples/run.test.ts',
+  'scripts/sdk-examples.test.mjs',
+];
 
 /** Files that take several seconds each, for their amounts of data, failovers or processes. `npm run verify` runs them. */
 const slow = [
@@ -87,6 +92,7 @@ const slow = [
   'packages/metadata/raft-node/test/bootstrap/bootstrap.test.ts',
   'packages/broker/broker/test/listeners/{pauses,kafka/share-groups}.test.ts',
   'packages/broker/queue-core/test/queue.test.ts',
+  'packages/sdk/client/test/contract.test.ts',
   'packages/sdk/queue/test/queue.test.ts',
   'packages/sdk/client/test/{bundles,client,connect,sockets}.test.ts',
   'packages/sdk/streams/test/{changed-topics,cluster,surprises}.test.ts',

@@ -1,189 +1,128 @@
-/** The reference of the SDKs: the public members of their classes and options, with their doc comments. */
+/** The reference of the SDKs: everything that the imports of the package export, with its doc comments and examples. */
 import ts from 'typescript';
-import { filesOf, page, read, sentencesOf, table } from './markdown.ts';
+import { page, sentencesOf, table } from './markdown.ts';
+import { commentOf, type Exported, exportsOf, membersOf, sdkImports } from './sdk-exports.ts';
 
-/** The documented classes and interfaces of each import, by their package. */
-const entries = [
-  ['ottla/client', 'sdk/client', ['Client', 'ConnectOptions', 'NewClientOptions', 'KeyTokenOptions']],
-  ['All clients', 'sdk/client-core', ['ClientOptions', 'Serializer', 'Deserializer']],
-  ['ottla/producer', 'sdk/producer', ['Producer', 'ProducerOptions', 'ProducerRecord', 'Transaction']],
-  ['ottla/consumer', 'sdk/consumer', ['Consumer', 'ConsumerOptions', 'RunOptions', 'RebalanceListener']],
+/** `packages/sdk/client/test/contract.test.ts` holds each client to these rules. */
+const contract = [
   [
-    'ottla/admin',
-    'sdk/admin',
-    [
-      'Admin',
-      'NewTopic',
-      'ReplicaMoves',
-      'TransactionAdmin',
-      'UserAdmin',
-      'NodeAdmin',
-      'HistoryQuestion',
-      'QueueAdmin',
-      'JobAdmin',
-      'JobStatus',
-      'BalancerAdmin',
-      'MirrorAdmin',
-      'MirrorOptions',
-      'PromoteMirrorOptions',
-      'ScheduleAdmin',
-      'NewSchedule',
-    ],
+    'failures',
+    'A call fails with an `OttlaClientError`. Its `code` is for programs. Its `outcome` is `definitelyFailed`, or `unknown` if the call may have taken effect. An error of your own handler or transaction reaches you unchanged.',
   ],
   [
-    'ottla/queue',
-    'sdk/queue',
-    [
-      'Queue',
-      'QueueOptions',
-      'Backoff',
-      'RateLimit',
-      'JobOptions',
-      'AddOptions',
-      'WorkOptions',
-      'Job',
-      'Worker',
-      'ScheduleTimes',
-    ],
+    'background work',
+    'A failure reaches the promise of a call, `onError` or the `logger`. It does not end the process.',
+  ],
+  ['closing', 'Each client has `close(timeout)`, and works with `await using`.'],
+  [
+    'signals',
+    'A call that waits takes `{ signal }` in its last argument, and rejects with the reason of the signal. A write that has begun may still take effect. `follow`, `followKey`, `watch` and `observe` end without an error. A call that ends something, such as `close`, `release` or the `commit` of a transaction, takes no signal; nor do `sendOffsets` and `uses.consequences`.',
   ],
   [
-    'ottla/keys',
-    'sdk/keys',
-    [
-      'KeyedTopic',
-      'KeyedTopicOptions',
-      'KeyOptions',
-      'KeyReadOptions',
-      'HistoryOptions',
-      'FollowOptions',
-      'AppendOptions',
-      'NewKeyRecord',
-    ],
-  ],
-  ['ottla/browser', 'sdk/keys', ['FollowKeyOptions']],
-  ['ottla/nestjs', 'sdk/nestjs', ['QueueModule', 'QueueModuleOptions', 'RegisterQueueOptions']],
-  [
-    'ottla/coordination',
-    'sdk/coordination',
-    ['Coordination', 'Session', 'SessionOptions', 'PutOptions', 'ListOptions', 'WatchOptions', 'LockOptions'],
+    'durations',
+    "A `Duration` is a number of milliseconds, or text such as `'30s'` or `'7d'`, also if its name ends in `Ms`.",
   ],
   [
-    'ottla/schemas',
-    'sdk/schemas',
-    [
-      'TopicDefinition',
-      'Topic',
-      'SerdeOptions',
-      'OwnSchemaOptions',
-      'RegisteredSchemaOptions',
-      'SchemaRegistry',
-      'RegistryOptions',
-    ],
+    'unknown options',
+    'A warning or an `InvalidOptionError` names an unknown option. A call that cannot honour `transaction`, `expected`, `idempotencyKey`, `customId`, `validateOnly` or `dryRun` rejects, and does nothing.',
   ],
   [
-    'ottla/streams',
-    'sdk/streams',
-    [
-      'Topology',
-      'Stream',
-      'GroupedStream',
-      'WindowedStream',
-      'Table',
-      'GroupedTable',
-      'Processor',
-      'ProcessorContext',
-      'KeyValueStore',
-      'SourceOptions',
-      'TableOptions',
-      'WindowOptions',
-      'LatenessOptions',
-      'StreamJoinOptions',
-      'TableJoinOptions',
-      'GlobalJoinOptions',
-      'ForeignKeyOptions',
-      'StoreOptions',
-      'Streams',
-      'View',
-      'WindowView',
-      'WaitOptions',
-      'StreamsOptions',
-      'TestDriver',
-      'TestDriverOptions',
-    ],
+    'no node',
+    'Within two seconds, an error or the warning `client.unreachable` has the address and a hint. Calls that retry continue until their timeout, because the node may be starting.',
   ],
-  [
-    'ottla/connect',
-    'sdk/connect',
-    [
-      'PluginBase',
-      'Configurable',
-      'Setting',
-      'ConnectorBase',
-      'SourceConnector',
-      'SourceTask',
-      'SourceBatch',
-      'SourceContext',
-      'SinkConnector',
-      'SinkTask',
-      'SinkContext',
-      'OffsetScope',
-      'PluginContext',
-      'ConnectRecord',
-      'Converter',
-    ],
-  ],
-  ['ottla', 'programs/node', ['StartNodeOptions', 'Node', 'StartClusterOptions', 'Cluster']],
-] as const;
+  ['retries', 'The pause doubles from `retryBackoffMs` to `retryBackoffMaxMs`, and varies randomly by a fifth.'],
+];
 
+const sharedNames = ['ClientOptions', 'AbortOptions', 'Serializer', 'Deserializer', 'serdes'];
+
+const isError = ({ name }: Exported): boolean => name.endsWith('Error');
+const meaningOf = (node: ts.Node): string => sentencesOf(commentOf(node).text);
+
+/** Throws for a method or an option without a doc comment, because its row would have no meaning. */
 export function sdkDocument(): string {
+  const imports = sdkImports();
+  const shared = exportsOf('packages/sdk/client-core/src/index.ts').filter(({ name }) => sharedNames.includes(name));
+  const all = imports.flatMap(({ exported }) => exported);
+  const missing = new Set([...shared, ...all].filter(hasSection).flatMap(undocumentedOf));
+  if (missing.size > 0) throw new Error(`write a doc comment for the SDK reference: ${[...missing].join(', ')}`);
+  const described = new Set<ts.Statement>();
+  const isNew = ({ declaration }: Exported): boolean => described.size < described.add(declaration).size;
+  const errorRows = all
+    .filter(isError)
+    .filter(isNew)
+    .map(({ name, declaration }) => [
+      `\`${name}\``,
+      imports
+        .filter(({ exported }) => exported.some((one) => one.name === name))
+        .map(({ specifier }) => specifier.replace('ottla/', ''))
+        .join(', '),
+      meaningOf(declaration),
+    ]);
   return page(
     'SDKs for Node',
-    'Times are in milliseconds. The [guides](../README.md#guides) have samples, and the type declarations of the package have all further types.',
-    ...entries.flatMap(([title, home, names]) => [
-      `## ${title}`,
-      ...names.flatMap((name) => [`### ${name}`, table(['member', 'meaning'], rowsOf(declarationOf(home, name)))]),
-    ]),
+    'The [guides](../README.md#guides) have whole programs, and the type declarations of the package have the details of all types.',
+    '## All clients',
+    table(['subject', 'rule'], contract),
+    ...partsOf(shared.filter(isNew)),
+    '### Errors',
+    table(['class', 'exported by', 'meaning'], errorRows),
+    ...imports.flatMap(({ specifier, exported }) => [`## ${specifier}`, ...partsOf(exported.filter(isNew))]),
   );
 }
 
-type Declaration = ts.ClassDeclaration | ts.InterfaceDeclaration;
-
-function declarationOf(home: string, name: string): Declaration {
-  const exported = new RegExp(`^export (class|interface) ${name}\\b`, 'm');
-  const text = filesOf(`packages/${home}/src/*.ts`)
-    .map(read)
-    .find((one) => exported.test(one));
-  const found = ts
-    .createSourceFile(name, text ?? '', ts.ScriptTarget.Latest, true)
-    .statements.filter((statement) => ts.isClassDeclaration(statement) || ts.isInterfaceDeclaration(statement))
-    .find((declaration) => declaration.name?.text === name);
-  if (found === undefined) throw new Error(`packages/${home} exports no ${name}; correct scripts/documents/sdk.ts`);
-  return found;
+/** Functions and constants, then classes, then interfaces. */
+function partsOf(exported: readonly Exported[]): string[] {
+  const values = exported.filter(
+    ({ declaration }) => ts.isFunctionDeclaration(declaration) || ts.isVariableStatement(declaration),
+  );
+  const sections = exported.filter(hasSection).sort((left, right) => left.declaration.kind - right.declaration.kind);
+  const types = exported.filter((one) => !values.includes(one) && !sections.includes(one));
+  const rows = values.map(({ name, declaration }) => rowOf(name, declaration));
+  return [
+    ...(rows.length === 0 ? [] : [table(['export', 'meaning'], rows)]),
+    ...examplesOf(values.map(({ declaration }) => declaration)),
+    ...(types.length === 0 ? [] : [`Further types: ${types.map(({ name }) => `\`${name}\``).join(', ')}.`]),
+    ...sections.flatMap(({ name, declaration }) => {
+      const members = membersOf(declaration).filter((member) => meaningOf(member) !== '');
+      const memberRows = members.map((member) => rowOf(member.name?.getText() ?? '', member));
+      const body = members.length === 0 ? meaningOf(declaration) : table(['member', 'meaning'], memberRows);
+      return [`### ${name}`, body, ...examplesOf([declaration, ...members])];
+    }),
+  ];
 }
 
-/** Throws for a member without a doc comment, because its row would have no meaning. */
-function rowsOf({ name, members }: Declaration): string[][] {
-  return [...members].flatMap((member, index) => {
-    if (member.name === undefined || !ts.isIdentifier(member.name)) return [];
-    const comment = ts.getJSDocCommentsAndTags(member).at(-1)?.getText() ?? '';
-    // Overloads have the row of the first one.
-    if (members[index - 1]?.name?.getText() === member.name.text && comment === '') return [];
-    const meaning = sentencesOf(comment);
-    if (meaning === '')
-      throw new Error(`${name?.text}.${member.name.text} has no doc comment; write one for the SDK reference`);
-    return [[`\`${member.name.text}${signatureOf(member)}\``, meaning]];
-  });
+/** A plain result, whose fields need no comments, is only named. */
+function hasSection(one: Exported): boolean {
+  if (isError(one) || membersOf(one.declaration).length === 0) return false;
+  return ts.isClassDeclaration(one.declaration) || one.name.endsWith('Options') || undocumentedOf(one).length === 0;
 }
 
-/** The parameters of a method, or the type of a property. */
-function signatureOf(member: ts.ClassElement | ts.TypeElement): string {
-  if (ts.isMethodDeclaration(member) || ts.isMethodSignature(member)) {
-    const names = member.parameters.map(
+/** Overloads need only one comment, and the members of a derived class have those of its base. */
+function undocumentedOf({ name, declaration }: Exported): string[] {
+  if (ts.isClassDeclaration(declaration) && declaration.heritageClauses !== undefined) return [];
+  const nameOf = (member: ts.NamedDeclaration): string => `${name}.${member.name?.getText()}`;
+  const members = membersOf(declaration);
+  const documented = members.filter((member) => meaningOf(member) !== '').map(nameOf);
+  return members.map(nameOf).filter((member) => !documented.includes(member));
+}
+
+function examplesOf(nodes: readonly ts.Node[]): string[] {
+  return nodes.flatMap((node) => commentOf(node).examples).map((code) => `\`\`\`ts\n${code}\n\`\`\``);
+}
+
+function rowOf(name: string, node: ts.Node): string[] {
+  return [`\`${name}${signatureOf(node)}\``, meaningOf(node)];
+}
+
+/** The parameters of a function, or the type of a property. */
+function signatureOf(node: ts.Node): string {
+  if (ts.isMethodDeclaration(node) || ts.isMethodSignature(node) || ts.isFunctionDeclaration(node)) {
+    const names = node.parameters.map(
       ({ name, questionToken, initializer }) =>
-        `${ts.isIdentifier(name) ? name.text : 'options'}${(questionToken ?? initializer) ? '?' : ''}`,
+        `${ts.isIdentifier(name) ? name.text.replace(/^_/, '') : 'options'}${(questionToken ?? initializer) ? '?' : ''}`,
     );
     return `(${names.join(', ')})`;
   }
-  if (!ts.isPropertySignature(member)) return '';
-  return `${member.questionToken ? '?' : ''}: ${member.type?.getText().replace(/\s+/g, ' ')}`;
+  if (!ts.isPropertySignature(node)) return '';
+  return `${node.questionToken ? '?' : ''}: ${node.type?.getText().replace(/\s+/g, ' ')}`;
 }

@@ -60,8 +60,9 @@ export function sharedEndOffset(life: TopicLife, lifeId: string | undefined, par
  * their offsets may belong to other records.
  *
  * @example
+ * const saved = { lifeId: 'the life of the last run', nextOffset: 42 };
  * const [{ life }] = await admin.describeTopics(['orders']);
- * if (!isValidPosition(life, { lifeId: saved.lifeId, partition: 0, endOffset: saved.nextOffset })) await rebuild();
+ * if (!isValidPosition(life, { lifeId: saved.lifeId, partition: 0, endOffset: saved.nextOffset })) console.log('read again');
  */
 export function isValidPosition(life: TopicLife, { lifeId, partition, endOffset }: LifePosition): boolean {
   return endOffset <= sharedEndOffset(life, lifeId, partition);

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { millisecondsOf } from '@ottla/client-core';
 import { durationText } from './configs.ts';
 import type { Schedule } from './model.ts';
 
@@ -7,7 +8,7 @@ export function scheduleFields(schedule: Schedule): Record<string, string | bool
   const { cron, timeZone = 'UTC', everyMs = 0, skipIfUnfinished } = schedule;
   const headers = Object.entries(schedule.headers ?? {}).sort(([left], [right]) => (left < right ? -1 : 1));
   return {
-    ...(cron === undefined ? { every: durationText(everyMs) } : { cron }),
+    ...(cron === undefined ? { every: durationText(millisecondsOf(everyMs)) } : { cron }),
     ...(timeZone !== 'UTC' && { timeZone }),
     ...bytesField('key', schedule.key),
     ...bytesField('value', schedule.value),

@@ -1,7 +1,9 @@
 /** The ACLs part of the admin client. */
 import { nameOfValue } from '@ottla/base';
 import {
+  type AbortOptions,
   errorOfItem,
+  guardCalls,
   InvalidOptionError,
   listArgument,
   objectArgument,
@@ -32,7 +34,7 @@ export class AclAdmin {
   }
 
   /** Creates ACLs; existing ones are no error. Rejects if one of them is refused; the others may exist then. */
-  async create(acls: readonly NewAcl[]): Promise<void> {
+  async create(acls: readonly NewAcl[], _options?: AbortOptions): Promise<void> {
     const all = listArgument('acls', acls).map((acl) => withDefaults(wireAcl(acl)));
     const about = 'create ACLs';
     for (let at = 0; at < all.length; at += aclsPerCallMax) {
@@ -45,7 +47,7 @@ export class AclAdmin {
   }
 
   /** Deletes the ACLs that match at least one filter, and returns them. The filter `{}` deletes all ACLs. */
-  async delete(filters: readonly AclFilter[]): Promise<readonly Acl[]> {
+  async delete(filters: readonly AclFilter[], _options?: AbortOptions): Promise<readonly Acl[]> {
     const all = listArgument('filters', filters).map(wireAcl);
     const about = 'delete ACLs';
     const deleted: Acl[] = [];
@@ -63,7 +65,7 @@ export class AclAdmin {
   }
 
   /** The ACLs that match the filter, grouped by resource. */
-  async list(filter: AclFilter = {}): Promise<readonly Acl[]> {
+  async list(filter: AclFilter = {}, _options?: AbortOptions): Promise<readonly Acl[]> {
     const found: Acl[] = [];
     const request = { filter: wireAcl(filter), page: '' };
     do {
@@ -75,11 +77,18 @@ export class AclAdmin {
   }
 
   /** Whether a node allows a user an operation, and which rule decides that. */
-  async check(question: AccessQuestion): Promise<AccessDecision> {
+  async check(question: AccessQuestion, _options?: AbortOptions): Promise<AccessDecision> {
     const { allowed, reason, acl } = await this.#call(aclsService.checkAccess, wireAcl(question), 'check a right');
     return { allowed, reason: known(AccessReason, reason), acl: acl && aclOf(acl) };
   }
 }
+
+guardCalls(AclAdmin, {
+  create: { at: 1 },
+  delete: { at: 1 },
+  list: { at: 1 },
+  check: { at: 1 },
+});
 
 /** Each generated enum has these members. */
 const noValues = ['unspecified', 'unrecognized'] as const;

@@ -3,49 +3,36 @@
  * node can answer. Methods about partitions also send one to each leader. If something in a request is refused, the
  * method throws a typed error that says what, why, and what to do.
  */
+
 import {
   type AbortOptions,
   abortable,
   addressText,
+  CallGuard,
   type ClientOptions,
   ClosedError,
   Connection,
   clientOptionNames,
-  LeaderCalls,
-  MetadataView,
+  closeTimeoutOf,
+  type Duration,
+  guardCalls,
   parseAddress,
   platformOf,
   resolveClientOptions,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Coordination } from '@ottla/coordination';
-import { adminService, quorumService, replicasService } from '@ottla/rpc';
-import { AclAdmin } from './acl-admin.ts';
-import { BalancerAdmin } from './balancer-admin.ts';
-import { callOfBroker, describeCluster } from './call.ts';
-import { ConfigAdmin } from './config-admin.ts';
+import { type AdminParts, adminParts } from './admin-parts.ts';
+import { describeCluster } from './call.ts';
+import { adminCalls } from './call-rules.ts';
 import { diagnose } from './doctor/diagnose.ts';
 import type { Finding } from './doctor/finding.ts';
 import { examineNodes } from './examine-nodes.ts';
-import { GroupAdmin } from './group-admin.ts';
 import type { GroupDescription, GroupListings, NewGroupOffset } from './group-types.ts';
 import { leadersTimeoutMsDefault } from './limits.ts';
 import { whyUnreachable } from './main.ts';
-import { MirrorAdmin } from './mirrors/mirror-admin.ts';
-import { ReplicaMoves } from './moves/replica-moves.ts';
-import { NodeAdmin } from './node-admin.ts';
-import { OffsetAdmin } from './offset-admin.ts';
 import { type OffsetReset, type OffsetResetPlan, planOffsetReset } from './offset-reset.ts';
-import { PartitionSizes } from './partition-sizes.ts';
-import { QueueAdmin } from './queue-admin.ts';
-import { QuorumAdmin } from './quorum-admin.ts';
-import { QuotaAdmin } from './quota-admin.ts';
-import { ReplicaAdmin } from './replica-admin.ts';
-import { ScheduleAdmin } from './schedule-admin.ts';
 import { snapshotParts } from './snapshot-admin.ts';
-import { StorageAdmin } from './storage-admin.ts';
-import { TopicAdmin } from './topic-admin.ts';
-import { TransactionAdmin } from './transaction-admin.ts';
 import type {
   AlterOptions,
   ClusterDescription,
@@ -75,49 +62,41 @@ import type {
   TopicListing,
   TopicPartition,
 } from './types.ts';
-import { UserAdmin } from './user-admin.ts';
-import { UseAdmin } from './uses/use-admin.ts';
 
 /**
  * A client for administration.
  *
- * ```ts
+ * @example
  * const admin = new Admin({ bootstrapServers: '127.0.0.1:9093' });
  * await admin.createTopics([{ name: 'orders', partitions: 3 }]);
  * await admin.close();
- * ```
  */
 export class Admin {
   /** Moves of replicas with throttle and progress: rebalance, decommission, replacement, replication factor. */
-  readonly moves: ReplicaMoves;
+  readonly moves: AdminParts['moves'];
   /** The automatic moves of replicas: status, pause and mode. */
-  readonly balancer: BalancerAdmin;
+  readonly balancer: AdminParts['balancer'];
   /** Lists, describes and aborts transactions. */
-  readonly transactions: TransactionAdmin;
+  readonly transactions: AdminParts['transactions'];
   /** Creates, lists and deletes users, and changes their passwords. */
-  readonly users: UserAdmin;
+  readonly users: AdminParts['users'];
   /** Lists, creates and deletes ACLs, and explains decisions. */
-  readonly acls: AclAdmin;
+  readonly acls: AdminParts['acls'];
   /** The history of throughput and lag, and the examination of one node. */
-  readonly nodes: NodeAdmin;
+  readonly nodes: AdminParts['nodes'];
   /** Lists, pauses and redrives queues. */
-  readonly queues: QueueAdmin;
+  readonly queues: AdminParts['queues'];
   /** Sets, lists and deletes schedules. */
-  readonly schedules: ScheduleAdmin;
+  readonly schedules: AdminParts['schedules'];
   /** Tiered storage and the backup. */
-  readonly storage: StorageAdmin;
+  readonly storage: AdminParts['storage'];
   /** Links that copy topics from Kafka or another Ottla. */
-  readonly mirrors: MirrorAdmin;
+  readonly mirrors: AdminParts['mirrors'];
   /** What depends on a topic, and what an operation would do to it. */
-  readonly uses: UseAdmin;
+  readonly uses: AdminParts['uses'];
   readonly #connection: Connection;
-  readonly #topics: TopicAdmin;
-  readonly #configs: ConfigAdmin;
-  readonly #offsets: OffsetAdmin;
-  readonly #quotas: QuotaAdmin;
-  readonly #quorum: QuorumAdmin;
-  readonly #groups: GroupAdmin;
-  readonly #replicas: ReplicaAdmin;
+  readonly #parts: AdminParts;
+  readonly #guard: CallGuard;
   readonly #coordinationFor: (purpose: string) => Coordination;
   #coordination: Coordination | undefined;
 
@@ -127,39 +106,22 @@ export class Admin {
     this.#connection.closeWithClient('control', this);
     const known = { ...clientOptionNames, event: 'admin.option.unknown', of: 'new Admin' };
     warnOfUnknownOptions(this.#connection.platform.logger, options, known);
-    const call = this.#connection.callAny.bind(this.#connection);
-    const { metadataMaxAgeMs } = this.#connection.settings;
-    const metadata = new MetadataView(this.#connection, { allowAutoCreate: false, maxAgeMs: metadataMaxAgeMs });
-    const leaders = new LeaderCalls(this.#connection, metadata);
-    this.#topics = new TopicAdmin(call, adminService, new PartitionSizes(this.#connection, leaders));
-    this.#configs = new ConfigAdmin(
-      call,
-      async (id) => callOfBroker(this.#connection, await this.describeCluster(), id),
-      adminService,
+    this.#parts = adminParts(this.#connection, () => this.#coordinationFor('move replicas'));
+    this.balancer = this.#parts.balancer;
+    this.acls = this.#parts.acls;
+    this.nodes = this.#parts.nodes;
+    this.queues = this.#parts.queues;
+    this.schedules = this.#parts.schedules;
+    this.storage = this.#parts.storage;
+    this.mirrors = this.#parts.mirrors;
+    this.uses = this.#parts.uses;
+    this.users = this.#parts.users;
+    this.transactions = this.#parts.transactions;
+    this.moves = this.#parts.moves;
+    this.#guard = new CallGuard(this.#connection.platform, known.event).adopt(
+      this,
+      ...(Object.values(this.#parts) as object[]),
     );
-    this.balancer = new BalancerAdmin(call, this.#configs);
-    this.acls = new AclAdmin(call);
-    this.nodes = new NodeAdmin(this.#connection);
-    this.queues = new QueueAdmin(call, this.#configs, { connection: this.#connection, metadata, leaders });
-    this.schedules = new ScheduleAdmin(call);
-    this.storage = new StorageAdmin(call, this.#connection.platform.timers);
-    this.mirrors = new MirrorAdmin(this.#connection);
-    this.uses = new UseAdmin(call, this.#configs);
-    this.#quotas = new QuotaAdmin(call, adminService);
-    this.users = new UserAdmin(call);
-    this.#quorum = new QuorumAdmin(call, quorumService);
-    this.#replicas = new ReplicaAdmin(call, replicasService);
-    this.#offsets = new OffsetAdmin(this.#connection, leaders);
-    this.#groups = new GroupAdmin(this.#connection, metadata, leaders);
-    this.transactions = new TransactionAdmin(this.#connection, metadata, leaders);
-    this.moves = new ReplicaMoves({
-      platform: this.#connection.platform,
-      topics: this.#topics,
-      configs: this.#configs,
-      quorum: this.#quorum,
-      replicas: this.#replicas,
-      coordination: () => this.#coordinationFor('move replicas'),
-    });
     this.#coordinationFor = (purpose) => {
       if (this.#connection.isClosed) throw new ClosedError(`${purpose}: the client is closed`);
       return (this.#coordination ??= new Coordination(options));
@@ -167,18 +129,21 @@ export class Admin {
   }
 
   /** Creates topics. Resolves when they accept writes. With `validateOnly` nothing is created. */
-  createTopics(topics: readonly NewTopic[], options: AlterOptions = {}): Promise<readonly CreatedTopic[]> {
-    return this.#topics.create(topics, options.validateOnly ?? false);
+  createTopics(
+    topics: readonly NewTopic[],
+    options: AlterOptions & AbortOptions = {},
+  ): Promise<readonly CreatedTopic[]> {
+    return this.#parts.topics.create(topics, options.validateOnly ?? false);
   }
 
   /** Deletes topics with all their records. */
-  deleteTopics(names: readonly string[]): Promise<void> {
-    return this.#topics.delete(names);
+  deleteTopics(names: readonly string[], _options?: AbortOptions): Promise<void> {
+    return this.#parts.topics.delete(names);
   }
 
   /** All topics that the caller may see, by name. */
-  listTopics(options: { readonly includeInternal?: boolean } = {}): Promise<readonly TopicListing[]> {
-    return this.#topics.list(options.includeInternal ?? false);
+  listTopics(options: { readonly includeInternal?: boolean } & AbortOptions = {}): Promise<readonly TopicListing[]> {
+    return this.#parts.topics.list(options.includeInternal ?? false);
   }
 
   /**
@@ -188,38 +153,54 @@ export class Admin {
    */
   describeTopics(
     names: readonly string[],
-    options: { readonly sizes?: boolean } = {},
+    options: { readonly sizes?: boolean } & AbortOptions = {},
   ): Promise<readonly TopicDescription[]> {
-    return this.#topics.describe(names, options.sizes ?? true);
+    return this.#parts.topics.describe(names, options.sizes ?? true);
   }
 
   /** Adds partitions to a topic. `totalCount` is the number afterwards. */
-  createPartitions(topic: string, totalCount: number, options: AlterOptions = {}): Promise<void> {
-    return this.#topics.grow(topic, totalCount, options.validateOnly ?? false);
+  createPartitions(topic: string, totalCount: number, options: AlterOptions & AbortOptions = {}): Promise<void> {
+    return this.#parts.topics.grow(topic, totalCount, options.validateOnly ?? false);
   }
 
   /** The effective configs of a resource: all, or those with the given names. */
-  describeConfigs(resource: ConfigResource, names: readonly string[] = []): Promise<readonly ConfigDescription[]> {
-    return this.#configs.describe(resource, names);
+  describeConfigs(
+    resource: ConfigResource,
+    names: readonly string[] = [],
+    _options?: AbortOptions,
+  ): Promise<readonly ConfigDescription[]> {
+    return this.#parts.configs.describe(resource, names);
   }
 
   /** Changes single configs and keeps the others. Either all changes are made or none. */
-  alterConfigs(resource: ConfigResource, changes: readonly ConfigChange[], options: AlterOptions = {}): Promise<void> {
-    return this.#configs.alter(resource, changes, options.validateOnly ?? false);
+  alterConfigs(
+    resource: ConfigResource,
+    changes: readonly ConfigChange[],
+    options: AlterOptions & AbortOptions = {},
+  ): Promise<void> {
+    return this.#parts.configs.alter(resource, changes, options.validateOnly ?? false);
   }
 
   /** All quotas of users and client ids. */
-  listQuotas(): Promise<readonly Quota[]> {
-    return this.#quotas.list();
+  listQuotas(_options?: AbortOptions): Promise<readonly Quota[]> {
+    return this.#parts.quotas.list();
   }
 
   /** Sets and removes limits of an entity, and keeps the others. Either all changes are made or none. */
-  alterQuota(entity: QuotaEntity, changes: readonly QuotaChange[], options: AlterOptions = {}): Promise<void> {
-    return this.#quotas.alter(entity, changes, options.validateOnly ?? false);
+  alterQuota(
+    entity: QuotaEntity,
+    changes: readonly QuotaChange[],
+    options: AlterOptions & AbortOptions = {},
+  ): Promise<void> {
+    return this.#parts.quotas.alter(entity, changes, options.validateOnly ?? false);
   }
 
   /** Looks up offsets by position or timestamp at the partitions' leaders. Rejects if one lookup fails. */
-  async listOffsets(partitions: readonly TopicPartition[], at: OffsetQuestion): Promise<readonly OffsetAnswer[]> {
+  async listOffsets(
+    partitions: readonly TopicPartition[],
+    at: OffsetQuestion,
+    _options?: AbortOptions,
+  ): Promise<readonly OffsetAnswer[]> {
     return Promise.all(this.listOffsetsEach(partitions, at));
   }
 
@@ -227,13 +208,14 @@ export class Admin {
   listOffsetsEach(
     partitions: readonly TopicPartition[],
     at: OffsetQuestion,
-    timeoutMs: number = leadersTimeoutMsDefault,
+    timeoutMs: Duration = leadersTimeoutMsDefault,
+    _options?: AbortOptions,
   ): Promise<OffsetAnswer>[] {
-    return this.#offsets.list(partitions, at, timeoutMs);
+    return this.#parts.offsets.list(partitions, at, timeoutMs);
   }
 
   /** Deletes the records before an offset; -1 means all records that can be read at this moment. Returns the new first offset. */
-  async deleteRecords(partition: TopicPartition, beforeOffset: number): Promise<number> {
+  async deleteRecords(partition: TopicPartition, beforeOffset: number, _options?: AbortOptions): Promise<number> {
     const [first = -1] = await Promise.all(this.deleteRecordsEach([{ ...partition, beforeOffset }]));
     return first;
   }
@@ -241,14 +223,15 @@ export class Admin {
   /** The same for many partitions, with a promise for each. */
   deleteRecordsEach(
     partitions: readonly RecordsBefore[],
-    timeoutMs: number = leadersTimeoutMsDefault,
+    timeoutMs: Duration = leadersTimeoutMsDefault,
+    _options?: AbortOptions,
   ): Promise<number>[] {
-    return this.#offsets.deleteRecords(partitions, timeoutMs);
+    return this.#parts.offsets.deleteRecords(partitions, timeoutMs);
   }
 
   /** The consumer groups of all coordinators. If one of them does not answer, `incompleteBecause` contains the reason. */
-  listGroups(): Promise<GroupListings> {
-    return this.#groups.list();
+  listGroups(_options?: AbortOptions): Promise<GroupListings> {
+    return this.#parts.groups.list();
   }
 
   /**
@@ -257,22 +240,22 @@ export class Admin {
    */
   describeGroups(
     groupIds: readonly string[],
-    options: { readonly lag?: boolean } = {},
+    options: { readonly lag?: boolean } & AbortOptions = {},
   ): Promise<readonly GroupDescription[]> {
-    return this.#groups.describe(groupIds, options.lag ?? true);
+    return this.#parts.groups.describe(groupIds, options.lag ?? true);
   }
 
   /** Deletes consumer groups with their committed offsets. Rejects if one of them has members. */
-  deleteGroups(groupIds: readonly string[]): Promise<void> {
-    return this.#groups.delete(groupIds);
+  deleteGroups(groupIds: readonly string[], _options?: AbortOptions): Promise<void> {
+    return this.#parts.groups.delete(groupIds);
   }
 
   /**
    * Sets committed offsets of a group without members, and keeps the others. A group that does not exist is created.
    * Rejects if one of the offsets is refused; the others may be set then.
    */
-  setGroupOffsets(groupId: string, offsets: readonly NewGroupOffset[]): Promise<void> {
-    return this.#groups.setOffsets(groupId, offsets);
+  setGroupOffsets(groupId: string, offsets: readonly NewGroupOffset[], _options?: AbortOptions): Promise<void> {
+    return this.#parts.groups.setOffsets(groupId, offsets);
   }
 
   /** The offsets that `resetOffsets` would set now. Changes nothing, and accepts a group with members. */
@@ -289,8 +272,8 @@ export class Admin {
   }
 
   /** Deletes committed offsets of topics that no member of the group subscribes to. */
-  deleteGroupOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
-    return this.#groups.deleteOffsets(groupId, partitions);
+  deleteGroupOffsets(groupId: string, partitions: readonly TopicPartition[], _options?: AbortOptions): Promise<void> {
+    return this.#parts.groups.deleteOffsets(groupId, partitions);
   }
 
   /**
@@ -301,54 +284,55 @@ export class Admin {
   electLeaders(
     election: 'preferred' | 'unclean',
     partitions: readonly TopicPartition[] | 'all',
+    _options?: AbortOptions,
   ): Promise<readonly ElectedPartition[]> {
-    return this.#replicas.elect(election, partitions);
+    return this.#parts.replicas.elect(election, partitions);
   }
 
   /** Computes which replicas to move for an aim, and moves nothing. Pass the result to `reassignPartitions`. */
-  proposeMoves(aim: MoveAim): Promise<readonly ProposedMove[]> {
-    return this.#replicas.propose(aim);
+  proposeMoves(aim: MoveAim, _options?: AbortOptions): Promise<readonly ProposedMove[]> {
+    return this.#parts.replicas.propose(aim);
   }
 
   /**
    * Begins to move replicas: `[{ topic, partition, replicaIds }]`. `replicaIds: undefined` cancels a move. Resolves before the
    * replicas are copied; see `listReassignments`. The partitions then count as placed by hand, and the balancer leaves them alone.
    */
-  reassignPartitions(partitions: readonly Reassignment[]): Promise<void> {
-    return this.#replicas.reassign(partitions);
+  reassignPartitions(partitions: readonly Reassignment[], _options?: AbortOptions): Promise<void> {
+    return this.#parts.replicas.reassign(partitions);
   }
 
   /** The partitions whose replicas are being moved. */
-  listReassignments(): Promise<readonly OngoingReassignment[]> {
-    return this.#replicas.list();
+  listReassignments(_options?: AbortOptions): Promise<readonly OngoingReassignment[]> {
+    return this.#parts.replicas.list();
   }
 
   /** The id of the cluster, its nodes with their gRPC addresses, the id of the metadata leader, and the version of the asked node. */
-  describeCluster(): Promise<ClusterDescription> {
+  describeCluster(_options?: AbortOptions): Promise<ClusterDescription> {
     return describeCluster(this.#connection);
   }
 
   /** Describes the quorum of the metadata service, as its leader and the asked node see it, and the brokers. */
-  describeQuorum(): Promise<ClusterHealth> {
-    return this.#quorum.describe();
+  describeQuorum(_options?: AbortOptions): Promise<ClusterHealth> {
+    return this.#parts.quorum.describe();
   }
 
   /**
    * Adds members to the quorum and removes others. Resolves when the change is complete. After a `TimedOutError`, or an
    * error whose `kafkaError` is REQUEST_TIMED_OUT, new members are still catching up. Repeat the same call to continue.
    */
-  changeMembers(change: MemberChange): Promise<void> {
-    return this.#quorum.change(change);
+  changeMembers(change: MemberChange, _options?: AbortOptions): Promise<void> {
+    return this.#parts.quorum.change(change);
   }
 
   /** Transfers the leadership of the metadata to a member. Resolves when that member leads. */
-  transferLeader(id: number): Promise<void> {
-    return this.#quorum.transferTo(id);
+  transferLeader(id: number, _options?: AbortOptions): Promise<void> {
+    return this.#parts.quorum.transferTo(id);
   }
 
   /** Makes the asked node write a snapshot of its metadata. */
-  takeSnapshot(): Promise<SnapshotTaken> {
-    return this.#quorum.takeSnapshot();
+  takeSnapshot(_options?: AbortOptions): Promise<SnapshotTaken> {
+    return this.#parts.quorum.takeSnapshot();
   }
 
   /**
@@ -356,7 +340,7 @@ export class Admin {
    * the records of topics. The snapshot is complete if the iteration ends without an error. `ottla snapshot save`
    * writes it to a file.
    */
-  saveSnapshot(): AsyncIterable<SnapshotPart> {
+  saveSnapshot(_options?: AbortOptions): AsyncIterable<SnapshotPart> {
     return snapshotParts(this.#connection);
   }
 
@@ -364,7 +348,7 @@ export class Admin {
    * Asks each active broker to examine its machine and its partitions. A node with only the metadata is examined if its
    * `host:port` is one of `servers`, because the cluster does not list it for clients.
    */
-  async examineNodes(servers: readonly string[] = []): Promise<readonly ExaminedNode[]> {
+  async examineNodes(servers: readonly string[] = [], _options?: AbortOptions): Promise<readonly ExaminedNode[]> {
     const { nodes } = await this.describeCluster();
     return examineNodes(this.#connection, nodes, servers.map(parseAddress));
   }
@@ -379,21 +363,31 @@ export class Admin {
   }
 
   /** Unregisters a broker that will not return. */
-  unregisterBroker(id: number): Promise<void> {
-    return this.#quorum.unregister(id);
+  unregisterBroker(id: number, _options?: AbortOptions): Promise<void> {
+    return this.#parts.quorum.unregister(id);
   }
 
   /**
    * After an upgrade of all nodes: raises the feature levels to the highest ones that all brokers support, which makes the new
    * functions available. Earlier versions cannot run in the cluster afterwards. `validateOnly` only returns the levels.
    */
-  raiseFeatureLevels(options: { readonly validateOnly?: boolean } = {}): Promise<readonly FeatureLevel[]> {
-    return this.#quorum.raiseFeatureLevels(options.validateOnly ?? false);
+  raiseFeatureLevels(
+    options: { readonly validateOnly?: boolean } & AbortOptions = {},
+  ): Promise<readonly FeatureLevel[]> {
+    return this.#parts.quorum.raiseFeatureLevels(options.validateOnly ?? false);
   }
 
-  /** Disconnects. Calls in flight fail. */
-  async close(): Promise<void> {
+  /** Waits up to `timeout` for the calls in flight, and disconnects. The remaining calls fail. Default: 0. */
+  async close(timeout?: Duration): Promise<void> {
+    const timeoutMs = closeTimeoutOf(this.#connection.platform.logger, timeout) ?? 0;
+    if (timeoutMs > 0) await this.#guard.settled(timeoutMs);
     this.#connection.close();
     await this.#coordination?.close();
   }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
 }
+
+guardCalls(Admin, adminCalls);

@@ -1,5 +1,5 @@
 /** The part of the admin client about the balancer, which moves replicas by itself. */
-import { textArgument, wordArgument } from '@ottla/client-core';
+import { type AbortOptions, guardCalls, textArgument, wordArgument } from '@ottla/client-core';
 import { balancerService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import type { ConfigAdmin } from './config-admin.ts';
@@ -91,27 +91,27 @@ export class BalancerAdmin {
   }
 
   /** Asks the metadata leader, which makes a plan for this. */
-  async status(): Promise<BalancerStatus> {
+  async status(_options?: AbortOptions): Promise<BalancerStatus> {
     return (await this.#call(balancerService.describeBalancer, {}, 'describe the balancer')) as BalancerStatus;
   }
 
   /** No move begins until `resume`, also after restarts. Moves that have begun continue; `admin.moves.cancel` ends them. */
-  pause(): Promise<void> {
+  pause(_options?: AbortOptions): Promise<void> {
     return this.#set('balancer.paused', 'true');
   }
 
   /** Ends a pause. The mode stays as it is. */
-  resume(): Promise<void> {
+  resume(_options?: AbortOptions): Promise<void> {
     return this.#set('balancer.paused', 'false');
   }
 
   /** Sets the mode of the whole cluster. It overrides `balancer.mode` in the settings of the nodes. */
-  async setMode(mode: BalancerMode): Promise<void> {
+  async setMode(mode: BalancerMode, _options?: AbortOptions): Promise<void> {
     await this.#set('balancer.mode', wordArgument('mode', mode, ['off', 'repair', 'balance']));
   }
 
   /** Lets the balancer move the partitions of a topic that were placed by hand. Resolves with their number. */
-  async adopt(topic: string): Promise<number> {
+  async adopt(topic: string, _options?: AbortOptions): Promise<number> {
     const request = { topic: textArgument('topic', topic) };
     return (await this.#call(balancerService.adoptTopic, request, `give topic ${topic} to the balancer`)).partitions;
   }
@@ -120,3 +120,11 @@ export class BalancerAdmin {
     return this.#configs.alter({ type: 'broker', name: '' }, [{ name, operation: 'set', value }]);
   }
 }
+
+guardCalls(BalancerAdmin, {
+  status: { at: 0 },
+  pause: { at: 0 },
+  resume: { at: 0 },
+  setMode: { at: 1 },
+  adopt: { at: 1 },
+});

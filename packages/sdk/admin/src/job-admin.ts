@@ -1,8 +1,10 @@
 /** The jobs part of the admin client. Its calls go to the leaders of the topic. */
 import { isJobOf, type JobPosition, jobIdOf, parseJobId, type RpcMethod, type TopicLife } from '@ottla/base';
 import {
+  type AbortOptions,
   type Connection,
   flagOption,
+  guardCalls,
   InvalidOptionError,
   integerOption,
   type LeaderCalls,
@@ -63,7 +65,10 @@ export class JobAdmin {
   }
 
   /** Undefined if there is no such job. With `record: false` the fields from the record may be missing, which saves a read of the log. */
-  async get(id: string, { record = true }: { readonly record?: boolean } = {}): Promise<JobDescription | undefined> {
+  async get(
+    id: string,
+    { record = true }: { readonly record?: boolean } & AbortOptions = {},
+  ): Promise<JobDescription | undefined> {
     const found = await Promise.all(
       (await this.#namesOf(id)).map(async (name) => {
         const { job, idOf } = await this.#call(
@@ -84,7 +89,7 @@ export class JobAdmin {
   }
 
   /** A page of the jobs in one state, with why and until when they wait. */
-  async list(state: ListedJobState, options: ListJobsOptions = {}): Promise<JobPage> {
+  async list(state: ListedJobState, options: ListJobsOptions & AbortOptions = {}): Promise<JobPage> {
     const { cursor = '0-0', limit = 100 } = objectArgument('options', options, 'an object, for example { limit: 10 }');
     wordArgument('state', state, listedJobStates);
     integerOption('limit', limit, 1, listedJobsMax);
@@ -107,35 +112,39 @@ export class JobAdmin {
   }
 
   /** Ends a ready, delayed, blocked or dead job. False if it is in another state, or if there is none. */
-  cancel(id: string): Promise<boolean> {
+  cancel(id: string, _options?: AbortOptions): Promise<boolean> {
     return this.#change(id, 'cancel');
   }
 
   /** Ends the delay or back-off of a job. False if it is not delayed. */
-  promote(id: string): Promise<boolean> {
+  promote(id: string, _options?: AbortOptions): Promise<boolean> {
     return this.#change(id, 'promote');
   }
 
   /** Cancels the ready and blocked jobs that were added before this call, and with `delayed` those too. Resolves with their number. */
   async drain(
-    options: { readonly delayed?: boolean | undefined; readonly onProgress?: (jobs: number) => void } = {},
+    options: {
+      readonly delayed?: boolean | undefined;
+      readonly onProgress?: (jobs: number) => void;
+    } & AbortOptions = {},
   ): Promise<number> {
     const { delayed = false, onProgress } = objectArgument(
       'options',
       options,
       'an object, for example { delayed: true }',
     );
-    return this.#drain(jobsService.drainJobs, flagOption('delayed', delayed), onProgress);
+    return this.#drain(jobsService.drainJobs, flagOption('delayed', delayed), options.signal, onProgress);
   }
 
   /** Ends all dead jobs, so that they cannot be redriven. Their letters stay. Resolves with their number. */
-  removeDead(): Promise<number> {
-    return this.#drain(jobsService.removeDeadJobs, false);
+  removeDead(options?: AbortOptions): Promise<number> {
+    return this.#drain(jobsService.removeDeadJobs, false, options?.signal);
   }
 
   async #drain(
     method: typeof jobsService.drainJobs | typeof jobsService.removeDeadJobs,
     delayed: boolean,
+    signal: AbortSignal | undefined,
     onProgress?: (jobs: number) => void,
   ): Promise<number> {
     let count = 0;
@@ -145,6 +154,7 @@ export class JobAdmin {
         range.startOffset !== range.endOffset;
       ) {
         if (range.startOffset > 0) onProgress?.(count);
+        signal?.throwIfAborted();
         const request = { ...range, delayed };
         const { jobs, startOffset, endOffset }: DrainJobsResponse = await this.#call(
           partition,
@@ -161,7 +171,7 @@ export class JobAdmin {
   }
 
   /** Waits up to 2 s for the events of a partition from `sequence` on; 0 is the oldest. Without one, it only returns the current sequence. */
-  async events(partition: number, sequence?: number): Promise<JobEventPage> {
+  async events(partition: number, sequence?: number, _options?: AbortOptions): Promise<JobEventPage> {
     const { events, nextSequence, hasMissed, idOf, lifeId } = await this.#call(
       partition,
       jobsService.readJobEvents,
@@ -172,12 +182,12 @@ export class JobAdmin {
   }
 
   /** Rejects unless the feature level of the cluster has priorities, ids and attempts of single jobs. */
-  async checkOptions(): Promise<void> {
+  async checkOptions(_options?: AbortOptions): Promise<void> {
     await this.#access.connection.readAny(jobsService.checkJobOptions, {}, `use options of jobs on ${this.#topic}`);
   }
 
   /** The age at which the topic deletes an unfinished job, or Infinity. Undefined without the right `write`, and from nodes before 0.6.0. */
-  async retentionMs(): Promise<number | undefined> {
+  async retentionMs(_options?: AbortOptions): Promise<number | undefined> {
     const topic = this.#topic;
     const { retentionMs } = await this.#access.connection.readAny(
       jobsService.checkJobOptions,
@@ -188,7 +198,7 @@ export class JobAdmin {
   }
 
   /** The current number of the topic's partitions. */
-  async partitionCount(): Promise<number> {
+  async partitionCount(_options?: AbortOptions): Promise<number> {
     return (await this.#currentTopic()).partitions.length;
   }
 
@@ -198,12 +208,12 @@ export class JobAdmin {
   }
 
   /** The current life of the topic. */
-  async life(): Promise<TopicLife> {
+  async life(_options?: AbortOptions): Promise<TopicLife> {
     return (await this.#currentTopic()).life;
   }
 
   /** A sentence if this is the id of a job that a restore or a deletion of the topic has removed; otherwise undefined. */
-  async whyGone(id: string): Promise<string | undefined> {
+  async whyGone(id: string, _options?: AbortOptions): Promise<string | undefined> {
     const position = parseJobId(id);
     if (position === undefined) return undefined;
     const life = await this.life();
@@ -277,6 +287,21 @@ export class JobAdmin {
     return response as Promise<InLife<Response>>;
   }
 }
+
+guardCalls(JobAdmin, {
+  get: { at: 1, names: { record: true } },
+  list: { at: 1, names: { cursor: true, limit: true } },
+  cancel: { at: 1 },
+  promote: { at: 1 },
+  drain: { at: 0, names: { delayed: true, onProgress: true } },
+  removeDead: { at: 0 },
+  events: { at: 2 },
+  checkOptions: { at: 0 },
+  retentionMs: { at: 0 },
+  partitionCount: { at: 0 },
+  life: { at: 0 },
+  whyGone: { at: 1 },
+});
 
 /** The leader is also asked for a job that is gone, with an offset that has none. Only it knows whether this life is the present one. */
 function nameIn(life: TopicLife, name: JobName): { readonly offset: number; readonly customId: string | undefined } {

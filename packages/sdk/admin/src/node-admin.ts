@@ -1,6 +1,14 @@
 /** The part of the admin client that asks each node about itself. */
 import { messageOf } from '@ottla/base';
-import { type Connection, integerOption, objectArgument, RequestFailedError, textArgument } from '@ottla/client-core';
+import {
+  type AbortOptions,
+  type Connection,
+  guardCalls,
+  integerOption,
+  objectArgument,
+  RequestFailedError,
+  textArgument,
+} from '@ottla/client-core';
 import { clusterService, diagnosisService } from '@ottla/rpc';
 import { kafkaErrorOf } from './error-kinds.ts';
 import { examineNodes } from './examine-nodes.ts';
@@ -27,7 +35,7 @@ export class NodeAdmin {
   }
 
   /** Asks one broker to examine its machine and its partitions. Undefined if no such broker is in service. */
-  async examine(nodeId: number): Promise<ExaminedNode | undefined> {
+  async examine(nodeId: number, _options?: AbortOptions): Promise<ExaminedNode | undefined> {
     return (await examineNodes(this.#connection, await this.#brokers(nodeId), []))[0];
   }
 
@@ -35,7 +43,7 @@ export class NodeAdmin {
    * Throughput and lag in the last hour, of the topics and groups that the user may describe. Each broker keeps its share in memory. If
    * a share is missing, `incompleteBecause` says why. Rejects if no broker answers.
    */
-  async history(question: HistoryQuestion = {}): Promise<History> {
+  async history(question: HistoryQuestion & AbortOptions = {}): Promise<History> {
     const { topic, group, nodeId } = objectArgument('the question', question, 'an object');
     const request = {
       topic: topic === undefined ? '' : textArgument('topic', topic),
@@ -73,3 +81,8 @@ export class NodeAdmin {
     return nodes.filter(({ id }) => id === (nodeId ?? id));
   }
 }
+
+guardCalls(NodeAdmin, {
+  examine: { at: 1 },
+  history: { at: 0, names: { topic: true, group: true, nodeId: true } },
+});

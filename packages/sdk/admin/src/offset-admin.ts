@@ -1,6 +1,7 @@
 /** The offsets part of the admin client. The leaders of the partitions are asked in parallel. */
 import {
   type Connection,
+  type Duration,
   errorOfItem,
   integerArgument,
   type LeaderAnswer,
@@ -24,14 +25,14 @@ export class OffsetAdmin {
     this.#leaders = leaders;
   }
 
-  list(partitions: readonly TopicPartition[], question: OffsetQuestion, timeoutMs: number): Promise<OffsetAnswer>[] {
+  list(partitions: readonly TopicPartition[], question: OffsetQuestion, timeoutMs: Duration): Promise<OffsetAnswer>[] {
     const about = 'list offsets';
     placesArgument('partitions', partitions);
     const at = wireQuestion(question);
     const callMs = this.#callMs(timeoutMs);
     return this.#leaders.each<TopicPartition, OffsetAnswer>(partitions, {
       about,
-      timeoutMs,
+      timeoutMs: timeoutArgument('timeoutMs', timeoutMs),
       ask: async (leader, requested) => {
         const places = requested.map(({ topic, partition }) => ({ topic, partition, currentLeaderEpoch: -1, at }));
         const request = { isolationLevel: IsolationLevel.readUncommitted, partitions: places, timeoutMs: 0 };
@@ -43,7 +44,7 @@ export class OffsetAdmin {
     });
   }
 
-  deleteRecords(partitions: readonly RecordsBefore[], timeoutMs: number): Promise<number>[] {
+  deleteRecords(partitions: readonly RecordsBefore[], timeoutMs: Duration): Promise<number>[] {
     const about = 'delete records';
     for (const { beforeOffset } of placesArgument('partitions', partitions))
       integerArgument('beforeOffset', beforeOffset, -1);
@@ -51,7 +52,7 @@ export class OffsetAdmin {
     const everything = partitions.some(({ beforeOffset }) => beforeOffset < 0);
     return this.#leaders.each<RecordsBefore, number>(partitions, {
       about,
-      timeoutMs,
+      timeoutMs: timeoutArgument('timeoutMs', timeoutMs),
       // "All records that can be read at this moment" may be more when it is repeated. So it is not repeated if the
       // first attempt may have had an effect.
       mayRepeat: ({ retriable, outcome }) => retriable && (!everything || outcome === 'definitelyFailed'),
@@ -67,7 +68,7 @@ export class OffsetAdmin {
     });
   }
 
-  #callMs(timeoutMs: number): number {
+  #callMs(timeoutMs: Duration): number {
     return Math.min(timeoutArgument('timeoutMs', timeoutMs), this.#connection.settings.requestTimeoutMs);
   }
 }

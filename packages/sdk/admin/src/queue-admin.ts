@@ -1,6 +1,14 @@
 /** The queues part of the admin client. */
 import { isJobOf, parseJobId } from '@ottla/base';
-import { InvalidOptionError, RequestFailedError, shown, textArgument } from '@ottla/client-core';
+import {
+  type AbortOptions,
+  CallGuard,
+  guardCalls,
+  InvalidOptionError,
+  RequestFailedError,
+  shown,
+  textArgument,
+} from '@ottla/client-core';
 import { queuesService, type QueueDescription as WireQueue } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import type { ConfigAdmin } from './config-admin.ts';
@@ -75,48 +83,48 @@ export class QueueAdmin {
 
   /** The single jobs of a queue: look them up, list, cancel and promote them. */
   jobs(group: string, topic: string, options?: JobAdminOptions): JobAdmin {
-    return new JobAdmin(this.#leaders, group, topic, options);
+    return CallGuard.share(this, new JobAdmin(this.#leaders, group, topic, options));
   }
 
   /** All queues that the user may see, by group and topic. */
-  list(): Promise<QueueDescription[]> {
+  list(_options?: AbortOptions): Promise<QueueDescription[]> {
     return this.#describe('', 'list the queues');
   }
 
   /** The queues of a group, one for each of its topics. Rejects if it has none. */
-  async describe(group: string): Promise<QueueDescription[]> {
+  async describe(group: string, _options?: AbortOptions): Promise<QueueDescription[]> {
     const queues = await this.#describe(textArgument('group', group), `describe queue ${group}`);
     if (queues.length === 0) throw notFound(`there is no queue with the group ${group}; "ottla queue list" shows all`);
     return queues;
   }
 
   /** The queue of a group on one topic. Rejects if there is none. */
-  async describeTopic(group: string, topic: string): Promise<QueueDescription> {
+  async describeTopic(group: string, topic: string, _options?: AbortOptions): Promise<QueueDescription> {
     const queue = (await this.describe(group)).find((one) => one.topic === topic);
     if (queue === undefined) throw notFound(`share group ${group} does not read topic ${topic}`);
     return queue;
   }
 
   /** Creates the share group if it is missing, and makes it read the topic. Its first worker would do that too. */
-  async create(group: string, topic: string): Promise<void> {
+  async create(group: string, topic: string, _options?: AbortOptions): Promise<void> {
     const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic) };
     await this.#call(queuesService.createQueue, request, `create queue ${group}`);
   }
 
   /** No member of the group gets further records until `resume`. */
-  pause(group: string): Promise<void> {
+  pause(group: string, _options?: AbortOptions): Promise<void> {
     return this.#configs.alter({ type: 'group', name: group }, [
       { name: 'share.paused', operation: 'set', value: 'true' },
     ]);
   }
 
   /** Ends a pause. */
-  resume(group: string): Promise<void> {
+  resume(group: string, _options?: AbortOptions): Promise<void> {
     return this.#configs.alter({ type: 'group', name: group }, [{ name: 'share.paused', operation: 'delete' }]);
   }
 
   /** Gives the dead records to this group again, or only the one with an id such as "0-42". Resolves with their number. */
-  async redrive(group: string, topic: string, jobId?: string): Promise<number> {
+  async redrive(group: string, topic: string, jobId?: string, _options?: AbortOptions): Promise<number> {
     const one = jobId === undefined ? undefined : parseJobId(jobId);
     if (jobId !== undefined && one === undefined)
       throw new InvalidOptionError(
@@ -135,6 +143,16 @@ export class QueueAdmin {
     return queues.map(described).sort((one, other) => (nameOf(one) < nameOf(other) ? -1 : 1));
   }
 }
+
+guardCalls(QueueAdmin, {
+  list: { at: 0 },
+  describe: { at: 1 },
+  describeTopic: { at: 2 },
+  create: { at: 2 },
+  pause: { at: 1 },
+  resume: { at: 1 },
+  redrive: { at: 3 },
+});
 
 function notFound(message: string): Error {
   return new RequestFailedError(message, { kafkaError: 'GROUP_ID_NOT_FOUND' });

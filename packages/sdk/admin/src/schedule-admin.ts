@@ -1,8 +1,11 @@
 /** The schedules part of the admin client. */
 import {
+  type AbortOptions,
+  type Duration,
+  durationOption,
   flagOption,
+  guardCalls,
   InvalidOptionError,
-  integerOption,
   isBytes,
   objectArgument,
   shown,
@@ -22,7 +25,7 @@ export interface NewSchedule {
   /** For `cron`, such as 'Europe/Berlin'. Default: UTC. */
   readonly timeZone?: string | undefined;
   /** At least 1 000. */
-  readonly everyMs?: number | undefined;
+  readonly everyMs?: Duration | undefined;
   /** The key of each record. */
   readonly key?: string | Uint8Array | undefined;
   /** The value of each record; JSON for workers of `ottla/queue`. */
@@ -34,6 +37,7 @@ export interface NewSchedule {
 }
 
 export interface ScheduleDescription extends NewSchedule {
+  readonly everyMs?: number | undefined;
   readonly key: Uint8Array | undefined;
   readonly value: Uint8Array | undefined;
   readonly nextRun: Date;
@@ -50,7 +54,7 @@ export class ScheduleAdmin {
   }
 
   /** Creates or replaces a schedule, and resolves with its next run. That stays the same if its times do. */
-  async put(given: NewSchedule): Promise<Date> {
+  async put(given: NewSchedule, _options?: AbortOptions): Promise<Date> {
     const {
       topic,
       name,
@@ -67,7 +71,7 @@ export class ScheduleAdmin {
       name: textArgument('the name of a schedule', name),
       cron,
       timeZone,
-      everyMs: everyMs === undefined ? 0 : integerOption('everyMs', everyMs, 1_000, 2 ** 40),
+      everyMs: everyMs === undefined ? 0 : durationOption('everyMs', everyMs, 1_000, 2 ** 40),
       key: bytesOf('key', key),
       value: bytesOf('value', value),
       options: optionsOf(given),
@@ -78,13 +82,13 @@ export class ScheduleAdmin {
   }
 
   /** Resolves with whether the schedule existed. */
-  async delete(topic: string, name: string): Promise<boolean> {
+  async delete(topic: string, name: string, _options?: AbortOptions): Promise<boolean> {
     const request = { topic: textArgument('topic', topic), name: textArgument('the name of a schedule', name) };
     return (await this.#call(schedulesService.deleteSchedule, request, `delete schedule ${name}`)).existed;
   }
 
   /** The schedules of a topic, or of all topics that the user may read. */
-  async list(topic = ''): Promise<ScheduleDescription[]> {
+  async list(topic = '', _options?: AbortOptions): Promise<ScheduleDescription[]> {
     const { schedules } = await this.#call(schedulesService.listSchedules, { topic }, 'list the schedules');
     return schedules.flatMap(({ schedule, nextRunMs, lastRunMs }) => {
       if (schedule === undefined) return [];
@@ -105,6 +109,12 @@ export class ScheduleAdmin {
     });
   }
 }
+
+guardCalls(ScheduleAdmin, {
+  put: { at: 1 },
+  delete: { at: 2 },
+  list: { at: 1 },
+});
 
 function optionsOf({ headers: texts = {}, skipIfUnfinished = false }: NewSchedule): ScheduleOptions | undefined {
   const headers = Object.entries(texts).map(([key, text]) => ({ key, value: bytesOf(`header ${key}`, text) }));

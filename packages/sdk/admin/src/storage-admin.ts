@@ -1,7 +1,7 @@
 /** The part of the admin client about tiered storage and the backup. */
 
 import type { Timers } from '@ottla/base';
-import { integerArgument, TimedOutError, wait } from '@ottla/client-core';
+import { type AbortOptions, guardCalls, integerArgument, TimedOutError, wait } from '@ottla/client-core';
 import { type StoredBackupPoint, storageService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import { backupPollMs, backupProblemMsMax } from './limits.ts';
@@ -75,6 +75,7 @@ export interface StorageDescription {
 }
 
 export interface BackUpOptions {
+  /** Ends the wait. The cluster still takes a point that was requested. */
   readonly signal?: AbortSignal | undefined;
   /** Gets each new reason for which the point is delayed. */
   readonly onProblem?: ((problem: string) => void) | undefined;
@@ -90,7 +91,8 @@ export class StorageAdmin {
     this.#timers = timers;
   }
 
-  async describe(): Promise<StorageDescription> {
+  /** The state of tiered storage and of the backup. */
+  async describe(_options?: AbortOptions): Promise<StorageDescription> {
     const found = await this.#call(storageService.describeStorage, {}, 'describe the storage');
     const [newest] = found.points;
     return {
@@ -137,7 +139,7 @@ export class StorageAdmin {
   }
 
   /** Keeps a complete point under a name until it is released, whatever `backup.retention.ms` says. A restore takes the name for the id. */
-  async keepPoint(id: number, name: string): Promise<void> {
+  async keepPoint(id: number, name: string, _options?: AbortOptions): Promise<void> {
     await this.#call(storageService.keepBackupPoint, { id: integerArgument('id', id, 1), name }, `keep point ${id}`);
   }
 
@@ -150,7 +152,7 @@ export class StorageAdmin {
   }
 
   /** Lets a kept point expire like any other. Resolves with its id, or with undefined if no point has this name. */
-  async releasePoint(name: string): Promise<number | undefined> {
+  async releasePoint(name: string, _options?: AbortOptions): Promise<number | undefined> {
     return (await this.#call(storageService.releaseBackupPoint, { name }, `release the point ${name}`)).id || undefined;
   }
 
@@ -167,10 +169,37 @@ export class StorageAdmin {
    * Makes this cluster the owner of its bucket, after its metadata was restored from a copy or its URL was changed. Another cluster that uses
    * the bucket loses its objects. Resolves with false if nothing had to be changed.
    */
-  async takeOver(): Promise<boolean> {
+  async takeOver(_options?: AbortOptions): Promise<boolean> {
     return (await this.#call(storageService.takeOverBucket, {}, 'take the bucket over')).changed;
   }
 }
+
+guardCalls(StorageAdmin, {
+  describe: { at: 0 },
+  backUp: { at: 0, names: { onProblem: true } },
+  keepPoint: { at: 2 },
+  keepNewPoint: { at: 1, names: { onProblem: true } },
+  releasePoint: { at: 1 },
+  restoreTopic: {
+    at: 1,
+    names: {
+      as: true,
+      point: true,
+      groups: true,
+      replace: true,
+      undo: true,
+      again: true,
+      skipLost: true,
+      replicationFactor: true,
+      configs: true,
+      onCheck: true,
+      onUndoPoint: true,
+      onBegin: true,
+      onProgress: true,
+    },
+  },
+  takeOver: { at: 0 },
+});
 
 function pointOf({ id, takenAtMs, name, provedAtMs, readSinceMs, damage }: StoredBackupPoint): BackupPoint {
   return {

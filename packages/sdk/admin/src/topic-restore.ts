@@ -32,6 +32,7 @@ export interface RestoreTopicOptions {
   readonly onUndoPoint?: ((chosenPoint: number) => void) | undefined;
   /** Called when this call has begun the restore. A repeated call does not get these facts again. */
   readonly onBegin?: ((safeguards: RestoreSafeguards) => void) | undefined;
+  /** Called repeatedly with the state of the restore. */
   readonly onProgress?: ((restore: TopicRestore) => void) | undefined;
 }
 

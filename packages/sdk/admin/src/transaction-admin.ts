@@ -1,8 +1,10 @@
 /** The transactions part of the admin client. */
 import type { RpcMethod } from '@ottla/base';
 import {
+  type AbortOptions,
   asClientError,
   type Connection,
+  guardCalls,
   InvalidStateError,
   integerArgument,
   type LeaderCalls,
@@ -40,7 +42,7 @@ export class TransactionAdmin {
   }
 
   /** The transactional ids of all coordinators, by name. */
-  async list(): Promise<TransactionListings<TransactionListing>> {
+  async list(_options?: AbortOptions): Promise<TransactionListings<TransactionListing>> {
     const about = 'list transactions';
     this.#metadata.want([stateTopic]);
     await this.#metadata.refresh();
@@ -66,7 +68,7 @@ export class TransactionAdmin {
   }
 
   /** Rejects with TRANSACTIONAL_ID_NOT_FOUND if the id is unknown. */
-  async describe(transactionalId: string): Promise<TransactionDescription> {
+  async describe(transactionalId: string, _options?: AbortOptions): Promise<TransactionDescription> {
     const about = 'describe transaction';
     const { transaction } = await this.#ofCoordinator(transactionsService.describeTransaction, transactionalId, about);
     if (transaction === undefined) throw new RequestFailedError(`${about} ${transactionalId}: the response is empty`);
@@ -76,13 +78,13 @@ export class TransactionAdmin {
   }
 
   /** Aborts the open transaction of an id, as its timeout would. Its producer can continue. Resolves with false if none was open. */
-  async abort(transactionalId: string): Promise<boolean> {
+  async abort(transactionalId: string, _options?: AbortOptions): Promise<boolean> {
     const about = 'abort transaction';
     return (await this.#ofCoordinator(transactionsService.abortTransaction, transactionalId, about)).aborted;
   }
 
   /** The oldest open transaction of each partition; the oldest comes first. */
-  async listBlocking(): Promise<TransactionListings<BlockingTransaction>> {
+  async listBlocking(_options?: AbortOptions): Promise<TransactionListings<BlockingTransaction>> {
     const about = 'list open transactions';
     await this.#metadata.refresh();
     const lists = [...this.#metadata.view.nodes.values()].map(async (node) => {
@@ -101,7 +103,7 @@ export class TransactionAdmin {
    * Aborts a transaction in one partition. Rejects unless it is certain that no coordinator will end it, because that could commit its
    * other partitions.
    */
-  async abortHanging(start: TransactionStart): Promise<void> {
+  async abortHanging(start: TransactionStart, _options?: AbortOptions): Promise<void> {
     placesArgument('start', [start]);
     const { topic, partition, startOffset } = start;
     integerArgument('startOffset', startOffset, 0);
@@ -161,6 +163,14 @@ export class TransactionAdmin {
     return this.#metadata.view.nodes.get(id);
   }
 }
+
+guardCalls(TransactionAdmin, {
+  list: { at: 0 },
+  describe: { at: 1 },
+  abort: { at: 1 },
+  listBlocking: { at: 0 },
+  abortHanging: { at: 1 },
+});
 
 async function gathered<Item>(
   lists: readonly Promise<readonly Item[]>[],

@@ -1,5 +1,5 @@
 /** The users part of the admin client. */
-import { errorOfItem, InvalidOptionError, textArgument } from '@ottla/client-core';
+import { type AbortOptions, errorOfItem, guardCalls, InvalidOptionError, textArgument } from '@ottla/client-core';
 import { type ItemError, usersService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import { isNotHere } from './not-here.ts';
@@ -20,27 +20,27 @@ export class UserAdmin {
   }
 
   /** All users, by name. */
-  async list(): Promise<readonly UserListing[]> {
+  async list(_options?: AbortOptions): Promise<readonly UserListing[]> {
     return (await this.#call(usersService.listUsers, {}, 'list the users')).users;
   }
 
   /** The users who may have two valid passwords, one for each SCRAM mechanism. `changePassword` leaves them with one. */
-  async listUnpaired(): Promise<readonly string[]> {
+  async listUnpaired(_options?: AbortOptions): Promise<readonly string[]> {
     return (await this.#call(usersService.listUsers, {}, 'list the users')).unpaired;
   }
 
   /** Creates a user without rights. Rejects if it exists. */
-  create(name: string, password: string): Promise<void> {
+  create(name: string, password: string, _options?: AbortOptions): Promise<void> {
     return this.#setPassword(name, password, true);
   }
 
   /** Replaces the password of a user. New connections and calls need the new one; open ones continue. */
-  changePassword(name: string, password: string): Promise<void> {
+  changePassword(name: string, password: string, _options?: AbortOptions): Promise<void> {
     return this.#setPassword(name, password, false);
   }
 
   /** Deletes a user, and ends its connections and streams. Its ACLs and quotas stay. */
-  async delete(name: string): Promise<void> {
+  async delete(name: string, _options?: AbortOptions): Promise<void> {
     const user = textArgument('the name of a user', name);
     const about = `delete user ${user}`;
     const { error } = await this.#call(usersService.deleteUser, { user }, about, isElsewhere);
@@ -55,6 +55,14 @@ export class UserAdmin {
     if (error !== undefined) throw errorOfItem(error, about);
   }
 }
+
+guardCalls(UserAdmin, {
+  list: { at: 0 },
+  listUnpaired: { at: 0 },
+  create: { at: 2 },
+  changePassword: { at: 2 },
+  delete: { at: 1 },
+});
 
 function isElsewhere(response: { readonly error?: ItemError | undefined }): boolean {
   return isNotHere([response]);

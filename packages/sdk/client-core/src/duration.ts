@@ -1,7 +1,9 @@
 /** Durations as applications write them. */
-import { parseTypedSetting } from '@ottla/base';
+
+import { type Logger, parseTypedSetting } from '@ottla/base';
 import { shown } from './arguments.ts';
 import { InvalidOptionError } from './errors/errors.ts';
+import { timerMsMax } from './limits.ts';
 
 /** Milliseconds, or text with a unit such as '30s', '15m' or '7d'. */
 export type Duration = number | string;
@@ -18,7 +20,9 @@ export function millisecondsOf(duration: unknown): number {
 /** Returns whole milliseconds within the bounds, or throws an `InvalidOptionError`. */
 export function durationOption(name: string, value: Duration, least: number, most = 2_147_483_647): number {
   const ms = millisecondsOf(value);
-  if (Number.isInteger(ms) && ms >= least && ms <= most) return ms;
+  // Text without a unit, such as '30' from an environment variable, may mean seconds.
+  const hasUnit = typeof value !== 'string' || /[a-z]/i.test(value);
+  if (hasUnit && Number.isInteger(ms) && ms >= least && ms <= most) return ms;
   const given = typeof value === 'number' ? value : shown(value);
   throw new InvalidOptionError(
     `${name} is ${given}; it must be an integer from ${least} to ${most} milliseconds, or text such as '30s'`,
@@ -32,4 +36,21 @@ export function timeoutArgument(name: string, value: unknown): number {
   throw new InvalidOptionError(
     `${name} is ${shown(value)}; it must be a number of milliseconds from 0 on, or Infinity, or text such as '30s'`,
   );
+}
+
+/** Like `timeoutArgument`, for a wait that takes every number: `poll(deadlineMs - nowMs)` is negative after the deadline. */
+export function waitArgument(name: string, value: Duration): number {
+  return typeof value === 'string' ? timeoutArgument(name, value) : value;
+}
+
+/**
+ * The argument of a `close`; undefined without one. An invalid one is only named in a warning, because
+ * `process.on('SIGTERM', consumer.close.bind(consumer))` passes the name of the signal, and must still close.
+ */
+export function closeTimeoutOf(logger: Logger, timeout: Duration | undefined): number | undefined {
+  const ms = millisecondsOf(timeout);
+  if (ms >= 0) return Math.min(ms, timerMsMax);
+  const advice = `close ignores ${shown(timeout)}; it takes milliseconds, or text such as '30s'`;
+  if (timeout !== undefined) logger.warn('client.timeout.invalid', { advice });
+  return undefined;
 }

@@ -1,6 +1,8 @@
 export { murmur2, partitionOfKey, wait } from '@ottla/base';
 export * from './address.ts';
 export * from './arguments.ts';
+export * from './call-guard.ts';
+export * from './callbacks.ts';
 export * from './connection/connection.ts';
 export * from './connection/request-stream.ts';
 export * from './connection/streamed-call.ts';

@@ -57,3 +57,6 @@ export const tokenRenewalPauseMs = 1000;
 
 /** Links of the span of a batch to the spans that have sent its records. Further ones are left out, as by OpenTelemetry's SDK. */
 export const spanLinksMax = 128;
+
+/** A client warns if no node has responded within three such steps after its first call. It goes on trying. */
+export const firstContactStepMs = 550;

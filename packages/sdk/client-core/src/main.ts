@@ -3,6 +3,7 @@
 import { BufferPool, type Timers } from '@ottla/base';
 import { createNodeCompression, createNodeRandomness, nodeClock, nodeCrc32c, nodeTimers } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
+import { safeLogger } from './callbacks.ts';
 import { createConsoleLogger } from './console-logger.ts';
 import { batchMemoryKeptBytesMax, timerMsMax } from './limits.ts';
 import { type ClientOptions, withClientDefaults } from './options.ts';
@@ -25,7 +26,7 @@ const clientTimers: Timers = {
 export function platformOf(options: ClientOptions): ClientPlatform {
   const { platform, logger } = withClientDefaults(options);
   const base = platform ?? defaultClientPlatform();
-  return { ...base, logger: logger ?? base.logger };
+  return { ...base, logger: logger ? safeLogger(logger, base.logger) : base.logger };
 }
 
 let made: ClientPlatform | undefined;

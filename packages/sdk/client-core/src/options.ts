@@ -1,7 +1,9 @@
 /** The common options of all clients, and their validation. */
+
 import type { Logger, TlsClient } from '@ottla/base';
 import { parseAddress, type ServerAddress } from './address.ts';
 import { objectArgument, objectOption, shown, textArgument } from './arguments.ts';
+import { type Duration, durationOption } from './duration.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import { type Credentials, credentialsOf, type SaslOptions } from './login/sasl-options.ts';
 import { checkOpenTelemetry, type OpenTelemetryApi } from './open-telemetry.ts';
@@ -28,13 +30,13 @@ export interface ClientOptions {
   /** The login: `{ username, password }`, or `{ token }` with a token or a function that returns one. Default: none. */
   readonly sasl?: SaslOptions | undefined;
   /** The timeout of one request. Default: 30 000. */
-  readonly requestTimeoutMs?: number;
+  readonly requestTimeoutMs?: Duration;
   /** The maximum age of the metadata about topics and leaders. Default: 300 000. */
-  readonly metadataMaxAgeMs?: number;
+  readonly metadataMaxAgeMs?: Duration;
   /** The pause before the first retry. Default: 100. */
-  readonly retryBackoffMs?: number;
+  readonly retryBackoffMs?: Duration;
   /** The longest pause between retries. Default: 1 000. */
-  readonly retryBackoffMaxMs?: number;
+  readonly retryBackoffMaxMs?: Duration;
   /** Receives the client's log events. Default: warnings and errors are printed on standard error. */
   readonly logger?: Logger;
   /**
@@ -83,10 +85,10 @@ export function resolveClientOptions(given: ClientOptions): ClientSettings {
       : { tls: tlsClientOf(options.tls) }),
     clientId: textArgument('clientId', options.clientId ?? clientIdDefault),
     credentials: credentialsOf(options.sasl),
-    requestTimeoutMs: integerOption('requestTimeoutMs', options.requestTimeoutMs ?? 30_000, 1),
-    metadataMaxAgeMs: integerOption('metadataMaxAgeMs', options.metadataMaxAgeMs ?? 300_000, 1),
-    retryBackoffMs: integerOption('retryBackoffMs', options.retryBackoffMs ?? 100, 0),
-    retryBackoffMaxMs: integerOption('retryBackoffMaxMs', options.retryBackoffMaxMs ?? 1_000, 0),
+    requestTimeoutMs: durationOption('requestTimeoutMs', options.requestTimeoutMs ?? 30_000, 1),
+    metadataMaxAgeMs: durationOption('metadataMaxAgeMs', options.metadataMaxAgeMs ?? 300_000, 1),
+    retryBackoffMs: durationOption('retryBackoffMs', options.retryBackoffMs ?? 100, 0),
+    retryBackoffMaxMs: durationOption('retryBackoffMaxMs', options.retryBackoffMaxMs ?? 1_000, 0),
   };
 }
 

@@ -4,6 +4,7 @@ import {
   type AbortOptions,
   abortable,
   type ClientOptions,
+  checkCallOptions,
   clientOptionNames,
   type Duration,
   InvalidOptionError,
@@ -157,9 +158,14 @@ export class Client implements SharingClient {
   }
 
   /** Resolves when a node has responded and accepted the login. It needs no rights, so it suits a readiness probe. */
-  async ping({ signal }: AbortOptions = {}): Promise<void> {
+  async ping(options: AbortOptions = {}): Promise<void> {
+    checkCallOptions(this.#resources.platform.logger, options, {
+      event: newClientOptionNames.event,
+      of: 'ping',
+      names: { signal: true },
+    });
     this.#resources.parts.checkOpen();
-    await abortable(signal, () => this.#resources.metadata.read([]));
+    await abortable(options.signal, () => this.#resources.metadata.read([]));
   }
 
   /**

@@ -12,6 +12,7 @@ export function decimalToBytes(text: string, scale: number): Uint8Array {
   return Buffer.from(toTwosComplement(unscaled), 'hex');
 }
 
+/** Decodes the bytes of a decimal that has this scale. */
 export function decimalFromBytes(bytes: Uint8Array, scale: number): string {
   const hex = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex');
   return formatDecimal(fromTwosComplement(hex), scale);

@@ -9,7 +9,9 @@ import type { PluginContext } from './plugin.ts';
 export interface ContextOptions {
   /** Default: `test`. */
   readonly connector?: string | undefined;
+  /** Tells the plug-in to stop. Default: one that is never aborted. */
   readonly signal?: AbortSignal | undefined;
+  /** Default: no log. */
   readonly logger?: Logger | undefined;
   /** The allowed directories. Relative paths begin at the first. Default: none. */
   readonly directories?: readonly string[] | undefined;
@@ -17,6 +19,7 @@ export interface ContextOptions {
   readonly warned?: ((warnings: readonly string[]) => void) | undefined;
 }
 
+/** A context on the real clock and file system, for a plug-in that runs outside a worker. */
 export function createPluginContext(options: ContextOptions = {}): PluginContext {
   const {
     connector = 'test',

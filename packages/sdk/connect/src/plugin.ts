@@ -328,24 +328,28 @@ export function defineSource<const Declared extends Settings>(
   return { ...plugin, kind: 'source' };
 }
 
+/** Defines a sink connector, and infers the type of its config. */
 export function defineSink<const Declared extends Settings>(
   plugin: Omit<SinkConnector<Declared>, 'kind'>,
 ): SinkConnector {
   return { ...plugin, kind: 'sink' };
 }
 
+/** Defines a converter, and infers the type of its config. */
 export function defineConverter<const Declared extends Settings>(
   plugin: Omit<ConverterPlugin<Declared>, 'kind'>,
 ): ConverterPlugin {
   return { ...plugin, kind: 'converter' };
 }
 
+/** Defines a transform, and infers the type of its config. */
 export function defineTransform<const Declared extends Settings>(
   plugin: Omit<TransformPlugin<Declared>, 'kind'>,
 ): TransformPlugin {
   return { ...plugin, kind: 'transform' };
 }
 
+/** Defines a predicate, and infers the type of its config. */
 export function definePredicate<const Declared extends Settings>(
   plugin: Omit<PredicatePlugin<Declared>, 'kind'>,
 ): PredicatePlugin {

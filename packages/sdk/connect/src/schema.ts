@@ -72,6 +72,7 @@ export const logicalNames = {
   timestamp: 'org.apache.kafka.connect.data.Timestamp',
 } as const;
 
+/** The schema of a decimal with `scale` digits after the point. */
 export function decimalSchema(scale: number, base: SchemaBase = {}): PrimitiveSchema {
   const parameters = { scale: String(scale), ...base.parameters };
   return { version: 1, ...base, type: 'bytes', name: logicalNames.decimal, parameters };

@@ -1,6 +1,10 @@
 /** Creates the parts of a consumer and connects them. */
 import {
+  asClientError,
   Connection,
+  callSafely,
+  closeTimeoutOf,
+  type Duration,
   MetadataView,
   type OttlaClientError,
   platformOf,
@@ -58,7 +62,12 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value>):
   };
   const assigned = () => assignment.owners.filter(({ phase }) => phase === 'reading').map(({ state }) => state);
   const arrived = (): void => source.arrived();
-  const missed = options.onMissed ?? ((gap) => logger.warn('consumer.records.missed', { ...gap }));
+  const onMissed = options.onMissed ?? ((gap) => logger.warn('consumer.records.missed', { ...gap }));
+  const missed: typeof onMissed = (gap) =>
+    callSafely(
+      () => onMissed(gap),
+      (thrown) => source.fail(asClientError(thrown, 'onMissed')),
+    );
   const fetcher = new Fetcher({ connection, metadata, offsets, arrived, assigned, lookedUp, missed }, settings);
   const source: RecordSource<Key, Value> = new RecordSource({
     platform: connection.platform,
@@ -85,4 +94,21 @@ export function consumerParts<Key, Value>(options: ConsumerOptions<Key, Value>):
     settings.group === undefined ? undefined : new ConsumerGroup({ ...shared, failed, tracing }, settings.group);
   // V8 gives each object that begins with a spread a hidden class of its own, which discards the compiled code of `poll`.
   return { metadata, ...shared, delivery: new Delivery(), fetcher, source, group, tracing, lookedUp };
+}
+
+/** See `Consumer.close`. */
+export function closeParts<Key, Value>(parts: ConsumerParts<Key, Value>, timeout: Duration | undefined): Promise<void> {
+  const { source, delivery, group, fetcher, connection, assignment, changed } = parts;
+  source.close();
+  for (const owner of assignment.owners) owner.fillGaps();
+  delivery.end('failed');
+  changed();
+  const disconnect = (): void => {
+    fetcher.close();
+    connection.close();
+    assignment.end(assignment.owners);
+    changed();
+  };
+  if (group === undefined) disconnect();
+  return group?.close(closeTimeoutOf(connection.platform.logger, timeout)).finally(disconnect) ?? Promise.resolve();
 }

@@ -1,13 +1,21 @@
 /** The consumer reads the records of partitions, each partition in order, alone or as a member of a group. */
+
 import {
+  type AbortOptions,
+  CallGuard,
   ClosedError,
+  callSafely,
+  type Duration,
+  guardCalls,
   InvalidStateError,
   integerArgument,
   offerTransactionalReader,
   placesArgument,
   type UnreachablePartition,
+  waitArgument,
 } from '@ottla/client-core';
-import { type ConsumerParts, consumerParts } from './consumer-parts.ts';
+import { consumerCalls } from './call-rules.ts';
+import { type ConsumerParts, closeParts, consumerParts } from './consumer-parts.ts';
 import { unreachableOf } from './fetching/unreachable.ts';
 import type { ConsumerGroup, GroupMetadata } from './groups/consumer-group.ts';
 import type { CommittedOffset } from './groups/coordinator-calls.ts';
@@ -31,13 +39,12 @@ import { pollTraced, withTracedHandlers } from './running/traced-reads.ts';
 import { transactionalReader } from './transactional.ts';
 
 /**
- * ```ts
+ * open → closed. One poll, iteration or run at a time.
+ *
+ * @example
  * const consumer = new Consumer({ groupId: 'shop', valueDeserializer: serdes.string });
  * consumer.subscribe(['orders']);
  * await consumer.run({ eachRecord: (record) => console.log(record.offset, record.value) });
- * ```
- *
- * open → closed. One poll, iteration or run at a time.
  */
 export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   readonly #parts: ConsumerParts<Key, Value>;
@@ -46,6 +53,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   /** Throws an `InvalidOptionError`. */
   constructor(options: ConsumerOptions<Key, Value> = {}) {
     this.#parts = consumerParts(options);
+    new CallGuard(this.#parts.connection.platform, 'consumer.option.unknown').adopt(this);
     this.#parts.connection.closeWithClient('reader', this);
     offerTransactionalReader(this, () => transactionalReader(this.#parts, this.#ofGroup('sendOffsets')));
   }
@@ -64,7 +72,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** Leaves the group. Records that the application has not finished are returned again to the next member. */
-  async unsubscribe(): Promise<void> {
+  async unsubscribe(_options?: AbortOptions): Promise<void> {
     const group = this.#ofGroup('unsubscribe');
     if (group.isSubscribed) this.#parts.delivery.end('failed');
     this.#parts.changed();
@@ -99,7 +107,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    * offsets, each that of the next record to read. If the member has lost partitions of the records meanwhile, it commits the offsets of the
    * others and rejects with UNKNOWN_MEMBER_ID.
    */
-  async commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
+  async commit(offsets?: readonly OffsetToCommit[], _options?: AbortOptions): Promise<void> {
     const group = this.#ofGroup('commit');
     for (const { offset } of placesArgument('offsets', offsets ?? [])) integerArgument('offset', offset, 0);
     const { delivery, conditions } = this.#parts;
@@ -114,9 +122,13 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   /** The committed offset of each partition; undefined if there is none. */
   async committed(
     places: readonly TopicPartition[],
-    timeoutMs: number = offsetsTimeoutMsDefault,
+    timeoutMs: Duration = offsetsTimeoutMsDefault,
+    _options?: AbortOptions,
   ): Promise<(CommittedOffset | undefined)[]> {
-    return this.#ofGroup('committed').coordinator.fetch(placesArgument('partitions', places), timeoutMs);
+    return this.#ofGroup('committed').coordinator.fetch(
+      placesArgument('partitions', places),
+      waitArgument('timeoutMs', timeoutMs),
+    );
   }
 
   /** The identity of this member. */
@@ -125,7 +137,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** The partitions of a topic. Rejects if the topic does not exist. */
-  async partitionsFor(topic: string): Promise<TopicPartition[]> {
+  async partitionsFor(topic: string, _options?: AbortOptions): Promise<TopicPartition[]> {
     this.#assertOpen();
     return partitionsOf(this.#parts.metadata, topic);
   }
@@ -134,19 +146,22 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    * Returns at most `maxPollRecords` records, and waits up to `timeoutMs` for the first one. The positions advance
    * after the returned records. The next call finishes them: then their offsets can be committed. If a record cannot be read, it
    * rejects with a `DeserializationError` or `CorruptBatchError`. It does so each time until you call `skip()` or seek past it.
+   *
+   * @example
+   * for (const record of await consumer.poll('1s')) console.log(record.offset, record.value);
    */
-  async poll(timeoutMs: number): Promise<ConsumerRecord<Key, Value>[]> {
+  async poll(timeoutMs: Duration, options?: AbortOptions): Promise<ConsumerRecord<Key, Value>[]> {
     this.#assertOpen();
     const { tracing, connection } = this.#parts;
-    if (tracing === undefined) return pollRecords(this.#parts, timeoutMs);
-    return pollTraced(tracing, connection.platform.clock, () => pollRecords(this.#parts, timeoutMs));
+    if (tracing === undefined) return pollRecords(this.#parts, timeoutMs, options);
+    return pollTraced(tracing, connection.platform.clock, () => pollRecords(this.#parts, timeoutMs, options));
   }
 
   /**
    * Changes these options for later fetches and polls, so that several consumers can share the memory of a process.
    *
    * @example
-   * consumer.setByteLimits({ maxPollBytes: Math.ceil(budgetBytes / consumers.length) });
+   * consumer.setByteLimits({ maxPollBytes: 4 * 1024 * 1024 });
    */
   setByteLimits(limits: Partial<ByteLimits>): void {
     const { settings, changed } = this.#parts;
@@ -199,8 +214,12 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** The offset of the next record that `poll` will return. Waits until it is known. */
-  async position(place: TopicPartition, timeoutMs: number = offsetsTimeoutMsDefault): Promise<number> {
-    return findPosition(this.#owner(place), this.#parts, timeoutMs);
+  async position(
+    place: TopicPartition,
+    timeoutMs: Duration = offsetsTimeoutMsDefault,
+    _options?: AbortOptions,
+  ): Promise<number> {
+    return findPosition(this.#owner(place), this.#parts, waitArgument('timeoutMs', timeoutMs));
   }
 
   /**
@@ -250,17 +269,19 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   /** The first record at or after a timestamp, for each partition; undefined if there is none. */
   async offsetsForTimes(
     questions: readonly (TopicPartition & { readonly timestamp: number })[],
-    timeoutMs: number = offsetsTimeoutMsDefault,
+    timeoutMs: Duration = offsetsTimeoutMsDefault,
+    _options?: AbortOptions,
   ): Promise<(OffsetAndTimestamp | undefined)[]> {
     this.#assertOpen();
     const requested = questions.map(({ timestamp, ...place }) => ({ ...place, at: { timestamp } }));
-    return Promise.all(this.#parts.offsets.offsets(requested, timeoutMs));
+    return Promise.all(this.#parts.offsets.offsets(requested, waitArgument('timeoutMs', timeoutMs)));
   }
 
   /** The offset of the first available record, for each partition. */
   beginningOffsets(
     places: readonly TopicPartition[],
-    timeoutMs: number = offsetsTimeoutMsDefault,
+    timeoutMs: Duration = offsetsTimeoutMsDefault,
+    _options?: AbortOptions,
   ): Promise<PartitionPosition[]> {
     return this.#bounds(places, { at: 'earliest', timeoutMs });
   }
@@ -268,7 +289,8 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   /** The offset after the last readable record, for each partition. */
   endOffsets(
     places: readonly TopicPartition[],
-    timeoutMs: number = offsetsTimeoutMsDefault,
+    timeoutMs: Duration = offsetsTimeoutMsDefault,
+    _options?: AbortOptions,
   ): Promise<PartitionPosition[]> {
     return this.#bounds(places, { at: 'latest', timeoutMs });
   }
@@ -280,12 +302,12 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    */
   lookUp(
     places: readonly TopicPartition[],
-    options: { readonly at: OffsetAt; readonly timeoutMs?: number },
+    options: { readonly at: OffsetAt; readonly timeoutMs?: Duration } & AbortOptions,
   ): Promise<OffsetAndTimestamp | undefined>[] {
     this.#assertOpen();
     const { at, timeoutMs = offsetsTimeoutMsDefault } = options;
     const requested = places.map((place) => ({ ...place, at }));
-    return this.#parts.offsets.offsets(requested, timeoutMs);
+    return this.#parts.offsets.offsets(requested, waitArgument('timeoutMs', timeoutMs));
   }
 
   /**
@@ -309,28 +331,19 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    * Disconnects. A waiting `poll` fails with a `ClosedError`. A member of a group first waits for the running handlers of `run`
    * (so do not await this in a handler), commits, and leaves. Returned records that are not finished go to the next member,
    * unless you commit. With `orderBy: 'key'`, a record may still wait although a later one of its partition has started. It is
-   * processed too, so that the commit can pass both and neither is repeated.
+   * processed too, so that the commit can pass both and neither is repeated. `timeout` limits the wait for handlers,
+   * and leaves one more second for the commit. Default: `requestTimeoutMs`, and five seconds.
    */
-  close(): Promise<void> {
-    if (this.#closing !== undefined) return this.#closing;
-    const { source, delivery, group, fetcher, connection, assignment, changed } = this.#parts;
-    source.close();
-    for (const owner of assignment.owners) owner.fillGaps();
-    delivery.end('failed');
-    changed();
-    const disconnect = (): void => {
-      fetcher.close();
-      connection.close();
-      assignment.end(assignment.owners);
-      changed();
-    };
-    if (group === undefined) disconnect();
-    this.#closing = group?.close().finally(disconnect) ?? Promise.resolve();
+  close(timeout?: Duration): Promise<void> {
+    this.#closing ??= closeParts(this.#parts, timeout);
     return this.#closing;
   }
 
   [Symbol.dispose](): void {
-    void this.close();
+    callSafely(
+      () => this.close(),
+      (thrown) => this.#parts.group?.handover.report(thrown),
+    );
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -366,3 +379,5 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     if (this.#closing !== undefined) throw new ClosedError('the consumer is closed; make a new one');
   }
 }
+
+guardCalls(Consumer, consumerCalls);

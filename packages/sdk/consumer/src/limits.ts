@@ -62,3 +62,6 @@ export const lastRecordsMax = 10_000;
 
 /** A poll that passes only markers returns after this time. */
 export const lastRecordsPollMs = 10;
+
+/** The time to commit and to leave the group after the timeout of `close`. Then the consumer disconnects. */
+export const closeGraceMs = 1_000;

@@ -3,6 +3,8 @@ import {
   type ClientOptions,
   type ClientSettings,
   type Deserializer,
+  type Duration,
+  durationOption,
   flagOption,
   InvalidOptionError,
   integerOption,
@@ -26,7 +28,7 @@ export interface ConsumerOptions<Key, Value> extends ClientOptions {
    * `latest`. Partitions that are added while a group reads the topic always begin with their first record.
    */
   readonly autoOffsetReset?: 'earliest' | 'latest' | 'none';
-  /** Called when `autoOffsetReset` skips records that were deleted before they were read. It must not throw. Default: a warning. */
+  /** Called when `autoOffsetReset` skips records that were deleted before they were read. If it throws, the poll rejects. Default: a warning. */
   readonly onMissed?: (missed: MissedOffsets) => void;
   /**
    * The rack or zone of this consumer. It then reads from an in-sync replica with the same `broker.rack`, if the brokers have
@@ -36,7 +38,7 @@ export interface ConsumerOptions<Key, Value> extends ClientOptions {
   /** A node responds when this many bytes are available … Default: 1. */
   readonly fetchMinBytes?: number;
   /** … or after this time. Default: 500. */
-  readonly fetchMaxWaitMs?: number;
+  readonly fetchMaxWaitMs?: Duration;
   /** The maximum size of a response in bytes. Default: 33 554 432. */
   readonly fetchMaxBytes?: number;
   /**
@@ -78,19 +80,19 @@ export interface ConsumerOptions<Key, Value> extends ClientOptions {
    * The member loses its partitions if the coordinator receives nothing from it for this time, for example because the process was
    * killed. The setting `group.consumer.session.timeout.ms` of the nodes limits it. Default: 45 000.
    */
-  readonly sessionTimeoutMs?: number;
+  readonly sessionTimeoutMs?: Duration;
   /**
    * The member loses its partitions if the application finishes no record and does not poll for this time. After two thirds of it,
    * the logger gets the warning `consumer.handler.slow`. Default: 300 000.
    */
-  readonly maxPollIntervalMs?: number;
+  readonly maxPollIntervalMs?: Duration;
   /**
    * Whether finished records are committed in the background, and before a partition moves. Records are finished when the next
    * ones are requested, or when their handler in `run` is done. Default: true.
    */
   readonly enableAutoCommit?: boolean;
   /** The pause between two such commits. Default: 5 000. */
-  readonly autoCommitIntervalMs?: number;
+  readonly autoCommitIntervalMs?: Duration;
 }
 
 /** The options of a group member with their effective values. */
@@ -138,7 +140,7 @@ export function resolveConsumerOptions(options: ConsumerOptions<unknown, unknown
     autoOffsetReset: wordArgument('autoOffsetReset', reset, ['earliest', 'latest', 'none']),
     ...client,
     fetchMinBytes: integerOption('fetchMinBytes', options.fetchMinBytes ?? 1, 0),
-    fetchMaxWaitMs: integerOption('fetchMaxWaitMs', options.fetchMaxWaitMs ?? 500, 0),
+    fetchMaxWaitMs: durationOption('fetchMaxWaitMs', options.fetchMaxWaitMs ?? 500, 0),
     ...resolveByteLimits(options, byteLimitsDefault),
     maxPollRecords: integerOption('maxPollRecords', options.maxPollRecords ?? 500, 1),
     maxDecompressedBatchBytes: integerOption(
@@ -160,10 +162,10 @@ function groupSettings(groupId: string, options: ConsumerOptions<unknown, unknow
     groupInstanceId: groupInstanceId === undefined ? '' : textArgument('groupInstanceId', groupInstanceId),
     assignor:
       assignor === undefined ? undefined : wordArgument('assignor', assignor, ['uniform', 'range', 'copartitioned']),
-    sessionTimeoutMs: integerOption('sessionTimeoutMs', options.sessionTimeoutMs ?? 45_000, 1),
-    maxPollIntervalMs: integerOption('maxPollIntervalMs', options.maxPollIntervalMs ?? 300_000, 1),
+    sessionTimeoutMs: durationOption('sessionTimeoutMs', options.sessionTimeoutMs ?? 45_000, 1),
+    maxPollIntervalMs: durationOption('maxPollIntervalMs', options.maxPollIntervalMs ?? 300_000, 1),
     enableAutoCommit: flagOption('enableAutoCommit', options.enableAutoCommit ?? true),
-    autoCommitIntervalMs: integerOption('autoCommitIntervalMs', options.autoCommitIntervalMs ?? 5_000, 1),
+    autoCommitIntervalMs: durationOption('autoCommitIntervalMs', options.autoCommitIntervalMs ?? 5_000, 1),
   };
 }
 

@@ -3,19 +3,28 @@
  * stream to one node at a time. Reads and other repeatable requests are retried on other nodes automatically. A change
  * is retried only if the first attempt certainly had no effect.
  */
+
 import {
+  type AbortOptions,
   asClientError,
+  CallGuard,
   type ClientOptions,
   Connection,
   clientOptionNames,
+  closeTimeoutOf,
+  type Duration,
+  durationOption,
+  guardCalls,
   integerOption,
   listArgument,
   platformOf,
   resolveClientOptions,
   textArgument,
   warnOfUnknownOptions,
+  within,
 } from '@ottla/client-core';
 import { clusterService, type ListKeysRequest } from '@ottla/rpc';
+import { coordinationCalls } from './call-rules.ts';
 import { Caller } from './calls/caller.ts';
 import { isInvalid } from './calls/invalid.ts';
 import { abortController } from './calls/many-listeners.ts';
@@ -49,48 +58,12 @@ import {
   type SessionInfo,
   type SessionListOptions,
 } from './listing/listing.ts';
+import type { ElectionOptions, ListOptions, ReadOptions, SessionOptions } from './options.ts';
 import { Session } from './session.ts';
 import { SessionLife } from './sessions/session-life.ts';
 import { type FollowOptions, follow, type WatchUpdate } from './watching/follow.ts';
 import { Stop } from './watching/stop.ts';
 import { type Leader, leaderFrom, leaders, type WatchEvent, type WatchOptions, watchEvents } from './watching/watch.ts';
-
-/** The options of a read. */
-export interface ReadOptions {
-  /**
-   * Reads from the connected node's own state, which may be behind. Default: linearizable, so everything that was
-   * acknowledged before is seen.
-   */
-  readonly stale?: boolean;
-}
-
-/** The options of a list. */
-export interface ListOptions extends ReadOptions {
-  /** Returns only paths after this one. */
-  readonly after?: string;
-  /** The number of keys in one request. Default: 1 000. */
-  readonly pageSize?: number;
-  /** Returns empty values. Default: false. */
-  readonly keysOnly?: boolean;
-}
-
-/** The options of a session. */
-export interface SessionOptions {
-  /**
-   * The session timeout: how long the session lives without a keep-alive, from 1 000 to 3 600 000. Default: 10 000.
-   */
-  readonly timeoutMs?: number;
-  /** The owner's name, for people. Default: the client id. */
-  readonly owner?: string;
-}
-
-/** Selects an election or a lock. */
-export interface ElectionOptions {
-  /** Whether `name` is a lock. Default: an election. */
-  readonly lock?: boolean;
-  /** Ends the observation. */
-  readonly signal?: AbortSignal;
-}
 
 /** A node of the cluster. */
 export interface ClusterNode {
@@ -103,15 +76,15 @@ export interface ClusterNode {
 /**
  * A client for coordination.
  *
- * ```ts
+ * @example
  * const coordination = new Coordination({ bootstrapServers: '127.0.0.1:9093' });
  * await coordination.put('/config/greeting', 'hello');
  * await coordination.close();
- * ```
  */
 export class Coordination {
   readonly #connection: Connection;
   readonly #servers: Servers;
+  readonly #guard: CallGuard;
   readonly #caller: Caller;
   readonly #closing = abortController();
   readonly #sessions = new Set<Session>();
@@ -122,12 +95,13 @@ export class Coordination {
     this.#connection.closeWithClient('control', this);
     const known = { ...clientOptionNames, event: 'coordination.option.unknown', of: 'new Coordination' };
     warnOfUnknownOptions(this.#connection.platform.logger, options, known);
+    this.#guard = new CallGuard(this.#connection.platform, known.event).adopt(this);
     this.#servers = new Servers(this.#connection);
     this.#caller = new Caller(this.#connection, this.#servers);
   }
 
   /** The key with this path; undefined if there is none. */
-  async get(path: string, { stale = false }: ReadOptions = {}): Promise<Key | undefined> {
+  async get(path: string, { stale = false }: ReadOptions & AbortOptions = {}): Promise<Key | undefined> {
     const options = { about: `get key ${path}`, repeatable: true };
     const { answer } = await this.#caller.call(
       'get',
@@ -138,10 +112,11 @@ export class Coordination {
   }
 
   /** Creates or replaces a key. Returns its new state. */
-  async put(path: string, value: Value, options: PutOptions = {}): Promise<Key> {
+  async put(path: string, value: Value, options: PutOptions & AbortOptions = {}): Promise<Key> {
     const { results } = await this.#transact(
       { operations: [{ kind: 'put', path, value, ...options }] },
       `put key ${path}`,
+      options,
     );
     return written(results[0]?.key, path);
   }
@@ -155,20 +130,20 @@ export class Coordination {
     path: string,
     seen: Key | undefined,
     value: Value,
-    options: PutOptions = {},
+    options: PutOptions & AbortOptions = {},
   ): Promise<Key | undefined> {
     const conditions = [seen === undefined ? absent(path) : unchanged({ path, modRevision: seen.modRevision })];
     // A sequential key gets a new path, so it never inherits the session of `seen`.
     const owner = options.sequential === true ? 0 : (seen?.sessionId ?? 0);
     const session = options.session ?? { id: owner };
     const operations = [{ kind: 'put', path, value, ...options, session }] as const;
-    const { held, results } = await this.#transact({ conditions, operations }, `compare and set key ${path}`);
+    const { held, results } = await this.#transact({ conditions, operations }, `compare and set key ${path}`, options);
     return held ? written(results[0]?.key, path) : undefined;
   }
 
   /** Deletes a key. Returns its last state; undefined if it did not exist. */
-  async delete(path: string): Promise<Key | undefined> {
-    const { results } = await this.#transact({ operations: [{ kind: 'delete', path }] }, `delete key ${path}`);
+  async delete(path: string, options?: AbortOptions): Promise<Key | undefined> {
+    const { results } = await this.#transact({ operations: [{ kind: 'delete', path }] }, `delete key ${path}`, options);
     return results[0]?.previous;
   }
 
@@ -176,7 +151,7 @@ export class Coordination {
    * Yields the keys whose paths begin with `prefix`, ordered by path. Each page is a separate read, so changes between
    * two pages may be visible.
    */
-  async *list(prefix: string, options: ListOptions = {}): AsyncGenerator<Key, void, undefined> {
+  async *list(prefix: string, options: ListOptions & AbortOptions = {}): AsyncGenerator<Key, void, undefined> {
     const { stale = false, keysOnly = false, pageSize = pageSizeDefault } = options;
     const limit = integerOption('pageSize', pageSize, 1);
     for (let after: string | undefined = options.after ?? ''; after !== undefined; ) {
@@ -187,7 +162,7 @@ export class Coordination {
   }
 
   /** The number of keys whose paths begin with `prefix`. */
-  async count(prefix: string, { stale = false }: ReadOptions = {}): Promise<number> {
+  async count(prefix: string, { stale = false }: ReadOptions & AbortOptions = {}): Promise<number> {
     let count = 0;
     for await (const _ of this.list(prefix, { stale, keysOnly: true, pageSize: countPageSize })) count += 1;
     return count;
@@ -198,7 +173,7 @@ export class Coordination {
    * are deleted in groups, not at one revision. So keys that are created meanwhile may remain, and after an error some
    * may already be deleted; then repeat the call.
    */
-  async deletePrefix(prefix: string): Promise<number> {
+  async deletePrefix(prefix: string, options?: AbortOptions): Promise<number> {
     let count = 0;
     const about = `delete keys below ${prefix}`;
     let limit = deletesPerTransaction;
@@ -207,7 +182,7 @@ export class Coordination {
       const operations = page.keys.map(({ path }) => ({ kind: 'delete', path }) as const);
       if (operations.length === 0) return count;
       try {
-        const { results } = await this.#transact({ operations }, about);
+        const { results } = await this.#transact({ operations }, about, options);
         count += results.filter(({ previous }) => previous !== undefined).length;
         if (page.next === undefined) return count;
       } catch (error) {
@@ -219,21 +194,28 @@ export class Coordination {
   }
 
   /** Applies one of two lists of operations atomically, at one revision. */
-  transaction(transaction: Transaction): Promise<TransactionResult> {
-    return this.#transact(transaction, 'transaction');
+  transaction(transaction: Transaction, options?: AbortOptions): Promise<TransactionResult> {
+    return this.#transact(transaction, 'transaction', options);
   }
 
   /** Opens a session and keeps it alive until it is closed. */
-  async openSession(options: SessionOptions = {}): Promise<Session> {
-    const timeoutMs = integerOption('timeoutMs', options.timeoutMs ?? 10_000, sessionTimeoutMsMin, sessionTimeoutMsMax);
+  async openSession(options: SessionOptions & AbortOptions = {}): Promise<Session> {
+    const timeoutMs = durationOption(
+      'timeoutMs',
+      options.timeoutMs ?? 10_000,
+      sessionTimeoutMsMin,
+      sessionTimeoutMsMax,
+    );
     const owner = textArgument('owner', options.owner ?? this.#connection.settings.clientId);
     // If the response is lost, the session expires by itself. No keys belong to it.
     const call = { about: 'open a session', repeatable: true, requestId: this.#caller.newRequestId() };
     const ask = { kind: 'openSession', value: { owner, timeoutMs } } as const;
-    const { answer, sentMs } = await this.#caller.call('sessionOpened', ask, call);
+    const { answer, sentMs } = await this.#caller.call('sessionOpened', ask, { ...call, signal: options.signal });
     const life = new SessionLife(this.#caller, { id: answer.value.sessionId, timeoutMs, sentMs });
     const session = new Session({ caller: this.#caller, life, follow: (wanted) => this.#follow(wanted) });
     this.#sessions.add(session);
+    // It has a guard of its own, because `close` must not wait for a campaign.
+    new CallGuard(this.#connection.platform, 'coordination.option.unknown').adopt(session);
     life.signal.addEventListener('abort', () => this.#sessions.delete(session), { once: true });
     return session;
   }
@@ -276,12 +258,12 @@ export class Coordination {
   }
 
   /** The sessions of all clients and brokers, in the order in which they were opened. */
-  sessions(options: SessionListOptions = {}): AsyncGenerator<SessionInfo, void, undefined> {
+  sessions(options: SessionListOptions & AbortOptions = {}): AsyncGenerator<SessionInfo, void, undefined> {
     return listSessions(this.#caller, options);
   }
 
   /** The session with this id, of any client; undefined if it has ended or never existed. */
-  findSession(id: number): Promise<SessionInfo | undefined> {
+  findSession(id: number, _options?: AbortOptions): Promise<SessionInfo | undefined> {
     return findSession(this.#caller, id);
   }
 
@@ -289,13 +271,13 @@ export class Coordination {
    * Ends the session of another client, with its keys, candidacies and locks. The client notices with its next keep-alive: within a third of
    * the session timeout.
    */
-  async endSession(id: number): Promise<void> {
+  async endSession(id: number, _options?: AbortOptions): Promise<void> {
     const ask = { kind: 'closeSession', value: { sessionId: integerOption('the id of a session', id, 1) } } as const;
     await this.#caller.call('sessionClosed', ask, { about: `end session ${id}`, repeatable: false });
   }
 
   /** The elections, or locks, that have candidates, each with its leader, in the order of their names. */
-  elections(options: ElectionListOptions = {}): AsyncGenerator<ElectionInfo, void, undefined> {
+  elections(options: ElectionListOptions & AbortOptions = {}): AsyncGenerator<ElectionInfo, void, undefined> {
     return listElections(this.#caller, options);
   }
 
@@ -303,24 +285,31 @@ export class Coordination {
    * Removes another client's candidacy: its leadership, its lock or its place in the queue. The client is not notified. Only the end of its
    * session, or a resource that refuses its fencing token, stops it.
    */
-  async removeCandidate({ name, isLock }: ElectionInfo, { campaigned, session }: CandidateInfo): Promise<void> {
+  async removeCandidate(
+    { name, isLock }: ElectionInfo,
+    { campaigned, session }: CandidateInfo,
+    _options?: AbortOptions,
+  ): Promise<void> {
     const value = { election: { name, lock: isLock }, sessionId: session.id, campaigned };
     const about = `take ${isLock ? 'lock' : 'election'} ${name} from session ${session.id}`;
     await this.#caller.call('resigned', { kind: 'resign', value }, { about, repeatable: false });
   }
 
   /** The current nodes of the cluster. */
-  async nodes(): Promise<readonly ClusterNode[]> {
+  async nodes(_options?: AbortOptions): Promise<readonly ClusterNode[]> {
     const { nodes } = await this.#connection.callAny(clusterService.describeCluster, {}, 'nodes of the cluster');
     return nodes.map(({ id, host, port, rack }) => ({ id, host, port, rack: rack === '' ? undefined : rack }));
   }
 
-  /** Closes all sessions and disconnects. Calls in flight fail. */
-  async close(): Promise<void> {
+  /** Waits up to `timeout` for the calls in flight, closes all sessions and disconnects. The remaining calls fail. Default: 0. */
+  async close(timeout?: Duration): Promise<void> {
+    const { logger, timers } = this.#connection.platform;
+    const timeoutMs = closeTimeoutOf(logger, timeout) ?? 0;
+    if (timeoutMs > 0) await this.#guard.settled(timeoutMs);
     if (this.#closing.signal.aborted) return;
     const closed = Promise.allSettled([...this.#sessions].map((session) => session.close()));
     this.#closing.abort();
-    await this.#within(closeGraceMs, closed);
+    await within<unknown>(timers, closeGraceMs, closed, () => undefined);
     this.#caller.close();
     this.#connection.close();
   }
@@ -330,9 +319,11 @@ export class Coordination {
     return this.close();
   }
 
-  async #transact(transaction: Transaction, about: string): Promise<TransactionResult> {
+  async #transact(transaction: Transaction, about: string, options?: AbortOptions): Promise<TransactionResult> {
+    const signal = options?.signal;
+    signal?.throwIfAborted();
     const ask = { kind: 'transaction', value: wireTransaction(transaction) } as const;
-    const { answer } = await this.#caller.call('transaction', ask, { about, repeatable: false });
+    const { answer } = await this.#caller.call('transaction', ask, { about, repeatable: false, signal });
     return resultOf(answer.value);
   }
 
@@ -359,17 +350,9 @@ export class Coordination {
       stop.release();
     }
   }
-
-  async #within(delayMs: number, work: Promise<unknown>): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const timer = this.#connection.platform.timers.after(delayMs, resolve);
-      void work.then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
-  }
 }
+
+guardCalls(Coordination, coordinationCalls);
 
 /** A page of a list, and the start of the next one. */
 interface Page {

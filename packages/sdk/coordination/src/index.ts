@@ -36,6 +36,7 @@ export type {
   SessionInfo,
   SessionListOptions,
 } from './listing/listing.ts';
+export type * from './options.ts';
 export { type CampaignOptions, type LockOptions, Session } from './session.ts';
 export { SessionLostError } from './sessions/session-lost-error.ts';
 export type { Leader, WatchEvent, WatchOptions } from './watching/watch.ts';

@@ -2,7 +2,7 @@
  * A session represents a live client. It takes part in elections and locks, and its ephemeral keys are deleted when it
  * ends.
  */
-import { InvalidStateError, integerOption, textArgument } from '@ottla/client-core';
+import { type Duration, durationOption, guardCalls, InvalidStateError, textArgument } from '@ottla/client-core';
 import { Contest, type ContestOptions, type ContestParts, titleOf } from './elections/contest.ts';
 import { type Hold, Leadership, Lock } from './elections/hold.ts';
 import { bytesOf, type Value } from './keys/key.ts';
@@ -16,8 +16,8 @@ export interface CampaignOptions {
 
 /** The options of a lock request. */
 export interface LockOptions extends CampaignOptions {
-  /** The maximum wait in milliseconds; 0: no wait. Default: as long as the session lives. */
-  readonly waitMs?: number;
+  /** The maximum wait; 0: no wait. Default: as long as the session lives. */
+  readonly waitMs?: Duration;
   /** The value that other clients see about the holder. */
   readonly value?: Value;
 }
@@ -69,9 +69,14 @@ export class Session {
     return new Leadership(await this.#contend({ name, lock: false, value: bytesOf(value), waitMs: undefined, signal }));
   }
 
-  /** Waits for a lock. Rejects with a `TimedOutError` if it is not free within `waitMs`. */
-  async lock(name: string, { waitMs, value = '', signal }: LockOptions = {}): Promise<Lock> {
-    if (waitMs !== undefined) integerOption('waitMs', waitMs, 0);
+  /**
+   * Waits for a lock. Rejects with a `TimedOutError` if it is not free within `waitMs`.
+   *
+   * @example
+   * await using lock = await session.lock('nightly-report', { waitMs: '30s' });
+   */
+  async lock(name: string, { waitMs: wait, value = '', signal }: LockOptions = {}): Promise<Lock> {
+    const waitMs = wait === undefined ? undefined : durationOption('waitMs', wait, 0);
     return new Lock(await this.#contend({ name, lock: true, value: bytesOf(value), waitMs, signal }));
   }
 
@@ -105,3 +110,8 @@ export class Session {
     );
   }
 }
+
+guardCalls(Session, {
+  campaign: { at: 2, readsSignal: true },
+  lock: { at: 1, names: { waitMs: true, value: true }, readsSignal: true },
+});

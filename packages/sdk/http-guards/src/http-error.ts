@@ -1,6 +1,6 @@
 /** Refusals, and the status of each error of the SDKs. */
 
-import { OttlaClientError } from '@ottla/client-core';
+import { isMarkedError, OttlaClientError } from '@ottla/client-core';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 
 export interface HttpErrorDetails {
@@ -65,7 +65,7 @@ const statusOfCode = new Map<string, ContentfulStatusCode>([
 /** The refusal for something that was thrown; undefined if it is a fault of the server. */
 export function refusalOf(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
-  if (!(error instanceof OttlaClientError)) return undefined;
+  if (!(error instanceof OttlaClientError) || isMarkedError(error)) return undefined;
   const { kafkaError = '', code, retriable, outcome } = error as OttlaClientError;
   const status =
     statusOfKafkaError.find(([pattern]) => pattern.test(kafkaError))?.[1] ??

@@ -81,14 +81,39 @@ type ServerEvent = Readonly<Partial<Record<'event' | 'id' | 'data', string>>>;
 interface Progress {
   token: string | undefined;
   cursor: string | undefined;
+  /** False after the first stream or warning, and for a page that shows the status itself. */
+  mayWarn: boolean;
 }
 
 /** A node sends a keep-alive at least every 20 seconds. After this time without a byte, its connection counts as dead. */
 const silenceMsMax = 45_000;
+const firstResponseMs = 1_650;
 const pauseMsMin = 250;
 const pauseMsMax = 15_000;
 
-/** The stored records of a key, and then each new one, once and in order. The loop throws a `FollowKeyError`. */
+const optionNames: Record<keyof FollowKeyOptions, true> = {
+  urls: true,
+  topic: true,
+  key: true,
+  token: true,
+  after: true,
+  lifeId: true,
+  cursor: true,
+  partition: true,
+  skipDeleted: true,
+  onDeleted: true,
+  onStatus: true,
+  signal: true,
+};
+
+/**
+ * The stored records of a key, and then each new one, once and in order. The loop throws a `FollowKeyError`.
+ *
+ * @example
+ * const token = async () => (await fetch('/token')).text();
+ * for await (const { value } of followKey({ urls: ['https://ottla.example.com'], topic: 'orders', key: 'ada', token }))
+ *   console.log(value);
+ */
 export async function* followKey(options: FollowKeyOptions): AsyncGenerator<LiveRecord, void> {
   const {
     signal,
@@ -96,7 +121,12 @@ export async function* followKey(options: FollowKeyOptions): AsyncGenerator<Live
     onDeleted = () => console.warn(`ottla: older records of ${options.key} may be deleted`),
   } = options;
   const urls = urlsOf(options);
-  const progress: Progress = { token: undefined, cursor: options.cursor };
+  for (const name of Object.keys(options))
+    if (!(name in optionNames))
+      console.warn(
+        `ottla: followKey ignores the option ${name}; its options are ${Object.keys(optionNames).join(', ')}`,
+      );
+  const progress: Progress = { token: undefined, cursor: options.cursor, mayWarn: onStatus === undefined };
   const isStopped = (): boolean => signal?.aborted === true;
   let pauseMs = pauseMsMin;
   let invalidTokens = 0;
@@ -120,6 +150,7 @@ export async function* followKey(options: FollowKeyOptions): AsyncGenerator<Live
       progress.token = undefined;
     else if (!failure.retriable) throw new FollowKeyError(failure.error, failure.code);
     onStatus?.('reconnecting', failure.error);
+    if (failure.code === 'UNAVAILABLE' && !isStopped()) warnOnce(progress, failure.error);
     await pause(pauseMs * (0.5 + Math.random()), signal);
     pauseMs = Math.min(2 * pauseMs, pauseMsMax);
   }
@@ -168,8 +199,14 @@ async function* attempt(
       'ottla-token': /^\s*([\w.-]+)\s*$/.exec(progress.token)?.[1] ?? 'invalid',
       ...(cursor === undefined ? {} : { 'last-event-id': cursor }),
     };
-    const response = await inTime(fetch(url, { headers, credentials: 'omit', signal: request.signal }));
+    const slow = setTimeout(() => warnOnce(progress, unreached(url, 'no response')), firstResponseMs);
+    const response = await inTime(fetch(url, { headers, credentials: 'omit', signal: request.signal }))
+      .catch((cause: unknown) => {
+        throw new Error(unreached(url, String(cause)), { cause });
+      })
+      .finally(() => clearTimeout(slow));
     const isStream = response.headers.get('content-type')?.startsWith('text/event-stream') === true;
+    if (isStream) progress.mayWarn = false;
     const reader = isStream ? response.body?.pipeThrough(new TextDecoderStream()).getReader() : undefined;
     if (reader === undefined) yield failureEvent(await inTime(refusalOf(response)));
     else yield* eventsOf(async () => (await inTime(reader.read())).value);
@@ -199,6 +236,14 @@ async function refusalOf(response: Response): Promise<Failure> {
     .json()
     .catch(() => ({}))) as Partial<Failure>;
   return { error, code, retriable: status >= 500 || status === 408 || status === 429 };
+}
+
+const unreached = (url: string, reason: string): string =>
+  `${url.replace(/\/api\/v1\/topics\/.*/, '/')} cannot be reached (${reason}); is this the HTTP port of a node (9095 unless set otherwise)?`;
+
+function warnOnce(progress: Progress, reason: string): void {
+  if (progress.mayWarn) console.warn(`ottla: followKey keeps trying: ${reason}`);
+  progress.mayWarn = false;
 }
 
 const failureEvent = (failure: Failure): ServerEvent => ({ event: 'failure', data: JSON.stringify(failure) });

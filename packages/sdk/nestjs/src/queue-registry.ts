@@ -4,9 +4,10 @@ import { Client } from '@ottla/client';
 import {
   clientOptionNames,
   connectionOptionNames,
+  type Duration,
+  durationOption,
   flagOption,
   InvalidOptionError,
-  integerOption,
   objectArgument,
   withClientDefaults,
 } from '@ottla/client-core';
@@ -19,7 +20,7 @@ export interface QueueModuleOptions extends Omit<QueueOptions, 'group'> {
   /** False for a process that only adds jobs: its processors get no workers. Default: true. */
   readonly workers?: boolean;
   /** How long a shutdown waits for active jobs. Then they go to other workers, without using an attempt. Default: 30 000. */
-  readonly closeTimeoutMs?: number;
+  readonly closeTimeoutMs?: Duration;
 }
 
 export interface RegisterQueueOptions extends QueueOptions {
@@ -46,7 +47,7 @@ export class QueueRegistry implements OnApplicationShutdown {
         'forRoot has no option "group", because queues of one group share their attempts, limits and pause; give each queue its own in registerQueue',
       );
     this.hasWorkers = flagOption('workers', workers);
-    this.closeTimeoutMs = integerOption('closeTimeoutMs', closeTimeoutMs, 0, 86_400_000);
+    this.closeTimeoutMs = durationOption('closeTimeoutMs', closeTimeoutMs, 0, 86_400_000);
     this.defaults = defaults;
     const common = Object.entries(withClientDefaults(defaults)).filter(([name]) => name in clientOptionNames.names);
     this.client = defaults.client ?? new Client(Object.fromEntries(common));

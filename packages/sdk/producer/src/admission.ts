@@ -3,7 +3,7 @@
  * first in, first out for each topic, so waiting does not reorder records.
  */
 import type { Timer, Timers } from '@ottla/base';
-import type { OttlaClientError } from '@ottla/client-core';
+import { type OttlaClientError, RequestFailedError } from '@ottla/client-core';
 import type { RecordOwner } from './batching/waiters.ts';
 import type { PreparedRecord } from './prepare.ts';
 
@@ -45,7 +45,7 @@ export class Admission {
 
   offer(prepared: PreparedRecord, owner: RecordOwner): void {
     const queue = this.#waiting.get(prepared.topic);
-    if (queue === undefined && this.#parts.admit(prepared, owner) === undefined) return;
+    if (queue === undefined && this.#admit(prepared, owner) === undefined) return;
     const waiting: Waiting = {
       prepared,
       owner,
@@ -68,7 +68,7 @@ export class Admission {
     for (const [topic, queue] of this.#waiting) {
       let admitted = 0;
       for (const { prepared, owner, timer } of queue) {
-        if (this.#parts.admit(prepared, owner) !== undefined) break;
+        if (this.#admit(prepared, owner) !== undefined) break;
         timer.cancel();
         admitted += 1;
       }
@@ -87,6 +87,12 @@ export class Admission {
       owner.failed(error);
     }
     this.#notify();
+  }
+
+  #admit(prepared: PreparedRecord, owner: RecordOwner): Obstacle {
+    if (prepared.signal?.aborted !== true) return this.#parts.admit(prepared, owner);
+    owner.failed(new RequestFailedError('the send was aborted'));
+    return undefined;
   }
 
   #expire(waiting: Waiting): void {

@@ -41,3 +41,6 @@ export const idRenewalMsMax = 86_400_000;
 
 /** Transactions that run or wait in one pool. A further one fails with a `BufferFullError`. */
 export const pooledTransactionsMax = 10_000;
+
+/** The names of fields of records that a producer remembers, to warn once of each. Further names get no warning. */
+export const unknownFieldsMax = 100;

@@ -3,6 +3,8 @@ import { CodecId } from '@ottla/base';
 import {
   type ClientOptions,
   type ClientSettings,
+  type Duration,
+  durationOption,
   flagOption,
   InvalidOptionError,
   integerOption,
@@ -42,15 +44,15 @@ export interface ProducerOptions<Key, Value> extends ClientOptions {
    * How long an incomplete batch waits for more records. Default: 0, which combines the records of one turn of the
    * event loop.
    */
-  readonly lingerMs?: number;
+  readonly lingerMs?: Duration;
   /** The maximum size of records that wait or are in flight, in bytes. Default: 33 554 432. */
   readonly bufferMemory?: number;
   /** How long `send` waits for free memory and for metadata, and a transaction for a coordinator. Default: 60 000. */
-  readonly maxBlockMs?: number;
+  readonly maxBlockMs?: Duration;
   /** The number of retries; prefer `deliveryTimeoutMs` as a limit. Default: 2 147 483 647. */
   readonly retries?: number;
   /** The maximum time from `send` to the result of a record. Default: 120 000. */
-  readonly deliveryTimeoutMs?: number;
+  readonly deliveryTimeoutMs?: Duration;
   /** Requests in flight to one node. Default: 5. */
   readonly maxInFlightRequestsPerConnection?: number;
   /** The maximum size of a request and of a record, in bytes. Default: 1 048 576. */
@@ -70,7 +72,7 @@ export interface ProducerOptions<Key, Value> extends ClientOptions {
    */
   readonly transactionalId?: string;
   /** The coordinator aborts a transaction this long after its first write. At most `transaction.max.timeout.ms`. Default: 60 000. */
-  readonly transactionTimeoutMs?: number;
+  readonly transactionTimeoutMs?: Duration;
 }
 
 /** All options with their effective values. */
@@ -106,17 +108,17 @@ export function resolveProducerOptions(options: ProducerOptions<never, never>): 
     ...client,
     codec,
     batchSize: integerOption('batchSize', options.batchSize ?? 1_048_576, 1),
-    lingerMs: integerOption('lingerMs', options.lingerMs ?? 0, 0),
+    lingerMs: durationOption('lingerMs', options.lingerMs ?? 0, 0),
     bufferMemory: integerOption('bufferMemory', options.bufferMemory ?? 33_554_432, 1),
-    maxBlockMs: integerOption('maxBlockMs', options.maxBlockMs ?? 60_000, 0),
+    maxBlockMs: durationOption('maxBlockMs', options.maxBlockMs ?? 60_000, 0),
     retries: integerOption('retries', options.retries ?? 2_147_483_647, 0),
-    deliveryTimeoutMs: integerOption('deliveryTimeoutMs', options.deliveryTimeoutMs ?? 120_000, 1),
+    deliveryTimeoutMs: durationOption('deliveryTimeoutMs', options.deliveryTimeoutMs ?? 120_000, 1),
     maxInFlight: integerOption('maxInFlightRequestsPerConnection', options.maxInFlightRequestsPerConnection ?? 5, 1),
     maxRequestSize: integerOption('maxRequestSize', options.maxRequestSize ?? 1_048_576, 1, 33_554_432),
     idempotent: flagOption('enableIdempotence', options.enableIdempotence ?? acks === -1),
     allowAutoTopicCreation: flagOption('allowAutoTopicCreation', options.allowAutoTopicCreation ?? true),
     transactionalId: transactionalId === undefined ? undefined : textArgument('transactionalId', transactionalId),
-    transactionTimeoutMs: integerOption('transactionTimeoutMs', options.transactionTimeoutMs ?? 60_000, 1),
+    transactionTimeoutMs: durationOption('transactionTimeoutMs', options.transactionTimeoutMs ?? 60_000, 1),
   };
   checkIdempotence(settings);
   return settings;

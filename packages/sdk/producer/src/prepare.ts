@@ -11,6 +11,8 @@ export interface PreparedRecord {
   readonly partition: number | undefined;
   readonly record: NewRecord;
   readonly receipt?: Receipt | undefined;
+  /** After its abort, the record is not added to a batch any more. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface Preparing<Key, Value> {
@@ -33,6 +35,7 @@ export function prepare<Key, Value>(
   input: ProducerRecord<Key, Value>,
   nowMs: number,
   how: Preparing<Key, Value>,
+  signal?: AbortSignal,
 ): PreparedRecord {
   if (typeof input !== 'object' || (input as unknown) === null)
     throw new SerializationError(`a record is ${shown(input)}; it is an object with topic and value`);
@@ -62,7 +65,7 @@ export function prepare<Key, Value>(
   const checked = headers?.map((header) => headerOf([header.key, header.value], topic));
   const record: NewRecord = { key, value, timestampMs, headers: checked ?? given };
   checkSize(record, topic, how.recordBytesMax);
-  return { topic, partition, record, receipt: input[receiptKey] };
+  return { topic, partition, record, receipt: input[receiptKey], signal };
 }
 
 /** The default serializer: strings are encoded as UTF-8, bytes stay unchanged. */

@@ -1,24 +1,26 @@
 /** The producer sends records in batches and reports the result of each one. */
+
 import { ErrorCode, errorByCode, messageOf } from '@ottla/base';
 import {
+  type AbortOptions,
+  abortable,
   asClientError,
-  BufferFullError,
   ClosedError,
   Connection,
+  type Duration,
   errorOfItem,
   InvalidStateError,
   listArgument,
   MetadataView,
-  type OttlaClientError,
   platformOf,
-  RequestFailedError,
-  TimedOutError,
   Tracing,
   timeoutArgument,
   type UnreachablePartition,
   warnOfUnknownOptions,
+  within,
 } from '@ottla/client-core';
 import { Admission, type Obstacle } from './admission.ts';
+import { blockedTooLong, noSuchPartition } from './admission-errors.ts';
 import { Accumulator } from './batching/accumulator.ts';
 import { GroupOwner, type RecordOwner, SingleOwner } from './batching/waiters.ts';
 import { closeTimeoutMsDefault, topicProblemAgeMsMax } from './limits.ts';
@@ -27,6 +29,7 @@ import { type ProducerOptions, type ProducerSettings, resolveProducerOptions } f
 import { DefaultPartitioner, type Partitioner } from './partitioner.ts';
 import { type PreparedRecord, type Preparing, packingSerializer, plainSerializer, prepare } from './prepare.ts';
 import type { ProducerRecord, RecordMetadata, SentMany, SentRange } from './record.ts';
+import { SendChecks } from './send-checks.ts';
 import { Sender } from './sending/sender.ts';
 import { unreachableOf } from './sending/unreachable.ts';
 import { SerializerLoads } from './serializer-loads.ts';
@@ -35,13 +38,12 @@ import type { Transaction } from './transactions/transaction.ts';
 import { Transactions } from './transactions/transactions.ts';
 
 /**
- * ```ts
+ * open → closing → closed. It connects with the first send.
+ *
+ * @example
  * const producer = new Producer({ bootstrapServers: '127.0.0.1:9093' });
  * const { partition, offset } = await producer.send({ topic: 'orders', key: 'a', value: 'one' });
  * await producer.close();
- * ```
- *
- * open → closing → closed. It connects with the first send.
  */
 export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   readonly #settings: ProducerSettings;
@@ -50,6 +52,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   readonly #accumulator: Accumulator;
   readonly #sender: Sender;
   readonly #admission: Admission;
+  readonly #checks: SendChecks;
   readonly #partitioner: Partitioner;
   readonly #preparing: Preparing<Key, Value>;
   /** Undefined unless a serializer loads something. */
@@ -67,6 +70,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     const platform = platformOf(options);
     warnOfUnknownOptions(platform.logger, options, producerOptionNames);
     this.#settings = settings;
+    this.#checks = new SendChecks(platform.logger);
     this.#tracing = Tracing.of(options);
     this.#connection = new Connection(settings, platform);
     this.#metadata = new MetadataView(this.#connection, {
@@ -88,7 +92,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       timers: platform.timers,
       maxBlockMs: settings.maxBlockMs,
       admit: (prepared, owner) => this.#admit(prepared, owner),
-      expired: (topic) => this.#blockedTooLong(topic),
+      expired: (topic) => blockedTooLong(topic, settings, parts),
     });
     this.#partitioner = options.partitioner ?? new DefaultPartitioner(platform.randomness);
     // A partitioner of the user sees the bytes, and may expect that they fill their `buffer`.
@@ -120,18 +124,29 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   /**
    * Sends one record. Resolves when the record has the durability that `acks` demands. Rejects with an
    * `OttlaClientError`.
+   *
+   * @example
+   * await producer.send({ topic: 'orders', key: 'ada', value: '2 apples' }, { signal: AbortSignal.timeout(5_000) });
    */
-  send(record: ProducerRecord<Key, Value>): Promise<RecordMetadata> {
+  send(record: ProducerRecord<Key, Value>, options?: AbortOptions): Promise<RecordMetadata> {
     const sent =
-      this.#tracing === undefined ? this.#offer(record) : sendTraced(this.#tracing, record, this.#offer.bind(this));
+      options?.signal === undefined
+        ? this.#send(record, options)
+        : abortable(options.signal, () => this.#send(record, options));
     return this.#transactions?.track(sent) ?? sent;
   }
 
-  #offer(record: ProducerRecord<Key, Value>): Promise<RecordMetadata> {
+  #send(record: ProducerRecord<Key, Value>, options?: AbortOptions): Promise<RecordMetadata> {
+    if (this.#tracing === undefined) return this.#offer(record, options);
+    return sendTraced(this.#tracing, record, (traced) => this.#offer(traced, options));
+  }
+
+  #offer(record: ProducerRecord<Key, Value>, options?: AbortOptions): Promise<RecordMetadata> {
     return new Promise((resolve, reject) => {
-      const nowMs = this.#beginWrite();
+      const nowMs = this.#beginWrite(options);
+      this.#checks.record(record);
       const offer = (one: ProducerRecord<Key, Value>): void => {
-        const prepared = prepare(one, nowMs, this.#preparing);
+        const prepared = prepare(one, nowMs, this.#preparing, options?.signal);
         this.#admission.offer(prepared, new SingleOwner(prepared.record.timestampMs, resolve, reject));
       };
       if (this.#loads?.mustWait([record]) === true) this.#loads.hold([record], (held) => held.forEach(offer), reject);
@@ -145,43 +160,49 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * have been stored, and `settleMany` tells which. If a record cannot be serialized, the call fails before anything is
    * sent.
    */
-  sendMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentRange[]> {
-    const sent = this.#sendMany(records).then(allStored);
+  sendMany(records: readonly ProducerRecord<Key, Value>[], options?: AbortOptions): Promise<SentRange[]> {
+    const sent = this.#sendMany(records, options).then(allStored);
     return this.#transactions?.track(sent) ?? sent;
   }
 
   /**
    * Like `sendMany`, but resolves even if records failed. The result contains the stored records and the first error.
    */
-  settleMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentMany> {
-    const settled = this.#sendMany(records);
+  settleMany(records: readonly ProducerRecord<Key, Value>[], options?: AbortOptions): Promise<SentMany> {
+    const settled = this.#sendMany(records, options);
     // Outside of a transaction, `settled` reports the refusal.
     this.#transactions?.track(settled.then(allStored)).catch(() => undefined);
     return settled;
   }
 
   /**
-   * Runs `work` in a transaction. It commits when `work` returns, and aborts when `work` throws. Rejects with that error, a
+   * Runs `work` in a transaction. It commits when `work` returns, and aborts when `work` throws or the signal is aborted. Rejects with that error, a
    * `TransactionFailedError`, a `ProducerFencedError` or a `CommitUnknownError`. Needs `transactionalId`.
+   *
+   * @example
+   * await producer.transaction((transaction) => transaction.send({ topic: 'payments', value: 'order 7' }));
    */
-  async transaction<Result>(work: (transaction: Transaction<Key, Value>) => Result | Promise<Result>): Promise<Result> {
+  async transaction<Result>(
+    work: (transaction: Transaction<Key, Value>) => Result | Promise<Result>,
+    options?: AbortOptions,
+  ): Promise<Result> {
     if (typeof work !== 'function')
       throw new InvalidStateError('transaction needs a function; beginTransaction returns an open transaction');
-    const run = (): Promise<Result> => this.#transactional().run(work);
+    const run = (): Promise<Result> => this.#transactional().run(work, this.#checks.signalOf('transaction', options));
     return this.#tracing?.startInternal('transaction', this.#tracing.active).run(run) ?? run();
   }
 
   /** Begins a transaction that you end with `commit` or `abort`. Until then, `send` of this producer belongs to it. */
-  async beginTransaction(): Promise<Transaction<Key, Value>> {
-    return this.#transactional().begin();
+  async beginTransaction(options?: AbortOptions): Promise<Transaction<Key, Value>> {
+    return this.#transactional().begin(this.#checks.signalOf('beginTransaction', options));
   }
 
   /**
    * Fences the previous producer of the `transactionalId` and aborts its open transaction, as the first transaction would. Call it before
    * a consumer reads, because the consumer waits for the end of that transaction.
    */
-  async initTransactions(): Promise<void> {
-    await this.#transactional().init();
+  async initTransactions(options?: AbortOptions): Promise<void> {
+    await abortable(this.#checks.signalOf('initTransactions', options), () => this.#transactional().init());
   }
 
   #transactional(): Transactions<Key, Value> {
@@ -189,20 +210,24 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     throw new InvalidStateError('the producer has no transactionalId; create it with one to use transactions');
   }
 
-  #sendMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentMany> {
-    if (this.#tracing === undefined) return this.#offerMany(records);
-    return sendManyTraced(this.#tracing, records, this.#offerMany.bind(this));
+  #sendMany(records: readonly ProducerRecord<Key, Value>[], options?: AbortOptions): Promise<SentMany> {
+    const offer = (all: typeof records): Promise<SentMany> => this.#offerMany(all, options);
+    const tracing = this.#tracing;
+    return abortable(options?.signal, () =>
+      tracing === undefined ? offer(records) : sendManyTraced(tracing, records, offer),
+    );
   }
 
-  #offerMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentMany> {
+  #offerMany(records: readonly ProducerRecord<Key, Value>[], options?: AbortOptions): Promise<SentMany> {
     return new Promise((resolve, reject) => {
       if (listArgument('records', records).length === 0) {
         resolve({ stored: [], error: undefined });
         return;
       }
-      const nowMs = this.#beginWrite();
+      const nowMs = this.#beginWrite(options);
+      for (const record of records) this.#checks.record(record);
       const offer = (all: typeof records): void => {
-        const prepared = all.map((record) => prepare(record, nowMs, this.#preparing));
+        const prepared = all.map((record) => prepare(record, nowMs, this.#preparing, options?.signal));
         const owner = new GroupOwner(prepared.length, resolve);
         for (const record of prepared) this.#admission.offer(record, owner);
       };
@@ -215,22 +240,21 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * Resolves when the buffer has room for more records. Await it between calls of `send` if you check their results
    * later.
    */
-  ready(): Promise<void> {
-    return this.#loads?.whenEmpty().then(() => this.#admission.whenEmpty()) ?? this.#admission.whenEmpty();
+  ready(options?: AbortOptions): Promise<void> {
+    const admitted = (): Promise<void> => this.#admission.whenEmpty();
+    return abortable(options?.signal, () => this.#loads?.whenEmpty().then(admitted) ?? admitted());
   }
 
   /**
    * Resolves when the results of all records that were sent so far are known, successful or not. Meanwhile batches are
    * sent without `lingerMs`.
    */
-  async flush(): Promise<void> {
+  async flush(options?: AbortOptions): Promise<void> {
     this.#sender.flushing(1);
     try {
-      await this.ready();
+      await this.ready(options);
       while (!this.#accumulator.isEmpty || !this.#admission.isEmpty)
-        await new Promise<void>((resolve) => {
-          this.#settled.push(resolve);
-        });
+        await abortable(options?.signal, () => new Promise<void>((resolve) => void this.#settled.push(resolve)));
     } finally {
       this.#sender.flushing(-1);
     }
@@ -249,7 +273,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * Sends the remaining records for at most `timeoutMs`, rejects the others, and disconnects. Further calls of `send`
    * fail. An open transaction is aborted.
    */
-  async close(timeoutMs: number = closeTimeoutMsDefault): Promise<void> {
+  async close(timeoutMs: Duration = closeTimeoutMsDefault): Promise<void> {
     this.#closing ??= this.#close(timeoutArgument('timeoutMs', timeoutMs));
     return this.#closing;
   }
@@ -260,13 +284,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
 
   async #close(timeoutMs: number): Promise<void> {
     const { timers } = this.#connection.platform;
-    await new Promise<void>((resolve) => {
-      const timer = Number.isFinite(timeoutMs) ? timers.after(timeoutMs, resolve) : undefined;
-      void (this.#transactions?.finish() ?? this.flush()).then(() => {
-        timer?.cancel();
-        resolve();
-      });
-    });
+    await within(timers, timeoutMs, this.#transactions?.finish() ?? this.flush(), () => undefined);
     const error = new ClosedError('the producer was closed before the record was stored', { outcome: 'unknown' });
     const unsent = new ClosedError('the producer was closed before the record was sent');
     this.#loads?.close(unsent);
@@ -277,7 +295,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   }
 
   /** Throws unless records can be sent. Returns their default timestamp. */
-  #beginWrite(): number {
+  #beginWrite(options?: AbortOptions): number {
+    this.#checks.options(options);
     if (this.#closing !== undefined) throw new ClosedError('the producer is closed; make a new one');
     this.#transactions?.writing();
     return this.#connection.platform.clock.wallMs();
@@ -360,22 +379,6 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     return code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !this.#settings.allowAutoTopicCreation;
   }
 
-  #blockedTooLong(topic: string): OttlaClientError {
-    const { maxBlockMs, bufferMemory } = this.#settings;
-    if (!this.#accumulator.hasRoom)
-      return new BufferFullError(
-        `a record for ${topic} did not fit into bufferMemory (${bufferMemory} bytes) within maxBlockMs (${maxBlockMs} ms); send slower or raise one of them`,
-      );
-    const problem = this.#metadata.view.problems.get(topic);
-    const { failure } = this.#metadata;
-    const unanswered = failure === undefined ? 'no node responded' : failure.message;
-    const reason = problem === undefined ? unanswered : errorOfItem(problem, 'the cluster returned').message;
-    return new TimedOutError(
-      `the partitions of topic ${topic} were not known within maxBlockMs (${maxBlockMs} ms): ${reason}`,
-      failure === undefined ? {} : { cause: failure },
-    );
-  }
-
   #progressed(): void {
     this.#admission.retry();
     const settled = this.#settled;
@@ -387,10 +390,4 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
 function allStored({ stored, error }: SentMany): SentRange[] {
   if (error !== undefined) throw error;
   return stored;
-}
-
-function noSuchPartition(topic: string, partition: number, count: number): OttlaClientError {
-  return new RequestFailedError(`topic ${topic} has no partition ${partition}; it has partitions 0 to ${count - 1}`, {
-    kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION',
-  });
 }

@@ -33,6 +33,7 @@ export { groupConfigsOf } from './group-configs.ts';
 export { type Job, JobFailedError, type JobHandler, RejectJobError, RetryLaterError } from './job.ts';
 export type { JobInfo, QueueTopic } from './job-codec.ts';
 export type {
+  AddManyOptions,
   AddOptions,
   Backoff,
   JobOptions,

@@ -1,9 +1,12 @@
 import { partitionOfKey, type Timer } from '@ottla/base';
 import {
+  abortable,
   type ClientOptions,
   type ClientPlatform,
   ClosedError,
+  errorOfLoad,
   InvalidOptionError,
+  OttlaClientError,
   RequestFailedError,
   resolveClientOptions,
   within,
@@ -64,8 +67,18 @@ export class JobSender {
     return this.#producer;
   }
 
-  /** Calls reach `write` in their order. */
-  async send<Result>(
+  /** Calls reach `write` in their order, unless their signal is aborted before. */
+  send<Result>(
+    jobs: readonly NewJob<unknown, unknown>[],
+    signal: AbortSignal | undefined,
+    write: (records: readonly JobRecord[]) => Promise<Result>,
+  ): Promise<Result> {
+    if (!signal) return this.#send(jobs, write);
+    const writeUnlessAborted: typeof write = (records) => abortable(signal, () => write(records));
+    return abortable(signal, () => this.#send(jobs, writeUnlessAborted));
+  }
+
+  async #send<Result>(
     jobs: readonly NewJob<unknown, unknown>[],
     write: (records: readonly JobRecord[]) => Promise<Result>,
   ): Promise<Result> {
@@ -127,7 +140,11 @@ export class JobSender {
     this.#partitionsAskedMs = -Infinity;
     const { name, key, value } = this.#parts.topic;
     const retentionMs = await this.#parts.setUp.forAdding();
-    await Promise.all([key.loadToSerialize?.(name, 'key'), value.loadToSerialize?.(name, 'value')]);
+    await Promise.all([key.loadToSerialize?.(name, 'key'), value.loadToSerialize?.(name, 'value')]).catch(
+      (thrown: unknown) => {
+        throw thrown instanceof OttlaClientError ? thrown : errorOfLoad(thrown, name);
+      },
+    );
     this.#canSerialize = true;
     return { retentionMs };
   }

@@ -1,6 +1,7 @@
 /** The options of queues, jobs and workers, and the configs of the group that follow from them. */
 
 import {
+  type AbortOptions,
   type ClientOptions,
   clientOptionNames,
   flagOption,
@@ -161,6 +162,15 @@ export const workOptionNames: KnownOptions<WorkOptions> = {
   of: 'work',
   names: { concurrency: true, timeout: true, onError: true },
   outer: queueOptionNames,
+};
+
+/** The options of `addMany`. */
+export type AddManyOptions = Pick<AddOptions, 'transaction'> & AbortOptions;
+
+export const addManyNames: KnownOptions<AddManyOptions & { ids: true }> = {
+  event,
+  of: 'addMany',
+  names: { transaction: true, ids: true, signal: true },
 };
 
 export const jobOptionNames: readonly string[] = ['name', 'priority', 'attempts', 'backoff', 'timeout'];

@@ -9,13 +9,17 @@ import {
 } from '@ottla/admin';
 import { jobIdOf } from '@ottla/base';
 import {
+  type AbortOptions,
+  abortable,
+  CallGuard,
   type ClientOptions,
   type ClientPlatform,
+  checkCallOptions,
   clientOptionNames,
   closeWithClient,
+  guardCalls,
   InvalidOptionError,
   integerOption,
-  listArgument,
   objectArgument,
   platformOf,
   serdes,
@@ -23,8 +27,10 @@ import {
   timeoutArgument,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
-import { type Receipt } from '@ottla/producer';
+import type { Receipt } from '@ottla/producer';
 import { type AddedJob, addedJob } from './added-job.ts';
+import { checkNewJobs, checkScheduleTimes, dataFirstCheck } from './call-checks.ts';
+import { queueCalls } from './call-rules.ts';
 import { type Duration, msOf } from './duration.ts';
 import { EventFeed, type QueueListener } from './event-feed.ts';
 import type { JobHandler } from './job.ts';
@@ -34,11 +40,12 @@ import { JobResults } from './job-results.ts';
 import { JobSender } from './job-sender.ts';
 import { addMsDefault, closeMs, timeoutMsMax } from './limits.ts';
 import {
+  type AddManyOptions,
   type AddOptions,
+  addManyNames,
   checkNames,
   checkNoSurplus,
   chosenConfigs,
-  jobOptionNames,
   type NewJob,
   type QueueOptions,
   queueOptionNames,
@@ -52,11 +59,10 @@ import { Worker } from './worker.ts';
 /**
  * Jobs for any number of workers. The topic and its share group are created at the first use.
  *
- * ```ts
+ * @example
  * const emails = new Queue<{ to: string }>('emails');
  * await emails.add({ to: 'ada@example.com' }, { delay: '5m' });
- * emails.work(async (job) => send(job.data), { concurrency: 10 });
- * ```
+ * emails.work((job) => console.log(job.data.to), { concurrency: 10 });
  */
 export class Queue<Data = unknown, Key = string | null, Received = Data, ReceivedKey = Key> {
   /** The name of the topic. */
@@ -73,6 +79,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   readonly #workers = new Set<Worker>();
   readonly #sender: JobSender;
   readonly #jobs: JobAdmin;
+  readonly #checkDataFirst: (data: unknown, options: AddOptions<Key>) => void;
   readonly #feed: EventFeed;
   readonly #results: JobResults;
   readonly #leaveClient: () => void;
@@ -102,6 +109,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     this.#client = Object.fromEntries(Object.entries(options).filter(([name]) => name in clientOptionNames.names));
     this.#platform = platformOf(options);
     warnOfUnknownOptions(this.#platform.logger, options, queueOptionNames);
+    new CallGuard(this.#platform, queueOptionNames.event).adopt(this);
+    this.#checkDataFirst = dataFirstCheck(this.#platform.logger, this.name);
     this.#admin = new Admin(this.#client);
     const isClosed = (): boolean => this.#isClosed;
     this.#setUp = new SetUp({
@@ -129,14 +138,22 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     this.#leaveClient = closeWithClient(options, 'queue', this);
   }
 
-  /** Adds a job. Resolves with its id when it is replicated and on disk. */
-  async add(data: Data, options: AddOptions<Key> = {}): Promise<string> {
+  /**
+   * Adds a job. Resolves with its id when it is replicated and on disk.
+   *
+   * @example
+   * const id = await queue.add({ to: 'ada@example.com' }, { name: 'welcome', delay: '5m' });
+   */
+  async add(data: Data, options: AddOptions<Key> & AbortOptions = {}): Promise<string> {
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
     checkNoSurplus(arguments.length - 2, 'add has no third argument; the call is add(data, { name, delay, … })');
     objectArgument('options', options, "an object, for example { delay: '5m' }");
+    this.#checkDataFirst(data, options);
     const receipt: Receipt = {};
-    const { partition, offset } = await this.#sender.send([{ ...options, data }], ([record]) =>
-      (options.transaction ?? this.#sender.producer).send(withReceipt(record as JobRecord, receipt)),
+    const job = options.signal === undefined ? { ...options, data } : { ...options, data, signal: undefined };
+    const sending = options.signal && { signal: options.signal };
+    const { partition, offset } = await this.#sender.send([job], options.signal, ([record]) =>
+      (options.transaction ?? this.#sender.producer).send(withReceipt(record as JobRecord, receipt), sending),
     );
     // The transaction may come from the producer of an earlier release.
     return jobIdOf(receipt.position?.life ?? (await this.#jobs.life()), partition, offset, this.#hasUniqueIds);
@@ -145,7 +162,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** Like `add` with a `customId`, and also tells whether the job was dropped as a duplicate. Needs `keepResults`. */
   async addUnique(
     data: Data,
-    options: Omit<AddOptions<Key>, 'transaction'> & { readonly customId: string },
+    options: Omit<AddOptions<Key>, 'transaction'> & AbortOptions & { readonly customId: string },
   ): Promise<AddedJob> {
     textArgument('customId', objectArgument('options', options, 'an object with a customId').customId);
     if ((options as AddOptions<Key>).transaction !== undefined)
@@ -153,30 +170,26 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
         'duplicates are found after the commit; use add in a transaction, and getJob after it',
       );
     // Without keepResults this rejects, before the job is stored.
-    await this.#withJobs((jobs) => jobs.events(0));
-    return addedJob(this.#jobs, await this.add(data, options), this.#platform, this.#addTimeoutMs);
+    await abortable(options.signal, () => this.#withJobs((jobs) => jobs.events(0)));
+    const id = await this.add(data, options);
+    return abortable(options.signal, () => addedJob(this.#jobs, id, this.#platform, this.#addTimeoutMs));
   }
 
   /** With `ids: true`, it resolves with the ids in the order of the jobs. */
-  addMany(
-    jobs: readonly NewJob<Data, Key>[],
-    options: Pick<AddOptions, 'transaction'> & { readonly ids: true },
-  ): Promise<string[]>;
+  addMany(jobs: readonly NewJob<Data, Key>[], options: AddManyOptions & { readonly ids: true }): Promise<string[]>;
   /** Adds many jobs with one promise, which is much cheaper. After a rejection some may be stored, unless they are in a transaction. */
-  addMany(jobs: readonly NewJob<Data, Key>[], options?: Pick<AddOptions, 'transaction'>): Promise<void>;
+  addMany(jobs: readonly NewJob<Data, Key>[], options?: AddManyOptions): Promise<void>;
   async addMany(
     jobs: readonly NewJob<Data, Key>[],
-    options: Pick<AddOptions, 'transaction'> & { readonly ids?: true } = {},
+    options: AddManyOptions & { readonly ids?: true } = {},
   ): Promise<unknown> {
-    for (const job of listArgument('jobs', jobs))
-      if (!('data' in objectArgument('a job', job, 'an object with data')) || 'transaction' in job)
-        throw new InvalidOptionError(
-          'each job must be an object such as { data, key, delay }; transaction is an option of addMany',
-        );
+    checkNewJobs(jobs);
+    checkCallOptions(this.#platform.logger, options, addManyNames);
     const receipts = options.ids === true ? jobs.map((): Receipt => ({})) : undefined;
-    await this.#sender.send(jobs, (records) =>
+    await this.#sender.send(jobs, options.signal, (records) =>
       (options.transaction ?? this.#sender.producer).sendMany(
         receipts?.map((receipt, index) => withReceipt(records[index] as JobRecord, receipt)) ?? records,
+        { signal: options.signal },
       ),
     );
     return receipts?.map(({ position }) => {
@@ -213,7 +226,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** The job with this id or `customId`: its state, attempts and last error, and why it waits. Undefined if there is none. */
-  async getJob(id: string): Promise<JobInfo<Received, ReceivedKey> | undefined> {
+  async getJob(id: string, _options?: AbortOptions): Promise<JobInfo<Received, ReceivedKey> | undefined> {
     const job = await this.#withJobs((jobs) => jobs.get(id));
     return job && ((await decodeJob(this.#topic, job)) as JobInfo<Received, ReceivedKey>);
   }
@@ -221,7 +234,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** A page of the jobs in one state. */
   async listJobs(
     state: ListedJobState,
-    options: ListJobsOptions = {},
+    options: ListJobsOptions & AbortOptions = {},
   ): Promise<JobPage<JobInfo<Received, ReceivedKey>>> {
     const page = await this.#withJobs((admin) => admin.list(state, options));
     const jobs: JobInfo<unknown, unknown>[] = [];
@@ -233,23 +246,26 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** Ends a ready, delayed, blocked or dead job. Resolves with false if it is active or has ended, or if there is none. */
-  cancel(id: string): Promise<boolean> {
-    return this.#withJobs((jobs) => jobs.cancel(id));
+  cancel(id: string, options?: AbortOptions): Promise<boolean> {
+    return this.#withJobs((jobs) => jobs.cancel(id, options));
   }
 
   /** Ends the delay or back-off of a job. It still waits for its key. Resolves with false if it is not delayed. */
-  promote(id: string): Promise<boolean> {
-    return this.#withJobs((jobs) => jobs.promote(id));
+  promote(id: string, options?: AbortOptions): Promise<boolean> {
+    return this.#withJobs((jobs) => jobs.promote(id, options));
   }
 
   /** Cancels all ready and blocked jobs, and with `delayed` those too. Resolves with their number. */
-  drain(options: { readonly delayed?: boolean } = {}): Promise<number> {
+  drain(options: { readonly delayed?: boolean } & AbortOptions = {}): Promise<number> {
     return this.#withJobs((jobs) => jobs.drain(options));
   }
 
   /**
    * Waits for the end of a job, in any process, and resolves with what its handler has returned. For a duplicate it waits for
    * the job that runs in its place. Rejects with a `JobFailedError`, or after `timeout`. Needs `keepResults`.
+   *
+   * @example
+   * const receipt = await queue.result(await queue.add({ order: 7 }), { timeout: '30s' });
    */
   async result(
     id: string,
@@ -261,9 +277,10 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** Calls the listener for the ends and the progress of jobs on all workers. Resolves, once it listens, with the function that ends that. Needs `keepResults`. */
-  async listen(listener: QueueListener): Promise<() => void> {
+  async listen(listener: QueueListener, options?: AbortOptions): Promise<() => void> {
     if (typeof listener !== 'function') throw new InvalidOptionError('listen needs a function that takes an event');
     await this.#withJobs(() => this.#feed.add(listener));
+    if (options?.signal?.aborted === true) this.#feed.delete(listener);
     return () => this.#feed.delete(listener);
   }
 
@@ -271,21 +288,17 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
    * Makes the cluster add this job at the planned times, also while no program runs. It replaces the schedule with this
    * name, so a program can call it at each start. Resolves with the time of the next run.
    */
-  async schedule(name: string, times: ScheduleTimes<Key>, data: Data): Promise<Date> {
+  async schedule(name: string, times: ScheduleTimes<Key> & AbortOptions, data: Data): Promise<Date> {
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
     checkNoSurplus(
       arguments.length - 3,
       'schedule has no fourth argument; give the options of its jobs beside cron or every',
     );
-    const { cron, timeZone, every, key, skipIfUnfinished } = objectArgument(
-      'times',
-      times,
-      "an object, for example { cron: '0 3 * * *' }",
-    );
-    checkNames(times, ['cron', 'timeZone', 'every', 'key', 'skipIfUnfinished', ...jobOptionNames], 'a schedule');
+    checkScheduleTimes(times);
+    const { cron, timeZone, every, key, skipIfUnfinished } = times;
     const headers = Object.fromEntries(headersOf(times, undefined));
     const everyMs = every === undefined ? undefined : msOf('every', every, 1_000, 2 ** 40);
-    return this.#sender.send([{ data, key }], ([record]) => {
+    return this.#sender.send([{ data, key }], times.signal, ([record]) => {
       if ((record as JobRecord).headers.length > 0)
         throw new InvalidOptionError('a schedule cannot store the headers that the serializer adds');
       const content = { key: record?.key ?? undefined, value: record?.value ?? undefined, headers, skipIfUnfinished };
@@ -296,50 +309,50 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** Deletes a schedule. Resolves with whether it existed. */
-  unschedule(name: string): Promise<boolean> {
+  unschedule(name: string, _options?: AbortOptions): Promise<boolean> {
     return this.#setUp.retry(() => this.#admin.schedules.delete(this.name, name), ['UNKNOWN_TOPIC_OR_PARTITION']);
   }
 
   /** The schedules of this queue, with their next runs. */
-  schedules(): Promise<ScheduleDescription[]> {
+  schedules(_options?: AbortOptions): Promise<ScheduleDescription[]> {
     return this.#setUp.retry(() => this.#admin.schedules.list(this.name));
   }
 
   /** The numbers of jobs in each state. Rejects before the queue exists. */
-  describe(): Promise<QueueDescription> {
+  describe(_options?: AbortOptions): Promise<QueueDescription> {
     return this.#admin.queues.describeTopic(this.group, this.name);
   }
 
   /** Like `describe`, but it creates a missing queue, as `getJob` does. */
-  counts(): Promise<QueueDescription> {
+  counts(_options?: AbortOptions): Promise<QueueDescription> {
     return this.#withJobs(() => this.describe());
   }
 
   /** Ends all dead jobs, so that they cannot be redriven. Their letters stay. Resolves with their number. */
-  removeDead(): Promise<number> {
-    return this.#withJobs((jobs) => jobs.removeDead());
+  removeDead(options?: AbortOptions): Promise<number> {
+    return this.#withJobs((jobs) => jobs.removeDead(options));
   }
 
   /** No worker of the group gets further jobs until `resume`. Those that workers hold continue. Rejects before the queue exists. */
-  async pause(): Promise<void> {
+  async pause(_options?: AbortOptions): Promise<void> {
     // A misspelled name must not look like a success.
     await this.describe();
     return this.#admin.queues.pause(this.group);
   }
 
   /** Ends a pause. */
-  async resume(): Promise<void> {
+  async resume(_options?: AbortOptions): Promise<void> {
     await this.describe();
     return this.#admin.queues.resume(this.group);
   }
 
   /** Gives all dead jobs, or the one with this id, to the group again with all attempts. Resolves with their number. */
-  redrive(jobId?: string): Promise<number> {
+  redrive(jobId?: string, _options?: AbortOptions): Promise<number> {
     return this.#admin.queues.redrive(this.group, this.name, jobId);
   }
 
   /** Closes the workers like `Worker.close`, waits within the same time for jobs that are being added, and disconnects. */
-  async close(timeoutMs: number = closeMs.handlers): Promise<void> {
+  async close(timeoutMs: Duration = closeMs.handlers): Promise<void> {
     this.#closing ??= this.#close(timeoutArgument('timeoutMs', timeoutMs));
     return this.#closing;
   }
@@ -374,3 +387,5 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     }
   }
 }
+
+guardCalls(Queue, queueCalls);

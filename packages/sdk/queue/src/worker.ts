@@ -12,6 +12,7 @@ import {
 } from '@ottla/client-core';
 import { WorkVerdict } from '@ottla/rpc';
 import { type AttemptHost, runAttempt } from './attempt.ts';
+import type { Duration } from './duration.ts';
 import type { HeldJob } from './held-job.ts';
 import type { JobHandler } from './job.ts';
 import type { AnyTopic } from './job-codec.ts';
@@ -132,7 +133,7 @@ export class Worker {
    * Takes no further jobs, and waits up to `timeoutMs` for running handlers. Default: 30 000. Then it aborts their
    * signals and releases their jobs, which uses no attempt. It resolves at most 500 ms later, also if no node answers.
    */
-  async close(timeoutMs: number = closeMs.handlers): Promise<void> {
+  async close(timeoutMs: Duration = closeMs.handlers): Promise<void> {
     const ms = timeoutArgument('timeoutMs', timeoutMs);
     // The first step of `#close` must see that the worker is closing.
     this.#closing ??= Promise.resolve().then(() => this.#close(ms));

@@ -14,6 +14,7 @@ export interface ImportedVersion {
 export interface ImportOptions {
   /** Default: all. */
   readonly subjects?: readonly string[] | undefined;
+  /** Stops the copy before the next version. */
   readonly signal?: AbortSignal;
   /** Called when global configs of the source were set at the target: on one subject, or without one for the whole registry. */
   readonly onGlobalConfig?: (config: RegistryConfig, subject: string | undefined) => void;

@@ -3,10 +3,14 @@ import { isError, messageOf } from '@ottla/base';
 import {
   backoff,
   bearerHeader,
+  CallGuard,
   type ClientOptions,
   type ClientPlatform,
   type ClientSettings,
+  ClosedError,
   ConnectionFailedError,
+  closeTimeoutOf,
+  type Duration,
   InvalidOptionError,
   integerOption,
   OttlaClientError,
@@ -38,6 +42,7 @@ export const registryUrlDefault = 'http://127.0.0.1:9095';
 const contentType = 'application/vnd.schemaregistry.v1+json';
 
 export class RegistryCalls {
+  readonly guard: CallGuard;
   readonly #servers: readonly Server[];
   readonly #settings: ClientSettings;
   readonly #platform: ClientPlatform;
@@ -45,11 +50,13 @@ export class RegistryCalls {
   readonly #tls: Exclude<RegistryOptions['tls'], false>;
   /** The server that has answered last. */
   #current = 0;
+  #isClosed = false;
 
   constructor(options: RegistryOptions) {
     objectArgument('options', options, `an object, for example { url: '${registryUrlDefault}' }`);
     this.#settings = resolveClientOptions(options);
     this.#platform = platformOf(options);
+    this.guard = new CallGuard(this.#platform, 'registry.option.unknown');
     this.#retries = integerOption('retries', options.retries ?? 2, 0);
     const { tls } = withClientDefaults(options);
     this.#tls = tls === false ? undefined : tls;
@@ -83,6 +90,10 @@ export class RegistryCalls {
     const { length } = this.#servers;
     const first = this.#current;
     for (let attempts = 1; ; attempts++) {
+      if (this.#isClosed)
+        throw new ClosedError('the client of the schema registry is closed; make a new one', {
+          outcome: attempts === 1 ? 'definitelyFailed' : 'unknown',
+        });
       const index = (first + attempts - 1) % length;
       try {
         const result = await this.#send(this.#servers[index] as Server, method, path, body);
@@ -100,6 +111,11 @@ export class RegistryCalls {
       if (attempts % length === 0)
         await wait(this.#platform.timers, backoff({ attempts: attempts / length, backoffMs, backoffMsMax, chance }));
     }
+  }
+
+  async close(timeout: Duration | undefined): Promise<void> {
+    await this.guard.settled(closeTimeoutOf(this.#platform.logger, timeout) ?? 0);
+    this.#isClosed = true;
   }
 
   async #send({ url, login }: Server, method: string, path: string, body: object | undefined): Promise<unknown> {

@@ -1,5 +1,5 @@
 /** The client of a schema registry with Confluent's REST API: an Ottla node, or another one. */
-import { textArgument } from '@ottla/client-core';
+import { type AbortOptions, type Duration, guardCalls, textArgument } from '@ottla/client-core';
 import {
   type CompatibilityLevel,
   type ParsedSchema,
@@ -24,12 +24,11 @@ export interface RegistryConfig {
 type Stored = Omit<SubjectVersion, 'type'> & { readonly schemaType?: SchemaType };
 
 /**
- * ```ts
- * const registry = new SchemaRegistry({ url: 'http://127.0.0.1:9095' });
- * const { id } = await registry.register('orders-value', { type: 'AVRO', schema: text });
- * ```
- *
  * Calls reject with a `RegistryError` or a `ConnectionFailedError`. An idle client does not keep the process alive.
+ *
+ * @example
+ * const registry = new SchemaRegistry({ url: 'http://127.0.0.1:9095' });
+ * const { id } = await registry.register('orders-value', { type: 'AVRO', schema: '"string"' });
  */
 export class SchemaRegistry {
   readonly #calls: RegistryCalls;
@@ -37,13 +36,15 @@ export class SchemaRegistry {
   /** Throws an `InvalidOptionError`. */
   constructor(options: RegistryOptions | string = {}) {
     this.#calls = new RegistryCalls(typeof options === 'string' ? { url: options } : options);
+    this.#calls.guard.adopt(this);
   }
 
   /** Adds a version, unless the subject has this schema. `id`, `guid` and `version` need the mode `IMPORT`. */
   async register(
     subject: string,
     schema: Schema,
-    options: { readonly normalize?: boolean | undefined; readonly version?: number } & Partial<SchemaId> = {},
+    options: { readonly normalize?: boolean | undefined; readonly version?: number } & Partial<SchemaId> &
+      AbortOptions = {},
   ): Promise<SchemaId> {
     const { normalize, id, guid, version } = options;
     const path = `/subjects/${segment(subject)}/versions${query({ normalize })}`;
@@ -55,7 +56,7 @@ export class SchemaRegistry {
   async lookUp(
     subject: string,
     schema: Schema,
-    options: { readonly normalize?: boolean | undefined } = {},
+    options: { readonly normalize?: boolean | undefined } & AbortOptions = {},
   ): Promise<SubjectVersion> {
     return versionOf(await this.#calls.call('POST', `/subjects/${segment(subject)}${query(options)}`, bodyOf(schema)));
   }
@@ -64,7 +65,7 @@ export class SchemaRegistry {
   async check(
     subject: string,
     schema: Schema,
-    options: { readonly normalize?: boolean | undefined } = {},
+    options: { readonly normalize?: boolean | undefined } & AbortOptions = {},
   ): Promise<string[]> {
     const path = `/compatibility/subjects/${segment(subject)}/versions${query({ ...options, verbose: true })}`;
     const verdict = await this.#calls.call<{ is_compatible: boolean; messages?: string[] }>(
@@ -77,19 +78,22 @@ export class SchemaRegistry {
   }
 
   /** The schema with this id or GUID. */
-  async schema(id: number | string): Promise<Schema> {
+  async schema(id: number | string, _options?: AbortOptions): Promise<Schema> {
     const path = typeof id === 'number' ? `/schemas/ids/${id}` : `/schemas/guids/${encodeURIComponent(id)}`;
     const { type, schema, references, metadata } = versionOf(await this.#calls.call('GET', path));
     return { type, schema, references, metadata };
   }
 
   /** `deleted` includes what was deleted, but not permanently. */
-  async subjects(options: { readonly deleted?: boolean | undefined } = {}): Promise<string[]> {
+  async subjects(options: { readonly deleted?: boolean | undefined } & AbortOptions = {}): Promise<string[]> {
     return this.#calls.call('GET', `/subjects${query(options)}`);
   }
 
   /** The numbers of the versions of a subject. `deleted` includes those that were deleted, but not permanently. */
-  async versions(subject: string, options: { readonly deleted?: boolean | undefined } = {}): Promise<number[]> {
+  async versions(
+    subject: string,
+    options: { readonly deleted?: boolean | undefined } & AbortOptions = {},
+  ): Promise<number[]> {
     return this.#calls.call('GET', `/subjects/${segment(subject)}/versions${query(options)}`);
   }
 
@@ -97,7 +101,7 @@ export class SchemaRegistry {
   async version(
     subject: string,
     version: number | 'latest' = 'latest',
-    options: { readonly deleted?: boolean | undefined } = {},
+    options: { readonly deleted?: boolean | undefined } & AbortOptions = {},
   ): Promise<SubjectVersion> {
     return versionOf(
       await this.#calls.call('GET', `/subjects/${segment(subject)}/versions/${version}${query(options)}`),
@@ -107,7 +111,10 @@ export class SchemaRegistry {
   /** Deletes a version or all, and returns their numbers. Records stay readable until a second call with `permanent`. */
   async delete(
     subject: string,
-    options: { readonly version?: number | 'latest' | undefined; readonly permanent?: boolean | undefined } = {},
+    options: {
+      readonly version?: number | 'latest' | undefined;
+      readonly permanent?: boolean | undefined;
+    } & AbortOptions = {},
   ): Promise<number[]> {
     const { version, permanent } = options;
     const path = `/subjects/${segment(subject)}${version === undefined ? '' : `/versions/${version}`}${query({ permanent })}`;
@@ -115,7 +122,7 @@ export class SchemaRegistry {
   }
 
   /** The subject's own configuration, which may be empty. Without a subject: that of the registry. */
-  async config(subject?: string): Promise<RegistryConfig> {
+  async config(subject?: string, _options?: AbortOptions): Promise<RegistryConfig> {
     type Read = RegistryConfig & { readonly compatibilityLevel?: CompatibilityLevel };
     const read = await this.#calls.call<Read>('GET', `/config${below(subject)}`).catch(ifMissing<Read>({}));
     return {
@@ -127,24 +134,24 @@ export class SchemaRegistry {
   }
 
   /** Changes the given configs of a subject, such as `compatibility`. With an undefined subject: those of the registry. */
-  async setConfig(subject: string | undefined, config: RegistryConfig): Promise<void> {
+  async setConfig(subject: string | undefined, config: RegistryConfig, _options?: AbortOptions): Promise<void> {
     await this.#calls.call('PUT', `/config${below(subject)}`, config);
   }
 
   /** The subject's own mode, such as `READONLY`, if it has one. */
-  async mode(subject: string): Promise<string | undefined> {
+  async mode(subject: string, _options?: AbortOptions): Promise<string | undefined> {
     type Read = { readonly mode?: string };
     return (await this.#calls.call<Read>('GET', `/mode${below(subject)}`).catch(ifMissing<Read>({}))).mode;
   }
 
   /** Undefined removes the subject's own mode. */
-  async setMode(subject: string, mode: string | undefined): Promise<void> {
+  async setMode(subject: string, mode: string | undefined, _options?: AbortOptions): Promise<void> {
     if (mode === undefined) await this.#calls.call('DELETE', `/mode${below(subject)}`);
     else await this.#calls.call('PUT', `/mode${below(subject)}?force=true`, { mode });
   }
 
   /** Parses a schema with all that it references. Rejects with a `SchemaError` if it is invalid. */
-  async parse({ type, schema, references = [] }: Schema): Promise<ParsedSchema> {
+  async parse({ type, schema, references = [] }: Schema, _options?: AbortOptions): Promise<ParsedSchema> {
     const found = new Map<string, ReferencedSchema>();
     const pending = [...references];
     for (const { name, subject, version } of pending) {
@@ -159,7 +166,32 @@ export class SchemaRegistry {
     // Message indexes count in our stored form. The text of another registry can have `map<>` before a nested message.
     return type === 'PROTOBUF' && parsed.text !== schema ? parseSchema({ ...source, text: parsed.text }) : parsed;
   }
+
+  /** Waits up to `timeout` for the calls in flight. Default: 0. No request is sent after that, also not by serializers that use this client. */
+  close(timeout?: Duration): Promise<void> {
+    return this.#calls.close(timeout);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
 }
+
+guardCalls(SchemaRegistry, {
+  register: { at: 2, names: { normalize: true, version: true, id: true, guid: true } },
+  lookUp: { at: 2, names: { normalize: true } },
+  check: { at: 2, names: { normalize: true } },
+  schema: { at: 1 },
+  subjects: { at: 0, names: { deleted: true } },
+  versions: { at: 1, names: { deleted: true } },
+  version: { at: 2, names: { deleted: true } },
+  delete: { at: 1, names: { version: true, permanent: true } },
+  config: { at: 1 },
+  setConfig: { at: 2 },
+  mode: { at: 1 },
+  setMode: { at: 2 },
+  parse: { at: 1 },
+});
 
 /** For `catch`: the result if the registry does not have the subject, version or setting. */
 export const ifMissing =
@@ -172,9 +204,9 @@ export const ifMissing =
 const segment = (subject: string): string => encodeURIComponent(textArgument('subject', subject));
 const below = (subject: string | undefined): string => (subject === undefined ? '' : `/${segment(subject)}`);
 
-function query(flags: Readonly<Record<string, boolean | undefined>>): string {
-  const set = Object.keys(flags).filter((name) => flags[name] === true);
-  return set.length === 0 ? '' : `?${set.map((name) => `${name}=true`).join('&')}`;
+function query(flags: object): string {
+  const set = Object.entries(flags).filter(([, value]) => value === true);
+  return set.length === 0 ? '' : `?${set.map(([name]) => `${name}=true`).join('&')}`;
 }
 
 const bodyOf = ({ type, schema, references, metadata }: Schema): object => ({

@@ -1,5 +1,6 @@
 /** Typed topics: one definition gives the producer and the consumer their serializers and their types. */
 import {
+  type AbortOptions,
   type Deserializer,
   InvalidOptionError,
   objectArgument,
@@ -63,10 +64,11 @@ export interface Topic<Key extends PartDefinition, Value extends PartDefinition>
 }
 
 /**
- * ```ts
+ * Gives the producers and consumers of a topic their serializers and types.
+ *
+ * @example
  * const orders = defineTopic('orders', { value: z.object({ total: z.number() }) });
  * await orders.producer().send({ key: 'a', value: { total: 5 } });
- * ```
  */
 export function defineTopic<Value extends PartDefinition, Key extends PartDefinition = typeof serdes.string>(
   name: string,
@@ -103,6 +105,7 @@ function serdeOf(part: string, given: unknown, registry: SchemaRegistry | string
 /** A record whose topic is that of its producer, unless it names another. */
 export type TopicRecord<Key, Value> = Omit<ProducerRecord<Key, Value>, 'topic'> & { readonly topic?: string };
 
+/** A `Producer` whose records need no `topic`. */
 export class TopicProducer<Key, Value> extends Producer<Key, Value> {
   readonly #topic: string;
 
@@ -112,16 +115,16 @@ export class TopicProducer<Key, Value> extends Producer<Key, Value> {
     this.#topic = topic;
   }
 
-  override send(record: TopicRecord<Key, Value>): Promise<RecordMetadata> {
-    return super.send({ topic: this.#topic, ...record });
+  override send(record: TopicRecord<Key, Value>, options?: AbortOptions): Promise<RecordMetadata> {
+    return super.send({ topic: this.#topic, ...record }, options);
   }
 
-  override sendMany(records: readonly TopicRecord<Key, Value>[]): Promise<SentRange[]> {
-    return super.sendMany(this.#addressed(records));
+  override sendMany(records: readonly TopicRecord<Key, Value>[], options?: AbortOptions): Promise<SentRange[]> {
+    return super.sendMany(this.#addressed(records), options);
   }
 
-  override settleMany(records: readonly TopicRecord<Key, Value>[]): Promise<SentMany> {
-    return super.settleMany(this.#addressed(records));
+  override settleMany(records: readonly TopicRecord<Key, Value>[], options?: AbortOptions): Promise<SentMany> {
+    return super.settleMany(this.#addressed(records), options);
   }
 
   /** The producer refuses what is no array. */

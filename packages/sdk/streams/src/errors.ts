@@ -12,6 +12,7 @@ import { OttlaClientError } from '@ottla/client-core';
 export type StreamsErrorCode =
   'invalidTopology' | 'incompatibleTopology' | 'recordFailed' | 'inputMissed' | 'notHere' | 'stateInUse';
 
+/** A topology, a record or a query has failed. `code` is a `StreamsErrorCode`. */
 export class StreamsError extends OttlaClientError<StreamsErrorCode> {}
 
 /**

@@ -34,3 +34,8 @@ export async function openDiskStorage(
     throw thrown;
   }
 }
+
+/** A program that only runs a stream application ends when that has failed. With code 0, its supervisor would not start it again. */
+export function setFailureExitCode(): void {
+  process.exitCode ??= 1;
+}

@@ -2,6 +2,8 @@
 import {
   type ClientOptions,
   clientOptionNames,
+  type Duration,
+  durationOption,
   InvalidOptionError,
   integerOption,
   type KnownOptions,
@@ -22,11 +24,11 @@ export interface StreamsOptions extends ClientOptions {
   /** A directory of this instance alone. State is then on disk, and a restart replays only its tail. Default: state is in memory. */
   readonly stateDirectory?: string;
   /** State on disk is removed when its task has run elsewhere for this time, or its store is retired. Default: 600 000. */
-  readonly stateCleanupDelayMs?: number;
+  readonly stateCleanupDelayMs?: Duration;
   /** The memory for cached objects in front of all stores, roughly. Default: 33 554 432. */
   readonly cacheBytes?: number;
   /** The time from a record to the commit that makes its results visible. Default: 100, and up to 500 while a backlog delays the results anyway. */
-  readonly commitIntervalMs?: number;
+  readonly commitIntervalMs?: Duration;
   /**
    * What happens to a record whose decoding, function or encoding throws, or whose result its topic refuses: `'stop'`, `'skip'` or `{ deadLetterTopic }`. With the last two,
    * its changes of state and its results are taken back. Default: `'stop'`.
@@ -36,9 +38,9 @@ export interface StreamsOptions extends ClientOptions {
    * Event time waits for the slowest input partition. A partition stops holding it back when it is processed to its end and has had no
    * record for this wall-clock time. Default: 5 000.
    */
-  readonly partitionIdleMs?: number;
+  readonly partitionIdleMs?: Duration;
   /** A record whose time is further ahead of the clock does not advance event time. `Infinity` lifts the limit. Default: 3 600 000. */
-  readonly maxAheadMs?: number;
+  readonly maxAheadMs?: Duration;
   /** Whether such a record is processed nevertheless, or fails so that `onError` applies. It is counted in both cases. Default: `process`. */
   readonly onAhead?: 'process' | 'fail';
   /** What happens if input was deleted before it was read, for example by retention. Default: `warn`. */
@@ -57,9 +59,9 @@ export interface StreamsOptions extends ClientOptions {
    * The tasks of a silent instance move after this time. If the coordinator of the group fails too, they move after
    * `group.consumer.session.timeout.ms` of the nodes. Default: 10 000.
    */
-  readonly sessionTimeoutMs?: number;
+  readonly sessionTimeoutMs?: Duration;
   /** The open transaction of a killed instance blocks readers for this time. Default: 10 000. */
-  readonly transactionTimeoutMs?: number;
+  readonly transactionTimeoutMs?: Duration;
   /** The number of replicas of internal topics. Default: that of the cluster. */
   readonly replicationFactor?: number;
   /** The compression of all written records. Default: `none`. */
@@ -68,7 +70,9 @@ export interface StreamsOptions extends ClientOptions {
   readonly maxRequestSize?: number;
 }
 
-type Defaulted = Required<Omit<StreamsOptions, keyof ClientOptions | OptionalNames>>;
+/** Each option has a value, and each duration is a number. */
+type Resolved<Options> = { readonly [Name in keyof Options]-?: Name extends `${string}Ms` ? number : Options[Name] };
+type Defaulted = Resolved<Omit<StreamsOptions, keyof ClientOptions | OptionalNames>>;
 type OptionalNames = 'stateDirectory' | 'address' | 'groupInstanceId' | 'replicationFactor';
 
 /** All options with their effective values. */
@@ -113,16 +117,20 @@ export function resolveStreamsOptions(options: StreamsOptions): StreamsSettings 
   for (const name of ['stateDirectory', 'address', 'groupInstanceId'] as const)
     if (options[name] !== undefined) textArgument(name, options[name]);
   if (options.replicationFactor !== undefined) integerOption('replicationFactor', options.replicationFactor, 1);
-  const transactionTimeoutMs = integerOption('transactionTimeoutMs', options.transactionTimeoutMs ?? 10_000, 2);
+  const transactionTimeoutMs = durationOption('transactionTimeoutMs', options.transactionTimeoutMs ?? 10_000, 2);
   return {
     ...options,
     client: { ...clientOptionsOf(options), openTelemetry: undefined },
     tracing: Tracing.of(options, applicationId),
     guarantee: wordArgument('guarantee', options.guarantee ?? 'exactlyOnce', ['exactlyOnce', 'atLeastOnce']),
-    stateCleanupDelayMs: integerOption('stateCleanupDelayMs', options.stateCleanupDelayMs ?? 600_000, 0),
+    stateCleanupDelayMs: durationOption('stateCleanupDelayMs', options.stateCleanupDelayMs ?? 600_000, 0),
     cacheBytes: integerOption('cacheBytes', options.cacheBytes ?? 33_554_432, 0, Number.MAX_SAFE_INTEGER),
-    commitIntervalMs: integerOption('commitIntervalMs', options.commitIntervalMs ?? 100, 0, transactionTimeoutMs >> 1),
-    backlogCommitIntervalMs: options.commitIntervalMs ?? Math.min(500, transactionTimeoutMs >> 3),
+    commitIntervalMs: durationOption('commitIntervalMs', options.commitIntervalMs ?? 100, 0, transactionTimeoutMs >> 1),
+    backlogCommitIntervalMs: durationOption(
+      'commitIntervalMs',
+      options.commitIntervalMs ?? Math.min(500, transactionTimeoutMs >> 3),
+      0,
+    ),
     onError: checkedPolicy(options.onError),
     ...timeOptionsOf({
       ...options,
@@ -133,7 +141,7 @@ export function resolveStreamsOptions(options: StreamsOptions): StreamsSettings 
     standbys: integerOption('standbys', options.standbys ?? 0, 0),
     acceptedTopicIds: [options.acceptedTopicIds ?? []].flat(),
     retired: [options.retired ?? []].flat(),
-    sessionTimeoutMs: integerOption('sessionTimeoutMs', options.sessionTimeoutMs ?? 10_000, 1),
+    sessionTimeoutMs: durationOption('sessionTimeoutMs', options.sessionTimeoutMs ?? 10_000, 1),
     transactionTimeoutMs,
     compressionType: options.compressionType ?? 'none',
     maxRequestSize: integerOption('maxRequestSize', options.maxRequestSize ?? 1_048_576, 1_024, 33_554_432),
@@ -147,9 +155,9 @@ export function timeOptionsOf({
   partitionIdleMs = 0,
   maxAheadMs = Infinity,
   onAhead = 'process',
-}: TimeOptions): Required<TimeOptions> {
-  const duration = (name: string, value: number): number =>
-    value === Infinity ? value : integerOption(name, value, 0, Number.MAX_SAFE_INTEGER);
+}: TimeOptions): Resolved<TimeOptions> {
+  const duration = (name: string, value: Duration): number =>
+    value === Infinity ? value : durationOption(name, value, 0, Number.MAX_SAFE_INTEGER);
   return {
     partitionIdleMs: duration('partitionIdleMs', partitionIdleMs),
     maxAheadMs: duration('maxAheadMs', maxAheadMs),

@@ -1,7 +1,17 @@
 /** Makes an application start from the beginning. */
 import { Admin } from '@ottla/admin';
 import { counted } from '@ottla/base';
-import { type ClientOptions, InvalidOptionError, OttlaClientError, textArgument } from '@ottla/client-core';
+import {
+  type AbortOptions,
+  abortable,
+  type ClientOptions,
+  checkCallOptions,
+  clientOptionNames,
+  InvalidOptionError,
+  OttlaClientError,
+  platformOf,
+  textArgument,
+} from '@ottla/client-core';
 import { StreamsError } from './errors.ts';
 import { manifestTopicOf, readManifest } from './runtime/manifest.ts';
 
@@ -17,22 +27,31 @@ export interface ApplicationReset {
 
 /**
  * Deletes the internal topics and the committed offsets of an application whose instances have stopped. Input and output topics stay.
- * Instances discard their state directories at the next start. With `preview`, nothing is changed.
+ * Instances discard their state directories at the next start. With `preview`, nothing is changed. The signal
+ * has no effect after the first deletion.
  */
 export async function resetApplication(
   applicationId: string,
-  { preview = false, ...client }: ClientOptions & { readonly preview?: boolean } = {},
+  { preview = false, signal, ...client }: ClientOptions & AbortOptions & { readonly preview?: boolean } = {},
 ): Promise<ApplicationReset> {
   const manifestTopic = manifestTopicOf(textArgument('applicationId', applicationId));
+  checkCallOptions(platformOf(client).logger, client, {
+    ...clientOptionNames,
+    event: 'streams.option.unknown',
+    of: 'resetApplication',
+    renamed: { dryRun: 'preview', validateOnly: 'preview' },
+  });
   const admin = new Admin(client);
   try {
-    const existing = new Set((await admin.listTopics()).map(({ name }) => name));
+    const existing = new Set((await admin.listTopics({ signal })).map(({ name }) => name));
     if (!existing.has(manifestTopic))
       throw new InvalidOptionError(
         `there is no stream application ${applicationId}: topic ${manifestTopic} does not exist`,
       );
-    const topics = Object.keys((await readManifest(client, applicationId)).topics).filter((name) => existing.has(name));
-    const [group] = await admin.describeGroups([applicationId], { lag: false }).catch((error: unknown) => {
+    const topics = Object.keys((await abortable(signal, () => readManifest(client, applicationId))).topics).filter(
+      (name) => existing.has(name),
+    );
+    const [group] = await admin.describeGroups([applicationId], { lag: false, signal }).catch((error: unknown) => {
       if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return [];
       throw error;
     });

@@ -1,9 +1,19 @@
 /** One instance of a stream application. */
+
+import { isError, messageOf } from '@ottla/base';
 import {
+  type AbortOptions,
+  abortable,
+  CallGuard,
   ClosedError,
+  closeTimeoutOf,
   closeWithClient,
+  type Duration,
+  guardCalls,
   InvalidOptionError,
   integerArgument,
+  markAsClientError,
+  OttlaClientError,
   partitionOfKey,
   platformOf,
   wait,
@@ -17,6 +27,7 @@ import { StreamsError } from './errors.ts';
 import type { StoreSpec } from './graph/graph.ts';
 import { Plan } from './graph/plan.ts';
 import { progressCheckMs } from './limits.ts';
+import { setFailureExitCode } from './main.ts';
 import { prometheusText, type StreamsMetrics, type TaskStatus } from './metrics.ts';
 import type { Queryable } from './operators/processor.ts';
 import { resolveStreamsOptions, type StreamsOptions, streamsOptionNames } from './options.ts';
@@ -42,13 +53,12 @@ export interface WaitOptions {
 }
 
 /**
- * ```ts
+ * Instances with the same `applicationId` share the partitions. new → running → closed.
+ *
+ * @example
  * const streams = new Streams(topology, { applicationId: 'clicks', bootstrapServers: '127.0.0.1:9093' });
  * process.once('SIGTERM', () => void streams.close());
  * await streams.run();
- * ```
- *
- * Instances with the same `applicationId` share the partitions. new → running → closed.
  */
 export class Streams {
   readonly #input: InstanceInput;
@@ -56,6 +66,8 @@ export class Streams {
   #instance: Instance | undefined;
   #running: Promise<void> | undefined;
   #isClosed = false;
+  /** The error that has closed the application. */
+  #failure: unknown;
   /** Whether the program has the promise of `run`. */
   #isObserved = false;
 
@@ -65,6 +77,7 @@ export class Streams {
     const settings = resolveStreamsOptions(options);
     const platform = platformOf(options);
     warnOfUnknownOptions(platform.logger, options, streamsOptionNames);
+    new CallGuard(platform, streamsOptionNames.event).adopt(this);
     const counts = { ...newCounts(), written: 0, restored: 0, commits: 0, rejoins: 0 };
     this.#input = { plan: new Plan(graph, settings.applicationId), settings, platform, counts };
     this.#leaveClient = closeWithClient(options, 'streams', this);
@@ -72,19 +85,24 @@ export class Streams {
 
   /**
    * Processes records until `close`. Failures of nodes and of other instances only delay it. It rejects if a record fails and `onError` is
-   * `stop`, or if the topology does not fit the cluster. Further calls return the same promise.
+   * `stop`, or if the topology does not fit the cluster. Further calls have the same result. The signal closes
+   * the application.
    */
-  run(): Promise<void> {
+  run(options?: AbortOptions): Promise<void> {
     this.#isObserved = true;
-    this.#running ??= this.#run();
-    return this.#running;
+    return this.#closeAtAbort(options?.signal, () => (this.#running ??= this.#run()));
   }
 
   /**
-   * Calls `run`, and resolves when the tasks of this instance are restored, so that views can be read. A later failure is an unhandled
-   * rejection, unless you await `run` too.
+   * Calls `run`, and resolves when the tasks of this instance are restored, so that views can be read. `run` reports a later failure.
+   * If the program never calls `run`, the failure is logged, later calls throw it as their `cause`, and the exit code of the process becomes 1.
+   * The signal closes an application that is still starting.
    */
-  async start(): Promise<void> {
+  start(options?: AbortOptions): Promise<void> {
+    return this.#closeAtAbort(options?.signal, () => this.#start());
+  }
+
+  async #start(): Promise<void> {
     const running = (this.#running ??= this.#run());
     await Promise.race([running, this.#whenRunning()]);
     if (this.#isClosed) {
@@ -92,8 +110,16 @@ export class Streams {
       throw new ClosedError('the application was closed before it had started');
     }
     void running.catch((thrown: unknown) => {
-      if (!this.#isObserved) throw thrown;
+      if (this.#isObserved) return;
+      const { platform, plan } = this.#input;
+      platform.logger.error('streams.failed', { group: plan.applicationId, reason: messageOf(thrown) });
+      setFailureExitCode();
     });
+  }
+
+  #closeAtAbort(signal: AbortSignal | undefined, work: () => Promise<void>): Promise<void> {
+    if (signal === undefined) return work();
+    return abortable(signal, work).finally(() => (signal.aborted ? this.close() : undefined));
   }
 
   /** Reads the committed state of a table or store. */
@@ -104,7 +130,7 @@ export class Streams {
   }
 
   /** Finds the instance whose views have a key. */
-  async locate(store: string | { readonly name: string }, key: unknown): Promise<KeyLocation> {
+  async locate(store: string | { readonly name: string }, key: unknown, _options?: AbortOptions): Promise<KeyLocation> {
     const { plan, settings } = this.#input;
     const spec = specOf(plan.graph, store);
     const instance = this.#started();
@@ -143,7 +169,7 @@ export class Streams {
       if (!instance.isRestored) await this.#whenRunning(signal);
       this.#started();
     };
-    await abortable(work(), signal);
+    await abortable(signal, work);
   }
 
   /** Counters since the start, and the tasks with their progress. */
@@ -163,10 +189,10 @@ export class Streams {
     return prometheusText(this.#input.plan.applicationId, this.metrics());
   }
 
-  /** Commits, within `transactionTimeoutMs`, leaves the group and disconnects. Do not await it in a function of the topology. */
-  async close(): Promise<void> {
+  /** Commits within `timeout`, leaves the group and disconnects. Default: `transactionTimeoutMs`. Do not await it in a function of the topology. */
+  async close(timeout?: Duration): Promise<void> {
     this.#isClosed = true;
-    this.#instance?.stop();
+    this.#instance?.stop(closeTimeoutOf(this.#input.platform.logger, timeout));
     // `run` reports a failure.
     await this.#running?.catch(() => undefined);
     this.#leaveClient();
@@ -183,6 +209,10 @@ export class Streams {
       this.#instance = instance;
       if (this.#isClosed) instance.stop();
       await instance.run();
+    } catch (thrown) {
+      if (isError(thrown) && !(thrown instanceof OttlaClientError)) markAsClientError(thrown, 'unknown');
+      if (!this.#isClosed) this.#failure = thrown;
+      throw thrown;
     } finally {
       this.#isClosed = true;
     }
@@ -247,16 +277,16 @@ export class Streams {
   }
 
   #assertOpen(): void {
-    if (this.#isClosed) throw new ClosedError('the application is closed; make a new one');
+    if (!this.#isClosed) return;
+    const cause = this.#failure;
+    const reason = cause === undefined ? '' : `. It has failed: ${messageOf(cause)}`;
+    throw new ClosedError(`the application is closed; make a new one${reason}`, { cause });
   }
 }
 
-function abortable(work: Promise<void>, signal: AbortSignal | undefined): Promise<void> {
-  if (signal === undefined) return work;
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal.reason as Error);
-    if (signal.aborted) abort();
-    signal.addEventListener('abort', abort);
-    void work.then(resolve, reject).then(() => signal.removeEventListener('abort', abort));
-  });
-}
+guardCalls(Streams, {
+  run: { at: 0, readsSignal: true },
+  start: { at: 0, readsSignal: true },
+  locate: { at: 2 },
+  waitFor: { at: 1 },
+});

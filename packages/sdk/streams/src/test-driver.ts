@@ -1,10 +1,12 @@
 /** Runs a topology without a cluster. */
 import type { Logger } from '@ottla/base';
 import {
+  type Duration,
   InvalidStateError,
   type KnownOptions,
   partitionOfKey,
   platformOf,
+  waitArgument,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { topicOf } from './dsl/checks.ts';
@@ -37,9 +39,9 @@ export interface TestDriverOptions {
   /** The wall-clock time at the start, which is also the default timestamp of records. Default: 0. */
   readonly wallMs?: number;
   /** As in `StreamsOptions`. Default: 0, so that no partition holds back the time of the one to which you write. */
-  readonly partitionIdleMs?: number;
+  readonly partitionIdleMs?: Duration;
   /** As in `StreamsOptions`. Default: no limit, because the clock starts at 0. */
-  readonly maxAheadMs?: number;
+  readonly maxAheadMs?: Duration;
   /** As in `StreamsOptions`. Default: `process`. */
   readonly onAhead?: 'process' | 'fail';
   /** Gets the warnings, such as that of the first late record. Default: they go to standard error. */
@@ -178,8 +180,8 @@ export class TestDriver {
   }
 
   /** Lets wall-clock time pass, for ticks, wall-clock timers and idle timeouts. */
-  advanceTime(delayMs: number): void {
-    this.#wallMs += delayMs;
+  advanceTime(delay: Duration): void {
+    this.#wallMs += waitArgument('delay', delay);
     this.#run();
     for (const task of this.#tasks) {
       task.tick();

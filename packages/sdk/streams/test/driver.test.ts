@@ -206,7 +206,7 @@ test.each<[(stream: Stream<string | null, string | null>) => unknown, RegExp]>([
     (stream) => stream.groupByKey().windowedBy({ sizeMs: 5, grace: 1 } as never),
     /no option grace here; it has .*graceMs/,
   ],
-  [(stream) => stream.groupByKey().windowedBy({ sizeMs: '5s' as never }), /sizeMs is text "5s"/],
+  [(stream) => stream.groupByKey().windowedBy({ sizeMs: 'soon' }), /sizeMs is text "soon"/],
   [
     (stream) =>
       stream

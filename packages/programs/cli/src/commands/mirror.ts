@@ -155,7 +155,7 @@ async function remove(name: string, flags: ClientFlags & { readonly deleteTopics
   // Nothing reports the late writes to the source afterwards.
   const notices = await withAdmin(flags, async ({ mirrors }) => {
     const status = await mirrors.status(name);
-    await mirrors.delete(name, flags);
+    await mirrors.delete(name, { deleteTopics: flags.deleteTopics });
     return status.notices.filter(({ kind }) => kind === 'write');
   });
   say(flags, `deleted link ${name}${flags.deleteTopics === true ? ' and its mirror topics' : ''}`, {

@@ -66,7 +66,9 @@ function withJobs<Result>(
 }
 
 async function list(group: string, flags: ListFlags): Promise<void> {
-  const { jobs, cursor } = await withJobs(group, flags, (admin) => admin.list(flags.state, flags));
+  const { jobs, cursor } = await withJobs(group, flags, (admin) =>
+    admin.list(flags.state, { cursor: flags.cursor, limit: flags.limit }),
+  );
   if (flags.json === true) {
     printJson({ jobs: jobs.map(jsonOf), cursor: cursor ?? null });
     return;

@@ -45,13 +45,21 @@ async function restore(name: string, flags: RestoreFlags): Promise<void> {
   const { onCheck, onUndoPoint, onProgress } = progressPrinters();
   const target = flags.as ?? name;
   const seen = { isUnfinished: false, pointFlag: '', safeguards: [] as string[] };
+  const { as, point, groups, replace, undo, again, skipLost, replicationFactor } = flags;
   const options: RestoreTopicOptions = {
-    ...flags,
+    as,
+    point,
+    groups,
+    replace,
+    undo,
+    again,
+    skipLost,
+    replicationFactor,
     configs,
     onCheck,
-    onUndoPoint: (point) => {
-      seen.pointFlag = ` with --point ${point}`;
-      onUndoPoint?.(point);
+    onUndoPoint: (chosen) => {
+      seen.pointFlag = ` with --point ${chosen}`;
+      onUndoPoint?.(chosen);
     },
     onBegin: (safeguards) => {
       seen.safeguards = safeguardLines(target, safeguards, flags);

@@ -55,7 +55,8 @@ const listJobs: Operation<ListJobsOptions & { readonly state: ListedJobState }> 
   },
   answer: members({ jobs: list(job), 'cursor?': text('For the next page, which may be empty. Absent at the end.') }),
   run: async (call) => {
-    const { jobs, cursor } = await jobsOf(call).list(call.input.state, call.input);
+    const { state, ...page } = call.input;
+    const { jobs, cursor } = await jobsOf(call).list(state, page);
     return { jobs: jobs.map(jobJson), cursor };
   },
 };

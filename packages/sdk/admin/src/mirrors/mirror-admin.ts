@@ -1,7 +1,10 @@
 /** The part of the admin client about links to other clusters. */
 import {
+  type AbortOptions,
   type Connection,
+  durationOption,
   flagOption,
+  guardCalls,
   InvalidOptionError,
   integerArgument,
   listArgument,
@@ -32,36 +35,36 @@ export class MirrorAdmin {
   }
 
   /** Says what a link would copy and what it would not. Changes nothing. */
-  async check(options: MirrorOptions): Promise<MirrorPlan> {
+  async check(options: MirrorOptions & AbortOptions): Promise<MirrorPlan> {
     const request = { options: wireOptions(options) };
     return (await this.#calls.toCoordinator(mirrorsService.checkMirror, request, 'check the source'))
       .plan as MirrorPlan;
   }
 
   /** Resolves when the mirror topics exist. Rejects, and creates nothing, if the check finds a topic or schema that cannot be copied. */
-  async create(name: string, options: MirrorOptions): Promise<MirrorPlan & { readonly name: string }> {
+  async create(name: string, options: MirrorOptions & AbortOptions): Promise<MirrorPlan & { readonly name: string }> {
     const request = { name: nameOf(name), options: wireOptions(options) };
     const { plan } = await this.#calls.toCoordinator(mirrorsService.createMirror, request, `create link ${name}`);
     return { name, ...(plan as MirrorPlan) };
   }
 
   /** Changes the given options. `source` replaces all properties but the two addresses, and only if the login with it works. */
-  async update(name: string, options: Partial<MirrorOptions>): Promise<MirrorStatus> {
+  async update(name: string, options: Partial<MirrorOptions> & AbortOptions): Promise<MirrorStatus> {
     return this.#update(name, { options: wireOptions(options) });
   }
 
   /** The names of all links. Any broker knows them, also while the one that coordinates the links is away. */
-  names(): Promise<readonly string[]> {
+  names(_options?: AbortOptions): Promise<readonly string[]> {
     return this.#calls.names();
   }
 
   /** All links, by name. */
-  async list(): Promise<readonly MirrorStatus[]> {
+  async list(_options?: AbortOptions): Promise<readonly MirrorStatus[]> {
     return Promise.all((await this.#calls.names()).map((name) => this.#calls.status(name)));
   }
 
   /** The lag of each partition, and the things that are not copied. */
-  async status(name: string): Promise<MirrorStatus> {
+  async status(name: string, _options?: AbortOptions): Promise<MirrorStatus> {
     return this.#calls.status(nameOf(name));
   }
 
@@ -72,12 +75,12 @@ export class MirrorAdmin {
   }
 
   /** Nothing is copied until `resume`. The topics stay readable. */
-  pause(name: string): Promise<MirrorStatus> {
+  pause(name: string, _options?: AbortOptions): Promise<MirrorStatus> {
     return this.#update(name, { paused: true });
   }
 
   /** Ends a pause, and tries stopped topics again. */
-  resume(name: string): Promise<MirrorStatus> {
+  resume(name: string, _options?: AbortOptions): Promise<MirrorStatus> {
     return this.#update(name, { paused: false });
   }
 
@@ -93,7 +96,7 @@ export class MirrorAdmin {
   /** Promoted topics, ACLs and schemas stay. Rejects while the link has mirror topics, unless `deleteTopics` deletes them here. */
   async delete(
     name: string,
-    { deleteTopics = false }: { readonly deleteTopics?: boolean | undefined } = {},
+    { deleteTopics = false }: { readonly deleteTopics?: boolean | undefined } & AbortOptions = {},
   ): Promise<void> {
     await this.#calls.toCoordinator(
       mirrorsService.deleteMirror,
@@ -116,6 +119,71 @@ export class MirrorAdmin {
   }
 }
 
+guardCalls(MirrorAdmin, {
+  check: {
+    at: 0,
+    names: {
+      source: true,
+      topics: true,
+      excludeTopics: true,
+      groups: true,
+      excludeSubjects: true,
+      acls: true,
+      bytesPerSecond: true,
+      replicationFactor: true,
+      syncIntervalMs: true,
+    },
+  },
+  create: {
+    at: 1,
+    names: {
+      source: true,
+      topics: true,
+      excludeTopics: true,
+      groups: true,
+      excludeSubjects: true,
+      acls: true,
+      bytesPerSecond: true,
+      replicationFactor: true,
+      syncIntervalMs: true,
+    },
+  },
+  update: {
+    at: 1,
+    names: {
+      source: true,
+      topics: true,
+      excludeTopics: true,
+      groups: true,
+      excludeSubjects: true,
+      acls: true,
+      bytesPerSecond: true,
+      replicationFactor: true,
+      syncIntervalMs: true,
+    },
+  },
+  names: { at: 0 },
+  list: { at: 0 },
+  status: { at: 1 },
+  verify: { at: 1, names: { topics: true, onProgress: true } },
+  pause: { at: 1 },
+  resume: { at: 1 },
+  promote: {
+    at: 1,
+    names: {
+      topics: true,
+      force: true,
+      ignoreMembers: true,
+      keepOffsets: true,
+      quietMs: true,
+      timeoutMs: true,
+      onProgress: true,
+    },
+    readsSignal: true,
+  },
+  delete: { at: 1, names: { deleteTopics: true } },
+});
+
 function nameOf(name: string): string {
   return textArgument('the name of a link', name);
 }
@@ -135,10 +203,8 @@ function wireOptions(options: Partial<MirrorOptions>): WireOptions {
     // The value may be a secret.
     throw new InvalidOptionError(`${name} must be a string`);
   };
-  const integer = (
-    name: 'bytesPerSecond' | 'replicationFactor' | 'syncIntervalMs',
-    least: number,
-  ): number | undefined => (options[name] === undefined ? undefined : integerArgument(name, options[name], least));
+  const integer = (name: 'bytesPerSecond' | 'replicationFactor', least: number): number | undefined =>
+    options[name] === undefined ? undefined : integerArgument(name, options[name], least);
   if (typeof source !== 'object')
     throw new InvalidOptionError("source must be like { 'bootstrap.servers': 'kafka:9092' }");
   return {
@@ -150,6 +216,9 @@ function wireOptions(options: Partial<MirrorOptions>): WireOptions {
     acls: acls === undefined ? undefined : flagOption('acls', acls),
     bytesPerSecond: integer('bytesPerSecond', 0),
     replicationFactor: integer('replicationFactor', -1),
-    syncIntervalMs: integer('syncIntervalMs', 1),
+    syncIntervalMs:
+      options.syncIntervalMs === undefined
+        ? undefined
+        : durationOption('syncIntervalMs', options.syncIntervalMs, 1, Number.MAX_SAFE_INTEGER),
   };
 }

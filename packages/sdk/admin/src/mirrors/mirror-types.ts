@@ -1,5 +1,5 @@
 /** The options and results of `admin.mirrors`. */
-import type { AbortOptions } from '@ottla/client-core';
+import type { AbortOptions, Duration } from '@ottla/client-core';
 
 /** The source of a link, and the things that it copies. A pattern is a regular expression for whole names. */
 export interface MirrorOptions {
@@ -20,7 +20,7 @@ export interface MirrorOptions {
   /** Of new mirror topics. Default: that of this cluster. */
   readonly replicationFactor?: number | undefined;
   /** How often topics, configs, offsets, ACLs and schemas are read. Records are copied as they arrive. Default: 10,000. */
-  readonly syncIntervalMs?: number | undefined;
+  readonly syncIntervalMs?: Duration | undefined;
 }
 
 /** Something that is not copied, or that needs the operator. */
@@ -95,6 +95,7 @@ export interface MirroredPartition extends MirrorLag {
 export interface VerifyMirrorOptions extends AbortOptions {
   /** Default: all of the link. */
   readonly topics?: readonly string[] | undefined;
+  /** Called while the records are read. */
   readonly onProgress?:
     | ((progress: { readonly partitionsDone: number; readonly partitions: number; readonly bytes: number }) => void)
     | undefined;
@@ -133,9 +134,9 @@ export interface PromoteMirrorOptions extends AbortOptions {
   /** Accepts groups that were used in this cluster, and have other offsets here than at the source. */
   readonly keepOffsets?: boolean | undefined;
   /** For how long the source must get no records and commits. Default: 5,000. */
-  readonly quietMs?: number | undefined;
+  readonly quietMs?: Duration | undefined;
   /** How long to wait while the lag does not shrink. Default: 90,000, which is enough for Kafka to abort a transaction. */
-  readonly timeoutMs?: number | undefined;
+  readonly timeoutMs?: Duration | undefined;
   /** Gets the reason of each wait. */
   readonly onProgress?: ((waitingFor: string) => void) | undefined;
 }

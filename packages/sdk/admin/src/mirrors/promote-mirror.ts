@@ -1,6 +1,6 @@
 /** Asks for the steps of a promotion until its topics take writes. */
 import { messageOf } from '@ottla/base';
-import { flagOption, integerArgument, TimedOutError, wait } from '@ottla/client-core';
+import { durationOption, flagOption, TimedOutError, wait } from '@ottla/client-core';
 import { mirrorsService, type PromoteMirrorResponse } from '@ottla/rpc';
 import { promotionPollMs, promotionScannedOffsets } from '../limits.ts';
 import type { LinkCalls } from './link-calls.ts';
@@ -19,9 +19,10 @@ export async function promoteMirror(
     force: flagOption('force', options.force ?? false),
     ignoreMembers: flagOption('ignoreMembers', options.ignoreMembers ?? false),
     keepOffsets: flagOption('keepOffsets', options.keepOffsets ?? false),
-    quietMs: integerArgument('quietMs', options.quietMs ?? 5000, 0),
+    quietMs: durationOption('quietMs', options.quietMs ?? 5000, 0, Number.MAX_SAFE_INTEGER),
   };
-  const patienceMs = request.quietMs + integerArgument('timeoutMs', options.timeoutMs ?? 90_000, 0);
+  const patienceMs =
+    request.quietMs + durationOption('timeoutMs', options.timeoutMs ?? 90_000, 0, Number.MAX_SAFE_INTEGER);
   let previous: PromoteMirrorResponse | undefined;
   let advancedMs = 0;
   for (;;) {

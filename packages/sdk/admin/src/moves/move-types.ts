@@ -12,6 +12,7 @@ export interface MoveOptions extends AbortOptions {
    * throttled calls share the lowest. Default: no limit.
    */
   readonly throttleBytesPerSecond?: number | undefined;
+  /** Called with the progress, and with each problem that delays the moves. */
   readonly onEvent?: ((event: MoveEvent) => void) | undefined;
 }
 

@@ -1,5 +1,12 @@
 /** `admin.moves`: complete procedures that move replicas between brokers. */
-import { abortable, integerArgument, integerOption, listArgument } from '@ottla/client-core';
+import {
+  type AbortOptions,
+  abortable,
+  guardCalls,
+  integerArgument,
+  integerOption,
+  listArgument,
+} from '@ottla/client-core';
 import { replacementMsMax } from '../limits.ts';
 import type { MoveAim, ProposedMove, TopicPartition } from '../types.ts';
 import { cordon, cordonedAmong } from './cordon.ts';
@@ -35,7 +42,7 @@ export class ReplicaMoves {
   }
 
   /** The moves that `run` would begin. A partition that is being moved counts with its new replicas. Changes nothing. */
-  plan(aim: MoveAim): Promise<readonly ProposedMove[]> {
+  plan(aim: MoveAim, _options?: AbortOptions): Promise<readonly ProposedMove[]> {
     return proposedMoves(this.#parts, [aim]);
   }
 
@@ -68,7 +75,7 @@ export class ReplicaMoves {
   }
 
   /** The nodes on the host of this node, in the order of their ids: itself, the first one, and all registered brokers. */
-  async nodesOnHostOf(nodeId: number): Promise<readonly number[]> {
+  async nodesOnHostOf(nodeId: number, _options?: AbortOptions): Promise<readonly number[]> {
     integerArgument('nodeId', nodeId, 0);
     const { brokers } = await this.#parts.quorum.describe();
     const host = brokers.find(({ id }) => id === nodeId)?.hostId ?? nodeId;
@@ -78,7 +85,7 @@ export class ReplicaMoves {
   }
 
   /** Those of the nodes that have replicas. */
-  async replicasOn(nodeIds: readonly number[]): Promise<readonly NodeReplicas[]> {
+  async replicasOn(nodeIds: readonly number[], _options?: AbortOptions): Promise<readonly NodeReplicas[]> {
     for (const id of listArgument('nodes', nodeIds)) integerOption('the id of a node', id, 0);
     const all = (await this.#parts.topics.describe([], false)).flatMap(({ partitions }) => partitions);
     return nodeIds
@@ -87,7 +94,7 @@ export class ReplicaMoves {
   }
 
   /** The active brokers that get no new replicas, for example after a decommission. */
-  async cordonedBrokers(): Promise<readonly number[]> {
+  async cordonedBrokers(_options?: AbortOptions): Promise<readonly number[]> {
     const { brokers } = await this.#parts.quorum.describe();
     return cordonedAmong(
       this.#parts,
@@ -96,7 +103,7 @@ export class ReplicaMoves {
   }
 
   /** The present distribution of replicas and leaders, for example after a rebalance. */
-  async distribution(): Promise<Distribution> {
+  async distribution(_options?: AbortOptions): Promise<Distribution> {
     const cordoned = await this.cordonedBrokers();
     const { brokers } = await this.#parts.quorum.describe();
     const used = brokers.filter(({ id, fenced }) => !fenced && !cordoned.includes(id)).map(({ id }) => id);
@@ -105,7 +112,7 @@ export class ReplicaMoves {
   }
 
   /** The current moves of all clients, and whether they are throttled. */
-  async status(): Promise<MovesStatus> {
+  async status(_options?: AbortOptions): Promise<MovesStatus> {
     return { ongoing: await this.#parts.replicas.list(), throttled: await new MoveThrottle(this.#parts).isSet() };
   }
 
@@ -113,7 +120,7 @@ export class ReplicaMoves {
    * Cancels the moves of these partitions, by default of all, and ends a throttle that no move needs. The partitions keep
    * their earlier replicas. A `run` that is not aborted begins its moves again.
    */
-  async cancel(partitions?: readonly TopicPartition[]): Promise<MovesCancelled> {
+  async cancel(partitions?: readonly TopicPartition[], _options?: AbortOptions): Promise<MovesCancelled> {
     const cancelled = await this.#cancel(partitions);
     const throttle = new MoveThrottle(this.#parts);
     try {
@@ -170,6 +177,18 @@ export class ReplicaMoves {
     return untilReached(platform, step, { signal });
   }
 }
+
+guardCalls(ReplicaMoves, {
+  plan: { at: 1 },
+  run: { at: 1, names: { throttleBytesPerSecond: true, onEvent: true }, readsSignal: true },
+  replace: { at: 1, names: { throttleBytesPerSecond: true, onEvent: true }, readsSignal: true },
+  nodesOnHostOf: { at: 1 },
+  replicasOn: { at: 1 },
+  cordonedBrokers: { at: 0 },
+  distribution: { at: 0 },
+  status: { at: 0 },
+  cancel: { at: 1 },
+});
 
 function checkOptions({ throttleBytesPerSecond }: MoveOptions): void {
   if (throttleBytesPerSecond !== undefined) integerArgument('throttleBytesPerSecond', throttleBytesPerSecond, 1);

@@ -1,6 +1,14 @@
 /** The part of the admin client about the uses of topics. */
 import { RpcError } from '@ottla/base';
-import { InvalidOptionError, listArgument, OttlaClientError, objectArgument, textArgument } from '@ottla/client-core';
+import {
+  type AbortOptions,
+  guardCalls,
+  InvalidOptionError,
+  listArgument,
+  OttlaClientError,
+  objectArgument,
+  textArgument,
+} from '@ottla/client-core';
 import { usesService } from '@ottla/rpc';
 import type { Call } from '../call.ts';
 import type { ConfigAdmin } from '../config-admin.ts';
@@ -20,7 +28,7 @@ export class UseAdmin {
   }
 
   /** The uses of these topics, or of all that the user may describe. A declared use is listed even if its topic was deleted. */
-  async list(topics: readonly string[] = []): Promise<TopicUses> {
+  async list(topics: readonly string[] = [], _options?: AbortOptions): Promise<TopicUses> {
     const request = {
       topics: listArgument('topics', topics).map((topic) => textArgument('the name of a topic', topic)),
     };
@@ -58,7 +66,7 @@ export class UseAdmin {
    * @example
    * await admin.uses.declare({ kind: 'streams', name: 'totals', topics: [{ topic: 'orders', role: 'reads' }] });
    */
-  async declare(declaration: UseDeclaration): Promise<boolean> {
+  async declare(declaration: UseDeclaration, _options?: AbortOptions): Promise<boolean> {
     const { kind, name, topics } = objectArgument('the declaration', declaration, 'an object');
     const request = {
       kind: textArgument('kind', kind),
@@ -79,7 +87,7 @@ export class UseAdmin {
   }
 
   /** Removes all uses of an application that is deleted or reset. Resolves as `declare` does. */
-  withdraw(application: Pick<UseDeclaration, 'kind' | 'name'>): Promise<boolean> {
+  withdraw(application: Pick<UseDeclaration, 'kind' | 'name'>, _options?: AbortOptions): Promise<boolean> {
     return this.declare({ ...application, topics: [] });
   }
 
@@ -89,6 +97,13 @@ export class UseAdmin {
     return { current: Object.fromEntries(configs.map((config) => [config.name, config.value])), ...operation };
   }
 }
+
+guardCalls(UseAdmin, {
+  list: { at: 1 },
+  consequences: 'byHand',
+  declare: { at: 1 },
+  withdraw: { at: 1 },
+});
 
 function isUnsupported(error: unknown): boolean {
   if (!(error instanceof OttlaClientError)) return false;

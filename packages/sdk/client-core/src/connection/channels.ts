@@ -1,17 +1,22 @@
 /** The channels to the servers that were used so far, by address. */
+
 import type { RpcChannel, RpcMethod } from '@ottla/base';
 import { addressText, type ServerAddress } from '../address.ts';
 import { messageBytesMax } from '../limits.ts';
+import type { ClientPlatform } from '../platform.ts';
 import type { PartChannel, SharedResources } from '../shared-resources.ts';
+import { FirstContact } from './first-contact.ts';
 import type { OpensStream } from './request-stream.ts';
 import { verifiedChannel } from './verified-channel.ts';
 
 export class Channels {
   readonly #rpc: Pick<SharedResources, 'channel'>;
   readonly #silenceMsMax: number | undefined;
+  readonly #firstContact: FirstContact;
   readonly #byAddress = new Map<string, PartChannel>();
 
-  constructor(rpc: Pick<SharedResources, 'channel'>, silenceMsMax: number | undefined) {
+  constructor(rpc: Pick<SharedResources, 'channel'>, silenceMsMax: number | undefined, platform: ClientPlatform) {
+    this.#firstContact = new FirstContact(platform);
     this.#rpc = rpc;
     this.#silenceMsMax = silenceMsMax;
   }
@@ -19,8 +24,9 @@ export class Channels {
   /** The channel to an address. It connects at its first use. If the address has a node id, calls fail at any other node. */
   to(address: ServerAddress): RpcChannel {
     const channel = this.#channelTo(address);
-    if (address.nodeId === undefined) return channel;
-    return verifiedChannel(channel, address, () => {
+    const watched = this.#firstContact.watch(channel, addressText(address));
+    if (address.nodeId === undefined) return watched;
+    return verifiedChannel(watched, address, () => {
       if (this.#byAddress.get(addressText(address)) === channel) this.reconnect(address);
     });
   }
@@ -69,6 +75,7 @@ export class Channels {
   }
 
   close(): void {
+    this.#firstContact.end();
     for (const channel of this.#byAddress.values()) channel.close();
     this.#byAddress.clear();
   }

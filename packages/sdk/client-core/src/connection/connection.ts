@@ -47,7 +47,11 @@ export class Connection {
     const { shared = network, credentials } = settings;
     if (shared === undefined)
       this.#login = credentials && new ClientLogin(credentials, platform, settings.requestTimeoutMs);
-    this.channels = new Channels(shared ?? withLogin(withTls(platform.rpc, settings.tls), this.#login), silenceMsMax);
+    this.channels = new Channels(
+      shared ?? withLogin(withTls(platform.rpc, settings.tls), this.#login),
+      silenceMsMax,
+      platform,
+    );
     this.#turn = platform.randomness.uint32() % settings.bootstrapServers.length;
     this.#callMetadata = new Map([['ottla-client-id', settings.clientId]]);
   }

@@ -44,7 +44,7 @@ export type ClientErrorCode =
   | 'notHere'
   | 'stateInUse';
 
-/** `ottla/browser` imports nothing, so its errors cannot extend the class. They have its fields and this property. */
+/** An error that cannot extend the class has its fields and this property, such as those of `ottla/browser`, which imports nothing. */
 const clientErrorMark = Symbol.for('ottla.clientError');
 
 /** `code` is a literal for programs. `message` is for people: what happened, to what, and what to do. */
@@ -64,6 +64,17 @@ export abstract class OttlaClientError<Code extends ClientErrorCode = ClientErro
     // biome-ignore lint/complexity/noThisInStatic: it is the subclass on the right of instanceof
     if (Function.prototype[Symbol.hasInstance].call(this, value)) return true;
     // biome-ignore lint/complexity/noThisInStatic: subclasses inherit this method, and the mark counts only for the base class
-    return this === OttlaClientError && isError(value) && clientErrorMark in value;
+    return this === OttlaClientError && isMarkedError(value);
   }
+}
+
+/** Whether the error is of another class, and only counts as a client error. */
+export function isMarkedError(thrown: unknown): boolean {
+  return isError(thrown) && clientErrorMark in thrown;
+}
+
+/** Makes an error count as a client error. It keeps its class and its code, for programs that test for a `SchemaError`. */
+export function markAsClientError(error: Error, outcome: FailureOutcome): void {
+  const code = 'code' in error ? {} : { code: 'requestFailed' };
+  if (Object.isExtensible(error)) Object.assign(error, code, { [clientErrorMark]: true, retriable: false, outcome });
 }

@@ -1,7 +1,7 @@
 /** Creates client errors from errors of the server or the network. */
 import { ErrorCode, errorByCode, isError, RpcError } from '@ottla/base';
 import type { ItemError } from '@ottla/rpc';
-import { type FailureOutcome, OttlaClientError } from './client-error.ts';
+import { type FailureOutcome, isMarkedError, OttlaClientError } from './client-error.ts';
 import { ConnectionFailedError, RequestFailedError, TimedOutError } from './errors.ts';
 
 /** Error codes after which it is unknown whether a write took effect. */
@@ -73,7 +73,7 @@ export function isLoginRefused(error: unknown): error is OttlaClientError {
 
 /** Converts any thrown value to a client error. */
 export function asClientError(thrown: unknown, about: string): OttlaClientError {
-  if (thrown instanceof OttlaClientError) return thrown as OttlaClientError;
+  if (thrown instanceof OttlaClientError && !isMarkedError(thrown)) return thrown as OttlaClientError;
   if (thrown instanceof RpcError) return errorOfRpc(thrown, about);
   return new RequestFailedError(`${about}: ${isError(thrown) ? thrown.message : String(thrown)}`, {
     cause: thrown,
@@ -83,7 +83,7 @@ export function asClientError(thrown: unknown, about: string): OttlaClientError 
 
 /** The error of a serializer's load. Nothing was sent, and any error may say that it is `retriable`. */
 export function errorOfLoad(thrown: unknown, topic: string): OttlaClientError {
-  if (thrown instanceof OttlaClientError) return thrown as OttlaClientError;
+  if (thrown instanceof OttlaClientError && !isMarkedError(thrown)) return thrown as OttlaClientError;
   const retriable = isError(thrown) && 'retriable' in thrown && thrown.retriable === true;
   const message = `the serializer for ${topic} is not ready: ${isError(thrown) ? thrown.message : String(thrown)}`;
   return new RequestFailedError(message, { cause: thrown, retriable });

@@ -42,6 +42,7 @@ export interface SinkFixture extends Fixture {
 
 type Cases<Harness, Used> = Record<string, (harness: Harness, fixture: Used) => Promise<void>>;
 
+/** The tests that every source connector must pass. */
 export function sourceContract(
   connector: SourceConnector,
   setUp: () => SourceFixture | Promise<SourceFixture>,
@@ -83,6 +84,7 @@ export function sourceContract(
   return casesOf(connector.name, cases, setUp, (fixture) => new SourceHarness(connector, fixture.config, fixture));
 }
 
+/** The tests that every sink connector must pass. */
 export function sinkContract(
   connector: SinkConnector,
   setUp: () => SinkFixture | Promise<SinkFixture>,

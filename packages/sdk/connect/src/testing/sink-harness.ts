@@ -15,6 +15,7 @@ interface Log extends TopicPartition {
 }
 
 export class SinkHarness {
+  /** The records that the task has rejected, with their errors. */
   readonly rejected: { readonly record: SinkRecord; readonly error: unknown }[] = [];
   /** The current warnings of the task. */
   warnings: readonly string[] = [];
@@ -46,6 +47,7 @@ export class SinkHarness {
     }
   }
 
+  /** Starts a task of the connector. */
   async start(): Promise<void> {
     const abort = new AbortController();
     const warned = (warnings: readonly string[]): void => {

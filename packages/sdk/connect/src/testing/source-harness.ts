@@ -15,6 +15,7 @@ export interface HarnessOptions extends Omit<ContextOptions, 'signal'> {
 export class SourceHarness {
   /** The committed records. */
   readonly records: ConnectRecord[] = [];
+  /** The records that the task has rejected, with their errors. */
   readonly rejected: { readonly record: ConnectRecord; readonly error: unknown }[] = [];
   /** Those of the running task. */
   warnings: readonly string[] = [];

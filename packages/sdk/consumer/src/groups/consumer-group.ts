@@ -1,5 +1,6 @@
 /** The part of a consumer that belongs to its group: membership, positions and commits. */
-import { leaveTimeoutMsMax } from '../limits.ts';
+import { within } from '@ottla/client-core';
+import { closeGraceMs, leaveTimeoutMsMax } from '../limits.ts';
 import type { GroupSettings } from '../options.ts';
 import type { Ownership } from '../ownership/ownership.ts';
 import { Commits, type CommitsParts } from './commits.ts';
@@ -75,35 +76,40 @@ export class ConsumerGroup {
   }
 
   /** Finishes the current records, commits and leaves. */
-  unsubscribe(): Promise<void> {
+  unsubscribe(timeoutMs?: number): Promise<void> {
     if (!this.#isSubscribed) return this.#leaving;
     this.#isSubscribed = false;
     this.#parts.assignment.want(() => false);
     this.commits.stop();
-    this.#leaving = this.#inTime(this.#parts.assignment.owners, this.membership.leave());
+    this.#leaving = this.#inTime(this.#parts.assignment.owners, this.membership.leave(), timeoutMs);
     return this.#leaving;
   }
 
   /** The same, also for partitions that the application has assigned itself. */
-  async close(): Promise<void> {
+  async close(timeoutMs?: number): Promise<void> {
     const own = this.#parts.assignment.owners.filter(({ terms }) => terms === undefined);
     this.commits.stop();
-    await Promise.all([this.#isSubscribed || this.#inTime(own, this.handover.release(own)), this.unsubscribe()]);
+    const left = Promise.all([
+      this.#isSubscribed || this.#inTime(own, this.handover.release(own), timeoutMs),
+      this.unsubscribe(timeoutMs),
+    ]);
+    const { timers } = this.#parts.connection.platform;
+    await within<unknown>(timers, (timeoutMs ?? Infinity) + closeGraceMs, left, () => undefined);
     this.commits.stop();
     this.membership.close();
   }
 
-  /** Handlers that take longer than a request are given up, so the next member processes their records again. */
-  async #inTime(owners: readonly Ownership[], releasing: Promise<void>): Promise<void> {
+  /** Handlers that take longer than the timeout, or than a request, are given up, so the next member processes their records again. */
+  async #inTime(owners: readonly Ownership[], releasing: Promise<void>, timeoutMs: number | undefined): Promise<void> {
     const { connection, assignment, changed } = this.#parts;
     const { timers } = connection.platform;
-    const { requestTimeoutMs } = connection.settings;
-    const handlers = timers.after(requestTimeoutMs, () => {
+    const handlersMs = timeoutMs ?? connection.settings.requestTimeoutMs;
+    const handlers = timers.after(handlersMs, () => {
       for (const owner of owners) owner.isAbandoned = true;
       changed();
     });
     await new Promise<void>((resolve, reject) => {
-      const limit = timers.after(requestTimeoutMs + leaveTimeoutMsMax, () => {
+      const limit = timers.after(handlersMs + (timeoutMs === undefined ? leaveTimeoutMsMax : closeGraceMs), () => {
         assignment.end(owners);
         changed();
         resolve();

@@ -1,4 +1,7 @@
 /** The three ways in which an application reads: `poll`, a loop and `run`. */
+
+import { onAbort } from '@ottla/base';
+import { type AbortOptions, checkCallOptions, checkSignal, type Duration, waitArgument } from '@ottla/client-core';
 import type { ConsumerParts } from '../consumer-parts.ts';
 import { undefinedIfClosed } from '../reading/record-source.ts';
 import type { ConsumerRecord } from '../record.ts';
@@ -8,14 +11,23 @@ import type { RunSettings } from './run-options.ts';
 /** The promise of `close`; undefined while the consumer is open. */
 type Closing = () => Promise<void> | undefined;
 
+const pollNames = { event: 'consumer.option.unknown', of: 'poll', names: { signal: true } };
+
 /** See `Consumer.poll`. */
 export async function pollRecords<Key, Value>(
   parts: ConsumerParts<Key, Value>,
-  timeoutMs: number,
+  timeout: Duration,
+  options?: AbortOptions,
 ): Promise<ConsumerRecord<Key, Value>[]> {
   const { source, delivery, group } = parts;
+  const timeoutMs = waitArgument('timeoutMs', timeout);
+  if (options !== undefined) checkCallOptions(parts.connection.platform.logger, options, pollNames);
+  const signal = options?.signal;
   settle(parts);
+  if (signal) checkSignal(signal);
   const take = (): ConsumerRecord<Key, Value>[] | undefined => {
+    // Records that an aborted poll took would be committed, although nobody has seen them.
+    signal?.throwIfAborted();
     const all = source.take();
     if (group !== undefined) for (const taken of all) delivery.begin(taken);
     if (all.length <= 1) return all[0]?.records;
@@ -23,7 +35,12 @@ export async function pollRecords<Key, Value>(
     for (const taken of all) for (const record of taken.records) records.push(record);
     return records;
   };
-  return (await source.waitFor(take, timeoutMs)) ?? [];
+  const forget = signal && onAbort(signal, () => source.arrived());
+  try {
+    return (await source.waitFor(take, timeoutMs)) ?? [];
+  } finally {
+    forget?.();
+  }
 }
 
 /** A record leaves the buffer only when the loop asks for it. The loop ends after `close` is done. */
@@ -76,9 +93,12 @@ export async function runHandlers<Key, Value>(
     settings,
   );
   assignment.isParallel = settings.concurrency > 1 || settings.byKey;
+  const { signal } = settings;
+  const forget = signal && onAbort(signal, () => runner.fail(signal.reason));
   try {
     await source.use(() => runner.run());
   } finally {
+    forget?.();
     assignment.isParallel = false;
     for (const owner of assignment.owners) {
       if (source.isClosed) owner.leaveGaps();

@@ -73,6 +73,12 @@ export class RecordRunner<Key, Value> {
     if (this.#failure !== undefined) throw this.#failure.thrown;
   }
 
+  /** Ends the run as a failed handler does. */
+  fail(thrown: unknown): void {
+    this.#failure ??= { thrown };
+    this.#parts.source.arrived();
+  }
+
   /** Takes records and starts handlers. Waits for a change if there is nothing to do. */
   async #round(): Promise<void> {
     const { source, active } = this.#parts;

@@ -1,11 +1,12 @@
 /** The options of `run`. */
 import type { Logger } from '@ottla/base';
 import {
+  checkCallOptions,
+  checkSignal,
   InvalidOptionError,
   integerOption,
   type KnownOptions,
   objectArgument,
-  warnOfUnknownOptions,
   wordArgument,
 } from '@ottla/client-core';
 import { consumerOptionNames } from '../option-names.ts';
@@ -29,6 +30,8 @@ export interface RunOptions<Key, Value> {
    * `eachRecord`. Default: `partition`.
    */
   readonly orderBy?: 'partition' | 'key';
+  /** Ends the run: no further handler starts, and it rejects with the reason of the signal when the running ones are done. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The options with their effective values. */
@@ -37,12 +40,13 @@ export interface RunSettings<Key, Value> {
   readonly eachBatch: RunOptions<Key, Value>['eachBatch'];
   readonly concurrency: number;
   readonly byKey: boolean;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const known: KnownOptions<RunOptions<never, never>> = {
   event: 'consumer.option.unknown',
   of: 'run',
-  names: { eachRecord: true, eachBatch: true, concurrency: true, orderBy: true },
+  names: { eachRecord: true, eachBatch: true, concurrency: true, orderBy: true, signal: true },
   renamed: { eachMessage: 'eachRecord', partitionsConsumedConcurrently: 'concurrency' },
   advice: {
     eachBatchAutoResolve: 'a batch is finished when its handler is done; seek to a record to get it again',
@@ -56,12 +60,13 @@ export function resolveRunOptions<Key, Value>(
   logger: Logger,
 ): RunSettings<Key, Value> {
   objectArgument('the argument of run', options, 'an object with eachRecord or eachBatch');
-  warnOfUnknownOptions(logger, options, known);
-  const { eachRecord, eachBatch, concurrency = 1, orderBy = 'partition' } = options;
+  checkCallOptions(logger, options, known);
+  const { eachRecord, eachBatch, concurrency = 1, orderBy = 'partition', signal } = options;
+  if (signal) checkSignal(signal);
   if (typeof (eachRecord ?? eachBatch) !== 'function' || (eachRecord !== undefined && eachBatch !== undefined))
     throw new InvalidOptionError('run needs exactly one function: eachRecord or eachBatch');
   const byKey = wordArgument('orderBy', orderBy, ['partition', 'key']) === 'key';
   if (byKey && eachBatch !== undefined)
     throw new InvalidOptionError('orderBy is key, and eachBatch gets records with different keys; use eachRecord');
-  return { eachRecord, eachBatch, concurrency: integerOption('concurrency', concurrency, 1), byKey };
+  return { eachRecord, eachBatch, concurrency: integerOption('concurrency', concurrency, 1), byKey, signal };
 }

@@ -3,7 +3,7 @@
  * repeatable requests are retried until the timeout. A change is sent again only if no earlier attempt can have taken
  * effect, so it is never silently executed twice.
  */
-import { ErrorCode, errorByCode, RpcError } from '@ottla/base';
+import { ErrorCode, errorByCode, onAbort, RpcError } from '@ottla/base';
 import {
   ClosedError,
   type Connection,
@@ -42,7 +42,7 @@ export interface CallOptions {
   /** The end of all attempts, on the monotonic clock; `Infinity`: no limit. Default: after `requestTimeoutMs`. */
   readonly untilMs?: number;
   /** Cancels the call, which then rejects with the signal's reason. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A response, and the time at which its request was sent. */
@@ -176,14 +176,14 @@ export class Caller {
         if (isOver) return;
         isOver = true;
         timer.cancel();
-        signal?.removeEventListener('abort', aborted);
+        forget?.();
         resolve({ lane, sentMs, end });
       };
       const fail = (error: RpcError): void => settle({ kind: 'failed', error, sent: lane !== undefined });
       const aborted = (): void => fail(new RpcError('cancelled', 'it was cancelled'));
       const late = (): void => fail(new RpcError('deadlineExceeded', 'no response in time'));
       const timer = this.connection.platform.timers.after(Math.max(0, endMs - beganMs), late);
-      signal?.addEventListener('abort', aborted);
+      const forget = signal && onAbort(signal, aborted);
       if (endMs <= beganMs) {
         late();
         return;

@@ -53,10 +53,12 @@ export class Leadership implements HeldName {
     this.#hold = hold;
   }
 
+  /** The name of the election. */
   get name(): string {
     return this.#hold.name;
   }
 
+  /** Always false. */
   get isLock(): boolean {
     return false;
   }
@@ -97,10 +99,12 @@ export class Lock implements HeldName {
     this.#hold = hold;
   }
 
+  /** The name of the lock. */
   get name(): string {
     return this.#hold.name;
   }
 
+  /** Always true. */
   get isLock(): boolean {
     return true;
   }

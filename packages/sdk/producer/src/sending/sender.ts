@@ -124,9 +124,9 @@ export class Sender {
 
   #refreshed(error: unknown): void {
     this.#refreshing = false;
-    if (error !== undefined)
+    if (error === undefined) this.#late.refreshed();
+    else if (!this.#connection.isClosed)
       this.#connection.platform.logger.warn('producer.metadata.failed', { reason: messageOf(error) });
-    else this.#late.refreshed();
     if (isLoginRefused(error)) this.#events.loginRefused(error);
     this.#events.progressed();
     this.wake();

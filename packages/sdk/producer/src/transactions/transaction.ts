@@ -1,4 +1,4 @@
-import type { ChosenOffset } from '@ottla/client-core';
+import type { AbortOptions, ChosenOffset } from '@ottla/client-core';
 import type { ProducerRecord, RecordMetadata, SentRange } from '../record.ts';
 
 /**
@@ -7,9 +7,9 @@ import type { ProducerRecord, RecordMetadata, SentRange } from '../record.ts';
  */
 export interface Transaction<Key = string | Uint8Array, Value = string | Uint8Array> {
   /** Like `Producer.send`. Rejects with a `TransactionFailedError`. */
-  send(record: ProducerRecord<Key, Value>): Promise<RecordMetadata>;
+  send(record: ProducerRecord<Key, Value>, options?: AbortOptions): Promise<RecordMetadata>;
   /** Like `Producer.sendMany`. Rejects with a `TransactionFailedError`. */
-  sendMany(records: readonly ProducerRecord<Key, Value>[]): Promise<SentRange[]>;
+  sendMany(records: readonly ProducerRecord<Key, Value>[], options?: AbortOptions): Promise<SentRange[]>;
   /**
    * Adds the offsets after all records that the application has received from a `Consumer` with a `groupId` and `enableAutoCommit:
    * false`. From now on, each transaction of this producer that does not commit rewinds the consumer to its committed offsets. An

@@ -1,6 +1,7 @@
 /** The transactions of one producer, one at a time. It makes the calls that transaction-state.ts decides. */
 import type { ProducerId, Timer } from '@ottla/base';
 import {
+  abortable,
   asClientError,
   type ChosenOffset,
   ClosedError,
@@ -84,15 +85,18 @@ export class Transactions<Key, Value> {
     if (error !== undefined && this.#state.due !== undefined) throw error;
   }
 
-  async begin(): Promise<Transaction<Key, Value>> {
-    return this.#handleOf(await this.#begin());
+  async begin(signal?: AbortSignal): Promise<Transaction<Key, Value>> {
+    return this.#handleOf(await this.#begin(signal));
   }
 
-  async run<Result>(work: (transaction: Transaction<Key, Value>) => Result | Promise<Result>): Promise<Result> {
-    const begun = await this.#begin();
+  async run<Result>(
+    work: (transaction: Transaction<Key, Value>) => Result | Promise<Result>,
+    signal?: AbortSignal,
+  ): Promise<Result> {
+    const begun = await this.#begin(signal);
     let result: Result;
     try {
-      result = await work(this.#handleOf(begun));
+      result = await abortable(signal, () => Promise.resolve(work(this.#handleOf(begun))));
     } catch (thrown) {
       await this.#abort(begun).catch((error: unknown) => {
         // An abort without a response stays due, and the application's error says more.
@@ -142,7 +146,7 @@ export class Transactions<Key, Value> {
     for (const link of [this.#coordinator, ...this.#groups.values()]) link.close();
   }
 
-  async #begin(): Promise<Begun> {
+  async #begin(signal: AbortSignal | undefined): Promise<Begun> {
     this.#assertUsable();
     if (this.#state.phase !== 'idle')
       throw new InvalidStateError(
@@ -150,7 +154,7 @@ export class Transactions<Key, Value> {
       );
     this.#step({ kind: 'beginning' });
     try {
-      await this.init();
+      await abortable(signal, () => this.init());
     } catch (thrown) {
       this.#step({ kind: 'ended' });
       // The application may have polled records for this transaction.
@@ -178,8 +182,8 @@ export class Transactions<Key, Value> {
         ? write()
         : Promise.reject(new InvalidStateError('the transaction has ended; begin a new one'));
     const handle: Transaction<Key, Value> = {
-      send: (record) => ifOpen(() => producer.send(record)),
-      sendMany: (records) => ifOpen(() => producer.sendMany(records)),
+      send: (record, options) => ifOpen(() => producer.send(record, options)),
+      sendMany: (records, options) => ifOpen(() => producer.sendMany(records, options)),
       sendOffsets: (consumer, offsets) => ifOpen(() => this.track(this.#sendOffsets(begun, consumer, offsets))),
       commit: () => this.#commit(begun),
       abort: () => this.#abort(begun),

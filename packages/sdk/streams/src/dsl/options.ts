@@ -1,5 +1,5 @@
 /** Topics, windows and the options of operators. Durations are in milliseconds of event time, unless they say otherwise. */
-import type { Deserializer, Serde, Serializer } from '@ottla/client-core';
+import type { Deserializer, Duration, Serde, Serializer } from '@ottla/client-core';
 
 /** A topic to read, with its serdes. Typed topics of `ottla/schemas` fit. A name alone means text keys and values. */
 export interface InputTopic<Key, Value> {
@@ -24,7 +24,7 @@ export interface TableOptions<Key, Value> extends SourceOptions<Key, Value> {
   /** The name of its store. Default: the name of the topic. */
   readonly name?: string;
   /** A key is deleted when event time is this much beyond its last change. Default: never. */
-  readonly ttlMs?: number;
+  readonly ttlMs?: Duration;
 }
 
 export interface StoreOptions<Value> {
@@ -36,7 +36,7 @@ export interface StoreOptions<Value> {
 
 export interface ExpiringStoreOptions<Value> extends StoreOptions<Value> {
   /** A key is deleted when event time is this much beyond its last change. Default: never. */
-  readonly ttlMs?: number;
+  readonly ttlMs?: Duration;
 }
 
 export interface GroupOptions<Key> {
@@ -47,12 +47,12 @@ export interface GroupOptions<Key> {
 /** When an operator stops waiting for records. */
 export interface LatenessOptions<Late> {
   /** How long a window stays open after its end, in event time, for records that are out of order. Default: 0. */
-  readonly graceMs?: number;
+  readonly graceMs?: Duration;
   /**
    * Closes all open windows when the input topics have had no record for this wall-clock time, unless a record is on its way. Later records
    * for these windows are late. A quiet partition of a busy topic follows the event time of the others. Default: only records close windows.
    */
-  readonly idleTimeoutMs?: number;
+  readonly idleTimeoutMs?: Duration;
   /** A function that gets the stream of the records that came after all their windows had closed. They are counted in any case. */
   readonly late?: (records: Late) => void;
 }
@@ -60,28 +60,28 @@ export interface LatenessOptions<Late> {
 /** Give one of `sizeMs`, `slidingMs` and `gapMs`. */
 export type WindowShape =
   /** Tumbling windows, or hopping ones that begin every `advanceMs`. They are aligned to 1970, and exclude their end. */
-  | { readonly sizeMs: number; readonly advanceMs?: number }
+  | { readonly sizeMs: Duration; readonly advanceMs?: Duration }
   /** A window for each distinct set of records whose times differ by at most this. */
-  | { readonly slidingMs: number }
+  | { readonly slidingMs: Duration }
   /** Sessions, which end at a pause longer than this. */
-  | { readonly gapMs: number };
+  | { readonly gapMs: Duration };
 
 export type WindowResults = Pick<WindowOptions, 'emit' | 'retentionMs'>;
 
 /** The argument of `windowedBy`, together with `LatenessOptions`. It needs one of `sizeMs`, `slidingMs` and `gapMs`. */
 export interface WindowOptions {
   /** The length of tumbling or hopping windows. They are aligned to 1970, and exclude their end. */
-  readonly sizeMs?: number;
+  readonly sizeMs?: Duration;
   /** Hopping windows begin so often. Default: `sizeMs`, for tumbling windows. */
-  readonly advanceMs?: number;
+  readonly advanceMs?: Duration;
   /** A window for each distinct set of records whose times differ by at most this. */
-  readonly slidingMs?: number;
+  readonly slidingMs?: Duration;
   /** Sessions, which end at a pause longer than this. */
-  readonly gapMs?: number;
+  readonly gapMs?: Duration;
   /** `updates`: a result after each record. `final`: one result when the window closes. Default: `updates`. */
   readonly emit?: 'updates' | 'final';
   /** How long queries can still read a closed window. Default: 0. */
-  readonly retentionMs?: number;
+  readonly retentionMs?: Duration;
 }
 
 /** The key of a result in a window. Times are in milliseconds since 1970. */
@@ -95,11 +95,11 @@ export interface StreamJoinOptions<Late> extends LatenessOptions<Late> {
   /** Names the state and its internal topics. The join also takes the `LatenessOptions`: `graceMs`, `idleTimeoutMs` and `late`. */
   readonly name: string;
   /** Records join if their times differ by at most this. */
-  readonly withinMs?: number;
+  readonly withinMs?: Duration;
   /** How much earlier the other record may be. Default: `withinMs`. */
-  readonly beforeMs?: number;
+  readonly beforeMs?: Duration;
   /** How much later the other record may be. Default: `withinMs`. */
-  readonly afterMs?: number;
+  readonly afterMs?: Duration;
 }
 
 /** With `graceMs`, a record waits that long for delayed rows, and then meets the row that was valid at its own time. */

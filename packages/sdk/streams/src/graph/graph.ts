@@ -1,5 +1,5 @@
 /** The graph of operators that the DSL builds, and what an operator can ask of its task. */
-import { shown } from '@ottla/client-core';
+import { millisecondsOf, shown } from '@ottla/client-core';
 import type { Codec, Header } from '../encoding/codec.ts';
 import { InternalKeys } from '../encoding/keys.ts';
 import { invalidTopology } from '../errors.ts';
@@ -183,7 +183,11 @@ export function checkedName(what: string, name: unknown): string {
 
 /** Returns a duration or count, or throws. */
 export function checkedNumber(name: string, value: unknown, least: number): number {
-  if (typeof value === 'number' && Number.isSafeInteger(value) && value >= least) return value;
+  const isDuration = name.endsWith('Ms');
+  const amount = isDuration ? millisecondsOf(value) : value;
+  if (typeof amount === 'number' && Number.isSafeInteger(amount) && amount >= least) return amount;
   const given = typeof value === 'number' ? value : shown(value);
-  throw invalidTopology(`${name} is ${given}; it must be an integer from ${least} on`);
+  throw invalidTopology(
+    `${name} is ${given}; it must be an integer from ${least} on${isDuration ? ", or text such as '30s'" : ''}`,
+  );
 }

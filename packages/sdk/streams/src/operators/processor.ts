@@ -1,4 +1,5 @@
 /** The processor API: code with its own stores and timers. */
+import type { Duration } from '@ottla/client-core';
 import type { Header } from '../encoding/codec.ts';
 
 declare const types: unique symbol;
@@ -73,5 +74,5 @@ export interface Processor<Key, Value, KeyOut, ValueOut> {
   /** Called for each partition every `tickMs` of wall-clock time. */
   readonly tick?: (wallMs: number, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
   /** The interval of `tick`, which needs it. */
-  readonly tickMs?: number;
+  readonly tickMs?: Duration;
 }

@@ -53,7 +53,7 @@ export class Instance {
   #isClosing = false;
   /** On the wall clock, by which a transactional id expires. */
   #fencedAtMs = -Infinity;
-  #stopMember: (() => void) | undefined;
+  #stopMember: ((timeoutMs?: number) => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
   #stopped: () => void = () => undefined;
   readonly #stopping = new Promise<undefined>((resolve) => {
@@ -129,9 +129,10 @@ export class Instance {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
-  stop(): void {
+  /** `timeoutMs` limits the last commit. */
+  stop(timeoutMs?: number): void {
     this.#isClosing = true;
-    this.#stopMember?.();
+    this.#stopMember?.(timeoutMs);
     this.#stopped();
   }
 
@@ -150,9 +151,9 @@ export class Instance {
       const stopChores = startChores(this.parts, member, this.state, this.progress);
       this.member = member;
       let limit: Timer | undefined;
-      this.#stopMember = () => {
+      this.#stopMember = (timeoutMs = this.parts.settings.transactionTimeoutMs) => {
         member.request(() => undefined);
-        limit ??= platform.timers.after(this.parts.settings.transactionTimeoutMs, () => member.abandon());
+        limit ??= platform.timers.after(timeoutMs, () => member.abandon());
       };
       try {
         await member.run();

@@ -1,5 +1,5 @@
 /** What an application has stored in the cluster, by its own record in a compacted topic. A new topology is compared with it. */
-import { type ClientOptions, platformOf, TimedOutError } from '@ottla/client-core';
+import { type ClientOptions, platformOf, resolveClientOptions, TimedOutError } from '@ottla/client-core';
 import { Consumer, LastRecords, serdes, type TopicPartition } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
 import { resetCommand, StreamsError } from '../errors.ts';
@@ -152,7 +152,7 @@ async function lastRecordOf(
   const { clock } = platformOf(client);
   const [end] = await consumer.endOffsets([place]);
   const endOffset = end?.offset ?? 0;
-  const untilMs = clock.monotonicMs() + (client.requestTimeoutMs ?? 30_000);
+  const untilMs = clock.monotonicMs() + resolveClientOptions(client).requestTimeoutMs;
   const isLate = (): boolean => clock.monotonicMs() > untilMs;
   const offset = await new LastRecords(consumer).startOf({ ...place, startOffset: 0, endOffset }, 1, isLate);
   consumer.assign([place]);

@@ -116,7 +116,8 @@ export class Member {
   abandon(): void {
     this.#calls.abandon();
     void this.#writer.close(0);
-    void this.consumer.close();
+    // `run` awaits the same promise, and reports its failure.
+    this.consumer.close(0).catch(() => undefined);
   }
 
   /** Lets the loop do some work next. Its error ends the membership. */

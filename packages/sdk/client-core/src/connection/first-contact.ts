@@ -1,0 +1,103 @@
+/**
+ * Tells the user soon that a client reaches no node. Its calls retry for a minute or for ever, because the node may be starting, so a
+ * wrong address would look like a program that hangs.
+ *
+ * unused → waiting → warned; the first response of a node, or the close, ends each of them. Channels are not wrapped after that.
+ */
+import { type RpcChannel, RpcError, type Timer } from '@ottla/base';
+import { asRpcError, healthService } from '@ottla/rpc';
+import { firstContactStepMs } from '../limits.ts';
+import type { ClientPlatform } from '../platform.ts';
+
+const advice = 'check that a node runs there, and that bootstrapServers has its gRPC port (9093 unless set otherwise)';
+
+/** The codes of a call to a port that is closed, is silent, or speaks another protocol. */
+const unansweredCodes: readonly string[] = ['unavailable', 'deadlineExceeded', 'cancelled', 'internal', 'unknown'];
+
+export class FirstContact {
+  readonly #platform: ClientPlatform;
+  readonly #tried = new Map<string, RpcChannel>();
+  #reason: string | undefined;
+  /** Set from the first call on. */
+  #timer: Timer | undefined;
+  #isOver = false;
+
+  constructor(platform: ClientPlatform) {
+    this.#platform = platform;
+  }
+
+  watch(channel: RpcChannel, address: string): RpcChannel {
+    if (this.#isOver) return channel;
+    const begin = (): void => {
+      this.#tried.set(address, watched);
+      if (!this.#isOver) this.#timer ??= this.#step(1);
+    };
+    const watched: RpcChannel = {
+      unary: async (method, request, options) => {
+        begin();
+        try {
+          const response = await channel.unary(method, request, options);
+          this.end();
+          return response;
+        } catch (thrown) {
+          throw this.#failed(asRpcError(thrown), address);
+        }
+      },
+      open: (method, handler, options) => {
+        if (this.#isOver) return channel.open(method, handler, options);
+        begin();
+        const observer: typeof handler = {
+          message: (message, bufferRef) => {
+            this.end();
+            handler.message(message, bufferRef);
+          },
+          drained: () => handler.drained(),
+          ended: () => handler.ended(),
+          failed: (error) => handler.failed(this.#failed(error, address)),
+        };
+        return channel.open(method, observer, options);
+      },
+      close: () => channel.close(),
+    };
+    return watched;
+  }
+
+  end(): void {
+    this.#isOver = true;
+    this.#timer?.cancel();
+  }
+
+  /** With one timer, a program that blocks its own event loop for two seconds would warn before it has read the response. */
+  #step(step: number): Timer {
+    const { timers, logger } = this.#platform;
+    return timers.after(firstContactStepMs, () => {
+      if (step === 1 && this.#reason === undefined) this.#probe();
+      if (step < 3) this.#timer = this.#step(step + 1);
+      else
+        logger.warn('client.unreachable', {
+          address: [...this.#tried.keys()].join(','),
+          reason: this.#reason ?? 'no response',
+          advice,
+        });
+    });
+  }
+
+  /** The first call may be slow at a healthy node, as the creation of many topics is. `watch` sees the result of the probe. */
+  #probe(): void {
+    for (const channel of this.#tried.values())
+      channel
+        .unary(healthService.check, { service: '' }, { deadlineMs: 3 * firstContactStepMs })
+        .catch(() => undefined);
+  }
+
+  /** Returns the error with the address, which the gRPC library names only for a refused connection. */
+  #failed(error: RpcError, address: string): RpcError {
+    if (this.#isOver) return error;
+    const { code, kafkaCode, isUnprocessed, message } = error;
+    const isUnanswered = kafkaCode === undefined && unansweredCodes.includes(code);
+    if (isUnanswered) this.#reason = message;
+    else this.end();
+    if (message.includes(address) || !(isUnanswered || code === 'unimplemented')) return error;
+    return new RpcError(code, `${address}: ${message}`, { cause: error.cause, kafkaCode, isUnprocessed });
+  }
+}

@@ -1,0 +1,21 @@
+/** The methods of `Coordination` that wait, with their options. See `guardCalls`. */
+export const coordinationCalls = {
+  get: { at: 1, names: { stale: true } },
+  put: { at: 2, names: { session: true, sequential: true } },
+  compareAndSet: { at: 3, names: { session: true, sequential: true } },
+  delete: { at: 1 },
+  list: { at: 1, names: { after: true, pageSize: true, keysOnly: true, stale: true }, returns: 'iterable' },
+  count: { at: 1, names: { stale: true } },
+  deletePrefix: { at: 1 },
+  transaction: { at: 1 },
+  openSession: { at: 0, names: { timeoutMs: true, owner: true }, readsSignal: true },
+  leader: { at: 1, names: { lock: true, stale: true } },
+  observe: { at: 1, names: { lock: true }, readsSignal: true, returns: 'iterable' },
+  watch: { at: 0, names: { prefixes: true, afterRevision: true }, readsSignal: true, returns: 'iterable' },
+  sessions: { at: 0, names: { after: true, stale: true }, returns: 'iterable' },
+  findSession: { at: 1 },
+  endSession: { at: 1 },
+  elections: { at: 0, names: { lock: true, prefix: true, waiting: true, stale: true }, returns: 'iterable' },
+  removeCandidate: { at: 2 },
+  nodes: { at: 0 },
+} as const;

@@ -1,0 +1,58 @@
+/** Names the options of a send, and the fields of its records, that the producer does not know. */
+import type { Logger } from '@ottla/base';
+import { type AbortOptions, checkCallOptions, type KnownOptions, warnOfUnknownOptions } from '@ottla/client-core';
+import { unknownFieldsMax } from './limits.ts';
+import { producerOptionNames } from './option-names.ts';
+
+const optionNames: KnownOptions<AbortOptions> = {
+  event: producerOptionNames.event,
+  of: 'send',
+  names: { signal: true },
+  outer: producerOptionNames,
+  advice: { transaction: 'use transaction.send(record)', expected: 'use append of a KeyedTopic' },
+};
+
+const recordNames: KnownOptions = {
+  ...optionNames,
+  names: { topic: true, key: true, value: true, partition: true, headers: true, timestamp: true },
+  advice: { ...optionNames.advice, signal: 'the call is send(record, { signal })' },
+};
+
+export class SendChecks {
+  readonly #logger: Logger;
+  /** Fields that need no further warning. A program may pass on the record of a consumer. */
+  readonly #named = new Set([...Object.keys(recordNames.names), 'offset', 'leaderEpoch']);
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  /** Throws an `InvalidOptionError` for an option that promises safety. */
+  options(options: AbortOptions | undefined): void {
+    if (typeof options === 'object') checkCallOptions(this.#logger, options, optionNames);
+  }
+
+  /** The same for another call. */
+  signalOf(call: string, options: AbortOptions | undefined): AbortSignal | undefined {
+    if (typeof options === 'object') checkCallOptions(this.#logger, options, { ...optionNames, of: call });
+    return options?.signal;
+  }
+
+  /** The same for a record. `prepare` refuses one that is no object. */
+  record(record: object): void {
+    if (typeof record !== 'object') return;
+    for (const field in record)
+      if (field !== 'topic' && field !== 'value' && field !== 'key')
+        this.#otherField(field, (record as Record<string, unknown>)[field]);
+  }
+
+  /** A record may be an object of the application, in which `transaction` is the id of a payment. That only gets a warning. */
+  #otherField(field: string, value: unknown): void {
+    const isTransaction = field === 'transaction' && typeof (value as { send?: unknown } | null)?.send === 'function';
+    const isCondition = field === 'expected' && (value === null || Number.isInteger(value));
+    if (isTransaction || isCondition) checkCallOptions(this.#logger, { [field]: value }, recordNames);
+    if (value === undefined || this.#named.has(field) || this.#named.size >= unknownFieldsMax) return;
+    this.#named.add(field);
+    warnOfUnknownOptions(this.#logger, { [field]: value }, recordNames);
+  }
+}

@@ -1,0 +1,38 @@
+/** Checks the arguments of the calls that add jobs. */
+import type { Logger } from '@ottla/base';
+import { InvalidOptionError, listArgument, objectArgument } from '@ottla/client-core';
+import { type AddOptions, checkNames, jobOptionNames } from './options.ts';
+
+export function checkNewJobs(jobs: readonly object[]): void {
+  for (const job of listArgument('jobs', jobs))
+    if (!('data' in objectArgument('a job', job, 'an object with data')) || 'transaction' in job)
+      throw new InvalidOptionError(
+        'each job must be an object such as { data, key, delay }; transaction is an option of addMany',
+      );
+}
+
+export function checkScheduleTimes(times: object): void {
+  objectArgument('times', times, "an object, for example { cron: '0 3 * * *' }");
+  checkNames(
+    times,
+    ['cron', 'timeZone', 'every', 'key', 'skipIfUnfinished', 'signal', ...jobOptionNames],
+    'a schedule',
+  );
+}
+
+/**
+ * BullMQ's `add('mail', { name: 'Ada' })` is a valid call here: the text 'mail' as a job with the name Ada. Programs with text as data
+ * rely on that, so the returned function only warns, once.
+ */
+export function dataFirstCheck(logger: Logger, queue: string): (data: unknown, options: AddOptions<unknown>) => void {
+  let hasWarned = false;
+  return (data, options) => {
+    if (typeof data !== 'string' || hasWarned || (options.name === undefined && !('data' in options))) return;
+    hasWarned = true;
+    logger.warn('queue.add.ambiguous', {
+      topic: queue,
+      advice:
+        'add stores its first argument, a text, as the data of the job, and reads the second as options; the call is add(data, { name }), not add(name, data). If the text is the data, addMany([{ data, name }]) adds it without this warning',
+    });
+  };
+}

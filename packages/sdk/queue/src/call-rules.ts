@@ -1,0 +1,22 @@
+/** The methods of `Queue` that wait, with their options. See `guardCalls`. */
+export const queueCalls = {
+  add: 'byHand',
+  addUnique: 'byHand',
+  addMany: 'byHand',
+  getJob: { at: 1 },
+  listJobs: { at: 1, names: { cursor: true, limit: true } },
+  cancel: { at: 1 },
+  promote: { at: 1 },
+  drain: { at: 0, names: { delayed: true } },
+  result: 'byHand',
+  listen: { at: 1 },
+  schedule: 'byHand',
+  unschedule: { at: 1 },
+  schedules: { at: 0 },
+  describe: { at: 0 },
+  counts: { at: 0 },
+  removeDead: { at: 0 },
+  pause: { at: 0 },
+  resume: { at: 0 },
+  redrive: { at: 1 },
+} as const;
