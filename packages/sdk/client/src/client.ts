@@ -133,7 +133,7 @@ export class Client implements SharingClient {
    * });
    */
   async transaction<Result>(
-    work: (transaction: Transaction<string | Uint8Array, string | Uint8Array>) => Result | Promise<Result>,
+    work: (transaction: Transaction) => Result | Promise<Result>,
     options: AbortOptions = {},
   ): Promise<Result> {
     this.#resources.parts.checkOpen();

@@ -1,12 +1,18 @@
 /** Loads the code of each part at its first use. This package imports only types from the parts otherwise. */
+import type * as admin from '@ottla/admin';
+import type * as consumer from '@ottla/consumer';
+import type * as coordination from '@ottla/coordination';
+import type * as keys from '@ottla/keys';
+import type * as producer from '@ottla/producer';
+import type * as queue from '@ottla/queue';
 
 interface Modules {
-  readonly producer: () => Promise<typeof import('@ottla/producer')>;
-  readonly consumer: () => Promise<typeof import('@ottla/consumer')>;
-  readonly queue: () => Promise<typeof import('@ottla/queue')>;
-  readonly keys: () => Promise<typeof import('@ottla/keys')>;
-  readonly admin: () => Promise<typeof import('@ottla/admin')>;
-  readonly coordination: () => Promise<typeof import('@ottla/coordination')>;
+  readonly producer: () => Promise<typeof producer>;
+  readonly consumer: () => Promise<typeof consumer>;
+  readonly queue: () => Promise<typeof queue>;
+  readonly keys: () => Promise<typeof keys>;
+  readonly admin: () => Promise<typeof admin>;
+  readonly coordination: () => Promise<typeof coordination>;
 }
 
 export const load: Modules = {

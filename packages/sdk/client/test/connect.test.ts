@@ -106,7 +106,9 @@ test('an unknown option is named once, and not again by each part', async () => 
   const warnings: unknown[] = [];
   const logger = {
     ...silentLogger,
-    warn: (event: string, fields: unknown) => void (event.endsWith('unknown') && warnings.push(fields)),
+    warn: (event: string, fields: unknown) => {
+      if (event.endsWith('unknown')) warnings.push(fields);
+    },
   };
 
   await (await cluster.connect({ logger, clientID: 'shop' } as object)).queue('jobs');
