@@ -16,6 +16,7 @@ import {
   type KnownOptions,
   OttlaClientError,
   objectArgument,
+  CommitUnknownError,
   ProducerFencedError,
   platformOf,
   TimedOutError,
@@ -184,7 +185,8 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
       this.#idle.push(producer);
       return result;
     } catch (error) {
-      if (!(error instanceof ProducerFencedError)) {
+      // The next transaction would wait for the unanswered commit, whose partitions it may not even need.
+      if (!(error instanceof ProducerFencedError || error instanceof CommitUnknownError)) {
         this.#idle.push(producer);
         throw error;
       }
