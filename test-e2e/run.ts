@@ -64,6 +64,8 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
     return onNode(({ grpc }) => runNestJs(grpc));
   },
   keys: async () => (await import('./suites/keys.ts')).runKeys(),
+  transfers: async () => (await import('./suites/transfers.ts')).runTransfers(),
+  'transfers-upgrade': async () => (await import('./suites/transfers-upgrade.ts')).runTransfersUpgrade(),
   combinations: async () => (await import('./suites/combinations.ts')).runCombinations(),
   mirror: async () => (await import('./suites/mirror.ts')).runMirror(),
   peers: async () => (await import('./suites/peers.ts')).runPeers(),

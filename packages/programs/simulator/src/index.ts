@@ -12,3 +12,5 @@ export * from './limits.ts';
 export * from './plants/plants.ts';
 export { type Attempt, type JobData, QueueHistory } from './queues/history.ts';
 export * from './simulation.ts';
+export { TransferAudit } from './transfers/audit.ts';
+export { accountsTopic, Bank, type Booking, receiptsTopic, type TransferResult } from './transfers/bank.ts';

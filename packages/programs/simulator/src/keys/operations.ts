@@ -6,6 +6,12 @@ import { type KeyEvent, type KeyHistory, type KeyLedger, keyNames, type SeenReco
 
 export type ConnectionOptions = Pick<KeyedTopicOptions<KeyEvent>, 'bootstrapServers' | 'platform' | 'requestTimeoutMs'>;
 
+interface ScannedRecord<Value> {
+  readonly key: string;
+  readonly position: number;
+  readonly value: Value;
+}
+
 /** Rejects with each error but a conflict. */
 export async function recordedAppend(
   keyed: KeyedTopic<KeyEvent>,
@@ -77,8 +83,16 @@ export async function compareWithScan(
   }
 }
 
-/** The committed records of each key, as a consumer finds them when all transactions have ended. */
 async function scan(connection: ConnectionOptions, topic: string): Promise<ReadonlyMap<string, SeenRecord[]>> {
+  const all = await committedRecords<KeyEvent>(connection, topic);
+  return new Map(keyNames.map((name) => [name, all.filter(({ key }) => key === name)]));
+}
+
+/** The committed records, as a consumer finds them when all transactions have ended. */
+export async function committedRecords<Value>(
+  connection: ConnectionOptions,
+  topic: string,
+): Promise<ScannedRecord<Value>[]> {
   const serialization = { keyDeserializer: serdes.string, valueDeserializer: serdes.json };
   const consumer = new Consumer({
     ...connection,
@@ -88,12 +102,12 @@ async function scan(connection: ConnectionOptions, topic: string): Promise<Reado
   });
   const admin = new Admin(connection);
   const partitions = await consumer.partitionsFor(topic);
-  const records = new Map(keyNames.map((key): [string, SeenRecord[]] => [key, []]));
+  const records: ScannedRecord<Value>[] = [];
   consumer.assign(partitions);
   for (const end of await admin.listOffsets(partitions, 'latest'))
     while ((await consumer.position(end)) < end.offset)
       for (const { key, offset, value } of await consumer.poll(100))
-        records.get(key ?? '')?.push({ position: offset, value: value as KeyEvent });
+        records.push({ key: key ?? '', position: offset, value: value as Value });
   await Promise.all([consumer.close(), admin.close()]);
   return records;
 }

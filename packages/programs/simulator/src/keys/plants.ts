@@ -11,7 +11,13 @@ export interface KeyPlant extends ClusterPlant {
   readonly tamper?: (index: KeyIndex) => void;
 }
 
-const calm: ClusterPlant['swarm'] = { faults: [], safetyMs: 3000, syncMs: [1, 10], wireMs: [1, 5], newcomer: 'none' };
+export const calm: ClusterPlant['swarm'] = {
+  faults: [],
+  safetyMs: 3000,
+  syncMs: [1, 10],
+  wireMs: [1, 5],
+  newcomer: 'none',
+};
 
 export const keyPlants: readonly KeyPlant[] = [
   {
@@ -56,7 +62,7 @@ export const keyPlants: readonly KeyPlant[] = [
   },
 ];
 
-function withAppends(rewrite: (append: ConditionalAppend) => ConditionalAppend): Pick<KeyPlant, 'rpc'> {
+export function withAppends(rewrite: (append: ConditionalAppend) => ConditionalAppend): Pick<KeyPlant, 'rpc'> {
   return {
     rpc: (rpc) =>
       rewritingRequests(rpc, keysService.appendToKeys, (request) => ({

@@ -181,11 +181,15 @@ export class KeysWorkload implements ClusterExtension {
   }
 }
 
-function patientConnection(name: string, context: Context): ConnectionOptions {
+export function patientConnection(name: string, context: Context): ConnectionOptions {
   return { ...connectionOf(name, context), requestTimeoutMs: 30_000 };
 }
 
-async function configure(context: Context, topic: string, values: Readonly<Record<string, string>>): Promise<void> {
+export async function configure(
+  context: Context,
+  topic: string,
+  values: Readonly<Record<string, string>>,
+): Promise<void> {
   const admin = new Admin(connectionOf(`configs-${topic}`, context));
   const changes = Object.entries(values).map(([name, value]) => ({ name, value, operation: 'set' as const }));
   const isSet = (): Promise<boolean> =>

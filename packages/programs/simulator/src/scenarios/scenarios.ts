@@ -13,6 +13,7 @@ import type { Scenario } from './scenario.ts';
 import { schemasScenario } from './schemas-scenario.ts';
 import { tiersScenario } from './tiers-scenario.ts';
 import { transactionsScenario } from './transactions-scenario.ts';
+import { transfersScenario } from './transfers-scenario.ts';
 
 export const scenarios: readonly [Scenario, ...Scenario[]] = [
   nodeScenario,
@@ -28,6 +29,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   balancerScenario,
   tiersScenario,
   keysScenario,
+  transfersScenario,
   deletionScenario,
   mirrorScenario,
 ];

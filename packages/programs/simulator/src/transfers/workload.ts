@@ -1,0 +1,120 @@
+/** The clients of the scenario `transfers`. */
+import { messageOf } from '@ottla/base';
+import type { Violation } from '../checkers/violation.ts';
+import type { ClusterExtension } from '../cluster/extension.ts';
+import type { ClusterSwarm } from '../cluster/swarm.ts';
+import { partitionKey } from '../history/history.ts';
+import { connectionOf } from '../keys/clients.ts';
+import { configure, patientConnection } from '../keys/workload.ts';
+import { BaseActor } from '../workload/actor.ts';
+import type { Clients } from '../workload/clients.ts';
+import type { Context } from '../workload/surroundings.ts';
+import { TransferAudit } from './audit.ts';
+import { accountsTopic, Bank, receiptsTopic } from './bank.ts';
+
+export class TransfersWorkload implements ClusterExtension {
+  readonly topics: ReadonlyMap<string, number> = new Map([
+    [accountsTopic, 2],
+    [receiptsTopic, 1],
+  ]);
+  readonly keys: ClusterExtension['keys'] = [
+    partitionKey(accountsTopic, 0),
+    partitionKey(accountsTopic, 1),
+    partitionKey(receiptsTopic, 0),
+  ];
+  readonly #audit = new TransferAudit();
+
+  /** Of the other clients, only one producer and one consumer remain. */
+  swarm({ safetyMs, faultEveryMs }: ClusterSwarm): Partial<ClusterSwarm> {
+    return {
+      settings: { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' },
+      safetyMs: Math.min(safetyMs, 3000),
+      // A transfer takes about ten rounds of replication, so slower machines would leave only a few for each run.
+      syncMs: [0.5, 10],
+      wireMs: [0.2, 4],
+      sessionTimeoutMs: 1500,
+      replicaLagMs: 1000,
+      newcomer: 'none',
+      faultEveryMs: Math.min(faultEveryMs, 700),
+      thinkMs: 200,
+      compacts: false,
+      batchRecordsMax: 30,
+      valueBytesMax: 20,
+      topics: 1,
+      partitions: 1,
+      consumers: 1,
+      idempotentProducers: 1,
+      plainProducers: 0,
+      sdkProducers: 0,
+      sdkConsumers: 0,
+      administrators: 0,
+      replicaAdministrators: 0,
+      topicRecreators: 0,
+      groupConsumers: 0,
+      classicMembers: 0,
+      assignedMembers: 0,
+    };
+  }
+
+  start(clients: Clients, context: Context): void {
+    void configure(context, accountsTopic, { 'key.index.enable': 'true', 'retention.ms': '-1' });
+    clients.add(3, 'teller', (name) => new Teller(name, context, this.#audit));
+  }
+
+  healed(): void {
+    // This workload has no faults of its own.
+  }
+
+  async readAll(context: Context): Promise<void> {
+    await this.#audit.check(patientConnection('auditor', context));
+  }
+
+  check(): readonly Violation[] {
+    return this.#audit.violations;
+  }
+}
+
+class Teller extends BaseActor {
+  readonly #audit: TransferAudit;
+  readonly #bank: Bank;
+  #booked = 0;
+
+  constructor(name: string, context: Context, audit: TransferAudit) {
+    super(name, context);
+    this.#audit = audit;
+    this.#bank = new Bank(connectionOf(name, context), this.random.pick([1000, 2500]));
+  }
+
+  override get acknowledged(): number {
+    return this.#booked;
+  }
+
+  override kill(): void {
+    super.kill();
+    void this.#bank.close();
+  }
+
+  override async run(): Promise<void> {
+    await super.run();
+    await this.#bank.close();
+  }
+
+  override async step(): Promise<void> {
+    if (this.isWorking())
+      await Promise.all(Array.from({ length: this.random.pick([1, 1, 2]) }, () => this.#transfer()));
+  }
+
+  async #transfer(): Promise<void> {
+    const serial = this.#audit.nextSerial(this.random.below(100) / 100);
+    const end = this.#audit.begin(serial);
+    try {
+      const result = await this.#bank.transfer(serial);
+      end(result);
+      if (result === 'booked') this.#booked += 1;
+      this.context.history.tally.add(`${result} transfer`);
+      this.note(`transfer ${serial}: ${result}`);
+    } catch (error) {
+      this.#audit.report('transfer-error', `transfer ${serial}: ${messageOf(error)}`);
+    }
+  }
+}
