@@ -1,31 +1,19 @@
-import { Admin } from 'ottla/admin';
-import { ConflictError, KeyedTopic } from 'ottla/keys';
+import { randomUUID } from 'node:crypto';
+import { connect } from 'ottla/client';
 
-const connection = { bootstrapServers: '127.0.0.1:9093' };
-const admin = new Admin(connection);
-await admin.createTopics([{ name: 'accounts', configs: { 'key.index.enable': 'true' } }]);
-const accounts = new KeyedTopic<{ amount: number }>('accounts', connection);
+const client = await connect();
+const accounts = await client.keyedTopic<{ amount: number }>('accounts');
 
 async function book(account: string, amount: number): Promise<string> {
-  let balance = 0;
-  let position: number | null = null;
-  for (;;) {
-    for await (const event of accounts.history(account, { after: position })) {
-      balance += event.value.amount;
-      position = event.position;
-    }
-    if (balance + amount < 0) return 'refused';
-    try {
-      await accounts.append(account, [{ value: { amount } }], { expected: position });
-      return 'booked';
-    } catch (error) {
-      // After a conflict, read what the other writer has added, and decide again.
-      if (!(error instanceof ConflictError) || error.outcome === 'unknown') throw error;
-    }
-  }
+  const appended = await accounts.update(account, (history) => {
+    const balance = history.reduce((sum, event) => sum + event.value.amount, 0);
+    return balance + amount < 0 ? [] : [{ value: { amount } }];
+  });
+  return appended === undefined ? 'refused' : 'booked';
 }
 
-await book('ada', 100);
-const results = await Promise.all([book('ada', -70), book('ada', -70)]);
+const ada = `ada-${randomUUID()}`;
+await book(ada, 100);
+const results = await Promise.all([book(ada, -70), book(ada, -70)]);
 console.log(results.sort().join(', '));
-await Promise.all([accounts.close(), admin.close()]);
+await client.close();
