@@ -14,7 +14,9 @@ export function dropIfDuplicate(records: Records, offset: number, customId: stri
     records.finish(dropped);
   };
   if (keepsOneMore && first !== undefined && table.phase(first) === Phase.held) {
-    for (const replaced of waiting) if (table.has(replaced, Trait.keepsOneMore)) drop(replaced, offset);
+    // Several records with one id are held if they were delivered before the group began to read options.
+    for (const replaced of waiting)
+      if (table.has(replaced, Trait.keepsOneMore) && table.phase(replaced) !== Phase.held) drop(replaced, offset);
     return false;
   }
   // A record that has ended meanwhile may have been held when this one was added.

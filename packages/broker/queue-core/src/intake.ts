@@ -159,7 +159,9 @@ export class Intake {
       (before & Trait.ownTime) | deliveriesMax | ((priority << 8) & Trait.priorityMask) | idTraits,
     );
     if (customId === undefined || table.phase(offset) === Phase.dying) return true;
-    if ((before & Trait.undecided) !== 0 && dropIfDuplicate(records, offset, customId)) return false;
+    // An undecided record has deliveries if the group has not read options for a while. A worker may hold it.
+    const isNew = (before & Trait.undecided) !== 0 && table.deliveries(offset) === 0;
+    if (isNew && dropIfDuplicate(records, offset, customId)) return false;
     records.ids.add(offset, customId);
     return true;
   }
