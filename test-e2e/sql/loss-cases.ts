@@ -178,7 +178,5 @@ export const lossCases: Cases = {
     );
     await trial.expectEqual('odd.`"items');
     strictEqual((await trial.run('select id from TO.kept')).length, 2);
-    sink.append([{ topic: 'spread', partition: 1, value: { id: 1 } }]);
-    await rejects(sink.deliver(), /several partitions/);
   },
 };

@@ -135,6 +135,50 @@ export const pipelineCases: Cases = {
       await pipeline.untilEqual('older');
     }),
 
+  'pipeline: after more partitions, only the table with a TRUNCATE waits until it is rebuilt': (trial) =>
+    withPipeline(trial, async (pipeline) => {
+      await createTables(trial);
+      await trial.run(`insert into FROM.items select n, 0 from ${trial.server.numbers(18, 2_000)}`);
+      await pipeline.start({ 'skipped.operations': 'none' }, { 'truncate.enabled': 'true', 'errors.tolerance': 'all' });
+      await pipeline.untilEqual('items', 'others');
+      await pipeline.admin.createPartitions(pipeline.topicOf('items'), 4);
+      await trial.run('update FROM.items set n = 1');
+      await pipeline.untilEqual('items');
+
+      await trial.run('truncate FROM.items; insert into FROM.items values (0, 2), (1, 2), (2, 2)');
+
+      const advice = await pipeline.untilNamed(/items wait.*several partitions/);
+      await trial.run('truncate FROM.others; insert into FROM.others values (2)');
+      await pipeline.untilEqual('others');
+      await pipeline.follow(advice);
+      await trial.expectEqual('items');
+      await pipeline.untilClean();
+    }),
+
+  'pipeline: a table does not count as rebuilt while its sink cannot fill it': (trial) =>
+    withPipeline(trial, async (pipeline) => {
+      const command = (table: string): string => `ottla connect rebuild out ${pipeline.topicOf(table)} --execute`;
+      await createTables(trial);
+      await pipeline.start();
+      await pipeline.untilEqual('items', 'others');
+      await pipeline.worker.rest('PUT', '/connectors/out/pause');
+      match(await pipeline.follow(command('items'), 1), /stays as it is.*out is paused/);
+      await pipeline.worker.rest('PUT', '/connectors/out/resume');
+      await trial.run('alter table TO.others add constraint small check (id < 2); insert into FROM.others values (2)');
+      await pipeline.untilNamed(/refuses the row/);
+
+      match(await pipeline.follow(command('others'), 1), /old rows are in.*INCOMPLETE.*refuses the row/);
+      await trial.run('alter table TO.offsets rename column topic to other');
+      await pipeline.untilNamed(/cannot keep its offsets/);
+      match(await pipeline.follow(command('items'), 1), /stays as it is.*cannot keep its offsets/);
+
+      await trial.expectEqual('items');
+      await trial.run(
+        'alter table TO.others drop constraint small; alter table TO.offsets rename column other to topic',
+      );
+      await pipeline.untilEqual('others');
+    }),
+
   'pipeline: a table is rebuilt after an integer has become a date': (trial) =>
     withPipeline(trial, async (pipeline) => {
       const { isPostgres } = trial.server;

@@ -70,6 +70,8 @@ export const restLoginUsersPerAddressMax = 64;
 export const restCallerMs = 30_000;
 /** A source looks for requests of `ottla connect snapshot` this often, and the command for the answer. */
 export const requestPollMs = 500;
+/** Milliseconds in all for which a sink may show a problem while `ottla connect rebuild` waits for its table. Above: the command fails. */
+export const refillProblemMsMax = 10_000;
 /** A task's status has this many warnings. The log has all. */
 export const statusWarningsMax = 50;
 /** `verify` spreads rows over this many temporary files, and records over as many. */

@@ -2,10 +2,11 @@
 import { ConnectConfigError, type CopyStart, createPluginContext } from '@ottla/connect';
 import { jsonOf } from '@ottla/coordination';
 import { keyPathOf } from './keys.ts';
-import { requestPollMs } from './limits.ts';
+import { refillProblemMsMax, requestPollMs } from './limits.ts';
 import { createRuntime, type Runtime } from './runtime.ts';
+import { problemOfSink } from './sink-problems.ts';
 import { Positions } from './tasks/positions.ts';
-import type { RebuildRequest } from './tasks/rebuilds.ts';
+import { type RebuildRequest, unfilledPartitions } from './tasks/rebuilds.ts';
 import { copyStartOf, requestSnapshot, type SnapshotOptions } from './tasks/snapshots.ts';
 
 export interface RebuildOptions extends SnapshotOptions {
@@ -17,16 +18,18 @@ export interface RebuildOptions extends SnapshotOptions {
   readonly fromBeginning?: boolean | undefined;
   /** Called when the request for the sink is stored. */
   requested?(): void;
+  /** Called when the sink has emptied the table. */
+  emptied?(): void;
 }
 
 export interface RebuildResult {
-  /** `copying` and `requested`: the signal has ended the wait for the source, or for the sink. */
-  readonly state: 'planned' | 'copying' | 'requested' | 'done';
+  /** `copying`, `requested` and `filling`: the signal has ended the wait in that step. */
+  readonly state: 'planned' | 'copying' | 'requested' | 'filling' | 'done';
   readonly source: string | null;
   readonly notes: readonly string[];
 }
 
-/** A refusal is a `ConnectConfigError`. */
+/** Waits until the table is complete. A refusal is a `ConnectConfigError`, and so is a sink that fails before that. */
 export async function requestRebuild(sink: string, topic: string, options: RebuildOptions): Promise<RebuildResult> {
   const runtime = createRuntime(options);
   try {
@@ -36,12 +39,16 @@ export async function requestRebuild(sink: string, topic: string, options: Rebui
     const source = await sourceOf(runtime, sink, topic, options);
     const isCut = source === null && first.offsets.some((offset) => offset > 0);
     const notes = isCut ? [`${topic} has deleted its first records, so the table will lack their rows.`] : [];
+    await refuseIfStuck(runtime, sink, topic, options);
     if (options.execute !== true) return { state: 'planned', source, notes };
     const start = source === null ? first : await copyTable(runtime, source, topic, options);
     if (start === undefined) return { state: 'copying', source, notes };
+    // A copy may take hours.
+    await refuseIfStuck(runtime, sink, topic, options);
     const answer = await askSink(runtime, sink, start, options);
     if (answer.state === 'refused') throw new ConnectConfigError(answer.notes.join(' '));
-    return { state: answer.state, source, notes: [...notes, ...answer.notes] };
+    const state = answer.state === 'done' ? await awaitRefill(runtime, sink, answer, options) : answer.state;
+    return { state, source, notes: [...notes, ...answer.notes] };
   } finally {
     await runtime.close();
   }
@@ -70,6 +77,16 @@ async function sourceOf(
   );
 }
 
+/** A failing task serves a request too, because the rebuild may be its remedy. If it is not, the table would stay empty. */
+async function refuseIfStuck(runtime: Runtime, sink: string, topic: string, { force }: RebuildOptions): Promise<void> {
+  const problem = await problemOfSink(runtime, sink, topic);
+  if (problem === undefined || problem.kind === 'topic' || (problem.kind === 'other' && force === true)) return;
+  const advice = problem.kind === 'other' ? ' Mend its failure first, or add --force if this table is the cause.' : '';
+  throw new ConnectConfigError(
+    `The table of ${topic} stays as it is, because the sink could not fill it again.${advice} ${problem.message}`,
+  );
+}
+
 /** Undefined if the wait was ended. */
 async function copyTable(
   runtime: Runtime,
@@ -94,24 +111,51 @@ async function copyTable(
 }
 
 async function askSink(
-  { coordination, group }: Runtime,
+  runtime: Runtime,
   sink: string,
   start: CopyStart,
   options: RebuildOptions,
 ): Promise<RebuildRequest> {
   const context = createPluginContext({ signal: options.signal });
-  const path = keyPathOf(group, 'rebuilds', sink, start.topic);
-  let request: RebuildRequest = { ...start, id: context.clock.wallMs().toString(36), state: 'requested', notes: [] };
-  await coordination.put(path, JSON.stringify(request));
+  const id = context.clock.wallMs().toString(36);
+  const endOffsets = (await copyStartOf(runtime, start.topic, 'latest'))?.offsets ?? [];
+  let request: RebuildRequest = { ...start, id, endOffsets, state: 'requested', notes: [] };
+  await runtime.coordination.put(keyPathOf(runtime.group, 'rebuilds', sink, start.topic), JSON.stringify(request));
   options.requested?.();
   while (request.state === 'requested' && !options.signal.aborted) {
     await context.sleep(requestPollMs);
-    const key = await coordination.get(path);
-    if (key === undefined)
-      throw new ConnectConfigError(
-        `The request was withdrawn, because ${sink} was deleted or its offsets were changed.`,
-      );
-    request = jsonOf(key) as RebuildRequest;
+    request = await storedRequest(runtime, sink, start.topic);
   }
   return request;
+}
+
+/** The status may still show the failure that the rebuild has mended, so a problem counts only if it lasts. */
+async function awaitRefill(
+  runtime: Runtime,
+  sink: string,
+  { topic, notes }: RebuildRequest,
+  options: RebuildOptions,
+): Promise<'filling' | 'done'> {
+  const context = createPluginContext({ signal: options.signal });
+  options.emptied?.();
+  for (let problemMs = 0; !options.signal.aborted; await context.sleep(requestPollMs)) {
+    // A second command may have replaced the request.
+    const request = await storedRequest(runtime, sink, topic);
+    if (request.state === 'refused') throw new ConnectConfigError([...notes, ...request.notes].join(' '));
+    if ((await unfilledPartitions(runtime, sink, request)).length === 0) return 'done';
+    const problem = await problemOfSink(runtime, sink, topic);
+    if (problem === undefined) continue;
+    problemMs += requestPollMs;
+    if (problemMs > refillProblemMsMax)
+      throw new ConnectConfigError(
+        `${notes.join(' ')} The table is INCOMPLETE until the sink can continue. ${problem.message}`,
+      );
+  }
+  return 'filling';
+}
+
+async function storedRequest({ coordination, group }: Runtime, sink: string, topic: string): Promise<RebuildRequest> {
+  const key = await coordination.get(keyPathOf(group, 'rebuilds', sink, topic));
+  if (key !== undefined) return jsonOf(key) as RebuildRequest;
+  throw new ConnectConfigError(`The request was withdrawn, because ${sink} was deleted or its offsets were changed.`);
 }

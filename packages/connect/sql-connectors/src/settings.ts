@@ -309,7 +309,7 @@ export const sinkSettings = {
   'truncate.enabled': {
     type: 'boolean',
     default: false,
-    doc: 'Whether the event of a `TRUNCATE` deletes all rows. Each topic must have one partition.',
+    doc: 'Whether the event of a `TRUNCATE` deletes all rows. A topic with several partitions waits at that event until its table is rebuilt.',
   },
   'foreign.keys': {
     type: 'enum',

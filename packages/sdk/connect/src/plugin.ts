@@ -232,6 +232,10 @@ export interface SinkContext extends TaskContext, OffsetScope {
   reject(record: SinkRecord, error: unknown): Promise<void>;
   /** The bytes that the task may keep between its calls. It is a share of the worker's budget, and changes when tasks start or stop. */
   bufferBytesMax?(): number;
+  /** The present number of partitions of a topic, including those of other tasks. */
+  partitionCountOf?(topic: string): Promise<number>;
+  /** For advice: the command that rebuilds the table of a topic. Undefined if the connector has no `rebuild`. */
+  rebuildCommandOf?(topic: string): string | undefined;
 }
 
 /** The worker never makes two of these calls at once, except `stop`. All offsets are those of the next record to read. */

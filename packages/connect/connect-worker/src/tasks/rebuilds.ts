@@ -3,7 +3,11 @@
  * record, because the next record may be the one that fails it. Each task starts again when a request changes, and so finds the new offsets.
  *
  * requested → done | refused
+ *
+ * `done` means that the table is emptied. The task that has filled a partition in again puts the id into `rebuilds/NAME/TOPIC/PARTITION`.
+ * The offsets of the group cannot tell that: they may have passed the copy before the table was emptied.
  */
+import { messageOf } from '@ottla/base';
 import {
   ConnectConfigError,
   type CopyStart,
@@ -14,6 +18,7 @@ import {
 } from '@ottla/connect';
 import { jsonOf, type Key } from '@ottla/coordination';
 import { keyPathOf, keysBelow } from '../keys.ts';
+import type { Runtime } from '../runtime.ts';
 import type { Stages } from './stages.ts';
 import { codeOf, type TaskRun, traceOf } from './task-run.ts';
 import { offsetsOf, TopicReader } from './topic-reader.ts';
@@ -21,18 +26,27 @@ import { findTopic, offsetScopeOf, readsTopic } from './topics.ts';
 
 export interface RebuildRequest extends CopyStart {
   readonly id: string;
+  /** By partition. The table is complete when the sink has written the records before these. */
+  readonly endOffsets: readonly number[];
   readonly state: 'requested' | 'done' | 'refused';
   /** The changes, or the reason of the refusal. */
   readonly notes: readonly string[];
 }
 
 /** Call it before the sink starts. */
-export async function serveRebuilds(run: TaskRun, connector: SinkConnector, stages: Stages): Promise<void> {
+export async function serveRebuilds(run: TaskRun, connector: SinkConnector, stages: Stages): Promise<Refills> {
   const { runtime, pipeline, task } = run.spec;
   const revisions = new Map<string, number>();
+  const unfilled = new Map<string, Unfilled>();
+  const awaitRefill = async (request: RebuildRequest): Promise<void> =>
+    void unfilled.set(request.topic, {
+      request,
+      partitions: new Set(await unfilledPartitions(runtime, pipeline.name, request)),
+    });
   for (const [topic, key] of await requestsOf(run)) {
     const request = jsonOf(key) as RebuildRequest;
     revisions.set(topic, key.modRevision);
+    if (request.state === 'done') await awaitRefill(request);
     if (task !== 0 || request.state !== 'requested') continue;
     const result = await rebuild(run, connector, stages, request).then(
       (notes) => ({ state: 'done', notes }),
@@ -43,14 +57,60 @@ export async function serveRebuilds(run: TaskRun, connector: SinkConnector, stag
     );
     run.context.logger.info('connect.table.rebuild', { topic, state: result.state, notes: result.notes.join(' ') });
     await runtime.coordination.compareAndSet(key.path, key, JSON.stringify({ ...request, ...result }));
+    if (result.state === 'done') await awaitRefill(request);
     const answered = await runtime.coordination.get(key.path);
     if (answered !== undefined && (jsonOf(answered) as RebuildRequest).id === request.id)
       revisions.set(topic, answered.modRevision);
   }
-  if (connector.rebuild === undefined) return;
+  const refills = new Refills(run, unfilled);
+  if (connector.rebuild === undefined) return refills;
   run.repeat(async () => {
     for (const [topic, { modRevision }] of await requestsOf(run))
       if (revisions.get(topic) !== modRevision) run.restart(`The table of ${topic} is rebuilt.`);
+  });
+  return refills;
+}
+
+interface Unfilled {
+  readonly request: RebuildRequest;
+  readonly partitions: Set<number>;
+}
+
+/** The tables that were emptied before this run of the task began, and are not complete yet. */
+export class Refills {
+  readonly #run: TaskRun;
+  readonly #byTopic: ReadonlyMap<string, Unfilled>;
+
+  constructor(run: TaskRun, byTopic: ReadonlyMap<string, Unfilled>) {
+    this.#run = run;
+    this.#byTopic = byTopic;
+  }
+
+  /** Call it with the offsets of each flush. After a failure, the next call tries again. */
+  async report(flushed: readonly PartitionOffset[]): Promise<void> {
+    const { runtime, pipeline } = this.#run.spec;
+    for (const { topic, partition, offset } of flushed) {
+      const one = this.#byTopic.get(topic);
+      if (one?.partitions.has(partition) !== true || offset < (one.request.endOffsets[partition] ?? 0)) continue;
+      const path = keyPathOf(runtime.group, 'rebuilds', pipeline.name, `${topic}/${partition}`);
+      await runtime.coordination.put(path, JSON.stringify(one.request.id)).then(
+        () => one.partitions.delete(partition),
+        (error: unknown) => this.#run.context.logger.debug('connect.report.failed', { reason: messageOf(error) }),
+      );
+    }
+  }
+}
+
+/** The partitions with rows that the emptied table still lacks. */
+export async function unfilledPartitions(
+  { coordination, group }: Runtime,
+  sink: string,
+  { id, topic, offsets, endOffsets }: RebuildRequest,
+): Promise<number[]> {
+  const filled = await keysBelow(coordination, keyPathOf(group, 'rebuilds', sink, `${topic}/`));
+  return endOffsets.flatMap((endOffset, partition) => {
+    const key = filled.get(String(partition));
+    return endOffset <= (offsets[partition] ?? 0) || (key !== undefined && jsonOf(key) === id) ? [] : partition;
   });
 }
 
@@ -65,8 +125,9 @@ export async function rebuiltOffsets(run: TaskRun): Promise<PartitionOffset[]> {
   return all;
 }
 
-function requestsOf({ spec: { runtime, pipeline } }: TaskRun): Promise<Map<string, Key>> {
-  return keysBelow(runtime.coordination, keyPathOf(runtime.group, 'rebuilds', pipeline.name, ''));
+async function requestsOf({ spec: { runtime, pipeline } }: TaskRun): Promise<Map<string, Key>> {
+  const keys = await keysBelow(runtime.coordination, keyPathOf(runtime.group, 'rebuilds', pipeline.name, ''));
+  return new Map([...keys].filter(([name]) => !name.includes('/')));
 }
 
 async function rebuild(

@@ -18,19 +18,19 @@ import { deadLetterBytesMax, decodedRecordsPerTurn, sinkCallMsMax } from '../lim
 import { BadRecords } from './bad-records.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { historyOf, metadataOf, missedWarningOf, type ReadHistory, withGap } from './missed-records.ts';
-import { serveRebuilds } from './rebuilds.ts';
+import { type Refills, serveRebuilds } from './rebuilds.ts';
 import { SinkInput } from './sink-input.ts';
 import { SinkLives } from './sink-lives.ts';
 import { SinkTopics } from './sink-topics.ts';
 import { type Bytes, Origin, Stages, type StoredRecord } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
-import { consumerGroupOf, ensureDeadLetterTopic, offsetScopeOf } from './topics.ts';
+import { consumerGroupOf, describeTopic, ensureDeadLetterTopic, offsetScopeOf, rebuildCommandOf } from './topics.ts';
 
 export async function runSink(run: TaskRun, connector: SinkConnector): Promise<boolean> {
   const { runtime, pipeline } = run.spec;
   const { common } = pipeline;
   const stages = await Stages.create(run);
-  await serveRebuilds(run, connector, stages);
+  const refills = await serveRebuilds(run, connector, stages);
   const bad = new BadRecords(run);
   let producer: Producer<Bytes, Bytes> | undefined;
   if (bad.topic !== undefined) {
@@ -47,6 +47,8 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
     ...run.context,
     ...(await offsetScopeOf(runtime, pipeline)),
     bufferBytesMax: () => runtime.memory.share.bufferBytes,
+    partitionCountOf: async (topic) => (await describeTopic(runtime.admin, topic)).partitions.length,
+    rebuildCommandOf: (topic) => rebuildCommandOf(runtime, pipeline, topic),
     reject: async (record, error) => {
       const { topic, partition, offset } = record.origin;
       const stored = Origin.storedOf(record.origin) ?? { ...record, topic, partition, offset, headers: [] };
@@ -75,7 +77,8 @@ export async function runSink(run: TaskRun, connector: SinkConnector): Promise<b
     hasWholeTopics,
     needsKeyOrder: sink.needsKeyOrder === true,
   });
-  const flow = new SinkFlow({ run, stages, letters, sink, consumer, topics, input, lives: new SinkLives(run, sink) });
+  const lives = new SinkLives(run, sink);
+  const flow = new SinkFlow({ run, stages, letters, sink, consumer, topics, input, lives, refills });
   run.started();
   await flow.run();
   return false;
@@ -90,6 +93,7 @@ interface FlowParts {
   readonly topics: SinkTopics;
   readonly input: SinkInput;
   readonly lives: SinkLives;
+  readonly refills: Refills;
 }
 
 interface Owned extends TopicPartition {
@@ -321,6 +325,7 @@ class SinkFlow {
     );
     const allowed = this.#rewind((await run.retrying(() => sink.flush?.(offsets, closing))) ?? offsets);
     await letters.send();
+    await this.#parts.refills.report(allowed);
     for (const owned of this.#owned.values()) this.#showLoss(owned);
     const changed = allowed.flatMap((one) => {
       const owned = this.#owned.get(partitionKey(one));

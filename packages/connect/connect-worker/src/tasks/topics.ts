@@ -54,9 +54,13 @@ export async function offsetScopeOf({ admin, group }: Runtime, pipeline: Pipelin
 }
 
 export async function lifeOf(admin: Admin, topic: string): Promise<TopicLife> {
+  return (await describeTopic(admin, topic)).life;
+}
+
+export async function describeTopic(admin: Admin, topic: string): Promise<TopicDescription> {
   const described = await findTopic(admin, topic);
   if (described === undefined) throw new Error(`The topic ${topic} does not exist.`);
-  return described.life;
+  return described;
 }
 
 /** Undefined if the topic does not exist. */

@@ -40,8 +40,9 @@ export class TableSink implements SinkTask {
   readonly #offsets: Offsets;
   readonly #context: SinkContext;
   readonly #rows: Rows;
-  readonly #truncates: boolean;
-  /** Undefined if an error fails the task. */
+  /** Otherwise an error fails the task. */
+  readonly #postponesErrors: boolean;
+  /** Undefined if no topic can have to wait. */
   readonly #postponed: Postponed | undefined;
   /** The part of the current `put` that is not sent. */
   #batch: Batch = { records: [], rows: [] };
@@ -57,8 +58,9 @@ export class TableSink implements SinkTask {
     const migrates = config['auto.migrate'];
     this.needsKeyOrder = config['primary.key.mode'] !== 'none';
     this.needsWholeTopics = migrates;
-    this.#postponed = migrates ? new Postponed((message) => warn(context, message)) : undefined;
-    this.#truncates = config['truncate.enabled'];
+    this.#postponed =
+      migrates || config['truncate.enabled'] ? new Postponed((message) => warn(context, message)) : undefined;
+    this.#postponesErrors = migrates;
     this.#writer = writer;
     this.#offsets = offsets;
     this.#context = context;
@@ -76,11 +78,6 @@ export class TableSink implements SinkTask {
   }
 
   async open(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
-    const further = this.#truncates ? partitions.find(({ partition }) => partition > 0) : undefined;
-    if (further !== undefined)
-      throw new ConnectConfigError(
-        `${further.topic} has several partitions, so a TRUNCATE could delete later rows. Set truncate.enabled to false.`,
-      );
     await this.#writing;
     const stored = await this.#offsets.assign(partitions);
     for (const topic of await this.#offsets.writtenTopics()) this.#resumed.add(topic);
@@ -98,7 +95,8 @@ export class TableSink implements SinkTask {
       try {
         const made = this.#rows.of(record);
         const row = made instanceof Promise ? await made : made;
-        if (row !== undefined) this.#batch.rows.push(row);
+        if (row?.action === 'truncate') await this.#truncateOrPostpone(row);
+        else if (row !== undefined) this.#batch.rows.push(row);
       } catch (error) {
         await this.#rejectOrPostpone(record, error);
       }
@@ -129,17 +127,33 @@ export class TableSink implements SinkTask {
     return this.#writer.database.close();
   }
 
+  /** Partitions have no common order, so a TRUNCATE in one could delete later rows of another, or miss earlier ones. */
+  async #truncateOrPostpone(row: Row): Promise<void> {
+    const { topic, partition } = row.record.origin;
+    if (((await this.#context.partitionCountOf?.(topic)) ?? partition + 1) === 1) {
+      this.#batch.rows.push(row);
+      return;
+    }
+    await this.#drain();
+    // The copy finds all truncated keys vanished, and deletes so many only with --force.
+    const command = this.#context.rebuildCommandOf?.(topic) ?? 'ottla connect rebuild';
+    this.#postponed?.add(
+      topic,
+      `The topic has several partitions, so its TRUNCATE could delete later rows. To fill the table from a new copy, run: ${command} --force`,
+    );
+  }
+
   async #rejectOrPostpone(record: SinkRecord, cause: unknown): Promise<void> {
     await this.#writing;
     try {
       if (!(cause instanceof DataError)) throw cause;
       await this.#context.reject(record, cause);
     } catch (error) {
-      if (this.#postponed === undefined || error instanceof TakenOverError) throw error;
+      if (!this.#postponesErrors || error instanceof TakenOverError) throw error;
       await this.#drain();
       // A lost connection concerns all tables, and only a restart mends it.
       await this.#writer.database.query('select 1');
-      this.#postponed.add(record.origin.topic, messageOf(error));
+      this.#postponed?.add(record.origin.topic, messageOf(error));
     }
   }
 
@@ -174,9 +188,9 @@ export class TableSink implements SinkTask {
       await this.#write(rows, rows === batch.rows ? steps : stepsOf(rows));
     } catch (error) {
       const failed = rows.filter(({ target }) => target.table === this.#lastTable);
-      if (postponed === undefined || failed.length === 0) throw error;
+      if (!this.#postponesErrors || failed.length === 0) throw error;
       await this.#writer.end('rollback');
-      for (const { record } of failed) postponed.add(record.origin.topic, messageOf(error));
+      for (const { record } of failed) postponed?.add(record.origin.topic, messageOf(error));
       return this.#commit(batch, steps);
     }
     await this.#offsets.commit(ends);

@@ -37,7 +37,7 @@ export function addConnectRepairCommands(connect: Command, untilSignal: UntilSig
     .addOption(
       new Option('--from-beginning', 'use the records that the topic has, and no new copy').conflicts('source'),
     )
-    .option('--force', 'confirm: let the copy delete vanished keys also if they are a large part of the topic')
+    .option('--force', 'confirm: let the copy delete any number of vanished keys, and go on although the sink fails')
     .addOption(groupOption())
     .action((sink: string, topic: string, flags: RebuildFlags) =>
       untilSignal((signal) => rebuild(sink, topic, flags, signal)),
@@ -124,6 +124,7 @@ async function rebuild(sink: string, topic: string, flags: RebuildFlags, signal:
     signal,
     progressed,
     requested,
+    emptied: () => notice(`the table is incomplete; waiting until ${sink} has filled it, which must keep running`),
   };
   const result = await requestRebuild(sink, topic, options).finally(finish);
   const rows = result.source === null ? 'the records of the topic' : `a new copy by ${result.source}`;
@@ -131,9 +132,10 @@ async function rebuild(sink: string, topic: string, flags: RebuildFlags, signal:
     planned: `${sink} would move the rows of the table of ${topic} to another table, change the types of columns that do not fit, and fill it from ${rows}. The table is incomplete until then. To do that, add --execute.`,
     copying: `Stopped waiting for ${rows}. The table of ${sink} stays as it is.`,
     requested: `Stopped waiting. ${sink} still has the request.`,
-    done: `${sink} now fills the table from ${rows}.`,
+    filling: `Stopped waiting. The table is incomplete until ${sink} has filled it from ${rows}.`,
+    done: `${sink} has filled the table from ${rows}.`,
   };
-  if (result.state === 'copying' || result.state === 'requested') process.exitCode = 130;
+  if (result.state !== 'planned' && result.state !== 'done') process.exitCode = 130;
   if (flags.json === true) printJson({ sink, topic, ...result });
   else printLines(...result.notes, summaries[result.state]);
 }
