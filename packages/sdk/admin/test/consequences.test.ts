@@ -42,3 +42,10 @@ test('a deletion concerns every use, and needs force only for the state of an ap
 test('the doctor does not take hidden configs for a retention', () => {
   expect(checkUses([{ name: 't', configs: new Map() }], [state])).toEqual([]);
 });
+
+test.each([jobs, use('schedule', 'writes')])('only a cluster below feature level 11 is warned of it: $kind', (one) => {
+  const messageAt = (level: number) => consequencesOf({ kind: 'replace' }, [one], level)[0]?.message;
+
+  expect(messageAt(10)).toContain('below feature level 11');
+  expect(messageAt(11)).not.toContain('feature level');
+});

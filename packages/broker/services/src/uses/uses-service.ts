@@ -59,8 +59,13 @@ export class UsesService {
       .filter(({ topic }) => wanted.size === 0 || wanted.has(topic))
       .filter(({ topic }) => admission.permits(caller, 'describe', { kind: 'topic', name: topic }))
       .map((use) => (this.#maySeeName(caller, use) ? use : { ...use, name: '' }));
-    if (!isCurrent) return { uses, incompleteBecause: 'no metadata leader can be reached' };
-    return { uses, incompleteBecause: typeof shares === 'number' ? 'a coordinator of queues is not available' : '' };
+    const featureLevel = image.cluster.metadataLevel;
+    if (!isCurrent) return { uses, featureLevel, incompleteBecause: 'no metadata leader can be reached' };
+    return {
+      uses,
+      featureLevel,
+      incompleteBecause: typeof shares === 'number' ? 'a coordinator of queues is not available' : '',
+    };
   }
 
   /**

@@ -43,6 +43,8 @@ export interface ListUsesResponse {
   readonly uses: readonly TopicUse[];
   /** Why some uses may be missing. Empty if the list is complete. */
   readonly incompleteBecause: string;
+  /** The feature level of the cluster. The effects of some operations on a use depend on it. */
+  readonly featureLevel: number;
 }
 
 /** Encodes and decodes {@link ListUsesResponse}. */
@@ -52,6 +54,10 @@ export const ListUsesResponse: MessageCodec<ListUsesResponse> = {
 };
 
 export function writeListUsesResponse(writer: ProtoWriter, message: ListUsesResponse): void {
+  if (message.featureLevel !== 0) {
+    writer.int32(message.featureLevel);
+    writer.tag(24);
+  }
   if (message.incompleteBecause !== '') {
     writer.string(message.incompleteBecause);
     writer.tag(18);
@@ -67,6 +73,7 @@ export function writeListUsesResponse(writer: ProtoWriter, message: ListUsesResp
 export function readListUsesResponse(reader: ProtoReader): ListUsesResponse {
   const uses: TopicUse[] = [];
   let incompleteBecause: string = '';
+  let featureLevel: number = 0;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -80,11 +87,14 @@ export function readListUsesResponse(reader: ProtoReader): ListUsesResponse {
       case 18:
         incompleteBecause = reader.string();
         break;
+      case 24:
+        featureLevel = reader.int32();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { uses, incompleteBecause };
+  return { uses, incompleteBecause, featureLevel };
 }
 
 /** The message TopicUse. */

@@ -31,11 +31,24 @@ export async function consultUses(
       else
         problems.push({
           line,
-          message: `topic ${name} has an owner; with this change, ${message}. Remove the change, or make it first with "ottla topic alter ${name} --force"`,
+          message: `topic ${name} has an owner; with this change, ${message}. Remove the change, or make it first with "${forcedCommand(name, steps)}"`,
         });
     }
   }
   return { notes: [...notes], problems };
+}
+
+/** `--prune` spares a topic with an owner, so the steps only alter it. */
+function forcedCommand(topic: string, steps: readonly Step[]): string {
+  const words = steps.flatMap((step) => {
+    if (step.kind === 'addPartitions') return ['--partitions', String(step.totalCount)];
+    if (step.kind !== 'alterConfigs') return [];
+    return step.changes.flatMap((change) =>
+      change.operation === 'delete' ? ['--delete-config', change.name] : ['--config', `${change.name}=${change.value}`],
+    );
+  });
+  const quoted = words.map((word) => (/^[\w.,=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
+  return `ottla topic alter ${topic} ${quoted.join(' ')} --force`;
 }
 
 function operationsOf(step: Step): TopicOperation[] {

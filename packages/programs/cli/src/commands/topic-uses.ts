@@ -52,7 +52,8 @@ export async function consultUses(
     flags.force === true ? undefined : await refusalOf(admin, operations, { consequences, incompleteBecause });
   if (refusedBecause !== undefined && flags.plan !== true)
     throw Object.assign(new Error(`topic ${topic} was not changed, because ${refusedBecause}`), { code: 'topicInUse' });
-  const warnings = operations.flatMap(consumerWarnings).map((warning) => `topic ${topic}: ${warning}`);
+  const hasJobs = consequences.some(({ use }) => use.kind === 'queue' && use.role === 'reads');
+  const warnings = operations.flatMap((one) => consumerWarnings(one, hasJobs)).map((warning) => `topic ${topic}: ${warning}`);
   const affected = {
     ...(warnings.length > 0 && { warnings }),
     ...(refusedBecause !== undefined && { refusedBecause }),
@@ -145,10 +146,12 @@ export async function consultInheritingTopics(
 }
 
 /** Plain consumers are no known uses, and these two operations change their results without an error. */
-function consumerWarnings(operation: TopicOperation): string[] {
+function consumerWarnings(operation: TopicOperation, hasJobs: boolean): string[] {
   if (operation.kind === 'replace' && operation.groups !== true)
     return [
-      'consumer groups lose their positions, and read the restored records again or skip them; --groups avoids that',
+      hasJobs
+        ? 'plain consumer groups lose their positions, if the topic has any beside its queues; --groups avoids that, but runs the jobs that were finished or cancelled after the point'
+        : 'consumer groups lose their positions, and read the restored records again or skip them; --groups avoids that',
     ];
   return setsCompaction(operation) ? ['readers that are behind get only the last record of each key'] : [];
 }

@@ -57,6 +57,9 @@ test('describe shows the uses, and a deletion names them and still needs no flag
     /used by queue mail.*\nused by schedule yearly.*\nused by the key index/,
   );
   expect((await run('topic delete jobs --plan')).out).toMatch(/queue mail loses.*nothing was changed/s);
+  const replacement = await run('topic restore jobs --replace --plan');
+  expect(replacement.out).toContain('queue mail loses the jobs that were added after the point\n');
+  expect(replacement.err).toContain('--groups avoids that, but runs the jobs');
   expect(await run('topic delete jbos --plan')).toMatchObject({ code: 1, out: '' });
   expect(await run('topic delete jobs')).toEqual({
     code: 0,
@@ -91,6 +94,17 @@ test('the state of an application is spared unless the command has --force', asy
     deleted: ['a.state'],
     consequences: [{ needsForce: true }],
   });
+});
+
+test('the command that apply advises makes the refused change', async () => {
+  await application('c');
+  const topics = { 'c.state': { partitions: 2, configs: { 'cleanup.policy': 'compact,delete' } } };
+
+  const { err } = await apply(topics);
+
+  expect(await run(/first with "ottla (.*)"/.exec(err)![1]!)).toMatchObject({ code: 0 });
+  expect(await shapeOf('c.state')).toEqual({ partitions: 2, 'cleanup.policy': 'compact,delete' });
+  expect(await apply(topics)).toMatchObject({ code: 0 });
 });
 
 test('the doctor finds what calls of the SDK have done to an application, and its advice ends the findings', async () => {

@@ -3,16 +3,20 @@ import { type Effect, effectsOf } from './effects.ts';
 import type { Consequence, TopicOperation, TopicUse } from './use-types.ts';
 
 /**
- * The consequences of an operation for these uses of its topic. Pure.
+ * The consequences of an operation for these uses of its topic. Pure. Without `featureLevel`, the cluster has the highest one.
  *
  * @example
  * const { uses } = await admin.uses.list(['orders']);
  * for (const { message } of consequencesOf({ kind: 'delete' }, uses)) console.log(message);
  */
-export function consequencesOf(operation: TopicOperation, uses: readonly TopicUse[]): Consequence[] {
+export function consequencesOf(
+  operation: TopicOperation,
+  uses: readonly TopicUse[],
+  featureLevel: number = Infinity,
+): Consequence[] {
   const effects = effectsOf(operation);
   return uses.flatMap((use) => {
-    const sentences = sentencesOf(use);
+    const sentences = { ...sentencesOf(use), ...(featureLevel < 11 && belowLevel11(use)) };
     return effects.flatMap((effect) => {
       const sentence = sentences[effect];
       return sentence === undefined
@@ -59,9 +63,8 @@ function sentencesOf({ kind, role, name, topic }: TopicUse): Sentences {
 }
 
 const ofJobs: Sentences = {
-  delete: 'loses all its jobs and results; below feature level 11, a new topic of this name uses the same job ids',
-  replace:
-    'loses the jobs that were added after the point; below feature level 11, finished and cancelled jobs run again without --groups, and job ids are used again',
+  delete: 'loses all its jobs and results',
+  replace: 'loses the jobs that were added after the point',
   rewind: 'runs the jobs that were finished or cancelled after the point',
   deleteRecords: 'counts the unfinished jobs among these records as lost',
   addPartitions:
@@ -69,6 +72,16 @@ const ofJobs: Sentences = {
   expireUnfinished: 'loses the unfinished jobs that retention deletes; retention.keep.unfinished=true keeps them',
   compact: 'loses an unfinished job when a later one has its key, and jobs without a key are refused',
 };
+
+function belowLevel11({ kind, role }: TopicUse): Sentences {
+  if (kind === 'schedule') return { replace: 'is deleted, because the cluster is below feature level 11' };
+  if (kind !== 'queue' || role !== 'reads') return {};
+  return {
+    delete: 'loses all its jobs and results; below feature level 11, a new topic of this name uses the same job ids',
+    replace:
+      'loses the jobs that were added after the point; below feature level 11, finished and cancelled jobs run again without --groups, and job ids are used again',
+  };
+}
 
 const ofDeadLetters: Sentences = {
   delete: 'loses its dead letters, and needs the topic again for the next one',
@@ -81,7 +94,7 @@ const ofDeadLetters: Sentences = {
 
 const ofSchedule: Sentences = {
   delete: 'is deleted too',
-  replace: 'does not repeat its runs from after the point; below feature level 11 it is deleted',
+  replace: 'does not repeat its runs from after the point, and is deleted if this undoes the restore that added it',
   compact: 'can write only if it has a key',
 };
 
@@ -108,7 +121,7 @@ function ofLink(name: string): Sentences {
 }
 
 function ofStreams(name: string): Record<TopicUse['role'], Sentences> {
-  const reset = `"ottla streams reset ${name} --execute" lets it compute everything again from its inputs`;
+  const reset = `"ottla streams reset ${name} --execute" lets it compute everything again from the records that its inputs still have`;
   const unread = 'misses the deleted records that it has not read, and a reset cannot compute them again';
   return {
     reads: {
@@ -140,7 +153,8 @@ function ofConnector(name: string, topic: string): Record<TopicUse['role'], Sent
     reads: {
       delete: `loses the records that it has not delivered, and its target keeps the others; ${rebuild}`,
       replace: `keeps the records from after the point in its target; ${rebuild}`,
-      addPartitions: 'may deliver a new record of a key before an older one; let it catch up first',
+      addPartitions:
+        'may deliver a new record of a key before an older one; let it catch up first. With truncate.enabled, the table of an SQL sink then waits at each TRUNCATE until it is rebuilt',
       deleteRecords: 'misses the deleted records that it has not delivered',
       expire: 'misses the records that expire before it delivers them',
       compact: 'delivers only the last record of each key if it is behind',

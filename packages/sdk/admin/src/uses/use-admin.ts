@@ -29,12 +29,21 @@ export class UseAdmin {
 
   /** The uses of these topics, or of all that the user may describe. A declared use is listed even if its topic was deleted. */
   async list(topics: readonly string[] = [], _options?: AbortOptions): Promise<TopicUses> {
+    const { uses, incompleteBecause } = await this.#list(topics);
+    return { uses, incompleteBecause };
+  }
+
+  async #list(topics: readonly string[]): Promise<TopicUses & { readonly featureLevel?: number }> {
     const request = {
       topics: listArgument('topics', topics).map((topic) => textArgument('the name of a topic', topic)),
     };
     try {
-      const { uses, incompleteBecause } = await this.#call(usesService.listUses, request, 'list the uses of topics');
-      return { uses: uses as readonly TopicUse[], incompleteBecause: incompleteBecause || undefined };
+      const { uses, incompleteBecause, featureLevel } = await this.#call(
+        usesService.listUses,
+        request,
+        'list the uses of topics',
+      );
+      return { uses: uses as readonly TopicUse[], incompleteBecause: incompleteBecause || undefined, featureLevel };
     } catch (error) {
       if (!isUnsupported(error)) throw error;
       return { uses: [], incompleteBecause: 'the node runs a version before 0.6.0' };
@@ -52,10 +61,13 @@ export class UseAdmin {
     // A misspelt kind must not look like a harmless operation.
     if (operations.some((one) => !operationKinds.includes(objectArgument('an operation', one, 'an object').kind)))
       throw new InvalidOptionError(`the kind of an operation is one of ${operationKinds.join(', ')}`);
-    const { uses, incompleteBecause } = await this.list([topic]);
+    const { uses, incompleteBecause, featureLevel } = await this.#list([topic]);
     if (uses.length === 0) return { consequences: [], incompleteBecause };
     const resolved = await Promise.all(operations.map((operation) => this.#withCurrentConfigs(topic, operation)));
-    return { consequences: resolved.flatMap((operation) => consequencesOf(operation, uses)), incompleteBecause };
+    return {
+      consequences: resolved.flatMap((operation) => consequencesOf(operation, uses, featureLevel)),
+      incompleteBecause,
+    };
   }
 
   /**
