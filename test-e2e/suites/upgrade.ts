@@ -63,6 +63,8 @@ async function upgradeFrom(release: Release): Promise<readonly string[]> {
       const alter = ['topic', 'alter', topic, '--replication-factor', '3'];
       if (release.level >= levelOf('journal') && topic === 'between') await runWith(release.program, cluster, alter);
       else await cluster.mustCli(...alter);
+      // The advice of doctor for a topic that was created with one replica.
+      if (!release.replicates) await cluster.mustCli('topic', 'alter', topic, '--config', 'min.insync.replicas=2');
       mustEqual(`the records of ${topic}`, await read(cluster, topic), ['one', 'two']);
     }
     const { manualPartitions } = await withAdmin(cluster, (admin) => admin.balancer.status());
