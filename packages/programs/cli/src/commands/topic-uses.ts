@@ -53,7 +53,9 @@ export async function consultUses(
   if (refusedBecause !== undefined && flags.plan !== true)
     throw Object.assign(new Error(`topic ${topic} was not changed, because ${refusedBecause}`), { code: 'topicInUse' });
   const hasJobs = consequences.some(({ use }) => use.kind === 'queue' && use.role === 'reads');
-  const warnings = operations.flatMap((one) => consumerWarnings(one, hasJobs)).map((warning) => `topic ${topic}: ${warning}`);
+  const warnings = operations
+    .flatMap((one) => consumerWarnings(one, hasJobs))
+    .map((warning) => `topic ${topic}: ${warning}`);
   const affected = {
     ...(warnings.length > 0 && { warnings }),
     ...(refusedBecause !== undefined && { refusedBecause }),
