@@ -67,17 +67,15 @@ class Background {
       this.#slice = undefined;
       if (this.#waiting.length === 0) return;
       const foregroundMs = this.#clock.monotonicMs() - slice.endMs;
-      void this.#resume(this.#beginSlice(Math.max(backgroundSliceMs, foregroundMs * backgroundShare)));
+      this.#resume(this.#beginSlice(Math.max(backgroundSliceMs, foregroundMs * backgroundShare)));
     });
     return slice;
   }
 
   /** One job at a time, because the time of its step is known only after the promises that it settles. */
-  async #resume(slice: Slice): Promise<void> {
-    while (this.#slice === slice && this.#waiting.length > 0 && this.#takeStep(slice)) {
-      this.#waiting.shift()?.();
-      await Promise.resolve();
-      await new Promise<void>((resolve) => this.#timers.next(resolve));
-    }
+  #resume(slice: Slice): void {
+    if (this.#slice !== slice || this.#waiting.length === 0 || !this.#takeStep(slice)) return;
+    this.#waiting.shift()?.();
+    void Promise.resolve().then(() => this.#timers.next(() => this.#resume(slice)));
   }
 }
