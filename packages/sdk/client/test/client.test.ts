@@ -98,6 +98,9 @@ test('handlers that never end use up the timeout, and buffered records are still
   const jobs = await client.queue<string>('jobs');
   await settle(jobs.add('stuck'));
   jobs.work(never);
+  const consumer = await client.consumer({ ...fromStart, groupId: 'readers' });
+  consumer.subscribe(['jobs']);
+  void consumer.run({ eachRecord: never });
   const sent = (await client.producer({ lingerMs: 60_000 })).send({ topic: 'out', value: 'kept' });
   await cluster.clock.advance(10_000);
   const startMs = cluster.clock.wallMs();
