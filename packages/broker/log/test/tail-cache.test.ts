@@ -1,4 +1,5 @@
 /** The shares of the logs in the memory for the latest records. */
+import { BufferRef } from '@ottla/base';
 import { expect, test } from 'vitest';
 import { TailBudget, TailCache } from '../src/caches/tail-cache.ts';
 import {
@@ -72,8 +73,9 @@ test('at the end of a loan, a log with few bytes keeps a copy, so that a rebalan
   const requests = [Buffer.alloc(3, 7), Buffer.alloc(TAIL_COPIED_BYTES_MAX + 1, 7)];
   const caches = requests.map((bytes) => {
     const cache = new TailCache(budget);
-    const bufferRef = { memoryBytes: 0, retain: () => undefined, release: () => void bytes.fill(0) };
+    const bufferRef = new BufferRef(new Uint8Array(0), 0, () => void bytes.fill(0));
     cache.add({ bytes, bufferRef, startOffset: 0, endOffset: 1 }, 1);
+    bufferRef.release();
     return cache;
   });
 

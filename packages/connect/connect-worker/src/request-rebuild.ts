@@ -138,18 +138,18 @@ async function awaitRefill(
 ): Promise<'filling' | 'done'> {
   const context = createPluginContext({ signal: options.signal });
   options.emptied?.();
-  for (let problemMs = 0; !options.signal.aborted; await context.sleep(requestPollMs)) {
+  for (let problemMs = 0; !options.signal.aborted; ) {
     // A second command may have replaced the request.
     const request = await storedRequest(runtime, sink, topic);
     if (request.state === 'refused') throw new ConnectConfigError([...notes, ...request.notes].join(' '));
     if ((await unfilledPartitions(runtime, sink, request)).length === 0) return 'done';
     const problem = await problemOfSink(runtime, sink, topic);
-    if (problem === undefined) continue;
-    problemMs += requestPollMs;
-    if (problemMs > refillProblemMsMax)
+    if (problem !== undefined) problemMs += requestPollMs;
+    if (problem !== undefined && problemMs > refillProblemMsMax)
       throw new ConnectConfigError(
         `${notes.join(' ')} The table is INCOMPLETE until the sink can continue. ${problem.message}`,
       );
+    await context.sleep(requestPollMs);
   }
   return 'filling';
 }

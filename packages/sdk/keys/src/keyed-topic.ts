@@ -228,7 +228,8 @@ export class KeyedTopic<Value = unknown> {
     try {
       return transaction === undefined ? counted() : transactionalWriterOf(transaction).track(counted);
     } catch (error) {
-      return Promise.reject(error as InvalidOptionError);
+      const refusal = error as InvalidOptionError;
+      return Promise.reject(refusal);
     }
   }
 

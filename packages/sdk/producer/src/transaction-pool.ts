@@ -176,7 +176,7 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
     signal.throwIfAborted();
     const idle = this.#idle.pop();
     const producer = idle ?? this.#newProducer();
-    let hasBegun = false;
+    let hasBegun = false as boolean;
     try {
       const result = await producer.transaction((transaction) => {
         hasBegun = true;

@@ -54,7 +54,7 @@ export class Bank {
   async #book(serial: number, transaction: Transaction): Promise<TransferResult> {
     const accounts = this.#accounts;
     const drawn = (name: string, count: number): number =>
-      (murmur2(new TextEncoder().encode(name + serial)) >>> 0) % count;
+      (murmur2(new TextEncoder().encode(`${name}${serial}`)) >>> 0) % count;
     const from = accountNames[drawn('from', accountNames.length)] as string;
     const to = accountNames[drawn('to', accountNames.length)] as string;
     const amount = 1 + drawn('amount', openingBalance);

@@ -61,8 +61,9 @@ export class ConditionalWrites implements TransactionalWriter {
     const written = Promise.resolve(this.#last).then(async () => {
       const { accumulator, flush, writing } = this.#context;
       const queue = accumulator.queueOf(topic, partition);
+      const hasRecords = (): boolean => !queue.isIdle;
       this.ensureUsable();
-      while (!queue.isIdle) {
+      while (hasRecords()) {
         await flush();
         this.ensureUsable();
       }
@@ -72,7 +73,7 @@ export class ConditionalWrites implements TransactionalWriter {
         return await send(loan);
       } finally {
         loan.giveBack();
-        if (!queue.isIdle) void flush();
+        if (hasRecords()) void flush();
       }
     });
     this.#last = written.catch(() => undefined);
