@@ -31,7 +31,7 @@ test.each<[string, Client]>([
     `new ${name} ignores this option; use the option clientId`,
     `new ${name} ignores this option; did you mean requestTimeoutMs?`,
     `new ${name} ignores this option; use the option tls`,
-    expect.stringContaining('its options are bootstrapServers, clientId'),
+    expect.stringContaining('its options are client, bootstrapServers, clientId'),
   ]);
 });
 
