@@ -185,8 +185,7 @@ test('a take-over keeps a named point, also if the newest claim is damaged', asy
 
 test('a new point costs only the reading of its new segments, also after a restart', async () => {
   const { world } = await backedUp({});
-  // The next upload continues the producer states in the last segment.
-  const old = world.keys('/segments/').slice(0, -1);
+  const old = world.keys('/segments/');
   const read = new Set<string>();
   world.store.fate = ({ kind, key }) => {
     if (kind === 'get' && key.includes('/segments/')) read.add(key);
@@ -197,7 +196,10 @@ test('a new point costs only the reading of its new segments, also after a resta
   await world.write('t', 20);
   await judgedPoint(world);
 
-  expect([...read].sort()).toEqual(world.keys('/segments/').filter((key) => !old.includes(key)));
+  const isNew = (key: string): boolean => !old.includes(key);
+  expect([...read].filter(isNew).sort()).toEqual(world.keys('/segments/').filter(isNew));
+  // The next upload continues the producer states in the last segment. Keys of one upload differ only in a random part.
+  expect(old.filter((key) => read.has(key))).toHaveLength(1);
 });
 
 test('a cluster that may be a copy does not claim the bucket early because of a proof', async () => {
