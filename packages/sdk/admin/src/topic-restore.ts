@@ -128,8 +128,8 @@ export async function restoreTopic(
 }
 
 /**
- * A restore may take hours, and one election of the metadata leader must not end it. Its requests can be repeated. The first one is not,
- * so that a wrong address fails at once.
+ * A restore may take hours, and one election of the metadata leader must not end it. Its requests can be repeated. Nothing is repeated
+ * until a node has responded, so that a wrong address fails at once.
  */
 function throughOutages(call: Call, timers: Timers, signal: RestoreTopicOptions['signal']): Call {
   let retriesMax = 0;
@@ -140,6 +140,7 @@ function throughOutages(call: Call, timers: Timers, signal: RestoreTopicOptions[
         retriesMax = restoreRetries.max;
         return response;
       } catch (error) {
+        if (error instanceof OttlaClientError && error.kafkaError !== undefined) retriesMax = restoreRetries.max;
         if (retries >= retriesMax || !(error instanceof OttlaClientError && error.retriable)) throw error;
       }
       await wait(timers, restoreRetries.pauseMs);
