@@ -75,7 +75,6 @@ test('at the end of a loan, a log with few bytes keeps a copy, so that a rebalan
     const cache = new TailCache(budget);
     const bufferRef = new BufferRef(new Uint8Array(0), 0, () => void bytes.fill(0));
     cache.add({ bytes, bufferRef, startOffset: 0, endOffset: 1 }, 1);
-    bufferRef.release();
     return cache;
   });
 

@@ -81,13 +81,17 @@ export function describeKeyRecordRoutes(): void {
         isRepeated: true,
       });
       expect(
-        await send('POST', records, { body: { ...command, expected: position, records: [{ value: 'b' }] } }),
+        await send('POST', `/api/v1${records}`, {
+          body: { ...command, expected: position, records: [{ value: 'b' }] },
+        }),
       ).toMatchObject({
         status: 422,
         body: { code: 'ID_REUSED', position },
       });
       for (const wrong of [{ deduplicate: 'soon' }, { id: undefined }, { transaction: 't' }])
-        expect(await send('POST', records, { body: { ...command, expected: position, ...wrong } })).toMatchObject({
+        expect(
+          await send('POST', `/api/v1${records}`, { body: { ...command, expected: position, ...wrong } }),
+        ).toMatchObject({
           status: 400,
         });
       expect(await valuesIn('key=paid')).toEqual(['a']);
