@@ -39,6 +39,9 @@ export const segmentsPerPage = 256;
 /** The unit in which segments are verified, downloaded and cached. It is at most a quarter of `remote.segment.bytes`. */
 export const chunkBytesMax: number = 2 * mebibyte;
 
+/** Bytes that an upload or a restore copies and checks at a time. A whole chunk would delay small writes by milliseconds. */
+export const stepBytes: number = 256 * 1024;
+
 /** The chunks that are downloaded ahead of one reader. The number begins at 1, and doubles with each chunk that it reads. */
 export const chunksAheadMax = 16;
 

@@ -50,14 +50,15 @@ export class RunDirectory {
 
   /** Writes a run with at most `range.rowCount` rows. */
   async write(range: Omit<RunHeader, 'filterBlocks'>, addRows: (writer: RunWriter) => Promise<void>): Promise<Run> {
-    const { files, crc32c } = this.#shared.ports;
+    const { ports } = this.#shared;
+    const { files } = ports;
     const ensureCurrent = this.#ensureCurrent;
     ensureCurrent();
     this.#lastSerial += 1;
     const file = { path: `${this.path}/${this.#lastSerial}.run`, serial: this.#lastSerial };
     const handle = await files.open(file.path + temporarySuffix, 'create');
     try {
-      const writer = new RunWriter({ file, handle, crc32c, ensureCurrent, rowsMax: range.rowCount });
+      const writer = new RunWriter({ file, handle, ports, ensureCurrent, rowsMax: range.rowCount });
       const header = await addRows(writer)
         .then(() => writer.finish(range))
         .finally(() => handle.close());

@@ -1,5 +1,5 @@
 /** Writes the content of a run: from a table, or by merging two runs. The work between two waits for the disk is bounded. */
-import type { Crc32c, FileHandle } from '@ottla/base';
+import { type BackgroundPorts, backgroundStep, type Crc32c, type FileHandle } from '@ottla/base';
 import { indexRowBytes, type KeyHash } from '@ottla/record-batch';
 import { KEY_BLOCKS_PER_STEP, KEY_FILTER_BLOCKS_PER_STEP } from '../limits.ts';
 import type { RowTable } from './row-table.ts';
@@ -20,7 +20,7 @@ import type { KeyIndexShared } from './shared.ts';
 interface RunTarget {
   readonly file: RunFile;
   readonly handle: FileHandle;
-  readonly crc32c: Crc32c;
+  readonly ports: BackgroundPorts & { readonly crc32c: Crc32c };
   readonly rowsMax: number;
   /** Throws if the run is no longer needed. */
   readonly ensureCurrent: () => void;
@@ -55,6 +55,7 @@ export class RunWriter {
   async flush(): Promise<void> {
     await this.#filter?.flush();
     if (this.#position === this.#buffer.byteLength) await this.#flushLevel();
+    await backgroundStep(this.#target.ports);
   }
 
   #addToLevel(rows: DataView, row: number): boolean {
@@ -96,9 +97,9 @@ export class RunWriter {
   }
 
   #write(bytes: Uint8Array, firstBlock: number): Promise<void> {
-    const { crc32c, file, handle, ensureCurrent } = this.#target;
+    const { ports, file, handle, ensureCurrent } = this.#target;
     ensureCurrent();
-    sealBlocks(crc32c, bytes, file, firstBlock);
+    sealBlocks(ports.crc32c, bytes, file, firstBlock);
     return handle.write([bytes], firstBlock * blockBytes);
   }
 }

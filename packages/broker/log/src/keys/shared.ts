@@ -2,7 +2,10 @@ import { type Count, OttlaError, type Platform } from '@ottla/base';
 import { FilePool } from '../files/file-pool.ts';
 import { KEY_BLOCKS_CACHED_MAX, KEY_FILES_OPEN_MAX, KEY_TABLE_ROWS_MAX, KEY_TABLES_ROWS_MAX } from '../limits.ts';
 
-export type KeyIndexPorts = Pick<Platform, 'files' | 'crc32c' | 'compression' | 'workerPool' | 'logger' | 'metrics'>;
+export type KeyIndexPorts = Pick<
+  Platform,
+  'clock' | 'timers' | 'files' | 'crc32c' | 'compression' | 'workerPool' | 'logger' | 'metrics'
+>;
 
 /**
  * `outdated`: the log was truncated or closed meanwhile. `damaged`: a file of the index is, and will be built again. `unreadable`: the

@@ -1,5 +1,5 @@
 /** Appends batches of a log to its archive. The segments there have their own bounds, so it does not matter where a replica has rolled. */
-import { type Budget, type BufferRef, type Offset, type Platform, releaseAll } from '@ottla/base';
+import { type Budget, type BufferRef, backgroundStep, type Offset, type Platform, releaseAll } from '@ottla/base';
 import {
   type AbortedTransaction,
   findInBatch,
@@ -16,7 +16,7 @@ import { type ChunkEntry, producersRangeOf, type SegmentEntry } from './manifest
 /** The part of the upload memory that a full segment takes. */
 export const segmentShares = 1024;
 
-export interface Upload extends Pick<Platform, 'clock' | 'crc32c' | 'compression' | 'workerPool'> {
+export interface Upload extends Pick<Platform, 'clock' | 'timers' | 'crc32c' | 'compression' | 'workerPool'> {
   readonly log: PartitionLog;
   /** At most the high watermark. */
   readonly endOffset: number;
@@ -178,6 +178,7 @@ class SegmentReader {
       if (startOffset < log.describe().recordTimesFrom)
         chunk.maxTimestampMs = Math.max(chunk.maxTimestampMs, await largestRecordTime(this.#upload, read.chunks));
       for (const bytes of read.chunks) {
+        await backgroundStep(this.#upload);
         forEachBatch(bytes, (at) => {
           const [baseOffset, batchEnd] = [batchBaseOffset(bytes, at), batchEndOffset(bytes, at)];
           this.hasGaps ||= batchRecordCount(bytes, at) < batchEnd - Math.min(baseOffset, this.nextOffset);
@@ -206,6 +207,7 @@ async function largestRecordTime(upload: Upload, chunks: readonly Uint8Array[]):
     });
   let largest = -1;
   for (const batch of batches) {
+    await backgroundStep(upload);
     const found = await findInBatch(upload, batch, { startOffset: 0, endOffset: Number.MAX_SAFE_INTEGER });
     largest = Math.max(largest, found?.timestampMs ?? -1);
   }

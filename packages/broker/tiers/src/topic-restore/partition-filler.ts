@@ -11,8 +11,8 @@ import {
   validateBatch,
 } from '@ottla/record-batch';
 import type { StorageContext } from '../context.ts';
-import { markerAt, restoredBatches, retiredId } from '../core/restored-batches.ts';
-import { filledChunksMax, fillPollMs, fillWaitMsMax, segmentsPerCommitMax } from '../limits.ts';
+import { markerAt, piecesOf, restoredBatches, retiredId } from '../core/restored-batches.ts';
+import { filledChunksMax, fillPollMs, fillWaitMsMax, segmentsPerCommitMax, stepBytes } from '../limits.ts';
 import type { Part } from '../restore/open-point.ts';
 import type { PointReader } from './point-reader.ts';
 
@@ -41,8 +41,10 @@ export class PartitionFiller {
     const uncommitted: number[] = [];
     for await (const batches of reader.batches(part, this.#endOffset)) {
       await this.#waitFor('the uploads of the new topic', () => !this.#isAheadOfUploads);
-      await backgroundStep(this.#context);
-      this.#append(await this.#withoutDeleted(batches, startOffset));
+      for (const piece of piecesOf(await this.#withoutDeleted(batches, startOffset), stepBytes)) {
+        await backgroundStep(this.#context);
+        this.#append(piece);
+      }
       progressed(this.#endOffset - startOffset);
       if (uncommitted.push(this.#endOffset) === filledChunksMax) await this.#committed(uncommitted.shift() ?? 0);
     }
