@@ -10,10 +10,13 @@ import { type Candidate, makeTopic } from '../versus/candidate.ts';
 import { findJavaClient, type JavaClient, withJavaClient } from '../versus/java-client.ts';
 import { ottlaCluster, whileRunning } from '../versus/three-nodes.ts';
 import { produceWithJava } from '../versus/usual-loads.ts';
-import { measured, ratioOf, recordBytes, runsTable, secondsOf, type WriteRun } from './write-runs.ts';
+import { measured, ratioOf, recordBytes, runsTable, type WriteRun } from './write-runs.ts';
 
 const topic = 'steady';
 const partitions = 12;
+/** Cold nodes use all the time of two cores at this rate, whatever their code. */
+const warmUpRuns = 2;
+const secondsMin = 10;
 const recordsPerSecond = Math.round(20e6 / recordBytes);
 
 export const steadyWritesScenario = (revision: string): Scenario => ({
@@ -39,7 +42,7 @@ async function compare(java: JavaClient, program: string, options: BenchOptions)
   const folder = makeFolder('steady');
   const other = await ottlaCluster(join(folder, 'other'), { nodes: 3, program });
   const ours = await ottlaCluster(join(folder, 'ours'), { nodes: 3 });
-  const records = Math.ceil(secondsOf(options) * recordsPerSecond);
+  const records = Math.ceil(Math.max(options.seconds, options.quick ? 0 : secondsMin) * recordsPerSecond);
   const run = (to: Candidate): Promise<WriteRun> =>
     measured(to, async () => {
       const seconds = await produceWithJava({ java, to, input: { records, recordBytes } }, topic, recordsPerSecond);
@@ -48,7 +51,7 @@ async function compare(java: JavaClient, program: string, options: BenchOptions)
   return whileRunning([other, ours], async () => {
     for (const to of [other, ours]) {
       await makeTopic(to, topic, {}, partitions);
-      await run(to);
+      for (let round = 0; round < (options.quick ? 1 : warmUpRuns); round += 1) await run(to);
     }
     return inTurn(
       options.pairs,

@@ -11,6 +11,7 @@ import { loginSettingDeclarations } from '@ottla/login';
 import { sessionTimeoutMsMax, sessionTimeoutMsMin } from '@ottla/metadata-core';
 import { heartbeatsPerTimeoutMin } from '@ottla/partitions';
 import { groupSettingDeclarations, transactionSettingDeclarations } from '@ottla/services';
+import { gatherMs, journalBytes, journalDirectory } from './commit-settings.ts';
 import { hostIdOf, hostIdSetting } from './host-setting.ts';
 import { queuedBytesMin } from './limits.ts';
 import { type MemoryShares, memoryShares } from './memory-shares.ts';
@@ -69,25 +70,6 @@ const minFreeBytes: NumberSetting = {
     'Free space on the volume of the logs below which the node stores no more records of clients. Replicas with space take over. Reading and deleting still work. 0: a twentieth of the volume, at most 1 GiB.',
   default: 0,
   min: 0,
-  applies: 'restart',
-};
-const journalBytes: NumberSetting = {
-  kind: 'size',
-  name: 'log.journal.bytes',
-  documentation:
-    'The size to which the journal may grow. Small appends of all partitions share one sync there, and are then written twice. They wait while it is full. Below 1 MiB it hardly helps. 0: each partition syncs its own appends.',
-  default: 67_108_864,
-  min: 0,
-  max: 268_435_456,
-  boundReason: 'a start after a crash reads half of it into memory',
-  applies: 'restart',
-};
-const journalDirectory: StringSetting = {
-  kind: 'string',
-  name: 'log.journal.dir',
-  documentation:
-    'A directory for the journal of this node alone, best on another durable volume. After a crash, the node does not start without the files there. Empty: the journal is in the data directory.',
-  default: '',
   applies: 'restart',
 };
 const readTrustMs: NumberSetting = {
@@ -285,6 +267,7 @@ export const brokerSettingDeclarations: readonly SettingDeclaration[] = Object.f
   memoryBytesMax,
   minFreeBytes,
   journalBytes,
+  gatherMs,
   journalDirectory,
   readTrustMs,
   ...scrubSettingDeclarations,
@@ -323,6 +306,7 @@ export interface BrokerSettings {
   readonly requestBytesMax: number;
   readonly minFreeBytes: number;
   readonly journalBytes: number;
+  readonly gatherMs: number;
   /** Empty if the journal is beside the logs. */
   readonly journalDirectory: string;
   readonly readTrustMs: number;
@@ -362,6 +346,7 @@ export function brokerSettings(resolved: ResolvedSettings): BrokerSettings {
     requestBytesMax: settingValue(resolved, requestBytesMax),
     minFreeBytes: settingValue(resolved, minFreeBytes),
     journalBytes: settingValue(resolved, journalBytes),
+    gatherMs: settingValue(resolved, gatherMs),
     journalDirectory: settingValue(resolved, journalDirectory),
     readTrustMs: settingValue(resolved, readTrustMs),
     memory: queued > 0 ? { ...shares, requestBytes: Math.max(queued, queuedBytesMin) } : shares,

@@ -23,6 +23,7 @@ import { TailBudget } from './caches/tail-cache.ts';
 import { TrustedBytes } from './caches/trusted-bytes.ts';
 import { BorrowedBuffers } from './commit/borrowed-buffers.ts';
 import { CommitLoop } from './commit/commit-loop.ts';
+import { Gatherer } from './commit/gatherer.ts';
 import { lastReadableBatch } from './damage/last-committed.ts';
 import { Scrubber } from './damage/scrubber.ts';
 import { decideStarts } from './deletion/decide-starts.ts';
@@ -107,11 +108,13 @@ class DiskLogManager implements LogManager {
     this.#options = { ...options, ports };
     this.#directories = new LogDirectories(files, directory, (work) => this.#waitingForFiles(work));
     const tailBytesMax = options.tailCacheBytesMax ?? TAIL_CACHE_BYTES_MAX;
+    const commitLoop = new CommitLoop(ports, this.#journal);
     this.#shared = {
       ports,
       writeFiles: new WriteFiles(ports, options.writeFilesMax ?? shareOf(files, WRITE_FILES_SHARE, WRITE_FILES_MAX)),
       borrowed: new BorrowedBuffers((journal?.heldBytesMax ?? 0) + tailBytesMax),
-      commitLoop: new CommitLoop(ports, this.#journal),
+      commitLoop,
+      gatherer: new Gatherer(ports, commitLoop, options.gatherMs ?? 0),
       filePool: new FilePool(files, options.openFilesMax ?? shareOf(files, OPEN_FILES_SHARE, OPEN_FILES_MAX)),
       indexCache: new IndexCache(options.indexCacheBytesMax ?? INDEX_CACHE_BYTES_MAX),
       tailBudget: new TailBudget(tailBytesMax),

@@ -24,6 +24,23 @@ export const TURN_BYTES_MAX: number = 1024 * 1024;
 /** The same for each log that has appends in this turn. The lower limit applies. */
 export const TURN_LOG_BYTES_MAX: number = 192 * 1024;
 
+/** Smaller requests never wait for others. The batches of Kafka's Java producer have 16 KiB. */
+export const GATHER_REQUEST_BYTES_MIN: number = 8 * 1024;
+/** Appends wait no longer when they have this many bytes together, because the bytes then cost more than the pass. */
+export const GATHER_BYTES_MAX: number = 128 * 1024;
+/** The time over which the rate of appends is measured. */
+export const GATHER_WINDOW_MS = 500;
+/** Appends wait only if that many milliseconds of a window had one. With fewer, most would wait alone. */
+export const GATHER_WINDOW_BUSY_MS_MIN = 50;
+/** Windows after which the rate without a wait is measured again, because the writers may want more by now. */
+export const GATHER_WINDOWS = 32;
+/** Appends stop waiting if their rate falls below this share of that without a wait. A steady load varies by a fifth. */
+export const GATHER_RATE_SHARE_MIN = 0.75;
+/** They also stop after that many waits in a row during which no other request came. */
+export const GATHER_LONELY_WAITS_MAX = 12;
+/** The longest pause between two trials. Writers who await their answers are slower for one window in that many. */
+export const GATHER_REST_WINDOWS_MAX = 128;
+
 /**
  * Writes to segments in flight from which a pass of the commit loop begins no more. They would only wait for a thread. In their logs
  * the groups grow meanwhile, so fewer writes are needed.
@@ -328,9 +345,9 @@ export const KEY_BLOCKS_CACHED_MAX = 4096;
 /** Blocks of the filter of a new file that are in memory. Then they are written. */
 export const KEY_FILTER_BLOCKS_PER_STEP = 8;
 /** Blocks that a merge reads or writes before other work gets its turn. */
-export const KEY_BLOCKS_PER_STEP = 32;
+export const KEY_BLOCKS_PER_STEP = 16;
 /** Rows of a table that are sorted at a time, on average. They fill about that many blocks. */
-export const KEY_ROWS_SORTED_PER_STEP = 8192;
+export const KEY_ROWS_SORTED_PER_STEP = 4096;
 /** Open files of the indexes of a node. The least recently used one is closed. */
 export const KEY_FILES_OPEN_MAX = 128;
 /** Bytes of batches that an index reads in one step. */

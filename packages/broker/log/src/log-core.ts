@@ -11,6 +11,7 @@ import { TailCache } from './caches/tail-cache.ts';
 import type { TrustedBytes } from './caches/trusted-bytes.ts';
 import type { BorrowedBuffers } from './commit/borrowed-buffers.ts';
 import type { CommitLoop } from './commit/commit-loop.ts';
+import type { Gatherer } from './commit/gatherer.ts';
 import type { DeletionRule } from './deletion/decide-starts.ts';
 import type { LogOwner } from './deletion/facts.ts';
 import type { FilePool } from './files/file-pool.ts';
@@ -38,6 +39,7 @@ export interface LogShared {
   readonly writeFiles: WriteFiles;
   readonly borrowed: BorrowedBuffers;
   readonly commitLoop: CommitLoop;
+  readonly gatherer: Gatherer;
   readonly indexCache: IndexCache;
   readonly tailBudget: TailBudget;
   readonly readAheadBudget: ReadAheadBudget;

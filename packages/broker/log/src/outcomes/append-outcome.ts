@@ -23,6 +23,8 @@ export interface AppendOptions {
   readonly recordTimes?: RecordTimes | undefined;
   /** The producer keeps its epoch and its sequence numbers from one transaction to the next (before KIP-890). */
   readonly keepsSequence?: boolean | undefined;
+  /** A client writes to a log with followers, so a busy broker may let the write wait for others. */
+  readonly mayGather?: boolean;
 }
 
 /** The result of an append. The batches are queued, not durable; `LogListener.onDurable` reports when they are. */

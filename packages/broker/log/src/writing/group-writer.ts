@@ -22,16 +22,7 @@ import type { LogCore } from '../log-core.ts';
 import type { Segment } from '../segments/segment.ts';
 import { openForWriting, readyFile } from './open-segment.ts';
 import { type Group, type PendingBytes, WriteQueue } from './write-queue.ts';
-
-/** What the log does after events of the writer. */
-export interface WriterHooks {
-  /** A write failed. All queued bytes were dropped. */
-  writeFailed(error: unknown): void;
-  /** A sync failed, so it is unknown what is on the disk. */
-  syncFailed(error: unknown): void;
-  /** Enough was written for a checkpoint, or a segment was closed. */
-  wantCheckpoint(): void;
-}
+import type { WriterHooks } from './writer-hooks.ts';
 
 /** Shared by all logs without written segments. This set always stays empty. */
 const noSegments = new Set<Segment>();
@@ -64,13 +55,19 @@ export class GroupWriter implements Committer, FileUser {
     this.#hooks = hooks;
   }
 
-  /** Queues bytes for the next pass of the commit loop. */
-  enqueue(segment: Segment, pending: PendingBytes, requestBytes: number): void {
+  /** Queues bytes for the commit loop. `mayGather` is that of `AppendOptions`. */
+  enqueue(segment: Segment, pending: PendingBytes, requestBytes: number, mayGather: boolean): void {
+    const { commitLoop, gatherer } = this.#core.shared;
     this.#requestBytes = requestBytes;
     this.#queue.push(segment, pending);
     this.#core.commit.addPendingBytes(pending.bytes.length);
-    this.#list();
-    if (this.#phase === 'listed') this.#core.shared.commitLoop.noteBytes(pending.bytes.length);
+    if (mayGather && gatherer.admits(pending.bytes.length, requestBytes)) {
+      this.#list(gatherer);
+      return;
+    }
+    gatherer.release(this);
+    this.#list(commitLoop);
+    if (this.#phase === 'listed') commitLoop.noteBytes(pending.bytes.length);
   }
 
   beginGroup({ journal, nowMs, mayWrite }: Pass): Admission {
@@ -166,6 +163,7 @@ export class GroupWriter implements Committer, FileUser {
    */
   async #afterStep(): Promise<void> {
     if (!this.#isBusy()) return;
+    this.#core.shared.gatherer.release(this);
     if (this.#phase === 'listed') this.#core.shared.commitLoop.hurry();
     await new Promise<void>((resolve) => {
       this.#waiting ??= [];
@@ -225,10 +223,10 @@ export class GroupWriter implements Committer, FileUser {
     return this.#core.shared.ports.clock.monotonicMs();
   }
 
-  #list(): void {
+  #list(where: { add(log: Committer): void }): void {
     if (this.#phase !== 'idle' || this.#nextGroup() === undefined) return;
     this.#phase = 'listed';
-    this.#core.shared.commitLoop.add(this);
+    where.add(this);
   }
 
   /** The first queued group, unless it must wait for the end of the current sync. */
@@ -249,7 +247,7 @@ export class GroupWriter implements Committer, FileUser {
   /** A group that has collected during a write or sync does not also wait for the end of the turn. */
   #continue(): void {
     const { commitLoop, writeFiles } = this.#core.shared;
-    this.#list();
+    this.#list(commitLoop);
     this.#stepped();
     if (this.#phase === 'listed') commitLoop.hurry();
     else if (!this.#isBusy()) writeFiles.idle(this);

@@ -273,9 +273,11 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
       return refusal;
     }
     const bytes = batches.length;
-    const { leaderEpoch } = this.#state;
+    const { leaderEpoch, replicas } = this.#state;
     const { origin } = writerRules[writer];
-    const outcome = this.log.append(batches, { leaderEpoch, origin, nowMs, bufferRef, recordTimes, keepsSequence });
+    const mayGather = writer === 'client' && replicas.length > 1;
+    const options = { leaderEpoch, origin, nowMs, bufferRef, recordTimes, keepsSequence, mayGather };
+    const outcome = this.log.append(batches, options);
     // That origin makes the log forget that it leads.
     if (origin === 'replica') this.log.startEpoch(leaderEpoch);
     if (outcome.kind === 'refused') return outcome;

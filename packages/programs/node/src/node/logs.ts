@@ -31,7 +31,7 @@ export function openLogs(
   platform: Platform,
   { directory, metadata, resolved, nodeId, rangeBytesMin, usesSendfile, deletionRule, volume }: LogsOptions,
 ): Promise<LogManager> {
-  const { memory: shares, journalBytes, journalDirectory, readTrustMs } = brokerSettings(resolved);
+  const { memory: shares, journalBytes, journalDirectory, readTrustMs, gatherMs } = brokerSettings(resolved);
   const mayUseDirectory = (): boolean => hasCapability(metadata.image(), 'journalDirectory');
   const journal = {
     bytes: journalBytes,
@@ -65,6 +65,7 @@ export function openLogs(
       randomness: platform.randomness.stream('scrub'),
       isAllowed: () => hasCapability(metadata.image(), 'replicaRepairs'),
     },
+    gatherMs,
     journal: journalBytes === 0 || platform.files.isVolatile === true ? undefined : journal,
   }).catch((error: unknown) => {
     throw error instanceof JournalError ? new NodeError('dataDirectory', error.message, { cause: error }) : error;

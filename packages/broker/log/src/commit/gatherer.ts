@@ -1,0 +1,65 @@
+/**
+ * Keeps the logs of a busy leader out of the commit loop for a few milliseconds, so that several requests share one pass. With replicas,
+ * each pass costs a flush on every node and a message to and from every follower, whatever its size.
+ *
+ * INV-GATHER-1: a timer is pending while a log waits here.
+ */
+import type { Clock, Timer, Timers } from '@ottla/base';
+import { GATHER_BYTES_MAX, GATHER_REQUEST_BYTES_MIN } from '../limits.ts';
+import type { CommitLoop, Committer } from './commit-loop.ts';
+import { GatherTrial } from './gather-trial.ts';
+
+interface GathererPorts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+}
+
+export class Gatherer {
+  readonly #ports: GathererPorts;
+  readonly #loop: CommitLoop;
+  readonly #waitMs: number;
+  readonly #trial = new GatherTrial();
+  readonly #logs = new Set<Committer>();
+  #bytes = 0;
+  #timer: Timer | undefined;
+
+  constructor(ports: GathererPorts, loop: CommitLoop, waitMs: number) {
+    this.#ports = ports;
+    this.#loop = loop;
+    this.#waitMs = waitMs;
+  }
+
+  /** Counts a client's append to a replicated log, and returns whether it may wait. Somebody usually awaits a small request. */
+  admits(bytes: number, requestBytes: number): boolean {
+    if (this.#waitMs === 0 || requestBytes < GATHER_REQUEST_BYTES_MIN) return false;
+    if (!this.#trial.admits(bytes, this.#ports.clock.monotonicMs())) return false;
+    this.#bytes += bytes;
+    if (Math.max(this.#bytes, requestBytes) < GATHER_BYTES_MAX) return true;
+    this.#releaseAll();
+    return false;
+  }
+
+  add(log: Committer): void {
+    this.#logs.add(log);
+    if (this.#timer !== undefined) return;
+    const { clock, timers } = this.#ports;
+    const startMs = clock.monotonicMs();
+    this.#timer = timers.after(this.#waitMs, () => {
+      this.#trial.noteWait(startMs, clock.monotonicMs());
+      this.#releaseAll();
+    });
+  }
+
+  /** This log must not wait. The others share its pass. */
+  release(log: Committer): void {
+    if (this.#logs.has(log)) this.#releaseAll();
+  }
+
+  #releaseAll(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#bytes = 0;
+    for (const log of this.#logs) this.#loop.add(log);
+    this.#logs.clear();
+  }
+}
