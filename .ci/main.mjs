@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root } from '../scripts/run.mjs';
 import { endEngine, provide, systemInstallation } from './needs.mjs';
-import { capacityOf, fullParts, shortParts } from './parts.mjs';
-import { shell, stopAll } from './shell.mjs';
+import { capacityOf, fullParts, shortParts, usesOf } from './parts.mjs';
+import { inBackground, shell, stopAll } from './shell.mjs';
 
 const usage = `Usage: .ci/run [--full] [--only PART…] [--resume] [--no-install] [--list]
 
@@ -37,6 +37,8 @@ let isInterrupted = false;
 
 mkdirSync(folder, { recursive: true });
 process.env.OTTLA_E2E_STRICT = '1';
+// Suites start thousands of nodes and commands.
+if (options.full) process.env.NODE_COMPILE_CACHE ??= join(root, '.cache', 'compile-cache');
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
   process.on(signal, () => {
     isInterrupted = true;
@@ -84,7 +86,7 @@ function sourceId() {
 
 /**
  * A part starts when all that it uses is free, and not before an earlier part that waits for the same. A part that waits for the Docker
- * engine lets others pass, because it would keep a place for suites empty until the engine is free.
+ * engine or for its turn to compute lets others pass, because it would keep a place for suites empty until then.
  */
 async function runSideBySide(parts) {
   const capacity = capacityOf(options.full);
@@ -93,8 +95,12 @@ async function runSideBySide(parts) {
   while (running.size > 0 || (waiting.size > 0 && !isInterrupted)) {
     const free = { ...capacity };
     for (const part of [...running.keys(), ...waiting]) {
-      if (waiting.has(part) && part.uses.engine > free.engine) continue;
-      const uses = Object.entries(part.uses).map(([name, count]) => [name, Math.min(count, capacity[name])]);
+      const isBehindItsKind = part.uses.engine > free.engine || part.uses.computing > free.computing;
+      if (waiting.has(part) && isBehindItsKind && part.uses.suites !== Infinity) continue;
+      const uses = Object.entries(usesOf(part, options.full)).map(([name, count]) => [
+        name,
+        Math.min(count, capacity[name]),
+      ]);
       const fits = uses.every(([name, count]) => free[name] >= count);
       for (const [name, count] of uses) free[name] -= count;
       if (!fits || isInterrupted || !waiting.delete(part)) continue;
@@ -105,13 +111,14 @@ async function runSideBySide(parts) {
   }
 }
 
-async function runPart({ name, command, needs }) {
+async function runPart({ name, command, needs, uses }) {
+  const line = uses?.background ? inBackground(command) : command;
   const [log, partStartedMs] = [logOf(name), performance.now()];
   console.log(`[${clock()}] ${name} starts`);
   rmSync(markOf(name), { force: true });
   writeFileSync(log, '');
   const ran = await provide(needs, log)
-    .then((env) => (isInterrupted ? { passed: false } : shell(command, log, env)))
+    .then((env) => (isInterrupted ? { passed: false } : shell(line, log, env)))
     .catch((error) => {
       appendFileSync(log, `FAIL ${error.message}\n`);
       return { passed: false };

@@ -3,12 +3,17 @@
  * mostly wait, run beside each other and beside a part that computes.
  */
 
-/** How much can be in use at a time. Suites of full size spend more of their time waiting, so the full tier runs a third one. */
-export const capacityOf = (isFull) => ({ computing: 1, suites: isFull ? 3 : 2, engine: 1 });
+/**
+ * How much can be in use at a time. In the full tier, a part that computes takes one of the three places for suites. With more at once,
+ * the steady loads of the suites overload two cores, and each suite costs more. A part in the `background` gets the time that they leave.
+ */
+export const capacityOf = (isFull) => ({ computing: 1, suites: isFull ? 3 : 2, engine: 1, background: 1 });
 
 const onlySuite = { suites: Infinity };
-const alone = { computing: 1, ...onlySuite };
+const alone = { computing: 1, background: 1, ...onlySuite };
 const computing = { computing: 1 };
+/** Only for work on virtual time, which has no timeouts. */
+const background = { background: 1 };
 
 /** What the tests of the packages need. */
 const testNeeds = 'kubectl';
@@ -41,7 +46,7 @@ const excerpt = (short) => ({ ...short, isExcerpt: true });
 
 const small = (name, names, options) => excerpt(sample(name, names, { ...options, size: 'small' }));
 
-/** The line of the image, and the newest one. All other parts use the Node of the machine. */
+/** The line of the image, and the newest one. */
 const nodeLines = [24, 26];
 
 /** The tests that depend most on Node: files, codecs, threads, HTTP/2, TLS, and a cluster with its clients. */
@@ -65,8 +70,8 @@ function wholeOnNode(major) {
 }
 
 function simulation(scenario, seeds) {
-  const simulate = `nice npm run -s simulate -- --scenario ${scenario}`;
-  return part(`simulate-${scenario}`, `${simulate} --seeds ${seeds}; ${simulate} --plant all`, { uses: computing });
+  const simulate = `npm run -s simulate -- --scenario ${scenario}`;
+  return part(`simulate-${scenario}`, `${simulate} --seeds ${seeds}; ${simulate} --plant all`, { uses: background });
 }
 
 function underWindowsRules() {
@@ -128,7 +133,7 @@ const furtherParts = [
   simulation('transactions', '1-4'),
   simulation('schemas', '1-4'),
   simulation('queues', '1-16'),
-  part('simulate-voters', 'nice npm run -s simulate -- --scenario voters --seeds 1-30', { uses: computing }),
+  part('simulate-voters', 'npm run -s simulate -- --scenario voters --seeds 1-30', { uses: background }),
   simulation('metadata-restores', '1-40'),
   simulation('balancer', '1-16'),
   simulation('keys', '1-30'),
@@ -136,7 +141,7 @@ const furtherParts = [
   simulation('deletion', '1-16'),
   simulation('tiers', '1-16'),
   simulation('mirror', '1-40'),
-  part('model', 'nice npm run -s model', { uses: computing }),
+  part('model', 'npm run -s model', { uses: background }),
   ...nodeLines.map(wholeOnNode),
   // Shows that the scenarios of the bench run and count right. No figure fails them.
   part('bench', 'npm run -s bench -- --quick', {
@@ -221,13 +226,31 @@ const longParts = words(
 
 /**
  * A part that needs all places for suites lets the running ones end first, which idles the machine. So these parts come at the start.
- * Those with the Docker engine follow, because they run one after another.
+ * Those with the Docker engine and those that compute follow, because they run one after another.
  */
 function startRank({ name, uses }) {
-  const rules = [uses === alone, uses === onlySuite, 'engine' in uses, longParts.includes(name), true];
+  const rules = [
+    uses === alone,
+    uses === onlySuite,
+    'engine' in uses,
+    uses === computing,
+    longParts.includes(name),
+    true,
+  ];
   return rules.indexOf(true);
 }
 
-export const fullParts = [...shortParts.filter(({ isExcerpt }) => !isExcerpt), ...furtherParts].sort(
+/** These stay on the Node of the machine. The bench compiles an addon for it, and the package must install on the oldest line. */
+const onOwnNode = ['bench', 'install', ...nodeLines.map((major) => `node-${major}`)];
+
+/** The short tier covers the oldest Node. The line of the image needs a third less processor time, and can keep compiled code. */
+function onImageNode(further) {
+  return onOwnNode.includes(further.name) ? further : { ...further, needs: [...further.needs, `node-${nodeLines[0]}`] };
+}
+
+/** What a part takes in a tier. */
+export const usesOf = ({ uses }, isFull) => (isFull && uses === computing ? { ...uses, suites: 1 } : uses);
+
+export const fullParts = [...shortParts.filter(({ isExcerpt }) => !isExcerpt), ...furtherParts.map(onImageNode)].sort(
   (one, other) => startRank(one) - startRank(other),
 );

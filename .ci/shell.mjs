@@ -34,6 +34,11 @@ export async function shell(line, log, env = {}) {
   return { passed: code === 0, processorSeconds: spent.reduce((sum, seconds) => sum + seconds, 0) };
 }
 
+/** The same line with a low priority. Linux shares the processors between sessions first, so `nice` alone may have no effect. */
+export function inBackground(line) {
+  return `{ echo 10 >/proc/self/autogroup; } 2>/dev/null || true; renice -n 10 -p $BASHPID >/dev/null; ${line}`;
+}
+
 export function stopAll() {
   return Promise.all([...running].map(stop));
 }
