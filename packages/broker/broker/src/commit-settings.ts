@@ -24,7 +24,7 @@ export const gatherMs: NumberSetting = {
   kind: 'duration',
   name: 'log.gather.ms',
   documentation:
-    'Under a steady load, requests of 8 to 128 KiB to replicated partitions wait up to this time for others, which saves syncs and CPU on all replicas. They do not wait if that lowers their rate. 0: no request waits.',
+    'Under a steady load, requests of 8 to 128 KiB to replicated partitions wait up to this time for others, which saves syncs and CPU on all replicas. They do not wait if that lowers their total rate on the broker by a quarter. 0: no request waits.',
   default: 5,
   min: 0,
   max: 100,

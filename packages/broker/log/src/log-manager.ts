@@ -33,7 +33,7 @@ export interface LogManagerOptions {
   readonly cleanStopLineBytesMax?: number;
   /** From this many bytes on, a group is written while the previous one is being synced. */
   readonly writeAheadBytes?: number;
-  /** How long an append with `mayGather` may wait for others. Default: 0. */
+  /** How long an append with `gatherBytes` may wait for others. Default: 0. */
   readonly gatherMs?: number;
   /** The maximum number of files that stay open for writing. */
   readonly writeFilesMax?: number;

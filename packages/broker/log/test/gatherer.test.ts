@@ -10,7 +10,9 @@ const gatherMs = 5;
 /** Returns whether the append is durable before any time has passed. */
 async function send(story: Story, partition: number, bytes: number, mayGather = true): Promise<boolean> {
   const log = story.log(partition);
-  story.rig.append(log, batch({ values: ['x'.repeat(bytes)], timestampMs: story.rig.nowMs }), { mayGather });
+  story.rig.append(log, batch({ values: ['x'.repeat(bytes)], timestampMs: story.rig.nowMs }), {
+    gatherBytes: mayGather ? bytes : 0,
+  });
   await story.rig.time.advance(0);
   return log.durableEndOffset === log.endOffset;
 }
@@ -42,18 +44,23 @@ test('the requests of a busy leader become durable together, when the first has 
 test.each([
   ['a small request', 200, true],
   ['a large request', GATHER_BYTES_MAX, true],
-  ['the append of a coordinator', GATHER_REQUEST_BYTES_MIN, false],
+  ['an append that may not wait', GATHER_REQUEST_BYTES_MIN, false],
 ])('%s does not wait, even behind one that does', async (_, bytes, mayGather) => {
   const story = await busy();
   expect(await send(story, 0, GATHER_REQUEST_BYTES_MIN)).toBe(false);
   expect(await send(story, 0, bytes, mayGather)).toBe(true);
 });
 
-test('a sync of the log ends the wait', async () => {
+test.each<[string, (story: Story) => Promise<unknown>]>([
+  ['a sync', (story) => story.log().sync()],
+  ['a truncation', (story) => story.truncate(0, 1)],
+  ['a deletion', (story) => story.delete(0)],
+  ['a stop', (story) => story.manager.close()],
+])('%s does not wait for the timer', async (_, operation) => {
   const story = await busy();
   expect(await send(story, 0, GATHER_REQUEST_BYTES_MIN)).toBe(false);
   const startMs = story.rig.nowMs;
-  await story.rig.run(story.log().sync());
+  await story.rig.run(operation(story));
   expect(story.rig.nowMs).toBe(startMs);
 });
 

@@ -42,6 +42,9 @@ export const chunkBytesMax: number = 2 * mebibyte;
 /** Bytes that an upload or a restore copies and checks at a time. A whole chunk would delay small writes by milliseconds. */
 export const stepBytes: number = 256 * 1024;
 
+/** The same where an upload must decode each record to find its time. */
+export const decodedStepBytes: number = 32 * 1024;
+
 /** The chunks that are downloaded ahead of one reader. The number begins at 1, and doubles with each chunk that it reads. */
 export const chunksAheadMax = 16;
 

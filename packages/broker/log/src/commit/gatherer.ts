@@ -29,7 +29,7 @@ export class Gatherer {
     this.#waitMs = waitMs;
   }
 
-  /** Counts a client's append to a replicated log, and returns whether it may wait. Somebody usually awaits a small request. */
+  /** Counts an append, and returns whether it may wait. Somebody usually awaits a small request. */
   admits(bytes: number, requestBytes: number): boolean {
     if (this.#waitMs === 0 || requestBytes < GATHER_REQUEST_BYTES_MIN) return false;
     if (!this.#trial.admits(bytes, this.#ports.clock.monotonicMs())) return false;

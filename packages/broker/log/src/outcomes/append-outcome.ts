@@ -23,8 +23,8 @@ export interface AppendOptions {
   readonly recordTimes?: RecordTimes | undefined;
   /** The producer keeps its epoch and its sequence numbers from one transaction to the next (before KIP-890). */
   readonly keepsSequence?: boolean | undefined;
-  /** A client writes to a log with followers, so a busy broker may let the write wait for others. */
-  readonly mayGather?: boolean;
+  /** The size of the client's request, if the log has followers and the write may wait for others. Otherwise 0. */
+  readonly gatherBytes?: number | undefined;
 }
 
 /** The result of an append. The batches are queued, not durable; `LogListener.onDurable` reports when they are. */

@@ -270,7 +270,7 @@ function take(core: LogCore, writer: GroupWriter, kept: NewBytes, options: Appen
   if (isReplica) core.marks.noteReplicated(endOffset);
   const appended = { bytes, bufferRef, startOffset, endOffset };
   core.tail.add(appended, core.offsets.highWatermark);
-  writer.enqueue(active, appended, options.bufferRef?.memoryBytes ?? bytes.length, options.mayGather === true);
+  writer.enqueue(active, appended, options.bufferRef?.memoryBytes ?? bytes.length, options.gatherBytes ?? 0);
   return {
     kind: 'appended',
     startOffset: startOffset as Offset,

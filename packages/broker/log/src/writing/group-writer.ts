@@ -55,13 +55,13 @@ export class GroupWriter implements Committer, FileUser {
     this.#hooks = hooks;
   }
 
-  /** Queues bytes for the commit loop. `mayGather` is that of `AppendOptions`. */
-  enqueue(segment: Segment, pending: PendingBytes, requestBytes: number, mayGather: boolean): void {
+  /** Queues bytes for the commit loop. `gatherBytes` is that of `AppendOptions`. */
+  enqueue(segment: Segment, pending: PendingBytes, requestBytes: number, gatherBytes: number): void {
     const { commitLoop, gatherer } = this.#core.shared;
     this.#requestBytes = requestBytes;
     this.#queue.push(segment, pending);
     this.#core.commit.addPendingBytes(pending.bytes.length);
-    if (mayGather && gatherer.admits(pending.bytes.length, requestBytes)) {
+    if (gatherer.admits(pending.bytes.length, gatherBytes)) {
       this.#list(gatherer);
       return;
     }

@@ -275,8 +275,8 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
     const bytes = batches.length;
     const { leaderEpoch, replicas } = this.#state;
     const { origin } = writerRules[writer];
-    const mayGather = writer === 'client' && replicas.length > 1;
-    const options = { leaderEpoch, origin, nowMs, bufferRef, recordTimes, keepsSequence, mayGather };
+    const gatherBytes = replicas.length > 1 ? write.gatherBytes : 0;
+    const options = { leaderEpoch, origin, nowMs, bufferRef, recordTimes, keepsSequence, gatherBytes };
     const outcome = this.log.append(batches, options);
     // That origin makes the log forget that it leads.
     if (origin === 'replica') this.log.startEpoch(leaderEpoch);

@@ -114,11 +114,16 @@ export class ProduceService {
     };
   }
 
-  #produceSlots({ caller, request, delayed }: Omit<ProduceCall, 'slot' | 'nowMs'>, from: number, to: number): void {
+  #produceSlots(
+    { caller, request, delayed }: Omit<ProduceCall, 'slot' | 'nowMs' | 'gatherBytes'>,
+    from: number,
+    to: number,
+  ): void {
     const nowMs = this.#context.clock.wallMs();
+    const gatherBytes = to - from === request.partitions.length ? gatherBytesOf(request) : 0;
     for (let slot = from; slot < to; slot += 1) {
       const item = request.partitions[slot];
-      if (item !== undefined) this.#produceOne({ caller, request, delayed, slot, nowMs }, item);
+      if (item !== undefined) this.#produceOne({ caller, request, delayed, slot, nowMs, gatherBytes }, item);
     }
   }
 
@@ -238,7 +243,8 @@ export class ProduceService {
   }
 
   /** The batch is appended even if the client has disconnected or the request has timed out meanwhile. */
-  #store({ request, delayed, slot }: ProduceCall, partition: Partition, batch: ReadyBatch, nowMs: number): void {
+  #store(call: ProduceCall, partition: Partition, batch: ReadyBatch, nowMs: number): void {
+    const { request, delayed, slot, gatherBytes } = call;
     const { batches, checked } = batch;
     // A former leader cannot judge the batch, so the client must get the partition's refusal and try the new leader.
     const fault = partition.isLeader ? faultInTurn(request, partition, batch) : undefined;
@@ -254,6 +260,7 @@ export class ProduceService {
       recordTimes: checked.prepared,
       bufferRef: recompressed === undefined ? request.bufferRef : undefined,
       keepsSequence: request.addsPartitions,
+      gatherBytes,
     });
     if (outcome.kind !== 'refused') return;
     const currentLeader = outcome.reason === 'role' ? partition.currentLeader : undefined;
@@ -322,6 +329,7 @@ interface ProduceCall {
   readonly slot: number;
   /** The wall time of the batches that are appended during the call. */
   readonly nowMs: number;
+  readonly gatherBytes: number;
 }
 
 /**
@@ -363,4 +371,9 @@ function failure(error: ErrorCode, message?: string): ProduceResult {
     logStartOffset: -1,
     currentLeader: undefined,
   };
+}
+
+/** A batch with a guard joins many small appends, each of which is awaited, so it must not wait for other requests. */
+function gatherBytesOf({ guard, partitions }: ProduceRequest): number {
+  return guard === undefined ? partitions.reduce((sum, { batches }) => sum + (batches?.length ?? 0), 0) : 0;
 }

@@ -9,9 +9,10 @@ import {
   type PartitionLog,
 } from '@ottla/log';
 import { batchBaseOffset, batchEndOffset, batchIsControl, batchRecordCount, forEachBatch } from '@ottla/record-batch';
-import { chunkBytesMax, chunkKeyRowsMax, segmentsPerCommitMax } from '../limits.ts';
+import { chunkBytesMax, chunkKeyRowsMax, decodedStepBytes, segmentsPerCommitMax, stepBytes } from '../limits.ts';
 import type { Archive } from './archive.ts';
 import { type ChunkEntry, producersRangeOf, type SegmentEntry } from './manifest.ts';
+import { piecesOf } from './pieces.ts';
 
 /** The part of the upload memory that a full segment takes. */
 export const segmentShares = 1024;
@@ -175,10 +176,18 @@ class SegmentReader {
       if (read.kind === 'damaged') throw new Error(read.message);
       if (read.kind === 'outOfRange' || read.bytes === 0) throw new UploadOutdated(`offset ${startOffset} was removed`);
       const nowMs = clock.wallMs();
-      if (startOffset < log.describe().recordTimesFrom)
-        chunk.maxTimestampMs = Math.max(chunk.maxTimestampMs, await largestRecordTime(this.#upload, read.chunks));
-      for (const bytes of read.chunks) {
-        await backgroundStep(this.#upload);
+      const lacksTimes = startOffset < log.describe().recordTimesFrom;
+      const pieceBytes = lacksTimes ? decodedStepBytes : stepBytes;
+      // The tail cache has a chunk for each append, however small.
+      let sinceStep = Infinity;
+      for (const bytes of read.chunks.flatMap((whole) => piecesOf(whole, pieceBytes))) {
+        if (sinceStep >= pieceBytes) {
+          await backgroundStep(this.#upload);
+          sinceStep = 0;
+        }
+        sinceStep += bytes.length;
+        if (lacksTimes)
+          chunk.maxTimestampMs = Math.max(chunk.maxTimestampMs, await largestRecordTime(this.#upload, bytes));
         forEachBatch(bytes, (at) => {
           const [baseOffset, batchEnd] = [batchBaseOffset(bytes, at), batchEndOffset(bytes, at)];
           this.hasGaps ||= batchRecordCount(bytes, at) < batchEnd - Math.min(baseOffset, this.nextOffset);
@@ -189,8 +198,8 @@ class SegmentReader {
           if (aborted !== undefined) found.aborted.push(aborted);
         });
         chunk.crc = crc32c(bytes, chunk.crc);
-        found.parts.push(bytes);
       }
+      for (const bytes of read.chunks) found.parts.push(bytes);
       chunk.length += read.bytes;
       for (const bufferRef of read.bufferRefs) found.bufferRefs.push(bufferRef);
     }
@@ -199,15 +208,13 @@ class SegmentReader {
 }
 
 /** Retention in the bucket deletes the last copy, so it must not rely on headers that earlier releases may have stored. */
-async function largestRecordTime(upload: Upload, chunks: readonly Uint8Array[]): Promise<number> {
+async function largestRecordTime(upload: Upload, bytes: Uint8Array): Promise<number> {
   const batches: Uint8Array[] = [];
-  for (const bytes of chunks)
-    forEachBatch(bytes, (at, size) => {
-      if (!batchIsControl(bytes, at)) batches.push(bytes.subarray(at, at + size));
-    });
+  forEachBatch(bytes, (at, size) => {
+    if (!batchIsControl(bytes, at)) batches.push(bytes.subarray(at, at + size));
+  });
   let largest = -1;
   for (const batch of batches) {
-    await backgroundStep(upload);
     const found = await findInBatch(upload, batch, { startOffset: 0, endOffset: Number.MAX_SAFE_INTEGER });
     largest = Math.max(largest, found?.timestampMs ?? -1);
   }

@@ -38,18 +38,6 @@ export function batchesWithin(chunk: Uint8Array, startOffset: number, endOffset:
   return chunk.subarray(from, to);
 }
 
-/** The same batches, in pieces that end with the batch that reaches `bytes`. */
-export function piecesOf(batches: Uint8Array, bytes: number): Uint8Array[] {
-  const pieces: Uint8Array[] = [];
-  let from = 0;
-  forEachBatch(batches, (at, size) => {
-    if (at + size - from < bytes && at + size < batches.length) return;
-    pieces.push(batches.subarray(from, at + size));
-    from = at + size;
-  });
-  return pieces;
-}
-
 /**
  * A copy for a leader in this epoch. A producer may have written sequence 0 to the old topic, and now writes sequence 0 to the new one.
  * If the log knew its id, it would drop that batch as a duplicate. So only transactions keep a producer, to find their markers.

@@ -10,8 +10,9 @@ import {
   storedBatchRules,
   validateBatch,
 } from '@ottla/record-batch';
+import { piecesOf } from '../archive/pieces.ts';
 import type { StorageContext } from '../context.ts';
-import { markerAt, piecesOf, restoredBatches, retiredId } from '../core/restored-batches.ts';
+import { markerAt, restoredBatches, retiredId } from '../core/restored-batches.ts';
 import { filledChunksMax, fillPollMs, fillWaitMsMax, segmentsPerCommitMax, stepBytes } from '../limits.ts';
 import type { Part } from '../restore/open-point.ts';
 import type { PointReader } from './point-reader.ts';
