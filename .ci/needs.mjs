@@ -27,7 +27,8 @@ function nodeLine(major) {
   const folder = join(root, '.cache', `node-${major}`);
   const name = `node-linux-${process.arch}`;
   return {
-    install: `npm install --prefix '${folder}' --no-save --no-audit --no-fund ${name}@${major}`,
+    install: `[ -x '${folder}/node_modules/${name}/bin/node' ] ||
+      npm install --prefix '${folder}' --no-save --no-audit --no-fund ${name}@${major}`,
     firstPath: `${folder}/node_modules/${name}/bin`,
   };
 }
