@@ -1,6 +1,6 @@
 /** `cases.js NAME` runs one case of the suite `platforms`. It runs on the tested system, in a project with the installed package. */
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -54,12 +54,14 @@ async function upkeep(): Promise<void> {
     '--set=log.retention.check.interval.ms=100',
     '--set=log.segment.delete.delay.ms=0',
   );
-  const segments = (): number => {
+  const segmentSizes = (): number[] => {
     try {
-      return namesBelow('upkeep/logs').filter((name) => name.includes('.log')).length;
+      return namesBelow('upkeep/logs')
+        .filter((name) => name.includes('.log'))
+        .map((name) => statSync(join('upkeep/logs', name)).size);
     } catch {
-      // A folder was removed during the listing.
-      return Infinity;
+      // A file was removed during the listing.
+      return [Infinity];
     }
   };
   const admin = new Admin({ bootstrapServers: node.address });
@@ -69,11 +71,17 @@ async function upkeep(): Promise<void> {
   };
   for (const [topic, configs] of Object.entries(policies)) {
     await fill(node.address, topic, 150, { configs: { 'segment.bytes': '16384', ...configs } });
-    await waitUntil(`the ten segments of ${topic} become three`, upkeepMsMax, () => segments() <= 3);
+    // The number of files says less: it depends on how many runs of the compaction meet the writes.
+    const bytes = (): number => segmentSizes().reduce((sum, size) => sum + size, 0);
+    await waitUntil(
+      `the ten segments of ${topic} shrink to the size of three`,
+      upkeepMsMax,
+      () => bytes() <= 3 * 16384,
+    );
     const left = await read(node.address, topic);
     assert.ok(left.length < 50 && left.at(-1) === '149', `${topic} has ${left.join()}`);
     await admin.deleteTopics([topic]);
-    await waitUntil(`the files of ${topic} are removed`, upkeepMsMax, () => segments() === 0);
+    await waitUntil(`the files of ${topic} are removed`, upkeepMsMax, () => segmentSizes().length === 0);
   }
   await admin.close();
   await node.stop();

@@ -57,6 +57,19 @@ describe('compaction', () => {
     expect(log.endOffset).toBe(end);
   });
 
+  it('reports the bytes that it has removed', async () => {
+    const rig = new Rig(undefined, compactedSettings);
+    const { manager, log } = await rig.withManager();
+    await storeAll(rig, log, [...['1', '2', '3'].map((value) => keyedBatch({ records: [['a', value]] })), last]);
+    const before = log.describe().sizeBytes;
+
+    await compact(rig, manager, log);
+
+    const removedBytes = before - log.describe().sizeBytes;
+    expect(removedBytes).toBeGreaterThan(0);
+    expect(rig.events.filter(({ event }) => event === 'log.compacted')).toMatchObject([{ fields: { removedBytes } }]);
+  });
+
   it('removes a tombstone after delete.retention.ms, and not before', async () => {
     const rig = new Rig(undefined, compactedSettings);
     const { manager, log } = await rig.withManager();

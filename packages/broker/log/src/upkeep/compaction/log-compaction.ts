@@ -94,7 +94,6 @@ export class LogCompaction {
     const { topicId, partition } = core.place;
     const run = new CompactionRun(core, () => options.isStopped() || !this.#isPossible);
     const startMs = clock.monotonicMs();
-    const { sizeBytes } = core.segments;
     const { compactedOffset } = core.marks;
     try {
       const trim = trimOf(core);
@@ -111,7 +110,7 @@ export class LogCompaction {
       const fields = {
         topicId,
         partition,
-        removedBytes: sizeBytes - core.segments.sizeBytes,
+        removedBytes: run.removedBytes,
         compactedOffset: core.marks.compactedOffset,
       };
       logger.info('log.compacted', { ...fields, ms: clock.monotonicMs() - startMs });
@@ -214,7 +213,10 @@ export class LogCompaction {
     const writer = new SegmentWriter(core, group[0]?.baseOffset ?? 0, this.#generation);
     try {
       const written = await write(writer);
-      return written === undefined || (await replaceSegments(run, group, written));
+      if (written === undefined) return true;
+      if (!(await replaceSegments(run, group, written))) return false;
+      run.removedBytes += group.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) - written.sizeBytes;
+      return true;
     } finally {
       await writer.close();
       if (!core.segments.has(writer.segment)) await this.#remove(writer.segment);
