@@ -48,6 +48,7 @@ import type { AllocateProducerIds, AllocateProducerIdsReply } from './producer-i
 import type { AlterQuotas, AlterQuotasReply } from './quotas/commands.ts';
 import type { ChangeRegistry, ChangeRegistryReply } from './schemas/commands.ts';
 import type { EndSessions, EndSessionsReply, OpenSession, OpenSessionReply } from './sessions/commands.ts';
+import type { ChangeStandby, ChangeStandbyReply } from './standby/commands.ts';
 import type { CreateTopics, CreateTopicsReply, DeleteTopics, DeleteTopicsReply } from './topics/commands.ts';
 
 export type MetadataCommand =
@@ -84,6 +85,7 @@ export type MetadataCommand =
   | BeginTopicRestore
   | AdvanceTopicRestore
   | ChangeMirror
+  | ChangeStandby
   | ChangeRegistry
   | SealTopic
   | ReportSharedEnds
@@ -124,6 +126,7 @@ export interface RepliesByKind {
   readonly beginTopicRestore: ArchiveReply;
   readonly advanceTopicRestore: ArchiveReply;
   readonly changeMirror: ChangeMirrorReply;
+  readonly changeStandby: ChangeStandbyReply;
   readonly changeRegistry: ChangeRegistryReply;
   readonly sealTopic: ArchiveReply;
   readonly reportSharedEnds: BeginGenerationReply;

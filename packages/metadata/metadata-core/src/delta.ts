@@ -64,6 +64,7 @@ export interface MetadataDelta {
   readonly archives: readonly MapChange<string, ArchivePointer>[];
   readonly bucket: BucketState | undefined;
   readonly links: readonly MapChange<string, MirrorLink>[];
+  readonly standby: Readonly<Record<'before' | 'after', MetadataImage['standby']>> | undefined;
 }
 
 export interface BrokerChange {
@@ -128,6 +129,7 @@ export function deltaBetween(
     archives: before.archives.changesTo(after.archives),
     bucket: before.bucket === after.bucket ? undefined : after.bucket,
     links: before.links.changesTo(after.links),
+    standby: before.standby === after.standby ? undefined : { before: before.standby, after: after.standby },
   };
 }
 
@@ -171,6 +173,7 @@ export function applyDelta(image: MetadataImage, delta: MetadataDelta): Metadata
     archives: applied(image.archives, delta.archives, keyOf),
     bucket: delta.bucket ?? image.bucket,
     links: applied(image.links, delta.links, keyOf),
+    standby: delta.standby === undefined ? image.standby : delta.standby.after,
   };
 }
 
@@ -192,7 +195,10 @@ export function isEmptyDelta(delta: MetadataDelta): boolean {
   const { cluster, nextBrokerEpoch, nextProducerId, coordination, requests, generation } = delta;
   const single =
     cluster ?? nextBrokerEpoch ?? nextProducerId ?? coordination ?? requests ?? generation ?? delta.registry;
-  return (single ?? delta.deletedTopics ?? delta.bucket) === undefined && lists.every((list) => list.length === 0);
+  return (
+    (single ?? delta.deletedTopics ?? delta.bucket ?? delta.standby) === undefined &&
+    lists.every((list) => list.length === 0)
+  );
 }
 
 /** The methods of a map that `applyDelta` needs. */

@@ -20,6 +20,7 @@ import type { PartitionState } from './state/partition.ts';
 import type { ClientQuota } from './state/quota-entity.ts';
 import { emptyRegistry, type RegistryState } from './state/registry.ts';
 import { noRequests, type RequestNames } from './state/request-names.ts';
+import type { StandbyState } from './state/standby.ts';
 import type { TopicState } from './state/topic.ts';
 import { weighAcl, weighConfig, weighCredential, weighLink, weighQuota, weighTopic } from './state/weights.ts';
 
@@ -60,6 +61,8 @@ export interface MetadataImage {
   readonly bucket: BucketState;
   /** By name. */
   readonly links: PersistentMap<string, MirrorLink>;
+  /** Undefined unless the cluster is one of two sites. */
+  readonly standby: StandbyState | undefined;
 }
 
 /** The image before the first record. */
@@ -86,6 +89,7 @@ export const emptyImage: MetadataImage = Object.freeze({
   archives: PersistentMap.empty<string, ArchivePointer>(),
   bucket: noBucket,
   links: PersistentMap.empty<string, MirrorLink>(weighLink),
+  standby: undefined,
 });
 
 /** The topic of this name. */

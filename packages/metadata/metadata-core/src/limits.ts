@@ -231,3 +231,10 @@ export const swapGapShareMin = 0.1;
 
 /** The recent lives that a restored topic remembers, besides its source and its origin. Positions of older ones count as stale. */
 export const continuedLivesMax = 16;
+
+/** The parts of a standby's point that are named as incomplete. Further ones are shown as "(more)". */
+export const incompleteNamesMax = 100;
+/** A standby raises its leader epochs by this many when the primary reaches them, so that an election there seldom causes one here. */
+export const leaderEpochsAheadOfPrimary = 1_000;
+/** The numbers that a promotion or a drill leaves out. The other site would have to use this many after the point for one to repeat. */
+export const skippedPerEra = { leaderEpochs: 30_000, revisions: 1e10, producerIds: 1e9, schemaIds: 10_000 } as const;

@@ -29,6 +29,7 @@ import { planAllocateProducerIds } from './producer-ids/plan.ts';
 import { planAlterQuotas } from './quotas/plan.ts';
 import { planChangeRegistry } from './schemas/plan.ts';
 import { planEndSessions, planOpenSession } from './sessions/plan.ts';
+import { planChangeStandby } from './standby/plan.ts';
 import { planCreateTopics } from './topics/plan-create.ts';
 import { planDeleteTopics } from './topics/plan-delete.ts';
 
@@ -88,6 +89,7 @@ const planners: Planners = {
   beginTopicRestore: planBeginTopicRestore,
   advanceTopicRestore: planAdvanceTopicRestore,
   changeMirror: planChangeMirror,
+  changeStandby: planChangeStandby,
   changeRegistry: planChangeRegistry,
   sealTopic: planSealTopic,
   reportSharedEnds: planReportSharedEnds,

@@ -18,6 +18,7 @@ import type { CredentialDeleted, CredentialSet } from './records/credentials.ts'
 import type { ChecksumReached, GenerationBegun, GenerationReached } from './records/generation.ts';
 import type { MirrorRecord } from './records/mirrors.ts';
 import type { RegistryRecord } from './records/schemas.ts';
+import type { StandbyRecord } from './records/standby.ts';
 import type { BrokerRegistration } from './state/broker.ts';
 import type { ConfigResource } from './state/config-resource.ts';
 import type { PartitionState } from './state/partition.ts';
@@ -52,6 +53,7 @@ export type MetadataRecord =
   | TopicRestoreSet
   | TopicRestoreAdvanced
   | MirrorRecord
+  | StandbyRecord
   | RequestDone
   | ChecksumReached
   | GenerationBegun

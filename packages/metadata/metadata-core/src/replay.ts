@@ -23,6 +23,7 @@ import { replayMirror } from './replay/mirrors.ts';
 import { replayPartitionsSet } from './replay/partitions.ts';
 import { replayQuotaSet } from './replay/quotas.ts';
 import { replayRegistry } from './replay/schemas.ts';
+import { replayStandby } from './replay/standby.ts';
 import {
   replayTopicCreated,
   replayTopicDeleted,
@@ -89,6 +90,15 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
     case 'mirrorEndSet':
     case 'mirrorCheckpointSet':
       return replayMirror(image, record);
+    case 'originSet':
+    case 'siteSet':
+    case 'pointRangesSet':
+    case 'pointPageSaved':
+    case 'recordsSetAside':
+    case 'leaderEpochsRaised':
+    case 'logsCutBack':
+    case 'partitionsRemoved':
+      return replayStandby(image, record);
     case 'requestDone':
       return { ...image, requests: replayRequestDone(image.requests, record) };
     case 'generationBegun':

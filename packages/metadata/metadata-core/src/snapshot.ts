@@ -9,6 +9,7 @@ import { partitionRecord } from './partitions/partition-records.ts';
 import type { MetadataRecord } from './record.ts';
 import { linkRecords, topicMirrorRecords } from './replay/mirrors.ts';
 import { registryRecords } from './replay/schemas.ts';
+import { standbyRecords } from './replay/standby.ts';
 import { archiveKey } from './state/archive.ts';
 import { configKey, resourceOfKey } from './state/config-resource.ts';
 import type { CoordinationState } from './state/coordination-state.ts';
@@ -48,6 +49,7 @@ export function* snapshotRecords(image: MetadataImage): IterableIterator<Metadat
   yield* registryRecords(image.registry);
   if (image.bucket.version > 0) yield { kind: 'bucketSet', bucket: image.bucket };
   yield* linkRecords(image);
+  yield* standbyRecords(image);
   yield* requestRecords(image.requests);
   const { number: generation, due } = image.generation;
   if (due > 0) yield { kind: 'generationReached', generation, due };

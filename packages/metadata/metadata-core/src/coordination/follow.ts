@@ -42,7 +42,7 @@ export function replayFollowing(
   records: readonly MetadataRecord[],
   revisions: RevisionChanges[],
 ): MetadataImage {
-  if (!records.some(isCoordination)) return replayAll(image, records);
+  if (!hasRevisions(records)) return replayAll(image, records);
   let next = image;
   // Only the coordination state of each revision is needed here. An image for each revision would be large.
   let state = image.coordination;
@@ -70,7 +70,7 @@ function withCoordination(image: MetadataImage, coordination: CoordinationState)
 
 /** Adds the changes of records that were replayed before. */
 export function followReplayed({ before, after, records }: ReplayedStep, revisions: RevisionChanges[]): void {
-  if (!records.some(isCoordination)) return;
+  if (!hasRevisions(records)) return;
   // The record of the request id is the last one, and changes nothing that watches report.
   const changing = records.at(-1)?.kind === 'requestDone' ? records.slice(0, -1) : records;
   if (endOfGroup(changing, 0) < changing.length) {
@@ -86,6 +86,11 @@ export interface ReplayedStep {
   readonly before: MetadataImage;
   readonly after: MetadataImage;
   readonly records: readonly MetadataRecord[];
+}
+
+/** A standby takes its keys with the revisions of another cluster, so its watches read the whole state again. */
+function hasRevisions(records: readonly MetadataRecord[]): boolean {
+  return records.some(isCoordination) && !records.some(({ kind }) => kind === 'siteSet');
 }
 
 function isCoordination(record: MetadataRecord): record is CoordinationRecord {

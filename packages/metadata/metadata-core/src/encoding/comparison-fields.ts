@@ -3,11 +3,11 @@ import type { BrokerEpoch, BrokerId } from '@ottla/base';
 import type { PartitionState, ReportedLog } from '../state/partition.ts';
 import { type FieldReader, FieldWriter } from './fields.ts';
 
-type ComparisonFields = Pick<PartitionState, 'comparison' | 'formerMembers' | 'uncleanEpoch'>;
+type ComparisonFields = Pick<PartitionState, 'comparison' | 'formerMembers' | 'uncleanEpoch' | 'uncutReplicas'>;
 
 export function writeComparison(
   fields: FieldWriter,
-  { comparison, formerMembers, uncleanEpoch = 0 }: ComparisonFields,
+  { comparison, formerMembers, uncleanEpoch = 0, uncutReplicas }: ComparisonFields,
 ): void {
   if (formerMembers !== undefined) {
     fields.numbers(
@@ -20,6 +20,7 @@ export function writeComparison(
     );
   }
   fields.number(17, uncleanEpoch);
+  if (uncutReplicas !== undefined) fields.numbers(21, uncutReplicas);
   if (comparison === undefined) return;
   fields.flag(18, true).flag(19, comparison.awaitsAbsent);
   for (const log of comparison.logs) fields.nested(20, logFields(log));
@@ -31,7 +32,9 @@ export function readComparison(fields: FieldReader): ComparisonFields {
     .numbers(15)
     .map((id, index) => ({ brokerId: id as BrokerId, leaderEpoch: epochs[index] ?? 0 }));
   const uncleanEpoch = fields.number(17);
+  const uncutReplicas = fields.numbers(21).map((id) => id as BrokerId);
   return {
+    ...(uncutReplicas.length > 0 && { uncutReplicas }),
     ...(formerMembers.length > 0 && { formerMembers }),
     ...(uncleanEpoch > 0 && { uncleanEpoch }),
     ...(fields.flag(18) && { comparison: { awaitsAbsent: fields.flag(19), logs: fields.nested(20).map(readLog) } }),

@@ -16,6 +16,7 @@ import { RecordFormatError } from './record-format-error.ts';
 import { registryFormats } from './registry-kinds.ts';
 import { restorationFormats } from './restoration-kinds.ts';
 import { securityFormats } from './security-kinds.ts';
+import { standbyFormats } from './standby-kinds.ts';
 import { topicRestoreFormats } from './topic-restore-kinds.ts';
 
 const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
@@ -30,6 +31,7 @@ export const recordFormats: RecordFormats<RecordKind> = {
   ...archiveFormats,
   ...topicRestoreFormats,
   ...mirrorFormats,
+  ...standbyFormats,
   clusterInitialised: {
     number: 1,
     write({ clusterId, metadataLevel, balancesByDefault = false, replacesVotersByDefault }, fields) {

@@ -56,6 +56,7 @@ const capabilities = {
   retentionPauses: { level: 11, words: 'Pauses of retention' },
   logComparisons: { level: 11, words: 'Elections that compare the logs of replicas' },
   metadataChecksums: { level: 11, words: 'Comparisons of the metadata between nodes' },
+  standby: { level: 11, words: 'Standby clusters' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

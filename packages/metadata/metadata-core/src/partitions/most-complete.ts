@@ -10,7 +10,9 @@ import { completeReplicas, type PartitionState, type ReportedLog } from '../stat
 /** Undefined if there is no log. */
 export function mostComplete(state: PartitionState, logs: readonly ReportedLog[]): ReportedLog | undefined {
   const departures = (state.formerMembers ?? []).map(({ brokerId }) => brokerId);
-  const ordered = [...logs].sort(
+  // The writes of a drill were committed too, and have the highest epoch.
+  const cut = logs.filter(({ brokerId }) => state.uncutReplicas?.includes(brokerId) !== true);
+  const ordered = (cut.length > 0 ? cut : [...logs]).sort(
     (one, other) =>
       agreedUntil(state, other) - agreedUntil(state, one) ||
       departures.indexOf(other.brokerId) - departures.indexOf(one.brokerId) ||

@@ -255,8 +255,12 @@ function withHistory(before: PartitionState, next: PartitionState, isUnclean: bo
     ({ brokerId }) => next.replicas.includes(brokerId) && !complete.includes(brokerId),
   );
   const uncleanEpoch = isUnclean ? next.leaderEpoch : before.uncleanEpoch;
+  const uncutReplicas = (before.uncutReplicas ?? none).filter(
+    (id) => next.replicas.includes(id) && !complete.includes(id),
+  );
   return {
     ...next,
+    ...(uncutReplicas.length > 0 && { uncutReplicas }),
     ...(formerMembers.length > 0 && { formerMembers }),
     ...(uncleanEpoch !== undefined && { uncleanEpoch }),
   };

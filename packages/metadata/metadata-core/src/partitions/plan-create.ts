@@ -1,5 +1,5 @@
 /** Plans additional partitions for existing topics. */
-import { ErrorCode, outcome, type PartitionIndex, type ProtocolOutcome, success } from '@ottla/base';
+import { ErrorCode, type LeaderEpoch, outcome, type PartitionIndex, type ProtocolOutcome, success } from '@ottla/base';
 import { keyIndexGrowthProblem } from '../configs/key-index-config.ts';
 import { type MetadataImage, topicByName } from '../image.ts';
 import { itemsPerCommandMax } from '../limits.ts';
@@ -41,7 +41,7 @@ export function planCreatePartitions(
       replies.push({ name: growth.name, outcome: tooMany ?? (grown.ok ? success : grown.outcome) });
       continue;
     }
-    const added = recordsOf(topic, grown);
+    const added = recordsOf(topic, grown, (image.standby?.leaderEpoch ?? 0) as LeaderEpoch);
     working = replayAll(working, added);
     if (!command.validateOnly) records.push(...added);
     replies.push({ name: growth.name, outcome: success });
@@ -102,12 +102,17 @@ function replicationFactorOf({ partitions: [first] }: TopicState): number {
   return first === undefined ? 1 : first.replicas.length - (first.reassignment?.removing.length ?? 0);
 }
 
-function recordsOf(topic: TopicState, grown: Extract<Assigned, { ok: true }>): MetadataRecord[] {
+/** Two sites may each add the same partition. Their logs are compared by leader epochs, so these must differ. */
+function recordsOf(
+  topic: TopicState,
+  grown: Extract<Assigned, { ok: true }>,
+  leaderEpoch: LeaderEpoch,
+): MetadataRecord[] {
   return grown.partitions.map((state, index) => ({
     kind: 'partitionSet',
     topicId: topic.id,
     index: (topic.partitions.length + index) as PartitionIndex,
-    state,
+    state: { ...state, leaderEpoch },
   }));
 }
 

@@ -27,6 +27,7 @@ export function replayGenerationBegun(image: MetadataImage, record: GenerationBe
     // The bucket may have objects that this metadata does not know, so nothing may be deleted before a take-over.
     bucket: image.bucket.owner === '' ? image.bucket : { ...image.bucket, owner: '' },
     links: pausedLinks(image),
+    standby: image.standby && { ...image.standby, generation: revision },
     coordination: atRevision(coordination, revision),
     generation: { number: generation, due: Math.max(generation, image.generation.due) },
   };

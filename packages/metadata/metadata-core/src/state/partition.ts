@@ -35,6 +35,8 @@ export interface PartitionState {
   readonly formerMembers?: readonly { readonly brokerId: BrokerId; readonly leaderEpoch: number }[];
   /** The leader epoch that the last unclean election began. Logs that end before it may have committed records that the leader lacks. */
   readonly uncleanEpoch?: number;
+  /** The replicas that were away when a paired site cut its logs back. They may have discarded records until they join the ISR. */
+  readonly uncutReplicas?: readonly BrokerId[];
 }
 
 /** An election of the replica with the most complete log. */

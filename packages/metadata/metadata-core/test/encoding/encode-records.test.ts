@@ -383,6 +383,33 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
       end: { endOffset: 2 ** 40, sourceEndOffset: -1, abortedTransactions: 3, isSealed: true },
     },
   ],
+  originSet: [{ kind: 'originSet', clusterId: 'east' }],
+  siteSet: [
+    { kind: 'siteSet', site: undefined },
+    {
+      kind: 'siteSet',
+      site: {
+        version: 3,
+        phase: 'drill',
+        era: 2,
+        leaderEpoch: 7,
+        generation: 2 ** 51,
+        other: { clusterId: 'east', addresses: 'a:1', connection: '{}' },
+        point: { takenAtMs: 2 ** 41, isFinal: true, generation: -1, incomplete: ['orders'] },
+      },
+    },
+  ],
+  pointRangesSet: [{ kind: 'pointRangesSet', topicId, ranges: { startOffsets: [0, 1], endOffsets: [0, 2 ** 40] } }],
+  pointPageSaved: [{ kind: 'pointPageSaved', index: 1, page: Uint8Array.of(1) }],
+  recordsSetAside: [
+    {
+      kind: 'recordsSetAside',
+      range: { topic: 't', partition: 1, startOffset: 2, endOffset: 9, records: 4, nodeId: 5, path: '/p' },
+    },
+  ],
+  leaderEpochsRaised: [{ kind: 'leaderEpochsRaised', leaderEpoch: 30_000 }],
+  logsCutBack: [{ kind: 'logsCutBack' }],
+  partitionsRemoved: [{ kind: 'partitionsRemoved', topicId, count: 2 }],
   registryReached: [{ kind: 'registryReached', nextId: 8, revision: 6 }],
   generationBegun: [{ kind: 'generationBegun', generation: 2, revision: (2 ** 51) as Revision }],
   checksumReached: [{ kind: 'checksumReached', checksum: 2 ** 48 - 1 }],

@@ -36,6 +36,7 @@ import {
   rememberedReply,
   replayAll,
   requestDone,
+  siteRefusal,
 } from '@ottla/metadata-core';
 import { bytesInFlightMax, commandsInFlightMax, requestIdCharsMax } from '../limits.ts';
 import type { ProposalResult, ReplicatedLog, Term } from '../log/replicated-log.ts';
@@ -147,6 +148,8 @@ export class CommandGate {
 
   /** Plans the command immediately, so that commands take effect in the order of their submission. */
   #run(command: MetadataCommand, requestId: string | undefined): Promise<Result> {
+    const closed = siteRefusal(this.#speculative, command);
+    if (closed !== undefined) return Promise.resolve(refused(closed.code, closed.message));
     let planned: Plan<MetadataReply>;
     let bytes: Uint8Array;
     let step: ReplayedStep;

@@ -274,6 +274,13 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
     coordinators: list(int),
     sealed: maybe(fc.record({ sealId: text, endOffsets: list(int) })),
   }),
+  changeStandby: fc.record({
+    version: fc.nat(),
+    change: fc.oneof(
+      fc.record({ kind: fc.constant('copy' as const), records: fc.uint8Array() }),
+      fc.record({ kind: fc.constant('enter' as const), phase: fc.constant('drill' as const), nowMs: fc.nat() }),
+    ),
+  }),
   changeMirror: fc.record({
     link: text,
     change: fc.oneof(
@@ -369,6 +376,7 @@ const replies: { readonly [Of in Kind]: Arbitrary<FieldsOf<RepliesByKind[Of]>> }
   changeBucket: fc.record({ outcome }),
   beginTopicRestore: fc.record({ outcome }),
   changeMirror: fc.record({ outcome }),
+  changeStandby: fc.record({ outcome }),
   advanceTopicRestore: fc.record({ outcome }),
   sealTopic: fc.record({ outcome }),
   reportSharedEnds: fc.record({ outcome }),

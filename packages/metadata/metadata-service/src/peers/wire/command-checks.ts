@@ -85,6 +85,7 @@ import {
 } from './check.ts';
 import { changeMirror } from './mirror-checks.ts';
 import { changeRegistry } from './registry-checks.ts';
+import { changeStandby } from './standby-checks.ts';
 
 type CheckOf<Kind extends MetadataCommand['kind']> = Check<Extract<MetadataCommand, { readonly kind: Kind }>>;
 
@@ -339,6 +340,7 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
   }),
   advanceTopicRestore,
   changeMirror,
+  changeStandby,
   changeRegistry,
   sealTopic,
   reportSharedEnds,

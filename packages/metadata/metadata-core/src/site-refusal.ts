@@ -1,0 +1,80 @@
+/** Decides which commands a paired site refuses. A standby has the data of its primary, and only its nodes are its own. */
+import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import type { MetadataCommand } from './command.ts';
+import type { NamedResource } from './config-changes/commands.ts';
+import { topicConfigSynonyms } from './configs/broker-configs.ts';
+import type { MetadataImage } from './image.ts';
+import { ConfigResourceType } from './state/config-resource.ts';
+import { brokerOwnerStart } from './state/session.ts';
+import { type StandbyState, whySiteIsClosed } from './state/standby.ts';
+
+export function siteRefusal(image: MetadataImage, command: MetadataCommand): ProtocolOutcome | undefined {
+  const message = image.standby && reasonAgainst(image, image.standby, command);
+  if (message === undefined) return undefined;
+  const isPassing = whySiteIsClosed(image.standby)?.isPassing === true;
+  return outcome(isPassing ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.POLICY_VIOLATION, message);
+}
+
+const topicDefaults = new Set([...topicConfigSynonyms.values()].flat().map(({ name }) => name));
+
+/** Whether a standby has the value of its primary. Each site has its own bucket and its own brokers. */
+export function isFollowedConfig(resource: NamedResource, name: string): boolean {
+  if (/remote\.|local\.retention\.|\.throttled\./.test(name)) return false;
+  return resource.type !== ConfigResourceType.broker || (resource.name === '' && topicDefaults.has(name));
+}
+
+function reasonAgainst(image: MetadataImage, site: StandbyState, command: MetadataCommand): string | undefined {
+  if (command.kind === 'changeMirror')
+    return 'A standby cannot follow links, so a paired cluster has none; see "ottla standby unpair --help".';
+  if (unblocksCutBack(site, command)) return undefined;
+  if (site.phase !== 'drill') return changesData(command) ? whySiteIsClosed(site)?.message : undefined;
+  const deletesFromPoint =
+    command.kind === 'deleteTopics' &&
+    command.topics.some(({ topicId, name = '' }) => {
+      const id = topicId ?? image.topicIds.get(name);
+      return id !== undefined && site.ranges.has(id);
+    });
+  return deletesFromPoint || command.kind === 'beginTopicRestore'
+    ? 'A drill can neither delete nor restore the topics of the primary, because this site must return to its point.'
+    : undefined;
+}
+
+/** A cut-back needs a leader and enough replicas for each partition. One lost broker must not keep the whole site closed. */
+function unblocksCutBack({ phase }: StandbyState, command: MetadataCommand): boolean {
+  if (command.kind === 'deleteTopics') return phase === 'promoting';
+  return (
+    command.kind === 'incrementalAlterConfigs' &&
+    ['promoting', 'returning', 'drillStarting', 'drillEnding'].includes(phase) &&
+    command.resources.every(({ changes }) => changes.every(({ name }) => name === 'min.insync.replicas'))
+  );
+}
+
+function changesData(command: MetadataCommand): boolean {
+  switch (command.kind) {
+    case 'openSession':
+      return !command.owner.startsWith(brokerOwnerStart);
+    case 'transact':
+      return [...command.operations, ...command.otherwise].some(({ kind }) => kind !== 'get');
+    case 'incrementalAlterConfigs':
+      return command.resources.some((resource) =>
+        resource.changes.some(({ name }) => isFollowedConfig(resource, name)),
+      );
+    case 'alterConfigs':
+      return command.resources.some(({ type, name }) => type !== ConfigResourceType.broker || name === '');
+    case 'createTopics':
+    case 'deleteTopics':
+    case 'createPartitions':
+    case 'allocateProducerIds':
+    case 'alterQuotas':
+    case 'campaign':
+    case 'createAcls':
+    case 'deleteAcls':
+    case 'alterCredentials':
+    case 'beginTopicRestore':
+    case 'advanceTopicRestore':
+    case 'changeRegistry':
+      return true;
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,42 @@
+/** The parts that all plans about the two sites share. */
+import { ErrorCode, outcome, success } from '@ottla/base';
+import type { MetadataImage } from '../image.ts';
+import { incompleteNamesMax } from '../limits.ts';
+import type { Plan } from '../plan-context.ts';
+import type { MetadataRecord } from '../record.ts';
+import type { Site, StandbyPoint } from '../state/standby.ts';
+import type { ChangeStandbyReply } from './commands.ts';
+
+export type SitePlan = Plan<ChangeStandbyReply>;
+
+export function planned(records: readonly MetadataRecord[]): SitePlan {
+  return { records, reply: { outcome: success } };
+}
+
+export function refused(message: string, code: ErrorCode = ErrorCode.POLICY_VIOLATION): SitePlan {
+  return { records: [], reply: { outcome: outcome(code, message) } };
+}
+
+/** The next version of the site. */
+export function siteRecord(
+  { version, phase, era, leaderEpoch, generation, other, point }: Site,
+  change: Partial<Site>,
+): MetadataRecord {
+  return {
+    kind: 'siteSet',
+    site: { version: version + 1, phase, era, leaderEpoch, generation, other, point, ...change },
+  };
+}
+
+export function withIncomplete(point: StandbyPoint | undefined, name: string): StandbyPoint | undefined {
+  if (point === undefined) return undefined;
+  const named = point.incomplete.length < incompleteNamesMax || point.incomplete.includes(name) ? name : '(more)';
+  return { ...point, incomplete: [...new Set([...point.incomplete, named])] };
+}
+
+export function highestLeaderEpoch({ topics, standby }: MetadataImage): number {
+  let highest = standby?.leaderEpoch ?? 0;
+  for (const { partitions } of topics.values())
+    for (const { leaderEpoch } of partitions) highest = Math.max(highest, leaderEpoch);
+  return highest;
+}

@@ -1,0 +1,125 @@
+/**
+ * The state of a cluster that is one of two sites.
+ *
+ *     primary ◀─▶ closing ─▶ replaced ─▶ returning ─▶ following ─▶ promoting ─▶ primary
+ *        └───────────────────────▲                      │   ▲
+ *                                      drillStarting ◀──┘   └── drillEnding
+ *                                            └─────▶ drill ─────────▲
+ *
+ * INV-STANDBY-1: each era has at most one site in the phase `primary`.
+ */
+import type { TopicId } from '@ottla/base';
+import type { PersistentMap } from '../collections/persistent-map.ts';
+
+/** Records store the index of a phase. */
+export const sitePhases = [
+  'primary',
+  'closing',
+  'replaced',
+  'returning',
+  'following',
+  'promoting',
+  'drillStarting',
+  'drill',
+  'drillEnding',
+] as const;
+
+export type SitePhase = (typeof sitePhases)[number];
+
+export interface OtherSite {
+  readonly clusterId: string;
+  /** The gRPC addresses, with commas between. */
+  readonly addresses: string;
+  /** The TLS settings and the secret of the pair, in the form of the package `standby`. It must never be shown. */
+  readonly connection: string;
+}
+
+/** One moment of the primary. The metadata of this site is that of the point, and `StandbyState.ranges` has its records. */
+export interface StandbyPoint {
+  /** Wall time of the standby when it asked for the point, so its age needs no comparison of clocks. */
+  readonly takenAtMs: number;
+  /** Whether the primary was closed, so that nothing follows the point. */
+  readonly isFinal: boolean;
+  /** `Site.generation` of the primary. It is -1 after a return or a new `pair`, and the next point may then have any. */
+  readonly generation: number;
+  /** The topics, or `wholeMetadata`, that this site had to change before the next point was complete. */
+  readonly incomplete: readonly string[];
+}
+
+/** No topic can have this name. */
+export const wholeMetadata = '(metadata)';
+
+export interface Site {
+  /** Each change names the version on which it is based, so a replaced coordinator changes nothing. */
+  readonly version: number;
+  readonly phase: SitePhase;
+  /** The number of promotions that the records of this site have passed. */
+  readonly era: number;
+  /** INV-STANDBY-2: on a standby, every partition has at least this leader epoch, and every copied batch has a lower one. */
+  readonly leaderEpoch: number;
+  /** The first revision after the last restore or recovery of this site, or 0. The number of the generation stays the same in those. */
+  readonly generation: number;
+  readonly other: OtherSite;
+  /** On a primary: the point at which its era began. */
+  readonly point: StandbyPoint | undefined;
+}
+
+/** The records of a topic in a point, by partition. */
+export interface PointRanges {
+  readonly startOffsets: readonly number[];
+  readonly endOffsets: readonly number[];
+}
+
+/** Records that were removed from a partition, and the file that has them. */
+export interface SetAsideRange {
+  readonly topic: string;
+  readonly partition: number;
+  readonly startOffset: number;
+  readonly endOffset: number;
+  readonly records: number;
+  readonly nodeId: number;
+  readonly path: string;
+}
+
+export interface StandbyState extends Site {
+  /** Topics and partitions without a range were created after the point. */
+  readonly ranges: PersistentMap<TopicId, PointRanges>;
+  /** During a drill: the encoded metadata of the point. */
+  readonly saved: readonly Uint8Array[];
+  /** Those of this era, by `setAsideKey`. */
+  readonly setAside: PersistentMap<string, SetAsideRange>;
+}
+
+export function setAsideKey({ topic, partition, startOffset }: SetAsideRange): string {
+  return `${topic}/${partition}/${startOffset}`;
+}
+
+/** Why clients can neither read nor write; undefined if they can. `isPassing`: the site may open within seconds. */
+export function whySiteIsClosed(
+  site: Site | undefined,
+): { readonly message: string; readonly isPassing: boolean } | undefined {
+  if (site === undefined || site.phase === 'primary' || site.phase === 'drill') return undefined;
+  const { clusterId, addresses } = site.other;
+  const other = `cluster ${clusterId} (gRPC: ${addresses})`;
+  if (site.phase === 'closing')
+    return { message: `This cluster is closed for a switch to ${other}; see "ottla standby status".`, isPassing: true };
+  if (site.phase === 'promoting' || site.phase === 'drillStarting')
+    return { message: 'This standby is about to open; try again, or see "ottla standby status".', isPassing: true };
+  return {
+    message: `This cluster is the standby of ${other}; use that one, or see "ottla standby status".`,
+    isPassing: false,
+  };
+}
+
+/** The ends to which the logs of a topic may be cut back, and which therefore bound their compaction and their uploads. */
+export function pointEndsOf(state: StandbyState | undefined, topicId: TopicId): readonly number[] | undefined {
+  // The logs of a former primary were compacted without regard to a point.
+  if (state === undefined || sitePhases.indexOf(state.phase) < sitePhases.indexOf('following')) return undefined;
+  return state.ranges.get(topicId)?.endOffsets;
+}
+
+/** The logs of a standby are ahead of its metadata, or have the writes of a drill. Undefined if the site takes backup points. */
+export function whyNoBackupPoints(site: Site | undefined): string | undefined {
+  if (site === undefined || site.phase === 'primary') return undefined;
+  return 'This cluster is a standby, and takes no backup points until it is the primary.';
+}
