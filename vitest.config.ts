@@ -97,7 +97,7 @@ const slow = [
   'packages/sdk/client/test/{bundles,client,connect,shared-leaders,sockets}.test.ts',
   'packages/sdk/streams/test/{changed-topics,cluster,surprises}.test.ts',
   'packages/programs/node/test/restored-positions.test.ts',
-  'packages/programs/cli/test/{lost-node,mirror,moves,readmitted-node,commands/schema,commands/topic-uses}.test.ts',
+  'packages/programs/cli/test/{lost-node,mirror,moves,readmitted-node,standby,commands/schema,commands/topic-uses}.test.ts',
   'packages/programs/node/test/cluster/{sdk-transactions,unusable-disks}.test.ts',
   'packages/programs/node/test/deploy/kubernetes.test.ts',
   'packages/programs/node/test/http/{rest-api,routes-process}.test.ts',

@@ -29,6 +29,7 @@ import {
   createPrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
+import { declareStandbyMetrics } from '@ottla/standby';
 import { declareLiveMetrics } from '../packages/programs/node/src/http/live-functions.ts';
 import { cliDocument } from './documents/cli.ts';
 import { combinationsDocument } from './documents/combinations.ts';
@@ -181,6 +182,7 @@ async function metricsDocument(): Promise<string> {
   // A node declares these with its first link.
   declareMirrorMetrics(metrics, () => []);
   declareSyncMetrics(metrics, () => []);
+  declareStandbyMetrics(metrics, () => undefined);
   const declared = metrics.declared().toSorted((left, right) => (left.name < right.name ? -1 : 1));
   await node.stop();
   rmSync(bucket, { recursive: true });

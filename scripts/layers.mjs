@@ -110,6 +110,22 @@ export const layers = [
     imports: ['base', 'record-batch', 'rpc', 'metadata-core', 'coordinators', 'log', 'partitions', 'services'],
   },
   {
+    path: 'broker/standby',
+    pure: false,
+    imports: [
+      'base',
+      'record-batch',
+      'rpc',
+      'metadata-core',
+      'replication',
+      'coordinators',
+      'log',
+      'kafka-source',
+      'partitions',
+      'services',
+    ],
+  },
+  {
     path: 'broker/mirror',
     pure: false,
     imports: [
@@ -219,6 +235,7 @@ export const layers = [
       'object-stores',
       'tiers',
       'mirror',
+      'standby',
       'apply',
       'client',
     ],
@@ -270,6 +287,7 @@ export const layers = [
       'keys',
       'tiers',
       'mirror',
+      'standby',
       'partitions',
     ],
   },

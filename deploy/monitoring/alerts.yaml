@@ -312,6 +312,13 @@ groups:
         annotations:
           summary: The newest complete backup point is {{ $value | humanize }} intervals old.
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaStandbyBehind
+        expr: max(ottla_standby_point_age_seconds) > 60
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: A disaster would lose the writes of the last {{ $value | humanizeDuration }}, which the standby lacks.
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMirrorBehind
         expr: max by (link) (ottla_mirror_lag_seconds) > 300
         for: 5m

@@ -83,6 +83,10 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'broker/mirror':
       'fetchBytesMax compactedLagMsMin noticesPerKindMax registryRequestsPerSecond forcedSyncMsMax configCheckMsMax',
   },
+  Standby: {
+    'broker/standby':
+      'pointIntervalMs pointHoldMsMax closedMsMax switchAgeMsMax exchangeMsMax readBytesMax pageBytesMax setAsideListedMax',
+  },
   'Uses and lives of topics': {
     'metadata/metadata-core': 'continuedLivesMax',
     'broker/services': 'declaredUsesMax declaredNameCharsMax',

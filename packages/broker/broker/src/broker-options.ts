@@ -14,9 +14,11 @@ import type {
   Mirroring,
   MirroringParts,
   NodeFinding,
+  PairedNode,
   PeerCallServer,
   RemoteStorage,
   RemoteStorageParts,
+  StandbyParts,
 } from '@ottla/services';
 
 /** The parts that a broker needs. The caller opens them, and closes them after `stop`. */
@@ -48,6 +50,8 @@ export interface BrokerOptions {
   readonly remoteStorage?: ((parts: RemoteStorageParts) => RemoteStorage) | undefined;
   /** Called when the cluster has a link, or at the first call about one. */
   readonly mirroring?: ((parts: MirroringParts) => Promise<Mirroring>) | undefined;
+  /** Loads the code for two sites. Without it, the cluster cannot be paired. */
+  readonly standby?: ((parts: StandbyParts) => Promise<PairedNode>) | undefined;
   readonly login: LoginOptions;
   /** Without them, the registry accepts no schemas. */
   readonly schemaWorkers?: SchemaWorkers | undefined;

@@ -207,12 +207,15 @@ class AssembledBroker implements Broker {
       this.#replication?.follow(delta);
       this.#diskReporter.follow(delta);
       this.#mirroring.follow(delta);
+      if (delta.standby !== undefined) void this.services.standby.loadIfPaired();
+      if (delta.standby?.before?.phase !== delta.standby?.after?.phase) this.services.producers.dropIds();
       if (delta.brokers.length > 0) this.#clockChecks?.compareIfDue();
       for (const coordinator of this.#coordinators) coordinator.follow?.(delta);
     });
     await this.#publisher.settled();
     this.#publisher.removeFormerReplicas();
     reportOrphans(this.#options);
+    if (this.#options.metadata.image().standby !== undefined) await this.services.standby.loadIfPaired();
     this.#isSettled = true;
     this.#diskWatch.start();
   }
@@ -230,6 +233,7 @@ class AssembledBroker implements Broker {
     this.#clockChecks?.close();
     this.services.history.close();
     this.#mirroring.close();
+    this.services.standby.close();
     await this.#replication?.prepareStop();
     this.#waiting.endReads();
     for (const coordinator of this.#coordinators) coordinator.endWaits();

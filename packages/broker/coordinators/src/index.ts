@@ -1,5 +1,6 @@
 export { ExpressionError } from './groups/expressions/parse-expression.ts';
 export { matchingTopics } from './groups/expressions/topic-matcher.ts';
+export { FormerMembers } from './groups/former-members.ts';
 export * from './groups/group-coordinator.ts';
 export * from './groups/group-partition.ts';
 export type { GroupMemory } from './groups/group-table.ts';
@@ -16,6 +17,7 @@ export * from './groups/share-messages.ts';
 export * from './groups/topics-view.ts';
 export { groupIdCharsMax, transactionalIdCharsMax } from './limits.ts';
 export * from './machine.ts';
+export { FormerProducers } from './transactions/former-producers.ts';
 export * from './transactions/messages.ts';
 export { readTransactionRecord } from './transactions/records.ts';
 export { type ProducerEpoch, type Transaction, transactionStates } from './transactions/transaction.ts';

@@ -16,7 +16,7 @@ import {
   type Timer,
   type Timers,
 } from '@ottla/base';
-import { type Authentication, type Caller, type Principal, refused, type TrackedCall } from '@ottla/login';
+import { type Authentication, type Caller, type Client, type Principal, refused, type TrackedCall } from '@ottla/login';
 import { asRpcError, coordinationService } from '@ottla/rpc';
 import { expiredCallsMsMax } from './limits.ts';
 
@@ -47,20 +47,23 @@ export function authenticated(registration: RpcRegistration, admission: Admissio
 }
 
 function authenticate({ authenticator }: Admission, call: MarkedCall): Authentication | Promise<Authentication> {
-  const { [callerKey]: caller, security, peer, metadata } = call;
+  const { [callerKey]: caller, security, metadata } = call;
   if (caller !== undefined) return { caller };
   if (security === undefined) return refused('The listener has no security protocol.');
+  return authenticator.authenticateSoon({ ...clientOf(call, security), authorization: metadata.get('authorization') });
+}
+
+export function clientOf({ peer, metadata, listener }: RpcCallInfo, security: Client['security']): Client {
   // The library writes an IPv6 address without brackets, so the port follows the last colon.
   const [, host = peer, port] = /^\[?(.*?)\]?:(\d+)$/.exec(peer) ?? [];
-  return authenticator.authenticateSoon({
+  return {
     listener: 'grpc',
     security,
     host,
     port: port === undefined ? undefined : Number(port),
-    authorization: metadata.get('authorization'),
     clientId: metadata.get('ottla-client-id'),
-    through: call.listener,
-  });
+    through: listener,
+  };
 }
 
 interface MethodParts {

@@ -43,7 +43,8 @@ function mayFindCoordinators({ admission }: GrpcListenerParts, caller: Caller, t
 }
 
 export async function describeCluster(parts: GrpcListenerParts, caller: Caller): Promise<DescribeClusterResponse> {
-  return nodesFor(parts, caller);
+  const { originClusterId } = parts.metadata.image().cluster;
+  return { ...nodesFor(parts, caller), ...(originClusterId !== undefined && { originClusterId }) };
 }
 
 /** The nodes with their addresses for the caller. A named listener leads only to nodes that have it too. */

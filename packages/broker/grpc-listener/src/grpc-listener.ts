@@ -57,6 +57,7 @@ import {
 import { alterQuotas, describeQuotas } from './quota-calls.ts';
 import { electLeaders, listReassignments, proposeMoves, reassignPartitions } from './replica-calls.ts';
 import { snapshotStream } from './snapshot-stream.ts';
+import { standbyRegistrations } from './standby-calls.ts';
 import { storageRegistrations } from './storage-calls.ts';
 import { subscribe } from './subscription.ts';
 import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topic-calls.ts';
@@ -93,6 +94,7 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
     ...replicaRegistrations(parts),
     ...balancerRegistrations(parts),
     ...mirrorRegistrations(parts),
+    ...standbyRegistrations(parts),
     ...diagnosisRegistrations(parts),
     ...storageRegistrations(parts),
     ...useRegistrations(parts),

@@ -1,2 +1,3 @@
 export { authenticated, withCaller } from './authenticated.ts';
 export { behindListener, grpcListener } from './grpc-listener.ts';
+export { otherSiteRegistrations } from './standby-calls.ts';

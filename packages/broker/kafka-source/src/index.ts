@@ -1,5 +1,5 @@
 export type { SourceApi, SourceRequest, SourceResponse } from './apis.ts';
-export { inlineSourceFiles, type SourceConfig } from './config.ts';
+export { connectionSettings, inlineSourceFiles, type SourceConfig } from './config.ts';
 export type { SourcePorts, SourceSecurity, SourceTls, TokenProvider, TokenRequest } from './ports.ts';
 export { openSource, type StoredSource, sealSource } from './secrets.ts';
 export { SourceClient } from './source-client.ts';

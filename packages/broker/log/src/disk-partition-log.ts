@@ -108,6 +108,10 @@ export class DiskPartitionLog implements PartitionLog {
     return trim?.isPossible === false ? { bytes: trim.deletedBytes, endOffset: trim.segment.endOffset } : undefined;
   }
 
+  get compactionEndOffset(): Offset {
+    return this.#core.marks.compactionEndOffset as Offset;
+  }
+
   get compactedOffset(): Offset {
     return this.#core.marks.compactedOffset as Offset;
   }

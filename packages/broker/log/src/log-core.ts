@@ -140,6 +140,11 @@ export class LogCore {
     return segment === 0 && position === 0 && this.segments.all.length === 1 && this.segments.active.sizeBytes === 0;
   }
 
+  /** No truncation is expected below this offset, so compaction uses only the records before it. */
+  get settledEnd(): number {
+    return Math.min(this.offsets.highWatermark, this.settings.pointEnds?.[this.place.partition] ?? Infinity);
+  }
+
   /** The path of the segment's batches. */
   pathOf(segment: SegmentName): string {
     return segmentFile(this.place.directory, segment, SegmentSuffix.log);

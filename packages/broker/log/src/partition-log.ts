@@ -124,6 +124,8 @@ export interface PartitionLog {
   readonly removedTombstonesEnd: Offset;
   /** Compaction has removed each record that has a newer one with its key below this offset. */
   readonly compactedOffset: Offset;
+  /** Compaction has removed records because of newer ones below this offset. It rises before they are removed. */
+  readonly compactionEndOffset: Offset;
   /** The size of all current segments in bytes. */
   readonly sizeBytes: number;
   readonly settings: LogSettings;

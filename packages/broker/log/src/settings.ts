@@ -38,6 +38,8 @@ export interface LogSettings {
   readonly retentionCheckIntervalMs: number;
   /** `retention.bytes`; -1: no limit. */
   readonly retentionBytes: number;
+  /** On a standby, by partition: the log may be truncated to this offset, although later records are committed. */
+  readonly pointEnds?: readonly number[] | undefined;
   /** `key.index.enable`. The owner of the log keeps a `KeyIndex` then. Default: false. */
   readonly indexesKeys?: boolean;
   /** `retention.keep.unfinished`: retention deletes only below the offset of `PartitionLog.noteFinished`. Default: false. */

@@ -70,6 +70,22 @@ describe('compaction', () => {
     expect(rig.events.filter(({ event }) => event === 'log.compacted')).toMatchObject([{ fields: { removedBytes } }]);
   });
 
+  it('uses no commit marker from after the point of a standby, which a promotion removes', async () => {
+    const rig = new Rig(undefined, { ...compactedSettings, pointEnds: [4] });
+    const { manager, log } = await rig.withManager();
+    const open = keyedBatch({ records: [['k', 'open']], producer: { id: 1, sequence: 0 }, transactional: true });
+    await storeAll(rig, log, [keyedBatch({ records: [['k', 'committed']] }), open, last, last]);
+    await compact(rig, manager, log);
+    await storeAll(rig, log, [endTransaction(1, 'commit'), last]);
+    await rig.time.advance(COMPACTION_RETRY_MS);
+    await compact(rig, manager, log);
+
+    await rig.run(log.truncateTo(4 as Offset));
+    await storeAll(rig, log, [endTransaction(1, 'abort')]);
+
+    expect(latestValues(await committedRecords(rig, log)).get('k')).toBe('committed');
+  });
+
   it('removes a tombstone after delete.retention.ms, and not before', async () => {
     const rig = new Rig(undefined, compactedSettings);
     const { manager, log } = await rig.withManager();

@@ -8,7 +8,14 @@ export { rememberedSettings } from './cluster/topic-settings.ts';
 export { heartbeatsPerTimeoutMin, parkedRequestsMax } from './limits.ts';
 export { AppendQueue } from './partition/append-queue.ts';
 export { countLed, countWithoutLeader, type LedPartitions } from './partition/led-partitions.ts';
-export { findPartition, findPermitted, type PartitionLookup, topicDenial, topicOf } from './partition/lookup.ts';
+export {
+  findPartition,
+  findPermitted,
+  isHidden,
+  type PartitionLookup,
+  topicDenial,
+  topicOf,
+} from './partition/lookup.ts';
 export { Partition } from './partition/partition.ts';
 export { PartitionTable } from './partition/partition-table.ts';
 export type {

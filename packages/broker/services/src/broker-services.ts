@@ -8,6 +8,7 @@ import type { MirrorsService } from './admin/mirrors-service.ts';
 import type { QuorumService } from './admin/quorum-service.ts';
 import type { QuotasService } from './admin/quotas-service.ts';
 import type { ReplicasService } from './admin/replicas-service.ts';
+import type { StandbyService } from './admin/standby-service.ts';
 import type { StorageService } from './admin/storage-service.ts';
 import type { TopicsService } from './admin/topics-service.ts';
 import type { UsersService } from './admin/users-service.ts';
@@ -44,6 +45,7 @@ export interface BrokerServices {
   readonly replicas: ReplicasService;
   readonly balancer: BalancerService;
   readonly mirrors: MirrorsService;
+  readonly standby: StandbyService;
   readonly configs: ConfigsService;
   readonly quotas: QuotasService;
   readonly users: UsersService;

@@ -13,6 +13,7 @@ export { MirrorsService } from './admin/mirrors-service.ts';
 export { type ClusterHealth, QuorumService } from './admin/quorum-service.ts';
 export { QuotasService } from './admin/quotas-service.ts';
 export { type PartitionResults, ReplicasService } from './admin/replicas-service.ts';
+export { type PairedNode, type StandbyParts, StandbyService } from './admin/standby-service.ts';
 export { type StorageAdministration, StorageService } from './admin/storage-service.ts';
 export { TopicsService } from './admin/topics-service.ts';
 export type { LogDirectoryDescription, PartitionDescription, TopicDescription } from './admin/topics-types.ts';
@@ -21,7 +22,8 @@ export type { BrokerServices } from './broker-services.ts';
 export type { CoordinationCommand } from './coordination/coordination-rights.ts';
 export { CoordinationService, type Found } from './coordination/coordination-service.ts';
 export type { HostedCoordinator } from './coordinators/hosted-coordinator.ts';
-export { replayBatches } from './coordinators/replay-log.ts';
+export { batchesOf } from './coordinators/record-batches.ts';
+export { replayBatches, replayLog } from './coordinators/replay-log.ts';
 export { DiskWatch, type DiskWatchOptions, type HungDisk } from './disk/disk-watch.ts';
 export { FetchService } from './fetch/fetch.ts';
 export {

@@ -1,4 +1,5 @@
 /** The metrics that are computed at each scrape. The counters of requests are in `bucket/bucket.ts`. */
+import { whyNoBackupPoints } from '@ottla/metadata-core';
 import type { StoredPartition } from '@ottla/rpc';
 import type { StorageContext } from './context.ts';
 
@@ -52,13 +53,14 @@ export function declareReadings(
     (one) => Number(one.problem !== ''),
   );
   const startedMs = clock.wallMs();
-  const ifEnabled = (ms: number): number | undefined => (context.config().backupEnable ? ms / 1000 : undefined);
-  single('ottla_backup_interval_seconds', 'backup.interval.ms. Missing if the backup is off.', () =>
+  const ifEnabled = (ms: number): number | undefined =>
+    context.config().backupEnable && whyNoBackupPoints(metadata.image().standby) === undefined ? ms / 1000 : undefined;
+  single('ottla_backup_interval_seconds', 'backup.interval.ms. Missing if the backup is off, and on a standby.', () =>
     ifEnabled(context.config().backupIntervalMs),
   );
   single(
     'ottla_backup_age_seconds',
-    'The age of the newest complete backup point, or of this process if there is none. Missing if the backup is off.',
+    'The age of the newest complete backup point, or of this process if there is none. Missing if the backup is off, and on a standby.',
     () =>
       ifEnabled(
         clock.wallMs() -

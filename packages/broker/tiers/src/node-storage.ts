@@ -10,7 +10,14 @@ import {
   type Timer,
   type TopicId,
 } from '@ottla/base';
-import { archiveKey, brokerConfigValue, isActive, type MetadataImage, storageConfigs } from '@ottla/metadata-core';
+import {
+  archiveKey,
+  brokerConfigValue,
+  isActive,
+  type MetadataImage,
+  storageConfigs,
+  whyNoBackupPoints,
+} from '@ottla/metadata-core';
 import type { Partition, PartitionTiers, Submitted } from '@ottla/partitions';
 import type { RestoreTopicRequest, RestoreTopicResponse } from '@ottla/rpc';
 import { type DescribeStorageResponse, type PartitionCut, peerBackupService, type StoredPartition } from '@ottla/rpc';
@@ -141,7 +148,9 @@ export class NodeStorage implements RemoteStorage {
     const silent = 'it does not answer, or has no remote.storage.url';
     return {
       ...{ url: bucket.url, backupEnabled: backupEnable, backupIntervalMs, timeMs: clock.wallMs() },
-      backupProblem: reports.map(({ own }) => own?.backupProblem ?? '').join(''),
+      backupProblem:
+        (backupEnable ? whyNoBackupPoints(metadata.image().standby) : undefined) ??
+        reports.map(({ own }) => own?.backupProblem ?? '').join(''),
       backupDamage: reports.map(({ own }) => own?.damage ?? '').join(''),
       proofIntervalMs: verifyIntervalMs,
       whyNoProofs: whyNoProofs(this.#context) ?? '',
@@ -168,6 +177,8 @@ export class NodeStorage implements RemoteStorage {
     const { metadata, peers } = this.#context;
     if (!this.#currentConfig().backupEnable)
       return refusal('The backup is off; set backup.enable=true for all brokers.');
+    const obstacle = whyNoBackupPoints(metadata.image().standby);
+    if (obstacle !== undefined) return refusal(obstacle);
     const id = coordinatorOf(metadata.image());
     const response = id === undefined ? undefined : await peers.call(id, peerBackupService.scheduleBackupPoint, {});
     if (response !== undefined) return { ok: true, reply: response.afterId };
@@ -234,7 +245,8 @@ export class NodeStorage implements RemoteStorage {
     );
     server.handle(peerBackupService.releasePartitions, ({ attempt }) => {
       const wasHeld =
-        this.#hold?.attempt === attempt && this.#hold.held.every((one) => one.isHeldAtCut || one.isClosed);
+        this.#hold?.attempt === attempt &&
+        this.#hold.held.every((one) => one.currentHold?.isAtCut === true || one.isClosed);
       if (this.#hold?.attempt === attempt) this.#release();
       return Promise.resolve({ wasHeld });
     });

@@ -37,6 +37,7 @@ const loaders: ReadonlyMap<string, () => Promise<(program: Command) => void>> = 
   ['backup', async () => (await import('./commands/storage.ts')).addBackupCommands],
   ['restore', async () => (await import('./commands/restore.ts')).addRestoreCommand],
   ['mirror', async () => (await import('./commands/mirror.ts')).addMirrorCommands],
+  ['standby', async () => (await import('./commands/standby.ts')).addStandbyCommands],
   ['cluster', async () => (await import('./commands/cluster.ts')).addClusterCommands],
   ['security', async () => (await import('./commands/security.ts')).addSecurityCommands],
   ['recover', async () => (await import('./commands/recover.ts')).addRecoverCommand],

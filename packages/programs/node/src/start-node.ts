@@ -217,6 +217,7 @@ async function startMeasured(
     state.node = await assembleNode(platform, {
       ...options,
       watchesVolumes,
+      rpcToOtherSite: wrapped.rpc,
       ignoredVariables: choice.ignoredVariables,
     });
     state.node.broker.keepHistory();

@@ -17,6 +17,7 @@ import { QuorumAdmin } from './quorum-admin.ts';
 import { QuotaAdmin } from './quota-admin.ts';
 import { ReplicaAdmin } from './replica-admin.ts';
 import { ScheduleAdmin } from './schedule-admin.ts';
+import { StandbyAdmin } from './standby-admin.ts';
 import { StorageAdmin } from './storage-admin.ts';
 import { TopicAdmin } from './topic-admin.ts';
 import { TransactionAdmin } from './transaction-admin.ts';
@@ -33,6 +34,7 @@ export interface AdminParts {
   readonly schedules: ScheduleAdmin;
   readonly storage: StorageAdmin;
   readonly mirrors: MirrorAdmin;
+  readonly standby: StandbyAdmin;
   readonly uses: UseAdmin;
   readonly quotas: QuotaAdmin;
   readonly users: UserAdmin;
@@ -81,6 +83,7 @@ export function adminParts(connection: Connection, coordination: () => Coordinat
     schedules,
     storage,
     mirrors,
+    standby: new StandbyAdmin(connection),
     uses,
     quotas,
     users,

@@ -92,6 +92,8 @@ export class Admin {
   readonly storage: AdminParts['storage'];
   /** Links that copy topics from Kafka or another Ottla. */
   readonly mirrors: AdminParts['mirrors'];
+  /** A second site that follows the whole cluster. */
+  readonly standby: AdminParts['standby'];
   /** What depends on a topic, and what an operation would do to it. */
   readonly uses: AdminParts['uses'];
   readonly #connection: Connection;
@@ -114,6 +116,7 @@ export class Admin {
     this.schedules = this.#parts.schedules;
     this.storage = this.#parts.storage;
     this.mirrors = this.#parts.mirrors;
+    this.standby = this.#parts.standby;
     this.uses = this.#parts.uses;
     this.users = this.#parts.users;
     this.transactions = this.#parts.transactions;

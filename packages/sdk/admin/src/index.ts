@@ -51,6 +51,8 @@ export {
 } from './offset-reset.ts';
 export type { QueueAdmin, QueueCounts, QueueDescription, QueuePartition } from './queue-admin.ts';
 export type { NewSchedule, ScheduleAdmin, ScheduleDescription } from './schedule-admin.ts';
+export type { StandbyAdmin } from './standby-admin.ts';
+export type * from './standby-types.ts';
 export type {
   BackUpOptions,
   BackupPoint,

@@ -90,3 +90,7 @@ export const verifiedPartitionsMax = 4;
 export const unknownSchemaIdsMax = 10;
 /** Milliseconds of lag from which `ottla doctor` warns of a link. */
 export const mirrorLagWarningMs = 300_000;
+/** Milliseconds for which a client waits for a change of a site and for the first contact of a pair, and between its requests. */
+export const standbyWaits = { changeMs: 300_000, contactMs: 15_000, pauseMs: 100 } as const;
+/** The age of a standby's point in milliseconds from which `doctor` reports a problem. */
+export const standbyAgeWarningMs = 60_000;

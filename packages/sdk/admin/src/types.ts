@@ -99,6 +99,8 @@ export interface NodeDescription {
 /** The cluster. */
 export interface ClusterDescription {
   readonly clusterId: string;
+  /** Set if the cluster has been a standby: the id of the cluster in which its data began. Store positions under this one. */
+  readonly originClusterId?: string;
   /** -1 if there is no controller. */
   readonly controllerId: number;
   readonly nodes: readonly NodeDescription[];

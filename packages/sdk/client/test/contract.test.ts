@@ -134,6 +134,7 @@ const rows = [
       (client, options) => client.queues.list(options),
       (client, options) => client.queues.jobs('jobs', 'jobs').cancel('0-0', options),
       (client, options) => client.schedules.put({ topic: 'jobs', name: 'daily', everyMs: '1d' }, options),
+      (client, options) => client.standby.promote(options),
       (client, options) => client.storage.backUp(options),
       (client, options) => client.transactions.list(options),
       (client, options) => client.users.list(options),

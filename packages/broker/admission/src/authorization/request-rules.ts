@@ -249,6 +249,9 @@ export const grpcRules: RequestRules = {
   'Mirrors/VerifyMirror': needs('alter cluster'),
   'Mirrors/PromoteMirror': needs('alter cluster'),
   'Mirrors/DeleteMirror': needs('alter cluster'),
+  'Standby/DescribeStandby': needs('describe cluster'),
+  'Standby/PairSite': needs('alter cluster'),
+  'Standby/ChangeSite': needs('alter cluster'),
   'Diagnosis/DescribeHistory': {
     ...needs('describe topic', 'describe group'),
     note: 'Only for those that it names. The sums leave out others without describe.',

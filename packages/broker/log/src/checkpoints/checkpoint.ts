@@ -135,7 +135,7 @@ async function closeDone(core: LogCore): Promise<void> {
 async function removeOldSnapshots(core: LogCore): Promise<void> {
   try {
     const offsets = await snapshotOffsets(core);
-    const committed = offsets.find((offset) => offset <= core.offsets.highWatermark);
+    const committed = offsets.find((offset) => offset <= core.settledEnd);
     const old = offsets.slice(SNAPSHOTS_KEPT).filter((offset) => offset !== committed);
     for (const offset of old) await core.shared.ports.files.remove(snapshotPlace(core, offset).path);
   } catch (error) {

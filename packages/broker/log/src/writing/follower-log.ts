@@ -40,7 +40,7 @@ export async function truncateLog(core: LogCore, writer: GroupWriter, offset: nu
  */
 async function dependsOnLater(core: LogCore, end: number): Promise<boolean> {
   if (end < core.marks.compactionEndOffset) return true;
-  if (end < core.offsets.highWatermark && core.segments.all.some(({ hasGaps }) => hasGaps)) return true;
+  if (end < core.settledEnd && core.segments.all.some(({ hasGaps }) => hasGaps)) return true;
   if (core.marks.compactionEndOffset === 0 || core.producers.count === 0) return false;
   const { checkpoint } = core;
   const { compactionEndOffset } = core.marks;

@@ -1,4 +1,4 @@
-import { type BrokerId, type Logger, messageOf, type PartitionIndex, type TopicId } from '@ottla/base';
+import { type BrokerId, type Logger, messageOf, type Offset, type PartitionIndex, type TopicId } from '@ottla/base';
 import type { LogManager, PartitionLog } from '@ottla/log';
 import {
   ConfigResourceType,
@@ -70,6 +70,7 @@ export class MetadataPublisher {
     if (delta.deletedTopics !== undefined) this.#removeDeletedMeanwhile(image);
     this.#removeTopics(delta.topicsDeleted.map(({ id }) => id));
     for (const change of delta.partitions) this.#takeUp(change, image);
+    if (delta.standby !== undefined) this.#followSite(delta.standby, image);
     this.#configure(delta, image);
     this.#updateAccess(delta, image);
     for (const { id } of delta.topicsDeleted) this.#context.topicChanged(id);
@@ -134,9 +135,17 @@ export class MetadataPublisher {
   removeFormerReplicas(): void {
     const { logManager, logger, metadata, nodeId } = this.#context;
     const image = metadata.image();
+    const hasBeenPaired = image.standby !== undefined || image.cluster.originClusterId !== undefined;
     for (const log of logManager.logs.values()) {
       const { topicId, partition } = log;
       const state = partitionOf(image, topicId, partition);
+      // A drill may have added the partition. If the topic grows again, this log must not bring its records back.
+      if (state === undefined && hasBeenPaired && image.topics.has(topicId)) {
+        logger.warn('log.removed_partition.set_aside', { topicId, partition, sizeBytes: log.sizeBytes });
+        this.#jobs.add(() =>
+          this.#guarded('log.set_aside.failed', topicId, () => logManager.setAside(topicId, partition)),
+        );
+      }
       if (state === undefined || state.replicas.includes(nodeId)) continue;
       const fields = { topicId, partition, sizeBytes: log.sizeBytes, replicas: state.replicas };
       if (wasRemovedAfter(log.lastEpoch, state.leaderEpoch)) {
@@ -200,9 +209,9 @@ export class MetadataPublisher {
 
   #takeUp(change: PartitionChange, image: MetadataImage): void {
     const { topicId, topicName, index, after } = change;
-    if (after === undefined || !image.topics.has(topicId)) return;
+    if (!image.topics.has(topicId)) return;
     const partition = this.#context.partitions.get(topicId, index);
-    if (!after.replicas.includes(this.#context.nodeId)) {
+    if (after?.replicas.includes(this.#context.nodeId) !== true) {
       if (partition !== undefined) this.#leave(partition);
     } else if (partition !== undefined) {
       const settings = this.#settings(image, topicName);
@@ -264,7 +273,8 @@ export class MetadataPublisher {
     const image = metadata.image();
     const state = partitionOf(image, log.topicId, log.partition);
     if (state === undefined) {
-      this.#removeTopics([log.topicId]);
+      if (image.topics.has(log.topicId)) this.#removeLog(log.topicId, log.partition);
+      else this.#removeTopics([log.topicId]);
       return;
     }
     if (partitions.get(log.topicId, log.partition) !== undefined) return;
@@ -314,6 +324,22 @@ export class MetadataPublisher {
         if (settings.mode.kind === partition.mode.kind) partition.takeMode(settings.mode);
         else this.#apply(partition, settings);
       }
+    }
+  }
+
+  /** The phase of a site opens and closes all its partitions, and each point of a standby lets their compaction advance. */
+  #followSite({ before, after }: NonNullable<MetadataDelta['standby']>, image: MetadataImage): void {
+    const hasNewPhase = before?.phase !== after?.phase;
+    for (const { id, name, partitions } of this.#context.partitions.topics()) {
+      if (!hasNewPhase && before?.ranges.get(id) === after?.ranges.get(id)) continue;
+      for (const partition of partitions) {
+        if (partition !== undefined) this.#apply(partition, this.#settings(image, name));
+        if (!hasNewPhase) continue;
+        // The offsets of jobs that were finished after the point will belong to other jobs.
+        partition?.log.noteFinished(0 as Offset);
+        partition?.wakeReaders();
+      }
+      if (hasNewPhase) this.#context.topicChanged(id);
     }
   }
 

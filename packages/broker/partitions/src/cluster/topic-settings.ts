@@ -1,16 +1,18 @@
-import { type BrokerId, CodecId } from '@ottla/base';
+import { type BrokerId, CodecId, ErrorCode } from '@ottla/base';
 import type { LogSettings } from '@ottla/log';
 import {
   isRestoring,
   type MetadataImage,
   type NodeDefaults,
   type PartitionState,
+  pointEndsOf,
   resolveTopicConfig,
   siblingAmong,
   type TopicConfig,
   type TopicState,
   topicByName,
   whyReadOnly,
+  whySiteIsClosed,
 } from '@ottla/metadata-core';
 import { schemaRuleOf } from '../partition/schema-rule.ts';
 import type { PartitionMode } from '../partition/write-rule.ts';
@@ -41,9 +43,16 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
   const config = resolveTopicConfig(image, topic, node.defaults);
   const state = topicByName(image, topic);
   const isSealed = state?.seal !== undefined;
-  const mode = copyingModeOf(state) ?? { kind: 'open', schemaRule: schemaRuleOf(topic, config), isSealed };
+  const pointEnds = state && pointEndsOf(image.standby, state.id);
+  // A drill may change the configs, and must still leave the records of its point.
+  const isInDrill = pointEnds !== undefined && image.standby?.phase.startsWith('drill') === true;
+  const mode = standbyModeOf(image) ??
+    copyingModeOf(state) ?? { kind: 'open', schemaRule: schemaRuleOf(topic, config), isSealed };
+  // A new topic gets its configs with its first point. Until then, the default policy must not compact it.
+  const isStaged = mode.kind === 'standby' && pointEnds === undefined;
   // A mirror follows the start of its source. Its segments end elsewhere, so the same limits would delete other records.
-  const expires = config.cleanupPolicy.includes('delete') && mode.kind !== 'mirror';
+  const expires =
+    config.cleanupPolicy.includes('delete') && mode.kind !== 'mirror' && mode.kind !== 'standby' && !isInDrill;
   const log: LogSettings = Object.freeze({
     segmentBytes: config.segmentBytes,
     segmentMs: config.segmentMs,
@@ -52,6 +61,7 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
     retentionMs: expires && !config.retentionPaused ? config.retentionMs : -1,
     retentionCheckIntervalMs: node.retentionCheckIntervalMs,
     retentionBytes: expires ? config.retentionBytes : -1,
+    ...(pointEnds && { pointEnds }),
     indexesKeys: config.keyIndexEnable,
     keepsUnfinished: config.retentionKeepUnfinished,
     tiers: config.remoteStorageEnable ? tiersOf(config) : undefined,
@@ -66,7 +76,7 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
     fileDeleteDelayMs: config.fileDeleteDelayMs,
     producerIdExpirationMs: node.producerIdExpirationMs,
     // A tiered topic can get this policy only from a later default of the brokers.
-    compacted: config.cleanupPolicy.includes('compact') && !config.remoteStorageEnable,
+    compacted: config.cleanupPolicy.includes('compact') && !config.remoteStorageEnable && !isInDrill && !isStaged,
     minCleanableDirtyRatio: config.minCleanableDirtyRatio,
     minCompactionLagMs: config.minCompactionLagMs,
     maxCompactionLagMs: config.maxCompactionLagMs,
@@ -77,6 +87,13 @@ export function topicSettings(image: MetadataImage, topic: string, node: NodeLog
     minInsyncReplicas: config.minInsyncReplicas,
     mode,
   };
+}
+
+function standbyModeOf({ standby }: MetadataImage): PartitionMode | undefined {
+  const closed = whySiteIsClosed(standby);
+  if (closed === undefined) return undefined;
+  const errorCode = closed.isPassing ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.POLICY_VIOLATION;
+  return { kind: 'standby', message: closed.message, errorCode };
 }
 
 /** The mode of a topic that a restore or a link fills; undefined if it is open to clients. */

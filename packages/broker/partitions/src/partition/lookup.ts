@@ -13,6 +13,8 @@ export interface PartitionLookup {
   readonly partition: Partition | undefined;
   /** NONE if the partition was found. */
   readonly error: ErrorCode;
+  /** Set if the sentence of the error would not help. */
+  readonly message?: string;
   /** The current leader, if it is known and the error is about it. */
   readonly currentLeader: CurrentLeader | undefined;
 }
@@ -37,6 +39,10 @@ export function findPartition(
         error: ErrorCode.NOT_LEADER_OR_FOLLOWER,
         currentLeader: undefined,
       };
+    if (partition?.mode.kind === 'standby') {
+      const { errorCode: error, message } = partition.mode;
+      return { topicName: local.name, partition: undefined, error, message, currentLeader: undefined };
+    }
     if (partition !== undefined)
       return { topicName: local.name, partition, error: ErrorCode.NONE, currentLeader: undefined };
   }
@@ -87,4 +93,9 @@ function elsewhere(topic: TopicState | undefined, requested: TopicReference, ind
   if (state === undefined) return { ...nowhere, error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
   const currentLeader = { leaderId: state.leader, leaderEpoch: state.leaderEpoch };
   return { ...nowhere, error: ErrorCode.NOT_LEADER_OR_FOLLOWER, currentLeader };
+}
+
+/** Whether `findPartition` hides the partition. The broker then runs neither its queues nor its schedules. */
+export function isHidden({ mode }: Partition): boolean {
+  return mode.kind === 'restoring' || mode.kind === 'standby';
 }

@@ -123,7 +123,6 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
     return (this.#leading.state ?? this.#following ?? this.log).highWatermark;
   }
 
-  /** The state as a follower. */
   get following(): Following {
     this.#following ??= new Following(this.log, () => this.wakeReaders());
     return this.#following;
@@ -211,9 +210,10 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
     this.#leading.step({ kind: 'held', cutEnd });
   }
 
-  /** Whether this broker has led since `hold`, and has committed nothing beyond the cut. */
-  get isHeldAtCut(): boolean {
-    return this.#leading.state !== undefined && isHeldAtCut(this.#leading.state);
+  /** Undefined unless this broker has led since `hold`. Each call of that makes a new `id`. `isAtCut`: nothing beyond the cut is committed. */
+  get currentHold(): { readonly id: object; readonly isAtCut: boolean } | undefined {
+    const { state } = this.#leading;
+    return state?.hold && { id: state.hold, isAtCut: isHeldAtCut(state) };
   }
 
   release(): void {
@@ -358,7 +358,6 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
     this.#readers.changed();
   }
 
-  /** Whether the partition was closed. */
   get isClosed(): boolean {
     return this.#closed;
   }

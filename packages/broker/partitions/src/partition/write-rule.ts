@@ -15,9 +15,12 @@ export type PartitionMode =
   /** A link writes, and clients only read. */
   | { readonly kind: 'mirror'; readonly whyReadOnly: string }
   /** A backup point is copied in, and `findPartition` hides the partition from clients. */
-  | { readonly kind: 'restoring' };
+  | { readonly kind: 'restoring' }
+  /** The whole site is closed, and `findPartition` hides the partition. Clients repeat their requests only if that is passing. */
+  | { readonly kind: 'standby'; readonly message: string; readonly errorCode: ErrorCode };
 
-export type Writer = 'client' | 'coordinator' | 'transactionMarker' | 'mirror' | 'mirrorMarker' | 'restore';
+export type Writer =
+  'client' | 'coordinator' | 'transactionMarker' | 'mirror' | 'mirrorMarker' | 'restore' | 'standby' | 'promotion';
 
 interface WriterRules {
   readonly mode: PartitionMode['kind'];
@@ -39,6 +42,8 @@ export const writerRules: Readonly<Record<Writer, WriterRules>> = {
   // A promotion appends a few of these, and then waits for their commit.
   mirrorMarker: { mode: 'mirror', origin: 'replica', needsReplicas: 'never', usesReserve: true },
   restore: { mode: 'restoring', origin: 'replica', needsReplicas: 'always', usesReserve: false },
+  standby: { mode: 'standby', origin: 'replica', needsReplicas: 'always', usesReserve: false },
+  promotion: { mode: 'standby', origin: 'coordinator', needsReplicas: 'always', usesReserve: true },
 };
 
 export interface WriteFacts {
@@ -82,6 +87,8 @@ function refusedIn(mode: PartitionMode): RefusedWrite {
       return refused('mode', ErrorCode.POLICY_VIOLATION, mode.whyReadOnly);
     case 'restoring':
       return refused('mode', ErrorCode.NOT_LEADER_OR_FOLLOWER, 'The topic is being restored.');
+    case 'standby':
+      return refused('mode', mode.errorCode, mode.message);
     case 'open':
       return refused('mode', ErrorCode.POLICY_VIOLATION, 'The topic is open to clients, so it takes no more copies.');
   }

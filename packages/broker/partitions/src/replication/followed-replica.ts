@@ -233,7 +233,9 @@ export class FollowedReplica {
       uncleanEpoch,
     });
     await this.#changeLog(async () => {
-      if (removed !== undefined) await this.#link.setAside(this.partition, removed);
+      // The leader of a standby removes committed records on purpose, and sets them aside itself. A replica that was away may have more.
+      if (removed !== undefined && !(isInSync && this.partition.mode.kind === 'standby'))
+        await this.#link.setAside(this.partition, removed);
       // The next leader may have these records, or this replica may be elected because of them.
       if (this.#isClosed) return;
       this.#link.logger.info('replica.truncated', fields);

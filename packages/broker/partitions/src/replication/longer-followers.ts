@@ -24,6 +24,9 @@ interface FoundLog extends ReplicaEnd {
   successor?: FollowerIdentity & { readonly leaderEpoch: LeaderEpoch };
 }
 
+/** Each high watermark is above its end. */
+const accepted = { endOffset: -1, lastEpoch: -1, removedTombstonesEnd: 0 } as FoundLog;
+
 export class LongerFollowers {
   readonly #options: LongerFollowersOptions;
   readonly #found = new WeakMap<Partition, FoundLog>();
@@ -73,6 +76,8 @@ export class LongerFollowers {
 
   /** Undefined once a leader has accepted the log, or it has new committed records. */
   #unconfirmed(partition: Partition): FoundLog | undefined {
+    // The leader of a standby has cut its log back on purpose. That also holds after the promotion.
+    if (partition.mode.kind === 'standby' && partition.log.rewinds > 0) this.#found.set(partition, accepted);
     const found = this.#found.get(partition);
     return found === undefined || partition.highWatermark > found.endOffset || partition.following.hasFollowed
       ? undefined

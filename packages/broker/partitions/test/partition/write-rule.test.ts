@@ -1,3 +1,4 @@
+import { ErrorCode } from '@ottla/base';
 import { expect, test } from 'vitest';
 import { refusalOf, type WriteFacts, type Writer, writerRules } from '../../src/partition/write-rule.ts';
 import type { Acks } from '../../src/request-types.ts';
@@ -6,6 +7,7 @@ const modes = {
   open: { kind: 'open', schemaRule: undefined },
   mirror: { kind: 'mirror', whyReadOnly: 'a mirror' },
   restoring: { kind: 'restoring' },
+  standby: { kind: 'standby', message: 'a standby', errorCode: ErrorCode.POLICY_VIOLATION },
 } as const;
 
 const healthy = { isLeader: true, hasEnoughReplicas: true, whyNoSpace: undefined, tiers: undefined };
@@ -21,6 +23,7 @@ test('each mode admits only its own writers', () => {
   expect(admitted({ mode: modes.open })).toEqual(['client', 'coordinator', 'transactionMarker']);
   expect(admitted({ mode: modes.mirror })).toEqual(['mirror', 'mirrorMarker']);
   expect(admitted({ mode: modes.restoring })).toEqual(['restore']);
+  expect(admitted({ mode: modes.standby })).toEqual(['standby', 'promotion']);
 });
 
 test('nothing is written on a follower, or while the bucket may have other records', () => {
@@ -29,7 +32,7 @@ test('nothing is written on a follower, or while the bucket may have other recor
 });
 
 test('the reserve of the volume is for coordinators and markers', () => {
-  expect(admitted({ whyNoSpace: 'full' })).toEqual(['coordinator', 'transactionMarker', 'mirrorMarker']);
+  expect(admitted({ whyNoSpace: 'full' })).toEqual(['coordinator', 'transactionMarker', 'mirrorMarker', 'promotion']);
 });
 
 test('a small ISR stops copies whatever they wait for, and clients only with acks=all', () => {

@@ -11,6 +11,7 @@ import {
   type ScramCredential,
   type ScramMechanism,
   unknownUser,
+  whySiteIsClosed,
 } from '@ottla/metadata-core';
 import { passwordCharsMax } from '../limits.ts';
 import { submit } from '../submit.ts';
@@ -75,7 +76,9 @@ export class UsersService {
 
   /** Creates the user `admin`, unless the cluster has or had it. The password is read only if it is needed. */
   async createFirst(password: () => Promise<string>): Promise<ProtocolOutcome> {
-    if (!needsFirstUser(this.#context.metadata.image())) return success;
+    const image = this.#context.metadata.image();
+    // A standby has the users of its primary.
+    if (!needsFirstUser(image) || whySiteIsClosed(image.standby) !== undefined) return success;
     const result = await this.setPassword(nodeCaller, firstUser, await password(), 'first');
     return result.code === ErrorCode.DUPLICATE_RESOURCE ? success : result;
   }
@@ -83,6 +86,8 @@ export class UsersService {
   /** Gives a user of the node's settings this password. It writes nothing if the user has it. */
   async ensure(user: string, password: string): Promise<ProtocolOutcome> {
     await this.#passwords.catchUp();
+    // A standby has the users of its primary, and its nodes must start whatever those are.
+    if (whySiteIsClosed(this.#context.metadata.image().standby) !== undefined) return success;
     if (!this.#passwords.exists(user)) {
       const result = await this.setPassword(nodeCaller, user, password, 'new');
       // The nodes of a new cluster do this at the same time.

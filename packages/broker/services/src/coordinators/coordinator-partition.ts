@@ -77,8 +77,8 @@ export class CoordinatorPartition<Input, Reply, Message = never> implements Read
   }
 
   changed(): void {
-    const { isLeader, leaderEpoch } = this.#partition;
-    const epoch = isLeader ? leaderEpoch : undefined;
+    const { isLeader, leaderEpoch, mode } = this.#partition;
+    const epoch = isLeader && mode.kind !== 'standby' ? leaderEpoch : undefined;
     if (epoch === this.#epoch) return;
     this.#epoch = epoch;
     this.#missed = [];

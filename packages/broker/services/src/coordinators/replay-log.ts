@@ -35,7 +35,7 @@ export interface ReplayContext {
 /** Applies all records and markers of the log to the machine, also those above the high watermark. */
 export async function replayLog(
   log: PartitionLog,
-  machine: CoordinatorMachine<never, unknown, unknown>,
+  machine: Parameters<typeof replayBatches>[1],
   { compression, timers, isWanted }: ReplayContext,
 ): Promise<ReplayedLog> {
   const count = { records: 0, skipped: 0 };

@@ -94,8 +94,9 @@ export class OffsetsService {
     const found = this.#led(caller, 'delete', { ...item, currentLeaderEpoch: -1 });
     if ('error' in found) return { error: found.error, logStartOffset: -1 };
     const { partition } = found;
-    const refusal =
-      partition.mode.kind === 'mirror' ? ErrorCode.POLICY_VIOLATION : this.#reasonToKeep(partition.topicName);
+    // A drill must leave the records of its point.
+    const isCopy = partition.mode.kind === 'mirror' || partition.log.settings.pointEnds !== undefined;
+    const refusal = isCopy ? ErrorCode.POLICY_VIOLATION : this.#reasonToKeep(partition.topicName);
     if (refusal !== ErrorCode.NONE) return { error: refusal, logStartOffset: -1 };
     const before = item.beforeOffset === -1 ? partition.highWatermark : (item.beforeOffset as Offset);
     if (before < 0 || before > partition.highWatermark)

@@ -164,7 +164,7 @@ export class ProduceService {
 
   #refusal({ caller }: ProduceCall, { topic }: ProducePartition, found: PartitionLookup): ProduceResult {
     const { error, currentLeader } = found;
-    if (error !== ErrorCode.TOPIC_AUTHORIZATION_FAILED) return { ...failure(error), currentLeader };
+    if (error !== ErrorCode.TOPIC_AUTHORIZATION_FAILED) return { ...failure(error, found.message), currentLeader };
     return failure(error, topicDenial(this.#context.admission, caller, 'write', topic).message);
   }
 

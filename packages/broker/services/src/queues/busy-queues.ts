@@ -1,5 +1,6 @@
 import type { Timer, TopicId } from '@ottla/base';
 import { ConfigResourceType, configOf, type MetadataImage, shareConfigs } from '@ottla/metadata-core';
+import { isHidden } from '@ottla/partitions';
 import { queueResumeMs } from '../limits.ts';
 import type { SessionHost } from './queue-session.ts';
 import { listShares } from './queue-store.ts';
@@ -55,7 +56,7 @@ export class BusyQueues {
       for (const index of busyPartitions) {
         const partition = host.partitions.get(topicId as TopicId, index);
         const own = configOf(host.metadata.image(), { type: ConfigResourceType.group, name: groupId });
-        if (partition?.isLeader === true && partition.mode.kind !== 'restoring' && hasBusyConfig(own))
+        if (partition?.isLeader === true && !isHidden(partition) && hasBusyConfig(own))
           host.queueOf(groupId, partition);
       }
   }

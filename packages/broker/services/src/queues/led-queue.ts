@@ -188,7 +188,8 @@ export class LedQueue implements ReadWaiter {
   }
 
   changed(): void {
-    const { isLeader, leaderEpoch } = this.partition;
+    const { leaderEpoch, mode } = this.partition;
+    const isLeader = this.partition.isLeader && mode.kind !== 'standby';
     if (isLeader && leaderEpoch === this.#epoch) this.stepSoon();
     else this.close(isLeader ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }

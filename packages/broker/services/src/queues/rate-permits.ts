@@ -1,6 +1,6 @@
 /** The way of permits from partition 0 of a queue with a rate limit to its other partitions. `QueueRate` has the rules. */
 import { ErrorCode } from '@ottla/base';
-import type { Partition } from '@ottla/partitions';
+import { isHidden, type Partition } from '@ottla/partitions';
 import type { PermitGrant, Queue } from '@ottla/queue-core';
 import { peerSharesService, type ShareAddress } from '@ottla/rpc';
 import { queueMeasureMsMax, queueRetryMs } from '../limits.ts';
@@ -31,7 +31,7 @@ export function servePermits(
   host.server.handle(peerSharesService.grantPermits, async ({ address, wanted }) => {
     const { groupId, topicId, partition } = addressOf(address);
     const first = host.partitions.get(topicId, 0);
-    if (first?.isLeader !== true || first.mode.kind === 'restoring' || wanted < 1) return unavailable;
+    if (first?.isLeader !== true || isHidden(first) || wanted < 1) return unavailable;
     const queue = host.queueOf(groupId, first);
     await queue.waitUntil(() => true, host.clock.monotonicMs() + queueMeasureMsMax);
     queue.core?.advance(momentOf(host));

@@ -1,5 +1,6 @@
 import { messageOf, ThrottledLog, type Timer } from '@ottla/base';
 import { hasCapability, keyAt, type MetadataDelta, type MetadataImage, replacementOf } from '@ottla/metadata-core';
+import { isHidden } from '@ottla/partitions';
 import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import { scheduleClockStepMsMax, scheduleRetryMs, wallClockCheckMs } from '../limits.ts';
 import type { QueuesContext, QueuesOptions } from '../queues/context.ts';
@@ -44,7 +45,9 @@ export class Scheduler implements HostedCoordinator {
     this.#context = { ...options, problems: new ThrottledLog(options.logger, options.clock) };
   }
 
-  follow({ coordination, partitions, topicsDeleted }: MetadataDelta): void {
+  follow({ coordination, partitions, topicsDeleted, standby }: MetadataDelta): void {
+    // The end of a drill discards the runs that this node has written.
+    if (standby?.before?.phase !== standby?.after?.phase) for (const entry of this.#entries.values()) forgetRun(entry);
     if (!this.#hasListed || partitions.length > 0 || topicsDeleted.length > 0) this.topicChanged();
     for (const { key } of coordination?.keys ?? []) if (key.startsWith(schedulesPrefix)) this.#examine(key);
   }
@@ -124,8 +127,7 @@ export class Scheduler implements HostedCoordinator {
     const { partition: index } = placeOf(schedule);
     if (topic.partitions[index]?.leader !== nodeId) return Infinity;
     const partition = partitions.get(schedule.topicId, index);
-    if (partition?.isLeader !== true || !partition.knowsCommitted || partition.mode.kind === 'restoring')
-      return scheduleRetryMs;
+    if (partition?.isLeader !== true || !partition.knowsCommitted || isHidden(partition)) return scheduleRetryMs;
     const { last } = schedule;
     if (last !== null && last.isWritten !== true) {
       if (entry.writtenMs !== last.plannedMs) {
@@ -147,8 +149,7 @@ export class Scheduler implements HostedCoordinator {
       const nextMs = await nextRunMs(schedule, nowMs);
       if ((await storeSchedule(metadata, entry.path, key, { ...schedule, nextMs, last: null })) !== true)
         return scheduleRetryMs;
-      entry.writtenMs = undefined;
-      delete entry.search;
+      forgetRun(entry);
       context.logger.warn('schedule.replanned', {
         topic: topic.name,
         schedule: schedule.name,
@@ -186,4 +187,9 @@ async function isPlannedTooLate(entry: Entry, schedule: StoredSchedule, nowMs: n
   if (nextMs > (await nextRunMs(schedule, nowMs + scheduleClockStepMsMax))) return true;
   entry.checked = { nextMs, atMs: nowMs };
   return false;
+}
+
+function forgetRun(entry: Entry): void {
+  entry.writtenMs = undefined;
+  delete entry.search;
 }

@@ -76,7 +76,7 @@ export class BlockedReaders {
       if (isFirstLook) this.#observed.add(partition);
       const offset = partition.log.firstUnstableOffset;
       // No coordinator here knows the transactions of a mirror, so they would count as hanging. Only the source can end them.
-      if (offset === undefined || partition.mode.kind === 'mirror') continue;
+      if (offset === undefined || partition.mode.kind === 'mirror' || partition.mode.kind === 'standby') continue;
       const known = this.#blocks.get(partition);
       const isSame = known !== undefined && Math.max(known.offset, partition.log.startOffset) === offset;
       blocks.set(partition, {

@@ -51,6 +51,8 @@ function writeMarker(
 ): ErrorCode {
   // The transaction has no records in a mirror or in a topic that is being restored, and must not wait until that is writable.
   const local = context.partitions.topicNamed(marked.topic)?.partitions[marked.partition];
+  // A site that closes for a switch does have its records, so the coordinator must not count the marker as written.
+  if (local?.mode.kind === 'standby') return ErrorCode.NOT_LEADER_OR_FOLLOWER;
   const isReadOnly = local !== undefined && local.mode.kind !== 'open';
   if (isReadOnly && local.checkEpoch(marked.leaderEpoch) === ErrorCode.NONE) {
     waiter.acknowledged(0);

@@ -2,7 +2,7 @@ import type { Admission } from '@ottla/admission';
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import type { ProducerDescription } from '@ottla/log';
 import { type Caller, clusterResource } from '@ottla/login';
-import type { MetadataAccess, TopicReference } from '@ottla/metadata-core';
+import { type MetadataAccess, type TopicReference, whySiteIsClosed } from '@ottla/metadata-core';
 import { findPermitted, type PartitionTable } from '@ottla/partitions';
 import { producerIdWaitersMax } from '../limits.ts';
 
@@ -47,6 +47,9 @@ export class ProducersService {
     const mayWrite = authorizer.permitsAny(caller, 'write', 'topic');
     if (!mayWrite && !authorizer.authorize(caller, 'idempotentWrite', clusterResource))
       return refused(authorizer.denial(caller, 'write', 'any topic'));
+    // The primary may give the same id to another producer, whose batches this site would have after its promotion.
+    const closed = whySiteIsClosed(this.#context.metadata.image().standby);
+    if (closed?.isPassing === false) return refused(outcome(ErrorCode.POLICY_VIOLATION, closed.message));
     for (;;) {
       const producerId = this.takeId();
       if (producerId !== undefined) return { outcome: success, producerId, producerEpoch: 0 };
@@ -63,6 +66,11 @@ export class ProducersService {
     }
     this.#next += 1;
     return this.#next - 1;
+  }
+
+  /** The logs of a standby get the producers of another cluster, which may have the ids of this block. */
+  dropIds(): void {
+    this.#next = this.#end;
   }
 
   /** Waits until this broker has unused ids. */

@@ -1,5 +1,5 @@
 import { type BrokerId, backoffMs, chanceOf, expiryMs, messageOf } from '@ottla/base';
-import { bucketFeature, hasCapability, isActive, type MetadataImage } from '@ottla/metadata-core';
+import { bucketFeature, hasCapability, isActive, type MetadataImage, whyNoBackupPoints } from '@ottla/metadata-core';
 import type { StorageContext } from '../context.ts';
 import { keptPoints } from '../core/points.ts';
 import { claimIntervalMs, failurePauseMsMax, failurePauseMsMin } from '../limits.ts';
@@ -127,6 +127,7 @@ export class Coordinator {
     const periodMs = Math.max(0.25 * backupIntervalMs, 0.8 * backupIntervalMs - 2 * this.#pointMs);
     return (
       backupEnable &&
+      whyNoBackupPoints(metadata.image().standby) === undefined &&
       (this.#isPointRequested || Math.abs(clock.wallMs() - (newest?.takenAtMs ?? -Infinity)) >= periodMs)
     );
   }

@@ -25,6 +25,7 @@ import {
   snapshotRecords,
   storageConfigs,
   topicConfigSynonyms,
+  whyNoBackupPoints,
 } from '@ottla/metadata-core';
 import { type PartitionCut, peerBackupService } from '@ottla/rpc';
 import { type Point, type PointContent, type PointPartition, topicsOfPoint } from '../bucket/catalog.ts';
@@ -137,6 +138,8 @@ async function chooseMoment(context: StorageContext, attempt: string): Promise<M
     const takenAtMs = clock.wallMs();
     const reports = await ask((id) => peers.call(id, peerBackupService.holdPartitions, { attempt }));
     if (!(await metadata.caughtUp())) throw new Error('the metadata has no leader');
+    const obstacle = whyNoBackupPoints(metadata.image().standby);
+    if (obstacle !== undefined) throw new Error(obstacle);
     return {
       image: withoutUnfinishedRestores(metadata.image()),
       position: metadata.position(),

@@ -1,5 +1,6 @@
-import { expiryMs, messageOf } from '@ottla/base';
+import { expiryMs, messageOf, type Offset } from '@ottla/base';
 import { hasCapability } from '@ottla/metadata-core';
+import type { Partition } from '@ottla/partitions';
 import { Archive } from '../archive/archive.ts';
 import { lacksTombstones, UploadOutdated, uploadSegments } from '../archive/upload.ts';
 import { isLost } from '../bucket/bucket.ts';
@@ -99,7 +100,7 @@ export class Archiver {
       uploads: log.settings.tiers?.uploads === true || config.backupEnable || pin !== undefined,
       hasLostObjects: report !== undefined && report !== this.#mendedReport,
       pendingBytes: isWanted ? log.sizeFrom(pendingOffset) : 0,
-      highWatermark: partition.highWatermark,
+      highWatermark: uploadEndOf(partition),
       isCompacted: log.settings.compacted,
       origin: this.#origin?.manifest === pointer.manifest ? this.#origin : undefined,
       newestPointMs: points.at(-1)?.takenAtMs ?? -Infinity,
@@ -146,11 +147,11 @@ export class Archiver {
       log.compactedOffset,
       archive.isEmpty ? Infinity : (archive.manifest.compactedOffset ?? 0),
     );
-    if (facts.isWanted && facts.uploads && partition.highWatermark > log.startOffset) {
+    if (facts.isWanted && facts.uploads && uploadEndOf(partition) > log.startOffset) {
       const { segmentBytes } = facts.config;
       const upload = {
         log,
-        endOffset: partition.highWatermark,
+        endOffset: uploadEndOf(partition),
         flushes: isRewrite || flushes(facts),
         segmentBytes,
         newName,
@@ -206,4 +207,9 @@ export class Archiver {
       hint,
     });
   }
+}
+
+/** An upload is never taken back, and a standby may remove the records after its point. */
+function uploadEndOf({ highWatermark, log, index }: Partition): Offset {
+  return Math.min(highWatermark, log.settings.pointEnds?.[index] ?? Infinity) as Offset;
 }

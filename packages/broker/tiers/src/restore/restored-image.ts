@@ -47,6 +47,8 @@ export function restoredImage(
       if (isOfNode || needBucket.includes(name)) records.push({ kind: 'configSet', resource, name, value: undefined });
   }
   for (const [topicId, life] of restored.lives) records.push({ kind: 'topicLifeSet', topicId, life });
+  // A promotion of the original's standby must not close a copy.
+  if (restored.bucket === undefined) records.push({ kind: 'siteSet', site: undefined });
   let turn = 0;
   for (const { id: topicId, name, partitions } of open.image.topics.values()) {
     const resource = { type: ConfigResourceType.topic, name };

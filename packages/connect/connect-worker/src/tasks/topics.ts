@@ -46,8 +46,10 @@ export function consumerGroupOf(group: string, { name, common }: Pipeline): stri
 }
 
 export async function offsetScopeOf({ admin, group }: Runtime, pipeline: Pipeline): Promise<OffsetScope> {
+  // On a promoted standby, a sink must find the offsets that it has stored while it read from the other site.
+  const { clusterId, originClusterId = clusterId } = await admin.describeCluster();
   return {
-    reader: `${(await admin.describeCluster()).clusterId}/${consumerGroupOf(group, pipeline)}`,
+    reader: `${originClusterId}/${consumerGroupOf(group, pipeline)}`,
     topicIdOf: async (topic) => (await lifeOf(admin, topic)).id,
     lifeOf: (topic) => lifeOf(admin, topic),
   };

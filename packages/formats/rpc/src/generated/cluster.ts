@@ -403,6 +403,8 @@ export interface DescribeClusterResponse {
   readonly nodes: readonly Node[];
   /** The version of the responding node. */
   readonly version: string;
+  /** Set if the cluster has been a standby: the id of the cluster in which its data began. */
+  readonly originClusterId?: string | undefined;
 }
 
 /** Encodes and decodes {@link DescribeClusterResponse}. */
@@ -412,6 +414,10 @@ export const DescribeClusterResponse: MessageCodec<DescribeClusterResponse> = {
 };
 
 export function writeDescribeClusterResponse(writer: ProtoWriter, message: DescribeClusterResponse): void {
+  if (message.originClusterId !== undefined) {
+    writer.string(message.originClusterId);
+    writer.tag(42);
+  }
   if (message.version !== '') {
     writer.string(message.version);
     writer.tag(34);
@@ -437,6 +443,7 @@ export function readDescribeClusterResponse(reader: ProtoReader): DescribeCluste
   let controllerId: number = 0;
   const nodes: Node[] = [];
   let version: string = '';
+  let originClusterId: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -456,11 +463,14 @@ export function readDescribeClusterResponse(reader: ProtoReader): DescribeCluste
       case 34:
         version = reader.string();
         break;
+      case 42:
+        originClusterId = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, controllerId, nodes, version };
+  return { clusterId, controllerId, nodes, version, originClusterId };
 }
 
 /** The methods of the service ottla.v1.Cluster. */

@@ -89,7 +89,7 @@ function explained(code: RpcStatusName, details: string, about: string): string 
  * A node opens its gRPC port last, and the first start of a cluster may wait for other nodes.
  */
 function adviceFor(about: string, cause: string): string {
-  if (about.startsWith('/ottla.peer.'))
+  if (about.startsWith('/ottla.peer.') && !about.startsWith('/ottla.peer.v1.Sites/'))
     return 'is one running there, and is this its peer port (9094 unless set otherwise)?';
   const isRefused = cause.includes('ECONNREFUSED');
   const starting = isRefused

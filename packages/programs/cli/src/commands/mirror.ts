@@ -1,12 +1,12 @@
 /** `ottla mirror check | create | update | status | verify | pause | resume | promote | delete`. */
 import type { Admin, MirrorPlan, MirrorStatus } from '@ottla/admin';
-import { printable } from '@ottla/base';
 import type { Command } from 'commander';
 import { duration } from '../input/typed-values.ts';
-import { noticeInterruption, printJson, printLines, progressOutput } from '../output/print.ts';
+import { printJson, printLines } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, say, withAdmin } from './client-options.ts';
+import { interruptible, progressMs, progressPrinter } from './long-request.ts';
 import { type LinkFlags, linkOptionsOf, newLinkOptionsOf, withLinkFlags } from './mirror-flags.ts';
 import { headline, printNotices, printPlan, printPromotion, printStatus, printVerification } from './mirror-reports.ts';
 import { consultOtherUses } from './topic-uses.ts';
@@ -19,9 +19,6 @@ interface PromoteFlags extends ClientFlags {
   readonly quietTime?: number;
   readonly timeout?: number;
 }
-
-/** Milliseconds between two lines of progress. */
-const progressMs = 3000;
 
 export function addMirrorCommands(program: Command): void {
   const mirror = program.command('mirror').description('copy topics from Kafka or another Ottla, at the same offsets');
@@ -164,33 +161,4 @@ async function remove(name: string, flags: ClientFlags & { readonly deleteTopics
     ...affected,
   });
   if (flags.json !== true) printNotices(notices);
-}
-
-async function interruptible<Result>(
-  flags: ClientFlags,
-  consequence: string,
-  task: (admin: Admin) => Promise<Result>,
-): Promise<Result> {
-  const interrupt = (): void => {
-    noticeInterruption(consequence);
-    process.exit(130);
-  };
-  process.once('SIGINT', interrupt);
-  try {
-    return await withAdmin(flags, task);
-  } finally {
-    process.off('SIGINT', interrupt);
-  }
-}
-
-/** With `--json`, standard error has only the error. */
-function progressPrinter({ json }: ClientFlags, firstAfterMs: number): (line: string) => void {
-  let dueMs = performance.now() + firstAfterMs;
-  let shown = '';
-  return (line) => {
-    if (json === true || line === shown || performance.now() < dueMs) return;
-    dueMs = performance.now() + progressMs;
-    shown = line;
-    progressOutput().write(`${printable(line)}\n`);
-  };
 }

@@ -54,6 +54,12 @@ export function smallFile(flag: string, path: string): Buffer {
   return asUsage(() => readSmallFile(flag, path));
 }
 
+/** The profile of a second cluster. The command line and the environment describe the first one. */
+export async function flagsOfProfile(subject: string, path: string): Promise<Profile> {
+  const yaml = await import('yaml');
+  return asUsage(() => readProfile(path, {}, { yaml, subject }));
+}
+
 async function applyProfile(command: Command): Promise<void> {
   const { profile: path, ...given } = command.opts<SecurityFlags>();
   if (path === undefined) return;

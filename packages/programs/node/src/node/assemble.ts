@@ -56,6 +56,7 @@ import { mirroringOf } from './mirroring.ts';
 import { nodeFindings } from './node-findings.ts';
 import { explainedStorageError, mustNeedNoBucket, remoteStorageOf } from './remote-storage.ts';
 import { checkRestoredSecurity } from './restored-security.ts';
+import { standbyOf } from './standby.ts';
 import { StartWatch } from './start-watch.ts';
 import { syncTimes } from './sync-times.ts';
 import { Undo } from './undo.ts';
@@ -95,6 +96,8 @@ export interface AssembleOptions {
   readonly tls?: NodeTls | undefined;
   /** Set for the brokers of a host that is a cluster of its own. The peer port then requires it. */
   readonly hostSecret?: string | undefined;
+  /** The network without the certificate and the secret that the platform adds for peers. */
+  readonly rpcToOtherSite?: Platform['rpc'];
   /** Without them, the node accepts no schemas. They are closed when it stops. */
   readonly schemaWorkers?: SchemaThreads | undefined;
   /** Set on real disks, which other programs can fill. */
@@ -112,6 +115,7 @@ export interface AssembleOptions {
   readonly remoteStorage?: BrokerOptions['remoteStorage'];
   /** For simulations, in which a lazy import would end at an unrepeatable moment. */
   readonly mirroring?: BrokerOptions['mirroring'];
+  readonly standby?: BrokerOptions['standby'];
   /** The smallest read that is sent as a range of its file, in bytes. The batches of a simulation are small. */
   readonly rangeBytesMin?: number;
 }
@@ -230,6 +234,7 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     replicationRules: options.replicationRules,
     remoteStorage,
     mirroring: options.mirroring ?? mirroringOf(platform, settings),
+    standby: options.standby ?? standbyOf({ ...platform, rpc: options.rpcToOtherSite ?? platform.rpc }, settings),
     schemaWorkers: options.schemaWorkers,
     nodeId,
     registers: isBroker(settings),

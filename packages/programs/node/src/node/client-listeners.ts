@@ -9,6 +9,7 @@ import {
   connectionsAllowed,
   endpointName,
   grpcListener,
+  otherSiteRegistrations,
 } from '@ottla/broker';
 import type { BrokerEndpoint } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
@@ -100,7 +101,7 @@ async function openGrpcListeners(
     const login = usesSasl(securityProtocol) ? { guardReflection: behindLogin, requiresLogin: true } : {};
     const server = await platform.rpc.listen(
       { host, port, ...options, ...login, tls: tls?.server('grpc', securityProtocol) },
-      behindListener(registrations, name, securityProtocol),
+      behindListener([...registrations, ...otherSiteRegistrations(services)], name, securityProtocol),
     );
     servers.push(server);
     return { listener, address: server.address };

@@ -1,4 +1,4 @@
-/** TLS, encryption and token providers for the connections of mirror links. */
+/** TLS, encryption and token providers for the connections of mirror links, and to the other site of a pair. */
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { pathToFileURL } from 'node:url';
 import { messageOf, settingValue, type TlsClient } from '@ottla/base';
@@ -10,12 +10,22 @@ import type { NodeSettings } from '../settings/node-settings.ts';
 const algorithm = 'aes-256-gcm';
 const authTagLength = 16;
 
-export function sourceSecurity({ resolved }: Pick<NodeSettings, 'resolved'>): SourceSecurity {
+/** The protocols that a handshake offers, and the option that its error names. */
+const handshakes = {
+  link: { protocols: [], trustOption: "ssl.truststore.location of the link's client properties" },
+  pair: { protocols: ['h2'], trustOption: 'tls-ca-file in the profile of that site, for "ottla standby pair"' },
+};
+type Purpose = 'link' | 'pair';
+
+export function sourceSecurity(
+  { resolved }: Pick<NodeSettings, 'resolved'>,
+  purpose: Purpose = 'link',
+): SourceSecurity {
   return {
     hashing: nodeHashing,
     secretKey: settingValue(resolved, mirrorSettings.secretKey).trim() || undefined,
     tokenProviders: new Map(settingValue(resolved, mirrorSettings.tokenProviders).map(namedProvider)),
-    tls,
+    tls: (options) => tls(options, purpose),
     encrypt,
     decrypt,
   };
@@ -33,7 +43,10 @@ function namedProvider(entry: string): [string, TokenProvider] {
   return [entry.slice(0, separator), provider];
 }
 
-function tls({ authorities, certificate, key, passphrase, servername, checksHost }: SourceTls): TlsClient {
+function tls(
+  { authorities, certificate, key, passphrase, servername, checksHost }: SourceTls,
+  purpose: Purpose,
+): TlsClient {
   const pem = (name: string, text: string | undefined): Pem | undefined =>
     text === undefined ? undefined : { name, bytes: Buffer.from(text) };
   try {
@@ -45,9 +58,8 @@ function tls({ authorities, certificate, key, passphrase, servername, checksHost
     });
     return createTlsClient({
       load: () => material,
-      trustOption: "ssl.truststore.location of the link's client properties",
+      ...handshakes[purpose],
       servername,
-      protocols: [],
       ...(checksHost ? {} : { connected: () => undefined }),
     });
   } catch (cause) {

@@ -10,6 +10,7 @@ import {
   createPrometheusMetrics,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
+import { declareStandbyMetrics } from '@ottla/standby';
 import { beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { assembleNode, resolveNodeSettings } from '../../src/index.ts';
@@ -61,6 +62,7 @@ beforeAll(async () => {
   // A node declares these with its first link.
   declareMirrorMetrics(metrics, () => []);
   declareSyncMetrics(metrics, () => []);
+  declareStandbyMetrics(metrics, () => undefined);
   declared = new Map(metrics.declared().map((metric) => [metric.name, metric]));
   await node.stop();
   metrics.close();

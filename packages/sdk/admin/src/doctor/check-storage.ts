@@ -3,11 +3,13 @@ import { counted } from '@ottla/base';
 import type { StorageDescription } from '../storage-admin.ts';
 import { type Finding, fine } from './finding.ts';
 
-/** A cluster without a bucket has no finding. */
-export function checkStorage(storage: StorageDescription): readonly Finding[] {
+/** A cluster without a bucket has no finding. A standby takes no backup points, so their age is none either. */
+export function checkStorage(storage: StorageDescription, isStandby = false): readonly Finding[] {
   return storage.url === ''
     ? []
-    : [checkBucket, checkUploads, checkBackup, checkPoints, checkRestores].flatMap((check) => check(storage));
+    : [checkBucket, checkUploads, ...(isStandby ? [] : [checkBackup]), checkPoints, checkRestores].flatMap((check) =>
+        check(storage),
+      );
 }
 
 function checkBucket({ url, nodes }: StorageDescription): Finding[] {

@@ -4,6 +4,7 @@ import type { Coordination } from '@ottla/coordination';
 import type { BalancerAdmin } from '../balancer-admin.ts';
 import type { MirrorAdmin } from '../mirrors/mirror-admin.ts';
 import type { QueueAdmin } from '../queue-admin.ts';
+import type { StandbyAdmin } from '../standby-admin.ts';
 import type { StorageAdmin } from '../storage-admin.ts';
 import type { TransactionAdmin } from '../transaction-admin.ts';
 import type { ClusterHealth, ConfigDescription, ConfigResource, ExaminedNode, TopicDescription } from '../types.ts';
@@ -20,6 +21,7 @@ import { checkNode, type TryAddress } from './check-node.ts';
 import { checkPeers } from './check-peers.ts';
 import { checkQueues } from './check-queues.ts';
 import { type BrokerConfigs, checkReplication } from './check-replication.ts';
+import { checkStandby } from './check-standby.ts';
 import { checkStorage } from './check-storage.ts';
 import { checkTransactions } from './check-transactions.ts';
 import { checkUsers } from './check-users.ts';
@@ -33,6 +35,7 @@ interface Source {
   readonly balancer: Pick<BalancerAdmin, 'status'>;
   readonly storage: Pick<StorageAdmin, 'describe'>;
   readonly mirrors: Pick<MirrorAdmin, 'names' | 'status'>;
+  readonly standby: Pick<StandbyAdmin, 'status'>;
   readonly users: Pick<UserAdmin, 'listUnpaired'>;
   readonly uses: Pick<UseAdmin, 'list'>;
   describeQuorum(): Promise<ClusterHealth>;
@@ -65,7 +68,12 @@ export async function diagnose(
   // A metadata leader of an earlier version has no balancer.
   const hasBalancer = health.quorum !== undefined && health.brokers.length > 1;
   const balancer = hasBalancer ? await admin.balancer.status().catch(() => undefined) : undefined;
-  const storage = await admin.storage.describe().then(checkStorage, () => []);
+  const site = health.quorum === undefined ? undefined : await admin.standby.status().catch(() => undefined);
+  const isStandby = site !== undefined && site.phase !== 'unpaired' && site.phase !== 'primary';
+  const storage = await admin.storage.describe().then(
+    (found) => checkStorage(found, isStandby),
+    () => [],
+  );
   const mirrors = await checkMirrors(admin.mirrors);
   // Keys cannot be read without a metadata leader, or without the right.
   const connectors = health.quorum === undefined ? [] : await checkConnectors(coordination).catch(() => []);
@@ -84,6 +92,7 @@ export async function diagnose(
     ...queues,
     ...storage,
     ...mirrors,
+    ...(site === undefined ? [] : checkStandby(site)),
     ...checkUses(topics, uses),
     ...connectors,
     ...users,

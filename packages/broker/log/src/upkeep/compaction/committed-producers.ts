@@ -17,11 +17,11 @@ export interface CommittedProducers {
 /** The states of the newest snapshot at or below the high watermark. Without such a snapshot, the offset is 0. */
 export async function committedProducers(core: LogCore): Promise<CommittedProducers> {
   const { checkpoint, producers } = core;
-  const { highWatermark } = core.offsets;
-  if (producers.isBlank) return { producers, offset: highWatermark };
-  const offset = (await snapshotOffsets(core)).find((snapshot) => snapshot <= highWatermark);
+  const { settledEnd } = core;
+  if (producers.isBlank) return { producers, offset: settledEnd };
+  const offset = (await snapshotOffsets(core)).find((snapshot) => snapshot <= settledEnd);
   if (offset !== undefined) return { producers: await loadProducers(core, offset, offset), offset };
   // No producer had written before the checkpoint.
   const isBlank = checkpoint.snapshotOffset < 0;
-  return { producers: new ProducerStates(), offset: isBlank ? Math.min(checkpoint.offset, highWatermark) : 0 };
+  return { producers: new ProducerStates(), offset: isBlank ? Math.min(checkpoint.offset, settledEnd) : 0 };
 }

@@ -148,9 +148,12 @@ export class LogCompaction {
     for (const segment of unused) await this.#remove(segment);
     const wholeEnd = compactionRange(this.#core, run.nowMs)?.endOffset ?? 0;
     const committed = await committedProducers(this.#core);
-    const endOffset = compactionRange(this.#core, run.nowMs, committed.offset)?.endOffset ?? 0;
+    // A standby may lose the markers after its point. A transaction that is open there is then aborted, and must have replaced no record.
+    const undecided = this.#core.settings.pointEnds && committed.producers.firstOpenTransaction;
+    const endOffsetMax = undecided ?? committed.offset;
+    const endOffset = compactionRange(this.#core, run.nowMs, endOffsetMax)?.endOffset ?? 0;
     for (;;) {
-      const range = compactionRange(this.#core, run.nowMs, committed.offset);
+      const range = compactionRange(this.#core, run.nowMs, endOffsetMax);
       if (range === undefined || range.dirtyOffset >= endOffset) return endOffset >= wholeEnd;
       if (!(await this.#pass(run, range, { keysMax, committed }))) return false;
     }
@@ -193,7 +196,7 @@ export class LogCompaction {
     this.#retryAtMs = clock.monotonicMs() + UPKEEP_INTERVAL_MS;
     // Only a closed segment below the checkpoint can be replaced, and only if no new leader can truncate it.
     if (segment === core.segments.active) rollSegment(core, this.#writer, core.offsets.end);
-    if (segment.endOffset > core.offsets.highWatermark) return;
+    if (segment.endOffset > core.settledEnd) return;
     await core.tasks.run(() => makeCheckpoint(core, this.#writer));
     if (!(await this.#rewrite(run, [segment], (writer) => writeTrimmed(run, segment, writer)))) return;
     // The next log plans its copy with the same figure of the free space.

@@ -57,9 +57,9 @@ export function compactionRange(
 }
 
 /** Below this offset, no transaction is open and no record can disappear. */
-function stableEnd({ offsets, producers }: LogCore): number {
+function stableEnd({ offsets, producers, settledEnd }: LogCore): number {
   const unstable = producers.firstUnstableOffset(offsets.highWatermark) ?? Number.POSITIVE_INFINITY;
-  return Math.min(offsets.highWatermark, offsets.durableEnd, Math.max(unstable, offsets.start));
+  return Math.min(settledEnd, offsets.durableEnd, Math.max(unstable, offsets.start));
 }
 
 /** Whether the segment is complete, synced, and covered by the checkpoint. */

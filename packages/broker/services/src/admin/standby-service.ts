@@ -1,0 +1,210 @@
+/** Authorizes the requests about the two sites. It is the boundary to the package `standby`, which only a paired node loads. */
+import type { Admission } from '@ottla/admission';
+import {
+  type BrokerId,
+  type Clock,
+  ErrorCode,
+  type Logger,
+  messageOf,
+  outcome,
+  type RpcCallInfo,
+  RpcError,
+} from '@ottla/base';
+import { type Caller, type Client, clusterResource } from '@ottla/login';
+import {
+  effectiveConfigOf,
+  emptyImage,
+  type MetadataAccess,
+  type NodeDefaults,
+  topicConfigDeclarations,
+  topicConfigValue,
+} from '@ottla/metadata-core';
+import type { PartitionTable, Submitted } from '@ottla/partitions';
+import { type ChangeSiteRequest, type DescribeStandbyResponse, type PairSiteRequest, sitesService } from '@ottla/rpc';
+import type { PeerCallServer } from '../peers/peer-call-server.ts';
+import type { PeerCalls } from '../peers/peer-calls.ts';
+
+/** The parts of a broker that the package uses. */
+export interface StandbyParts {
+  readonly clock: Clock;
+  readonly nodeId: BrokerId;
+  readonly metadata: MetadataAccess;
+  readonly partitions: PartitionTable;
+  readonly logDirectory: string;
+  readonly peers: Pick<PeerCalls, 'call'>;
+  readonly server: Pick<PeerCallServer, 'handle'>;
+  /** See `DescribeStandbyResponse.settings`. */
+  readonly sharedSettings: readonly string[];
+}
+
+/** The package on one node. Its calls reject with an `RpcError`. */
+export interface PairedNode {
+  /** Resolves when a primary has asked whether it was replaced, or after a bounded time. */
+  start(): Promise<void>;
+  close(): void;
+  describe(): Promise<Partial<DescribeStandbyResponse>>;
+  pair(request: PairSiteRequest): Promise<void>;
+  change(request: ChangeSiteRequest): Promise<void>;
+  /** Whether the call has the secret of the pair. */
+  admits(call: RpcCallInfo): boolean;
+  serve(path: string, request: unknown, call: RpcCallInfo): Promise<unknown>;
+}
+
+interface StandbyContext extends Omit<StandbyParts, 'sharedSettings'> {
+  readonly admission: Admission;
+  readonly defaults: NodeDefaults;
+  readonly logger: Logger;
+  readonly standby?: ((parts: StandbyParts) => Promise<PairedNode>) | undefined;
+}
+
+/** Only a name for the audit log. It has no rights. */
+const otherSite = { kind: 'user', name: '(other site)' } as const;
+const auditedCalls = new Map([
+  [sitesService.closeSite.path, 'standby.close'],
+  [sitesService.replaceSite.path, 'standby.replace'],
+]);
+
+export class StandbyService {
+  readonly #context: StandbyContext;
+  #loading: Promise<PairedNode> | undefined;
+  #running: PairedNode | undefined;
+  #isClosed = false;
+
+  constructor(context: StandbyContext) {
+    this.#context = context;
+  }
+
+  /** Checks the secret of a call from the other site. Returns its handler, or undefined if it is refused. */
+  admit(client: Client, path: string, call: RpcCallInfo): ((request: unknown) => Promise<unknown>) | undefined {
+    const { audit } = this.#context.admission;
+    const node = this.#running;
+    if (node?.admits(call) !== true) {
+      if (!this.#isClosed) audit.loginFailed(client, { mechanism: 'pair', reason: 'not the secret of the pair' });
+      return undefined;
+    }
+    audit.loggedIn(client, otherSite);
+    return async (request) => {
+      const response = await node.serve(path, request, call);
+      const action = auditedCalls.get(path);
+      if (action !== undefined)
+        audit.changed({ principal: otherSite, host: client.host, listener: 'grpc', clientId: '' }, action);
+      return response;
+    };
+  }
+
+  /** Never rejects. After a failure, the next call tries again. */
+  async loadIfPaired(): Promise<void> {
+    const { metadata, logger } = this.#context;
+    if (metadata.image().standby === undefined) return;
+    await this.#load().catch((error: unknown) => logger.error('standby.load.failed', { reason: messageOf(error) }));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#running?.close();
+    this.#running = undefined;
+  }
+
+  describe(caller: Caller): Promise<Submitted<DescribeStandbyResponse>> {
+    const { metadata, defaults } = this.#context;
+    return this.#authorized(caller, 'describe', async () => {
+      if (!(await metadata.caughtUp())) throw new RpcError('unavailable', 'The metadata has no leader.');
+      const image = metadata.image();
+      const isTiered = (name: string): boolean =>
+        topicConfigValue(image, name, defaults, topicConfigDeclarations.remoteStorageEnable);
+      return {
+        ...unpaired,
+        clusterId: image.cluster.clusterId,
+        settings: this.#sharedSettings(),
+        tieredTopics: [...image.topicIds.keys()].filter(isTiered).length,
+        ...(image.standby && (await (await this.#load()).describe())),
+      };
+    });
+  }
+
+  pair(caller: Caller, request: PairSiteRequest): Promise<Submitted<Record<string, never>>> {
+    return this.#authorized(caller, 'alter', async () => {
+      const { otherClusterId, isStandby, validateOnly } = request;
+      await (await this.#load()).pair(request);
+      if (!validateOnly) this.#context.admission.audit.changed(caller, 'standby.pair', { otherClusterId, isStandby });
+      return {};
+    });
+  }
+
+  change(caller: Caller, request: ChangeSiteRequest): Promise<Submitted<Record<string, never>>> {
+    return this.#authorized(caller, 'alter', async () => {
+      const { action, ...fields } = request;
+      await (await this.#load()).change(request);
+      this.#context.admission.audit.changed(caller, `standby.${action}`, fields);
+      return {};
+    });
+  }
+
+  async #authorized<Reply>(
+    caller: Caller,
+    operation: 'describe' | 'alter',
+    work: () => Promise<Reply>,
+  ): Promise<Submitted<Reply>> {
+    const refusal = this.#context.admission.refusal(caller, operation, clusterResource);
+    if (refusal !== undefined) return { ok: false, outcome: refusal };
+    try {
+      return { ok: true, reply: await work() };
+    } catch (error) {
+      const isPassing = error instanceof RpcError && error.code === 'unavailable';
+      return {
+        ok: false,
+        outcome: outcome(isPassing ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.POLICY_VIOLATION, messageOf(error)),
+      };
+    }
+  }
+
+  /** With other values, a promoted site would delete records that the primary keeps, or show them to everybody. */
+  #sharedSettings(): string[] {
+    const { defaults, admission } = this.#context;
+    const configs = effectiveConfigOf(emptyImage, new Map(), defaults);
+    return [
+      ...['retention.ms', 'retention.bytes', 'cleanup.policy'].map((name) => `log.${name}=${configs.get(name)?.text}`),
+      `ACLs=${admission.authorizer.isEnforced ? 'enforced' : 'not enforced'}`,
+    ];
+  }
+
+  #load(): Promise<PairedNode> {
+    this.#loading ??= this.#start().catch((error: unknown) => {
+      this.#loading = undefined;
+      throw error;
+    });
+    return this.#loading;
+  }
+
+  async #start(): Promise<PairedNode> {
+    const { standby, clock, nodeId, metadata, partitions, logDirectory, peers, server } = this.#context;
+    if (standby === undefined) throw new Error('this broker was assembled without the code for a standby');
+    const node = await standby({
+      clock,
+      nodeId,
+      metadata,
+      partitions,
+      logDirectory,
+      peers,
+      server,
+      sharedSettings: this.#sharedSettings(),
+    });
+    if (this.#isClosed) return node;
+    this.#running = node;
+    await node.start();
+    return node;
+  }
+}
+
+const unpaired = {
+  phase: 'unpaired',
+  era: 0,
+  otherClusterId: '',
+  otherAddresses: '',
+  otherPhase: '',
+  incomplete: [],
+  remainingOffsets: 0,
+  problems: [],
+  setAsideRecords: 0,
+  setAside: [],
+};

@@ -1,0 +1,125 @@
+/** The requests of an operator. Each only begins its phase, so it can be repeated, and the work goes on without its client. */
+import { counted, messageOf } from '@ottla/base';
+import { linkCoordinator, type StandbyState, wrongPhase } from '@ottla/metadata-core';
+import {
+  type ChangeSiteRequest,
+  type DescribeOwnRoundResponse,
+  type DescribeStandbyResponse,
+  peerStandbyService,
+  type SiteLack,
+  type SiteReport,
+  sitesService,
+} from '@ottla/rpc';
+import { type Contact, isPrimary } from './contact.ts';
+import { changeSite, currentSite, enterPhase, refusal, type StandbyContext } from './context.ts';
+import { setAsideListedMax, switchAgeMsMax } from './limits.ts';
+import type { SiteClient } from './site-client.ts';
+
+export class Administration {
+  readonly #context: StandbyContext;
+  readonly #client: SiteClient;
+  readonly #contact: Contact;
+
+  constructor(context: StandbyContext, client: SiteClient, contact: Contact) {
+    this.#context = context;
+    this.#client = client;
+    this.#contact = contact;
+  }
+
+  async describe(): Promise<Partial<DescribeStandbyResponse>> {
+    const [other, round] = await Promise.all([
+      this.#contact.exchange(await currentSite(this.#context)).catch(messageOf),
+      this.#ownRound(),
+    ]);
+    const site = await currentSite(this.#context);
+    const setAside = [...site.setAside.values()].sort((one, next) => next.records - one.records);
+    const pointAgeMs = this.#contact.pointAgeMs(site);
+    const problems = [
+      ...(typeof other === 'string' ? [other] : this.#differences(other)),
+      round?.problem ?? 'The broker that coordinates this site does not respond; see "ottla doctor".',
+      lackText(round?.lacking),
+    ];
+    return {
+      phase: site.phase,
+      era: site.era,
+      otherClusterId: site.other.clusterId,
+      otherAddresses: site.other.addresses,
+      otherPhase: typeof other === 'string' ? '' : other.phase,
+      ...(pointAgeMs !== undefined && { pointAgeMs }),
+      ...(site.point && { pointTakenAtMs: site.point.takenAtMs, incomplete: site.point.incomplete }),
+      remainingOffsets: round?.remainingOffsets ?? 0,
+      problems: [...new Set(problems)].filter((problem) => problem !== ''),
+      setAsideRecords: setAside.reduce((sum, { records }) => sum + records, 0),
+      setAside: setAside.slice(0, setAsideListedMax),
+    };
+  }
+
+  async change({ action, force, acceptIncomplete }: ChangeSiteRequest): Promise<void> {
+    const context = this.#context;
+    const site = await currentSite(context);
+    switch (action) {
+      case 'switch':
+        return site.phase === 'promoting' ? undefined : this.#beginSwitch(site, acceptIncomplete);
+      case 'promote':
+        if (site.phase === 'following' && !force) await this.#mustBeAlone(site);
+        return enterPhase(context, -1, 'promoting', { acceptsIncomplete: acceptIncomplete });
+      case 'startDrill':
+        return site.phase === 'drill' ? undefined : enterPhase(context, -1, 'drillStarting');
+      case 'endDrill':
+        return enterPhase(context, -1, 'drillEnding');
+      case 'unpair':
+        return changeSite(context, -1, { kind: 'unpair', force, nowMs: Math.floor(context.clock.wallMs()) });
+      default:
+        throw refusal('The action is one of switch, promote, startDrill, endDrill and unpair.');
+    }
+  }
+
+  async #ownRound(): Promise<DescribeOwnRoundResponse | undefined> {
+    const { metadata, peers } = this.#context;
+    const coordinator = linkCoordinator(metadata.image());
+    return coordinator === undefined ? undefined : peers.call(coordinator, peerStandbyService.describeOwnRound, {});
+  }
+
+  async #beginSwitch(site: StandbyState, acceptsIncomplete: boolean): Promise<void> {
+    if (site.phase !== 'following') throw refusal(wrongPhase(site.phase));
+    const other = await this.#contact.exchange(site).catch((error: unknown) => {
+      throw refusal(
+        `A switch needs both sites; if the primary is lost, run "ottla standby promote". ${messageOf(error)}`,
+      );
+    });
+    if (other.phase === 'closing' || other.phase === 'replaced') return;
+    const [difference] = this.#differences(other);
+    if (difference !== undefined) throw refusal(difference);
+    if ((this.#contact.pointAgeMs(site) ?? Infinity) > switchAgeMsMax)
+      throw refusal(
+        `The standby has no complete point of the last ${switchAgeMsMax / 1000} s, so a switch would stop the writes for long; see "ottla standby status".`,
+      );
+    const lack = acceptsIncomplete ? '' : lackText((await this.#ownRound())?.lacking);
+    if (lack !== '') throw refusal(lack);
+    await this.#client.call(sitesService.closeSite, { era: site.era });
+  }
+
+  async #mustBeAlone(site: StandbyState): Promise<void> {
+    const other = await this.#contact.exchange(site).catch(() => undefined);
+    if (other !== undefined && isPrimary(other))
+      throw refusal(
+        'The primary responds. "ottla standby switch" loses nothing; --force promotes all the same, and gives up the writes after the point.',
+      );
+  }
+
+  #differences({ settings }: SiteReport): string[] {
+    return this.#context.sharedSettings.flatMap((own, index) =>
+      own === settings[index]
+        ? []
+        : [`This site has ${own}, and the other one ${settings[index]}. Give the nodes of both the same setting.`],
+    );
+  }
+}
+
+/** Empty if the standby lacks nothing. */
+function lackText(lacking: readonly SiteLack[] = []): string {
+  const [first] = lacking;
+  if (first === undefined) return '';
+  const offsets = lacking.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0);
+  return `The standby has deleted the oldest ${counted(offsets, 'offset')} of ${counted(lacking.length, 'partition')}, which the primary still has, such as those below ${first.endOffset} of ${first.topic}-${first.partition}. Wait until the primary deletes them too, or give them up with "ottla standby switch --accept-incomplete".`;
+}

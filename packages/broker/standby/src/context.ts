@@ -1,0 +1,59 @@
+import { ErrorCode, errorByCode, type Platform, RpcError, succeeded } from '@ottla/base';
+import type { SourceSecurity } from '@ottla/kafka-source';
+import type { EnterPhase, SitePhase, StandbyChange, StandbyState } from '@ottla/metadata-core';
+import type { StandbyParts } from '@ottla/services';
+
+/** The ports and the parts of the broker that the whole package shares. */
+export interface StandbyContext extends StandbyParts, Omit<Platform, 'clock'> {
+  readonly security: SourceSecurity;
+}
+
+/** An error that a repetition would not change. */
+export function refusal(message: string): RpcError {
+  return new RpcError('failedPrecondition', message);
+}
+
+/** The site with all changes that any node has acknowledged. */
+export async function currentSite({ metadata }: StandbyContext): Promise<StandbyState> {
+  if (!(await metadata.caughtUp())) throw new RpcError('unavailable', 'The metadata has no leader.');
+  const { standby } = metadata.image();
+  if (standby === undefined) throw refusal('This cluster is not paired; see "ottla standby pair --help".');
+  return standby;
+}
+
+/** Rejects with an `RpcError` unless the change is committed. */
+export async function changeSite({ metadata }: StandbyContext, version: number, change: StandbyChange): Promise<void> {
+  const result = await metadata.submit({ kind: 'changeStandby', version, change });
+  const outcome = result.kind === 'committed' ? result.reply.outcome : result.outcome;
+  if (succeeded(outcome)) return;
+  const isPassing =
+    result.kind !== 'committed' ||
+    outcome.code === ErrorCode.INVALID_UPDATE_VERSION ||
+    errorByCode(outcome.code)?.retriable === true;
+  throw isPassing ? new RpcError('unavailable', outcome.message) : refusal(outcome.message);
+}
+
+export function enterPhase(
+  context: StandbyContext,
+  version: number,
+  phase: SitePhase,
+  options: Pick<EnterPhase, 'isPlanned' | 'acceptsIncomplete'> = {},
+): Promise<void> {
+  return changeSite(context, version, { kind: 'enter', phase, nowMs: Math.floor(context.clock.wallMs()), ...options });
+}
+
+export function grouped<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return groups;
+}
+
+/** Like `Promise.all`, but it rejects only when no task runs any more. */
+export async function allEnded<Result>(tasks: readonly Promise<Result>[]): Promise<Result[]> {
+  await Promise.allSettled(tasks);
+  return Promise.all(tasks);
+}

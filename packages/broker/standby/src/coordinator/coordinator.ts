@@ -1,0 +1,105 @@
+/** The work of one broker for its whole site. All that a successor needs is in the metadata. */
+import { messageOf, ThrottledLog, type Timer } from '@ottla/base';
+import type { DescribeOwnRoundResponse } from '@ottla/rpc';
+import type { Contact } from '../contact.ts';
+import type { StandbyContext } from '../context.ts';
+import { closedMsMax, exchangeIntervalMs, pointIntervalMs, quietFailuresMax } from '../limits.ts';
+import type { SiteClient } from '../site-client.ts';
+import { Following } from './following.ts';
+import { Round } from './round.ts';
+import { endDrill, finishReturn, learnPoint, promote, startDrill } from './transitions.ts';
+
+/** It lasts for one phase, or until another broker coordinates. */
+export class Coordinator {
+  /** Monotonic time. */
+  readonly beganMs: number;
+  readonly #context: StandbyContext;
+  readonly #client: SiteClient;
+  readonly #contact: Contact;
+  readonly #following: Following;
+  readonly #problems: ThrottledLog;
+  #roundTimer: Timer;
+  #exchangeTimer: Timer;
+  #round: Round | undefined;
+  /** The rounds that have failed since the last success, and the reason of the last one. */
+  #failures = 0;
+  #problem = '';
+  #isClosed = false;
+
+  constructor(context: StandbyContext, client: SiteClient, contact: Contact) {
+    this.#context = context;
+    this.#client = client;
+    this.#contact = contact;
+    this.#following = new Following(client);
+    this.#problems = new ThrottledLog(context.logger, context.clock);
+    this.beganMs = context.clock.monotonicMs();
+    this.#roundTimer = context.timers.after(0, () => void this.#runRound());
+    this.#exchangeTimer = context.timers.after(0, () => void this.#exchange());
+  }
+
+  describe(): DescribeOwnRoundResponse {
+    return {
+      problem: this.#failures > quietFailuresMax ? this.#problem : this.#following.unprotected,
+      remainingOffsets: this.#round?.remainingOffsets ?? 0,
+      lacking: this.#following.lacking,
+    };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#roundTimer.cancel();
+    this.#exchangeTimer.cancel();
+  }
+
+  async #exchange(): Promise<void> {
+    const { metadata, timers } = this.#context;
+    const site = metadata.image().standby;
+    const reason = site && (await this.#contact.exchange(site).then(() => undefined, messageOf));
+    if (this.#isClosed) return;
+    if (reason !== undefined) this.#problems.warn('exchange', 'standby.other_site.unreachable', { reason });
+    this.#exchangeTimer = timers.after(exchangeIntervalMs, () => void this.#exchange());
+  }
+
+  async #runRound(): Promise<void> {
+    const { metadata, clock, timers } = this.#context;
+    const site = metadata.image().standby;
+    if (site === undefined) return;
+    const dueMs = clock.monotonicMs() + pointIntervalMs;
+    this.#round = new Round(this.#context, site, () => !this.#isClosed);
+    this.#problem = await this.#work(this.#round).then(() => '', messageOf);
+    if (this.#isClosed) return;
+    this.#failures = this.#problem === '' ? 0 : this.#failures + 1;
+    if (this.#failures > quietFailuresMax)
+      this.#problems.warn('round', 'standby.round.failed', { phase: site.phase, reason: this.#problem });
+    // One failure is ordinary: a leader has moved, or a log was compacted during its copy.
+    const delayMs = this.#failures === 1 ? 0 : Math.max(0, dueMs - clock.monotonicMs());
+    this.#roundTimer = timers.after(delayMs, () => void this.#runRound());
+  }
+
+  async #work(round: Round): Promise<void> {
+    const { site } = round;
+    if ((site.phase === 'following' || site.phase === 'replaced') && !this.#client.hasNode)
+      await this.#contact.exchange(site);
+    switch (site.phase) {
+      case 'following':
+        if (await this.#following.advance(round)) await this.#contact.exchange(site);
+        return;
+      case 'closing':
+        if (this.#context.clock.monotonicMs() - this.beganMs >= closedMsMax) await round.enter('primary');
+        return;
+      case 'replaced':
+        return learnPoint(round, this.#client);
+      case 'returning':
+        return finishReturn(round);
+      case 'promoting':
+        return promote(round);
+      case 'drillStarting':
+        return startDrill(round);
+      case 'drillEnding':
+        return endDrill(round);
+      case 'primary':
+      case 'drill':
+        return;
+    }
+  }
+}

@@ -1,0 +1,2 @@
+export { declareStandbyMetrics } from './metrics.ts';
+export { NodeStandby } from './node-standby.ts';

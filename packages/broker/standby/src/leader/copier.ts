@@ -1,0 +1,130 @@
+/** Copies the logs that one broker of the primary leads, up to their cuts. Each batch keeps its offsets, its producer and its leader epoch. */
+import { backgroundStep, type LeaderEpoch, type NetworkAddress, type Offset, type ProducerId, wait } from '@ottla/base';
+import { type PartitionLog, resetProducerId } from '@ottla/log';
+import { wholeMetadata } from '@ottla/metadata-core';
+import { batchBaseOffset, buildEndTransactionBatch, setBatchLeaderEpoch } from '@ottla/record-batch';
+import { type Divergence, missedTombstones, replicaEndOf, truncationOffset } from '@ottla/replication';
+import { type SiteBatches, type SiteRead, sitesService } from '@ottla/rpc';
+import { changeSite, type StandbyContext } from '../context.ts';
+import { copiedAgainBytesMax, pollMs, readPartitionsMax, replicaWaitMsMax } from '../limits.ts';
+import type { SiteClient } from '../site-client.ts';
+import type { LedLog } from './led-log.ts';
+
+export class Copier {
+  readonly #context: StandbyContext;
+  readonly #client: SiteClient;
+  /** The monotonic time at which a log was last empty. */
+  readonly #emptyAtMs = new WeakMap<PartitionLog, number>();
+
+  constructor(context: StandbyContext, client: SiteClient) {
+    this.#context = context;
+    this.#client = client;
+  }
+
+  /** If one log fails, the others are still copied, so the next round has less to do. */
+  async copy(address: NetworkAddress, logs: readonly LedLog[]): Promise<void> {
+    const { clock, timers } = this.#context;
+    for (const led of logs)
+      if (isCopiedAgain(led))
+        await rewind(led, { leaderEpoch: missedTombstones, endOffset: led.cut.startOffset as Offset });
+    const open = new Set(logs.filter((led) => !endsAtCut(led)));
+    const errors: unknown[] = [];
+    const writes: Promise<void>[] = [];
+    for (let progressMs = clock.monotonicMs(); open.size > 0; ) {
+      const asked = [...open].slice(0, readPartitionsMax);
+      const { results } = await this.#client.callAt(address, sitesService.readSiteBatches, {
+        reads: asked.map((led) => this.#readOf(led)),
+      });
+      // The disk has written the previous response during this request.
+      await Promise.all(writes.splice(0));
+      for (const [index, result] of results.entries()) {
+        const led = asked[index] as LedLog;
+        open.delete(led);
+        await backgroundStep(this.#context);
+        try {
+          if (result.divergence === undefined) writes.push(...take(led, result));
+          else await rewind(led, result.divergence as Divergence);
+          if (result.divergence !== undefined || led.partition.log.endOffset < led.cut.endOffset) open.add(led);
+        } catch (error) {
+          errors.push(error);
+        }
+      }
+      const [waiting] = open;
+      if (writes.length > 0 || waiting === undefined) progressMs = clock.monotonicMs();
+      else if (clock.monotonicMs() - progressMs > replicaWaitMsMax)
+        throw waiting.error('the primary does not commit the records of the point');
+      else await wait(timers, pollMs);
+    }
+    if (errors.length > 0) throw errors[0];
+  }
+
+  /** A tombstone stays for `delete.retention.ms` after its older records are removed, so a copy that began later has none of those. */
+  #readOf({ cut, partition: { log } }: LedLog): SiteRead {
+    const nowMs = this.#context.clock.monotonicMs();
+    if (log.startOffset === log.endOffset) this.#emptyAtMs.set(log, nowMs);
+    const isRecent = nowMs - (this.#emptyAtMs.get(log) ?? -Infinity) < cut.deleteRetentionMs;
+    return { cut, ...replicaEndOf(log), ...(isRecent && { removedTombstonesEnd: Number.MAX_SAFE_INTEGER }) };
+  }
+}
+
+/**
+ * A former primary may have deleted records after the point that the new one still has. A log cannot grow at its start, so only a whole
+ * copy brings them back. That costs no protection while the site has no complete point.
+ */
+function isCopiedAgain({ cut, job, partition: { log, records, tiers } }: LedLog): boolean {
+  if (records.startOffset <= cut.startOffset) return false;
+  if (records.startOffset === log.endOffset) return true;
+  const hasJustReturned = job.site.point?.incomplete.includes(wholeMetadata) === true;
+  return hasJustReturned && log.sizeBytes <= copiedAgainBytesMax && tiers?.uploadedEndOffset === undefined;
+}
+
+function endsAtCut({ cut, partition: { log } }: LedLog): boolean {
+  return log.endOffset === cut.endOffset && (cut.startOffset === cut.endOffset || log.lastEpoch === cut.lastEpoch);
+}
+
+function take(led: LedLog, { batches, problem, removedTombstonesEnd }: SiteBatches): Promise<void>[] {
+  const { cut } = led;
+  const { log } = led.partition;
+  if (problem !== '') throw led.error(`on the primary, ${problem}`);
+  led.mustLead();
+  if (batches.length === 0) return cut.startOffset === cut.endOffset ? skipTo(led, cut.startOffset) : [];
+  const writes = [
+    ...skipTo(led, Math.min(cut.startOffset, batchBaseOffset(batches, 0))),
+    led.append(batches, 'standby'),
+  ];
+  log.noteRemovedTombstones(removedTombstonesEnd as Offset);
+  return writes;
+}
+
+/**
+ * Continues a log behind records that the primary has deleted before their copy, as stream applications do all the time. Emptying the log
+ * would destroy the present point. So a marker ends the gap, and resets the producers, whose transactions may have ended in it. It lies
+ * below the start of the next point, so no client sees it.
+ */
+function skipTo(led: LedLog, offset: number): Promise<void>[] {
+  const { log } = led.partition;
+  const { clock, crc32c } = led.job.context;
+  if (offset <= log.endOffset) return [];
+  const marker = buildEndTransactionBatch(
+    { kind: 'abort', coordinatorEpoch: 0 },
+    { producerId: resetProducerId as ProducerId, producerEpoch: 0 },
+    { timestampMs: clock.wallMs(), crc32c, baseOffset: (offset - 1) as Offset },
+  );
+  setBatchLeaderEpoch(marker, 0, Math.max(0, log.epochOfOffset((log.endOffset - 1) as Offset)) as LeaderEpoch);
+  return [led.append(marker, 'standby')];
+}
+
+/** The primary has lost records in an unclean election, or has removed tombstones that this log never had. */
+async function rewind(led: LedLog, divergence: Divergence): Promise<void> {
+  const { log, topicName: name, topicId, index } = led.partition;
+  const { context, site } = led.job;
+  const beginsAgain = divergence.leaderEpoch < 0;
+  const keptEnd = beginsAgain ? 0 : truncationOffset(log, divergence);
+  led.mustLead();
+  led.mustNotBeUploaded(keptEnd);
+  if (keptEnd < (site.ranges.get(topicId)?.endOffsets[index] ?? 0))
+    await changeSite(context, site.version, { kind: 'markIncomplete', name });
+  if (divergence.leaderEpoch !== missedTombstones) await led.setAside(keptEnd);
+  await (beginsAgain ? led.rewind('startAt', led.cut.startOffset) : led.rewind('truncateTo', keptEnd));
+  await led.replicated();
+}

@@ -1,0 +1,164 @@
+/** The changes that a leader of the standby makes to its log. Its followers repeat them by ordinary replication. */
+import { type Offset, releaseAll, wait } from '@ottla/base';
+import type { StandbyState } from '@ottla/metadata-core';
+import type { Partition } from '@ottla/partitions';
+import { batchIsControl, batchRecordCount, forEachBatch } from '@ottla/record-batch';
+import type { SiteCut } from '@ottla/rpc';
+import { changeSite, type StandbyContext } from '../context.ts';
+import { pollMs, readBytesMax, replicaWaitMsMax } from '../limits.ts';
+import { writeSetAside } from '../set-aside-files.ts';
+
+/** The work of one broker in one round. */
+export interface Job {
+  readonly context: StandbyContext;
+  readonly site: StandbyState;
+  /** False when a later round has begun, or the site has another version. */
+  readonly isWanted: () => boolean;
+}
+
+/** Rejects if the job ends first, or after `replicaWaitMsMax`. */
+export async function waitFor(
+  { context, isWanted }: Job,
+  isReached: () => boolean,
+  obstacle: () => string,
+): Promise<void> {
+  for (let ms = 0; !isReached(); ms += pollMs) {
+    if (!isWanted() || ms >= replicaWaitMsMax) throw new Error(obstacle());
+    await wait(context.timers, pollMs);
+  }
+}
+
+export class LedLog {
+  readonly job: Job;
+  readonly partition: Partition;
+  readonly cut: SiteCut;
+  readonly #leaderEpoch: number;
+
+  constructor(job: Job, partition: Partition, cut: SiteCut) {
+    this.job = job;
+    this.partition = partition;
+    this.cut = cut;
+    this.#leaderEpoch = partition.leaderEpoch;
+  }
+
+  error(problem: string): Error {
+    return new Error(`${this.partition.topicName}-${this.partition.index}: ${problem}`);
+  }
+
+  /** No `await` may lie between this check and a change of the log. */
+  mustLead(): void {
+    const { isLeader, leaderEpoch } = this.partition;
+    if (!this.job.isWanted() || !isLeader || leaderEpoch !== this.#leaderEpoch)
+      throw this.error('its leader or the round has changed');
+  }
+
+  /** Whether each replica that can be elected has this log. A follower with other records cannot subscribe before it has removed them. */
+  get isReplicated(): boolean {
+    const { state, replicas, log, highWatermark, hasEnoughReplicas } = this.partition;
+    this.mustLead();
+    if (!hasEnoughReplicas) {
+      const remedy =
+        this.job.site.phase === 'following'
+          ? ''
+          : `, or run "ottla config set topic ${this.partition.topicName} min.insync.replicas=1"`;
+      throw this.error(
+        `it has fewer in-sync replicas than min.insync.replicas. Start the brokers that "ottla doctor" names${remedy}`,
+      );
+    }
+    return (
+      highWatermark === log.endOffset &&
+      state.isr.every((id) => id === state.leader || replicas?.hasCommitted(id) === true)
+    );
+  }
+
+  replicated(): Promise<void> {
+    return waitFor(
+      this.job,
+      () => this.isReplicated,
+      () => this.error('its replicas do not follow; see "ottla doctor"').message,
+    );
+  }
+
+  /** Throws if the log refuses the batches. The promise resolves when they no longer wait for the local disk. */
+  append(batches: Uint8Array, writer: 'standby' | 'promotion'): Promise<void> {
+    this.mustLead();
+    let end = (): void => undefined;
+    const written = new Promise<void>((resolve) => {
+      end = resolve;
+    });
+    const outcome = this.partition.append(batches, this.job.context.clock.wallMs(), {
+      writer,
+      acks: 'leader',
+      waiter: { acknowledged: end, rejected: end },
+    });
+    if (outcome.kind === 'refused') throw this.error(outcome.message);
+    return written;
+  }
+
+  /** Deletes what the primary had deleted at the newest complete point. A later start would take records of that point. */
+  async followStart(): Promise<void> {
+    const { partition } = this;
+    const start = this.job.site.ranges.get(partition.topicId)?.startOffsets[partition.index] ?? 0;
+    const offset = Math.min(start, partition.highWatermark) as Offset;
+    if (offset <= partition.records.startOffset) return;
+    await partition.tiers?.prepareDeletion(offset);
+    this.mustLead();
+    await partition.deleteRecordsBefore(offset);
+  }
+
+  /** Stores the records from `offset` on in a file, and counts them in the metadata. */
+  async setAside(offset: number): Promise<void> {
+    const { context, site } = this.job;
+    const { log, topicId, topicName: topic, index: partition } = this.partition;
+    const startOffset = Math.max(offset, log.startOffset);
+    const { endOffset } = log;
+    if (startOffset >= endOffset) return;
+    await log.sync();
+    const count = { records: 0 };
+    const name = `era-${site.era}.${topic.slice(0, 100)}-${partition}.${startOffset}-${endOffset}-${log.lastEpoch}.${topicId}.log`;
+    const path = await writeSetAside(context, name, this.#batches(startOffset as Offset, count));
+    const range = { topic, partition, startOffset, endOffset, records: count.records, nodeId: context.nodeId, path };
+    await changeSite(context, site.version, { kind: 'setAside', range });
+    context.logger.warn('standby.records_set_aside', range);
+  }
+
+  /** `truncateTo` keeps the records below `offset`, and `startAt` keeps none. The leader steps down meanwhile, so its followers compare again. */
+  async rewind(how: 'truncateTo' | 'startAt', offset: number): Promise<void> {
+    const { partition } = this;
+    this.mustNotBeUploaded(offset);
+    this.mustLead();
+    await partition.truncateWith(() => {
+      partition.pauseLeading();
+      return partition.log[how](offset as Offset);
+    });
+  }
+
+  mustNotBeUploaded(offset: number): void {
+    if (offset < (this.partition.tiers?.uploadedEndOffset ?? 0))
+      throw this.error(
+        'the bucket of this site has tiered records that the primary lacks, and cannot give them up. Keep the data directories and the bucket, and pair an empty cluster instead',
+      );
+  }
+
+  async *#batches(from: Offset, count: { records: number }): AsyncGenerator<readonly Uint8Array[]> {
+    const { log } = this.partition;
+    for (let startOffset = from; startOffset < log.endOffset; ) {
+      const read = await log.read({
+        startOffset,
+        endOffsetMax: log.endOffset,
+        bytesMax: readBytesMax,
+        minOneBatch: true,
+        readAhead: false,
+      });
+      if (read.kind !== 'batches' || read.bytes === 0) throw this.error(`offset ${startOffset} cannot be read`);
+      for (const chunk of read.chunks)
+        forEachBatch(chunk, (at) => {
+          if (!batchIsControl(chunk, at)) count.records += batchRecordCount(chunk, at);
+        });
+      yield read.chunks;
+      releaseAll(read.bufferRefs);
+      this.mustLead();
+      startOffset = read.nextOffset;
+    }
+  }
+}

@@ -1,0 +1,44 @@
+/** Milliseconds from one point to the next, if the copy is fast enough. Each point delays the primary's acknowledgements for a moment. */
+export const pointIntervalMs = 750;
+/** Milliseconds for which a leader of the primary holds its acknowledgements for a point. Then the point is given up. */
+export const pointHoldMsMax = 500;
+/** Milliseconds for which a primary stays closed for a switch. If the standby has not taken over by then, it opens again. */
+export const closedMsMax = 15_000;
+/** The age of the standby's point in milliseconds above which a switch is refused, because it would stop the writes for long. */
+export const switchAgeMsMax = 10_000;
+/** Milliseconds between two reports to the other site. */
+export const exchangeIntervalMs = 1000;
+/** Milliseconds after which the other site counts as unreachable. A starting node of a primary waits at most this long for it. */
+export const exchangeMsMax = 2000;
+/** Milliseconds for any other call to the other site. Then the round begins again, and keeps what it has copied. */
+export const siteCallMsMax = 60_000;
+/** Milliseconds without a sign of life after which a connection to the other site is replaced. */
+export const siteSilenceMsMax = 5000;
+/** Bytes of a message between the sites. */
+export const siteMessageBytesMax: number = 64 * 1024 * 1024;
+/** Bytes of batches in one response. A larger batch comes alone. Each pair of brokers has one request in flight. */
+export const readBytesMax: number = 8 * 1024 * 1024;
+/** Partitions in one request. The others wait for the next one. */
+export const readPartitionsMax = 1000;
+/** Bytes of metadata in one message or commit. A point with more changes is incomplete until its last page is applied. */
+export const pageBytesMax: number = 1024 * 1024;
+/** Partitions that one commit creates, unless a single topic has more. */
+export const stagedPartitionsMax = 1000;
+/** Partitions that a broker cuts back at the same time. */
+export const concurrentCutsMax = 16;
+/** Milliseconds for which a leader waits for its role or its replicas. Then the round begins again. */
+export const replicaWaitMsMax = 10_000;
+/** Milliseconds between two checks of such a wait. */
+export const pollMs = 10;
+/** Milliseconds after which a leader reports on unfinished work. It is below the timeout of calls between brokers. */
+export const progressMs = 1000;
+/** Files of records that a status names. It counts the records of all. */
+export const setAsideListedMax = 1000;
+/** Characters that the secret of a pair needs. */
+export const secretCharsMin = 32;
+/** Rounds that may fail one after the other before the status and the log name the reason. */
+export const quietFailuresMax = 2;
+/** Records of metadata that one step of background work compares and encodes. */
+export const recordsPerStep = 64;
+/** Bytes of a log that a returning site copies again to get back its oldest records. For a larger one, the status names them. */
+export const copiedAgainBytesMax: number = 256 * 1024 * 1024;

@@ -1,0 +1,14 @@
+import type { Metrics } from '@ottla/base';
+
+/** `read` returns undefined on a node that does not coordinate its site. */
+export function declareStandbyMetrics(
+  metrics: Metrics,
+  read: () => { readonly phase: string; readonly ageMs: number } | undefined,
+): void {
+  const help =
+    "The age of the standby's newest point; a disaster loses what is younger. One broker of each site reports it. If it knows no point, the time for which it has waited for one.";
+  metrics.reading({ name: 'ottla_standby_point_age_seconds', help, labels: ['phase'] }, (report) => {
+    const state = read();
+    if (state !== undefined) report(state.ageMs / 1000, state.phase);
+  });
+}

@@ -1,0 +1,120 @@
+import { assert, type RpcCallInfo } from '@ottla/base';
+import { linkCoordinator, type MetadataImage, type SitePhase } from '@ottla/metadata-core';
+import {
+  type ChangeSiteRequest,
+  type DescribeStandbyResponse,
+  type PairSiteRequest,
+  peerStandbyService,
+} from '@ottla/rpc';
+import type { PairedNode } from '@ottla/services';
+import { Administration } from './administration.ts';
+import { Contact, isPrimary } from './contact.ts';
+import { changeSite, type StandbyContext } from './context.ts';
+import { Coordinator } from './coordinator/coordinator.ts';
+import { LeaderWork } from './leader/leader-work.ts';
+import { declareStandbyMetrics } from './metrics.ts';
+import { Holds } from './primary/holds.ts';
+import { otherSiteOf, SiteClient } from './site-client.ts';
+import { siteHandlers } from './site-server.ts';
+
+/** All of the package on one node, whichever role its site has. */
+export class NodeStandby implements PairedNode {
+  readonly #context: StandbyContext;
+  readonly #client: SiteClient;
+  readonly #contact: Contact;
+  readonly #holds: Holds;
+  readonly #work: LeaderWork;
+  readonly #administration: Administration;
+  readonly #handlers: ReturnType<typeof siteHandlers>;
+  #phase: SitePhase | undefined;
+  #coordinator: Coordinator | undefined;
+  #unsubscribe: (() => void) | undefined;
+
+  constructor(ports: StandbyContext) {
+    const context = { ...ports, randomness: ports.randomness.stream('standby') };
+    this.#context = context;
+    this.#client = new SiteClient(context);
+    this.#contact = new Contact(context, this.#client);
+    this.#holds = new Holds(context);
+    this.#work = new LeaderWork(context, this.#client);
+    this.#administration = new Administration(context, this.#client, this.#contact);
+    this.#handlers = siteHandlers(context, this.#contact);
+  }
+
+  async start(): Promise<void> {
+    const { server, metadata, metrics, clock } = this.#context;
+    server.handle(peerStandbyService.holdForStandby, (request) => this.#holds.serve(request));
+    server.handle(peerStandbyService.reachCuts, (request) => this.#work.serve(request));
+    server.handle(peerStandbyService.describeOwnRound, () =>
+      Promise.resolve(this.#coordinator?.describe() ?? { problem: '', remainingOffsets: 0, lacking: [] }),
+    );
+    declareStandbyMetrics(metrics, () => {
+      const site = metadata.image().standby;
+      if (site === undefined || this.#coordinator === undefined) return undefined;
+      return {
+        phase: site.phase,
+        ageMs: this.#contact.pointAgeMs(site) ?? clock.monotonicMs() - this.#coordinator.beganMs,
+      };
+    });
+    this.#unsubscribe = metadata.subscribe((_, image) => this.#follow(image));
+    // A site that returns after a disaster so takes no write at all. The coordinator reports a failure.
+    const site = metadata.image().standby;
+    if (site !== undefined && isPrimary(site)) await this.#contact.exchange(site).catch(() => undefined);
+  }
+
+  close(): void {
+    this.#unsubscribe?.();
+    this.#coordinator?.close();
+    this.#coordinator = undefined;
+    this.#holds.release();
+    this.#work.close();
+    this.#client.close();
+  }
+
+  describe(): Promise<Partial<DescribeStandbyResponse>> {
+    return this.#administration.describe();
+  }
+
+  async pair(request: PairSiteRequest): Promise<void> {
+    const { isStandby, era, validateOnly } = request;
+    await changeSite(this.#context, -1, {
+      kind: 'pair',
+      other: otherSiteOf(this.#context, request),
+      isStandby,
+      era,
+      validateOnly,
+    });
+  }
+
+  change(request: ChangeSiteRequest): Promise<void> {
+    return this.#administration.change(request);
+  }
+
+  admits(call: RpcCallInfo): boolean {
+    return this.#client.admits(call);
+  }
+
+  async serve(path: string, request: unknown, call: RpcCallInfo): Promise<unknown> {
+    const handler = this.#handlers.get(path);
+    assert(handler !== undefined, 'each method of Sites has a handler');
+    return await handler(request as never, call);
+  }
+
+  #follow(image: MetadataImage): void {
+    const { nodeId, logger } = this.#context;
+    const site = image.standby;
+    const coordinates = site !== undefined && linkCoordinator(image) === nodeId;
+    const hasNewPhase = site?.phase !== this.#phase;
+    this.#phase = site?.phase;
+    if (hasNewPhase) {
+      logger.info('standby.phase', { phase: site?.phase ?? 'unpaired', era: site?.era ?? 0 });
+      if (site === undefined) this.#client.disconnect();
+      else this.#client.interrupt();
+    }
+    if (hasNewPhase || !coordinates) {
+      this.#coordinator?.close();
+      this.#coordinator = undefined;
+    }
+    if (coordinates) this.#coordinator ??= new Coordinator(this.#context, this.#client, this.#contact);
+  }
+}

@@ -1,0 +1,168 @@
+/** The connections of one node to the other site, and the secret that both sites share. */
+import {
+  hostAndPort,
+  messageOf,
+  type NetworkAddress,
+  type RpcCallInfo,
+  type RpcChannel,
+  RpcError,
+  type RpcMethod,
+  type TlsClient,
+} from '@ottla/base';
+import { connectionSettings, openSource, type StoredSource, sealSource } from '@ottla/kafka-source';
+import type { OtherSite } from '@ottla/metadata-core';
+import { type PairSiteRequest, type SiteReport, sitesService } from '@ottla/rpc';
+import { refusal, type StandbyContext } from './context.ts';
+import { exchangeMsMax, secretCharsMin, siteCallMsMax, siteMessageBytesMax, siteSilenceMsMax } from './limits.ts';
+
+const secretHeader = 'ottla-pair-secret';
+/** The connection is stored like that of a link, with this name, and with the secret in one of the encrypted settings. */
+const linkName = '(standby)';
+const secretSetting = 'bearer.auth.token';
+
+interface Connection {
+  readonly stored: string;
+  readonly secret: string;
+  readonly addresses: readonly NetworkAddress[];
+  readonly tls: TlsClient | undefined;
+}
+
+/** The other site as the metadata stores it. Throws if the request cannot be used. */
+export function otherSiteOf(
+  context: StandbyContext,
+  { otherClusterId, connection, secret }: PairSiteRequest,
+): OtherSite {
+  if (otherClusterId === '' || secret.length < secretCharsMin || !/^[\w+/=-]+$/.test(secret))
+    throw refusal(
+      `A pair needs the id of the other cluster, and a secret of at least ${secretCharsMin} letters and digits.`,
+    );
+  const config = { ...Object.fromEntries(connection.map(({ name, value }) => [name, value])), [secretSetting]: secret };
+  const { stored } = sealSource(context, linkName, config);
+  const addresses = connectionSettings(config).bootstrap.map(({ host, port }) => hostAndPort(host, port));
+  return { clusterId: otherClusterId, addresses: addresses.join(), connection: JSON.stringify(stored) };
+}
+
+export class SiteClient {
+  readonly #context: StandbyContext;
+  readonly #channels = new Map<string, RpcChannel>();
+  readonly #pending = new Set<(error: RpcError) => void>();
+  #connection: Connection | undefined;
+  /** The node for calls that any node serves. It stays until a call fails, because it knows the last point. */
+  #preferred: NetworkAddress | undefined;
+  #isClosed = false;
+
+  constructor(context: StandbyContext) {
+    this.#context = context;
+  }
+
+  admits({ metadata }: RpcCallInfo): boolean {
+    const { hashing } = this.#context.security;
+    const hash = (text: string): Uint8Array => hashing.hash('sha256', Buffer.from(text));
+    try {
+      return hashing.isEqual(hash(metadata.get(secretHeader) ?? ''), hash(this.#current().secret));
+    } catch {
+      // This node knows no secret. Its own calls report why.
+      return false;
+    }
+  }
+
+  /** Asks all known addresses, so that a dead node costs no time. */
+  async exchange(site: SiteReport): Promise<SiteReport> {
+    const attempts = this.#current().addresses.map(async (address) => {
+      const response = await this.callAt(address, sitesService.exchangeSites, { site }, exchangeMsMax);
+      if (response.site === undefined || response.site.clusterId === site.clusterId)
+        throw refusal(
+          `${hostAndPort(address.host, address.port)} leads to this site. Give each site addresses of its own.`,
+        );
+      this.#preferred ??= address;
+      return response.site;
+    });
+    return Promise.any(attempts).catch((error: unknown) => {
+      throw (error as AggregateError).errors[0];
+    });
+  }
+
+  /** Whether `call` has a node. `exchange` finds one. */
+  get hasNode(): boolean {
+    return this.#preferred !== undefined;
+  }
+
+  async call<Request, Response>(method: RpcMethod<Request, Response>, request: Request): Promise<Response> {
+    if (this.#preferred === undefined) throw new RpcError('unavailable', 'The other site does not respond.');
+    return this.callAt(this.#preferred, method, request);
+  }
+
+  callAt<Request, Response>(
+    address: NetworkAddress,
+    method: RpcMethod<Request, Response>,
+    request: Request,
+    deadlineMs: number = siteCallMsMax,
+  ): Promise<Response> {
+    const { secret, tls } = this.#current();
+    const { host, port } = address;
+    const name = hostAndPort(host, port);
+    const channel =
+      this.#channels.get(name) ??
+      this.#context.rpc.channel({
+        host,
+        port,
+        tls,
+        messageBytesMax: siteMessageBytesMax,
+        silenceMsMax: siteSilenceMsMax,
+      });
+    this.#channels.set(name, channel);
+    return new Promise((resolve, reject) => {
+      if (deadlineMs === siteCallMsMax) this.#pending.add(reject);
+      const failed = (error: unknown): void => {
+        const isRefusal = error instanceof RpcError && error.code === 'failedPrecondition';
+        if (!isRefusal && this.#preferred === address) this.#preferred = undefined;
+        reject(new RpcError(isRefusal ? error.code : 'unavailable', `The other site at ${name}: ${messageOf(error)}`));
+      };
+      void channel
+        .unary(method, request, { deadlineMs, metadata: new Map([[secretHeader, secret]]) })
+        .then(resolve, failed)
+        .finally(() => this.#pending.delete(reject));
+    });
+  }
+
+  /** Rejects the long calls in flight. A promotion must not wait for the timeout of a call to the lost site. */
+  interrupt(): void {
+    for (const reject of this.#pending) reject(new RpcError('unavailable', 'The phase of the site has changed.'));
+  }
+
+  disconnect(): void {
+    this.interrupt();
+    for (const channel of this.#channels.values()) channel.close();
+    this.#channels.clear();
+    this.#preferred = undefined;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.disconnect();
+  }
+
+  #current(): Connection {
+    const stored = this.#context.metadata.image().standby?.other.connection;
+    if (stored === undefined || this.#isClosed)
+      throw new RpcError('unavailable', 'This node is stopping, or is not paired.');
+    if (stored === this.#connection?.stored) return this.#connection;
+    this.disconnect();
+    const config = this.#decrypted(stored);
+    const { bootstrap: addresses, tls } = connectionSettings(config);
+    const secret = config[secretSetting];
+    if (secret === undefined) throw refusal('The pair has no secret; run "ottla standby pair" again.');
+    this.#connection = { stored, secret, addresses, tls: tls && this.#context.security.tls(tls) };
+    return this.#connection;
+  }
+
+  #decrypted(stored: string): ReturnType<typeof openSource> {
+    try {
+      return openSource(this.#context, linkName, JSON.parse(stored) as StoredSource);
+    } catch {
+      throw refusal(
+        `Node ${this.#context.nodeId} cannot decrypt the secret of the pair. Give all nodes the same mirror.secret.key, and run "ottla standby pair" again.`,
+      );
+    }
+  }
+}

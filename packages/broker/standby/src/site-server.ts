@@ -1,0 +1,55 @@
+/** Serves the calls of the other site. The listener has checked its secret. */
+import type { RpcCallInfo, RpcMethod } from '@ottla/base';
+import { sitesService } from '@ottla/rpc';
+import type { Contact } from './contact.ts';
+import { currentSite, enterPhase, refusal, type StandbyContext } from './context.ts';
+import { cutOf } from './cuts.ts';
+import { Points } from './primary/points.ts';
+import { readBatches } from './primary/read-batches.ts';
+
+type Handler<Request = never, Response = unknown> = (
+  request: Request,
+  call: RpcCallInfo,
+) => Promise<Response> | Response;
+
+/** By the path of the method. */
+export function siteHandlers(context: StandbyContext, contact: Contact): ReadonlyMap<string, Handler> {
+  const points = new Points(context);
+  return new Map([
+    handler(sitesService.exchangeSites, async ({ site }) => {
+      if (site !== undefined) await contact.learn(site);
+      return { site: contact.reportOf(await currentSite(context)) };
+    }),
+    handler(sitesService.takeSitePoint, (request, call) => points.take(request, call)),
+    handler(sitesService.readSitePage, (request) => ({ page: points.page(request) })),
+    handler(sitesService.readSiteBatches, async ({ reads }) => ({
+      results: await readBatches(context, reads),
+    })),
+    handler(sitesService.closeSite, async ({ era }) => {
+      const site = await currentSite(context);
+      if (site.era !== era) throw refusal(`it is in era ${site.era}, not ${era}`);
+      if (site.phase !== 'replaced') await enterPhase(context, site.version, 'closing');
+      return {};
+    }),
+    // The version has changed if the site was open again after the point.
+    handler(sitesService.replaceSite, async ({ closedVersion }) => {
+      await enterPhase(context, closedVersion, 'replaced');
+      return {};
+    }),
+    handler(sitesService.describeEra, async () => {
+      const { era, point, ranges } = await currentSite(context);
+      if (point === undefined) throw refusal('it has no point');
+      const cuts = [...ranges].flatMap(([topicId, own]) =>
+        own.endOffsets.map((_, index) => cutOf(topicId, index, own)),
+      );
+      return { era, takenAtMs: point.takenAtMs, isFinal: point.isFinal, cuts };
+    }),
+  ]);
+}
+
+function handler<Request, Response>(
+  { path }: RpcMethod<Request, Response>,
+  serve: Handler<Request, NoInfer<Response>>,
+): [string, Handler] {
+  return [path, serve];
+}

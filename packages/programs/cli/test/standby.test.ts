@@ -1,0 +1,146 @@
+/** `ottla standby` between real clusters, with the commands of the guide. */
+import { Admin } from '@ottla/admin';
+import { type StartClusterOptions, startCluster } from '@ottla/node';
+import { Producer } from '@ottla/producer';
+import { SchemaRegistry } from '@ottla/schemas';
+import { Kafka, logLevel, Partitioners } from 'kafkajs';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ottla } from './typed.ts';
+
+const timeout = 180_000;
+const avro = (type: string) => ({ type: 'AVRO', schema: `"${type}"` }) as const;
+
+async function site(options: StartClusterOptions = {}) {
+  const cluster = await startCluster({ brokers: 1, ...options });
+  onTestFinished(() => cluster.stop());
+  const run = (line: string) => ottla(...line.split(' '), '--bootstrap-server', cluster.grpcBootstrap);
+  const ok = async (line: string): Promise<string> => {
+    const { code, out, err } = await run(line);
+    expect(code, `${line}\n${out}${err}`).toBe(0);
+    return out;
+  };
+  const nextPoint = async (flags = ''): Promise<void> => {
+    const nowMs = Date.now();
+    const takenAtMs = async () =>
+      (JSON.parse(await ok(`standby status --json${flags}`)) as { pointTakenAtMs: number }).pointTakenAtMs;
+    await vi.waitFor(async () => expect(await takenAtMs()).toBeGreaterThan(nowMs), { timeout: 60_000, interval: 200 });
+  };
+  const registry = () => new SchemaRegistry(`http://127.0.0.1:${cluster.nodes[0]?.ports.http}`);
+  return {
+    cluster,
+    address: cluster.grpcBootstrap,
+    run,
+    ok,
+    nextPoint,
+    registry,
+    refusal: async (line: string) => (await run(line)).err,
+  };
+}
+
+test('one node follows three, forgets a drill, and takes over with records, keys and schemas', {
+  timeout,
+}, async () => {
+  const [east, west] = await Promise.all([site({ brokers: 3 }), site()]);
+  const send = async (bootstrapServers: string): Promise<number> => {
+    const producer = new Producer({ bootstrapServers });
+    return (await producer.send({ topic: 'orders', value: 'x' }).finally(() => producer.close())).offset;
+  };
+  await east.ok('topic create orders --partitions 1');
+  await east.ok('key put /mode real');
+  await east.registry().register('real', avro('int'));
+  await send(east.address);
+
+  expect(await east.refusal(`standby pair --primary ${west.address}`)).toContain('has 1 topic, 1 key, 1 schema');
+  expect(await west.ok('standby status')).toContain('is not paired');
+  await west.ok(`standby pair --primary ${east.address}`);
+  await west.nextPoint();
+  expect((await west.run('doctor')).out).toContain('paired with');
+  expect(await west.refusal('standby promote')).toContain('The primary responds');
+  expect(await east.refusal('standby switch')).toContain('is the primary');
+
+  await west.ok('standby drill start');
+  await west.ok('key put /mode drill');
+  await west.registry().register('drill', avro('long'));
+  expect(await send(west.address)).toBe(1);
+  expect(await east.ok('standby status')).toContain('all later writes to the primary are unprotected');
+  await west.ok('standby drill end');
+  await west.nextPoint();
+  await west.ok('standby switch');
+
+  expect(await send(west.address)).toBe(1);
+  expect(await west.ok('key get /mode')).toContain('real');
+  expect(await west.registry().subjects()).toEqual(['real']);
+  expect(await east.refusal('key put /mode late')).toContain('is the standby of');
+  await east.nextPoint();
+});
+
+test('secured sites need a login at both, and then share the users of the primary', { timeout }, async () => {
+  const [east, west, open] = await Promise.all([site({ security: true }), site({ security: true }), site()]);
+  const [first, second] = [east.cluster.security!, west.cluster.security!];
+  const primary = `--primary ${east.address} --primary-profile ${first.directory}`;
+  const admin = new Admin({
+    bootstrapServers: west.address,
+    tls: second.clientOptions.tls,
+    sasl: first.clientOptions.sasl,
+  });
+  onTestFinished(() => admin.close());
+  await east.ok(`acl grant shop --topic orders --operation read --profile ${first.directory}`);
+
+  expect(await open.refusal(`standby pair ${primary}`)).toContain('the standby ACLs=not enforced');
+  await west.ok(`standby pair ${primary} --profile ${second.directory}`);
+  await vi.waitFor(
+    async () =>
+      expect(await east.ok(`standby status --profile ${first.directory}`)).toContain('the newest complete point'),
+    { timeout: 60_000, interval: 200 },
+  );
+  await admin.standby.switchOver();
+
+  expect((await admin.describeCluster()).originClusterId).toBe(east.cluster.clusterId);
+  expect(JSON.stringify(await admin.acls.list())).toContain('shop');
+});
+
+test('a primary serves no standby but the one that it was last paired with', { timeout }, async () => {
+  const [east, west, north] = await Promise.all([site(), site(), site()]);
+  await west.ok(`standby pair --primary ${east.address}`);
+  expect(await north.refusal(`standby pair --primary ${east.address}`)).toContain(
+    'run "ottla standby unpair" there first',
+  );
+
+  await east.ok('standby unpair');
+  await north.ok(`standby pair --primary ${east.address}`);
+
+  expect(await west.ok('standby status')).toContain('is not paired with this cluster');
+});
+
+test('a Kafka group continues after a switch at its offset, without waiting for its former member', {
+  timeout,
+}, async () => {
+  const [east, west] = await Promise.all([site(), site()]);
+  const values: string[] = [];
+  const sendAndRead = async ({ cluster }: typeof east, value: string): Promise<void> => {
+    const kafka = new Kafka({ brokers: [cluster.kafkaBootstrap], logLevel: logLevel.NOTHING });
+    const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+    const times = { sessionTimeout: 2 * timeout, rebalanceTimeout: 2 * timeout, maxWaitTimeInMs: 100 };
+    const consumer = kafka.consumer({
+      groupId: 'shop',
+      ...times,
+      retry: { restartOnFailure: () => Promise.resolve(false) },
+    });
+    onTestFinished(() => consumer.disconnect().catch(() => undefined));
+    await Promise.all([producer.connect(), consumer.connect()]);
+    await producer.send({ topic: 'orders', messages: [{ value }] }).finally(() => producer.disconnect());
+    const committed = new Promise((resolve) => consumer.on(consumer.events.COMMIT_OFFSETS, resolve));
+    await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+    await consumer.run({ eachMessage: async ({ message }) => void values.push(String(message.value)) });
+    await committed;
+  };
+  await east.ok('topic create orders --partitions 1');
+  await west.ok(`standby pair --primary ${east.address}`);
+  await sendAndRead(east, 'before');
+  await west.nextPoint();
+
+  await west.ok('standby switch');
+  await sendAndRead(west, 'after');
+
+  expect(values).toEqual(['before', 'after']);
+});

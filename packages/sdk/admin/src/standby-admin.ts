@@ -1,0 +1,208 @@
+import { randomHex } from '@ottla/base';
+import {
+  type AbortOptions,
+  type Connection,
+  guardCalls,
+  OttlaClientError,
+  RequestFailedError,
+  wait,
+} from '@ottla/client-core';
+import { type PairSiteRequest, standbyService } from '@ottla/rpc';
+import { standbyWaits } from './limits.ts';
+import type {
+  SiteAddress,
+  StandbyPhase,
+  StandbyPromotionOptions,
+  StandbyStatus,
+  StandbySwitchOptions,
+  StandbyWaitOptions,
+} from './standby-types.ts';
+
+/** A second site that follows a whole cluster. Except for `status` and `unpair`, call these on the standby. */
+export class StandbyAdmin {
+  readonly #connection: Connection;
+
+  /** @internal */
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  /** The phase of this site, and the age of the standby's newest point. */
+  async status(_options?: AbortOptions): Promise<StandbyStatus> {
+    const { otherPhase, ...status } = await this.#connection.callAny(
+      standbyService.describeStandby,
+      {},
+      'describe the site',
+    );
+    return { ...status, otherPhase: otherPhase === '' ? undefined : otherPhase } as StandbyStatus;
+  }
+
+  /**
+   * Makes this empty cluster the standby of another one, and resolves when each reaches the other. Its users and rights become those of the
+   * primary. For an existing pair, it replaces the addresses and the secret.
+   *
+   * @example
+   * const [first, second] = [new Admin({ bootstrapServers: 'a1:9093' }), new Admin({ bootstrapServers: 'b1:9093' })];
+   * await second.standby.pair(first.standby, { primary: { servers: 'a1:9093,a2:9093' }, standby: { servers: 'b1:9093' } });
+   */
+  async pair(
+    primary: StandbyAdmin,
+    addresses: { readonly primary: SiteAddress; readonly standby: SiteAddress } & AbortOptions,
+  ): Promise<StandbyStatus> {
+    const [first, second] = await Promise.all([primary.status(), this.status()]);
+    const problem = pairProblem(first, second);
+    if (problem !== undefined) throw failure(problem);
+    const { randomness } = this.#connection.platform;
+    const shared = { era: first.era, secret: randomHex(randomness) + randomHex(randomness) };
+    for (const validateOnly of [true, false]) {
+      await primary.#pair({
+        ...shared,
+        validateOnly,
+        isStandby: false,
+        otherClusterId: second.clusterId,
+        connection: propertiesOf(addresses.standby),
+      });
+      await this.#pair({
+        ...shared,
+        validateOnly,
+        isStandby: true,
+        otherClusterId: first.clusterId,
+        connection: propertiesOf(addresses.primary),
+      });
+    }
+    const isInContact = ({ otherPhase }: StandbyStatus): boolean => otherPhase !== undefined;
+    const unreached =
+      'the sites are paired, but one does not reach the other; correct its addresses, and pair them again';
+    const options = { timeoutMs: standbyWaits.contactMs, signal: addresses.signal };
+    await this.#until(isInContact, options, unreached).catch(async (error: unknown) => {
+      // The first point has replaced the login of this client.
+      if ((await primary.status()).pointAgeMs === undefined) throw error;
+    });
+    return primary.#until(isInContact, options, unreached);
+  }
+
+  /** Closes the primary, copies its last writes, opens this site, and makes the other one its standby. Nothing is lost. */
+  async switchOver(options: StandbySwitchOptions = {}): Promise<StandbyStatus> {
+    await this.#begin('switch', 'primary', options);
+    const status = await this.#until(
+      ({ phase, otherPhase }) => phase === 'primary' || otherPhase === 'primary',
+      options,
+    );
+    if (status.phase === 'primary') return acceptable(status, options);
+    throw failure(
+      'the standby has not got the last writes in time, so the primary is open again, and nothing has changed',
+      status,
+    );
+  }
+
+  /** After a disaster: opens this site at its newest point. The writes after that point are given up. */
+  async promote(options: StandbyPromotionOptions = {}): Promise<StandbyStatus> {
+    return acceptable(await this.#change('promote', 'primary', options), options);
+  }
+
+  /** Opens this site for a test. It copies nothing until `endDrill`. */
+  startDrill(options: StandbyWaitOptions = {}): Promise<StandbyStatus> {
+    return this.#change('startDrill', 'drill', options);
+  }
+
+  /** Discards all writes of the drill, and follows the primary again. */
+  endDrill(options: StandbyWaitOptions = {}): Promise<StandbyStatus> {
+    return this.#change('endDrill', 'following', options);
+  }
+
+  /** Makes this site forget the other one. `force` is for a replaced primary, and for a standby without a point. */
+  unpair(options: { readonly force?: boolean | undefined } & AbortOptions = {}): Promise<StandbyStatus> {
+    return this.#change('unpair', 'unpaired', options);
+  }
+
+  async #pair(request: PairSiteRequest): Promise<void> {
+    await this.#connection.callAny(
+      standbyService.pairSite,
+      request,
+      `pair the ${request.isStandby ? 'standby' : 'primary'}`,
+    );
+  }
+
+  async #change(action: string, goal: StandbyPhase, options: StandbyPromotionOptions): Promise<StandbyStatus> {
+    await this.#begin(action, goal, options);
+    return this.#until(({ phase }) => phase === goal, options);
+  }
+
+  async #begin(
+    action: string,
+    goal: StandbyPhase,
+    { force = false, acceptIncomplete = false }: StandbyPromotionOptions,
+  ): Promise<void> {
+    await this.#connection.callAny(
+      standbyService.changeSite,
+      { action, force, acceptIncomplete },
+      `bring the site into the phase ${goal}`,
+    );
+  }
+
+  async #until(
+    isReached: (status: StandbyStatus) => boolean,
+    { onProgress, signal, timeoutMs = standbyWaits.changeMs }: StandbyWaitOptions & { readonly timeoutMs?: number },
+    late = 'the change has not ended in time, and goes on; see "ottla standby status"',
+  ): Promise<StandbyStatus> {
+    const { clock, timers } = this.#connection.platform;
+    const endMs = clock.monotonicMs() + timeoutMs;
+    for (;;) {
+      signal?.throwIfAborted();
+      const status = await this.status().catch((error: unknown) => {
+        if (error instanceof OttlaClientError && error.retriable) return undefined;
+        throw error;
+      });
+      if (status !== undefined && isReached(status)) return status;
+      if (clock.monotonicMs() >= endMs) throw failure(late, status);
+      if (status !== undefined) onProgress?.(status);
+      await wait(timers, standbyWaits.pauseMs, signal);
+    }
+  }
+}
+
+guardCalls(StandbyAdmin, {
+  status: { at: 0 },
+  pair: { at: 1, names: { primary: true, standby: true } },
+  switchOver: { at: 0, names: { onProgress: true, acceptIncomplete: true } },
+  promote: { at: 0, names: { onProgress: true, force: true, acceptIncomplete: true } },
+  startDrill: { at: 0, names: { onProgress: true } },
+  endDrill: { at: 0, names: { onProgress: true } },
+  unpair: { at: 0, names: { force: true } },
+});
+
+/** Only the promotion itself finds a log whose replicas have all lost records since the point. */
+function acceptable(status: StandbyStatus, { acceptIncomplete }: StandbySwitchOptions): StandbyStatus {
+  if (status.incomplete.length === 0 || acceptIncomplete === true) return status;
+  throw failure(
+    `this site is the primary, but has lost records of its point in ${status.incomplete.join(', ')}. Check these topics before you start the applications`,
+  );
+}
+
+function failure(message: string, status?: StandbyStatus): RequestFailedError {
+  return new RequestFailedError([message, ...(status?.problems ?? [])].join('. '), { retriable: false });
+}
+
+function pairProblem(first: StandbyStatus, second: StandbyStatus): string | undefined {
+  // A primary that has lost its data must not empty its standby.
+  if (first.phase === 'unpaired' && second.phase !== 'unpaired')
+    return `cluster ${second.clusterId} belongs to a pair that cluster ${first.clusterId} does not know. A new standby must be an empty cluster`;
+  if (second.phase === 'unpaired' && first.phase !== 'unpaired' && first.phase !== 'primary')
+    return `cluster ${first.clusterId} is no primary; see "ottla standby status" there`;
+  const index = first.settings.findIndex((setting, at) => setting !== second.settings[at]);
+  if (index < 0) return undefined;
+  return `the primary has ${first.settings[index]}, and the standby ${second.settings[index]}. Give the nodes of both the same setting`;
+}
+
+function propertiesOf({ servers, tls }: SiteAddress): PairSiteRequest['connection'] {
+  const properties = Object.entries({
+    'bootstrap.servers': servers,
+    'security.protocol': tls && 'SSL',
+    'ssl.truststore.certificates': tls?.ca,
+    'ssl.keystore.certificate.chain': tls?.cert,
+    'ssl.keystore.key': tls?.key,
+    'ssl.key.password': tls?.passphrase,
+    'ssl.server.name': tls?.servername,
+  });
+  return properties.flatMap(([name, value]) => (value === undefined ? [] : [{ name, value }]));
+}
