@@ -141,6 +141,7 @@ const furtherParts = [
   simulation('deletion', '1-16'),
   simulation('tiers', '1-16'),
   simulation('mirror', '1-40'),
+  simulation('standby', '1-10'),
   part('model', 'npm run -s model', { uses: background }),
   ...nodeLines.map(wholeOnNode),
   // Shows that the scenarios of the bench run and count right. No figure fails them.

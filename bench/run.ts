@@ -32,6 +32,7 @@ import { serializersScenario } from './scenarios/serializers.ts';
 import { sessionsScenario } from './scenarios/sessions.ts';
 import { soakScenario } from './scenarios/soak.ts';
 import { soakPartsScenario } from './scenarios/soak-parts.ts';
+import { standbyScenario } from './scenarios/standby.ts';
 import { startScenario } from './scenarios/start.ts';
 import { streamKeysScenario, streamsScenario } from './scenarios/streams.ts';
 import { tiersScenario } from './scenarios/tiers.ts';
@@ -83,6 +84,7 @@ const scenarios: readonly Scenario[] = [
   connectTablesScenario,
   consoleScenario,
   mirrorScenario,
+  standbyScenario,
   queuesScenario,
   tiersScenario,
   soakScenario,
@@ -100,6 +102,7 @@ const byNameOnly: readonly Scenario[] = [
   connectScenario,
   connectTablesScenario,
   mirrorScenario,
+  standbyScenario,
   queuesScenario,
   tiersScenario,
   soakPartsScenario,

@@ -28,6 +28,7 @@ const excerpt = [
   'streams/delete helper topic/live',
   'streams/planned promotion/live',
   'connectors/compaction/behind',
+  'queue/return to the primary/live',
   'locks/fewer brokers/live',
 ];
 

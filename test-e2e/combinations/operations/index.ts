@@ -1,6 +1,7 @@
 import { clusterOperations } from './cluster.ts';
 import { clusterRestores } from './cluster-restores.ts';
 import type { Operation } from './operation.ts';
+import { standbyOperations } from './standby.ts';
 import { topicRestores } from './topic-restores.ts';
 import { topicOperations } from './topics.ts';
 
@@ -9,4 +10,5 @@ export const operations: readonly Operation[] = [
   ...topicRestores,
   ...clusterRestores,
   ...clusterOperations,
+  ...standbyOperations,
 ];

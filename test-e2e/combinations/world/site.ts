@@ -11,6 +11,7 @@ import {
   VirtualKeyValueStores,
   VirtualObjectStore,
 } from '@ottla/platform-virtual';
+import { NodeStandby } from '@ottla/standby';
 import { sourceSecurity } from '../../../packages/programs/node/src/security/source-security.ts';
 import { livingStore } from '../../../packages/programs/simulator/src/tiers/bucket.ts';
 import { presentVersion, type Version } from './version.ts';
@@ -109,6 +110,8 @@ export class Machine {
       remoteStorage: (parts) => new version.NodeStorage(storage, parts),
       mirroring: (parts) =>
         Promise.resolve(new NodeMirroring({ ...platform, ...parts, security: sourceSecurity(settings) }, noHttp)),
+      standby: (parts) =>
+        Promise.resolve(new NodeStandby({ ...platform, ...parts, security: sourceSecurity(settings) })),
       onFailure: this.#life.call((error: Error) => world.fail(error)),
     });
   }

@@ -24,6 +24,7 @@ export interface ClusterOptions {
   readonly plant: Plant | undefined;
   readonly bucket?: BucketOfProcess | undefined;
   readonly mirroring?: MachineOptions['mirroring'];
+  readonly standby?: MachineOptions['standby'];
   /** Another cluster, whose network this one shares. The two need different prefixes for their hosts. */
   readonly beside?: Cluster | undefined;
   readonly hostPrefix?: string;
@@ -188,6 +189,7 @@ export class Cluster {
       plant,
       bucket: options.bucket,
       mirroring: options.mirroring,
+      standby: options.standby,
       rules: watchedRules(plant?.rules ?? replicationRules, stepped),
       onError: ({ event, text }) => {
         if (event !== 'metadata.removed' || id !== this.leaving) onError(`${host}: ${event} ${text}`);

@@ -11,6 +11,7 @@ import { queuesScenario } from './queues-scenario.ts';
 import { raftScenario } from './raft-scenario.ts';
 import type { Scenario } from './scenario.ts';
 import { schemasScenario } from './schemas-scenario.ts';
+import { standbyScenario } from './standby-scenario.ts';
 import { tiersScenario } from './tiers-scenario.ts';
 import { transactionsScenario } from './transactions-scenario.ts';
 import { transfersScenario } from './transfers-scenario.ts';
@@ -32,6 +33,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   transfersScenario,
   deletionScenario,
   mirrorScenario,
+  standbyScenario,
 ];
 
 /** The scenario of this name. */

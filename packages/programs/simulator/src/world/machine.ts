@@ -61,6 +61,7 @@ export interface MachineOptions {
   /** Gives each process its bucket. */
   readonly bucket?: BucketOfProcess | undefined;
   readonly mirroring?: ((platform: Platform, life: Life) => AssembleOptions['mirroring']) | undefined;
+  readonly standby?: ((platform: Platform, life: Life) => AssembleOptions['standby']) | undefined;
   /** Called for each error in the log of the process. */
   readonly onError: (error: NodeError) => void;
   /** Called for each event of normal operation in the log of the process. */
@@ -264,6 +265,7 @@ export class Machine {
       const node = await assembleNode(platform, {
         remoteStorage: this.#options.bucket?.(platform, life),
         mirroring: this.#options.mirroring?.(platform, life),
+        standby: this.#options.standby?.(platform, life),
         settings: resolveNodeSettings([{ name: 'simulation', texts: new Map(settings) }]),
         directory,
         replicationRules: this.#options.rules ?? this.#options.plant?.rules,

@@ -1,0 +1,65 @@
+/** What must be true of two sites at rest. Each check returns its first finding. */
+import type { Partition } from '@ottla/partitions';
+import { readContents } from '../mirror/batches.ts';
+import { type Confirmed, drillPrefix, keyOf, numberOf } from './applications.ts';
+import type { PairedSite } from './paired-site.ts';
+
+/** The values that a consumer with `read_committed` gets, by partition and offset. */
+export async function valuesOf(site: PairedSite, topic: string): Promise<string[]> {
+  const values: string[] = [];
+  for (let index = 0, leader = site.leader(topic); leader !== undefined; leader = site.leader(topic, ++index)) {
+    const contents = await readContents(leader);
+    for (const offset of contents?.visible ?? []) values.push(contents?.values.get(offset) ?? '');
+  }
+  return values;
+}
+
+export async function whyNotExact(
+  site: PairedSite,
+  confirmed: Confirmed,
+  handledJobs: ReadonlySet<string>,
+): Promise<string | undefined> {
+  const inputs = await valuesOf(site, 'inputs');
+  const results = await valuesOf(site, 'results');
+  const latest = await valuesOf(site, 'latest');
+  const lost = [...confirmed.inputs.keys()].find((id) => !inputs.includes(id));
+  if (lost !== undefined) return `input ${lost} is lost`;
+  if (new Set(inputs).size < inputs.length) return 'an input is there twice';
+  if (site.phase !== 'drill' && inputs.some((id) => id.startsWith(drillPrefix))) return 'an input of the drill is left';
+  if (results.toSorted().join() !== inputs.toSorted().join())
+    return `${inputs.length} inputs have ${results.length} results`;
+  const effect = latest.find((id) => !inputs.includes(id));
+  if (effect !== undefined)
+    return `the compacted topic has ${effect}, which was written after an input that is missing`;
+  const isKept = (id: string): boolean =>
+    latest.some((other) => keyOf(other) === keyOf(id) && numberOf(other) >= numberOf(id));
+  const compacted = [...confirmed.latest.keys()].find((id) => !isKept(id));
+  if (compacted !== undefined) return `the compacted topic has lost ${compacted}, and has no later value of its key`;
+  const job = [...confirmed.addedJobs.keys()].find((id) => !handledJobs.has(id));
+  return job === undefined ? undefined : `job ${job} has not run`;
+}
+
+/** Each replica of both sites has the same records, also of offsets, queues and transactions. */
+export async function whyDifferent(primary: PairedSite, standby: PairedSite): Promise<string | undefined> {
+  for (const { name, partitions } of primary.image.topics.values())
+    for (const index of partitions.keys()) {
+      const replicas = [...primary.replicas(name, index), ...standby.replicas(name, index)];
+      const compactedEnd = Math.max(...replicas.map(({ log }) => log.compactionEndOffset));
+      const texts = new Set(await Promise.all(replicas.map((replica) => textOf(replica, compactedEnd))));
+      if (texts.size !== 1 || replicas.length < 6)
+        return `the ${replicas.length} replicas of ${name}-${index} differ: ${JSON.stringify([...texts])}`;
+    }
+  return undefined;
+}
+
+/** Replicas compact at different times. So only the last value of a key counts, or the records that none has compacted. */
+async function textOf(replica: Partition, compactedEnd: number): Promise<string> {
+  const contents = await readContents(replica);
+  const records = new Map<string | number, string>();
+  for (const offset of contents?.visible ?? []) {
+    const value = contents?.values.get(offset) ?? '';
+    if (replica.topicName === 'latest') records.set(keyOf(value), `${offset}=${value}`);
+    else if (offset >= compactedEnd) records.set(offset, `${offset}=${value}`);
+  }
+  return `${replica.log.endOffset}: ${[...records.values()].sort().join()}`;
+}

@@ -1,0 +1,153 @@
+/** One of two clusters on the same network, which an operator pairs through the SDK. */
+import { Admin } from '@ottla/admin';
+import { silentLogger } from '@ottla/base';
+import { emptyImage, type MetadataImage, type SitePhase } from '@ottla/metadata-core';
+import type { Partition, PartitionTable } from '@ottla/partitions';
+import { createNodeCompression, nodeCrc32c, nodeHashing } from '@ottla/platform-node';
+import { sitesService, type TakeSitePointResponse } from '@ottla/rpc';
+import { NodeStandby } from '@ottla/standby';
+import { Life, type SeededRandomness } from '@ottla/testing';
+import { Cluster, type Link } from '../cluster/cluster.ts';
+import type { ClusterSwarm } from '../cluster/swarm.ts';
+import type { RunControl } from '../run-control.ts';
+import type { BucketOfProcess } from '../world/machine.ts';
+import type { PointPlant } from './plants.ts';
+
+interface PairedSiteOptions {
+  readonly name: string;
+  readonly control: RunControl;
+  readonly chance: SeededRandomness;
+  readonly swarm: ClusterSwarm;
+  readonly beside?: PairedSite;
+  readonly bucket?: BucketOfProcess;
+  readonly plant?: PointPlant | undefined;
+}
+
+export type SiteClient = NonNullable<ConstructorParameters<typeof Admin>[0]>;
+
+/** The secret of the pair is checked, but not encrypted. */
+const security: ConstructorParameters<typeof NodeStandby>[0]['security'] = {
+  hashing: nodeHashing,
+  secretKey: undefined,
+  tokenProviders: new Map(),
+  tls: () => {
+    throw new Error('the simulator has no TLS');
+  },
+  encrypt: (_key, _vector, plain) => plain,
+  decrypt: (_key, _vector, encrypted) => encrypted,
+};
+
+const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c, logger: silentLogger };
+
+export class PairedSite {
+  readonly name: string;
+  readonly cluster: Cluster;
+  readonly admin: Admin;
+  readonly #options: PairedSiteOptions;
+  readonly #processes = new Map<number, { readonly life: Life; readonly partitions: PartitionTable }>();
+  #clients = 0;
+
+  constructor(options: PairedSiteOptions) {
+    const { name, control, chance, swarm, beside, plant } = options;
+    this.name = name;
+    this.#options = options;
+    const settings = {
+      ...swarm.settings,
+      'cluster.id': name,
+      'transaction.state.log.num.partitions': '1',
+      'log.retention.check.interval.ms': '1000',
+    };
+    this.cluster = new Cluster({
+      time: control.time,
+      timeline: control.timeline,
+      chance,
+      swarm: { ...swarm, newcomer: 'none', flushPolicy: 'group', settings },
+      hostPrefix: name,
+      beside: beside?.cluster,
+      bucket: options.bucket,
+      plant: undefined,
+      standby: (platform, life) => (parts) => {
+        const node = new NodeStandby({ ...platform, ...parts, security });
+        const serve = node.serve.bind(node);
+        if (plant !== undefined)
+          node.serve = async (path, ...rest) => {
+            const response = await serve(path, ...rest);
+            return path === sitesService.takeSitePoint.path
+              ? plant(response as TakeSitePointResponse, parts.metadata.image(), control.time.elapsedMs)
+              : response;
+          };
+        this.#processes.set(parts.nodeId, { life, partitions: parts.partitions });
+        return Promise.resolve(node);
+      },
+      pause: (delayMs) => control.pause(delayMs),
+      onStep: () => undefined,
+      onError: (message) => {
+        if (swarm.faults.length === 0) control.report({ invariant: 'error-without-fault', message });
+      },
+    });
+    this.admin = new Admin(this.client());
+  }
+
+  /** The newest image of the running nodes. */
+  get image(): MetadataImage {
+    const running = this.cluster.members.flatMap(({ machine }) => machine.node?.metadata ?? []);
+    return running.sort((one, other) => other.position() - one.position())[0]?.image() ?? emptyImage;
+  }
+
+  get phase(): SitePhase | undefined {
+    return this.image.standby?.phase;
+  }
+
+  /** Whether this site is a standby with all that the primary had acknowledged at this wall time. */
+  hasPointAfter(wallMs: number): boolean {
+    const point = this.image.standby?.point;
+    return this.phase === 'following' && point?.incomplete.length === 0 && point.takenAtMs > wallMs;
+  }
+
+  /** The options of a client, which works until the end of `life`. */
+  client(life: Life = new Life()): SiteClient {
+    const { control, chance } = this.#options;
+    const { clock, timers } = control.time;
+    this.#clients += 1;
+    const randomness = chance.stream(`client ${this.#clients}`);
+    const platform = {
+      ...tools,
+      clock,
+      timers: life.timers(timers),
+      randomness,
+      rpc: this.cluster.links.of('client', life),
+    };
+    return { bootstrapServers: this.cluster.bootstrapServers, platform, requestTimeoutMs: 5000 };
+  }
+
+  follow(primary: PairedSite): Promise<unknown> {
+    return this.admin.standby.pair(primary.admin.standby, {
+      primary: { servers: primary.cluster.bootstrapServers },
+      standby: { servers: this.cluster.bootstrapServers },
+    });
+  }
+
+  /** Both directions between all nodes of the two sites. */
+  linksTo(other: PairedSite): Link[] {
+    return this.cluster.hosts.flatMap((own) =>
+      other.cluster.hosts.flatMap((host): Link[] => [
+        [own, host],
+        [host, own],
+      ]),
+    );
+  }
+
+  replicas(topic: string, index = 0): Partition[] {
+    return [...this.#processes.values()].flatMap(({ life, partitions }) =>
+      life.ended ? [] : (partitions.topicNamed(topic)?.partitions[index] ?? []),
+    );
+  }
+
+  leader(topic: string, index = 0): Partition | undefined {
+    return this.replicas(topic, index).find(({ isLeader }) => isLeader);
+  }
+
+  losePower(): void {
+    for (const { machine } of this.cluster.members) machine.powerLoss();
+  }
+}

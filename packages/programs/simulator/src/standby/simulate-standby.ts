@@ -1,0 +1,263 @@
+/**
+ * One run of two paired clusters from one seed. Applications work on the primary, through a planned switch, a disaster with its way back,
+ * and a drill, in a drawn order. During each step, both clusters and the network between them have faults.
+ */
+import { messageOf } from '@ottla/base';
+import type { SitePhase } from '@ottla/metadata-core';
+import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
+import { ClusterNemesis } from '../cluster/nemesis.ts';
+import { NewestStates } from '../cluster/replicas.ts';
+import type { ClusterSimulationResult } from '../cluster/simulate-cluster.ts';
+import { type ClusterSwarm, drawClusterSwarm } from '../cluster/swarm.ts';
+import { History, partitionKey } from '../history/history.ts';
+import { RunControl, type RunOptions } from '../run-control.ts';
+import { Applications, Confirmed, drillPrefix } from './applications.ts';
+import { valuesOf, whyDifferent, whyNotExact } from './checks.ts';
+import { PairedSite } from './paired-site.ts';
+import type { PointPlant } from './plants.ts';
+
+const faultsMs = 2500;
+/** It covers the locks of a killed worker, and the timeout of a transaction. */
+const settleMsMax = 120_000;
+/** The checks compare wall times, and the run has its own clients. */
+const leftOut: readonly string[] = ['client-kill', 'crash-at-step', 'wall-jump'];
+const compacted = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0', 'max.compaction.lag.ms': '1000' };
+
+export function simulateStandby(
+  options: RunOptions,
+  plant: (() => PointPlant) | undefined,
+): Promise<ClusterSimulationResult> {
+  return new StandbySimulation(options, plant).run();
+}
+
+class StandbySimulation {
+  readonly #control: RunControl;
+  readonly #chance: SeededRandomness;
+  readonly #swarm: ClusterSwarm;
+  readonly #history = new History();
+  readonly #handledJobs = new Set<string>();
+  #primary: PairedSite;
+  #standby: PairedSite;
+  #confirmed = new Confirmed();
+  #applications: Applications | undefined;
+  #ids = 0;
+
+  constructor(options: RunOptions, plant: (() => PointPlant) | undefined) {
+    const control = new RunControl(options);
+    const chance = createSeededRandomness(options.seed).stream('standby');
+    const drawn = drawClusterSwarm(chance.stream('swarm'));
+    const swarm: ClusterSwarm = {
+      ...drawn,
+      faults: drawn.faults.filter((fault) => !leftOut.includes(fault)),
+      // The first fault comes within twice this time, so each step has one on each of its sites.
+      faultEveryMs: Math.min(drawn.faultEveryMs, 1000),
+      flushPolicy: 'group',
+    };
+    this.#control = control;
+    this.#chance = chance;
+    this.#swarm = swarm;
+    control.timeline.note('world', `seed ${options.seed}: ${JSON.stringify(swarm)}`);
+    this.#primary = new PairedSite({ name: 'east', control, chance: chance.stream('east'), swarm, plant: plant?.() });
+    this.#standby = new PairedSite({
+      name: 'west',
+      control,
+      chance: chance.stream('west'),
+      swarm,
+      plant: plant?.(),
+      beside: this.#primary,
+    });
+  }
+
+  async run(): Promise<ClusterSimulationResult> {
+    const { time, timeline, violations } = this.#control;
+    try {
+      await this.#control.within(10 * settleMsMax, 'the run', this.#play());
+    } catch (error) {
+      this.#control.report({ invariant: 'run', message: `the run broke off: ${messageOf(error)}` });
+    }
+    return {
+      hash: timeline.hash,
+      violations,
+      virtualMs: time.elapsedMs,
+      acknowledgedRecords: this.#confirmed.inputs.size,
+      polledRecords: this.#handledJobs.size,
+      starts: [...this.#primary.cluster.all, ...this.#standby.cluster.all].reduce(
+        (sum, { machine }) => sum + machine.starts,
+        0,
+      ),
+      faults: this.#swarm.faults,
+      events: this.#history.tally.counts,
+      timeline,
+    };
+  }
+
+  async #play(): Promise<void> {
+    await Promise.all([this.#primary.cluster.up(), this.#standby.cluster.up()]);
+    await this.#primary.admin.createTopics([
+      { name: 'inputs', partitions: 2 },
+      { name: 'latest', partitions: 1, configs: compacted },
+      ...['results', 'purged', 'jobs'].map((name) => ({ name, partitions: 1 })),
+    ]);
+    this.#applications = this.#start(this.#primary, this.#confirmed);
+    await this.#standby.follow(this.#primary);
+    await this.#withFaults('first copy', [this.#primary, this.#standby], () => Promise.resolve());
+    for (const steps = [() => this.#switch(), () => this.#disaster(), () => this.#drill()]; steps.length > 0; ) {
+      await this.#control.pause(1000);
+      await this.#nextPoint();
+      await steps.splice(this.#chance.below(steps.length), 1)[0]?.();
+    }
+    await this.#untilExact(this.#applications);
+    await this.#nextPoint();
+    await this.#until('standby-equal', () => whyDifferent(this.#primary, this.#standby));
+  }
+
+  async #switch(): Promise<void> {
+    const next = this.#standby;
+    await this.#withFaults('switch', [this.#primary, next], async () => {
+      await this.#command(next, 'primary', () => next.admin.standby.switchOver());
+      this.#moveApplications();
+    });
+    await this.#nextPoint();
+    if (this.#standby.image.standby?.setAside.size !== 0)
+      this.#report('standby-switch', 'a planned switch has set records aside');
+  }
+
+  /** In half of the runs the old site is only cut off, and goes on with its applications. */
+  async #disaster(): Promise<void> {
+    const lost = this.#primary;
+    const next = this.#standby;
+    const all = this.#confirmed;
+    await this.#control.pause(this.#chance.between(0, 1500));
+    const { revision } = lost.image.coordination;
+    if (this.#chance.chance(0.5)) lost.losePower();
+    else next.cluster.stall(next.linksTo(lost));
+    await this.#withFaults('disaster', [next], async () => {
+      await this.#command(next, 'primary', () => next.admin.standby.promote({ force: true }));
+      this.#confirmed = all.before(next.image.standby?.point?.takenAtMs ?? Infinity);
+      if (next.image.coordination.revision <= Math.max(revision, lost.image.coordination.revision))
+        this.#report('standby-tokens', 'the revision has not risen');
+      this.#moveApplications();
+    });
+    await lost.cluster.up();
+    await this.#withFaults('way back', [lost, next], () => Promise.resolve());
+    await this.#nextPoint();
+    await this.#until('standby-set-aside', async () => {
+      const kept = await valuesOf(next, 'inputs');
+      const undone = [...all.inputs.keys()].filter((id) => !kept.includes(id)).length;
+      const ranges = [...(lost.image.standby?.setAside.values() ?? [])].filter(({ topic }) => topic === 'inputs');
+      const count = ranges.reduce((sum, { records }) => sum + records, 0);
+      if (undone > 0) this.#history.tally.add('inputs set aside');
+      return count >= undone ? undefined : `${undone} acknowledged inputs are undone, and ${count} set aside`;
+    });
+  }
+
+  async #drill(): Promise<void> {
+    const site = this.#standby;
+    const applications = await this.#withFaults('drill start', [this.#primary, site], async () => {
+      await this.#command(site, 'drill', () => site.admin.standby.startDrill());
+      return this.#start(site, this.#confirmed.before(site.image.standby?.point?.takenAtMs ?? Infinity), drillPrefix);
+    });
+    await this.#until('standby-drill', async () =>
+      (await valuesOf(site, 'results')).some((id) => id.startsWith(drillPrefix))
+        ? undefined
+        : 'the drill has no result',
+    );
+    await this.#untilExact(applications);
+    applications.isWriting = true;
+    await this.#withFaults('drill end', [this.#primary, site], () =>
+      this.#command(site, 'following', () => site.admin.standby.endDrill()),
+    );
+    applications.kill();
+  }
+
+  #untilExact(applications: Applications): Promise<void> {
+    const { site, confirmed, handledJobs } = applications.options;
+    applications.isWriting = false;
+    return this.#until('standby-exact', () => whyNotExact(site, confirmed, handledJobs));
+  }
+
+  #start(site: PairedSite, confirmed: Confirmed, prefix = ''): Applications {
+    const handledJobs = prefix === '' ? this.#handledJobs : new Set(this.#handledJobs);
+    return new Applications({
+      control: this.#control,
+      site,
+      confirmed,
+      handledJobs,
+      nextId: () => `${prefix}${++this.#ids}`,
+    });
+  }
+
+  #moveApplications(): void {
+    this.#applications?.kill();
+    [this.#primary, this.#standby] = [this.#standby, this.#primary];
+    this.#applications = this.#start(this.#primary, this.#confirmed);
+  }
+
+  /** Repeats a command, as an operator would, until the site has the phase. */
+  #command(site: PairedSite, phase: SitePhase, run: () => Promise<unknown>): Promise<void> {
+    return this.#until('standby-liveness', async () => {
+      const reason = await run().then(() => `${site.name} is not ${phase}`, messageOf);
+      return site.phase === phase ? undefined : reason;
+    });
+  }
+
+  #nextPoint(): Promise<void> {
+    const wallMs = this.#control.time.clock.wallMs();
+    const site = this.#standby;
+    return this.#until('standby-liveness', () =>
+      Promise.resolve(site.hasPointAfter(wallMs) ? undefined : `${site.name} is ${site.phase}, without a new point`),
+    );
+  }
+
+  async #withFaults<Result>(step: string, sites: readonly PairedSite[], work: () => Promise<Result>): Promise<Result> {
+    const control = this.#control;
+    control.timeline.note('operator', step);
+    this.#history.tally.add(step);
+    const nemeses = sites.map((site) => this.#nemesis(site, step));
+    for (const nemesis of nemeses) void nemesis.run();
+    if (this.#swarm.faults.length > 0 && this.#chance.chance(0.3))
+      void control
+        .pause(this.#chance.below(faultsMs))
+        .then(() => this.#primary.cluster.stall(this.#primary.linksTo(this.#standby)));
+    const [result] = await Promise.all([
+      control.pause(this.#chance.below(1000)).then(work),
+      control.pause(faultsMs).then(() => Promise.all(nemeses.map((nemesis) => nemesis.heal()))),
+    ]);
+    return result;
+  }
+
+  async #until(invariant: string, check: () => Promise<string | undefined>): Promise<void> {
+    const { time } = this.#control;
+    const endMs = time.elapsedMs + settleMsMax;
+    for (let problem = await check(); problem !== undefined; problem = await check()) {
+      if (time.elapsedMs > endMs) {
+        this.#report(invariant, problem);
+        throw new Error(problem);
+      }
+      await this.#control.pause(500);
+    }
+  }
+
+  #report(invariant: string, message: string): void {
+    this.#control.report({ invariant, message });
+  }
+
+  #nemesis(site: PairedSite, step: string): ClusterNemesis {
+    const control = this.#control;
+    const other = site === this.#primary ? this.#standby : this.#primary;
+    return new ClusterNemesis({
+      cluster: site.cluster,
+      time: control.time,
+      history: this.#history,
+      chance: this.#chance.stream(`nemesis of ${site.name} during ${step}`),
+      swarm: this.#swarm,
+      note: (what) => control.timeline.note('nemesis', what),
+      pause: (delayMs) => control.pause(delayMs),
+      states: new NewestStates(site.cluster.all),
+      keys: () => [partitionKey('inputs', 0), partitionKey('results', 0), partitionKey('jobs', 0)],
+      clients: () => other.cluster.hosts,
+      killClient: () => undefined,
+      extension: undefined,
+    });
+  }
+}

@@ -1,0 +1,122 @@
+/** Operations with a standby. Each ends with one unpaired cluster, so that any other can follow. */
+import { Admin } from '@ottla/admin';
+import { keys } from '../ledger.ts';
+import type { Trial } from '../trial.ts';
+import { Site } from '../world/site.ts';
+import { keepPoint, type Operation, type Step, withBackup } from './operation.ts';
+
+export const standbyOperations: readonly Operation[] = [
+  withStandby(
+    'switch sites',
+    '`standby switch`, and the application moves after it.',
+    async (trial, { second, begin }) => {
+      await trial.work();
+      await begin();
+      await switchTo(trial, second);
+    },
+  ),
+  withStandby(
+    'lose the primary',
+    'The standby gets its last point while the application works, and the primary is lost later. `standby promote`. A handler may repeat what was unfinished in the point.',
+    losePrimary,
+  ),
+  {
+    settings: withBackup,
+    ...withStandby(
+      'return to the primary',
+      'The same, and then the lost site starts, becomes the standby, and gets `standby switch`. Both sites have a backup.',
+      async (trial, sites) => {
+        await losePrimary(trial, sites);
+        await trial.work();
+        await sites.first.start();
+        await switchTo(trial, sites.first);
+        await keepPoint(trial, sites.label);
+      },
+    ),
+  },
+  withStandby(
+    'drill',
+    'The application works on the standby between `standby drill start` and `end`, with its real database and positions. A switch then shows what the standby has kept.',
+    async (trial, { second, begin }) => {
+      await trial.stop();
+      await nextPoint(trial, second);
+      const point = trial.ledger.point();
+      trial.site = second;
+      await trial.ottla('standby drill start');
+      await trial.work();
+      await trial.stop();
+      await trial.ottla('standby drill end');
+      trial.ledger.returnTo(point, 'undone');
+      await switchTo(trial, second);
+      await begin();
+    },
+  ),
+];
+
+interface Sites extends Step {
+  readonly first: Site;
+  readonly second: Site;
+}
+
+function withStandby(name: string, description: string, run: (trial: Trial, sites: Sites) => Promise<void>): Operation {
+  return {
+    name,
+    description,
+    run: async (trial, step) => {
+      const first = trial.site;
+      const second = new Site(trial.world, step.label, { ...first.settings, 'cluster.id': step.label });
+      await second.start();
+      trial.site = second;
+      await trial.ottla(`standby pair --primary ${first.addresses()}`);
+      trial.site = first;
+      await run(trial, { ...step, first, second });
+      await trial.ottla('standby unpair');
+      for (const site of [first, second]) if (site !== trial.site) site.kill();
+    },
+  };
+}
+
+async function switchTo(trial: Trial, site: Site): Promise<void> {
+  await nextPoint(trial, site);
+  trial.site = site;
+  await trial.ottla('standby switch');
+  await trial.stop();
+}
+
+async function losePrimary(trial: Trial, { first, second, begin }: Sites): Promise<void> {
+  const { ledger, world, application } = trial;
+  const finished = ledger.inputs.length;
+  const cutOff = async (): Promise<void> => {
+    while (ledger.inputs[finished + keys.length - 1]?.fate !== 'kept') await world.pass(10);
+    await nextPoint(trial, second);
+    second.kill();
+  };
+  await Promise.all([trial.work(), cutOff()]);
+  if (['group', 'queue'].includes(application.name))
+    for (const input of ledger.inputs.slice(finished)) input.timesMax += 1;
+  const point = ledger.point();
+  await trial.work();
+  await begin();
+  await trial.stop();
+  first.kill();
+  await second.start();
+  trial.site = second;
+  await trial.ottla('standby promote');
+  ledger.returnTo(point, 'undone');
+}
+
+async function nextPoint(trial: Trial, site: Site): Promise<void> {
+  const { world } = trial;
+  const nowMs = world.time.clock.wallMs();
+  const admin = new Admin({ ...trial.client(), bootstrapServers: site.addresses() });
+  for (
+    let status = await admin.standby.status();
+    (status.pointTakenAtMs ?? 0) <= nowMs;
+    status = await admin.standby.status()
+  ) {
+    if (world.time.clock.wallMs() > nowMs + 60_000)
+      throw new Error(`the standby gets no point: ${JSON.stringify(status)}`);
+    await world.pass(50);
+  }
+  await admin.close();
+}
