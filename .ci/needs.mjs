@@ -73,6 +73,7 @@ const needs = {
   go: program('go', 'go-nocgo'),
   kubectl: program('kubectl', 'kubernetes-client=1.34'),
   compose: program('docker-compose', 'docker-compose'),
+  registry: { debian: ['docker-registry'] },
   pip: { debian: ['python3-pip'] },
   helm: program('helm', 'kubernetes-helm'),
   'node-rdkafka': nodeRdKafka(),

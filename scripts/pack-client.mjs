@@ -57,6 +57,8 @@ function clientManifest(whole) {
     name: 'ottla-client',
     description: 'The clients of Ottla for records, jobs, schemas, administration and coordination, without the broker',
     ...pick(whole, ['version', 'license', 'type', 'engines']),
+    // The workflow of a release sets it, because npm compares it with the provenance.
+    repository: whole.repository,
     typesVersions: { '*': pick(whole.typesVersions['*'], entries) },
     exports: { '.': exported['./client'], ...exported, './package.json': './package.json' },
     dependencies: pick(whole.dependencies, [...imported, ...native]),

@@ -149,6 +149,8 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'tls-scan': async () =>
     ifFound(await findProgram('testssl', 'testssl.sh'), (await import('./suites/tls-scan.ts')).runTlsScan),
   image: async () => ifFound(await findProgram('kcat', 'kcat'), (await import('./suites/image.ts')).runImage),
+  publish: async () =>
+    ifFound(await findProgram('docker-registry', 'docker-registry'), (await import('./suites/publish.ts')).runPublish),
   kubernetes: async () => (await import('./suites/kubernetes.ts')).runKubernetes(),
   frozen: async () => (await import('./suites/frozen.ts')).runFrozen(),
   histories: async () => (await import('./suites/histories.ts')).runHistories(),

@@ -4,7 +4,7 @@ import { hasProgram, runToEnd } from '../lib/processes.ts';
 import type { Found } from '../lib/requirements.ts';
 
 /** The base image that deploy/docker/offline.sh makes where no image registry can be reached. */
-const offlineBase = 'ottla-base';
+export const offlineBase = 'ottla-base';
 const built = 'ottla-e2e';
 const buildMsMax = 1_800_000;
 

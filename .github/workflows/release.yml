@@ -1,0 +1,100 @@
+# Publishes a tag such as v1.2.3: both packages, the image and the chart. The repository must be public, for the provenance. It needs:
+# - the variables NPM_REGISTRY (a URL) and IMAGE_REPOSITORY (HOST/PATH);
+# - the secret NPM_TOKEN in the environment `release`, and REGISTRY_USER and REGISTRY_TOKEN unless the image goes to GitHub's own registry.
+name: Release
+
+on:
+  push:
+    tags: ['v[0-9]+.[0-9]+.[0-9]+']
+
+permissions:
+  contents: read
+
+concurrency: release
+
+env:
+  NPM_REGISTRY: ${{ vars.NPM_REGISTRY }}
+  IMAGE_REPOSITORY: ${{ vars.IMAGE_REPOSITORY }}
+
+jobs:
+  build:
+    strategy:
+      matrix:
+        include:
+          - { architecture: amd64, runner: ubuntu-24.04 }
+          - { architecture: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - run: echo "${NPM_REGISTRY:?set this variable of the repository}" "${IMAGE_REPOSITORY:?set this variable of the repository}"
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - uses: azure/setup-helm@v4
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: The commit has the version of the tag
+        run: |
+          npm run release -- "$GITHUB_REF_NAME" --only-version
+          git diff --exit-code
+      - name: Build and check
+        # As in CI, the suite that installs the chart runs as root.
+        # The builder's own attestations would make each image a list, which the list for both processors cannot contain.
+        run: |
+          npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+          sudo env "PATH=$PATH" BUILDX_NO_DEFAULT_ATTESTATIONS=1 \
+            npm run release -- --out "$RUNNER_TEMP/release" --repository "$IMAGE_REPOSITORY"
+          sudo chown -R "$USER" "$RUNNER_TEMP/release"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.architecture }}
+          path: ${{ runner.temp }}/release
+          if-no-files-found: error
+
+  # Only this job can publish, and it installs no dependency.
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    environment: release
+    permissions:
+      contents: read
+      packages: write
+      id-token: write
+      attestations: write
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          registry-url: ${{ vars.NPM_REGISTRY }}
+      - uses: azure/setup-helm@v4
+      - uses: actions/download-artifact@v4
+        with:
+          path: ${{ runner.temp }}/release
+      - id: publish
+        env:
+          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
+          REGISTRY_USER: ${{ secrets.REGISTRY_USER || github.actor }}
+          REGISTRY_TOKEN: ${{ secrets.REGISTRY_TOKEN || github.token }}
+        run: |
+          docker login "${IMAGE_REPOSITORY%%/*}" --username "$REGISTRY_USER" --password-stdin <<<"$REGISTRY_TOKEN"
+          helm registry login "${IMAGE_REPOSITORY%%/*}" --username "$REGISTRY_USER" --password-stdin <<<"$REGISTRY_TOKEN"
+          node scripts/publish.mjs --npm-registry "$NPM_REGISTRY" --provenance \
+            "$RUNNER_TEMP"/release/{amd64,arm64} >>"$GITHUB_OUTPUT"
+      - uses: actions/attest-build-provenance@v2
+        with:
+          subject-name: ${{ vars.IMAGE_REPOSITORY }}
+          subject-digest: ${{ steps.publish.outputs.image }}
+          push-to-registry: true
+      - uses: actions/attest-build-provenance@v2
+        with:
+          subject-name: ${{ vars.IMAGE_REPOSITORY }}/charts/ottla
+          subject-digest: ${{ steps.publish.outputs.chart }}
+          push-to-registry: true
