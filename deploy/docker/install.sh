@@ -3,6 +3,8 @@
 set -eu
 
 ln -s /opt/ottla/bin/ottla /usr/local/bin/ottla
+# Health checks for Kafka's images expect that, as in `echo >/dev/tcp/localhost/9092`.
+if [ -x /bin/bash ]; then ln -sf bash /bin/sh; fi
 
 # A new volume takes the owner and the mode of its mount point, and the container may have any user id.
 for directory in /var/lib/ottla /etc/ottla /var/lib/kafka /var/lib/kafka/data /etc/kafka/secrets /bitnami /bitnami/kafka \
@@ -11,7 +13,7 @@ for directory in /var/lib/ottla /etc/ottla /var/lib/kafka /var/lib/kafka/data /e
 done
 
 mkdir -p /opt/kafka/bin /opt/bitnami/kafka/bin /opt/bitnami/scripts/kafka /etc/kafka/docker /etc/confluent/docker
-for tool in topics configs console-producer broker-api-versions cluster metadata-quorum storage console-consumer consumer-groups acls; do
+for tool in topics configs console-producer broker-api-versions cluster metadata-quorum storage console-consumer consumer-groups acls server-start; do
   for path in "/usr/bin/kafka-$tool" "/usr/bin/kafka-$tool.sh" "/opt/kafka/bin/kafka-$tool.sh" "/opt/bitnami/kafka/bin/kafka-$tool.sh"; do
     ln -s /opt/ottla/bin/kafka-tool "$path"
   done
@@ -26,6 +28,7 @@ script() {
 }
 script /etc/kafka/docker/run 'exec ottla start'
 script /opt/bitnami/scripts/kafka/run.sh 'exec ottla start'
+script /opt/bitnami/scripts/kafka/setup.sh ''
 script /opt/bitnami/scripts/kafka/entrypoint.sh 'exec "$@"'
 
 # Start scripts append their own steps to these files.

@@ -32,7 +32,8 @@ export function translateListeners(
   const interBroker = clients.find(({ name }) => name === wanted.toUpperCase()) ?? clients[0];
   if (interBroker === undefined || own('listeners') !== undefined) texts.delete('inter.broker.listener.name');
   else if (!texts.has('inter.broker.listener.name')) texts.set('inter.broker.listener.name', interBroker.name);
-  if (controller !== undefined && isLoopback(controller.host)) texts.set('peer.host', controller.host);
+  const peerHost = fixedAddressOf(controller ?? interBroker);
+  if (peerHost !== undefined) texts.set('peer.host', peerHost);
 
   const advertised = listenersOf(translation, texts.get('advertised.listeners'));
   const voters = itemsOf(own('metadata.nodes') ?? texts.get('controller.quorum.voters'));
@@ -46,7 +47,7 @@ export function translateListeners(
       advertised.find(({ name }) => name === interBroker?.name)?.host ?? asVoter ?? hostName,
     );
   }
-  if (voters.length === 0) mustBeAlone(translation, [hostName, ...[...all, ...advertised].map(({ host }) => host)]);
+  if (voters.length === 0) mustBeAlone(translation, hostName, [...all, ...advertised]);
 
   const grpcPort = movePorts(translation, [...all, ...advertised], controller, own);
   protectPeerPort(translation, interBroker, hasPeers, own);
@@ -80,10 +81,16 @@ function protocolOf({ texts }: Translation, name: string): SecurityProtocol {
 }
 
 /** Three brokers that found each other through another container would otherwise start as three clusters. */
-function mustBeAlone(translation: Translation, ownHosts: readonly string[]): void {
+function mustBeAlone(translation: Translation, hostName: string, listeners: readonly KafkaListener[]): void {
   for (const name of ['zookeeper.connect', 'controller.quorum.bootstrap.servers']) {
-    const hosts = itemsOf(take(translation, name)).map((address) => address.replace(/:\d+(\/.*)?$/, ''));
-    if (hosts.every((host) => isLoopback(host) || ownHosts.includes(host))) continue;
+    const [address, ...others] = itemsOf(take(translation, name));
+    if (address === undefined) continue;
+    const [, host = address, port] = /^(.*):(\d+)(\/.*)?$/.exec(address) ?? [];
+    const isLocal = isLoopback(host) || host === hostName;
+    // Several containers may advertise the same host, each with other ports.
+    const isOwnListener =
+      (isLocal || listeners.some((one) => one.host === host)) && listeners.some((one) => one.port === Number(port));
+    if (others.length === 0 && (name === 'zookeeper.connect' ? isLocal : isOwnListener)) continue;
     translation.problems.push(
       `${writtenName(translation, name)} cannot tell Ottla which nodes vote. For a single broker, remove it. For several, set KAFKA_CONTROLLER_QUORUM_VOTERS on each, as 1@kafka-1:9094,2@kafka-2:9094,3@kafka-3:9094, with the ports of their CONTROLLER listeners if they have any.`,
     );
@@ -149,7 +156,17 @@ function protectOtherPorts(translation: Translation, ports: ClientPorts, own: Ow
   const { clients, interBroker, grpcPort } = ports;
   if (own('security.protocol') !== undefined) return;
   const secured = clients.find(({ protocol }) => protocol !== 'PLAINTEXT');
-  if (secured === undefined || interBroker?.protocol !== 'PLAINTEXT') return;
-  const host = isWildcard(secured.host) ? '' : secured.host;
-  texts.set('grpc.listeners', `${secured.name}://${hostAndPort(host, grpcPort)}`);
+  const isProtected = secured !== undefined && interBroker?.protocol === 'PLAINTEXT';
+  // In the machine's network, listeners on 127.0.0.1 are closed to other machines.
+  const isBound = clients.every((listener) => fixedAddressOf(listener) !== undefined);
+  const model = isProtected ? secured : interBroker;
+  if (model === undefined || !(isProtected || isBound)) return;
+  const host = fixedAddressOf(model) ?? (isWildcard(model.host) ? '' : model.host);
+  texts.set('grpc.listeners', `${model.name}://${hostAndPort(host, grpcPort)}`);
+}
+
+/** Undefined for a wildcard, and for a host name, which stands for the container's address. */
+function fixedAddressOf(listener: KafkaListener | undefined): string | undefined {
+  const host = listener?.host === 'localhost' ? '127.0.0.1' : (listener?.host ?? '');
+  return /^[\d.]+$|:/.test(host) && !isWildcard(host) ? host : undefined;
 }

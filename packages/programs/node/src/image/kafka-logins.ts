@@ -2,20 +2,23 @@
 import { usesSasl } from '@ottla/base';
 import { isUnhonouredProtection, itemsOf } from '../settings/kafka-settings.ts';
 import { settingNames } from '../settings/resolve.ts';
-import type { KafkaListener } from './kafka-listeners.ts';
-import { type Container, ignore, type Translation, take, writtenName } from './kafka-variables.ts';
+import type { KafkaListener, OwnSetting } from './kafka-listeners.ts';
+import { type Container, ignore, mountedFile, type Translation, take, writtenName } from './kafka-variables.ts';
+
+const loginAdvice = `For logins, set KAFKA_SASL_ENABLED_MECHANISMS=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512 and OTTLA_SASL_USERS='alice="PASSWORD"'. OAUTHBEARER needs signed tokens; see docs/operations/security.md.`;
 
 export function translateLogins(
   translation: Translation,
   listeners: readonly KafkaListener[],
   container: Container,
+  own: OwnSetting,
 ): void {
   const { texts, problems } = translation;
   const prefixes = listeners
     .filter(({ protocol }) => usesSasl(protocol))
     .map(({ name }) => `listener.name.${name.toLowerCase().replaceAll('_', '.')}.`);
   if (prefixes.length > 0) {
-    const general = usersOfBitnami(translation) ?? usersOfJaasFile(translation, container);
+    const general = usersOfJaasFile(translation, container) ?? usersOfBitnami(translation, listeners, container);
     const users = prefixes.map((prefix) => usersOfListener(translation, prefix) ?? general);
     const name = 'sasl.enabled.mechanisms';
     const mechanisms = prefixes.map((prefix) => itemsOf(take(translation, prefix + name) ?? texts.get(name)));
@@ -29,14 +32,23 @@ export function translateLogins(
         );
       texts.set(setting, values[0] ?? '');
     }
-    if (texts.get('sasl.users') === '')
+    if ((own('sasl.users') ?? texts.get('sasl.users')) === '' && texts.get(name) !== 'OAUTHBEARER')
       translation.warnings.push(
         `a listener requires a login, and the variables for Kafka name no user; OTTLA_SASL_USERS='alice="PASSWORD"' creates one`,
       );
   }
   // Kafka enforces no ACLs without an authorizer. Ottla would, as soon as there are super users.
   if (!texts.has('authorizer.class.name')) ignore(translation, 'super.users');
+  translateClientCertificates(translation, listeners);
   refuseProtections(translation);
+}
+
+/** Unlike Kafka, Bitnami's image requires a certificate of each client unless a variable says otherwise. */
+function translateClientCertificates(translation: Translation, listeners: readonly KafkaListener[]): void {
+  const { texts, hasBitnamiDefaults } = translation;
+  const wanted = take(translation, 'tls.client.auth') ?? (hasBitnamiDefaults ? 'required' : undefined);
+  if (wanted !== undefined && !texts.has('ssl.client.auth') && listeners.some(({ protocol }) => protocol === 'SSL'))
+    texts.set('ssl.client.auth', wanted);
 }
 
 /** Each user as `name="password"`. A module for SCRAM has no users, and any other module stays, so that it is refused. */
@@ -51,13 +63,19 @@ function usersOfListener({ texts }: Translation, prefix: string): string[] | und
   return users;
 }
 
-function usersOfJaasFile(translation: Translation, container: Container): string[] {
-  const [, path] = /-Djava\.security\.auth\.login\.config=+([^\s"']+)/.exec(translation.texts.get('opts') ?? '') ?? [];
-  if (path === undefined) return [];
+function usersOfJaasFile(translation: Translation, container: Container): string[] | undefined {
+  const [, path = mountedFile(container, 'kafka_jaas.conf')] =
+    /-Djava\.security\.auth\.login\.config=+([^\s"']+)/.exec(translation.texts.get('opts') ?? '') ?? [];
+  if (path === undefined) return undefined;
   const text = container.read(path);
   if (text === undefined) translation.problems.push(`KAFKA_OPTS names ${path}, which does not exist. Mount that file.`);
   const [, section = ''] =
     /(?:^|[\s;])KafkaServer\s*\{((?:"(?:[^"\\]|\\.)*"|[^"}])*)\}/.exec(withoutComments(text ?? '')) ?? [];
+  for (const [, module = ''] of section.matchAll(
+    /(?:^|;)\s*([\w.$]+)\s+(?:required|requisite|sufficient|optional)\b/gi,
+  ))
+    if (!/^org\.apache\.kafka\.common\.security\.\w+\.(Plain|Scram|OAuthBearer)LoginModule$/.test(module))
+      translation.problems.push(`Ottla cannot run ${module}. Remove it from KafkaServer in ${path}. ${loginAdvice}`);
   return usersOfJaas(section);
 }
 
@@ -73,13 +91,29 @@ function withoutComments(text: string): string {
   return text.replace(/("(?:[^"\\]|\\.)*"|'[^'\n]*')|\/\/.*|\/\*[\s\S]*?\*\//g, '$1');
 }
 
-function usersOfBitnami(translation: Translation): string[] | undefined {
-  const names = take(translation, 'client.users')?.split(/[\s,;]+/);
-  if (names === undefined) return undefined;
-  const passwords = take(translation, 'client.passwords')?.split(/[\s,;]+/) ?? [];
+/** Bitnami's default password is public, so a user without a password of the file's own is never created. */
+function usersOfBitnami(translation: Translation, listeners: readonly KafkaListener[], container: Container): string[] {
+  const listOf = (name: string): string[] | undefined => {
+    const path = take(translation, `${name}.file`);
+    const text = path === undefined ? take(translation, name) : container.read(path);
+    if (path !== undefined && text === undefined)
+      translation.problems.push(
+        `${writtenName(translation, `${name}.file`)} names ${path}, which does not exist. Mount that file.`,
+      );
+    return text?.trim().split(name.startsWith('client.') ? /[\s,;]+/ : '\n');
+  };
+  const passwords = listOf('client.passwords') ?? [];
+  const names = listOf('client.users') ?? (passwords.length > 0 ? ['user'] : []);
   if (passwords.length !== names.length)
     translation.problems.push('KAFKA_CLIENT_PASSWORDS must have one password for each of KAFKA_CLIENT_USERS.');
-  return names.map((name, index) => `${name}=${quoted(passwords[index] ?? '')}`);
+  const users = new Map(names.map((name, index) => [name, passwords[index] ?? '']));
+  const interBroker = translation.texts.get('inter.broker.listener.name')?.toUpperCase();
+  if (listeners.some(({ name, protocol }) => name === interBroker && usesSasl(protocol))) {
+    const [name = 'user'] = listOf('inter.broker.user') ?? [];
+    const [password] = listOf('inter.broker.password') ?? [];
+    if (password !== undefined && !users.has(name)) users.set(name, password);
+  }
+  return [...users].map(([name, password]) => `${name}=${quoted(password)}`);
 }
 
 function quoted(password: string): string {
@@ -88,14 +122,20 @@ function quoted(password: string): string {
 
 function refuseProtections(translation: Translation): void {
   const { texts, problems } = translation;
+  // A user who only removed such a variable would admit clients without a certificate.
+  for (const name of texts.keys())
+    if (/^(listener\.name|tls)\..+\.client\.auth$/.test(name))
+      problems.push(
+        `Ottla has one rule for the certificates of clients on all listeners. Replace ${writtenName(translation, name)} with KAFKA_SSL_CLIENT_AUTH, and give it the strictest value that a listener needs; this one has ${take(translation, name) ?? ''}. It applies only to the protocol SSL, so change a listener with SASL_SSL to that if its clients must have certificates.`,
+      );
   // Bitnami's image has variables of its own for TLS.
   const refused = [...texts]
     .filter(([name, text]) => !settingNames.has(name) && (isUnhonouredProtection(name, text) || /^tls\./.test(name)))
     .map(([name]) => name);
   if (refused.length === 0) return;
   const advice = refused.some((name) => /(^|\.)(ssl|tls)\.(key|trust|type|client)/.test(name))
-    ? 'For TLS, name PEM files in KAFKA_SSL_KEYSTORE_LOCATION and KAFKA_SSL_TRUSTSTORE_LOCATION, which apply to all listeners; `ottla security init DIR` writes such files.'
-    : 'Logins work with PLAIN, SCRAM, and OAUTHBEARER with signed tokens; see docs/operations/security.md.';
+    ? 'For TLS, name PEM files in KAFKA_SSL_KEYSTORE_LOCATION and KAFKA_SSL_TRUSTSTORE_LOCATION, which apply to all listeners; `ottla security init DIR --node ID=HOST` writes them as node-ID.pem and ca.pem.'
+    : loginAdvice;
   problems.push(
     `Ottla cannot honour these protections, and does not start as if they applied: ${refused.map((name) => writtenName(translation, name)).join(', ')}. Remove them. ${advice}`,
   );

@@ -17,6 +17,8 @@ export interface Container {
 /** The properties on their way to settings of Ottla. Each step of the translation changes them, and adds its sentences. */
 export interface Translation {
   readonly texts: Map<string, string>;
+  /** Whether Bitnami's image would have configured its broker from the variables, with defaults of its own. */
+  readonly hasBitnamiDefaults: boolean;
   /** Each property's name as the user has written it. */
   readonly written: Map<string, string>;
   /** The written names of those without an effect. */
@@ -24,10 +26,6 @@ export interface Translation {
   readonly problems: string[];
   readonly warnings: string[];
 }
-
-const propertiesFiles = ['/mnt/shared', '/bitnami/kafka', '/opt/bitnami/kafka', '/opt/kafka'].map(
-  (folder) => `${folder}/config/server.properties`,
-);
 
 /** Only a broker has these. An `env_file` that the container shares with applications has others, such as `KAFKA_SASL_USERNAME`. */
 const brokerVariable =
@@ -50,25 +48,51 @@ const onlyOfOttla: ReadonlySet<string> = new Set([
 export function describesKafkaBroker(container: Container): boolean {
   return (
     Object.keys(container.environment).some((variable) => brokerVariable.test(variable)) ||
-    propertiesFiles.some((path) => container.read(path) !== undefined)
+    mountedFile(container, 'server.properties') !== undefined
   );
 }
 
-/** Variables override a mounted file. Names that are no properties, such as `opts`, are still in the result. */
+/** The path of a file in one of the folders in which the images look for their configuration. */
+export function mountedFile(container: Container, name: string): string | undefined {
+  return ['/mnt/shared/config', bitnamiFolder(container), '/opt/bitnami/kafka/config', '/opt/kafka/config']
+    .map((folder) => `${folder}/${name}`)
+    .find((path) => container.read(path) !== undefined);
+}
+
+function bitnamiFolder({ environment }: Container): string {
+  return environment['KAFKA_MOUNTED_CONF_DIR'] ?? '/bitnami/kafka/config';
+}
+
+/**
+ * Variables override a mounted file, except one in Bitnami's folder, with which that image skips them. Names that are no properties, such as
+ * `opts`, are still in the result.
+ */
 export function readKafkaVariables(container: Container): Translation {
   const { environment } = container;
-  const file = propertiesFiles.map((path) => container.read(path)).find((text) => text !== undefined);
-  const texts = parseProperties(file ?? '', 'java');
-  const translation: Translation = { texts, written: new Map(), ignored: [], problems: [], warnings: [] };
+  const path = mountedFile(container, 'server.properties');
+  const texts = parseProperties((path && container.read(path)) ?? '', 'java');
+  const fileWins = path === `${bitnamiFolder(container)}/server.properties`;
   const all = Object.keys(environment).filter((one) => one.startsWith('KAFKA_') && !serviceLink.test(one));
   const ofBitnami = all.filter((variable) => variable.startsWith('KAFKA_CFG_'));
   const others = all.filter((variable) => !ofBitnami.includes(variable));
   // Files for the other images often have leftovers with Bitnami's prefix, which never had an effect.
   const isBitnami = ofBitnami.some((one) => brokerVariable.test(one)) || !others.includes('KAFKA_PROCESS_ROLES');
-  if (!isBitnami) translation.ignored.push(...ofBitnami);
+  const hasBitnamiDefaults = isBitnami && ofBitnami.length > 0 && !fileWins;
+  const translation: Translation = {
+    texts,
+    hasBitnamiDefaults,
+    written: new Map(),
+    ignored: [],
+    problems: [],
+    warnings: [],
+  };
+  const skipped = fileWins ? all.filter((one) => ofBitnami.includes(one) || texts.has(propertyOf(one))) : [];
+  if (skipped.length > 0)
+    translation.warnings.push(`as in Bitnami's image, ${path ?? ''} applies in place of ${skipped.join(', ')}`);
+  else if (!isBitnami) translation.ignored.push(...ofBitnami);
   for (const variable of [...others, 'CLUSTER_ID', ...(isBitnami ? ofBitnami : [])]) {
     const text = environment[variable]?.trim() ?? '';
-    if (text === '') continue;
+    if (text === '' || skipped.includes(variable) || variable === 'KAFKA_MOUNTED_CONF_DIR') continue;
     texts.set(propertyOf(variable), text);
     translation.written.set(propertyOf(variable), variable);
   }

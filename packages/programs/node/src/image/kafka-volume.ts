@@ -37,8 +37,18 @@ export function translateVolume(translation: Translation, container: Container, 
       );
   const unused = named.filter((one) => one !== directory && onVolumes.includes(one));
   if (unused.length > 0) warnings.push(`Ottla keeps all data in ${directory}, and does not use ${unused.join(', ')}`);
-  if (directory !== imageDirectory && storedClusterId(container, imageDirectory) !== undefined)
-    warnings.push(`${imageDirectory} has the data of an earlier start, but this one uses ${directory}`);
+  if (directory !== imageDirectory && storedClusterId(container, imageDirectory) !== undefined) {
+    const sentence = `${imageDirectory} has the data of an earlier start, but this one uses ${directory}`;
+    if ((given ?? inUse) !== undefined) warnings.push(sentence);
+    else
+      problems.push(
+        `${sentence}, which is empty. To keep the topics, move the files: \`docker run --rm --volumes-from CONTAINER IMAGE sh -c 'mkdir -p ${directory} && mv ${imageDirectory}/* ${directory}'\`. To start without them, set OTTLA_DATA_DIR=${directory}.`,
+      );
+  }
+  if (directory === imageDirectory && container.mounts.includes('/tmp'))
+    warnings.push(
+      `the data is in ${directory}, and not in the mount at /tmp; to keep it there, set KAFKA_LOG_DIRS=/tmp/kafka-logs`,
+    );
 
   const wanted = texts.get('cluster.id');
   const stored = storedClusterId(container, directory);

@@ -13,7 +13,7 @@ export interface StartPlan {
   readonly mode: 'own' | 'kafka' | 'kept';
 }
 
-/** A data directory has this file if its first start read the variables for Kafka. */
+/** A data directory has this file if it was created by an image that reads the variables for Kafka. */
 export const markerName = 'kafka-variables';
 
 /** `given` has Ottla's own flags, variables and file, which override what is meant for Kafka. */
@@ -35,8 +35,10 @@ export function planStart(container: Container, given: readonly SettingSource[])
   const sources = [{ name: 'volumes of the container', texts: new Map([['data.dir', directory]]) }, ...given];
   // A file that keeps its volume after it has changed to Ottla's variables needs nothing else.
   if (!describesKafkaBroker(container)) return { sources, problems, warnings, mode: 'own' };
-  translateLogins(translation, translateListeners(translation, container.hostName, own), container);
+  translateLogins(translation, translateListeners(translation, container.hostName, own), container, own);
   ignoreUnknown(translation);
+  if (container.mounts.some((mount) => mount.startsWith('/docker-entrypoint-initdb.d')))
+    warnings.push('the scripts in /docker-entrypoint-initdb.d do not run; start them in an init container');
   if (ignored.length > 0)
     warnings.push(`these variables have no meaning in Ottla and are ignored: ${ignored.join(', ')}`);
   return { sources: [...sources, { name: 'variables for Kafka', texts }], problems, warnings, mode: 'kafka' };

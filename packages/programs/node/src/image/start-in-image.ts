@@ -25,13 +25,19 @@ export function resolveImageSettings(
     for (const name of Object.keys(process.env))
       if (name.startsWith('KAFKA_')) Reflect.deleteProperty(process.env, name);
   if (plan.mode === 'kafka') mark(settings.dataDir);
+  const hasNode = (): boolean => existsSync(`${settings.dataDir}/node.json`);
+  const isNew = !hasNode();
   const onReady: OnReady = ({ nodeId, ports }) => {
-    if (plan.sources === sources) return;
+    const portsFile = `${imageDirectory}/ports.json`;
+    const isForKafka = plan.sources !== sources;
     try {
-      writeFileSync(`${imageDirectory}/ports.json`, `${JSON.stringify(ports)}\n`);
+      // Variables for Kafka that are added later must apply, above all those for logins.
+      if (isNew && hasNode()) mark(settings.dataDir);
+      if (isForKafka || existsSync(portsFile)) writeFileSync(portsFile, `${JSON.stringify(ports)}\n`);
     } catch (error) {
-      warn(`the health check of the image will not find a moved HTTP port: ${messageOf(error)}`);
+      warn(`the health check of the image may not find a moved HTTP port: ${messageOf(error)}`);
     }
+    if (!isForKafka) return;
     // Each module of Testcontainers waits for one of these lines.
     process.stdout.write(
       `For tools that wait for Kafka's log: [KafkaServer id=${nodeId}] started; Kafka Server started; Transitioning from RECOVERY to RUNNING\n`,

@@ -19,6 +19,7 @@ const tools = new Map<string, Tool | string>([
   ['nc', portTool],
   ['kafka-console-consumer', 'ottla consume'],
   ['kafka-consumer-groups', 'ottla group'],
+  ['kafka-server-start', 'ottla start'],
   ['kafka-acls', 'ottla acl'],
 ]);
 

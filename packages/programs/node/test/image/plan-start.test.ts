@@ -119,10 +119,16 @@ test.each<Texts>([
   { KAFKA_LISTENER_NAME_OUTSIDE_PLAIN_SASL_JAAS_CONFIG: `${plain} username="b" password="c" \\\nuser_shop="a//\\"b";` },
   { KAFKA_OPTS: '-Djava.security.auth.login.config=/jaas' },
   { KAFKA_CLIENT_USERS: 'shop', KAFKA_CLIENT_PASSWORDS: 'a//"b' },
+  { KAFKA_CLIENT_USERS: 'shop', KAFKA_CLIENT_PASSWORDS_FILE: '/secret' },
+  { KAFKA_MOUNTED_CONF_DIR: '/conf', KAFKA_CLIENT_USERS: 'stale', KAFKA_CLIENT_PASSWORDS: 'x' },
 ])('the users of %o can log in, and gRPC and HTTP need a login too', (variables) => {
   const jaas = `KafkaServer {\n${plain}\n// user_gone="x"\nuser_shop="a//\\"b"; };\nServer { user_zookeeper="z"; };`;
 
-  const { resolved, listeners, security } = start({ ...withLogin, ...variables }, [], { '/jaas': jaas });
+  const { resolved, listeners, security } = start({ ...withLogin, ...variables }, [], {
+    '/jaas': jaas,
+    '/conf/kafka_jaas.conf': jaas,
+    '/secret': 'a//"b\n',
+  });
 
   expect([...loginSettings(resolved).users]).toEqual([['shop', 'a//"b']]);
   expect([listeners.grpc[0].securityProtocol, security.http]).toEqual(['SASL_PLAINTEXT', 'SASL_PLAINTEXT']);
@@ -130,7 +136,7 @@ test.each<Texts>([
 
 test.each<[Texts, RegExp]>([
   [{ KAFKA_SSL_KEYSTORE_FILENAME: 'a.jks' }, /KAFKA_SSL_KEYSTORE_FILENAME\. Remove them.*PEM/],
-  [{ KAFKA_TLS_CLIENT_AUTH: 'required' }, /KAFKA_TLS_CLIENT_AUTH/],
+  [{ KAFKA_LISTENER_NAME_OUTSIDE_SSL_CLIENT_AUTH: 'required' }, /Replace \w+ with KAFKA_SSL_CLIENT_AUTH/],
   [{ KAFKA_LISTENER_NAME_OUTSIDE_PLAIN_SASL_JAAS_CONFIG: 'my.LdapModule required;' }, /cannot honour/],
   [{ KAFKA_AUTHORIZER_CLASS_NAME: 'my.Authorizer' }, /authorizer\.class\.name/],
   [{ KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'OUTSIDE:SSL' }, /needs a certificate/],
@@ -169,4 +175,76 @@ test('brokers with ZooKeeper do not start as separate clusters, and the advice m
     nodeId: 2,
     peerPort: 9094,
   });
+});
+
+test.each<Texts>([
+  { KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'localhost:9093,localhost:9193' },
+  { KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'localhost:9193' },
+  { KAFKA_ZOOKEEPER_CONNECT: 'machine:2181', KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://machine:9094' },
+])('brokers on one machine with %o do not start as separate clusters', (variables) => {
+  const alone = { ...broker, KAFKA_CONTROLLER_QUORUM_VOTERS: '' };
+
+  expect(() => start({ ...alone, ...variables })).toThrow(/set KAFKA_CONTROLLER_QUORUM_VOTERS/);
+  expect(start({ ...alone, KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'box:9093' }).mode).toBe('kafka');
+});
+
+test('a login without any user is named, until the advice is followed', () => {
+  expect(start(withLogin).warnings).toEqual([expect.stringMatching(/OTTLA_SASL_USERS/)]);
+  expect(start({ ...withLogin, OTTLA_SASL_USERS: 'alice="secret"' }).warnings).toEqual([]);
+});
+
+test('a Java class in a JAAS file stops the start', () => {
+  const files = { '/opt/bitnami/kafka/config/kafka_jaas.conf': `KafkaServer { ${plain}; my.LdapModule required; };` };
+
+  expect(() => start(withLogin, [], files)).toThrow(/cannot run my\.LdapModule/);
+});
+
+test("TLS in a file for Bitnami's image requires certificates of clients, unless the file says otherwise", () => {
+  const tls = {
+    KAFKA_CFG_LISTENERS: 'SSL://:9092',
+    KAFKA_SSL_KEYSTORE_LOCATION: '/node.pem',
+    KAFKA_SSL_TRUSTSTORE_LOCATION: '/ca.pem',
+  };
+  const ruleWith = (variables: Texts) => start({ ...tls, ...variables }).resolved.values.get('ssl.client.auth')?.value;
+
+  expect([ruleWith({}), ruleWith({ KAFKA_TLS_CLIENT_AUTH: 'none' })]).toEqual(['required', 'none']);
+});
+
+test("a server.properties in Bitnami's folder applies in place of the variables", () => {
+  const files = { '/bitnami/kafka/config/server.properties': 'listeners=SASL_PLAINTEXT://:9092' };
+
+  const { listeners, warnings } = start(
+    { KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9092', KAFKA_CFG_LOG_RETENTION_HOURS: '1' },
+    [],
+    files,
+  );
+
+  expect(listeners.kafka).toMatchObject([{ securityProtocol: 'SASL_PLAINTEXT' }]);
+  expect(warnings[0]).toMatch(/in place of KAFKA_CFG_LISTENERS, KAFKA_CFG_LOG_RETENTION_HOURS$/);
+});
+
+test('gRPC and the peer port listen on no more addresses than the listeners of the file', () => {
+  const bound = {
+    KAFKA_LISTENERS: 'PLAINTEXT://localhost:9092,CONTROLLER://192.0.2.5:9093',
+    KAFKA_ADVERTISED_LISTENERS: '',
+  };
+
+  expect(start({ ...broker, ...bound })).toMatchObject({
+    peerHost: '192.0.2.5',
+    listeners: { grpc: [{ host: '127.0.0.1' }] },
+  });
+});
+
+test('a new volume beside the data of an earlier start stops the start, until the user chooses it', () => {
+  const files = { '/var/lib/ottla/node.json': identity, '/var/lib/ottla/kafka-variables': '' };
+
+  expect(() => start(broker, [volume], files)).toThrow(`set OTTLA_DATA_DIR=${volume}`);
+  expect(start({ ...broker, OTTLA_DATA_DIR: volume }, [volume], files).dataDir).toBe(volume);
+});
+
+test('mounts without an effect are named', () => {
+  expect(start(broker, ['/tmp', '/docker-entrypoint-initdb.d/a.sh']).warnings.join()).toMatch(
+    /mount at \/tmp.*do not run/,
+  );
+  expect(start({ ...broker, KAFKA_LOG_DIRS: '/tmp/kafka-logs' }, ['/tmp']).dataDir).toBe('/tmp/kafka-logs');
 });
