@@ -68,9 +68,6 @@ const refusals: Readonly<Record<string, string>> = {
   'metadata.dedicated=true,broker.replicas=11,external.enabled=true': 'ports for 10 pods',
   'broker.portsFor=9,external.enabled=true': '8 brokers each',
   'settings.cluster.id=other': 'Use clusterId',
-  'settings.remote.storage.secret.access.key=abc': 'settingsSecret',
-  'settings.mirror.secret.key=abc': 'settingsSecret',
-  'settings.http.token.secrets=abc': 'settingsSecret',
   'settings.log.retension.ms=1d': 'log.retension.ms, which is no setting',
   'broker.perPod=2,broker.resources.limits.memory=1.5Gi': 'at least 2Gi',
   'settings.num.partitions=1,settings.num\\.partitions=2': 'twice',
@@ -104,6 +101,8 @@ async function settingsProblems(helm: Helm): Promise<string[]> {
     // Helm makes these of `on` and `off`.
     'http.api': true,
     'balancer.mode': false,
+    'mirror.secret.key': 'abc',
+    'http.token.secrets': 'abc',
     min: { insync: { replicas: 3 } },
   };
   const manifests = manifestsOf(await helm.must(...template, helm.valuesFile({ settings })));
@@ -116,6 +115,12 @@ async function settingsProblems(helm: Helm): Promise<string[]> {
     OTTLA_BALANCER_MODE: 'off',
     OTTLA_MIN_INSYNC_REPLICAS: '3',
   });
+  const secrets = fieldsOf(manifests.find(({ kind }) => kind === 'Secret')?.data);
+  if (
+    JSON.stringify(manifests).includes('"abc"') ||
+    secrets.filter((field) => field.includes(btoa('abc'))).length !== 2
+  )
+    return ['the two secret settings are not in the Secret alone'];
   return wanted.filter((field) => !found.includes(field)).map((field) => `the settings lack ${field}`);
 }
 

@@ -9,12 +9,13 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { endWithUs, gatherOutput } from '../lib/node-process.ts';
-import { type Finished, runToEnd, waitUntil } from '../lib/processes.ts';
+import { type Finished, runToEnd, sleep, waitUntil } from '../lib/processes.ts';
 import { KubernetesApi } from './api.ts';
 import type { ProgramName } from './programs.ts';
 
 const local = '127.0.0.1';
 const startMsMax = 300_000;
+const pollMs = 500;
 
 export class ControlPlane {
   readonly #bin: string;
@@ -34,7 +35,7 @@ export class ControlPlane {
     const plane = new ControlPlane(bin, folder);
     try {
       await plane.#startServers();
-      plane.#startControllers();
+      await plane.#startControllers();
       return plane;
     } catch (error) {
       await plane.close();
@@ -110,9 +111,11 @@ export class ControlPlane {
     await waitUntil(`the API server is ready: ${printed().slice(-1_000)}`, startMsMax, () => isReady(api));
   }
 
-  #startControllers(): void {
+  async #startControllers(): Promise<void> {
+    // The controller manager ends if the API server is not healthy within ten seconds.
+    await waitUntil('the API server is healthy', startMsMax, () => this.#gets('--raw=/readyz'));
     const common = { kubeconfig: this.#path('kubeconfig'), 'leader-elect': false, 'secure-port': 0 };
-    this.#run('kube-controller-manager', {
+    const printed = this.#run('kube-controller-manager', {
       ...common,
       // It would miss the heartbeats of machines.
       controllers: '*,-node-lifecycle-controller',
@@ -120,6 +123,20 @@ export class ControlPlane {
       'root-ca-file': this.#path('apiserver/apiserver.crt'),
     });
     this.#run('kube-scheduler', common);
+    await waitUntil('the controllers work', startMsMax, () => {
+      this.#mustRun(printed);
+      return this.#gets('serviceaccount/default');
+    });
+  }
+
+  async #gets(object: string): Promise<boolean> {
+    await sleep(pollMs);
+    return (await this.kubectl('get', object)).code === 0;
+  }
+
+  #mustRun(printed: () => string): void {
+    const ended = this.#processes.find(({ exitCode }) => exitCode !== null);
+    if (ended !== undefined) throw new Error(`${ended.spawnfile} has ended: ${printed().slice(-1_000)}`);
   }
 
   #run(program: ProgramName, flags: Readonly<Record<string, string | number | boolean>>): () => string {
@@ -131,8 +148,7 @@ export class ControlPlane {
   }
 
   #hasCertificate(printed: () => string): boolean {
-    if (this.#processes.some(({ exitCode }) => exitCode !== null))
-      throw new Error(`it has ended: ${printed().slice(-1_000)}`);
+    this.#mustRun(printed);
     try {
       return this.certificateAuthority !== '';
     } catch {

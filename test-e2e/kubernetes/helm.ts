@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
+import { releases } from '../lib/earlier-version.ts';
 import { type Finished, root, runToEnd } from '../lib/processes.ts';
 import { namespace } from './pod-files.ts';
 
@@ -66,6 +67,20 @@ export class Helm {
     const path = join(this.#folder, 'values.json');
     writeFileSync(path, JSON.stringify(values));
     return `--values=${path}`;
+  }
+
+  /** Returns the path of an archive of the last release's chart. */
+  async releasedChart(): Promise<string> {
+    const path = join(this.#folder, 'released.tgz');
+    const { code, stderr } = await runToEnd([
+      'git',
+      'archive',
+      `--output=${path}`,
+      `${releases.at(-1)!.commit}:deploy/helm`,
+      'ottla',
+    ]);
+    if (code !== 0) throw new Error(`the released chart is not in the history: ${stderr}`);
+    return path;
   }
 
   /** Returns the path of an archive of the chart with another version. */

@@ -10,7 +10,7 @@ export interface Machine {
 }
 
 const zones = ['a', 'b', 'c'];
-const volumeCount = 34;
+const volumeCount = 37;
 
 /** Registers the machines. `network` is the second number of their addresses. */
 export async function registerMachines(api: KubernetesApi, network: number): Promise<readonly Machine[]> {

@@ -27,7 +27,7 @@ export function runHelmSecure(
     broker: { perPod: 2 },
   });
   return runSecure(cluster, folder, (check) =>
-    withRelease(cluster, helm, [imageFlag(image), values], async () => {
+    withRelease(cluster, helm, { values: [imageFlag(image), values] }, async () => {
       const problems = await check();
       const applied = await cluster.kubelet.exec('ottla-0', 'sh', '-c', 'echo "topics: { bills: {} }" | ottla apply -');
       // The exit code would depend on the speed of the disk.
@@ -47,36 +47,40 @@ export function runHelmScaling(
   helm: Helm,
   [image, nextImage]: readonly [Image, Image],
 ): Promise<readonly string[]> {
-  return withRelease(cluster, helm, [imageFlag(image), preset('production'), '--set=settings.http.api=on'], (upgrade) =>
-    underLoad(cluster, async (servedBy) => {
-      const problems = [...(await rackProblems(cluster)), ...(await applyProblems(cluster, /^9 changes made$/m))];
-      await servedBy([20, 21, 22]);
+  return withRelease(
+    cluster,
+    helm,
+    { values: [imageFlag(image), preset('production'), '--set=settings.http.api=on'] },
+    (upgrade) =>
+      underLoad(cluster, async (servedBy) => {
+        const problems = [...(await rackProblems(cluster)), ...(await applyProblems(cluster, /^9 changes made$/m))];
+        await servedBy([20, 21, 22]);
 
-      const before = cluster.kubelet.running();
-      await upgrade(imageFlag(nextImage));
-      for (const pod of before) await cluster.replaced(pod);
+        const before = cluster.kubelet.running();
+        await upgrade(imageFlag(nextImage));
+        for (const pod of before) await cluster.replaced(pod);
 
-      cluster.kubelet.stops.splice(0);
-      await upgrade(imageFlag(nextImage));
-      await upgrade('--set=broker.replicas=4');
-      await servedBy([20, 21, 22, 23]);
+        cluster.kubelet.stops.splice(0);
+        await upgrade(imageFlag(nextImage));
+        await upgrade('--set=broker.replicas=4');
+        await servedBy([20, 21, 22, 23]);
 
-      await cluster.ottla('cluster', 'remove', '23', '--host', '--execute');
-      await upgrade('--set=broker.replicas=3,broker.removedNodes={23}');
-      await waitUntil('ottla-3 has ended', stopMsMax, () => cluster.kubelet.running().length === before.length);
-      await servedBy([20, 21, 22]);
-      problems.push(...(await applyProblems(cluster, /^nothing to change$/m)));
-      const stopped = cluster.kubelet.stops.map(({ name }) => name).join();
-      return stopped === 'ottla-3'
-        ? problems
-        : [...problems, `the repeated upgrade and scaling have stopped ${stopped}`];
-    }),
+        await cluster.ottla('cluster', 'remove', '23', '--host', '--execute');
+        await upgrade('--set=broker.replicas=3,broker.removedNodes={23}');
+        await waitUntil('ottla-3 has ended', stopMsMax, () => cluster.kubelet.running().length === before.length);
+        await servedBy([20, 21, 22]);
+        problems.push(...(await applyProblems(cluster, /^nothing to change$/m)));
+        const stopped = cluster.kubelet.stops.map(({ name }) => name).join();
+        return stopped === 'ottla-3'
+          ? problems
+          : [...problems, `the repeated upgrade and scaling have stopped ${stopped}`];
+      }),
   );
 }
 
 /** Clients outside reach both brokers of each pod, and the further brokers are drained. Returns the problems. */
 export function runHelmBrokers(cluster: KubernetesCluster, helm: Helm, image: Image): Promise<readonly string[]> {
-  return withRelease(cluster, helm, [imageFlag(image), '--set=broker.perPod=2'], (upgrade) =>
+  return withRelease(cluster, helm, { values: [imageFlag(image), '--set=broker.perPod=2'] }, (upgrade) =>
     underLoad(cluster, async (servedBy) => {
       await servedBy([10, 11, 12, 100_010, 100_011, 100_012]);
 
@@ -107,17 +111,24 @@ export const imageFlag = ({ name, tag }: Image): string => `--set=image.reposito
 export async function withRelease(
   cluster: KubernetesCluster,
   helm: Helm,
-  values: readonly string[],
+  { chart: installed = chart, values }: { readonly chart?: string; readonly values: readonly string[] },
   use: (upgrade: (flag: string) => Promise<void>) => Promise<readonly string[]>,
 ): Promise<readonly string[]> {
   const rollOut = async (command: string, ...flags: readonly string[]): Promise<void> => {
-    await helm.must(command, 'ottla', chart, ...flags);
+    await helm.must(command, 'ottla', ...flags);
     await cluster.openPorts();
     await cluster.rolledOut();
   };
   try {
-    await rollOut('install', '--wait', '--set=clusterId=helm,external.enabled=true', shortIntervals, ...values);
-    return await use((flag) => rollOut('upgrade', '--reuse-values', flag));
+    await rollOut(
+      'install',
+      installed,
+      '--wait',
+      '--set=clusterId=helm,external.enabled=true',
+      shortIntervals,
+      ...values,
+    );
+    return await use((flag) => rollOut('upgrade', chart, '--reuse-values', flag));
   } catch (error) {
     throw new Error(`${String(error)}; ${cluster.kubelet.problems.splice(0).join('; ')}`, { cause: error });
   } finally {

@@ -42,7 +42,7 @@ export function runHelmConnect(
       },
     });
     return runSecure(cluster, folder, () =>
-      withRelease(cluster, helm, [imageFlag(image), values], () => problemsOf(cluster)),
+      withRelease(cluster, helm, { values: [imageFlag(image), values] }, () => problemsOf(cluster)),
     );
   });
 }

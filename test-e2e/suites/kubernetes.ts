@@ -11,6 +11,7 @@ import { renderProblems } from '../kubernetes/chart-renders.ts';
 import { upgradeProblems } from '../kubernetes/chart-upgrade.ts';
 import { docker } from '../kubernetes/containers.ts';
 import { ControlPlane } from '../kubernetes/control-plane.ts';
+import { runHelmUpgrade } from '../kubernetes/from-release.ts';
 import { Helm } from '../kubernetes/helm.ts';
 import { KubernetesCluster } from '../kubernetes/kubernetes-cluster.ts';
 import { overlays } from '../kubernetes/overlays.ts';
@@ -44,7 +45,7 @@ export async function runKubernetes(): Promise<string[]> {
         for (const overlay of overlays) problems.push(...(await acceptanceProblems(plane, folder, overlay)));
       problems.push(...(await helmCase('chart-renders', folder, (helm) => renderProblems(helm, plane, folder))));
       problems.push(...(await helmCase('chart-changes', folder, (helm) => changeProblems(helm, plane))));
-      problems.push(...(await helmCase('chart-upgrade', folder, (helm) => upgradeProblems(helm, plane, folder))));
+      problems.push(...(await helmCase('chart-upgrade', folder, (helm) => upgradeProblems(helm, plane))));
       return [...problems, ...(await runningProblems(plane, folder, image))];
     } finally {
       await plane.close();
@@ -85,6 +86,7 @@ async function runningProblems(plane: ControlPlane, folder: string, image: Found
       ...(await helmCase('helm-scaling', folder, (helm) => runHelmScaling(cluster, helm, images))),
       ...(await helmCase('helm-brokers', folder, (helm) => runHelmBrokers(cluster, helm, images[0]))),
       ...(await helmCase('helm-connect', folder, (helm) => runHelmConnect(cluster, helm, images[0], folder))),
+      ...(hasImage ? await helmCase('helm-upgrade', folder, (helm) => runHelmUpgrade(cluster, helm, images[0])) : []),
       ...(isChosen('restore') ? await runRestoreJob(cluster, images[0]) : []),
     ];
     return [...problems, ...cluster.kubelet.problems];

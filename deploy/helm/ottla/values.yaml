@@ -23,7 +23,10 @@ service:
   annotations: {}
 
 # Those of docs/reference/settings.md, such as `log.retention.ms: 3d`. A change restarts the pods one by one.
+# Secret ones go into the Secret RELEASE-from-values, and the others into a ConfigMap.
 settings: {}
+# Accepts names in `settings` that this chart does not know, as for a newer image.
+allowUnknownSettings: false
 # Your Secret with further settings, by their variables (OTTLA_…). Default: RELEASE, if it exists.
 settingsSecret: ''
 

@@ -93,6 +93,16 @@ imagePullPolicy: {{ . }}
 {{- mergeOverwrite $all $own | toYaml }}
 {{- end }}
 
+{{/* Those of them that no ConfigMap may have, in base64. The pattern is for names that this version does not know. */}}
+{{- define "ottla.secretSettings" -}}
+{{- $declared := .Files.Get "files/settings.yaml" | fromYaml }}
+{{- range $variable, $text := include "ottla.settings" . | fromYaml }}
+{{- if eq "secret" (get $declared $variable | default (ternary "secret" "plain" (regexMatch "_(PASSWORD|SECRET_ACCESS_KEY)$" $variable))) }}
+{{ $variable }}: {{ b64enc $text | quote }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{/* Takes the root and the values of a component. */}}
 {{- define "ottla.podOptions" -}}
 automountServiceAccountToken: false

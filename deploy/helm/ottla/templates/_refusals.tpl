@@ -41,7 +41,7 @@
 {{- end }}
 {{- end }}
 
-{{/* Refuses settings that are unknown, that contradict the manifests, or that would put a secret into a ConfigMap. */}}
+{{/* Refuses settings that are unknown, or that contradict the manifests. */}}
 {{- define "ottla.checkSettings" }}
 {{- $reasons := dict
   "CLUSTER_ID" "Use clusterId."
@@ -67,12 +67,9 @@
       {{- fail (printf "settings cannot set %s. %s" $variable $reason) }}
     {{- end }}
   {{- end }}
-  {{- if hasKey $installed $variable }}
-    {{- /* An earlier chart has accepted it, so the upgrade goes on. NOTES.txt names it. */}}
-  {{- else if not (hasKey $declared $variable) }}
-    {{- fail (printf "settings has %s, which is no setting of this version. docs/reference/settings.md has their names." (trimPrefix "OTTLA_" $variable | lower | replace "_" ".")) }}
-  {{- else if eq (get $declared $variable) "secret" }}
-    {{- fail (printf "settings cannot set %s. Put this variable into a Secret, and name that in settingsSecret." $variable) }}
+  {{- /* If an earlier chart has accepted the name, the upgrade goes on. NOTES.txt names it. */}}
+  {{- if not (or (hasKey $declared $variable) (hasKey $installed $variable) $.Values.allowUnknownSettings) }}
+    {{- fail (printf "settings has %s, which is no setting of this version. Correct it by docs/reference/settings.md, or remove it. To pass it to the nodes anyway, set allowUnknownSettings=true." (trimPrefix "OTTLA_" $variable | lower | replace "_" ".")) }}
   {{- end }}
 {{- end }}
 {{- end }}

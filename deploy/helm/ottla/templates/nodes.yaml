@@ -78,6 +78,9 @@ spec:
           {{- end }}
           envFrom:
             - configMapRef: { name: {{ .Release.Name }} }
+            {{- if include "ottla.secretSettings" . }}
+            - secretRef: { name: {{ .Release.Name }}-from-values }
+            {{- end }}
             - secretRef:
                 name: {{ .Values.settingsSecret | default .Release.Name | quote }}
                 optional: {{ empty .Values.settingsSecret }}

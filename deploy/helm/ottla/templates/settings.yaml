@@ -1,11 +1,24 @@
 {{- include "ottla.checkValues" . }}
 {{- include "ottla.checkSettings" . }}
 {{- include "ottla.checkConnect" . }}
-{{- include "ottla.checkChanges" . -}}
+{{- include "ottla.checkChanges" . }}
+{{- $plain := include "ottla.settings" . | fromYaml }}
+{{- $secret := include "ottla.secretSettings" . | fromYaml }}
+{{- range keys $secret }}{{ $_ := unset $plain . }}{{ end -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}
   namespace: {{ quote .Release.Namespace }}
   {{ include "ottla.labelsField" (list $) }}
-data: {{- include "ottla.settings" . | nindent 2 }}
+data: {{- toYaml $plain | nindent 2 }}
+{{- if $secret }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ .Release.Name }}-from-values
+  namespace: {{ quote .Release.Namespace }}
+  {{ include "ottla.labelsField" (list $) }}
+data: {{- toYaml $secret | nindent 2 }}
+{{- end }}
