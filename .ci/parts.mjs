@@ -178,7 +178,7 @@ const furtherParts = [
   suites('replication', 'replication', { needs: 'faults python' }),
   suites('roles', 'roles moves', { needs: 'faults python' }),
   suites('kubernetes', 'kubernetes', { needs: 'kubectl helm image minio' }),
-  suites('image', 'image', { needs: 'image compose kcat pip java go' }),
+  suites('image', 'image', { needs: 'image compose kcat databases pip java go' }),
   suites('publish', 'publish', { needs: 'image helm registry' }),
   suites('stops', 'stops', { needs: 'python' }),
   suites('brokers', 'brokers', { needs: 'namespaces faults' }),

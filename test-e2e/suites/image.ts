@@ -2,13 +2,19 @@
 import { ottlaVersion } from '@ottla/base';
 import { findImage } from '../chaos/images.ts';
 import { modules } from '../image/modules.ts';
+import {
+  laterVolumeProblems,
+  publishedPortProblems,
+  releasedVolumeProblems,
+  runProblems,
+  verifyProblems,
+} from '../image/single-containers.ts';
 import { docker } from '../kubernetes/containers.ts';
-import { hasProgram, root, runToEnd, sleep, waitUntil } from '../lib/processes.ts';
+import { type Finished, hasProgram, root, runToEnd } from '../lib/processes.ts';
 import { skip } from '../lib/requirements.ts';
 import { isChosen } from '../lib/settings.ts';
 import { unexpected } from '../security/secured-deployment.ts';
 
-const startMsMax = 180_000;
 const roundTrip = 'echo first | kcat -b "$0" -P -t orders; kcat -b "$0" -G readers -o beginning -c 1 orders';
 
 /** Returns the problems. */
@@ -21,7 +27,14 @@ export async function runImage(): Promise<string[]> {
   // The module for Node needs a version as the tag.
   const image = `ottla-e2e-${process.pid}:${ottlaVersion}`;
   await docker('tag', built.found, image);
-  const cases = new Map([['run', () => runProblems(image)]]);
+  const cases = new Map([
+    ['run', () => runProblems(image)],
+    ['verify', () => verifyProblems(image)],
+    ['released-volume', () => releasedVolumeProblems(image)],
+    ['later-volume', () => laterVolumeProblems(image)],
+    ['published-port', () => publishedPortProblems(image)],
+    ['compose-own', () => registryProblems(image)],
+  ]);
   for (const style of ['confluent', 'bitnami', 'apache'])
     cases.set(`compose-${style}`, () => composeProblems(image, style));
   for (const [language, find] of Object.entries(modules))
@@ -43,33 +56,9 @@ export async function runImage(): Promise<string[]> {
   return problems;
 }
 
-/** A read-only root and a user id that the image does not know, as on OpenShift. */
-async function runProblems(image: string): Promise<string[]> {
-  const run = ['run', '--detach', '--read-only', '--user=54321:54321', '--network=none'];
-  const until = (sentence: string, pattern: RegExp, ...command: readonly string[]): Promise<void> =>
-    waitUntil(sentence, startMsMax, async () => {
-      await sleep(500);
-      return pattern.test(await docker(...command));
-    });
-  const containers = [await docker(...run, image)];
-  try {
-    await until('the node is healthy', /^healthy/, 'inspect', '--format={{.State.Health.Status}}', ...containers);
-    const drivers = "for (const name of ['mysql2', 'mongodb', '@aws-sdk/client-s3']) require.resolve(name)";
-    await docker('exec', '--workdir=/opt/ottla', ...containers, 'node', '-e', drivers);
-    const demo = await docker(...run, '--no-healthcheck', image, 'demo');
-    containers.push(demo);
-    await until('the demo has printed its address', /http:\/\/127/, 'logs', demo);
-    return [];
-  } finally {
-    await docker('rm', '--force', '--volumes', ...containers);
-  }
-}
-
 /** The record of the init container must survive `down` and `up`. */
 async function composeProblems(image: string, style: string): Promise<string[]> {
-  const program = hasProgram('docker-compose') ? ['docker-compose'] : ['docker', 'compose'];
-  const project = [`--project-name=ottla-${style}-${process.pid}`, `--file=${root}test-e2e/image/${style}.yaml`];
-  const compose = (line: string) => runToEnd([...program, ...project, ...line.split(' ')], { env: { IMAGE: image } });
+  const compose = composeWith(image, style);
   try {
     for (const line of ['up --detach', 'run --rm -T init', 'down', 'up --wait']) {
       const { code, stdout, stderr } = await compose(line);
@@ -81,4 +70,34 @@ async function composeProblems(image: string, style: string): Promise<string[]> 
   } finally {
     await compose('down --volumes --timeout=0');
   }
+}
+
+/** The cluster of deploy/compose.yaml serves the Schema Registry to its network. */
+async function registryProblems(image: string): Promise<string[]> {
+  const compose = composeWith(image, 'own', `--file=${root}deploy/compose.yaml`);
+  const register = `fetch('http://ottla-1:9095/subjects/orders-value/versions', {
+    method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ schema: '"string"' }),
+  }).then((response) => response.text()).then(console.log)`;
+  try {
+    return [
+      ...unexpected('up', await compose('up --no-build --wait ottla-1 ottla-2 ottla-3'), 0, /^/),
+      ...unexpected('the registry', await compose('exec -T ottla-2 node -e', register), 0, /"id":1/),
+    ];
+  } finally {
+    await compose('down --volumes --timeout=0');
+  }
+}
+
+function composeWith(
+  image: string,
+  style: string,
+  ...flags: readonly string[]
+): (line: string, ...more: readonly string[]) => Promise<Finished> {
+  const program = hasProgram('docker-compose') ? ['docker-compose'] : ['docker', 'compose'];
+  const project = [
+    `--project-name=ottla-${style}-${process.pid}`,
+    ...flags,
+    `--file=${root}test-e2e/image/${style}.yaml`,
+  ];
+  return (line, ...more) => runToEnd([...program, ...project, ...line.split(' '), ...more], { env: { IMAGE: image } });
 }
