@@ -9,6 +9,7 @@ on:
 
 permissions:
   contents: read
+  actions: read
 
 concurrency: release
 
@@ -27,6 +28,10 @@ jobs:
     timeout-minutes: 60
     steps:
       - run: echo "${NPM_REGISTRY:?set this variable of the repository}" "${IMAGE_REPOSITORY:?set this variable of the repository}"
+      - name: CI has passed for the commit
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: gh run list --repo "$GITHUB_REPOSITORY" --workflow ci.yml --commit "$GITHUB_SHA" --status success --json url --jq '.[].url' | grep .
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
