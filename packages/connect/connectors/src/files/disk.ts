@@ -86,6 +86,7 @@ export async function moveFile(path: string, directory: string, guard: Guard): P
     if (systemCodeOf(error) !== 'EXDEV') explain(error);
     await copyFile(guard.resolvePath(path), target, constants.COPYFILE_EXCL).catch(explain);
     await syncPath(target);
+    await syncPath(real);
     await removeFile(path, guard);
   }
 }
@@ -124,7 +125,11 @@ async function exists(path: string): Promise<boolean> {
 
 async function syncPath(path: string): Promise<void> {
   // Windows cannot sync a directory or a file that is open for reading.
-  if (process.platform === 'win32') return;
-  const handle = await open(path, 'r');
+  const isWindows = process.platform === 'win32';
+  if (isWindows) {
+    const state = await stat(path);
+    if (state.isDirectory() || (state.mode & constants.S_IWUSR) === 0) return;
+  }
+  const handle = await open(path, isWindows ? 'r+' : 'r');
   await handle.sync().finally(() => handle.close());
 }
