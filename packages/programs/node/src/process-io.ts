@@ -74,6 +74,9 @@ export function banner(node: Started, settings: NodeSettings): string {
     ...(node.brokers ?? []).slice(1).map(furtherBrokerLine),
     ...remarks,
     ...securityWarnings(settings),
+    ...(process.platform === 'win32'
+      ? ['Windows: a power loss may undo the newest files; use Linux for data that you must not lose']
+      : []),
     'Stop it with Ctrl-C.',
     '',
   ]

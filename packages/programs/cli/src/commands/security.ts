@@ -53,6 +53,8 @@ async function init(dir: string, flags: SecurityFlags): Promise<void> {
     `Start a node:  ottla start --config ${join(directory, 'node.yaml')}`,
     `Use it:        ottla topic list --profile ${join(directory, 'profile.yaml')}`,
   );
+  if (process.platform === 'win32')
+    printLines('', `The keys have the rights of ${directory}. Let nobody else read that folder.`);
 }
 
 function withSubjects(command: Command, nodesDefault: string): Command {
