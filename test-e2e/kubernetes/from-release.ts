@@ -1,5 +1,7 @@
 /** From the chart and the program of the last release to the present ones, back, and forward again. Clients of both versions work meanwhile. */
 import { ottlaVersion } from '@ottla/base';
+import type * as consumerSdk from '@ottla/consumer';
+import type * as producerSdk from '@ottla/producer';
 import { sleep, waitUntil } from '../lib/processes.ts';
 import { buildReleasedImage } from '../lib/released-image.ts';
 import { docker } from './containers.ts';
@@ -57,8 +59,8 @@ async function withReleasedClients(
   folder: string,
   change: () => Promise<void>,
 ): Promise<string[]> {
-  const { Producer } = (await import(`${folder}/producer.js`)) as typeof import('@ottla/producer');
-  const { Consumer, serdes } = (await import(`${folder}/consumer.js`)) as typeof import('@ottla/consumer');
+  const { Producer } = (await import(`${folder}/producer.js`)) as typeof producerSdk;
+  const { Consumer, serdes } = (await import(`${folder}/consumer.js`)) as typeof consumerSdk;
   await cluster.ottla('topic', 'create', topic, `--partitions=${partitions}`);
   const bootstrapServers = `${cluster.machines[0]?.address}:31180`;
   const producer = new Producer({ bootstrapServers });

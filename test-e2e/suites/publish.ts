@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ottlaVersion } from '@ottla/base';
 import { findImage, offlineBase } from '../chaos/images.ts';
-import { docker } from '../kubernetes/containers.ts';
 import { findHelm } from '../kubernetes/programs.ts';
 import { runToEnd } from '../lib/processes.ts';
 import { skip } from '../lib/requirements.ts';
@@ -98,9 +97,16 @@ async function publicationProblems(folder: string, { npm, images }: Registries, 
 async function writeStandIn(folder: string): Promise<void> {
   const image = 'ottla-stand-in';
   mkdirSync(`${folder}/other`);
-  writeFileSync(`${folder}/empty.tar`, Buffer.alloc(1024));
-  await docker('import', `--platform=linux/${otherArchitecture}`, `${folder}/empty.tar`, image);
-  await docker('save', `--output=${folder}/other/image.tar`, image);
+  // `docker import` of engine 20 would give it the processor of this machine.
+  const layer = Buffer.alloc(1024);
+  const rootfs = { type: 'layers', diff_ids: [`sha256:${createHash('sha256').update(layer).digest('hex')}`] };
+  const files = {
+    'layer.tar': layer,
+    'config.json': JSON.stringify({ architecture: otherArchitecture, os: 'linux', config: {}, rootfs }),
+    'manifest.json': JSON.stringify([{ Config: 'config.json', RepoTags: [`${image}:latest`], Layers: ['layer.tar'] }]),
+  };
+  for (const [name, content] of Object.entries(files)) writeFileSync(`${folder}/${name}`, content);
+  await runToEnd(['tar', '-cf', 'other/image.tar', ...Object.keys(files)], { cwd: folder });
   writeRecord(folder, 'other', 'image.tar', { architecture: otherArchitecture, image });
 }
 

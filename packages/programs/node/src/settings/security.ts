@@ -67,7 +67,9 @@ export function securityProblems(settings: SecuredSettings): readonly string[] {
   const asksClients = settingValue(resolved, clientAuth) !== 'none';
   const protocols = [security.http, ...[...listeners.kafka, ...listeners.grpc].map((one) => one.securityProtocol)];
   if (asksClients && !protocols.includes('SSL'))
-    problems.push(`${clientAuth.name} applies only to listeners with the protocol SSL, and this node has none. Remove it, or give a listener that protocol.`);
+    problems.push(
+      `${clientAuth.name} applies only to listeners with the protocol SSL, and this node has none. Remove it, or give a listener that protocol.`,
+    );
   if ((asksClients || (security.peer === 'SSL' && initialVoters.size > 0)) && of(truststore) === '')
     problems.push(
       `The node must check the certificates of ${asksClients ? 'clients' : 'other nodes'}: set ${truststore.name}.`,
