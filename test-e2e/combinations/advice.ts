@@ -101,7 +101,7 @@ export const advice: Readonly<Record<string, Advice>> = {
     verdict: 'named',
     message: /^promoted topic[^$]*call drain\(\{ delayed: true \}\) on each queue/m,
     isUrgent: true,
-    text: 'A link copies jobs, but not their states, results and schedules. `promote` says so. Before a worker starts, call `drain({ delayed: true })`, add the unfinished jobs again, and set the schedules. Otherwise every job runs again.',
+    text: 'A link copies jobs, but not their states, results and schedules. `promote` says so. Before a worker starts, call `drain({ delayed: true })`, add the unfinished jobs again, and set the schedules. Otherwise finished jobs can run again.',
   },
   'locks stay behind': {
     verdict: 'named',

@@ -105,6 +105,7 @@ export class KafkaSource {
       { resourceType: TOPIC, resourceName: '*', operation: READ },
       { resourceType: TOPIC, resourceName: '*', operation: DESCRIBE_CONFIGS },
       { resourceType: GROUP, resourceName: '*', operation: DESCRIBE },
+      { resourceType: GROUP, resourceName: '*', operation: DESCRIBE_CONFIGS },
       { resourceType: CLUSTER, resourceName: 'kafka-cluster', operation: DESCRIBE },
     ].map((right) => ({
       ...right,
@@ -173,6 +174,7 @@ function smallSettings(brokers: number): string[] {
     `offsets.topic.replication.factor=${brokers}`,
     'transaction.state.log.num.partitions=2',
     `transaction.state.log.replication.factor=${brokers}`,
+    'share.coordinator.state.topic.num.partitions=1',
     'group.initial.rebalance.delay.ms=0',
     'log.cleaner.backoff.ms=1000',
     'log.cleaner.dedupe.buffer.size=4000000',

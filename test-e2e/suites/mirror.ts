@@ -4,6 +4,8 @@ import { type MemberProgram, memberPrograms, nodeMembers, scriptMember } from '.
 import { findKafka, kafkaVersion } from '../lib/kafka-distribution.ts';
 import { findGoClients, skip } from '../lib/requirements.ts';
 import { isChosen } from '../lib/settings.ts';
+import { moveApplications } from '../mirror/applications.ts';
+import { pauseDuringMove } from '../mirror/long-pause.ts';
 import { move } from '../mirror/move.ts';
 import { onStage } from '../mirror/stage.ts';
 import { switchAddress } from '../mirror/switch.ts';
@@ -26,6 +28,8 @@ export async function runMirror(): Promise<string[]> {
     { name: 'kafka-3', version: '3.9.1', brokers: 2, members: four, run: move },
     { name: 'kafka-2', version: '2.8.2', brokers: 1, members: [franzGo], run: move },
     { name: 'switch', version: kafkaVersion, brokers: 1, members: four, run: switchAddress },
+    { name: 'applications', version: kafkaVersion, brokers: 1, members: [], run: moveApplications },
+    { name: 'pause', version: kafkaVersion, brokers: 2, members: [], run: pauseDuringMove },
   ] as const;
   const problems: string[] = [];
   for (const { name, version, brokers, members, run } of cases.filter((one) => isChosen(one.name))) {

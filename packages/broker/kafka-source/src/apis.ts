@@ -21,6 +21,7 @@ interface Messages {
   DescribeClientQuotas: [kafka.DescribeClientQuotasRequest, kafka.DescribeClientQuotasResponse];
   DescribeProducers: [kafka.DescribeProducersRequest, kafka.DescribeProducersResponse];
   DescribeLogDirs: [kafka.DescribeLogDirsRequest, kafka.DescribeLogDirsResponse];
+  DescribeShareGroupOffsets: [kafka.DescribeShareGroupOffsetsRequest, kafka.DescribeShareGroupOffsetsResponse];
 }
 
 interface ToolMessages extends Messages {
@@ -42,8 +43,8 @@ export const usedVersions: Readonly<Record<ToolApi, readonly [min: number, max: 
   ApiVersions: [0, 0],
   SaslHandshake: [1, 1],
   SaslAuthenticate: [1, 2],
-  Fetch: [12, 13],
-  Metadata: [9, 12],
+  Fetch: [11, 13],
+  Metadata: [8, 12],
   ListOffsets: [4, 6],
   OffsetForLeaderEpoch: [3, 4],
   OffsetFetch: [7, 7],
@@ -57,6 +58,7 @@ export const usedVersions: Readonly<Record<ToolApi, readonly [min: number, max: 
   DescribeClientQuotas: [0, 1],
   DescribeProducers: [0, 0],
   DescribeLogDirs: [1, 4],
+  DescribeShareGroupOffsets: [0, 1],
   CreateTopics: [4, 7],
   DeleteTopics: [1, 5],
   CreatePartitions: [0, 3],
@@ -67,3 +69,5 @@ export const usedVersions: Readonly<Record<ToolApi, readonly [min: number, max: 
 
 /** The last version of Fetch with the names of topics. Later ones have their ids. */
 export const fetchByNameVersion = 12;
+/** The first version of Fetch with the epoch of the last fetched batch. */
+export const fetchWithEpochVersion = 12;

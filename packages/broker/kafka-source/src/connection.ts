@@ -116,7 +116,7 @@ export class Connection {
           'refused',
           `Too many requests wait for the source's broker ${this.name}. Try again later.`,
         );
-      const version = this.#versionOf(api, versionMax);
+      const version = this.versionOf(api, versionMax);
       const correlationId = this.#sentCount % 2 ** 31;
       const { clientId } = this.#settings;
       const writer = startRequest({ requestApiKey: ApiKey[api], requestApiVersion: version, correlationId, clientId });
@@ -144,7 +144,7 @@ export class Connection {
     for (const { reject } of this.#inFlight.splice(0)) reject(failure);
   }
 
-  #versionOf(api: ToolApi, versionMax: number): number {
+  versionOf(api: ToolApi, versionMax: number = Infinity): number {
     const [min, max] = usedVersions[api];
     const served = this.#served.find(({ apiKey }) => apiKey === ApiKey[api]);
     const version = Math.min(max, versionMax, served?.maxVersion ?? -1);

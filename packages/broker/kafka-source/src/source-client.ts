@@ -1,7 +1,13 @@
 /** A client of one source cluster. It never waits to retry: the next call opens a lost connection again. */
 import { ErrorCode, hostAndPort, type NetworkAddress, noTopicId, type TlsClient } from '@ottla/base';
 import type { FetchRequestInput, FetchResponse, MetadataResponse } from '@ottla/kafka-protocol';
-import { fetchByNameVersion, type SourceApi, type SourceRequest, type SourceResponse } from './apis.ts';
+import {
+  fetchByNameVersion,
+  fetchWithEpochVersion,
+  type SourceApi,
+  type SourceRequest,
+  type SourceResponse,
+} from './apis.ts';
 import { type ConnectionSettings, connectionSettings, type SourceConfig } from './config.ts';
 import { Connection, type Received } from './connection.ts';
 import { brokersTriedMax, sameBrokerMsMax, sessionShareUsed } from './limits.ts';
@@ -83,7 +89,11 @@ export class SourceClient {
     const names = new Map(body.topics.map(({ topicId = noTopicId, topic }) => [topicId, topic]));
     const options = { waitMs: body.maxWaitMs, versionMax: names.has(noTopicId) ? fetchByNameVersion : Infinity };
     const { response, buffer } = await this.#withBroker(brokerId, 'fetch', (connection) =>
-      connection.send('Fetch', body, options),
+      connection.send(
+        'Fetch',
+        connection.versionOf('Fetch') < fetchWithEpochVersion ? withoutEpochs(body) : body,
+        options,
+      ),
     );
     const responses = response.responses.map((one) => ({ ...one, topic: one.topic || (names.get(one.topicId) ?? '') }));
     return { response: { ...response, responses }, buffer };
@@ -190,6 +200,14 @@ export class SourceClient {
       `${connection.name} belongs to the cluster ${clusterId ?? 'without an id'}, but the source of this link is ${this.#clusterId ?? ''}. Give the link an address of its source, or create a new link.`,
     );
   }
+}
+
+function withoutEpochs(body: FetchRequestInput): FetchRequestInput {
+  const topics = body.topics.map((topic) => ({
+    ...topic,
+    partitions: topic.partitions.map((partition) => ({ ...partition, lastFetchedEpoch: -1 })),
+  }));
+  return { ...body, topics };
 }
 
 function metadataRequest(topics: readonly string[] | undefined): SourceRequest<'Metadata'> {

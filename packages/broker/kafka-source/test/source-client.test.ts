@@ -1,5 +1,5 @@
 /** The client against a whole broker, on a virtual network that splits the bytes at random places. */
-import { BufferPool, type TopicId } from '@ottla/base';
+import { BufferPool, noTopicId, type TopicId } from '@ottla/base';
 import { ApiKey, type FetchRequestInput } from '@ottla/kafka-protocol';
 import { createSeededRandomness } from '@ottla/testing';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
@@ -7,7 +7,7 @@ import { batchOf } from '../../broker/test/support/batches.ts';
 import { allMechanisms, createUser, listenWithSasl, saslPort, verifyToken } from '../../broker/test/support/logins.ts';
 import { startTestNode } from '../../broker/test/support/test-node.ts';
 import { SourceClient, type SourceConfig, type TokenProvider } from '../src/index.ts';
-import { securityOf } from './support.ts';
+import { securityOf, type VersionsMax, withVersions } from './support.ts';
 
 const node = await startTestNode({ settings: allMechanisms, verifyToken, networkSeed: 1 });
 await listenWithSasl(node);
@@ -29,11 +29,15 @@ let hosts = 0;
 /** Each client has an address of its own, so failed logins do not slow other tests. */
 function clientOf(
   config: SourceConfig,
-  { provider, clusterId }: { provider?: TokenProvider; clusterId?: string } = {},
+  {
+    provider,
+    clusterId,
+    versionsMax = {},
+  }: { provider?: TokenProvider; clusterId?: string; versionsMax?: VersionsMax } = {},
 ): SourceClient {
   hosts += 1;
   const ports = {
-    bytes: node.network.host(`mirror-${hosts}`),
+    bytes: withVersions(node.network.host(`mirror-${hosts}`), versionsMax),
     clock: node.time.clock,
     timers: node.time.timers,
     randomness: createSeededRandomness(hosts),
@@ -57,6 +61,19 @@ test.each([topicId, undefined])('a fetch with the topic id %s has the batch in i
   expect(response.responses[0]?.topic).toBe('orders');
   expect(Buffer.compare(records.subarray(16), batch.subarray(16))).toBe(0);
   expect(records.buffer).toBe(buffer.bytes.buffer);
+});
+
+test('a source with Fetch 11 and Metadata 8, as Redpanda 24.3, is read without topic ids and epochs', async () => {
+  const client = clientOf(plain, { versionsMax: { [ApiKey.Fetch]: 11, [ApiKey.Metadata]: 8 } });
+  const partitions = [{ partition: 0, fetchOffset: 0, lastFetchedEpoch: 0, partitionMaxBytes: 1_000_000 }];
+
+  const { topics } = await node.settle(client.metadata(['orders']));
+  const { response } = await node.settle(
+    client.fetch(1, { ...fetchFrom(0), topics: [{ topic: 'orders', partitions }] }),
+  );
+
+  expect(topics).toMatchObject([{ name: 'orders', topicId: noTopicId }]);
+  expect(response.responses[0]?.partitions[0]?.records).toHaveLength(batch.length);
 });
 
 test('a waiting fetch delays no other request, and its wait is no timeout', async () => {

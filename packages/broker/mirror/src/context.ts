@@ -28,3 +28,6 @@ export function sourceConfigOf(context: MirrorContext, link: MirrorLink): Source
   const settings = Object.fromEntries(own.map(([key, value]) => [key.slice(sourcePrefix.length), value]));
   return openSource(context, link.name, { settings, sealed: new TextDecoder().decode(link.secrets) });
 }
+
+/** The note of a link whose source is an Ottla. The sync stores it for the leaders of the partitions. */
+export const ottlaSourceNote = 'ottla-source';

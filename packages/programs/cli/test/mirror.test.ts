@@ -8,6 +8,7 @@ import { Admin, type MirrorPromotion } from '@ottla/admin';
 import type { Logger } from '@ottla/base';
 import { type Cluster, type StartClusterOptions, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
+import { Queue } from '@ottla/queue';
 import { SchemaRegistry } from '@ottla/schemas';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { type Ended, ottla } from './typed.ts';
@@ -74,6 +75,16 @@ class Site {
     return eventually(async () =>
       expect((await this.admin.mirrors.status(link)).topics[0]?.partitions[0]?.endOffset).toBe(endOffset),
     );
+  }
+
+  /** Those of `doctor` about links. */
+  async warnings(): Promise<string> {
+    const findings = await this.admin.diagnose();
+    return findings
+      .flatMap(({ check, level, found }) =>
+        check === 'mirrors' && ['warning', 'problem'].includes(level) ? found : [],
+      )
+      .join('\n');
   }
 
   async metrics(): Promise<string> {
@@ -260,7 +271,7 @@ test('M21: a promotion refuses a schema whose id is taken, and a forced one name
   await source.produce(Uint8Array.of(0, 0, 0, 0, id, 2));
   await target.copied('old', 4);
 
-  expect((await target.run('mirror promote old')).err).toMatch(
+  expect((await target.run('mirror promote old --quiet-time 0')).err).toMatch(
     /nothing was promoted.*its id 1 belongs to another schema here/,
   );
   expect(await target.metrics()).toContain('ottla_mirror_sync_problems{link="old"} 1');
@@ -286,7 +297,7 @@ test('M24, M26: a link needs only read rights, follows ACLs, takes a new passwor
   const target = new Site(await clusterOf({ logger }));
   const atSource = (line: string) => source.ok(`${line} --sasl-username admin --sasl-password-file ${passwordFile}`);
   const withPassword = async (line: string, password: string): Promise<Ended> => {
-    const properties = `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\nsasl.username=mirror\nsasl.password=${password}`;
+    const properties = `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\nsasl.username=mirror\nsasl.password=${password}\nbasic.auth.user.info=mirror:${password}`;
     const ended = await target.run(`${line} --from-config ${fileOf('client.properties', properties)}`);
     seen.push(ended);
     return ended;
@@ -301,6 +312,9 @@ test('M24, M26: a link needs only read rights, follows ACLs, takes a new passwor
   for (const line of commandsOf('operations/second-site.md', 'Secure sites', {}))
     await atSource(line.replaceAll(/'| --profile east/g, ''));
   await atSource('acl grant shop --topic orders --operation write');
+  expect(await withPassword(`${check} --from-registry ${source.registryUrl}`, 'canary-first')).toMatchObject({
+    code: 0,
+  });
 
   expect((await withPassword(create, 'canary-first')).out).toContain('run "ottla user create shop"');
   expect(await target.admin.acls.list({ principal: 'User:shop' })).toHaveLength(1);
@@ -321,6 +335,20 @@ test('M24, M26: a link needs only read rights, follows ACLs, takes a new passwor
   const overHttp: unknown = await (await fetch(`${target.registryUrl}/api/v1/mirrors`)).json();
   expect(overHttp).toMatchObject({ links: [{ name: 'old' }] });
   expect(JSON.stringify([seen, overHttp])).not.toContain('canary');
+
+  // As on the way back, this cluster has a right before the link sees it.
+  await target.ok('acl grant older --topic orders --operation read');
+  await atSource('acl grant older --topic orders --operation read');
+  await target.ok('mirror resume old');
+  await atSource('acl revoke older --all');
+  await eventually(async () => expect(await target.warnings()).toMatch(/has revoked.*User:older/));
+  await target.ok('acl revoke older --all');
+  await eventually(async () => expect(await target.warnings()).toBe(''));
+
+  await atSource('acl grant shop --topic * --operation read');
+  await target.ok('mirror promote old --quiet-time 0');
+  await atSource('acl revoke shop --all');
+  await eventually(async () => expect(await target.warnings()).toContain('allow User:shop read on topic *'));
 });
 
 test('M7: a group that has read here keeps its offsets, and follows again after its deletion', {
@@ -342,7 +370,7 @@ test('M7: a group that has read here keeps its offsets, and follows again after 
   );
   expect(JSON.parse(await target.ok('mirror promote old --quiet-time 0 --keep-offsets --json'))).toMatchObject({
     groups: [],
-    notices: [{ kind: 'source' }, { kind: 'source' }, { kind: 'group', name: 'billing' }],
+    notices: [{ kind: 'source' }, { kind: 'source' }, { kind: 'group', name: 'billing' }, { kind: 'schema' }],
   });
   expect(await target.consume()).toBe('');
 });
@@ -371,7 +399,9 @@ test('M22, M23: references, deleted versions and a replaced subject reach the re
   expect(await target.registry.version('b', 1)).toMatchObject({ id, ...avro('string') });
 });
 
-test('M30: a check names each schema that the import would refuse, and stores none', { timeout }, async () => {
+test('M30: a check outlasts status 429, names each schema that the import would refuse, and stores none', {
+  timeout,
+}, async () => {
   const [source, target] = await twoSites();
   const versions: Record<string, object> = {
     base: { id: 1, schema: '{"type":"fixed","name":"Z","size":1}' },
@@ -380,9 +410,12 @@ test('M30: a check names each schema that the import would refuse, and stores no
     user: { id: 4, schema: '["null","Z"]', references: [{ name: 'Z', subject: 'base', version: 1 }] },
     xml: { id: 5, schema: '<a/>', schemaType: 'XSD' },
   };
+  let requests = 0;
   const registry = createServer(({ url = '' }, response) => {
+    requests += 1;
     const [, route, subject, , version] = url.replace(/\?.*/, '').split('/');
-    if (route === 'config') response.end('{}');
+    if (requests === 3) response.writeHead(429, { 'retry-after': '1' }).end();
+    else if (route === 'config') response.end('{}');
     else if (subject === undefined) response.end(JSON.stringify(Object.keys(versions)));
     else response.end(JSON.stringify(version === undefined ? [1] : versions[subject]));
   });
@@ -398,6 +431,168 @@ test('M30: a check names each schema that the import would refuse, and stores no
     'nothing was created',
   );
   expect(await target.registry.subjects()).toEqual([]);
+});
+
+test('a promotion names what stays behind before it begins, and can end there', { timeout }, async () => {
+  const [source, target] = await twoSites();
+  const from = `--from ${source.cluster.kafkaBootstrap}`;
+  const warning = expect.stringMatching(/warning: the queues of an Ottla source.*ottla standby pair/) as unknown;
+  expect(await target.run(`mirror check ${from} --fail-on warning`)).toMatchObject({ code: 1, out: warning });
+  await target.ok(`mirror create old ${from} --sync-interval 1h`);
+  await source.admin.users.create('late', 'password-of-late');
+
+  expect(await target.ok('mirror promote old --dry-run')).toContain('the password of late cannot be copied');
+  expect(await target.ok('mirror promote old --dry-run --force')).toContain('consumers repeat');
+  expect((await target.run('mirror promote old ordres --dry-run')).err).toContain('has no topic ordres');
+  expect(await target.run('mirror promote old --dry-run --force')).toMatchObject({ code: 0, out: warning });
+  expect(await target.run('mirror promote old --fail-on warning')).toMatchObject({ code: 1, out: warning });
+
+  await expect(target.produce('x')).rejects.toThrow('read-only mirror');
+  expect(await target.run('mirror promote old --quiet-time 0 --fail-on problem')).toMatchObject({
+    code: 0,
+    err: warning,
+  });
+});
+
+test('a share group gets its position from the source, unless it was used here', { timeout }, async () => {
+  const [source, target] = await twoSites();
+  const workUntil = async ({ cluster }: Site, last: number, added: readonly number[]): Promise<unknown[]> => {
+    const queue = new Queue('mails', { bootstrapServers: cluster.grpcBootstrap, partitions: 1 });
+    const seen: unknown[] = [];
+    for (const job of added) await queue.add(job);
+    void queue.work(({ data }) => void seen.push(data));
+    await eventually(async () => expect(seen).toContain(last));
+    await queue.close();
+    return seen;
+  };
+  await workUntil(source, 1, [1]);
+  await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap}`);
+  await workUntil(target, 1, []);
+  await workUntil(source, 2, [2]);
+
+  const { err } = await target.run('mirror promote old --quiet-time 0');
+  await target.ok(/the share group \S+ has other positions.*"ottla (.*?)"/s.exec(err)?.[1] ?? err);
+  expect(await target.ok('mirror promote old --quiet-time 0')).toContain('with the last offsets of 2 groups');
+
+  expect(await workUntil(target, 3, [3])).toEqual([3]);
+});
+
+test('a share group that runs here for another topic must stop to get its position', { timeout }, async () => {
+  const [source, target] = await twoSites();
+  const working = async ({ cluster }: Site, topic: string): Promise<Queue> => {
+    const queue = new Queue(topic, { bootstrapServers: cluster.grpcBootstrap, group: 'workers', partitions: 1 });
+    await queue.add(1);
+    await new Promise<void>((resolve) => void queue.work(() => resolve()));
+    return queue;
+  };
+  await (await working(source, 'second')).close();
+  const moved = await working(target, 'first');
+  await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap} --topics second`);
+  let stopping: Promise<void> | undefined;
+  const onProgress = (reason: string): void => {
+    if (reason.includes('it has members here; stop them')) stopping ??= moved.close();
+  };
+
+  const { groups } = await target.admin.mirrors.promote('old', { quietMs: 0, keepOffsets: true, onProgress });
+
+  expect(groups).toContain('workers');
+  await expect(stopping).resolves.toBeUndefined();
+});
+
+test('a forced promotion names a topic that was never copied, and waits for no slow registry', {
+  timeout,
+}, async () => {
+  const [source, target] = await twoSites();
+  const from = `--from ${source.cluster.kafkaBootstrap}`;
+  let subjects: string[] = [];
+  let requests = 0;
+  const registry = createServer(({ url = '' }, response) => {
+    if (url.includes('/versions')) requests += 1;
+    response.writeHead(url.startsWith('/subjects?') ? 200 : 404).end(JSON.stringify(subjects));
+  });
+  await new Promise<void>((resolve) => void registry.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void registry.close());
+  await target.ok(
+    `mirror create old ${from} --sync-interval 100ms --from-registry http://127.0.0.1:${(registry.address() as AddressInfo).port}`,
+  );
+  subjects = Array.from({ length: 5000 }, (_, index) => `s${index}`);
+  for (const site of [target, source]) await site.ok('topic create both');
+  await eventually(async () =>
+    expect([await target.warnings(), requests > 0]).toEqual([expect.stringContaining('topic both exists here'), true]),
+  );
+  await source.cluster.kill(0);
+
+  expect(await target.ok('mirror promote old --force')).toContain('warning: topic both exists here');
+  expect(requests).toBeLessThan(subjects.length);
+});
+
+test('doctor names each stopped topic, and the remedy promotes only that one', { timeout }, async () => {
+  const [source, target] = await twoSites();
+  for (const name of ['a', 'b']) await source.ok(`topic create ${name} --partitions 1`);
+  await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap}`);
+  await target.ok('mirror pause old');
+  for (const line of ['delete a', 'create a', 'delete b', 'create b']) await source.ok(`topic ${line}`);
+  await target.ok('mirror resume old');
+
+  await eventually(async () =>
+    expect(await target.warnings()).toMatch(/a-0: .*created again.*\n.*b-0: .*created again/),
+  );
+  await target.ok(/"ottla (.*?)"/.exec(await target.warnings())![1]!);
+
+  expect((await target.admin.mirrors.status('old')).topics.map(({ state }) => state)).toEqual([
+    'promoted',
+    'failing',
+    'mirroring',
+  ]);
+});
+
+test('status and doctor name each chosen topic that is not copied, and records that were missed', {
+  timeout,
+}, async () => {
+  const [source, target] = await twoSites();
+  const names = (text: string): Promise<void> =>
+    eventually(async () => {
+      expect(await target.warnings()).toContain(text);
+      expect(await target.run('mirror status --fail-on warning')).toMatchObject({
+        code: 1,
+        out: expect.stringContaining(text),
+      });
+    });
+  await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap} --sync-interval 100ms`);
+  await target.copied('old', 3);
+  await target.ok('mirror pause old');
+  await source.ok('topic create second');
+  await source.produce('missed', 'e');
+  await source.admin.deleteRecords({ topic: 'orders', partition: 0 }, 4);
+  await names('topic second of the source is not copied, because the link is paused');
+  await target.ok('mirror resume old');
+  await names('the source deleted 1 record of orders-0');
+  await target.ok('mirror promote old --quiet-time 0');
+
+  await source.ok('topic create third');
+  await target.ok('topic delete orders');
+
+  await names(
+    `third of the source is not copied, because the link has ended with its promotion; "ottla mirror update old --topics '.*'"`,
+  );
+  await target.ok('mirror update old --topics .*');
+  await names('orders of the source is not copied, because it was promoted, and deleted');
+  await target.ok(`mirror create new --from ${source.cluster.kafkaBootstrap} --topics orders`);
+  await eventually(async () =>
+    expect(await target.ok('mirror status --fail-on warning')).toMatch(/^third +mirroring/m),
+  );
+});
+
+test('a new schema does not get the id of an excluded subject', { timeout }, async () => {
+  const [source, target] = await twoSites();
+  await source.registry.register('orders-value', avro('int'));
+  const { id } = await source.registry.register('secret', avro('long'));
+  await target.ok(
+    `mirror create old --from ${source.cluster.kafkaBootstrap} --from-registry ${source.registryUrl} --exclude-subjects secret`,
+  );
+  await target.ok('mirror promote old --quiet-time 0');
+
+  expect(await target.registry.register('new', avro('string'))).toMatchObject({ id: id + 1 });
 });
 
 test('each mistake gets advice that works', { timeout }, async () => {

@@ -77,7 +77,7 @@ export const jobCallWaitMs = 2_000;
 export const listedJobBytesMax: number = 4 * 1024 * 1024;
 
 /** Milliseconds for a call that waits for the source of a link, such as the first import of its registry. Then it is sent once more. */
-export const mirrorCallMsMax = 120_000;
+export const mirrorCallMsMax = 600_000;
 /** How a call about a link is repeated during a failover. Then its last error is thrown. */
 export const mirrorRetries = { msMax: 30_000, pauseMs: 500 } as const;
 /** Milliseconds between two steps of a promotion. */

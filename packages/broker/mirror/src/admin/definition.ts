@@ -7,6 +7,7 @@ import { linkFieldsOf, sourceConfigOf } from '../context.ts';
 import { changedChoice, choiceOf, choiceSetting, defaultChoice } from '../plans/choice.ts';
 import { blocker, MirrorError, type Notice, namesText, remark, shownNotices } from '../plans/notices.ts';
 import { partitionKey } from '../plans/plan-offsets.ts';
+import { pacedGet } from '../sync/paced-get.ts';
 import { readGroups } from '../sync/read-groups.ts';
 import { RegistryReader, registrySetting } from '../sync/read-registry.ts';
 import { type ListedTopic, readOffsets } from '../sync/read-source.ts';
@@ -58,7 +59,12 @@ async function planOf(run: SyncRun, remarks: readonly Notice[]): Promise<MirrorP
     );
   const [topics, access, schemas] = await Promise.all([syncTopics(run), syncAccess(run), syncSchemas(run)]);
   const names = new Set(topics.topics.map(({ name }) => name));
-  const groups = await readGroups(source, { pattern: choiceOf(link()).groups, topics: names, requireStable: false });
+  const groups = await readGroups(source, {
+    pattern: choiceOf(link()).groups,
+    topics: names,
+    requireStable: false,
+    image: context.metadata.image(),
+  });
   const notices = [topics, groups, access, schemas].flatMap((result) => result.notices);
   notices.push(...(await unreadable(source, names)), ...remarks);
   const level = levelProblem(context.metadata.image(), 'mirroring');
@@ -135,7 +141,8 @@ async function triedConnection(
   const source = new SourceClient(context, config, { clusterId: link.sourceClusterId });
   try {
     await source.metadata([]);
-    if (config[registrySetting] !== undefined) await new RegistryReader(context.httpGet, config).listSubjects();
+    if (config[registrySetting] !== undefined)
+      await new RegistryReader(pacedGet(context, choiceOf(link).registryRequestsPerSecond), config).listSubjects();
     return { ...fields, notices: notes.map((note) => remark('source', '', note)) };
   } finally {
     source.close();

@@ -4,7 +4,7 @@ import { type LinkedTopic, topicsOfLink } from '@ottla/metadata-core';
 import type { DescribeMirrorResponse, MirroredPartition, MirroredTopic } from '@ottla/rpc';
 import type { PartitionCopy } from '../copy/copy-status.ts';
 import { choiceOf, isFinished } from '../plans/choice.ts';
-import { type Notice, remark, shownNotices } from '../plans/notices.ts';
+import { type Notice, shownNotices, warning } from '../plans/notices.ts';
 import { partitionKey } from '../plans/plan-offsets.ts';
 import type { LinkSync } from '../sync/link-sync.ts';
 import { registrySetting } from '../sync/read-registry.ts';
@@ -18,8 +18,9 @@ export async function describeLink(context: SyncContext, sync: LinkSync): Promis
   const image = context.metadata.image();
   const { link } = sync;
   const byKey = copiesByKey(copies);
-  const topics = topicsOfLink(image, link.name).map((topic) => describeTopic(topic, byKey, link.isPaused));
-  const notices = [...sync.notices, ...skippedRecords(copies)];
+  const linked = topicsOfLink(image, link.name);
+  const topics = linked.map((topic) => describeTopic(topic, byKey, link.isPaused));
+  const notices = [...sync.notices, ...skippedRecords(linked)].filter(({ isForMove }) => isForMove !== true);
   const isFailing = notices.some(({ blocks }) => blocks) || topics.some(({ state }) => state === 'failing');
   const running = link.isPaused ? 'paused' : isFailing ? 'failing' : 'mirroring';
   return {
@@ -48,16 +49,18 @@ export function known(value: number | undefined): number | undefined {
   return value === undefined || value < 0 ? undefined : Math.round(value);
 }
 
-export function skippedRecords(copies: readonly PartitionCopy[]): Notice[] {
-  return copies
-    .filter(({ skippedOffsets }) => skippedOffsets > 0)
-    .map(({ topic, partition, skippedOffsets }) =>
-      remark(
+export function skippedRecords(topics: readonly LinkedTopic[]): Notice[] {
+  return topics.flatMap(({ name, partitions, mirror }) =>
+    partitions.flatMap((_, partition) => {
+      const skipped = mirror.checkpoints.get(partition)?.skippedOffsets ?? 0;
+      if (skipped === 0) return [];
+      return warning(
         'topic',
-        topic,
-        `the source deleted ${counted(skippedOffsets, 'record')} of ${partitionKey(topic, partition)} before they were copied`,
-      ),
-    );
+        name,
+        `the source deleted ${counted(skipped, 'record')} of ${partitionKey(name, partition)} before they were copied`,
+      );
+    }),
+  );
 }
 
 function describeTopic(

@@ -16,6 +16,7 @@ import { releaseSubjects } from '../sync/sync-schemas.ts';
 import { changedDefinition, checkLink, sourceSetting } from './definition.ts';
 import { describeLink } from './describe-link.ts';
 import { Promotion } from './promotion.ts';
+import { previewPromotion } from './promotion-notices.ts';
 import { configRefusals } from './undone-configs.ts';
 import { verifyPage } from './verify-page.ts';
 
@@ -40,7 +41,10 @@ export class Links implements MirrorAdministration {
     check: async ({ options = noOptions }) => ({ plan: (await checkLink(this.#context, '', options)).plan }),
     create: (request, audit) => this.#create(request, audit),
     update: (request, audit) => this.#update(request, audit),
-    describe: ({ name }) => describeLink(this.#context, this.#syncOf(name)),
+    describe: ({ name, promotion }) =>
+      promotion === undefined
+        ? describeLink(this.#context, this.#syncOf(name))
+        : previewPromotion(this.#context, this.#syncOf(name), promotion),
     verify: (request) => verifyPage(this.#context, this.#syncOf(request.name), request),
     promote: (request, audit) => this.#promote(request, audit),
     delete: (request, audit) => this.#delete(request, audit),

@@ -1,11 +1,10 @@
-import { ErrorCode, messageOf } from '@ottla/base';
+import { messageOf } from '@ottla/base';
 import { SourceError } from '@ottla/kafka-source';
 import { type LinkedTopic, topicsOfLink } from '@ottla/metadata-core';
 import type { MirrorPromotion, PromoteMirrorRequest, PromoteMirrorResponse } from '@ottla/rpc';
 import type { MirrorAudit } from '@ottla/services';
 import { awaitsPromotion, Note } from '../plans/choice.ts';
 import { decidePromotion, lagOf, type Observation } from '../plans/decide-promotion.ts';
-import { leftAtOttla } from '../plans/left-behind.ts';
 import { forcedSyncMsMax } from '../plans/limits.ts';
 import { MirrorError, type Notice, namesText, remark, shownNotices } from '../plans/notices.ts';
 import { type PartitionOffsets, partitionKey } from '../plans/plan-offsets.ts';
@@ -13,7 +12,9 @@ import { isCopyOf } from '../plans/plan-topics.ts';
 import type { LinkSync, SyncPart } from '../sync/link-sync.ts';
 import { listTopics, readOffsets } from '../sync/read-source.ts';
 import { changeLink, changeNotes, type SyncContext } from '../sync/sync-context.ts';
+import { moveShareGroups } from '../sync/sync-groups.ts';
 import { copiesByKey, known, skippedRecords } from './describe-link.ts';
+import { concerns, forcedNotices, obstacles, requestedTopics } from './promotion-notices.ts';
 
 type Step = Omit<PromoteMirrorResponse, 'attempt'>;
 
@@ -60,67 +61,71 @@ export class Promotion {
     await this.#sync.finishPromotion();
     // A record may have reached the source between the last observation and the promotion.
     const writes = this.#request.force ? [] : (await this.#sync.sync('promoted')).notices;
-    const notices = [...this.#notices, ...writes.filter(({ name }) => names.has(name))];
+    const notices = [
+      ...this.#notices,
+      ...writes.filter(({ kind, name }) => names.has(name) || (kind === 'source' && name === '')),
+    ];
     return { waitingFor: '', lagRecords: 0, begun: true, report: this.#report(notices) };
   }
 
   #topics(): LinkedTopic[] {
-    const { name, topics } = this.#request;
-    const all = topicsOfLink(this.#context.metadata.image(), name);
-    const names = namesOf(all);
-    const unknown = topics.filter((topic) => !names.has(topic));
-    if (unknown.length > 0 || all.length === 0) {
-      const missing = unknown.length > 0 ? `topic ${namesText(unknown)}` : 'topics';
-      throw new MirrorError(
-        `link ${name} has no ${missing}; see "ottla mirror status ${name}"`,
-        ErrorCode.INVALID_REQUEST,
-      );
-    }
-    const wanted = new Set(topics);
-    return all.filter((topic) => wanted.size === 0 || wanted.has(topic.name));
+    return requestedTopics(this.#context, this.#request.name, this.#request.topics);
   }
 
   /** A periodic sync between the last observation and the promotion could store lower offsets, which nothing would correct. */
   #promoteIfReady(): Promise<LinkedTopic[] | string> {
     return this.#sync.withoutGroupSync(async () => {
       const ready = await this.#prepare().catch(unreachableText);
-      return typeof ready === 'string' ? ready : this.#promote(ready);
+      return typeof ready === 'string' ? ready : ((await this.#moveShareGroups()) ?? this.#promote(ready));
     });
+  }
+
+  /** The reason to wait, if there is one. */
+  async #moveShareGroups(): Promise<string | undefined> {
+    const groups = this.#latest?.groups ?? [];
+    // After a refusal the groups may continue at the source, so none gets its position before all can.
+    const refused = await moveShareGroups(this.#context, groups, { validateOnly: true });
+    if (typeof refused === 'string') return refused;
+    if (refused.length > 0 && !this.#request.keepOffsets)
+      throw refusal(
+        `the share group ${refused[0]} has other positions here than at the source, as after a test or an interrupted promotion. If none of its topics has moved here, stop its members and run "ottla group delete ${refused[0]}". Otherwise add --keep-offsets, with which it may repeat records`,
+      );
+    const used = await moveShareGroups(this.#context, groups, { validateOnly: false });
+    if (typeof used === 'string') return used;
+    this.#notices = [
+      ...this.#notices,
+      ...used.map((id) => remark('group', id, `the share group ${id} keeps its own position`)),
+    ];
+    return undefined;
   }
 
   /** The topics that can be promoted now, or the reason to wait. */
   async #prepare(): Promise<LinkedTopic[] | string> {
-    const { name, isPaused } = this.#sync.link;
-    if (isPaused) throw refusal(`the link is paused; run "ottla mirror resume ${name}"`);
-    const all = ['topics', 'schemas', 'access'] as const;
-    const first = await this.#syncAndDecide(this.#latest === undefined ? all : ['topics']);
+    const first = await this.#syncAndDecide(this.#latest === undefined ? ['topics', 'access'] : ['topics']);
     // Producers register a schema before they use it, so now the registry has those of all records. Reading it can take long, and
     // therefore the source is observed once more.
-    return typeof first === 'string' ? first : this.#syncAndDecide(all);
+    if (typeof first === 'string') return first;
+    this.#sync.endRegistryReading();
+    return this.#syncAndDecide(['topics', 'schemas', 'access']);
   }
 
   async #syncAndDecide(parts: readonly SyncPart[]): Promise<LinkedTopic[] | string> {
     const results = await Promise.all(parts.map((part) => this.#sync.sync(part)));
-    const notices = results.flatMap((result) => result.notices).filter((notice) => this.#concerns(notice));
+    const notices = results.flatMap((result) => result.notices).filter((notice) => concerns(this.#request, notice));
     const problem = notices.find(({ blocks }) => blocks);
     if (problem?.kind === 'source') return problem.message;
     if (problem !== undefined) throw refusal(problem.message);
     const topics = this.#topics().filter(awaitsPromotion);
-    const stopped = topics.find(({ mirror }) => mirror.phase === 'stopped');
-    if (stopped !== undefined) throw refusal(`the copy of ${stopped.name} has stopped: ${stopped.mirror.reason}`);
+    const [obstacle] = obstacles(this.#sync, topics);
+    if (obstacle !== undefined) throw refusal(obstacle.message);
     const observed = await this.#observe(topics);
-    this.#notices = [...notices, ...observed.notices];
+    this.#notices = [...notices, ...observed.notices.filter((notice) => concerns(this.#request, notice))];
     const decision = decidePromotion(this.#since, observed.observation, this.#request);
     if (decision.kind === 'refuse') throw refusal(decision.reason);
     if (decision.kind === 'wait') this.#since = decision.since;
     return (
       observed.notices.find(({ blocks }) => blocks)?.message ?? (decision.kind === 'wait' ? decision.reason : topics)
     );
-  }
-
-  #concerns({ kind, name }: Notice): boolean {
-    const { topics } = this.#request;
-    return kind !== 'topic' || topics.length === 0 || topics.includes(name);
   }
 
   /** Copies the offsets of the groups, and then reads the ends of the source. */
@@ -145,7 +150,7 @@ export class Promotion {
     this.#latest = { atMs: this.#context.clock.monotonicMs(), partitions, groups, diverged, isPartial };
     return {
       observation: this.#latest,
-      notices: [...notices, ...skippedRecords(copies.filter(({ topic }) => names.has(topic)))],
+      notices: [...notices, ...skippedRecords(this.#topics())],
     };
   }
 
@@ -167,24 +172,13 @@ export class Promotion {
     const topics = this.#topics().filter(awaitsPromotion);
     await sync.within(
       forcedSyncMsMax,
-      Promise.allSettled([sync.sync('groups'), sync.sync('schemas'), this.#readSourceEnds(topics)]),
+      Promise.allSettled([
+        sync.sync('groups'),
+        sync.sync('schemas', { mayBeEnded: true }),
+        this.#readSourceEnds(topics),
+      ]),
     );
-    const agoMs = sync.groupsSyncedAgoMs;
-    const when = agoMs === undefined ? 'at an unknown time' : `${Math.ceil(agoMs / 1000)} s ago`;
-    this.#notices = [
-      remark(
-        'source',
-        '',
-        'records and schemas that the source got after its last response are missing here, and cannot be counted',
-      ),
-      remark('group', '', `the offsets of groups were last copied ${when}; consumers repeat what they have read since`),
-      ...sync.notices.filter((notice) => this.#concerns(notice)),
-      // A lost source cannot be asked whether it is an Ottla.
-      ...leftAtOttla,
-      ...topics
-        .filter(({ mirror }) => mirror.phase === 'stopped')
-        .map(({ name, mirror }) => remark('topic', name, `the copy of ${name} had stopped: ${mirror.reason}`)),
-    ];
+    this.#notices = forcedNotices(sync, topics).filter((notice) => concerns(this.#request, notice));
     return topics;
   }
 
@@ -199,7 +193,9 @@ export class Promotion {
   }
 
   #report(notices: readonly Notice[]): MirrorPromotion {
-    const skipped = new Set(notices.filter(({ kind }) => kind === 'group').map(({ name }) => name));
+    const skipped = new Set(
+      notices.filter(({ kind, isForMove }) => kind === 'group' && isForMove !== true).map(({ name }) => name),
+    );
     const topics = this.#topics();
     const partitions = topics.flatMap(({ name: topic, mirror }) =>
       [...mirror.ends]

@@ -1,8 +1,9 @@
-import { type BufferRef, describeError, ErrorCode, messageOf, type TopicId, wait } from '@ottla/base';
+import { type BufferRef, describeError, ErrorCode, messageOf, noTopicId, type TopicId, wait } from '@ottla/base';
 import type { FetchRequestInput, FetchResponse } from '@ottla/kafka-protocol';
 import type { SourceClient } from '@ottla/kafka-source';
 import type { RateLimit } from '../core/pacing.ts';
 import { fetchOffsetOf } from '../core/position.ts';
+import { type CopiedPlace, forcedPromotionOf } from '../core/stop-reasons.ts';
 import { busyWaitMs, fetchWaitMs, partitionsPerPauseMs, retryMsMin } from '../limits.ts';
 import type { CopyContext, Cursor, PartitionCopier } from './partition-copier.ts';
 
@@ -46,6 +47,8 @@ export class FetchLoop {
   }
 
   add(copier: PartitionCopier, sourceLeaderEpoch: number): void {
+    // A source without topic ids may be too old to check the epoch of a fetch, so the last batch is compared after each election.
+    if (copier.sourceTopicId === noTopicId && this.#copiers.get(copier) !== sourceLeaderEpoch) copier.forgetPosition();
     this.#copiers.set(copier, sourceLeaderEpoch);
     if (this.#isRunning) return;
     this.#isRunning = true;
@@ -123,7 +126,7 @@ export class FetchLoop {
           if (requested === undefined || !this.#copiers.has(requested.copier)) continue;
           const { copier, cursor } = requested;
           if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) outOfRange.set(key, requested);
-          else if (fetched.errorCode !== ErrorCode.NONE) this.#lose(copier, refusalOf(fetched.errorCode));
+          else if (fetched.errorCode !== ErrorCode.NONE) this.#lose(copier, refusalOf(fetched.errorCode, copier.place));
           else {
             this.#noteReceived(copier, fetched.records?.length ?? 0);
             const written = copier.take(cursor, fetched, buffer);
@@ -164,7 +167,7 @@ export class FetchLoop {
         const requested = request.get(keyOf(name, partitionIndex));
         if (requested === undefined) continue;
         if (errorCode === ErrorCode.NONE) requested.copier.outOfRange(requested.cursor, offset);
-        else this.#lose(requested.copier, refusalOf(errorCode));
+        else this.#lose(requested.copier, refusalOf(errorCode, requested.copier.place));
       }
   }
 
@@ -174,11 +177,11 @@ export class FetchLoop {
 }
 
 /** The sentence for an error code of the source. */
-export function refusalOf(code: number): string {
+export function refusalOf(code: number, place?: CopiedPlace): string {
   if (code === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     return 'The user of the link may not read this topic; allow it Read and Describe on the source.';
-  if (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || code === ErrorCode.UNKNOWN_TOPIC_ID)
-    return 'The source does not have this partition. If its topic was deleted, delete the mirror too, or keep it with "ottla mirror promote --force".';
+  if (place !== undefined && (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || code === ErrorCode.UNKNOWN_TOPIC_ID))
+    return `The source does not have this partition. If its topic was deleted, delete the mirror too, or keep it with ${forcedPromotionOf(place)}.`;
   const { name, sentence } = describeError(code as ErrorCode);
   return `The source responds with ${name} (${code}): ${sentence}`;
 }

@@ -5,7 +5,7 @@ import type { MirrorLink } from '@ottla/metadata-core';
 import { peerMirrorService } from '@ottla/rpc';
 import { sourceConfigOf } from '../context.ts';
 import { RateLimit } from '../core/pacing.ts';
-import { recreatedReason } from '../core/stop-reasons.ts';
+import { stopReason } from '../core/stop-reasons.ts';
 import { routesAgeMsMax } from '../limits.ts';
 import { FetchLoop, refusalOf } from './fetch-loop.ts';
 import type { CopyContext, PartitionCopier } from './partition-copier.ts';
@@ -102,7 +102,7 @@ export class LinkFetcher {
     const ids = [copier.sourceTopicId, topic?.topicId ?? noTopicId];
     if (!ids.includes(noTopicId) && ids[0] !== ids[1]) {
       this.#unroute(copier);
-      copier.stop(recreatedReason);
+      copier.stop(stopReason('recreated', copier.place));
       return;
     }
     const found = topic?.partitions[copier.partition.index];
@@ -110,7 +110,7 @@ export class LinkFetcher {
       const missing = found === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.LEADER_NOT_AVAILABLE;
       this.#lostRoute(
         copier,
-        refusalOf(topic === undefined || topic.errorCode === ErrorCode.NONE ? missing : topic.errorCode),
+        refusalOf(topic === undefined || topic.errorCode === ErrorCode.NONE ? missing : topic.errorCode, copier.place),
       );
       return;
     }

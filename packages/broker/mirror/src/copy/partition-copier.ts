@@ -10,13 +10,20 @@ import {
   type TopicId,
 } from '@ottla/base';
 import type { FetchResponse } from '@ottla/kafka-protocol';
-import type { MirrorCheckpoint, TopicMirror } from '@ottla/metadata-core';
+import {
+  ConfigResourceType,
+  configOf,
+  effectiveConfigOf,
+  type MirrorCheckpoint,
+  type TopicMirror,
+} from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import { batchMaxTimestamp } from '@ottla/record-batch';
-import type { MirrorContext } from '../context.ts';
+import { type MirrorContext, ottlaSourceNote } from '../context.ts';
 import {
   type CheckpointFacts,
   checkpointBefore,
+  lastEpochOffset,
   lastSourceEpoch,
   mayMissTombstones,
   renewedCheckpoint,
@@ -25,7 +32,7 @@ import { Lag } from '../core/lag.ts';
 import { type Append, type Decision, type Position, positionAtStart } from '../core/position.ts';
 import type { MirrorRules } from '../core/rules.ts';
 import { producerReset } from '../core/sealing.ts';
-import { stopReason } from '../core/stop-reasons.ts';
+import { type CopiedPlace, stopReason } from '../core/stop-reasons.ts';
 import { retryMsMax, retryMsMin, uncommittedBytesMax } from '../limits.ts';
 import { appendAbort, appendCopied, readLastHeader } from './mirror-log.ts';
 
@@ -97,6 +104,14 @@ export class PartitionCopier {
     return this.#context.metadata.image().links.get(this.link)?.isPaused !== false;
   }
 
+  /** The configs of a mirror topic are those of its source. */
+  get #mayEndEpochEarly(): boolean {
+    const image = this.#context.metadata.image();
+    const own = configOf(image, { type: ConfigResourceType.topic, name: this.partition.topicName });
+    const unclean = effectiveConfigOf(image, own, this.#context.defaults).get('unclean.leader.election.enable');
+    return image.links.get(this.link)?.notes.has(ottlaSourceNote) === true && unclean?.value === false;
+  }
+
   get pendingStop(): Stop | undefined {
     return this.#pendingStop;
   }
@@ -148,6 +163,8 @@ export class PartitionCopier {
       {
         position,
         endOffset,
+        lastEpochOffset: lastEpochOffset(facts, Math.max(this.#sourceStart, fetched.logStartOffset)),
+        mayEndEpochEarly: fetched.divergingEpoch.endOffset >= 0 && this.#mayEndEpochEarly,
         hasOpenTransactions: this.partition.log.producers.firstOpenTransaction !== undefined,
         hasUndecidedRecords: this.#hasUndecidedRecords,
         mayMissTombstones: mayMissTombstones(facts),
@@ -190,7 +207,7 @@ export class PartitionCopier {
     this.#failure = { problem, count, retryAtMs: clock.monotonicMs() + pauseMs };
     this.#sourceStableOffset = -1;
     if (doubledMs(retryMsMin, retryMsMax, count) === retryMsMax)
-      problems.warn(this.link, 'mirror.stalled', { ...this.#logFields, reason: problem });
+      problems.warn(this.link, 'mirror.stalled', { ...this.place, reason: problem });
   }
 
   clearFailure(): void {
@@ -200,7 +217,7 @@ export class PartitionCopier {
   stop(reason: string, warnsOfTombstones = false): void {
     this.#pendingStop = { reason, warnsOfTombstones };
     this.#cursor = undefined;
-    this.#context.logger.error('mirror.stopped', { ...this.#logFields, reason });
+    this.#context.logger.error('mirror.stopped', { ...this.place, reason });
   }
 
   stopWasStored(): void {
@@ -238,16 +255,16 @@ export class PartitionCopier {
       await this.partition.tiers?.prepareDeletion(offset);
       if (this.partition.isLeader) await this.partition.deleteRecordsBefore(offset);
     } catch (error) {
-      problems.warn(`${this.link} start`, 'mirror.deletion.failed', { ...this.#logFields, reason: messageOf(error) });
+      problems.warn(`${this.link} start`, 'mirror.deletion.failed', { ...this.place, reason: messageOf(error) });
     } finally {
       this.#isDeleting = false;
     }
   }
 
   #noteDecision(decision: Decision, { highWatermark, logStartOffset }: FetchedPartition): void {
-    const { log, index } = this.partition;
+    const { log } = this.partition;
     if (decision.kind === 'stop')
-      this.stop(stopReason(decision.cause, index, decision.offset), decision.cause === 'tombstones');
+      this.stop(stopReason(decision.cause, this.place, decision.offset), decision.cause === 'tombstones');
     else if (decision.kind === 'sourceIsShorter') this.#failAsShorter();
     else this.lag.noteSourceEnd(highWatermark, this.#context.clock.monotonicMs());
     if (decision.kind !== 'resetIsEarly') return;
@@ -278,7 +295,7 @@ export class PartitionCopier {
     this.#counters.skippedOffsets.add(to - from);
     const hint =
       'the source deleted these records before they were copied; raise its retention or the rate of the link';
-    this.#context.logger.warn('mirror.records.skipped', { ...this.#logFields, from, to, hint });
+    this.#context.logger.warn('mirror.records.skipped', { ...this.place, from, to, hint });
   }
 
   /**
@@ -286,12 +303,12 @@ export class PartitionCopier {
    * response, because the source need not read it at the same moment as its high watermark.
    */
   #noteSource({ logStartOffset, lastStableOffset, highWatermark }: FetchedPartition): void {
-    const { log, index } = this.partition;
+    const { log } = this.partition;
     this.#sourceStart = Math.max(this.#sourceStart, logStartOffset);
     if (log.endOffset >= highWatermark) {
       const open = log.producers.firstOpenTransaction ?? Infinity;
       if (open >= this.#sourceStart && open < this.#sourceStableOffset)
-        this.stop(stopReason('markerMissed', index, open));
+        this.stop(stopReason('markerMissed', this.place, open));
     }
     this.#sourceStableOffset = lastStableOffset;
   }
@@ -348,7 +365,7 @@ export class PartitionCopier {
     return endOffset === this.partition.log.endOffset && leaderEpoch === this.partition.leaderEpoch;
   }
 
-  get #logFields(): { readonly link: string; readonly topic: string; readonly partition: number } {
+  get place(): CopiedPlace {
     return { link: this.link, topic: this.partition.topicName, partition: this.partition.index };
   }
 }

@@ -32,15 +32,15 @@ const blank: MirrorCheckpoint = Object.freeze({
 export function checkpointBefore(
   facts: CheckpointFacts,
   from: Position,
-  { lastBatch }: Pick<Append, 'lastBatch'>,
+  { lastEpoch }: Pick<Append, 'lastEpoch'>,
 ): MirrorCheckpoint | undefined {
   const { stored = blank, startOffset, endOffset, wallMs } = facts;
   assert(startOffset <= endOffset, 'the copy begins before it ends');
   let next = from.kind === 'skipping' ? withSkip(facts, from.sourceStart) : stored;
   // A tracked epoch must stay true if the topic is not compacted for a while.
-  if (lastBatch !== undefined && (facts.isCompacted || stored.sourceEpoch >= 0)) {
-    if (lastBatch.epoch > stored.sourceEpoch)
-      next = { ...next, sourceEpoch: lastBatch.epoch, sourceEpochOffset: lastBatch.baseOffset };
+  if (lastEpoch !== undefined && (facts.isCompacted || stored.sourceEpoch >= 0)) {
+    if (lastEpoch.epoch > stored.sourceEpoch)
+      next = { ...next, sourceEpoch: lastEpoch.epoch, sourceEpochOffset: lastEpoch.baseOffset };
     // A copy that keeps no earlier record needs no earlier tombstone.
     const beginsAnew = from.kind === 'skipping' || startOffset === endOffset;
     if (stored.completeAtMs < 0 || (beginsAnew && isOutdated(facts, wallMs))) next = completeAt(next, facts, wallMs);
@@ -77,6 +77,11 @@ export function mayMissTombstones(facts: CheckpointFacts): boolean {
 /** The source's epoch of the last copied batch; -1 if it is unknown. */
 export function lastSourceEpoch({ stored = blank, endOffset }: CheckpointFacts): number {
   return endOffset > stored.sourceEpochOffset ? stored.sourceEpoch : -1;
+}
+
+/** The first offset of that epoch that the source has not deleted; undefined if the epoch is unknown. */
+export function lastEpochOffset(facts: CheckpointFacts, sourceStart: number): number | undefined {
+  return lastSourceEpoch(facts) < 0 ? undefined : Math.max(sourceStart, facts.stored?.sourceEpochOffset ?? 0);
 }
 
 function withSkip({ stored, endOffset }: CheckpointFacts, sourceStart: number): MirrorCheckpoint {

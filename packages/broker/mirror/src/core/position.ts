@@ -7,6 +7,11 @@
  * learns the source's epoch there, and from then on the source checks each fetch for a truncation (KIP-320). If compaction has changed
  * or removed that batch, the epoch comes from the checkpoint.
  *
+ * A new replica of the source learns its epochs from the batches that it copies. So it does not know an epoch whose batches were all
+ * compacted away, and reports a divergence. The copy then probes whether the source has other batches in their place.
+ * With a gap from offset 5 to 9 between two epochs, a new replica of Kafka ends the first epoch at 9, and one of Ottla at 5. For a copy that
+ * ends at 7, the latter looks like an unclean election whose records were compacted. So it counts as one if the topic allows them.
+ *
  * INV-MIRROR-1: each record of a mirror has the offset that it has in the source.
  */
 import { assert } from '@ottla/base';
@@ -34,6 +39,8 @@ import {
 export type Position =
   | { readonly kind: 'comparing'; readonly lastHeader: Uint8Array; readonly sourceEpoch: number }
   | { readonly kind: 'following'; readonly sourceEpoch: number }
+  /** The source must have no batch from `offset` to the end of the copy. */
+  | { readonly kind: 'probing'; readonly sourceEpoch: number; readonly offset: number }
   /** The source has deleted the records between the end of the copy and `sourceStart`. */
   | { readonly kind: 'skipping'; readonly sourceStart: number };
 
@@ -41,6 +48,10 @@ export interface CopyFacts {
   readonly position: Position;
   /** The end of the local log. */
   readonly endOffset: number;
+  /** For a compacted partition: where the last epoch of the source begins in the copy, but not before the start of the source. */
+  readonly lastEpochOffset?: number | undefined;
+  /** Whether the source is an Ottla, and the topic allows no unclean elections. */
+  readonly mayEndEpochEarly?: boolean;
   readonly hasOpenTransactions: boolean;
   /** Whether a replica may still have records of them. A reset of the producers would make those look committed. */
   readonly hasUndecidedRecords: boolean;
@@ -64,8 +75,8 @@ export interface Append {
   readonly kind: 'append';
   readonly resetOffset?: number;
   readonly batches: Uint8Array;
-  /** The last accepted batch of the response, with its epoch in the source. */
-  readonly lastBatch?: { readonly baseOffset: number; readonly epoch: number };
+  /** The source's epoch of the last accepted batch, with the first offset of that epoch in the response. */
+  readonly lastEpoch?: { readonly baseOffset: number; readonly epoch: number };
   readonly position: Position;
 }
 
@@ -81,21 +92,24 @@ export type Decision =
 
 export function fetchOffsetOf(position: Position, endOffset: number): number {
   if (position.kind === 'skipping') return position.sourceStart;
+  if (position.kind === 'probing') return position.offset;
   return position.kind === 'comparing' ? endOffset - 1 : endOffset;
 }
 
 export function decideFetched(facts: CopyFacts, { records, highWatermark, divergingOffset }: Fetched): Decision {
   const { position, endOffset } = facts;
   assertPosition(position, endOffset);
-  if (divergingOffset >= 0) return { kind: 'stop', cause: 'diverged', offset: divergingOffset };
+  if (divergingOffset >= 0) return afterDivergence(facts, divergingOffset);
   if (records.length > BatchField.magic && batchMagic(records, 0) < batchMagic2)
     return { kind: 'stop', cause: 'oldFormat', offset: batchBaseOffset(records, 0) };
-  const { bytes, lastAt, hasGaps } = scan(records, endOffset);
+  const { bytes, lastEpochAt, hasGaps } = scan(records, endOffset);
   if (bytes === 0) return withoutBatches(facts, highWatermark);
   const baseOffset = batchBaseOffset(records, 0);
   const overlaps = baseOffset < endOffset;
-  if (overlaps && !(position.kind === 'comparing' && isSameBatch(position.lastHeader, records)))
-    return { kind: 'stop', cause: 'diverged', offset: baseOffset };
+  if (position.kind === 'probing' && batchLeaderEpoch(records, 0) === position.sourceEpoch)
+    // Another replica leads now, which has that epoch.
+    return { kind: 'append', batches: noBatches, position: { kind: 'following', sourceEpoch: position.sourceEpoch } };
+  if (contradicts(position, records, overlaps)) return { kind: 'stop', cause: 'diverged', offset: baseOffset };
   if (position.kind === 'comparing' && position.sourceEpoch >= 0) {
     const { lastHeader, sourceEpoch } = position;
     const isConfirmed = overlaps && batchCrc(lastHeader, 0) === batchCrc(records, 0);
@@ -105,12 +119,15 @@ export function decideFetched(facts: CopyFacts, { records, highWatermark, diverg
   if (hasGaps && facts.mayMissTombstones && position.kind !== 'skipping')
     return { kind: 'stop', cause: 'tombstones', offset: endOffset };
   const batches = records.subarray(overlaps ? batchSizeBytes(records, 0) : 0, bytes);
-  const lastBatch = { baseOffset: batchBaseOffset(records, lastAt), epoch: batchLeaderEpoch(records, lastAt) };
+  const lastEpoch = {
+    baseOffset: batchBaseOffset(records, lastEpochAt),
+    epoch: batchLeaderEpoch(records, lastEpochAt),
+  };
   const append: Append = {
     kind: 'append',
     batches,
-    lastBatch,
-    position: { kind: 'following', sourceEpoch: lastBatch.epoch },
+    lastEpoch,
+    position: { kind: 'following', sourceEpoch: lastEpoch.epoch },
   };
   // The deleted batches may have had the markers of our open transactions, which would then block `read_committed` for ever.
   if (position.kind === 'skipping' && facts.hasOpenTransactions && baseOffset > endOffset)
@@ -129,6 +146,23 @@ export function startToFollow(sourceStart: number, highWatermark: number): numbe
   return Math.min(sourceStart, highWatermark);
 }
 
+function afterDivergence(
+  { position, endOffset, lastEpochOffset, mayEndEpochEarly = false }: CopyFacts,
+  divergingOffset: number,
+): Decision {
+  const endsEarly = divergingOffset < endOffset;
+  if (position.kind !== 'following' || lastEpochOffset === undefined || (endsEarly && !mayEndEpochEarly))
+    return { kind: 'stop', cause: 'diverged', offset: divergingOffset };
+  const offset = endsEarly ? divergingOffset : Math.min(lastEpochOffset, endOffset);
+  return { kind: 'append', batches: noBatches, position: { ...position, kind: 'probing', offset } };
+}
+
+/** Whether the first batch of a response shows that the source has another history than the copy. */
+function contradicts(position: Position, records: Uint8Array, overlaps: boolean): boolean {
+  if (position.kind === 'probing' && batchLeaderEpoch(records, 0) < position.sourceEpoch) return true;
+  return overlaps && !(position.kind === 'comparing' && isSameBatch(position.lastHeader, records));
+}
+
 function assertPosition(position: Position, endOffset: number): void {
   if (position.kind === 'skipping') assert(position.sourceStart > endOffset, 'a skip leads beyond the end of the copy');
   if (position.kind === 'comparing')
@@ -140,21 +174,21 @@ const noBatches = new Uint8Array(0);
 function withoutBatches({ position, endOffset }: CopyFacts, highWatermark: number): Decision {
   if (highWatermark < endOffset) return { kind: 'sourceIsShorter' };
   if (position.kind === 'following') return { kind: 'append', batches: noBatches, position };
-  if (position.kind === 'comparing' || highWatermark !== position.sourceStart) return { kind: 'repeat' };
+  if (position.kind !== 'skipping' || highWatermark !== position.sourceStart) return { kind: 'repeat' };
   // The source has no records and ends at 500. Only a batch moves the end of all replicas, so a marker takes offset 499, and is deleted.
   const resetOffset = position.sourceStart - 1;
   return { kind: 'append', resetOffset, batches: noBatches, position: { kind: 'following', sourceEpoch: -1 } };
 }
 
 /** Reads the headers of the complete batches. It ends before a reset, which is judged by the transactions that are open then. */
-function scan(records: Uint8Array, endOffset: number): { bytes: number; lastAt: number; hasGaps: boolean } {
-  const found = { bytes: 0, lastAt: 0, hasGaps: false };
+function scan(records: Uint8Array, endOffset: number): { bytes: number; lastEpochAt: number; hasGaps: boolean } {
+  const found = { bytes: 0, lastEpochAt: 0, hasGaps: false };
   let expected = endOffset;
   forEachBatch(records, (at, size) => {
     if (batchMagic(records, at) < batchMagic2 || (at > 0 && isReset(records, at))) return false;
     const baseOffset = batchBaseOffset(records, at);
     found.bytes = at + size;
-    found.lastAt = at;
+    if (batchLeaderEpoch(records, at) !== batchLeaderEpoch(records, found.lastEpochAt)) found.lastEpochAt = at;
     found.hasGaps ||= baseOffset > expected || (baseOffset === expected && lacksRecords(records, at));
     expected = batchEndOffset(records, at);
     return true;

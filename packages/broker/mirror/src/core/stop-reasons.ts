@@ -1,15 +1,25 @@
 /** The sentences with which a mirror topic stops. */
 import type { StopCause } from './position.ts';
 
-const advice = 'Delete the mirror topic to copy it anew, or keep its records with "ottla mirror promote --force".';
+/** Each command names the link and the topic, because a promotion without a topic ends the copies of all. */
+export interface CopiedPlace {
+  readonly link: string;
+  readonly topic: string;
+  readonly partition: number;
+}
 
-export const recreatedReason: string = `The source topic was deleted and created again. ${advice}`;
+export function forcedPromotionOf({ link, topic }: CopiedPlace): string {
+  return `"ottla mirror promote ${link} ${topic} --force"`;
+}
 
-export function stopReason(cause: StopCause | 'markerMissed', partition: number, offset: number): string {
+export function stopReason(cause: StopCause | 'markerMissed' | 'recreated', place: CopiedPlace, offset = 0): string {
+  const { link, partition } = place;
+  const advice = `Delete the mirror topic to copy it anew, or keep its records with ${forcedPromotionOf(place)}.`;
   return {
+    recreated: `The source topic was deleted and created again. ${advice}`,
     diverged: `The source no longer has the copied records of partition ${partition} at offset ${offset}, as after an unclean election. ${advice}`,
-    oldFormat: `Partition ${partition} has a message in the format before Kafka 0.11 at offset ${offset}, which Ottla cannot store. Delete those records on the source, and run "ottla mirror resume".`,
-    tombstones: `Partition ${partition} may lag by more than delete.retention.ms, so the source may have removed tombstones or transaction markers after offset ${offset}. Delete the mirror topic to copy it anew, or accept that with "ottla mirror resume".`,
+    oldFormat: `Partition ${partition} has a message in the format before Kafka 0.11 at offset ${offset}, which Ottla cannot store. Delete those records on the source, and run "ottla mirror resume ${link}".`,
+    tombstones: `Partition ${partition} may lag by more than delete.retention.ms, so the source may have removed tombstones or transaction markers after offset ${offset}. Delete the mirror topic to copy it anew, or accept that with "ottla mirror resume ${link}".`,
     markerMissed: `The source has ended the transaction at offset ${offset} of partition ${partition}, and removed its marker before it was copied. ${advice}`,
   }[cause];
 }

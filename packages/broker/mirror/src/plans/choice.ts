@@ -14,6 +14,7 @@ export interface Choice {
   readonly acls: boolean;
   readonly replicationFactor: number;
   readonly syncIntervalMs: number;
+  readonly registryRequestsPerSecond: number;
 }
 
 export const defaultChoice: Choice = {
@@ -24,6 +25,8 @@ export const defaultChoice: Choice = {
   acls: true,
   replicationFactor: -1,
   syncIntervalMs: 10_000,
+  // Confluent Cloud allows 75 reads, and clients need some of them.
+  registryRequestsPerSecond: 50,
 };
 
 /** The setting of a link that has its choice as JSON. A link without it copies only records. */
@@ -43,6 +46,7 @@ export function changedChoice(before: Choice, options: Partial<MirrorOptions>): 
     acls: options.acls ?? before.acls,
     replicationFactor: options.replicationFactor ?? before.replicationFactor,
     syncIntervalMs: options.syncIntervalMs ?? before.syncIntervalMs,
+    registryRequestsPerSecond: options.registryRequestsPerSecond ?? before.registryRequestsPerSecond,
   };
   for (const pattern of [choice.topics, choice.excludeTopics, choice.groups, choice.excludeSubjects])
     checkPattern(pattern);
@@ -50,6 +54,8 @@ export function changedChoice(before: Choice, options: Partial<MirrorOptions>): 
     throw invalid('the replication factor must be at least 1, or -1 for the default');
   if (choice.syncIntervalMs < syncIntervalMsMin || choice.syncIntervalMs > syncIntervalMsMax)
     throw invalid(`the sync interval must be from ${syncIntervalMsMin} to ${syncIntervalMsMax} ms`);
+  if (choice.registryRequestsPerSecond < 1)
+    throw invalid('the rate of the registry must be at least 1 request a second');
   return choice;
 }
 
@@ -108,6 +114,8 @@ export function chosenTopics(choice: Choice, names: readonly string[]): Set<stri
 export const Note = {
   /** With `aclKey`: the link has created this ACL, and may delete it. */
   acl: 'acl:',
+  /** With `aclKey`: both clusters had this right, but the link has not created it. So its revocation is only named. */
+  commonAcl: 'common-acl:',
   /** With a name: the link writes this subject, and has set its mode. */
   subject: 'subject:',
   /** With `TOPIC:GROUP`: the link has copied offsets, so it asks for them even if the source no longer lists the group. */

@@ -12,8 +12,12 @@ export const syncIntervalMsMax = 3_600_000;
 export const syncRequestsMax = 8;
 /** Topics or ACLs in one request or command of a sync. More are split. */
 export const syncItemsMax = 100;
-/** Requests per second to the source's registry, on average. A large registry is therefore read less often than the groups. */
-export const registryRequestsPerSecond = 50;
+/** Responses with status 429 to one request to the source's registry. Then the reading fails. */
+export const registryRefusalsMax = 8;
+/** Milliseconds of the pause after status 429 from the source's registry. A longer `Retry-After` is cut to this. */
+export const registryPauseMsMax = 30_000;
+/** Responses in a row without status 429. Then a reading that was slowed doubles its rate, up to that of the link. */
+export const registryResponsesToRecover = 100;
 /** Milliseconds that a forced promotion waits for a last sync. Then it continues with what has been copied. */
 export const forcedSyncMsMax = 5000;
 /** Milliseconds that an update of a link waits for the next sync. Then it responds, and the sync continues. */

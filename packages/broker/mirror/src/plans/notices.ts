@@ -11,14 +11,30 @@ export interface Notice {
   readonly message: string;
   /** Whether records, offsets, rights or schemas are missing here until the cause is removed. */
   readonly blocks: boolean;
+  /** Whether something stays behind or will not work here, although a promotion is not refused for it. */
+  readonly warns: boolean;
+  /** It matters only when the clients move, so the status of a running link omits it. */
+  readonly isForMove?: boolean;
+  /** For a group: the topics that it reads. A promotion of other topics omits the notice. */
+  readonly topics?: readonly string[];
+  /** Replaces this notice in the report of a forced promotion. */
+  readonly ifForced?: Notice;
 }
 
 export function remark(kind: NoticeKind, name: string, message: string): Notice {
-  return { kind, name, message, blocks: false };
+  return { kind, name, message, blocks: false, warns: false };
+}
+
+export function warning(kind: NoticeKind, name: string, message: string): Notice {
+  return { kind, name, message, blocks: false, warns: true };
+}
+
+export function forMove(notice: Notice): Notice {
+  return { ...notice, isForMove: true };
 }
 
 export function blocker(kind: NoticeKind, name: string, message: string): Notice {
-  return { kind, name, message, blocks: true };
+  return { kind, name, message, blocks: true, warns: false };
 }
 
 /** `a, b, c and 7 more`. */
@@ -28,9 +44,11 @@ export function namesText(all: Iterable<string>): string {
   return names.slice(0, namesShownMax).join(', ') + more;
 }
 
-/** The notices for a response: blockers first, and a count in place of those beyond the limit of their kind. */
+/** The notices for a response: blockers and warnings first, and a count in place of those beyond the limit of their kind. */
 export function shownNotices(notices: readonly Notice[]): Notice[] {
-  const sorted = notices.toSorted((one, other) => Number(other.blocks) - Number(one.blocks));
+  const sorted = notices.toSorted(
+    (one, other) => Number(other.blocks) - Number(one.blocks) || Number(other.warns) - Number(one.warns),
+  );
   const counts = new Map<NoticeKind, number>();
   const shown = sorted.filter(({ kind }) => {
     const count = (counts.get(kind) ?? 0) + 1;

@@ -13,8 +13,8 @@ import {
   type MirrorLink,
   wildcard,
 } from '@ottla/metadata-core';
-import { choiceOf, defaultChoice, matching, Note, noted, promotedTopics } from './choice.ts';
-import { blocker, type Notice, namesText, remark } from './notices.ts';
+import { choiceOf, defaultChoice, isFinished, matching, Note, noted, promotedTopics } from './choice.ts';
+import { blocker, type Notice, namesText, remark, warning } from './notices.ts';
 import { followedTopics } from './plan-topics.ts';
 
 export interface AclsPlan {
@@ -25,6 +25,8 @@ export interface AclsPlan {
   readonly remove: readonly Acl[];
   /** The keys of ACLs that the link no longer owns. */
   readonly forget: readonly string[];
+  /** The changes of the notes about rights that both clusters had. */
+  readonly common: { readonly add: readonly string[]; readonly remove: readonly string[] };
   readonly notices: readonly Notice[];
 }
 
@@ -47,6 +49,7 @@ const sharedOperations: ReadonlySet<number> = new Set([
 export function planAcls(image: MetadataImage, link: MirrorLink, source: readonly Acl[]): AclsPlan {
   const notices: Notice[] = [];
   const promoted = promotedTopics(image, link);
+  const hasEnded = isFinished(image, link);
   const ownedKeys = [...noted(link, Note.acl)];
   const owned = ownedKeys.flatMap((key) => image.acls.get(key) ?? []);
   const needed = withDenials(chosenAcls(image, link, source), owned, source);
@@ -64,7 +67,7 @@ export function planAcls(image: MetadataImage, link: MirrorLink, source: readonl
   const atSource = new Set(source.map(aclKey));
   const missing = wanted.filter((acl) => !image.acls.has(aclKey(acl)));
   const surplus = owned.filter((acl) => !atSource.has(aclKey(acl)));
-  const frozen = new Set([...missing, ...surplus].filter((acl) => isFrozen(acl, promoted)));
+  const frozen = new Set([...missing, ...surplus].filter((acl) => hasEnded || isFrozen(acl, promoted)));
   const omittedRestrictions = [
     ...needed.filter((acl) => isDenial(acl) && (frozen.has(acl) || whyNotCopied(acl) !== undefined)),
     ...surplus.filter((acl) => !isDenial(acl) && frozen.has(acl)),
@@ -78,7 +81,29 @@ export function planAcls(image: MetadataImage, link: MirrorLink, source: readonl
   const create = missing.filter((acl) => !omitted.has(acl)).sort((one, other) => one.permission - other.permission);
   const remove = surplus.filter((acl) => !omitted.has(acl)).sort((one, other) => other.permission - one.permission);
   const forget = [...ownedKeys.filter((key) => !atSource.has(key) && !image.acls.has(key)), ...remove.map(aclKey)];
-  return { wanted, create, remove, forget, notices };
+  const { revoked, ...common } = commonRights(image, link, wanted, atSource);
+  notices.push(...omission(revoked, 'the source has revoked them, but the link deletes only ACLs that it has created'));
+  return { wanted, create, remove, forget, common, notices };
+}
+
+/** On the way back after a failover, this cluster has all older rights before the link exists. */
+function commonRights(
+  image: MetadataImage,
+  link: MirrorLink,
+  wanted: readonly Acl[],
+  atSource: ReadonlySet<string>,
+): AclsPlan['common'] & { revoked: Acl[] } {
+  const known = noted(link, Note.commonAcl);
+  const isOfOperator = (key: string): boolean => image.acls.has(key) && !link.notes.has(Note.acl + key);
+  const noteOf = (key: string): string => Note.commonAcl + key;
+  const keys = wanted.filter((acl) => !isDenial(acl)).map(aclKey);
+  return {
+    add: keys.filter((key) => isOfOperator(key) && !known.has(key)).map(noteOf),
+    remove: [...known].filter((key) => !isOfOperator(key)).map(noteOf),
+    revoked: [...known]
+      .filter((key) => isOfOperator(key) && !atSource.has(key))
+      .flatMap((key) => image.acls.get(key) ?? []),
+  };
 }
 
 export function isDenial({ permission }: Acl): boolean {
@@ -134,13 +159,13 @@ function isOfOneUser({ principal }: Acl): boolean {
 function omission(acls: readonly Acl[], reason: string): Notice[] {
   if (acls.length === 0) return [];
   const message = `changes of ${counted(acls.length, 'ACL')} are not copied, because ${reason}: ${namesText(acls.map(aclText))}; make those that you need with "ottla acl"`;
-  return [remark('acl', '', message)];
+  return [warning('acl', '', message)];
 }
 
 /** Only an ACL with the exact name of a topic or group that is not chosen is left out. A prefix may cover a future one. */
 function chosenAcls(image: MetadataImage, link: MirrorLink, source: readonly Acl[]): Acl[] {
   const names = [...new Set(source.map(({ resourceName }) => resourceName))];
-  const topics = followedTopics(image, link, names);
+  const topics = new Set([...followedTopics(image, link, names), ...promotedTopics(image, link)]);
   // Consumers need their rights also if their offsets are not copied.
   const groups = matching(choiceOf(link).groups || defaultChoice.groups, names);
   return source.filter((acl) => {

@@ -7,6 +7,8 @@ import { Note, noted } from './choice.ts';
 export interface SourceGroup {
   readonly groupId: string;
   readonly hasMembers: boolean;
+  /** The offsets of a share group are its first unfinished ones. */
+  readonly isShare?: boolean;
   readonly offsets: readonly {
     readonly topic: string;
     readonly partition: number;

@@ -3,14 +3,14 @@ import { SourceClient, type SourceConfig } from '@ottla/kafka-source';
 import { linkCoordinator, type MirrorLink, unknownLink } from '@ottla/metadata-core';
 import { sourceConfigOf } from '../context.ts';
 import { choiceOf, choiceSetting, isFinished } from '../plans/choice.ts';
-import { leftAtOttla } from '../plans/left-behind.ts';
-import { blocker, MirrorError, type Notice, remark } from '../plans/notices.ts';
+import { blocker, MirrorError, type Notice, remark, warning } from '../plans/notices.ts';
 import { syncAccess } from './sync-access.ts';
 import { errorOf, type SyncContext } from './sync-context.ts';
 import { syncGroups } from './sync-groups.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
 import { releaseSubjects, syncSchemas } from './sync-schemas.ts';
-import { syncTopics, watchPromoted } from './sync-topics.ts';
+import { syncTopics } from './sync-topics.ts';
+import { watchSource } from './watch-source.ts';
 
 export type SyncPart = 'topics' | 'groups' | 'access' | 'schemas' | 'promoted';
 
@@ -19,7 +19,7 @@ const parts: Readonly<Record<SyncPart, (run: SyncRun) => Promise<SyncResult>>> =
   groups: syncGroups,
   access: syncAccess,
   schemas: syncSchemas,
-  promoted: watchPromoted,
+  promoted: watchSource,
 };
 
 const nothing: SyncResult = { count: 0, notices: [] };
@@ -40,6 +40,8 @@ export class LinkSync {
   /** The version of the link that the connection and the loops belong to. */
   #version = 0;
   #groupsSyncedMs: number | undefined;
+  /** The calls of `endRegistryReading`. */
+  #endedReadings = 0;
   #isClosed = false;
 
   constructor(context: SyncContext, name: string) {
@@ -64,11 +66,9 @@ export class LinkSync {
     return this.#connection;
   }
 
-  /** Of the last run of each part. All parts report an unreachable source with the same words. Advice for the move is no part of the status. */
+  /** Of the last run of each part. All parts report an unreachable source with the same words. */
   get notices(): Notice[] {
-    const all = [...this.#results.values()]
-      .flatMap(({ notices }) => notices)
-      .filter((notice) => !leftAtOttla.includes(notice));
+    const all = [...this.#results.values()].flatMap(({ notices }) => notices);
     return [...new Map(all.map((notice) => [notice.message, notice])).values()];
   }
 
@@ -76,6 +76,10 @@ export class LinkSync {
     return this.#groupsSyncedMs === undefined
       ? undefined
       : Math.round(this.#context.clock.monotonicMs() - this.#groupsSyncedMs);
+  }
+
+  hasRun(part: SyncPart): boolean {
+    return this.#results.has(part);
   }
 
   count(part: SyncPart): number {
@@ -94,14 +98,21 @@ export class LinkSync {
   }
 
   /** Runs one part, after a run of it that has begun. Never rejects: a failure is a notice of the kind `source`. */
-  sync(part: SyncPart): Promise<SyncResult> {
+  sync(part: SyncPart, { mayBeEnded = false }: { mayBeEnded?: boolean } = {}): Promise<SyncResult> {
+    const endedBefore = this.#endedReadings;
+    const isEnded = (): boolean => mayBeEnded && this.#endedReadings > endedBefore;
     return this.#queues.run(part, async () => {
       const version = this.#version;
-      const result = await this.#run(part).catch((error: unknown) => this.#failure(part, error));
+      const result = await this.#run(part, isEnded).catch((error: unknown) => this.#failure(part, error));
       // An update closes the connection, which is no failure of the source.
-      if (version === this.#version && this.#isCoordinator) this.#keep(part, result);
+      if (version === this.#version && this.#isCoordinator && !isEnded()) this.#keep(part, result);
       return result;
     });
+  }
+
+  /** Clients stand still during a promotion, so it does not wait for a periodic reading. That ends before its next request. */
+  endRegistryReading(): void {
+    this.#endedReadings += 1;
   }
 
   /** The offsets of groups need their topics. */
@@ -119,7 +130,7 @@ export class LinkSync {
 
   /** Copies the offsets in the topics of a promotion. Call it within `withoutGroupSync`. */
   syncLastOffsets(topics: ReadonlySet<string>): ReturnType<typeof syncGroups> {
-    return syncGroups(this.#newRun(), topics);
+    return syncGroups(this.#newRun('groups'), topics);
   }
 
   /** Runs `task` while no schemas are imported. */
@@ -129,6 +140,7 @@ export class LinkSync {
 
   /** Opens the subjects of the promoted topics to clients, and drops the problems of parts that have no work left. */
   async finishPromotion(): Promise<void> {
+    this.endRegistryReading();
     await this.withoutImports(() => releaseSubjects(this.#context, this.link, 'unfollowed'));
     if (!isFinished(this.#context.metadata.image(), this.link)) return;
     for (const part of this.#results.keys()) if (part !== 'promoted') this.#keep(part, nothing);
@@ -164,28 +176,30 @@ export class LinkSync {
   #schedule(part: SyncPart, delayMs: number): void {
     const { syncIntervalMs } = choiceOf(this.link);
     const runOnce = async (): Promise<void> => {
-      const { pauseMs = 0 } = await this.sync(part);
+      const { pauseMs = 0 } = await this.sync(part, { mayBeEnded: part === 'schemas' });
       if (this.#timers.get(part) === timer) this.#schedule(part, Math.max(pauseMs, syncIntervalMs));
     };
     const timer = this.#context.timers.after(delayMs, () => void runOnce());
     this.#timers.set(part, timer);
   }
 
-  async #run(part: SyncPart): Promise<SyncResult> {
+  async #run(part: SyncPart, isEnded: () => boolean): Promise<SyncResult> {
     const { metadata, clock } = this.#context;
     if (part === 'schemas') await releaseSubjects(this.#context, this.link, 'unfollowed');
-    if (this.link.isPaused) return { count: this.count(part), notices: [] };
+    if (this.link.isPaused && part !== 'promoted')
+      return { count: this.count(part), notices: this.#lastingNotices(part) };
     if (part !== 'promoted' && isFinished(metadata.image(), this.link)) return nothing;
     const beganMs = clock.monotonicMs();
-    const { count, notices, pauseMs = 0, isPartial = false } = await parts[part](this.#newRun());
+    const { count, notices, pauseMs = 0, isPartial = false } = await parts[part](this.#newRun(part, isEnded));
     if (part === 'groups' && !isPartial && !notices.some(({ blocks }) => blocks)) this.#groupsSyncedMs = beganMs;
     return { count, notices, pauseMs };
   }
 
-  #newRun(): SyncRun {
+  #newRun(part: SyncPart, isEnded?: () => boolean): SyncRun {
     const link = (): MirrorLink => {
       if (!this.#isCoordinator) throw notCoordinator();
-      if (this.link.isPaused) throw new MirrorError(`link ${this.name} is paused`);
+      if (this.link.isPaused && part !== 'promoted') throw new MirrorError(`link ${this.name} is paused`);
+      if (isEnded?.() === true) throw new MirrorError('a promotion has ended this reading');
       return this.link;
     };
     return { context: this.#context, ...this.connection, isCheck: false, link };
@@ -195,10 +209,19 @@ export class LinkSync {
     // After a move or a disaster, the source is expected to be gone.
     const notice =
       part === 'promoted'
-        ? remark('source', '', `later writes at the source cannot be seen: ${messageOf(error)}`)
+        ? remark('source', '', `later writes and topics at the source cannot be seen: ${messageOf(error)}`)
         : blocker('source', '', messageOf(error));
-    const writes = this.#results.get(part)?.notices.filter(({ kind }) => kind === 'write') ?? [];
-    return { count: this.count(part), notices: [notice, ...writes] };
+    return { count: this.count(part), notices: [notice, ...this.#lastingNotices(part)] };
+  }
+
+  /** The notices of the last run that stay true while the source is not read. */
+  #lastingNotices(part: SyncPart): Notice[] {
+    return (this.#results.get(part)?.notices ?? []).flatMap((notice) => {
+      const { kind, name, message, blocks, warns, isForMove = false } = notice;
+      // The cause may be gone, but the topic or subject is still missing here.
+      if (blocks && (kind === 'topic' || kind === 'schema')) return warning(kind, name, message);
+      return kind === 'write' || warns || isForMove ? notice : [];
+    });
   }
 
   #keep(part: SyncPart, result: SyncResult): void {

@@ -1,17 +1,22 @@
 /** Reads the groups of the source with their committed offsets. */
 import { ErrorCode, forEachParallel, messageOf } from '@ottla/base';
 import type { SourceClient } from '@ottla/kafka-source';
+import type { MetadataImage } from '@ottla/metadata-core';
 import { matching } from '../plans/choice.ts';
+import { streamsGroupNotice } from '../plans/left-behind.ts';
 import { syncRequestsMax } from '../plans/limits.ts';
 import { blocker, type Notice, namesText, remark } from '../plans/notices.ts';
 import type { SourceGroup } from '../plans/plan-offsets.ts';
-import { responseText } from './read-source.ts';
+import { readShare } from './read-share.ts';
+import { groupFailureOf, responseText } from './read-source.ts';
 
 interface GroupsQuery {
   readonly pattern: string;
   readonly topics: ReadonlySet<string>;
   /** Whether an offset counts as unreadable while a transaction may still change it. */
   readonly requireStable: boolean;
+  /** Of this cluster. */
+  readonly image: MetadataImage;
   /** Groups that had offsets before. They are in the result without offsets if their coordinator confirms that they have none. */
   readonly expected?: ReadonlySet<string>;
 }
@@ -43,11 +48,6 @@ export async function readGroups(
   const failures = new Map<number | undefined, string>();
   await forEachParallel(chosen, syncRequestsMax, async (groupId) => {
     const listed = listings.get(groupId) ?? [];
-    if (listed[0]?.protocolType === 'share') {
-      const message = `the progress of the share group ${groupId} is not copied; let it finish its records at the source`;
-      notices.push(remark('group', groupId, message));
-      return;
-    }
     const group =
       failures.get(listed[0]?.nodeId) ??
       (await readGroup(source, groupId, listed, query).catch((error: unknown) => {
@@ -56,7 +56,10 @@ export async function readGroups(
       }));
     if (typeof group === 'string')
       notices.push(blocker('group', groupId, `the offsets of group ${groupId} cannot be read: ${group}`));
-    else if (group.offsets.length > 0 || expected.has(groupId)) groups.push(group);
+    else {
+      notices.push(...group.notices);
+      if (group.offsets.length > 0 || expected.has(groupId)) groups.push(group);
+    }
   });
   return { groups: groups.sort((one, other) => (one.groupId < other.groupId ? -1 : 1)), notices };
 }
@@ -90,13 +93,25 @@ async function readGroup(
   groupId: string,
   listings: readonly ListedGroup[],
   query: GroupsQuery,
-): Promise<SourceGroup | string> {
+): Promise<(SourceGroup & { readonly notices: readonly Notice[] }) | string> {
   const nodeId = (listings.length === 1 ? listings[0]?.nodeId : undefined) ?? (await source.coordinator(groupId));
-  const offsets = await readGroupOffsets(source, nodeId, groupId, query);
-  if (typeof offsets === 'string') return offsets;
   const listed = listings.find((one) => one.nodeId === nodeId);
+  // Before version 4, ListGroups has no states.
+  const state = listed?.groupState === '' ? await readState(source, nodeId, groupId) : listed?.groupState;
+  const isShare = listings[0]?.protocolType === 'share';
+  const read = await (isShare ? readShare : readGroupOffsets)(source, nodeId, groupId, query);
+  if (typeof read === 'string') return read;
+  const { offsets } = read;
+  const topics = [...new Set(offsets.map(({ topic }) => topic))];
+  const about = listed?.protocolType === 'streams' ? [streamsGroupNotice(groupId)] : (read.notices ?? []);
+  // The topics of a share group are unknown if its positions are not read.
+  const notices = about.map((notice) => (isShare && topics.length === 0 ? notice : { ...notice, topics }));
   if (listed === undefined && offsets.length > 0) return 'its coordinator at the source is changing';
-  return { groupId, hasMembers: !/^(empty|dead)$/i.test(listed?.groupState ?? 'dead'), offsets };
+  return { groupId, hasMembers: !/^(empty|dead)$/i.test(state ?? 'dead'), offsets, isShare, notices };
+}
+
+async function readState(source: SourceClient, nodeId: number, groupId: string): Promise<string> {
+  return (await source.request(nodeId, 'DescribeGroups', { groups: [groupId] })).groups[0]?.groupState ?? '';
 }
 
 async function readGroupOffsets(
@@ -104,20 +119,19 @@ async function readGroupOffsets(
   nodeId: number,
   groupId: string,
   { topics, requireStable }: GroupsQuery,
-): Promise<SourceGroup['offsets'] | string> {
+): Promise<{ offsets: SourceGroup['offsets']; notices?: Notice[] } | string> {
   const response = await source.request(nodeId, 'OffsetFetch', { groupId, topics: null, requireStable });
-  if (response.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return [];
+  if (response.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return { offsets: [] };
   const partitions = response.topics
     .filter(({ name }) => topics.has(name))
     .flatMap((topic) => topic.partitions.map((partition) => ({ ...partition, topic: topic.name })));
-  const failed = [response, ...partitions].find(({ errorCode }) => errorCode !== ErrorCode.NONE);
-  if (failed?.errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED)
-    return "give the link's user the right Describe on it at the source, or leave it out with --groups";
-  if (failed !== undefined) return responseText(failed.errorCode);
-  return partitions.map(({ topic, partitionIndex, committedOffset, metadata }) => ({
+  const failure = groupFailureOf([response, ...partitions]);
+  if (failure !== undefined) return failure;
+  const offsets = partitions.map(({ topic, partitionIndex, committedOffset, metadata }) => ({
     topic,
     partition: partitionIndex,
     offset: committedOffset,
     metadata: metadata ?? '',
   }));
+  return { offsets };
 }

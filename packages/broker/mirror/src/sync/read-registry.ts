@@ -68,6 +68,15 @@ export class RegistryReader {
     };
   }
 
+  /** The highest id in a subject that is not copied; 0 if it has none. Its schemas are not kept, so they count for no limit. */
+  async readHighestId(name: string): Promise<number> {
+    const path = `/subjects/${encodeURIComponent(name)}/versions`;
+    let highest = 0;
+    for (const version of (await this.#get(`${path}?deleted=true`, listOf(isInteger))) ?? [])
+      highest = Math.max(highest, (await this.#get(`${path}/${version}?deleted=true`, isVersion, false))?.id ?? 0);
+    return highest;
+  }
+
   async #readSubject(name: string, common: Fields): Promise<SourceSubject> {
     const path = `/subjects/${encodeURIComponent(name)}/versions`;
     // In the other order, a version that is registered in between would count as deleted.
@@ -91,7 +100,7 @@ export class RegistryReader {
   }
 
   /** Undefined if it does not exist. */
-  async #get<Body>(path: string, isValid: (body: unknown) => body is Body): Promise<Body | undefined> {
+  async #get<Body>(path: string, isValid: (body: unknown) => body is Body, isKept = true): Promise<Body | undefined> {
     this.requests += 1;
     const { status, body } = await this.#httpGet(this.#url + path, this.#options).catch((error: unknown) => {
       throw this.#error(`cannot be read: ${messageOf(error)}`);
@@ -101,8 +110,10 @@ export class RegistryReader {
       throw this.#error(
         `refuses ${path} with status ${status}; check basic.auth.user.info or bearer.auth.token, and their rights`,
       );
+    if (status === 429)
+      throw this.#error('keeps refusing requests with status 429; lower --registry-rate, or raise its quota');
     if (status !== 200) throw this.#error(`responds to ${path} with status ${status}`);
-    this.#chars += body.length;
+    if (isKept) this.#chars += body.length;
     if (this.#chars > registryBytesMax)
       throw this.#error(`has more than ${registryBytesMax} bytes; leave subjects out with --exclude-subjects`);
     const parsed = jsonOf(body);

@@ -1,7 +1,7 @@
 /** Reads the topics of the source, with their configs and offsets. The functions reject if the source cannot be reached at all. */
 import { ErrorCode, errorByCode } from '@ottla/base';
 import type { MetadataResponseTopic } from '@ottla/kafka-protocol';
-import type { SourceClient } from '@ottla/kafka-source';
+import { type SourceClient, SourceError } from '@ottla/kafka-source';
 import { ConfigResourceType } from '@ottla/metadata-core';
 import { type PartitionOffsets, partitionKey } from '../plans/plan-offsets.ts';
 import type { SourceTopic } from '../plans/plan-topics.ts';
@@ -11,6 +11,19 @@ export type ListedTopic = MetadataResponseTopic & { readonly name: string };
 
 export function responseText(errorCode: number): string {
   return `the source responds with ${errorByCode(errorCode)?.name ?? `error ${errorCode}`}`;
+}
+
+/** The sentence for the first error in a response about a group. */
+export function groupFailureOf(results: readonly { readonly errorCode: number }[]): string | undefined {
+  const failed = results.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
+  if (failed?.errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED)
+    return "give the link's user the right Describe on it at the source, or leave it out with --groups";
+  return failed && responseText(failed.errorCode);
+}
+
+export function ifUnsupported(error: unknown): undefined {
+  if (error instanceof SourceError && error.code === 'unsupported') return undefined;
+  throw error;
 }
 
 /** Default: all that the link's user may describe. */

@@ -1,13 +1,12 @@
 /** Copies the ACLs, and names the users and quotas that the operator must create. */
 import { nodeCaller } from '@ottla/admission';
-import { ErrorCode, succeeded } from '@ottla/base';
-import { SourceError } from '@ottla/kafka-source';
+import { ErrorCode, messageOf, succeeded } from '@ottla/base';
 import { type Acl, AclResourceType, aclKey, quotaKey } from '@ottla/metadata-core';
-import { choiceOf, Note } from '../plans/choice.ts';
-import { MirrorError, type Notice, namesText, remark } from '../plans/notices.ts';
+import { choiceOf, Note, noted } from '../plans/choice.ts';
+import { forMove, MirrorError, type Notice, namesText, remark, warning } from '../plans/notices.ts';
 import { type AclsPlan, isDenial, missingUsers, planAcls } from '../plans/plan-acls.ts';
 import { registrySetting } from './read-registry.ts';
-import { responseText } from './read-source.ts';
+import { ifUnsupported, responseText } from './read-source.ts';
 import { changeNotes, chunksOf, errorOf } from './sync-context.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
 
@@ -38,14 +37,25 @@ export async function syncAccess(run: SyncRun): Promise<SyncResult> {
   };
 }
 
+/** For a link that has ended: the rights that differ at the source since. */
+export async function unfollowedAcls(run: SyncRun): Promise<Notice[]> {
+  const result = await syncAcls({ ...run, isCheck: true }).catch(messageOf);
+  if (typeof result === 'string')
+    return [remark('acl', '', `later changes of ACLs at the source cannot be seen: ${result}`)];
+  return result.notices.filter(({ warns }) => warns);
+}
+
 /** ACLs that cannot be read are not deleted here. */
 async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notices'>> {
   const { context, source, link, config } = run;
   const without = (...messages: string[]): Pick<AclsPlan, 'wanted' | 'notices'> => ({
     wanted: [],
-    notices: messages.map((message) => remark('acl', '', message)),
+    notices: messages.map((message) => warning('acl', '', message)),
   });
-  if (!choiceOf(link()).acls) return without();
+  if (!choiceOf(link()).acls) {
+    const message = 'the copied ACLs do not follow the source, because of --no-acls; revoke rights in both clusters';
+    return { wanted: [], notices: noted(link(), Note.acl).size === 0 ? [] : [remark('acl', '', message)] };
+  }
   const response = await source.request('any', 'DescribeAcls', everyAcl).catch(ifUnsupported);
   if (response === undefined) return without('no ACLs are copied, because the source has no API for them');
   if (response.errorCode === ErrorCode.SECURITY_DISABLED || !choiceOf(link()).acls) return without();
@@ -74,7 +84,9 @@ async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notice
   return { wanted: plan.wanted, notices };
 }
 
-async function perform({ context, link }: SyncRun, { create, remove, forget }: AclsPlan): Promise<void> {
+async function perform({ context, link }: SyncRun, { create, remove, forget, common }: AclsPlan): Promise<void> {
+  await changeNotes(context, link().name, 'add', common.add);
+  await changeNotes(context, link().name, 'remove', common.remove);
   // One ACL of a command can fail alone, so no right is given before all denials exist.
   for (const acls of [...chunksOf(create.filter(isDenial)), ...chunksOf(create.filter((acl) => !isDenial(acl)))]) {
     await changeNotes(
@@ -105,16 +117,16 @@ async function hiddenGroups({ source, link }: SyncRun): Promise<Notice[]> {
   if (response?.errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return [];
   const message =
     "the source hides the groups that the link's user may not describe, and their offsets are not copied; give it the right Describe on the source cluster";
-  return [remark('group', '', message)];
+  return [warning('group', '', message)];
 }
 
 /** A quota is a share of one broker, so the source's numbers need not suit this cluster. */
-async function missingQuotas({ context, source, isCheck }: SyncRun): Promise<Notice[]> {
+async function missingQuotas({ context, source }: SyncRun): Promise<Notice[]> {
   const response = await source
     .request('any', 'DescribeClientQuotas', { components: [], strict: false })
     .catch(ifUnsupported);
   if (response?.errorCode !== ErrorCode.NONE)
-    return isCheck ? [remark('quota', '', "quotas are not copied, and the link's user cannot list them")] : [];
+    return [forMove(remark('quota', '', "quotas are not copied, and the link's user cannot list them"))];
   const { quotas } = context.metadata.image();
   const missing = (response.entries ?? []).flatMap(({ entity }) => {
     const parts = new Map(entity.map(({ entityType, entityName }) => [entityType, entityName]));
@@ -123,9 +135,4 @@ async function missingQuotas({ context, source, isCheck }: SyncRun): Promise<Not
   });
   if (missing.length === 0) return [];
   return [remark('quota', '', `the quotas of ${namesText(missing)} are not copied; set them with "ottla quota set"`)];
-}
-
-function ifUnsupported(error: unknown): undefined {
-  if (error instanceof SourceError && error.code === 'unsupported') return undefined;
-  throw error;
 }

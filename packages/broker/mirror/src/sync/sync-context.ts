@@ -10,7 +10,7 @@ import { MirrorError } from '../plans/notices.ts';
 export type HttpGet = (
   url: string,
   options: { readonly authorization: string | undefined; readonly ca: string | undefined },
-) => Promise<{ readonly status: number; readonly body: string }>;
+) => Promise<{ readonly status: number; readonly body: string; readonly retryAfter?: string | undefined }>;
 
 export interface SyncContext extends MirrorContext {
   readonly httpGet: HttpGet;

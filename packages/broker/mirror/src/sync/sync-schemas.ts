@@ -12,12 +12,13 @@ import {
   wholeRegistry,
 } from '@ottla/metadata-core';
 import { RegistryError, type SchemasService } from '@ottla/registry';
-import { Note, noted } from '../plans/choice.ts';
-import { registryRequestsPerSecond } from '../plans/limits.ts';
-import { blocker, type Notice, remark } from '../plans/notices.ts';
+import { choiceOf, Note, noted } from '../plans/choice.ts';
+import { blocker, forMove, type Notice, remark } from '../plans/notices.ts';
 import { followedSubjects, planSchemas, type SchemaStep, type SourceSubject } from '../plans/plan-schemas.ts';
+import { pacedGet } from './paced-get.ts';
 import { RegistryReader, registrySetting } from './read-registry.ts';
-import { changeNotes, type SyncContext } from './sync-context.ts';
+import { reserveExcludedIds } from './reserve-ids.ts';
+import { changeNotes, type HttpGet, type SyncContext } from './sync-context.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
 
 export async function syncSchemas(run: SyncRun): Promise<SyncResult> {
@@ -25,9 +26,17 @@ export async function syncSchemas(run: SyncRun): Promise<SyncResult> {
   const { metadata } = context;
   if (config[registrySetting] === undefined) {
     const message = 'no schemas are copied; if your records have some, add --from-registry URL';
-    return { count: 0, notices: isCheck ? [remark('schema', '', message)] : [] };
+    return { count: 0, notices: [forMove(remark('schema', '', message))] };
   }
-  const reader = new RegistryReader(context.httpGet, config);
+  // A reading can take minutes. `link` throws at a pause, a promotion or the stop of this node, and so ends it.
+  const httpGet: HttpGet = (url, options) => {
+    link();
+    return context.httpGet(url, options);
+  };
+  const reader = new RegistryReader(
+    pacedGet({ ...context, httpGet }, choiceOf(link()).registryRequestsPerSecond),
+    config,
+  );
   const names = await reader.listSubjects();
   const { version } = link();
   const { subjects, compatibility } = await reader.readSubjects([...followedSubjects(metadata.image(), link(), names)]);
@@ -54,7 +63,12 @@ export async function syncSchemas(run: SyncRun): Promise<SyncResult> {
     );
   }
   notices.push(...(await perform(isCheck ? rehearsal(context) : context.services.schemas, plan.steps)));
-  return { count: plan.versions, notices, pauseMs: (1000 * reader.requests) / registryRequestsPerSecond };
+  notices.push(...(await reserveExcludedIds(run, reader, names)));
+  return {
+    count: plan.versions,
+    notices,
+    pauseMs: (1000 * reader.requests) / choiceOf(link()).registryRequestsPerSecond,
+  };
 }
 
 /** Registries print one schema in different ways, so different texts are parsed and compared. */

@@ -1,13 +1,13 @@
-/** Creates the mirror topics, gives them the source's partitions and configs, and watches the source of promoted ones. */
+/** Creates the mirror topics, and gives them the source's partitions and configs. */
 import { ErrorCode, type ProtocolOutcome, succeeded } from '@ottla/base';
-import { topicByName, topicsOfLink } from '@ottla/metadata-core';
+import { topicByName } from '@ottla/metadata-core';
+import { ottlaSourceNote } from '../context.ts';
 import { choiceOf, defaultChoice, isFinished, matching, promotedTopics } from '../plans/choice.ts';
-import { laterWrites } from '../plans/decide-promotion.ts';
 import { isOfOttla, leftAtOttla } from '../plans/left-behind.ts';
 import { blocker, type Notice, namesText, remark } from '../plans/notices.ts';
 import { followedTopics, planTopics, type TopicsPlan } from '../plans/plan-topics.ts';
-import { type ListedTopic, listTopics, readOffsets, withConfigs } from './read-source.ts';
-import { changeLink, chunksOf, submit } from './sync-context.ts';
+import { type ListedTopic, listTopics, withConfigs } from './read-source.ts';
+import { changeLink, changeNotes, chunksOf, submit } from './sync-context.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
 
 export async function syncTopics(run: SyncRun): Promise<SyncResult & { readonly topics: readonly ListedTopic[] }> {
@@ -21,7 +21,11 @@ export async function syncTopics(run: SyncRun): Promise<SyncResult & { readonly 
   if (isFinished(metadata.image(), run.link())) return { count: 0, topics: [], notices: [] };
   const plan = planTopics(metadata.image(), run.link(), described, context.defaults);
   const notices = [...plan.notices, ...(await perform(run, plan)), ...unchosen(run, names, followed)];
-  if (described.some(isOfOttla)) notices.push(...leftAtOttla);
+  if (described.some(isOfOttla)) {
+    notices.push(...leftAtOttla);
+    if (!run.isCheck && !run.link().notes.has(ottlaSourceNote))
+      await changeNotes(context, run.link().name, 'add', [ottlaSourceNote]);
+  }
   return { count: topics.length, topics, notices };
 }
 
@@ -70,21 +74,4 @@ function unchosen({ context, link }: SyncRun, names: readonly string[], followed
   if (others.length === 0) return [];
   if (pattern !== defaultChoice.topics) return [remark('topic', '', `--topics leaves out ${namesText(others)}`)];
   return [remark('topic', '', `internal topics are copied only if --topics names them: ${namesText(others)}`)];
-}
-
-/** A producer that nobody has moved gets no error from the source, so only this finds it. */
-export async function watchPromoted({ context, source, link }: SyncRun): Promise<SyncResult> {
-  const promoted = new Map(
-    topicsOfLink(context.metadata.image(), link().name)
-      .filter(({ mirror }) => mirror.phase === 'promoted')
-      .map((topic) => [topic.name, topic]),
-  );
-  if (promoted.size === 0) return { count: 0, notices: [] };
-  const listed = (await listTopics(source)).filter(({ name }) => promoted.has(name));
-  const ends = await readOffsets(source, listed, 'end');
-  const notices = listed.flatMap(({ name, topicId, partitions }) => {
-    const topic = promoted.get(name);
-    return topic === undefined ? [] : laterWrites(topic, { topicId, partitions: partitions.length }, ends);
-  });
-  return { count: promoted.size, notices };
 }

@@ -18,7 +18,7 @@ const stored = {
 };
 const following = { kind: 'following', sourceEpoch: 5 } as const;
 const skipping = (sourceStart: number) => ({ kind: 'skipping', sourceStart }) as const;
-const inEpoch = (epoch: number) => ({ lastBatch: { baseOffset: 10, epoch } });
+const inEpoch = (epoch: number) => ({ lastEpoch: { baseOffset: 10, epoch } });
 
 /** A compacted copy that ends at 10, and was complete at hour 100. */
 function atHour(hour: number, changed: Partial<CheckpointFacts> = {}): CheckpointFacts {

@@ -36,7 +36,7 @@ test('M8: batches keep their gaps, and an incomplete last one is left for the ne
   expect(decide([batch(10), batch(20), batch(22).subarray(0, 65)])).toEqual({
     kind: 'append',
     batches: Buffer.concat([batch(10), batch(20)]),
-    lastBatch: { baseOffset: 20, epoch: 7 },
+    lastEpoch: { baseOffset: 10, epoch: 7 },
     position: { kind: 'following', sourceEpoch: 7 },
   });
 });
@@ -68,6 +68,19 @@ test('M4: the source checks the stored epoch if compaction has changed or remove
   expect(decide([batch(8), batch(10)], facts)).toMatchObject({ batches: batch(10) });
 });
 
+test('M4: a source that lacks the last epoch continues the copy only if it has nothing else in its place', () => {
+  const probing = (sourceEpoch: number) => ({ position: { kind: 'probing', sourceEpoch, offset: 4 } }) as const;
+
+  expect(decide([batch(12)], probing(6))).toMatchObject({ kind: 'append', batches: batch(12) });
+  expect(decide([batch(4)], probing(7))).toMatchObject({ batches: new Uint8Array(0), position: { kind: 'following' } });
+  for (const decision of [
+    decide([batch(6)], probing(6)),
+    decide([batch(6)], probing(8)),
+    decide([batch(12)], probing(8)),
+  ])
+    expect(decision).toMatchObject({ kind: 'stop', cause: 'diverged' });
+});
+
 test('a reset of the source is copied only when it cannot commit the records of an open transaction', () => {
   const reset = buildEndTransactionBatch(
     { kind: 'abort', coordinatorEpoch: 0 },
@@ -77,7 +90,7 @@ test('a reset of the source is copied only when it cannot commit the records of 
 
   expect(decide([batch(10), reset])).toMatchObject({ batches: batch(10) });
   expect(decide([reset], { hasUndecidedRecords: true }).kind).toBe('resetIsEarly');
-  expect(decide([reset, batch(13)])).toMatchObject({ lastBatch: { baseOffset: 13 } });
+  expect(decide([reset, batch(13)])).toMatchObject({ lastEpoch: { baseOffset: 13 } });
 });
 
 test('an empty response neither confirms the last batch nor skips records', () => {

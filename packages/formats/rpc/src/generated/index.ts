@@ -487,6 +487,7 @@ export {
   MirroredPartition,
   MirroredTopic,
   PlannedMirrorTopic,
+  PlannedPromotion,
   PromoteMirrorRequest,
   PromoteMirrorResponse,
   PromotedPartition,

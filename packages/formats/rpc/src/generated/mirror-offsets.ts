@@ -9,6 +9,10 @@ export interface StoreMirroredOffsetsRequest {
   readonly from: number;
   readonly groupId: string;
   readonly offsets: readonly MirroredOffset[];
+  /** The offsets are the first unfinished records of a share group. From feature level 11. */
+  readonly isShare: boolean;
+  /** For a share group: the response is the same, but nothing is stored. */
+  readonly validateOnly: boolean;
 }
 
 /** Encodes and decodes {@link StoreMirroredOffsetsRequest}. */
@@ -18,6 +22,14 @@ export const StoreMirroredOffsetsRequest: MessageCodec<StoreMirroredOffsetsReque
 };
 
 export function writeStoreMirroredOffsetsRequest(writer: ProtoWriter, message: StoreMirroredOffsetsRequest): void {
+  if (message.validateOnly) {
+    writer.bool(message.validateOnly);
+    writer.tag(40);
+  }
+  if (message.isShare) {
+    writer.bool(message.isShare);
+    writer.tag(32);
+  }
   for (let index = message.offsets.length - 1; index >= 0; index -= 1) {
     const mark3 = writer.written;
     writeMirroredOffset(writer, message.offsets[index] as MirroredOffset);
@@ -38,6 +50,8 @@ export function readStoreMirroredOffsetsRequest(reader: ProtoReader): StoreMirro
   let from: number = 0;
   let groupId: string = '';
   const offsets: MirroredOffset[] = [];
+  let isShare: boolean = false;
+  let validateOnly: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -54,11 +68,17 @@ export function readStoreMirroredOffsetsRequest(reader: ProtoReader): StoreMirro
         reader.leave(outer);
         break;
       }
+      case 32:
+        isShare = reader.bool();
+        break;
+      case 40:
+        validateOnly = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { from, groupId, offsets };
+  return { from, groupId, offsets, isShare, validateOnly };
 }
 
 /** The message MirroredOffset. */

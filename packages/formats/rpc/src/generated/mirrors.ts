@@ -18,6 +18,7 @@ export interface MirrorOptions {
   /** Of new topics. -1: the default of this cluster. */
   readonly replicationFactor?: number | undefined;
   readonly syncIntervalMs?: number | undefined;
+  readonly registryRequestsPerSecond?: number | undefined;
 }
 
 /** Encodes and decodes {@link MirrorOptions}. */
@@ -27,6 +28,10 @@ export const MirrorOptions: MessageCodec<MirrorOptions> = {
 };
 
 export function writeMirrorOptions(writer: ProtoWriter, message: MirrorOptions): void {
+  if (message.registryRequestsPerSecond !== undefined) {
+    writer.int32(message.registryRequestsPerSecond);
+    writer.tag(80);
+  }
   if (message.syncIntervalMs !== undefined) {
     writer.int64(message.syncIntervalMs);
     writer.tag(72);
@@ -77,6 +82,7 @@ export function readMirrorOptions(reader: ProtoReader): MirrorOptions {
   let bytesPerSecond: number | undefined;
   let replicationFactor: number | undefined;
   let syncIntervalMs: number | undefined;
+  let registryRequestsPerSecond: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -111,11 +117,14 @@ export function readMirrorOptions(reader: ProtoReader): MirrorOptions {
       case 72:
         syncIntervalMs = reader.int64();
         break;
+      case 80:
+        registryRequestsPerSecond = reader.int32();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { source, topics, excludeTopics, groups, excludeSubjects, acls, bytesPerSecond, replicationFactor, syncIntervalMs };
+  return { source, topics, excludeTopics, groups, excludeSubjects, acls, bytesPerSecond, replicationFactor, syncIntervalMs, registryRequestsPerSecond };
 }
 
 /** The message MirrorProperty. */
@@ -168,6 +177,8 @@ export interface MirrorNotice {
   readonly message: string;
   /** Whether records, offsets, rights or schemas are missing here until the cause is removed. */
   readonly blocks: boolean;
+  /** Whether something stays behind or will not work here, although a promotion is not refused for it. */
+  readonly warns: boolean;
 }
 
 /** Encodes and decodes {@link MirrorNotice}. */
@@ -177,6 +188,10 @@ export const MirrorNotice: MessageCodec<MirrorNotice> = {
 };
 
 export function writeMirrorNotice(writer: ProtoWriter, message: MirrorNotice): void {
+  if (message.warns) {
+    writer.bool(message.warns);
+    writer.tag(40);
+  }
   if (message.blocks) {
     writer.bool(message.blocks);
     writer.tag(32);
@@ -200,6 +215,7 @@ export function readMirrorNotice(reader: ProtoReader): MirrorNotice {
   let name: string = '';
   let message: string = '';
   let blocks: boolean = false;
+  let warns: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -215,11 +231,14 @@ export function readMirrorNotice(reader: ProtoReader): MirrorNotice {
       case 32:
         blocks = reader.bool();
         break;
+      case 40:
+        warns = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { kind, name, message, blocks };
+  return { kind, name, message, blocks, warns };
 }
 
 /** The message ListMirrorsRequest. */
@@ -691,6 +710,8 @@ export function readUpdateMirrorResponse(reader: ProtoReader): UpdateMirrorRespo
 /** The message DescribeMirrorRequest. */
 export interface DescribeMirrorRequest {
   readonly name: string;
+  /** With this, the notices say what this promotion would leave behind. Nothing is promoted. */
+  readonly promotion?: PlannedPromotion | undefined;
 }
 
 /** Encodes and decodes {@link DescribeMirrorRequest}. */
@@ -700,6 +721,12 @@ export const DescribeMirrorRequest: MessageCodec<DescribeMirrorRequest> = {
 };
 
 export function writeDescribeMirrorRequest(writer: ProtoWriter, message: DescribeMirrorRequest): void {
+  if (message.promotion !== undefined) {
+    const mark2 = writer.written;
+    writePlannedPromotion(writer, message.promotion);
+    writer.lengthSince(mark2);
+    writer.tag(18);
+  }
   if (message.name !== '') {
     writer.string(message.name);
     writer.tag(10);
@@ -708,17 +735,68 @@ export function writeDescribeMirrorRequest(writer: ProtoWriter, message: Describ
 
 export function readDescribeMirrorRequest(reader: ProtoReader): DescribeMirrorRequest {
   let name: string = '';
+  let promotion: PlannedPromotion | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
       case 10:
         name = reader.string();
         break;
+      case 18: {
+        const outer = reader.enter();
+        promotion = readPlannedPromotion(reader);
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { name };
+  return { name, promotion };
+}
+
+/** The message PlannedPromotion. */
+export interface PlannedPromotion {
+  /** Empty: all topics of the link. */
+  readonly topics: readonly string[];
+  readonly force: boolean;
+}
+
+/** Encodes and decodes {@link PlannedPromotion}. */
+export const PlannedPromotion: MessageCodec<PlannedPromotion> = {
+  encode: (message) => encodeWith(message, writePlannedPromotion, 0),
+  decode: (bytes) => readPlannedPromotion(new ProtoReader(bytes)),
+};
+
+export function writePlannedPromotion(writer: ProtoWriter, message: PlannedPromotion): void {
+  if (message.force) {
+    writer.bool(message.force);
+    writer.tag(16);
+  }
+  for (let index = message.topics.length - 1; index >= 0; index -= 1) {
+    writer.string(message.topics[index] as string);
+    writer.tag(10);
+  }
+}
+
+export function readPlannedPromotion(reader: ProtoReader): PlannedPromotion {
+  const topics: string[] = [];
+  let force: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        reader.element();
+        topics.push(reader.string());
+        break;
+      case 16:
+        force = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { topics, force };
 }
 
 /** The message DescribeMirrorResponse. */
@@ -742,6 +820,8 @@ export interface DescribeMirrorResponse {
   /** Without `source`. */
   readonly options?: MirrorOptions | undefined;
   readonly registry?: string | undefined;
+  /** Whether the notices are those of the request's `promotion`, which a node of 0.5.0 ignores. */
+  readonly isPreview?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link DescribeMirrorResponse}. */
@@ -751,6 +831,10 @@ export const DescribeMirrorResponse: MessageCodec<DescribeMirrorResponse> = {
 };
 
 export function writeDescribeMirrorResponse(writer: ProtoWriter, message: DescribeMirrorResponse): void {
+  if (message.isPreview !== undefined) {
+    writer.bool(message.isPreview);
+    writer.tag(120);
+  }
   if (message.registry !== undefined) {
     writer.string(message.registry);
     writer.tag(114);
@@ -830,6 +914,7 @@ export function readDescribeMirrorResponse(reader: ProtoReader): DescribeMirrorR
   const notices: MirrorNotice[] = [];
   let options: MirrorOptions | undefined;
   let registry: string | undefined;
+  let isPreview: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -886,11 +971,14 @@ export function readDescribeMirrorResponse(reader: ProtoReader): DescribeMirrorR
       case 114:
         registry = reader.string();
         break;
+      case 120:
+        isPreview = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { name, source, paused, state, lagRecords, lagMs, syncedAgoMs, topics, groups, acls, schemas, notices, options, registry };
+  return { name, source, paused, state, lagRecords, lagMs, syncedAgoMs, topics, groups, acls, schemas, notices, options, registry, isPreview };
 }
 
 /** The message MirroredTopic. */

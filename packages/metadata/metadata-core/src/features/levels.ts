@@ -48,6 +48,8 @@ const capabilities = {
   keyIndex: { level: 10, words: 'Indexes by key' },
   topicRestores: { level: 10, words: 'Restores of single topics' },
   jobOptions: { level: 10, words: 'Priorities, ids, results and limits of jobs' },
+  mirroredShares: { level: 11, words: 'Share groups that move with a link' },
+  reservedSchemaIds: { level: 11, words: 'Reserved ids of schemas' },
   restoredQueues: { level: 11, words: 'Queues and schedules that outlast the restore of their topic' },
   topicLives: { level: 11, words: 'Positions that are checked after a restore' },
   appendTerms: { level: 11, words: 'Conditional appends in transactions or with deduplication' },

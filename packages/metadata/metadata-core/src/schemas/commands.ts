@@ -42,6 +42,8 @@ export type RegistryChange =
   | AddVersion
   | { readonly kind: 'deleteVersion'; readonly version: number; readonly permanent: boolean }
   | { readonly kind: 'deleteSubject'; readonly permanent: boolean }
+  /** New schemas get higher ids. An import can still use these. */
+  | { readonly kind: 'reserveIds'; readonly highest: number }
   /** Sets the values that are present, and deletes those that `unset` names. */
   | { readonly kind: 'setConfig'; readonly config: SubjectConfig; readonly unset: readonly (keyof SubjectConfig)[] }
   | { readonly kind: 'setMode'; readonly mode: string | undefined; readonly force: boolean };

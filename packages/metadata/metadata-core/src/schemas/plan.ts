@@ -44,7 +44,7 @@ function problemOf(image: MetadataImage, { subject, change }: ChangeRegistry): R
   const setsValidation = change.kind === 'setConfig' && change.config.validateNewSchemas !== undefined;
   const level = levelProblem(image, setsValidation ? 'schemaValidationConfig' : 'schemas');
   if (level !== undefined) return registryRefusal(RegistryCode.notPermitted, level.message);
-  const isSetting = change.kind === 'setConfig' || change.kind === 'setMode';
+  const isSetting = change.kind === 'setConfig' || change.kind === 'setMode' || change.kind === 'reserveIds';
   return isSetting && subject === wholeRegistry ? undefined : subjectNameProblem(subject);
 }
 
@@ -58,6 +58,11 @@ function planChange(image: MetadataImage, { subject: name, change }: ChangeRegis
       return planDeleteVersion(registry, subject, change);
     case 'deleteSubject':
       return planDeleteSubject(registry, subject, change.permanent);
+    case 'reserveIds':
+      return {
+        records: [{ kind: 'registryReached', nextId: change.highest + 1, revision: registry.revision + 1 }],
+        reply: { kind: 'changed', versions: [] },
+      };
     case 'setConfig':
       return readOnlyProblem(registry, name) ?? planSettings(registry, subject, configured(subject.settings, change));
     case 'setMode':

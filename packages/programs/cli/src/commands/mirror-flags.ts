@@ -10,12 +10,15 @@ import { UsageError } from '../usage-error.ts';
 import type { ClientFlags } from './client-options.ts';
 import { smallFile } from './security-flags.ts';
 
-export interface LinkFlags extends ClientFlags, Omit<MirrorOptions, 'source' | 'bytesPerSecond' | 'syncIntervalMs'> {
+export interface LinkFlags
+  extends ClientFlags,
+    Omit<MirrorOptions, 'source' | 'bytesPerSecond' | 'syncIntervalMs' | 'registryRequestsPerSecond'> {
   readonly from?: string;
   readonly fromConfig?: string;
   readonly fromRegistry?: string;
   readonly rate?: number;
   readonly syncInterval?: number;
+  readonly registryRate?: number;
 }
 
 export function withLinkFlags(command: Command): Command {
@@ -46,6 +49,11 @@ export function withLinkFlags(command: Command): Command {
       'bytes per second of all brokers together, such as 50MB; 0 is no limit (the default)',
       size(0),
     )
+    .option(
+      '--registry-rate <count>',
+      "requests a second to the source's registry, at most (default: 50)",
+      wholeNumber(1),
+    )
     .option('--replication-factor <count>', "replicas of new mirror topics (default: this cluster's)", wholeNumber(1))
     .option(
       '--sync-interval <time>',
@@ -75,6 +83,7 @@ export async function linkOptionsOf(flags: LinkFlags): Promise<MirrorOptions> {
     replicationFactor,
     bytesPerSecond: flags.rate,
     syncIntervalMs: flags.syncInterval,
+    registryRequestsPerSecond: flags.registryRate,
   };
 }
 

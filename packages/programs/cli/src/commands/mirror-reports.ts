@@ -7,9 +7,9 @@ import type {
   MirrorStatus,
   MirrorVerification,
 } from '@ottla/admin';
-import { counted, placesText, topicsText } from '@ottla/base';
+import { counted, placesText, printable, topicsText } from '@ottla/base';
 import { remainingText } from '../output/duration-text.ts';
-import { printLines, printTable } from '../output/print.ts';
+import { printLines, printTable, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 
 export function printPlan({ topics, groups, acls, schemas, notices }: MirrorPlan, verb: string): void {
@@ -122,9 +122,19 @@ export function printPromotion({
   printNotices(notices);
 }
 
-export function printNotices(notices: readonly Pick<MirrorNotice, 'blocks' | 'message'>[]): void {
-  if (notices.length > 0)
-    printLines('', ...notices.map(({ blocks, message }) => `${blocks ? 'PROBLEM' : 'note'}: ${message}`));
+type ShownNotice = Pick<MirrorNotice, 'blocks' | 'warns' | 'message'>;
+
+export function printNotices(notices: readonly ShownNotice[]): void {
+  if (notices.length > 0) printLines('', ...notices.map(noticeText));
+}
+
+/** On standard error, because standard output has the report. */
+export function printPreview(notices: readonly ShownNotice[]): void {
+  for (const notice of notices) progressOutput().write(`${printable(noticeText(notice))}\n`);
+}
+
+function noticeText({ blocks, warns, message }: ShownNotice): string {
+  return `${blocks ? 'PROBLEM' : warns === true ? 'warning' : 'note'}: ${message}`;
 }
 
 function othersText({ groups, acls, schemas }: Pick<MirrorStatus, 'groups' | 'acls' | 'schemas'>): string {

@@ -1,6 +1,6 @@
 /** `ottla mirror check | create | update | status | verify | pause | resume | promote | delete`. */
-import type { Admin, MirrorPlan, MirrorStatus } from '@ottla/admin';
-import type { Command } from 'commander';
+import type { Admin, MirrorNotice, MirrorPlan, MirrorStatus } from '@ottla/admin';
+import { type Command, Option } from 'commander';
 import { duration } from '../input/typed-values.ts';
 import { printJson, printLines } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
@@ -8,10 +8,23 @@ import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, say, withAdmin } from './client-options.ts';
 import { interruptible, progressMs, progressPrinter } from './long-request.ts';
 import { type LinkFlags, linkOptionsOf, newLinkOptionsOf, withLinkFlags } from './mirror-flags.ts';
-import { headline, printNotices, printPlan, printPromotion, printStatus, printVerification } from './mirror-reports.ts';
+import {
+  headline,
+  printNotices,
+  printPlan,
+  printPreview,
+  printPromotion,
+  printStatus,
+  printVerification,
+} from './mirror-reports.ts';
 import { consultOtherUses } from './topic-uses.ts';
 
-interface PromoteFlags extends ClientFlags {
+interface FailOnFlags extends ClientFlags {
+  readonly failOn?: 'problem' | 'warning';
+}
+
+interface PromoteFlags extends FailOnFlags {
+  readonly dryRun?: boolean;
   readonly force?: boolean;
   readonly ignoreMembers?: boolean;
   readonly keepOffsets?: boolean;
@@ -24,11 +37,14 @@ export function addMirrorCommands(program: Command): void {
   const mirror = program.command('mirror').description('copy topics from Kafka or another Ottla, at the same offsets');
   const command = (usage: string, description: string): Command =>
     clientCommand(mirror.command(usage).description(description));
-  withLinkFlags(command('check', 'say what a link would copy and what not; changes nothing')).action(check);
+  withLinkFlags(command('check', 'say what a link would copy and what not; changes nothing'))
+    .addOption(failOnOption('exit with 1 from this level on').default('problem'))
+    .action(check);
   withLinkFlags(command('create <link>', 'begin to copy topics, configs, offsets, ACLs and schemas')).action(create);
   withLinkFlags(command('update <link>', 'change the given options, such as the login or the rate')).action(update);
   command('status [link]', 'show the lag, and what is not copied')
     .option('--partitions', 'show each partition')
+    .addOption(failOnOption('exit with 1 from this level on; a pause is a warning'))
     .action(showStatus);
   command('verify <link> [topic...]', 'compare all copied batches with those of the source').action(verify);
   command('pause <link>', 'copy nothing until resume').action((name: string, flags: ClientFlags) =>
@@ -39,6 +55,8 @@ export function addMirrorCommands(program: Command): void {
   );
   command('promote <link> [topic...]', 'end the copy and make the topics writable; stop their clients first')
     .option('--force', 'after a disaster: promote what has been copied, and abort open transactions')
+    .option('--dry-run', 'only say what would stay behind or not work')
+    .addOption(failOnOption('from this level on, promote nothing; exit with 1 also if only the report has it'))
     .option('--ignore-members', 'do not wait until the groups of these topics are empty at the source')
     .option('--keep-offsets', 'accept groups that have moved here already, and have other offsets than at the source')
     .option(
@@ -51,6 +69,14 @@ export function addMirrorCommands(program: Command): void {
   command('delete <link>', 'delete a link and its secrets; promoted topics, ACLs and schemas stay')
     .option('--delete-topics', 'also delete its topics that are not promoted, in this cluster')
     .action(remove);
+}
+
+function failOnOption(description: string): Option {
+  return new Option('--fail-on <level>', description).choices(['problem', 'warning']);
+}
+
+function fails(level: FailOnFlags['failOn'], notices: readonly Pick<MirrorNotice, 'blocks' | 'warns'>[]): boolean {
+  return level !== undefined && notices.some(({ blocks, warns }) => blocks || (level === 'warning' && warns === true));
 }
 
 async function check(flags: LinkFlags): Promise<void> {
@@ -71,10 +97,10 @@ async function create(name: string, flags: LinkFlags): Promise<void> {
     );
 }
 
-function showPlan(flags: ClientFlags, plan: MirrorPlan, verb: string): void {
+function showPlan(flags: FailOnFlags, plan: MirrorPlan, verb: string): void {
   if (flags.json === true) printJson(plan);
   else printPlan(plan, verb);
-  if (plan.notices.some(({ blocks }) => blocks)) process.exitCode = 1;
+  if (fails(flags.failOn ?? 'problem', plan.notices)) process.exitCode = 1;
 }
 
 async function update(name: string, flags: LinkFlags): Promise<void> {
@@ -92,11 +118,13 @@ async function change(flags: ClientFlags, task: (admin: Admin) => Promise<Mirror
 
 async function showStatus(
   name: string | undefined,
-  flags: ClientFlags & { readonly partitions?: boolean },
+  flags: FailOnFlags & { readonly partitions?: boolean },
 ): Promise<void> {
   const links = await withAdmin(flags, async ({ mirrors }) =>
     name === undefined ? mirrors.list() : [await mirrors.status(name)],
   );
+  const states = links.map(({ state }) => ({ blocks: state === 'failing', warns: state === 'paused' }));
+  if (fails(flags.failOn, [...states, ...links.flatMap(({ notices }) => notices)])) process.exitCode = 1;
   if (flags.json === true) {
     printJson(name === undefined ? links : links[0]);
     return;
@@ -123,6 +151,7 @@ async function verify(name: string, topics: readonly string[], flags: ClientFlag
 }
 
 async function promote(name: string, topics: readonly string[], flags: PromoteFlags): Promise<void> {
+  if (!(await preview(name, topics, flags))) return;
   const show = progressPrinter(flags, 0);
   const ms = (seconds: number | undefined): number | undefined =>
     seconds === undefined ? undefined : Math.round(seconds * 1000);
@@ -142,6 +171,25 @@ async function promote(name: string, topics: readonly string[], flags: PromoteFl
   );
   if (flags.json === true) printJson(result);
   else printPromotion(result);
+  if (fails(flags.failOn, result.notices)) process.exitCode = 1;
+}
+
+/** A promotion cannot be undone, so its warnings come first. Returns whether it may begin. */
+async function preview(name: string, topics: readonly string[], flags: PromoteFlags): Promise<boolean> {
+  const options = { topics: topics.length === 0 ? undefined : topics, force: flags.force };
+  const notices = await withAdmin(flags, ({ mirrors }) => mirrors.previewPromotion(name, options));
+  const isRefused = fails(flags.failOn, notices);
+  if (!isRefused && flags.dryRun !== true) {
+    if (flags.json !== true) printPreview(notices);
+    return true;
+  }
+  say(flags, `nothing was promoted, because of ${isRefused ? `--fail-on ${flags.failOn}` : '--dry-run'}`, {
+    topics: [],
+    notices,
+  });
+  if (flags.json !== true) printNotices(notices);
+  if (isRefused) process.exitCode = 1;
+  return false;
 }
 
 async function remove(name: string, flags: ClientFlags & { readonly deleteTopics?: boolean }): Promise<void> {

@@ -21,7 +21,12 @@ interface Link extends Copy {
   readonly groups: number;
   readonly acls: number;
   readonly schemas: number;
-  readonly notices: readonly { readonly kind: string; readonly message: string; readonly blocks: boolean }[];
+  readonly notices: readonly {
+    readonly kind: string;
+    readonly message: string;
+    readonly blocks: boolean;
+    readonly warns: boolean;
+  }[];
 }
 
 const tones: Readonly<Record<string, Tone>> = {
@@ -98,9 +103,9 @@ function Details(link: Link): ReactNode {
       />
       {notices.length > 0 && (
         <Card title="Problems and notes">
-          {notices.map(({ kind, message, blocks }) => (
+          {notices.map(({ kind, message, blocks, warns }) => (
             <div key={message} className="finding">
-              <Badge tone={blocks ? 'bad' : 'neutral'}>{kind}</Badge>
+              <Badge tone={blocks ? 'bad' : warns ? 'warning' : 'neutral'}>{kind}</Badge>
               <div>{message}</div>
             </div>
           ))}

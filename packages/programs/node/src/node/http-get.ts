@@ -19,7 +19,11 @@ export const httpGet: HttpGet = async (url, { authorization, ca }) => {
       if (bytes > sourceRegistryBytesMax) throw new Error(`a response has more than ${sourceRegistryBytesMax} bytes`);
       chunks.push(chunk);
     }
-    return { status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString() };
+    return {
+      status: response.statusCode ?? 0,
+      body: Buffer.concat(chunks).toString(),
+      retryAfter: response.headers['retry-after'],
+    };
   } catch (error) {
     if (signal.aborted) throw new Error(`no response within ${sourceRegistryMsMax} ms`, { cause: error });
     // A host with several addresses fails with an error that has no message of its own.

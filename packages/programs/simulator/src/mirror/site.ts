@@ -1,5 +1,5 @@
 /** One of two clusters on the same network, with direct access to its partitions. */
-import { ErrorCode, type TopicId } from '@ottla/base';
+import { type ByteNetwork, ErrorCode, type TopicId } from '@ottla/base';
 import {
   emptyImage,
   type MetadataCommand,
@@ -28,6 +28,8 @@ export interface SiteOptions {
   readonly swarm: ClusterSwarm;
   readonly beside?: Site;
   readonly hasBucket?: boolean;
+  /** Changes the network on which links reach their source. */
+  readonly linkNetwork?: (network: ByteNetwork) => ByteNetwork;
   readonly rules?: MirrorRules | undefined;
 }
 
@@ -79,7 +81,8 @@ export class Site {
       plant: undefined,
       bucket: options.hasBucket === true ? newBucket(control) : undefined,
       mirroring: (platform, life) => (parts) => {
-        const mirroring = new NodeMirroring({ ...platform, ...parts, security, rules }, () =>
+        const bytes = options.linkNetwork?.(platform.bytes) ?? platform.bytes;
+        const mirroring = new NodeMirroring({ ...platform, ...parts, bytes, security, rules }, () =>
           Promise.reject(new Error('the simulator has no HTTP')),
         );
         this.#processes.set(parts.nodeId, { life, partitions: parts.partitions, mirroring });

@@ -1,6 +1,7 @@
 /** Two whole clusters on virtual time. Each test creates the topic `t` anew. */
 import { type BrokerId, ErrorCode, noTopicId, type Offset, type PartitionIndex, type TopicId } from '@ottla/base';
 import { type BrokerServices, nodeCaller, type ProduceResult, topicNamed } from '@ottla/broker';
+import { ApiKey } from '@ottla/kafka-protocol';
 import { resetProducerId } from '@ottla/log';
 import type { NewTopic } from '@ottla/metadata-core';
 import type { PartitionCopy } from '@ottla/mirror';
@@ -8,7 +9,8 @@ import type { Partition } from '@ottla/partitions';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { RecordBatchBuilder, setBatchLeaderEpoch } from '@ottla/record-batch';
 import { createSeededRandomness } from '@ottla/testing';
-import { afterEach, beforeAll, expect, test } from 'vitest';
+import { afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { withVersions } from '../../../../broker/kafka-source/test/support.ts';
 import { drawClusterSwarm } from '../../src/cluster/swarm.ts';
 import {
   appendAtOffsets,
@@ -20,7 +22,7 @@ import {
 } from '../../src/mirror/batches.ts';
 import { Site, tieredConfigs } from '../../src/mirror/site.ts';
 import { RunControl } from '../../src/run-control.ts';
-import type { Machine } from '../../src/world/machine.ts';
+import { kafkaPort, type Machine } from '../../src/world/machine.ts';
 
 const control = new RunControl({ seed: 1 });
 const chance = createSeededRandomness(1);
@@ -31,6 +33,8 @@ const swarm = {
   sessionTimeoutMs: 1500,
   replicaLagMs: 1000,
 } as const;
+/** Of the source, for new connections of the link. */
+const versionsMax: Record<number, number> = {};
 const source = new Site({ name: 'source', control, chance: chance.stream('source'), swarm });
 const target = new Site({
   name: 'target',
@@ -39,6 +43,7 @@ const target = new Site({
   swarm,
   beside: source,
   hasBucket: true,
+  linkNetwork: (network) => withVersions(network, versionsMax),
 });
 const compacted = {
   'cleanup.policy': 'compact',
@@ -376,9 +381,8 @@ test('a mirror can begin at an offset above 32 bits, and keeps it through a powe
 async function electUncleanly(topicConfigs = {}, beforeElection?: () => Promise<void>): Promise<void> {
   const assignments = [{ partition: 0 as PartitionIndex, replicas: [1, 2] as BrokerId[] }];
   const configs = { ...topicConfigs, 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' };
-  await create(target, topicConfigs, {
-    sourceTopicId: await create(source, configs, { partitions: -1, replicationFactor: -1, assignments }),
-  });
+  const id = await create(source, configs, { partitions: -1, replicationFactor: -1, assignments });
+  await create(target, topicConfigs, { sourceTopicId: ApiKey.Metadata in versionsMax ? noTopicId : id });
   await write(['kept']);
   machineOf(source, 2).kill();
   await write(['lost']);
@@ -402,6 +406,95 @@ test('M4: a new leader notices an unclean election after the source has compacte
   expect(target.topic('t')?.mirror?.reason).toContain('partition 0 at offset 1, as after an unclean election');
 });
 
+/** As the sync does, which these links do not run. */
+async function noteOttlaSource(): Promise<void> {
+  const note = (value: string | null) =>
+    settle(target.change({ kind: 'note', notes: new Map([['ottla-source', value]]) }));
+  await note('true');
+  onTestFinished(() => note(null));
+}
+
+test.each([true, false])(
+  'M4: an unclean election at an Ottla stops a compacted topic; allowed by its config: %s',
+  async (isAllowed) => {
+    await noteOttlaSource();
+    await electUncleanly(
+      {
+        ...compacted,
+        'unclean.leader.election.enable': `${isAllowed}`,
+        ...(isAllowed ? {} : { 'max.compaction.lag.ms': '3600000' }),
+      },
+      () => pause(true),
+    );
+    if (isAllowed) await compactSource(1);
+
+    await pause(false);
+
+    await stopped();
+  },
+);
+
+test.each(['all', 'the end'])(
+  'a mirror continues after the source has compacted %s of its last epoch, and moved the partition',
+  async (part) => {
+    await noteOttlaSource();
+    const partition = 0 as PartitionIndex;
+    const layout = { partitions: -1, replicationFactor: -1, assignments: [{ partition, replicas: [1 as BrokerId] }] };
+    const moveTo = async (id: number): Promise<void> => {
+      await settle(
+        source.submit({
+          kind: 'reassignPartitions',
+          allowReplicationFactorChange: false,
+          partitions: [{ topic: 't', partition, replicas: [id as BrokerId] }],
+        }),
+      );
+      await until(() => source.leader('t')?.state.replicas.join() === `${id}`);
+    };
+    await create(target, compacted, {
+      sourceTopicId: await create(source, { ...compacted, 'min.insync.replicas': '1' }, layout),
+    });
+    await write([], { records: [['other', 'kept']] });
+    if (part === 'all') await moveTo(2);
+    await write(['a']);
+    await copied();
+    await pause(true);
+    await moveTo(3);
+    while ((await contents(source)).values.has(1)) {
+      await write(['later']);
+      await control.pass(1100);
+    }
+    await moveTo(1);
+
+    await pause(false);
+
+    await copied();
+  },
+);
+
+test('M4: a source with Fetch 11 and Metadata 8 is checked and copied, and its unclean election stops the mirror', async () => {
+  Object.assign(versionsMax, {
+    [ApiKey.Fetch]: 11,
+    [ApiKey.Metadata]: 8,
+    [ApiKey.ListOffsets]: 4,
+    [ApiKey.ListGroups]: 2,
+  });
+  onTestFinished(() => {
+    for (const key of Object.keys(versionsMax)) Reflect.deleteProperty(versionsMax, key);
+  });
+  await pause(true);
+  await pause(false);
+
+  await electUncleanly({}, async () => {
+    const options = { source: [{ name: 'bootstrap.servers', value: `${source.cluster.hosts[0]}:${kafkaPort}` }] };
+    expect(await settle(services().mirrors.call(nodeCaller, 'check', { options }))).toMatchObject({
+      reply: { plan: { topics: [{ name: 't', records: 2 }] } },
+    });
+  });
+  await stopped();
+
+  expect([...(await contents(target)).values.values()]).toEqual(['kept', 'lost']);
+});
+
 test('M4: an unclean election on the source stops the mirror, also after a resume', async () => {
   await electUncleanly();
 
@@ -410,6 +503,7 @@ test('M4: an unclean election on the source stops the mirror, also after a resum
   await stopped();
 
   expect(target.topic('t')?.mirror?.reason).toContain('partition 0 at offset 1, as after an unclean election');
+  expect(target.topic('t')?.mirror?.reason).toContain('"ottla mirror promote other t --force"');
   expect([...(await contents(target)).values.values()]).toEqual(['kept', 'lost']);
 });
 

@@ -2,15 +2,49 @@
 import { counted, messageOf } from '@ottla/base';
 import { mirrorLagWarningMs } from '../limits.ts';
 import type { MirrorAdmin } from '../mirrors/mirror-admin.ts';
-import type { MirrorStatus } from '../mirrors/mirror-types.ts';
+import type { MirrorNotice, MirrorStatus } from '../mirrors/mirror-types.ts';
 import { type Finding, fine } from './finding.ts';
 
 export async function checkMirrors(mirrors: Pick<MirrorAdmin, 'names' | 'status'>): Promise<Finding[]> {
   // A cluster of an earlier version has no links, and the other checks report one that does not respond.
   const names = await mirrors.names().catch(() => []);
-  return Promise.all(
-    names.map((name) => mirrors.status(name).then(checkMirror, (error: unknown) => unknownState(name, error))),
+  const findings = await Promise.all(
+    names.map((name) => mirrors.status(name).then(findingsOf, (error: unknown) => [unknownState(name, error)])),
   );
+  return findings.flat();
+}
+
+function findingsOf(status: MirrorStatus): Finding[] {
+  const first = checkMirror(status);
+  const others = [...status.notices, ...topicProblems(status.topics)]
+    .filter(({ blocks, warns, message }) => (blocks || warns === true) && !first.found.endsWith(message))
+    .map(
+      ({ blocks, message }): Finding => ({
+        ...first,
+        level: blocks ? 'problem' : 'warning',
+        found: `link ${status.name}: ${message}`,
+        remedy: `see "ottla mirror status ${status.name}"`,
+      }),
+    );
+  return [first, ...others];
+}
+
+/** One for each sentence, because all topics fail alike when the source is away. */
+function topicProblems(topics: MirrorStatus['topics']): MirrorNotice[] {
+  const partitionsByProblem = new Map<string, string[]>();
+  for (const { name, partitions } of topics) {
+    const failing = partitions.find(({ problem }) => problem !== undefined);
+    if (failing?.problem === undefined) continue;
+    const keys = partitionsByProblem.get(failing.problem) ?? [];
+    keys.push(`${name}-${failing.partition}`);
+    partitionsByProblem.set(failing.problem, keys);
+  }
+  return [...partitionsByProblem].map(([problem, keys]) => ({
+    kind: 'topic',
+    name: '',
+    message: `${keys.join(', ')}: ${problem}`,
+    blocks: true,
+  }));
 }
 
 function unknownState(name: string, error: unknown): Finding {
@@ -27,14 +61,7 @@ function checkMirror({ name, source, state, topics, notices, lagMs }: MirrorStat
   const finding = (level: Finding['level'], found: string, remedy: string): Finding => {
     return { level, check: 'mirrors', node: undefined, found: `link ${name}: ${found}`, remedy };
   };
-  const [problem] = [
-    ...notices.filter(({ blocks }) => blocks).map(({ message }) => message),
-    ...topics.flatMap((topic) =>
-      topic.partitions.flatMap((one) =>
-        one.problem === undefined ? [] : [`${topic.name}-${one.partition}: ${one.problem}`],
-      ),
-    ),
-  ];
+  const problem = [...notices, ...topicProblems(topics)].find(({ blocks }) => blocks)?.message;
   if (problem !== undefined) return finding('problem', problem, `"ottla mirror status ${name}" lists all its problems`);
   if (state === 'promoted') return fine('mirrors', undefined, `link ${name}: all topics are promoted`);
   if (state === 'paused')

@@ -1,8 +1,16 @@
 import type { RpcMethod } from '@ottla/base';
 import { abortable, type Connection, OttlaClientError, RequestFailedError, wait } from '@ottla/client-core';
-import { clusterService, mirrorsService } from '@ottla/rpc';
+import { clusterService, type DescribeMirrorRequest, mirrorsService, type PlannedPromotion } from '@ottla/rpc';
 import { mirrorCallMsMax, mirrorRetries } from '../limits.ts';
-import type { MirrorStatus } from './mirror-types.ts';
+import type { MirrorNotice, MirrorStatus } from './mirror-types.ts';
+
+const noPreview: MirrorNotice = {
+  kind: 'source',
+  name: '',
+  message: 'the broker that coordinates the links is too old to say what a promotion leaves behind; upgrade it first',
+  blocks: false,
+  warns: true,
+};
 
 /** Sends the calls about links to the broker that serves them. */
 export class LinkCalls {
@@ -18,14 +26,15 @@ export class LinkCalls {
     return (await this.#connection.readAny(mirrorsService.listMirrors, {}, 'list the links')).names;
   }
 
-  async status(name: string): Promise<MirrorStatus> {
-    const { options, ...status } = await this.toCoordinator(
+  async status(name: string, promotion?: PlannedPromotion): Promise<MirrorStatus> {
+    const { options, isPreview, ...status } = await this.toCoordinator(
       mirrorsService.describeMirror,
-      { name },
+      { name, promotion },
       `describe link ${name}`,
     );
     const { source: _, ...choice } = options ?? {};
-    return { ...status, options: choice } as MirrorStatus;
+    const notices = promotion === undefined || isPreview === true ? status.notices : [noPreview, ...status.notices];
+    return { ...status, notices, options: choice } as MirrorStatus;
   }
 
   /** The first request is not repeated, so that a wrong address fails at once. */
@@ -51,7 +60,9 @@ export class LinkCalls {
     if (node === undefined)
       throw new RequestFailedError(`${about}: no broker for it is in service`, { retriable: true });
     // All other calls wait for the source.
-    const timeoutMs = method.path === mirrorsService.describeMirror.path ? undefined : mirrorCallMsMax;
+    const isStatus =
+      method.path === mirrorsService.describeMirror.path && (request as DescribeMirrorRequest).promotion === undefined;
+    const timeoutMs = isStatus ? undefined : mirrorCallMsMax;
     return this.#connection.callAt({ host: node.host, port: node.port, nodeId }, method, request, about, timeoutMs);
   }
 

@@ -88,6 +88,16 @@ export class MirrorAdmin {
     return this.#update(name, { paused: false });
   }
 
+  /** Names the things that would stay behind or not work after this promotion. Promotes nothing. */
+  async previewPromotion(
+    name: string,
+    options: Pick<PromoteMirrorOptions, 'topics' | 'force'> & AbortOptions = {},
+  ): Promise<MirrorStatus['notices']> {
+    checkTopics(options);
+    const promotion = { topics: options.topics ?? [], force: flagOption('force', options.force ?? false) };
+    return (await this.#calls.status(nameOf(name), promotion)).notices;
+  }
+
   /**
    * Waits for the last records, commits and schemas, ends the copy for good, and resolves when every partition takes writes. Rejects while
    * the source gets records. It can be repeated after any error.
@@ -136,6 +146,7 @@ guardCalls(MirrorAdmin, {
       bytesPerSecond: true,
       replicationFactor: true,
       syncIntervalMs: true,
+      registryRequestsPerSecond: true,
     },
   },
   create: {
@@ -150,6 +161,7 @@ guardCalls(MirrorAdmin, {
       bytesPerSecond: true,
       replicationFactor: true,
       syncIntervalMs: true,
+      registryRequestsPerSecond: true,
     },
   },
   update: {
@@ -164,6 +176,7 @@ guardCalls(MirrorAdmin, {
       bytesPerSecond: true,
       replicationFactor: true,
       syncIntervalMs: true,
+      registryRequestsPerSecond: true,
     },
   },
   names: { at: 0 },
@@ -172,6 +185,7 @@ guardCalls(MirrorAdmin, {
   verify: { at: 1, names: { topics: true, onProgress: true } },
   pause: { at: 1 },
   resume: { at: 1 },
+  previewPromotion: { at: 1, names: { topics: true, force: true } },
   promote: {
     at: 1,
     names: {
@@ -207,8 +221,10 @@ function wireOptions(options: Partial<MirrorOptions<Duration>>): WireOptions {
     // The value may be a secret.
     throw new InvalidOptionError(`${name} must be a string`);
   };
-  const integer = (name: 'bytesPerSecond' | 'replicationFactor', least: number): number | undefined =>
-    options[name] === undefined ? undefined : integerArgument(name, options[name], least);
+  const integer = (
+    name: 'bytesPerSecond' | 'replicationFactor' | 'registryRequestsPerSecond',
+    least: number,
+  ): number | undefined => (options[name] === undefined ? undefined : integerArgument(name, options[name], least));
   if (typeof source !== 'object')
     throw new InvalidOptionError("source must be like { 'bootstrap.servers': 'kafka:9092' }");
   return {
@@ -220,6 +236,7 @@ function wireOptions(options: Partial<MirrorOptions<Duration>>): WireOptions {
     acls: acls === undefined ? undefined : flagOption('acls', acls),
     bytesPerSecond: integer('bytesPerSecond', 0),
     replicationFactor: integer('replicationFactor', -1),
+    registryRequestsPerSecond: integer('registryRequestsPerSecond', 1),
     syncIntervalMs:
       options.syncIntervalMs === undefined
         ? undefined

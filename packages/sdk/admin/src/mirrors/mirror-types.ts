@@ -21,6 +21,8 @@ export interface MirrorOptions<Time extends Duration = number> {
   readonly replicationFactor?: number | undefined;
   /** How often topics, configs, offsets, ACLs and schemas are read. Records are copied as they arrive. Default: 10,000. */
   readonly syncIntervalMs?: Time | undefined;
+  /** The limit for requests to the registry of the source. Default: 50. */
+  readonly registryRequestsPerSecond?: number | undefined;
 }
 
 /** Something that is not copied, or that needs the operator. */
@@ -32,6 +34,8 @@ export interface MirrorNotice {
   readonly message: string;
   /** Whether records, offsets, rights or schemas are missing here until the cause is removed. */
   readonly blocks: boolean;
+  /** Whether something stays behind or will not work here, although a promotion is not refused for it. */
+  readonly warns?: boolean;
 }
 
 /** The things that a link copies at its start. */

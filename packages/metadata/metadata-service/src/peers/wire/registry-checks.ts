@@ -39,6 +39,7 @@ const change = kinds<RegistryChange>({
     }),
     unset: list(one('compatibility', 'compatibilityPolicy', 'normalize', 'validateNewSchemas')),
   }),
+  reserveIds: fields({ kind: one('reserveIds'), highest: integer }),
   setMode: fields({ kind: one('setMode'), mode: maybe(text), force: flag }),
 });
 

@@ -1,0 +1,30 @@
+/** Names the changes of the source that a link does not follow, because of a promotion or a pause. It changes nothing. */
+import { topicsOfLink } from '@ottla/metadata-core';
+import { isFinished, promotedTopics } from '../plans/choice.ts';
+import { laterWrites } from '../plans/decide-promotion.ts';
+import { uncopiedTopics } from '../plans/uncopied-topics.ts';
+import { listTopics, readOffsets } from './read-source.ts';
+import { unfollowedAcls } from './sync-access.ts';
+import type { SyncResult, SyncRun } from './sync-run.ts';
+
+export async function watchSource(run: SyncRun): Promise<SyncResult> {
+  const { source, link } = run;
+  const { metadata } = run.context;
+  if (promotedTopics(metadata.image(), link()).size === 0 && !link().isPaused) return { count: 0, notices: [] };
+  const promoted = new Map(
+    topicsOfLink(metadata.image(), link().name)
+      .filter(({ mirror }) => mirror.phase === 'promoted')
+      .map((topic) => [topic.name, topic]),
+  );
+  const all = await listTopics(source);
+  const listed = all.filter(({ name }) => promoted.has(name));
+  const ends = await readOffsets(source, listed, 'end');
+  // A producer that nobody has moved gets no error from the source, so only this finds it.
+  const writes = listed.flatMap(({ name, topicId, partitions }) => {
+    const topic = promoted.get(name);
+    return topic === undefined ? [] : laterWrites(topic, { topicId, partitions: partitions.length }, ends);
+  });
+  const acls = isFinished(metadata.image(), link()) ? await unfollowedAcls(run) : [];
+  const names = all.map(({ name }) => name);
+  return { count: promoted.size, notices: [...writes, ...uncopiedTopics(metadata.image(), link(), names), ...acls] };
+}
