@@ -11,8 +11,6 @@ const withoutCase: Readonly<Record<string, string>> = {
   'In Kubernetes': 'the steps of "Restore the cluster" as a Job; they need the control plane of the suite kubernetes',
   'Without a bucket': 'it only introduces its subsections',
   'Why a generation is necessary': 'an explanation',
-  'The data directory': 'a description of files',
-  'Layout of the bucket': 'a description of objects',
 };
 
 /** A sentence for each section without a case, and for each name that is no section. */
