@@ -44,7 +44,7 @@ export const advice: Readonly<Record<string, Advice>> = {
   'expired offsets': {
     verdict: 'named',
     message: /group\.offsets\.expired/,
-    text: 'After seven days without members, a group has lost its offsets, and the topic its unread records. Only the node logs that, as `group.offsets.expired`. Raise `offsets.retention.minutes` and `retention.ms` before a long pause.',
+    text: 'After seven days without members, a group has lost its offsets, and the topic its unread records. `ottla doctor` names the group, and the node logs its offsets as `group.offsets.expired`. Raise `offsets.retention.minutes` and `retention.ms` before a long pause.',
   },
   compacted: {
     verdict: 'named',

@@ -10,6 +10,8 @@ export const stuckAfterMs = 120_000;
 const pollMs = 500;
 /** The findings of these checks depend on the machine. */
 const machineChecks = ['sync of the disk', 'free space', 'open files', 'clocks'];
+/** These checks report what an earlier procedure has lost on purpose, and do not end with that procedure. */
+const lossChecks = ['recent losses', 'orphaned logs'];
 
 let count = 0;
 
@@ -112,6 +114,6 @@ async function findings(cluster: RealCluster): Promise<readonly string[]> {
   const { stdout, stderr } = await cluster.cli('doctor', '--json');
   if (stdout === '') return [`ottla doctor: ${stderr}`];
   return (JSON.parse(stdout) as readonly { level: string; check: string; found: string }[])
-    .filter(({ level, check }) => level !== 'ok' && !machineChecks.includes(check))
+    .filter(({ level, check }) => level !== 'ok' && !machineChecks.includes(check) && !lossChecks.includes(check))
     .map(({ check, found }) => `ottla doctor, ${check}: ${found}`);
 }

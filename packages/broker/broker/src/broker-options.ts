@@ -11,6 +11,7 @@ import type {
   BrokerMetrics,
   BrokerServices,
   DiskWatchOptions,
+  MayDescribe,
   Mirroring,
   MirroringParts,
   NodeFinding,
@@ -82,7 +83,7 @@ export interface BrokerOptions {
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
   readonly probeDisk?: DiskWatchOptions['probeDisk'];
   /** Further rows for `ottla doctor`. */
-  readonly findings?: () => readonly NodeFinding[];
+  readonly findings?: (mayDescribe: MayDescribe) => readonly NodeFinding[];
   /** The ports that other machines can use without a login, for `ottla doctor`. */
   readonly openPorts?: readonly string[];
   /** Whether batches are sent by `sendfile`, or else why not, for `ottla doctor`. */

@@ -40,6 +40,7 @@ export {
 export {
   type BrokerServices,
   type FetchResult,
+  type MayDescribe,
   type NodeFinding,
   PeerCallServer,
   type ProduceResult,

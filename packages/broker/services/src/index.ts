@@ -8,8 +8,9 @@ export {
   ConfigsService,
   type KnownDescriptions,
 } from './admin/configs-service.ts';
-export { DiagnosisService, type NodeFinding } from './admin/diagnosis-service.ts';
+export { DiagnosisService } from './admin/diagnosis-service.ts';
 export { MirrorsService } from './admin/mirrors-service.ts';
+export type { MayDescribe, NodeFinding } from './admin/node-finding.ts';
 export { type ClusterHealth, QuorumService } from './admin/quorum-service.ts';
 export { QuotasService } from './admin/quotas-service.ts';
 export { type PartitionResults, ReplicasService } from './admin/replicas-service.ts';

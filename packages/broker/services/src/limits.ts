@@ -45,6 +45,9 @@ export const damagedReplicasShownMax = 20;
 /** The partitions with deleted but unfreed records that `ottla doctor` names for one node, the largest first. */
 export const unfreedLogsShownMax = 5;
 
+/** The directories of orphaned logs that `ottla doctor` names for one node, the largest first. */
+export const orphanedLogsShownMax = 5;
+
 /** Milliseconds between two samples of a node's history. */
 export const historyStepMs = 10_000;
 /** Samples of that history. Above: the oldest one is dropped. */

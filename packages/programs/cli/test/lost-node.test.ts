@@ -79,6 +79,7 @@ test('a decommission moves what it can, and names the partition that has no comp
   expect(moved.err).toMatch(/partition \d of single cannot be copied, because .* out of service, on node 3\./);
   expect(copied).not.toContain(3);
   expect(elected.code).toBe(0);
+  expect((await ottla('doctor')).out).toContain('an unclean election may have lost records of topic single');
   expect(repeated).toMatchObject({ code: 0, out: 'node 3 has no replicas\n' });
   expect(await replicasOf('single')).not.toContain(3);
 }, 120_000);

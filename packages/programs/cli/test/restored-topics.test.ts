@@ -21,6 +21,7 @@ test('a restored node accepts records, commits of groups and new topics', async 
   await cluster.stop();
 
   const restored = await ottla('snapshot', 'restore', file, '--data-dir', dataDir);
+  const stranger = await ottla('snapshot', 'restore', file, '--data-dir', join(root, 'other'), '--node-id', '9');
   await using node = await startNode({ dataDir });
   const producer = new Producer({ bootstrapServers: node.grpcBootstrap });
   const { offset } = await producer.send({ topic: 'orders', partition: 1, value: 'first' });
@@ -33,5 +34,7 @@ test('a restored node accepts records, commits of groups and new topics', async 
   const examined = await ottla('doctor', '--bootstrap-server', node.grpcBootstrap);
 
   expect(restored.out).toContain('Stop every node of the old cluster and never start one again');
+  expect(restored.err).toBe('');
+  expect(stranger.err).toMatch(/orders.* had no replica on node 9, .* groups lose their committed offsets/);
   expect([offset, later?.partitions[0]?.replicaIds, examined.code]).toEqual([0, [1], 0]);
 }, 240_000);

@@ -148,3 +148,12 @@ export const kafkaToolRetryMs = 250;
 
 /** Bytes of a line for `kafka-console-producer`, which is the default of Kafka's producer. Above: it fails. */
 export const kafkaToolLineBytesMax: number = 1024 * 1024;
+
+/** How long `ottla doctor` repeats a loss that the node has logged. */
+export const lossShownMs: number = 7 * 24 * 3_600_000;
+
+/** The topics or groups that a node remembers for each kind of loss. Above: it forgets the oldest. */
+export const lossNamesMax = 1000;
+
+/** The newest of these names that one row of `ottla doctor` shows. */
+export const lossNamesShownMax = 10;

@@ -80,6 +80,7 @@ test('FAULT-414: a restore brings back what was accepted, as a copy or as the ne
       { name: 'large-files', configs: { 'remote.storage.enable': 'true', 'local.retention.bytes': '1000' } },
       { name: 'not-tiered', configs: { 'local.retention.ms': '1000' } },
     ]);
+    expect((await admin.diagnose()).filter(({ check }) => check === 'recent losses')).toEqual([]);
     expect((await admin.diagnose()).flatMap(({ check, found }) => (check === 'settings' ? [found] : []))).toEqual([
       expect.stringContaining('not-tiered: local.retention.* has no effect'),
       expect.stringContaining('large-files: segment.bytes is above'),

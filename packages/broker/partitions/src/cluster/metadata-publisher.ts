@@ -16,7 +16,7 @@ import type { PartitionContext } from '../partition/partition-types.ts';
 import type { TrafficMetrics } from '../partition/topic-traffic.ts';
 import { wasRemovedAfter } from './former-replica.ts';
 import { JobQueue } from './job-queue.ts';
-import { MissingReplicas } from './missing-replicas.ts';
+import { MissingReplicas, missingOnlyReplicas } from './missing-replicas.ts';
 import { copyingModeOf, rememberedSettings, replicaLogSettings, type TopicSettings } from './topic-settings.ts';
 
 /** The collaborators of the publisher. */
@@ -174,6 +174,8 @@ export class MetadataPublisher {
     const { nodeId, logManager, logger } = this.#context;
     this.#missing.find(partitions, nodeId, logManager);
     for (const missing of this.missingLogs ?? []) logger.warn('log.missing', { ...missing, hint: missingLogHint });
+    for (const [topic, indexes] of missingOnlyReplicas(partitions, nodeId, logManager))
+      logger.warn('log.only_replica.missing', { topic, partitions: indexes, hint: onlyReplicaHint });
   }
 
   /** Removes the topics that were deleted while this broker was stopped, or whose removal it did not complete. */
@@ -382,6 +384,9 @@ export class MetadataPublisher {
 
 const formerReplicaHint =
   'this broker has no replica of the partition, but the metadata may be older than the log, so its records are kept; if the other replicas have them, delete the directory while the node is stopped';
+
+const onlyReplicaHint =
+  'these partitions have no files and no other replica, so they begin without records; if they had any, check the volume';
 
 const missingLogHint =
   'these logs are missing, have lost records or cannot be opened, so other replicas lead, and they are copied again; if you did not delete the directories, check the volume';

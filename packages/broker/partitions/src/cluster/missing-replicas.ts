@@ -42,6 +42,27 @@ export class MissingReplicas {
   }
 }
 
+/**
+ * The partitions, by the name of their topic, whose only replica is on this broker and has no files at its start. They begin without
+ * records. That is a loss unless the previous process ended before it created them, which the broker cannot tell.
+ */
+export function missingOnlyReplicas(
+  changes: readonly PartitionChange[],
+  nodeId: BrokerId,
+  logs: Pick<LogManager, 'get' | 'offline'>,
+): ReadonlyMap<string, readonly PartitionIndex[]> {
+  const missing = new Map<string, PartitionIndex[]>();
+  for (const { topicId, topicName, index, after } of changes) {
+    if (after?.replicas.length !== 1 || after.replicas[0] !== nodeId) continue;
+    if (logs.get(topicId, index) !== undefined) continue;
+    if (logs.offline.some((log) => log.topicId === topicId && log.partition === index)) continue;
+    const indexes = missing.get(topicName) ?? [];
+    indexes.push(index);
+    missing.set(topicName, indexes);
+  }
+  return missing;
+}
+
 /** A partition without other replicas has nothing to lose. */
 function wasComplete({ replicas, isr, eligibleLeaders }: PartitionState, nodeId: BrokerId): boolean {
   return replicas.length > 1 && (isr.includes(nodeId) || eligibleLeaders.includes(nodeId));

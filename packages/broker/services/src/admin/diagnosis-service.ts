@@ -16,6 +16,8 @@ import {
 import type { HungDisk } from '../disk/disk-watch.ts';
 import { damagedReplicasShownMax, diskExaminationMsMax, unfreedLogsShownMax } from '../limits.ts';
 import type { ClusterService } from './cluster-service.ts';
+import type { MayDescribe, NodeFinding } from './node-finding.ts';
+import { orphanFindings } from './orphan-findings.ts';
 
 /** The collaborators of the service. */
 export interface DiagnosisContext {
@@ -34,7 +36,7 @@ export interface DiagnosisContext {
   readonly version: string;
   /** Measures some syncs in the log directory, in milliseconds. Undefined if the logs are in memory. */
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
-  readonly findings?: () => readonly NodeFinding[];
+  readonly findings?: (mayDescribe: MayDescribe) => readonly NodeFinding[];
   readonly openPorts?: readonly string[];
   readonly readPath?: NodeExamination['readPath'];
   readonly probePeers?: () => Promise<NodeExamination['peers']>;
@@ -50,14 +52,6 @@ export interface DiagnosisContext {
 export interface PartitionHealth extends Readonly<LedPartitions> {
   readonly withoutLeader: number;
   readonly failed: number;
-}
-
-/** One row of `ottla doctor`. `remedy` is empty if nothing needs to be done. */
-export interface NodeFinding {
-  readonly level: 'ok' | 'warning' | 'problem';
-  readonly check: string;
-  readonly found: string;
-  readonly remedy: string;
 }
 
 /** The state of a node and its machine. */
@@ -111,7 +105,7 @@ export class DiagnosisService {
     const self = cluster.describe('kafka', options).nodes.find(({ id }) => id === nodeId);
     const kafka = self?.port === undefined ? undefined : { host: self.host ?? '', port: self.port };
     const partitions = this.#partitionHealth();
-    const { readPath } = this.#context;
+    const { readPath, logManager, logDirectory } = this.#context;
     return {
       nodeId,
       version,
@@ -122,10 +116,11 @@ export class DiagnosisService {
       partitions,
       kafka,
       findings: [
-        ...(this.#context.findings?.() ?? []),
+        ...(this.#context.findings?.((resource) => admission.authorize(caller, 'describe', resource)) ?? []),
         ...ofMetadata,
         ...this.#behindTheirLogs(),
         ...this.#unfreed(caller),
+        ...orphanFindings(logManager.logs.values(), metadata.image(), logDirectory),
       ],
       openPorts,
       readPath,

@@ -87,6 +87,7 @@ export class LeaderElector {
     const { topicName: topic, index: partition, after } = first;
     this.#options.platform.logger.warn('partitions.unclean_election', {
       count: unclean.length,
+      topics: [...new Set(unclean.map(({ topicName }) => topicName))],
       first: { topic, partition, leader: after?.leader ?? -1 },
       hint: 'records that the new leader does not have are lost',
     });

@@ -94,7 +94,10 @@ test('an unclean election is logged with the partition and its new leader', () =
   elector.follow({ ...delta, partitions: [partition as never] });
 
   expect(logger.events).toMatchObject([
-    { event: 'partitions.unclean_election', fields: { first: { topic: 'orders', partition: 1, leader: 3 } } },
+    {
+      event: 'partitions.unclean_election',
+      fields: { topics: ['orders'], first: { topic: 'orders', partition: 1, leader: 3 } },
+    },
   ]);
 });
 

@@ -149,4 +149,6 @@ async function rebalance(flags: MoveFlags): Promise<void> {
 async function snapshot(flags: ClientFlags): Promise<void> {
   const taken = await withAdmin(flags, (admin) => admin.takeSnapshot());
   say(flags, `node ${taken.nodeId} has a snapshot of the metadata up to position ${taken.position}`, taken);
+  if (flags.json !== true)
+    notice('this shortens the metadata log, and is not a backup; "ottla snapshot save FILE" saves the metadata');
 }

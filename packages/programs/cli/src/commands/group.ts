@@ -1,6 +1,7 @@
 /** `ottla group list, describe, delete, reset-offsets`: consumer groups and their committed offsets. */
 
 import type { GroupDescription, GroupOffset } from '@ottla/admin';
+import { placesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { notice, printLines } from '../output/print.ts';
@@ -73,6 +74,12 @@ function describeOne(flags: ClientFlags, group: GroupDescription): void {
   });
   for (const reason of new Set(offsets.flatMap(({ unknownBecause }) => unknownBecause ?? [])))
     notice(`the lag is not known: ${reason}`);
+  // Their lag is 0, so the table alone looks healthy.
+  const ahead = offsets.filter(({ offset, endOffset }) => endOffset >= 0 && offset > endOffset);
+  if (ahead.length > 0)
+    notice(
+      `the committed offset is beyond the end in ${placesText(ahead)}, as after a restore or a loss of records. The group may skip new records up to that offset; correct it with "ottla group reset-offsets"`,
+    );
 }
 
 function knownOrDash(value: number): number | string {

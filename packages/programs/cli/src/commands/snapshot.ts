@@ -1,6 +1,7 @@
 /** `ottla snapshot save | restore`: saves all metadata of a cluster to a file, and creates a new node from it. */
 
 import type { Admin } from '@ottla/admin';
+import { topicsText } from '@ottla/base';
 import { restoreSnapshot, type SnapshotWriter, snapshotWriter } from '@ottla/node';
 import type { Command } from 'commander';
 import { replaceFile } from '../files/replace-file.ts';
@@ -88,16 +89,25 @@ interface RestoreFlags {
 
 async function restore(file: string, { dataDir, nodeId, host = false, json = false }: RestoreFlags): Promise<void> {
   const restored = await restoreSnapshot({ file, dataDir, nodeId, host });
-  const { clusterId, records, savedAtMs, hostBrokers } = restored;
+  const { clusterId, records, savedAtMs, hostBrokers, topicsElsewhere = [] } = restored;
   if (hostBrokers !== undefined && !host)
     notice(
       `node ${nodeId} had further brokers, whose partitions and committed offsets this directory lacks. If their logs have survived, restore into another directory with --host`,
     );
+  if (!json) noticeMissingReplicas(nodeId, topicsElsewhere);
   const count = hostBrokers !== undefined && host ? ` --brokers ${hostBrokers}` : '';
   const saved = new Date(savedAtMs).toISOString();
   say(
     { bootstrapServer: '', json },
     `${dataDir} has the metadata of cluster ${clusterId} as it was at ${saved}: ${counted(records, 'record')}. Stop every node of the old cluster and never start one again; then run: ottla start --data-dir ${dataDir}${count}`,
     { ...restored, dataDir },
+  );
+}
+
+function noticeMissingReplicas(nodeId: number, topics: readonly string[]): void {
+  if (topics.length === 0) return;
+  const offsets = topics.includes('__consumer_offsets') ? ', and groups lose their committed offsets' : '';
+  notice(
+    `partitions of ${topicsText(topics)} had no replica on node ${nodeId}, so its logs do not bring their records back${offsets}. If the logs of another node have survived, restore into another directory with its --node-id`,
   );
 }

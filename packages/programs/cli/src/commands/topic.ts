@@ -162,6 +162,8 @@ function describeOne(flags: ClientFlags, topic: TopicDescription & { readonly us
     end: ({ highWatermark }) => knownOrDash(highWatermark),
     bytes: ({ sizeBytes }) => knownOrDash(sizeBytes),
   });
+  if (topic.configs.get('remote.storage.enable')?.toLowerCase() === 'true')
+    notice(`the bytes count only local files; "ottla storage status ${topic.name}" also shows those in the bucket`);
   for (const use of topic.uses) printLines(`used by ${titleOfUse(use)}, which ${use.role} it`);
   reportUnknown(topic);
   reportAwaited(topic);

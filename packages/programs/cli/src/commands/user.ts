@@ -4,7 +4,7 @@ import { printable } from '@ottla/base';
 import { type Command, Option } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { readNewPassword } from '../input/new-password.ts';
-import { printLines } from '../output/print.ts';
+import { notice, printLines } from '../output/print.ts';
 import { type ClientFlags, clientCommand, print, say, withAdmin } from './client-options.ts';
 
 interface PasswordFlags extends ClientFlags {
@@ -38,6 +38,10 @@ async function setPassword(name: string, flags: PasswordFlags, kind: 'create' | 
   const done = kind === 'create' ? `created user ${name}` : `changed the password of user ${name}`;
   if (generated === undefined) say(flags, done, { user: name });
   else say(flags, [done, `password: ${generated}`], { user: name, password: generated });
+  if (kind === 'change' && flags.json !== true)
+    notice(
+      'open connections of this user continue; if the old password has leaked, delete the user and create it again',
+    );
 }
 
 async function list(flags: ClientFlags): Promise<void> {

@@ -185,3 +185,19 @@ test('a group with members is described with them, and can be neither reset nor 
   await expect(forced).rejects.toMatchObject({ kafkaError: 'NON_EMPTY_GROUP' });
   await consumer.disconnect();
 }, 30_000);
+
+test('a committed offset beyond the end of its partition is named', async () => {
+  await admin.createTopics([{ name: 'shortened', partitions: 2 }]);
+  await admin.setGroupOffsets('ahead', [
+    { topic: 'shortened', partition: 0, offset: 0 },
+    { topic: 'shortened', partition: 1, offset: 7 },
+  ]);
+
+  const before = await ottla('group', 'describe', 'ahead');
+  await ottla('group', 'reset-offsets', 'ahead', '--topic', 'shortened', '--to', 'earliest', '--execute');
+  const after = await ottla('group', 'describe', 'ahead');
+
+  expect(before.code).toBe(0);
+  expect(before.err).toContain('beyond the end in partition 1 of shortened,');
+  expect(after.err).toBe('');
+});

@@ -54,6 +54,7 @@ import { watchMetadataCopy } from './metadata-findings.ts';
 import { startAndJoin } from './metadata-start.ts';
 import { mirroringOf } from './mirroring.ts';
 import { nodeFindings } from './node-findings.ts';
+import { RecentLosses } from './recent-losses.ts';
 import { explainedStorageError, mustNeedNoBucket, remoteStorageOf } from './remote-storage.ts';
 import { checkRestoredSecurity } from './restored-security.ts';
 import { standbyOf } from './standby.ts';
@@ -129,7 +130,9 @@ export async function assembleNode(platform: Platform, options: AssembleOptions)
         'invalidSettings',
         'TLS needs real connections, which a node with a virtual clock does not have',
       );
-    return await assemble({ ...platform, clock: clockOf(platform, options) }, options, undo);
+    const losses = new RecentLosses(platform.clock);
+    const logger = losses.watching(platform.logger);
+    return await assemble({ ...platform, logger, clock: clockOf(platform, options) }, options, undo, losses);
   } catch (error) {
     // The reason for the failed start is more important than an error while closing.
     await undo.run().catch((failure: unknown) => {
@@ -151,7 +154,12 @@ function clockOf(
   return new NodeClock(clock, isInMemory === true ? { ...limits, waitMs: 0 } : limits);
 }
 
-async function assemble(platform: Platform, options: AssembleOptions, undo: Undo): Promise<AssembledNode> {
+async function assemble(
+  platform: Platform,
+  options: AssembleOptions,
+  undo: Undo,
+  losses: RecentLosses,
+): Promise<AssembledNode> {
   const { settings, directory } = options;
   const watch = options.watch ?? new StartWatch(platform);
   const lock = options.lock ?? (await takeDataDirectory(platform.files, directory));
@@ -250,8 +258,10 @@ async function assemble(platform: Platform, options: AssembleOptions, undo: Undo
     measureSyncs: () =>
       syncTimes(platform.files, platform.clock, volumes.hasOwnVolumeForLogs ? logDirectory : directory),
     probeDisk: platform.files.isVolatile === true ? undefined : (calling) => probeDisk(platform.files, probed, calling),
-    findings: () =>
-      nodeFindings({ logs, otherVolumes: volumes.others, ignoredVariables: options.ignoredVariables ?? [] }),
+    findings: (mayDescribe) => [
+      ...nodeFindings({ logs, otherVolumes: volumes.others, ignoredVariables: options.ignoredVariables ?? [] }),
+      ...losses.findings(mayDescribe),
+    ],
     openPorts: openPorts(settings),
     examineMetadata: await watchMetadataCopy(platform, directory, made.comparison),
     probePeers: () => made.peerChecks.probeAll(),

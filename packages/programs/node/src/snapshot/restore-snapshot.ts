@@ -35,6 +35,8 @@ export interface RestoredSnapshot {
   readonly records: number;
   /** The value of `--brokers` with which the old node ran, if it had further brokers. */
   readonly hostBrokers?: number;
+  /** The topics with a partition that had no replica on the restored brokers, if there are any. */
+  readonly topicsElsewhere?: readonly string[];
 }
 
 /**
@@ -76,6 +78,9 @@ export async function restoreSnapshotOn(
         );
       }
     });
+    const topicsElsewhere = [...image.topics.values()]
+      .filter(({ partitions }) => partitions.some(({ replicas }) => !replicas.some((id) => host.includes(id))))
+      .map(({ name }) => name);
     return {
       clusterId,
       nodeId,
@@ -83,6 +88,7 @@ export async function restoreSnapshotOn(
       savedAtMs,
       records: recordCount,
       ...(indexes.length > 0 && { hostBrokers: Math.max(...indexes) + 1 }),
+      ...(topicsElsewhere.length > 0 && { topicsElsewhere }),
     };
   } catch (error) {
     throw error instanceof MetadataLogError ? new NodeError('snapshot', messageOf(error), { cause: error }) : error;

@@ -16,6 +16,7 @@ import { checkConnectors } from './check-connectors.ts';
 import { checkDisks } from './check-disks.ts';
 import { checkHosts } from './check-hosts.ts';
 import { checkLeaders } from './check-leaders.ts';
+import { checkMembers } from './check-members.ts';
 import { checkMirrors } from './check-mirrors.ts';
 import { checkNode, type TryAddress } from './check-node.ts';
 import { checkPeers } from './check-peers.ts';
@@ -83,6 +84,7 @@ export async function diagnose(
   const findings = [
     ...disks,
     ...checkCluster(health, nodes, replacedBrokers(balancer)),
+    ...checkMembers(health.quorum?.members ?? [], health.brokers, nodes),
     ...checkHosts(health.brokers),
     ...checkPeers(health, nodes),
     ...checkLeaders(health, topics),

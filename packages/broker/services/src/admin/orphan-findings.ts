@@ -1,0 +1,28 @@
+/** Rows of `ottla doctor` for logs whose partitions are not in the metadata. No client can read them, and no retention applies. */
+import { counted } from '@ottla/base';
+import type { PartitionLog } from '@ottla/log';
+import { type MetadataImage, partitionOf, wasDeleted } from '@ottla/metadata-core';
+import { orphanedLogsShownMax } from '../limits.ts';
+import type { NodeFinding } from './node-finding.ts';
+
+/** Empty logs are left out, and so are those of deleted topics, which the broker is about to remove. */
+export function orphanFindings(logs: Iterable<PartitionLog>, image: MetadataImage, directory: string): NodeFinding[] {
+  const orphans = [...logs]
+    .filter(({ topicId, partition }) => partitionOf(image, topicId, partition) === undefined)
+    .filter(({ topicId, sizeBytes }) => sizeBytes > 0 && !wasDeleted(image.deletedTopics, topicId))
+    .sort((one, other) => other.sizeBytes - one.sizeBytes);
+  if (orphans.length === 0) return [];
+  const bytes = orphans.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  const paths = orphans
+    .slice(0, orphanedLogsShownMax)
+    .map(({ topicId, partition }) => `${directory}/${topicId}/${partition}`);
+  const more = orphans.length > paths.length ? ', and others that the log event log.orphaned names' : '';
+  return [
+    {
+      level: 'warning',
+      check: 'orphaned logs',
+      found: `the metadata does not know ${counted(orphans.length, 'partition')} with ${counted(bytes, 'byte')} of records`,
+      remedy: `the files are in ${paths.join(', ')}${more}. "ottla record dump FILE" prints a .log file; to serve the records again, see "Restore one partition" in docs/operations/backup.md. Then stop the node, and delete these directories`,
+    },
+  ];
+}

@@ -1,0 +1,37 @@
+/** Commands whose result is easy to misread say what it does not cover. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { startNode } from '@ottla/node';
+import { beforeAll, expect, test } from 'vitest';
+import { ottla } from '../typed.ts';
+
+beforeAll(async () => {
+  const bucket = mkdtempSync(join(tmpdir(), 'ottla-bucket-'));
+  const dataDir = mkdtempSync(join(tmpdir(), 'ottla-notices-'));
+  const node = await startNode({ dataDir, settings: { 'remote.storage.url': pathToFileURL(bucket).href } });
+  process.env['OTTLA_BOOTSTRAP_SERVER'] = node.grpcBootstrap;
+  return async () => {
+    await node.stop();
+    for (const directory of [bucket, dataDir]) rmSync(directory, { recursive: true });
+  };
+}, 240_000);
+
+test('a snapshot inside a node is no backup', async () => {
+  expect((await ottla('cluster', 'snapshot')).err).toContain('is not a backup');
+  expect(await ottla('cluster', 'snapshot', '--json')).toMatchObject({ code: 0, err: '' });
+});
+
+test('a new password does not end open connections', async () => {
+  expect(await ottla('user', 'create', 'alice', '--generate')).toMatchObject({ code: 0, err: '' });
+  expect((await ottla('user', 'password', 'alice', '--generate')).err).toContain('open connections');
+});
+
+test('the size of a tiered topic counts only local files', async () => {
+  await ottla('topic', 'create', 'clicks', '--config', 'remote.storage.enable=true');
+  await ottla('topic', 'create', 'orders');
+
+  expect((await ottla('topic', 'describe', 'clicks')).err).toContain('"ottla storage status clicks"');
+  expect(await ottla('topic', 'describe', 'orders')).toMatchObject({ code: 0, err: '' });
+});
