@@ -41,6 +41,8 @@ export interface TransactionalWriter {
   atEnd(listener: () => void): void;
   /** Reports the result of an append. `id` is that of its command, if the application gave one. */
   appended(id: string | undefined, isRepeated: boolean): void;
+  /** The application has read `isRepeated` of a repeated append with this id. */
+  repetitionChecked(id: string): void;
   /** For tracked work: runs one write after the earlier ones, while the producer sends nothing to its partition. */
   write<Result>(topic: string, partition: number, send: (sequence: LentSequence) => Promise<Result>): Promise<Result>;
 }

@@ -18,8 +18,17 @@ export function appendInTransaction(
       ensureUsable: () => writer.ensureUsable(),
       waitForKey: () => turn.pause(),
     });
-    writer.appended(append.options.id, appended.isRepeated);
-    if (appended.isRepeated) return appended;
+    const { id } = append.options;
+    writer.appended(id, appended.isRepeated);
+    if (appended.isRepeated)
+      return {
+        ...appended,
+        // The commit must know whether the application has seen the repetition.
+        get isRepeated() {
+          if (id !== undefined) writer.repetitionChecked(id);
+          return true;
+        },
+      };
     sequence.advance(append.records.length);
     turn.acquired();
     return appended;

@@ -311,6 +311,22 @@ test('a transaction with a repeated and a new command commits the writes of the 
 });
 
 test.each([
+  ['1', '2'],
+  ['2', '1'],
+])('a batch of the commands %s and %s that ignores a repetition stores nothing', async (...batch) => {
+  const payAll = (ids: string[]) => async (transaction: Transaction) => {
+    for (const id of ids) await keyed.update('a', booking(1), { id, transaction });
+    await transaction.sendMany(ids.map((value) => ({ topic, key: 'job', value })));
+  };
+  await settle(pool.transaction(payAll(['1'])));
+
+  const error = await failure(pool.transaction(payAll(batch)));
+
+  expect(error).toMatchObject({ code: 'repeatedCommand', message: expect.stringContaining('"1"') });
+  expect(await stored('a', 'job')).toEqual([[1], [1]]);
+});
+
+test.each([
   ['commit', [1]],
   ['abort', []],
 ] as const)('a signal ends the wait for %s, which goes on', async (end, values) => {

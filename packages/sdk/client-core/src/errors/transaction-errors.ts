@@ -55,7 +55,7 @@ export class RepeatedCommandError extends OttlaClientError<'repeatedCommand'> {
   constructor(id: string) {
     super(
       'repeatedCommand',
-      `the command with the id ${JSON.stringify(id)} was stored before, so the other writes of this transaction were discarded; make its append first, and return if the result has isRepeated`,
+      `the command with the id ${JSON.stringify(id)} was stored before, so the other writes of this transaction were discarded; make its append first, and leave out its other writes if the result has isRepeated`,
     );
   }
 }

@@ -33,8 +33,10 @@ export class ConditionalWrites implements TransactionalWriter {
   #last: Promise<unknown> | undefined;
   /** The conflict, or the error of the application, that has failed the transaction. */
   #cause: unknown;
-  /** The id of an append that was stored before. */
-  #repeatedId: string | undefined;
+  /** The ids of the appends that were stored before. */
+  readonly #repeatedIds = new Set<string>();
+  /** Those of them whose `isRepeated` the application has read. */
+  readonly #checkedIds = new Set<string>();
   #hasStoredWithId = false;
   #hasStoredWithoutId = false;
   #jobFailure: OttlaClientError | undefined;
@@ -111,9 +113,13 @@ export class ConditionalWrites implements TransactionalWriter {
   }
 
   appended(id: string | undefined, isRepeated: boolean): void {
-    if (isRepeated) this.#repeatedId ??= id;
-    else if (id === undefined) this.#hasStoredWithoutId = true;
+    if (id === undefined) this.#hasStoredWithoutId ||= !isRepeated;
+    else if (isRepeated) this.#repeatedIds.add(id);
     else this.#hasStoredWithId = true;
+  }
+
+  repetitionChecked(id: string): void {
+    this.#checkedIds.add(id);
   }
 
   /** The error that prevents the commit, although each write has succeeded. */
@@ -126,11 +132,13 @@ export class ConditionalWrites implements TransactionalWriter {
 
   /**
    * The debit of a repeated transfer stores nothing, so its credit would make money. Such writes are not dropped quietly, because they may
-   * be new. Beside a new command, they count as its own.
+   * be new. Beside a new command, they count as its own only if the application has checked each repetition. A loop that never reads
+   * `isRepeated` has also added the job of the repeated command.
    */
   #repetition(hasRecords: boolean): RepeatedCommandError | undefined {
-    if (this.#repeatedId === undefined || this.#hasStoredWithId) return undefined;
-    return hasRecords || this.#hasStoredWithoutId ? new RepeatedCommandError(this.#repeatedId) : undefined;
+    if (!hasRecords && !this.#hasStoredWithoutId) return undefined;
+    const refusedId = [...this.#repeatedIds].find((id) => !this.#hasStoredWithId || !this.#checkedIds.has(id));
+    return refusedId === undefined ? undefined : new RepeatedCommandError(refusedId);
   }
 
   ensureUsable(): void {
