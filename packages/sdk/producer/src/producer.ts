@@ -325,6 +325,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       return undefined;
     }
     const { batch, index, startedBatch } = this.#accumulator.append(topic, chosen, record);
+    batch.topicId ??= view.topicId;
     owner.appended(batch.waiters, index);
     if (prepared.receipt !== undefined) (batch.receipts ??= [])[index] = prepared.receipt;
     this.#sender.wake();

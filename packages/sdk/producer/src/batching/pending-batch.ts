@@ -51,6 +51,8 @@ export class PendingBatch {
   readonly waiters: BatchWaiter[] = [];
   /** By the index in this batch. Only the records that have one. */
   receipts: Receipt[] | undefined;
+  /** The id that the topic had when the partition was chosen. The parts of a split batch have none. */
+  topicId: string | undefined;
   /** The encoded batch, after the first attempt to send it. */
   bytes: Uint8Array | undefined;
   /** The producer's id, its epoch and the first sequence number, once they are assigned. */

@@ -1,6 +1,16 @@
 /** The error that the records of a failed batch get. */
 import { RpcError } from '@ottla/base';
-import { errorOfItem, errorOfRpc, type Failure, type OttlaClientError, TimedOutError } from '@ottla/client-core';
+import {
+  type ClusterView,
+  errorOfItem,
+  errorOfRpc,
+  type Failure,
+  leaderlessError,
+  leaderOf,
+  type OttlaClientError,
+  RequestFailedError,
+  TimedOutError,
+} from '@ottla/client-core';
 import type { PendingBatch } from '../batching/pending-batch.ts';
 
 export function lostAnswer(): Failure {
@@ -24,4 +34,41 @@ export function failureError(
   if (error.outcome === known.outcome) return error;
   const { kafkaError, retriable, cause } = error;
   return new TimedOutError(error.message, { kafkaError, retriable, cause, outcome: known.outcome });
+}
+
+/** The error of a batch that has waited for `deliveryTimeoutMs`, with the last known obstacle. */
+export function expiryError(
+  batch: PendingBatch,
+  view: ClusterView,
+  deliveryTimeoutMs: number,
+  metadataFailure: Error | undefined,
+): OttlaClientError {
+  const { topic, partition, recordCount } = batch;
+  const reason =
+    leaderOf(view, topic, partition) === undefined
+      ? leaderlessError(view, topic, partition).message
+      : (batch.lastFailure?.reason ?? metadataFailure?.message ?? 'they have waited for earlier requests');
+  return new TimedOutError(
+    `${recordCount} records for ${topic}-${partition} were not stored within deliveryTimeoutMs (${deliveryTimeoutMs} ms): ${reason}`,
+    { outcome: outcomeOf(batch) },
+  );
+}
+
+/**
+ * Undefined unless the topic was replaced by one that lacks the partition. If the id is the same, the metadata comes from a node that does
+ * not know of added partitions yet, and the batch must wait.
+ */
+export function lostPartitionError(batch: PendingBatch, view: ClusterView): OttlaClientError | undefined {
+  const topic = view.topics.get(batch.topic);
+  if (topic === undefined || batch.topicId === undefined || topic.topicId === batch.topicId) return undefined;
+  const count = topic.partitions.length;
+  if (count === 0 || batch.partition < count) return undefined;
+  return new RequestFailedError(
+    `records for ${batch.topic}-${batch.partition}: the topic was created again or restored, and has only the partitions 0 to ${count - 1}; send the records again, so that they get one of these`,
+    { kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION', retriable: true, outcome: outcomeOf(batch) },
+  );
+}
+
+function outcomeOf(batch: PendingBatch): 'unknown' | 'definitelyFailed' {
+  return batch.mayHaveTakenEffect ? 'unknown' : 'definitelyFailed';
 }

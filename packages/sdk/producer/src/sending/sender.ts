@@ -12,7 +12,6 @@ import {
   type MetadataView,
   nodesOf,
   type OttlaClientError,
-  TimedOutError,
 } from '@ottla/client-core';
 import { setBatchProducer } from '@ottla/record-batch';
 import type { ProducePartitionResult, ProduceResponse } from '@ottla/rpc';
@@ -21,7 +20,7 @@ import type { PartitionQueue } from '../batching/partition-queue.ts';
 import type { PendingBatch, RecordErrors } from '../batching/pending-batch.ts';
 import type { ProducerSettings } from '../options.ts';
 import { planAnswer } from './answer-plan.ts';
-import { failureError, lostAnswer, place } from './batch-failure.ts';
+import { expiryError, failureError, lostAnswer, lostPartitionError, place } from './batch-failure.ts';
 import { type Collected, collect } from './collect.ts';
 import { type HeldIdentity, Identity } from './identity.ts';
 import { NodeLanes } from './node-lane.ts';
@@ -181,22 +180,21 @@ export class Sender {
       this.#timer = this.#connection.platform.timers.after(Math.max(0, wakeAtMs - nowMs), () => this.#turn());
   }
 
-  /** Rejects batches that waited too long. */
+  /** Rejects batches that waited too long, or whose partition is gone. */
   #expire(nowMs: number): void {
     const { deliveryTimeoutMs } = this.#settings;
+    const { view, failure } = this.#metadata;
     for (const queue of [...this.#accumulator.active]) {
       for (const batch of [...queue.waiting]) {
-        if (nowMs - batch.createdAtMs < deliveryTimeoutMs) break;
-        this.#giveUp(queue, batch, batch.mayHaveTakenEffect ? 'unknown' : 'definitelyFailed');
+        const error =
+          nowMs - batch.createdAtMs < deliveryTimeoutMs
+            ? lostPartitionError(batch, view)
+            : expiryError(batch, view, deliveryTimeoutMs, failure);
+        if (error === undefined) break;
+        if (batch.producer !== undefined) this.#loseEpoch();
+        this.#fail(queue, batch, error);
       }
     }
-  }
-
-  #giveUp(queue: PartitionQueue, batch: PendingBatch, outcome: 'unknown' | 'definitelyFailed'): void {
-    const about = `${batch.recordCount} records for ${batch.topic}-${batch.partition}`;
-    const message = `${about} were not stored within deliveryTimeoutMs (${this.#settings.deliveryTimeoutMs} ms)`;
-    if (batch.producer !== undefined) this.#loseEpoch();
-    this.#fail(queue, batch, new TimedOutError(message, { outcome }));
   }
 
   #send(collected: Collected, nowMs: number): void {
