@@ -75,6 +75,8 @@ function* pruneTopics(
     else if (user !== undefined) yield { note: `${stays}, because ${titleOfUse(user)} ${user.role} it` };
     else if (queueMarks.some((config) => state.topics.get(topic)?.configs[config] === 'true'))
       yield { note: `${stays}, because it has the configs of a queue's topic; "ottla topic delete" deletes it` };
+    else if (state.uses.some((use) => use.topic === topic && use.kind === 'queue' && use.name === ''))
+      yield { note: `${stays}, because a queue uses it whose group you may not describe` };
     else if (stateTopic.test(topic))
       yield { note: `${stays}, because its name suggests the state of Streams or Connect` };
     else if (deletesTopics) yield deletion('topic', topic, { kind: 'deleteTopic', topic });

@@ -195,11 +195,12 @@ it('a failure between two changes names those that were made', async () => {
 
 it('FAULT-507: pruning keeps the topics of a queue that the user may not see', async () => {
   await apply(`
-topics: { lent.old: }
-queues: { foreign: { topic: lent.jobs, deadLetterTopic: lent.dead } }
+topics: { lent.old: , lent.plain: { configs: { retention.keep.unfinished: false } } }
+queues: { foreign: { topic: [lent.jobs, lent.plain], deadLetterTopic: lent.dead } }
 acls: [{ principal: team, topic: lent., prefix: true, operations: all }]`);
 
   const { out } = await apply('topics: {}', '--prune', 'lent.', '--delete-topics', ...asTeam);
 
   expect(out.match(/^delete .*/gm)).toEqual(['delete topic lent.old']);
+  expect(out).toMatch(/lent.plain .* whose group you may not describe/);
 });
