@@ -38,6 +38,17 @@ describe('retention', () => {
     expect(rig.append(log, batch())).toMatchObject({ startOffset: 6 });
   });
 
+  it.each([
+    [hourMs, 1000, 1],
+    [hourMs, undefined, 0],
+    [hourMs, -1, 0],
+    [-1, 1000, 0],
+  ])('with a retention of %d, records with the time %s get %d warnings', async (retentionMs, timestampMs, count) => {
+    const { rig } = await withSegments({ retentionMs }, timestampMs);
+
+    expect(rig.events.filter(({ event }) => event === 'log.records_expired_on_arrival')).toHaveLength(count);
+  });
+
   it('uses the append time for records without a timestamp or with one in the future (FAULT-79)', async () => {
     for (const timestampMs of [4_000_000_000_000, -1]) {
       const { rig, manager, log } = await withSegments({ retentionMs: hourMs }, timestampMs);

@@ -1,4 +1,5 @@
 /** Workers on a node in memory: the REST API, warnings, takeover and fencing. */
+import { type Logger, silentLogger } from '@ottla/base';
 import { type ConnectOptions, checkConnector, runConnectors, startWorker, type Worker } from '@ottla/connect-worker';
 import { Consumer } from '@ottla/consumer';
 import { type Cluster, startCluster } from '@ottla/node';
@@ -151,3 +152,36 @@ test('check names a registry that cannot be used, and the advised address mends 
     message: 'The schema registry responds.',
   });
 }, 60_000);
+
+test.each([
+  ['compact', [expect.stringContaining('unchanged value of body')]],
+  ['delete', []],
+])(
+  'updates that omit a large value get a warning only under compaction: %s',
+  async (policy, expected) => {
+    const topic = `large-${policy}`;
+    const record = { topic, key: 'a', value: { op: 'u', after: { title: 'x', body: '__debezium_unavailable_value' } } };
+    const start = () => ({ poll: async () => ({ records: [record, record], done: true }) });
+    const reasons: unknown[] = [];
+    const logger: Logger = {
+      ...silentLogger,
+      child: () => logger,
+      warn: (event, fields) => {
+        if (event === 'connect.value.omitted') reasons.push(fields?.['reason']);
+      },
+    };
+
+    await runConnectors(
+      [{ name: topic, 'connector.class': 'updates', 'topic.creation.default.cleanup.policy': policy }],
+      {
+        ...optionsOf('large'),
+        plugins: [{ kind: 'source', name: 'updates', doc: 'Writes two updates.', settings: {}, start }],
+        logger,
+        signal: new AbortController().signal,
+      },
+    );
+
+    expect(reasons).toEqual(expected);
+  },
+  60_000,
+);

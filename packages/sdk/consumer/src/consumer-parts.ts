@@ -101,6 +101,11 @@ export function closeParts<Key, Value>(parts: ConsumerParts<Key, Value>, timeout
   const { source, delivery, group, fetcher, connection, assignment, changed } = parts;
   source.close();
   for (const owner of assignment.owners) owner.fillGaps();
+  if (parts.settings.group?.enableAutoCommit === true && delivery.uncommittedCount > 0)
+    connection.platform.logger.warn('consumer.records.uncommitted', {
+      count: delivery.uncommittedCount,
+      advice: 'the group gets the last records again; if they are processed, await commit() before close()',
+    });
   delivery.end('failed');
   changed();
   const disconnect = (): void => {

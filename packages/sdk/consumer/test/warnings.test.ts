@@ -1,10 +1,10 @@
-/** Options and patterns without an effect cause a warning that names the remedy. */
+/** Options and patterns without an effect, and records that a close leaves unfinished, cause a warning that names the remedy. */
 import { expect, test } from 'vitest';
 import { type LoggedEvent, loggerInto } from './events.ts';
 import { VirtualCoordinator } from './groups/virtual-coordinator.ts';
 
-async function logging(options: object = {}) {
-  const coordinator = await VirtualCoordinator.start([[]], []);
+async function logging(options: object = {}, values: string[] = []) {
+  const coordinator = await VirtualCoordinator.start([values], values.length > 0 ? [0] : []);
   const events: LoggedEvent[] = [];
   const consumer = coordinator.consumer({ ...options, logger: loggerInto(events) });
   const advice = async (): Promise<unknown[]> => {
@@ -54,4 +54,29 @@ test('a pattern in an array is refused, and one as text gets the advice for a mi
 
   expect(events.find(([event]) => event === 'consumer.topics.missing')?.[1]?.['advice']).toContain('pass a RegExp');
   await coordinator.time.settle(consumer.close());
+});
+
+test.each([
+  ['no commit', [expect.stringContaining('await commit() before close()')]],
+  ['a commit', []],
+  ['a commit of offsets', []],
+  ['automatic commits turned off', []],
+])('a close after a poll with %s warns only of an unexpected repetition', async (kind, expected) => {
+  const { coordinator, consumer, advice } = await logging({ enableAutoCommit: !kind.endsWith('off') }, ['a']);
+  consumer.subscribe(['t']);
+  await coordinator.time.settle(consumer.poll(5000));
+
+  const offsets = kind.endsWith('offsets') ? [{ topic: 't', partition: 0, offset: 1 }] : undefined;
+  if (kind.startsWith('a commit')) await coordinator.time.settle(consumer.commit(offsets));
+
+  expect(await advice()).toEqual(expected);
+});
+
+test('a handler that awaits close is named when close gives it up', async () => {
+  const { consumer, advice } = await logging({}, ['a']);
+  consumer.subscribe(['t']);
+
+  void consumer.run({ eachRecord: () => consumer.close(1000) });
+
+  expect(await advice()).toEqual([expect.stringContaining('has not ended within 1000 ms')]);
 });

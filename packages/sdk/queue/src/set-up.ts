@@ -286,6 +286,14 @@ export class SetUp {
         resource,
         changed.map(([name, value]) => ({ name, operation: 'set', value })),
       );
+    // Another service, or the file of `ottla apply`, may have chosen the stored value.
+    const replaced = changed.filter(([name]) => own.has(name) && own.get(name) !== defaultConfigs(group)[name]);
+    if (replaced.length > 0)
+      this.#parts.platform.logger.warn('queue.option.replaced', {
+        group,
+        changes: replaced.map(([name, value]) => `${name} from ${own.get(name)} to ${value}`).join(', '),
+        hint: 'the options of this worker apply to the whole group; if the change is not intended, set them in one place only',
+      });
     return described;
   }
 

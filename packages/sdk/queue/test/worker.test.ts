@@ -150,6 +150,18 @@ test('a process that only adds stores its attempts, or warns if the group has ot
   expect([events, seen]).toEqual([['queue.option.ignored'], ['first#1', 'first#2']]);
 });
 
+test('a worker warns if it replaces an option that was chosen for the group', async () => {
+  await start();
+  const events: string[] = [];
+
+  for (const attempts of [2, 2, 9]) {
+    queueOf({ attempts, logger: loggerInto(events) }).work(() => undefined);
+    await advance(2_000);
+  }
+
+  expect(events).toEqual(['queue.option.replaced']);
+});
+
 test('one worker is paused and gets another concurrency, while a time limit ends its hung attempts', async () => {
   await start();
   const queue = queueOf({ attempts: 1 });

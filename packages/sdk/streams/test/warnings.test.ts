@@ -75,6 +75,16 @@ test('an event time in microseconds is called too large', () => {
   );
 });
 
+test('an event time in seconds gets one warning', () => {
+  const topology = new Topology();
+  topology.stream('in', { timestamp: Number }).to('out');
+  const [driver, lines] = watched(topology);
+
+  for (const value of ['60000', '1750000000000', '1750000000', '1750000001']) driver.write('in', { value });
+
+  expect(lines).toEqual([expect.stringMatching(/^streams.time.seconds .*offset 2 of in-0, which is 1970-01-21/)]);
+});
+
 test('an option or a field of a record that the driver does not know is named', () => {
   const topology = new Topology();
   topology.stream('in').to('out');

@@ -31,6 +31,7 @@ import { SourceTopics } from './source-topics.ts';
 import { type Bytes, type Encoded, type Stage, Stages } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
 import { ensureDeadLetterTopic } from './topics.ts';
+import { unchangedColumnOf } from './unchanged-values.ts';
 
 /** The batches for the next transaction. */
 class Queue {
@@ -103,6 +104,8 @@ class SourceFlow {
   readonly #parts: FlowParts;
   /** The last queued offset of each partition, as JSON. An idle source that repeats it causes no transaction. */
   readonly #offsets: Map<string, string>;
+  /** The topics in which an update has omitted a large value. */
+  readonly #topicsWithOmissions = new Set<string>();
   #queue = new Queue();
   /** The dead letters of the batch that is being polled or converted. */
   #letters: Encoded[] = [];
@@ -182,10 +185,21 @@ class SourceFlow {
       const needsKey = encoded.key === null && topics.isCompacted(encoded.topic);
       if (needsKey !== false && (await needsKey)) encoded = await this.#withKey(record, topics);
       if (encoded === null) continue;
+      const omitted = this.#topicsWithOmissions.has(encoded.topic) ? undefined : unchangedColumnOf(record.value);
+      if (omitted !== undefined) await this.#noteOmission(encoded.topic, omitted, topics);
       keyChanges?.add(record, encoded);
       converted.push(encoded);
     }
     return converted;
+  }
+
+  async #noteOmission(topic: string, column: string, topics: SourceTopics): Promise<void> {
+    this.#topicsWithOmissions.add(topic);
+    if (!(await topics.isCompacted(topic))) return;
+    this.#parts.run.context.logger.warn('connect.value.omitted', {
+      reason: `An update in ${topic} omits the unchanged value of ${column}, and compaction will remove the record that has it.`,
+      remedy: 'Give the table REPLICA IDENTITY FULL, and copy it again with ottla connect snapshot.',
+    });
   }
 
   /** The producer would fail the whole transaction for such a record. */

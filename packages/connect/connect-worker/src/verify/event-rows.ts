@@ -1,10 +1,6 @@
 /** The row in a source's record, which may be a change event or the row itself. */
 import { type ComparedRow, logicalNames, type Schema, type SchemaAndValue, type Struct } from '@ottla/connect';
-
-/** Debezium's mark for a large value that did not change: as text, and as bytes in hexadecimal and in Base64. */
-const marks = new Set<string | null>(
-  (['utf8', 'hex', 'base64'] as const).map((form) => Buffer.from('__debezium_unavailable_value').toString(form)),
-);
+import { unchangedMarks } from '../tasks/unchanged-values.ts';
 
 /** A column that is widened keeps its values, while its events get more zeros or a smaller unit. */
 const padded = new Set<string | undefined>([logicalNames.decimal, 'io.debezium.time.ZonedTimestamp']);
@@ -31,7 +27,7 @@ export function rowOfEvent(
   const all = entriesOf(event === undefined ? schema : fieldOf(schema, 'after'), row).filter(
     ([column]) => event !== undefined || !column.startsWith('__'),
   );
-  const values = all.filter(([, text]) => !marks.has(text));
+  const values = all.filter(([, text]) => !unchangedMarks.includes(text));
   return { name, key: shown, values, isPartial: values.length < all.length };
 }
 

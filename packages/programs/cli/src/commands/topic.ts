@@ -218,6 +218,8 @@ async function alter(name: string, flags: AlterFlags): Promise<void> {
     const affected = operations.length === 0 ? {} : await consultUses(admin, name, operations, flags);
     if (partitions !== undefined && index === 'on' && flags.json !== true)
       notice(`topic ${name}: the key index does not find the earlier records of a key that moves to another partition`);
+    else if (partitions !== undefined && flags.json !== true)
+      notice(`topic ${name}: a key may move to another partition, so its new records can be read before its old ones`);
     if (flags.plan === true) return affected;
     // With a higher min.insync.replicas, writes would be refused until the new replicas are in sync.
     if (replicationFactor !== undefined) {

@@ -161,6 +161,7 @@ test.each([
   const { out, err } = await change(name, 4, false);
 
   expect(out + err).toContain('the key index is removed');
+  expect(out + err).toMatch(/a key may (go|move) to another partition/);
   expect(await shapeOf(name)).toMatchObject({ partitions: 4, 'key.index.enable': 'false' });
 });
 

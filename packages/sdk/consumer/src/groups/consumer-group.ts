@@ -105,6 +105,12 @@ export class ConsumerGroup {
     const { timers } = connection.platform;
     const handlersMs = timeoutMs ?? connection.settings.requestTimeoutMs;
     const handlers = timers.after(handlersMs, () => {
+      const busy = owners.filter(({ isBusy }) => isBusy);
+      if (busy.length > 0)
+        connection.platform.logger.warn('consumer.handler.abandoned', {
+          partitions: busy.map(({ topic, partition }) => `${topic}-${partition}`).join(', '),
+          advice: `a handler has not ended within ${handlersMs} ms, so the group gets its records again; give close a longer timeout, and do not await close or unsubscribe in a handler`,
+        });
       for (const owner of owners) owner.isAbandoned = true;
       changed();
     });

@@ -25,6 +25,12 @@ export class Delivery {
     return this.#works.some(({ owner }) => !owner.isOwned && owner.terms !== undefined);
   }
 
+  /** The number of records that the application has received, and has neither finished nor committed itself. */
+  get uncommittedCount(): number {
+    const open = this.#works.filter(({ owner, isPassed }) => !isPassed && owner.hasUncommittedRecords);
+    return open.reduce((count, { span }) => count + span.size, 0);
+  }
+
   /** The application has left its loop. It may have finished the last record or not. */
   interrupt(): void {
     this.#isInterrupted = true;

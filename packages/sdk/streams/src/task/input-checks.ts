@@ -11,6 +11,9 @@ interface Setup {
   readonly onAhead: 'process' | 'fail';
 }
 
+/** The years 2001 to 2096 in seconds. As milliseconds, these are five weeks at the beginning of 1970. */
+const likelySeconds = { min: 1e9, max: 4e9 };
+
 export class InputChecks {
   readonly #setup: Setup;
   readonly #partition: number;
@@ -49,6 +52,8 @@ export class InputChecks {
     if (source.topic.isInternal) return;
     const { notices, onAhead } = this.#setup;
     const partition = this.#partition;
+    if (source.timestamp !== undefined && timestamp < likelySeconds.max && timestamp >= likelySeconds.min)
+      notices.inSeconds({ topic, partition, offset }, timestamp);
     if (isAhead) {
       notices.ahead({ topic, partition, offset }, timestamp);
       if (onAhead === 'fail')

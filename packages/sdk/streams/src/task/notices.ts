@@ -36,6 +36,7 @@ export class Notices {
   /** The records since the last line. Subjects are operators and topics, so there are few. */
   readonly #tallies = new Map<string, Tally>();
   readonly #waiting = new Set<string>();
+  readonly #topicsInSeconds = new Set<string>();
 
   constructor(counts: NoticeCounts, logger: Pick<Logger, 'warn' | 'info'>, applicationId: string) {
     this.#counts = counts;
@@ -74,6 +75,17 @@ export class Notices {
     }));
   }
 
+  /** Once for each topic. The record is processed, because a simulation may mean such a time. */
+  inSeconds({ topic, partition, offset }: PartitionPosition, timestamp: number): void {
+    if (this.#topicsInSeconds.has(topic)) return;
+    this.#topicsInSeconds.add(topic);
+    this.#logger.warn('streams.time.seconds', {
+      in: topic,
+      reason: `the option timestamp has returned ${timestamp} for offset ${offset} of ${topic}-${partition}, which is ${dateOf(timestamp)}`,
+      remedy: 'if that number is in seconds, multiply it by 1000, and reset the application to correct its results',
+    });
+  }
+
   /** The stored time of a store is beyond the limit, because an earlier run had a higher limit or none. */
   storeAhead(store: string, timeMs: number): void {
     this.#logger.warn('streams.time.ahead', {
@@ -93,7 +105,7 @@ export class Notices {
 
   misplaced({ topic, partition, offset }: PartitionPosition, expected: number): void {
     this.#note('misplaced', topic, () => ({
-      reason: `the key at offset ${offset} of ${topic}-${partition} belongs in partition ${expected}, so it misses the state and the partners of its key, unless all producers of the inputs have the same partitioner`,
+      reason: `the key at offset ${offset} of ${topic}-${partition} belongs in partition ${expected}, so it misses the state and the partners of its key, unless all producers of the inputs have the same partitioner; even then, queries may look for it in the wrong task`,
       remedy: `read the topic with stream('${topic}').repartition({ name }), and toTable for a table, whose join with a stream then needs graceMs; or write it with the partitioner of Kafka's Java client (librdkafka and kcat: partitioner=murmur2_random). Earlier results stay as they are; after a repartition, reset the application to compute them again`,
     }));
   }
