@@ -6,4 +6,5 @@ await admin.createTopics([{ name: 'audit', partitions: 3, configs: { 'retention.
 await admin.createPartitions('audit', 6);
 const [audit] = await admin.describeTopics(['audit']);
 console.log(`${audit?.partitions.length} partitions`);
+await admin.deleteTopics(['audit']);
 await client.close();

@@ -8,5 +8,6 @@ await producer.disconnect();
 
 const consumer = kafka.consumer({ groupId: 'billing' });
 await consumer.connect();
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void consumer.disconnect());
 await consumer.subscribe({ topic: 'fruit', fromBeginning: true });
 await consumer.run({ eachMessage: async ({ message }) => console.log(message.value?.toString()) });

@@ -49,13 +49,24 @@ it('each program in a guide is a file of the examples, and each file here is in 
   expect(programs.map(({ file }) => basename(file))).toEqual(expect.arrayContaining(here));
 });
 
-it.each(pages.filter((page) => samplesOf(page).some(isRunHere)))('the samples of %s run', async (page) => {
+const pagesToRun = pages.filter((page) => samplesOf(page).some(isRunHere));
+
+it.each(pagesToRun)('the samples of %s run', async (page) => {
   for (const sample of samplesOf(page).filter(isRunHere)) {
     const { printed, complaints, succeeded } = await run(sample);
 
     expect(succeeded, `${sample.code}\n${complaints}${printed}`).toBe(true);
     if (sample.output?.includes('…') === true) expect(printed, sample.code).toMatch(patternOf(sample.output));
     else if (sample.output !== undefined) expect(printed, sample.code).toBe(sample.output);
+  }
+});
+
+// Offsets, ids and counts continue after the first run, so the output is not compared.
+it.each(pagesToRun)('the samples of %s run a second time', async (page) => {
+  for (const sample of samplesOf(page).filter(isRunHere)) {
+    const { printed, complaints, succeeded } = await run(sample);
+
+    expect(succeeded, `${sample.code}\n${complaints}${printed}`).toBe(true);
   }
 });
 
@@ -98,9 +109,10 @@ function run(sample: Sample): Promise<{ printed: string; complaints: string; suc
   const child = spawn(command, args, { cwd: root, env, timeout: runMsMax, stdio: ['ignore', 'pipe', 'pipe'] });
   let printed = '';
   let complaints = '';
+  const hasAllLines = (): boolean => printed.split('\n').length === sample.output?.split('\n').length;
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     printed += text;
-    if (/\.(run|listen)\(/.test(sample.code) && printed === sample.output) child.kill();
+    if (/\.(run|listen)\(/.test(sample.code) && hasAllLines()) child.kill();
   });
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     complaints += text;
@@ -108,7 +120,7 @@ function run(sample: Sample): Promise<{ printed: string; complaints: string; suc
   return new Promise((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code) => {
-      const isEnded = code === null && printed === sample.output && !sample.code.includes('SIGTERM');
+      const isEnded = code === null && hasAllLines() && !sample.code.includes('SIGTERM');
       resolve({ printed, complaints, succeeded: code === 0 || isEnded });
     });
   });
