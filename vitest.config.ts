@@ -27,6 +27,7 @@ const compiledSources: Plugin = {
 const include = [
   'packages/*/*/test/**/*.test.ts',
   'fuzz/test/**/*.test.ts',
+  'bench/test/*.test.ts',
   'examples/**/*.test.ts',
   'scripts/*.test.mjs',
 ];

@@ -1,11 +1,11 @@
-/** The benchmarks: runs scenarios by name, prints the results, and writes JSON and documents. See README.md. */
+/** The benchmarks: runs scenarios by name, prints the results, and writes JSON. See README.md. */
 import { writeFileSync } from 'node:fs';
 import { isolationScenario } from './isolation/beside-idle.ts';
 import { kafkaIsolationScenario } from './isolation/beside-kafka.ts';
 import { cleanUpAtEnd } from './lib/cleanup.ts';
 import { describeMachine } from './lib/machine.ts';
 import { type BenchOptions, readOptions, usage } from './lib/options.ts';
-import { writeDocuments } from './report/documents.ts';
+import { runPublished } from './published/run-published.ts';
 import type { BenchRun } from './report/result.ts';
 import { currentCommit, sourceDigest } from './report/sources.ts';
 import { resultText } from './report/text.ts';
@@ -15,16 +15,12 @@ import { compactionScenario } from './scenarios/compaction.ts';
 import { connectScenario } from './scenarios/connect.ts';
 import { connectTablesScenario } from './scenarios/connect-tables.ts';
 import { consoleScenario } from './scenarios/console.ts';
-import { consumeScenario } from './scenarios/consume.ts';
 import { failoverScenario } from './scenarios/failover.ts';
 import { groupsScenario } from './scenarios/groups.ts';
 import { keysScenario } from './scenarios/keys.ts';
-import { latencyScenario } from './scenarios/latency.ts';
-import { limitsScenario } from './scenarios/limits.ts';
 import { memoryScenario } from './scenarios/memory.ts';
 import { metadataScenario } from './scenarios/metadata.ts';
 import { partitionsScenario } from './scenarios/partitions.ts';
-import { produceScenario } from './scenarios/produce.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 import { schemasScenario } from './scenarios/schemas.ts';
 import { sdkScenario } from './scenarios/sdk.ts';
@@ -46,20 +42,12 @@ import { mirrorScenario } from './versus/mirror.ts';
 import { queuesScenario } from './versus/queues.ts';
 import { sizingScenario } from './versus/sizing.ts';
 import { replicatedWritesScenario } from './write-path/beside-commit.ts';
-import { writeFloorScenario } from './write-path/beside-floor.ts';
 import { manyPartitionsScenario } from './write-path/beside-kafka.ts';
 import { brokersScenario } from './write-path/brokers.ts';
-import { singleSendsScenario } from './write-path/single-sends.ts';
 import { steadyWritesScenario } from './write-path/steady-writes.ts';
 
 const scenarios: readonly Scenario[] = [
-  limitsScenario,
-  produceScenario,
-  writeFloorScenario,
-  singleSendsScenario,
   timestampsScenario,
-  consumeScenario,
-  latencyScenario,
   isolationScenario,
   startScenario,
   memoryScenario,
@@ -91,21 +79,13 @@ const scenarios: readonly Scenario[] = [
   soakPartsScenario,
 ];
 
-const byNameOnly: readonly Scenario[] = [
-  writeFloorScenario,
-  keysScenario,
+/** The scenarios of a command without a name. They need no other program than kcat and Redis. */
+const basic: readonly Scenario[] = [
+  isolationScenario,
   failoverScenario,
-  balancerScenario,
   sizingScenario,
   brokersScenario,
-  streamsScenario,
-  connectScenario,
-  connectTablesScenario,
-  mirrorScenario,
-  standbyScenario,
   queuesScenario,
-  tiersScenario,
-  soakPartsScenario,
 ];
 
 cleanUpAtEnd();
@@ -120,6 +100,7 @@ async function main(parameters: readonly string[]): Promise<number> {
       );
       return 0;
     }
+    if (options.published) return await runPublished(options);
     return await runAll(choose(options), options);
   } catch (error) {
     console.error(error instanceof Error ? error.message : error);
@@ -133,7 +114,7 @@ function choose(options: BenchOptions): readonly Scenario[] {
   const known = offered.map(nameOf);
   const unknown = options.names.filter((name) => !known.includes(name));
   if (unknown.length > 0) throw new Error(`there is no ${unknown.join(', ')} here: one of ${known.join(', ')}`);
-  if (options.names.length === 0) return offered.filter((scenario) => !byNameOnly.includes(scenario));
+  if (options.names.length === 0) return offered === scenarios ? basic : offered;
   return offered.filter((scenario) => options.names.includes(nameOf(scenario)));
 }
 
@@ -192,7 +173,6 @@ async function runAll(chosen: readonly Scenario[], options: BenchOptions): Promi
     scenarios: found,
   };
   if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify(run, null, 2)}\n`);
-  if (options.writeDocs) for (const file of writeDocuments([run])) console.log(`wrote ${file}`);
   if (options.quick) console.log('\nThis was --quick: it tests that everything runs. Its figures are meaningless.');
   if (failed.length > 0) console.error(`\nfailed: ${failed.join(', ')}`);
   return failed.length === 0 ? 0 : 1;

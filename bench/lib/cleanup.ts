@@ -36,8 +36,9 @@ export function removeFolder(folder: string): void {
 export function cleanUpAtEnd(): void {
   if (watching) return;
   watching = true;
+  // The listeners stay, so that a second signal does not end the cleanup.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-    process.once(signal, () => {
+    process.on(signal, () => {
       console.error(`\ninterrupted (${signal}): ending what was started`);
       process.exit(130);
     });

@@ -1,12 +1,5 @@
 /** Fetch requests as frames whose offset is changed in place, and the start of their responses. */
-import {
-  ApiKey,
-  encodeFetchRequest,
-  encodeFetchResponse,
-  Reader,
-  startRequest,
-  startResponse,
-} from '@ottla/kafka-protocol';
+import { ApiKey, encodeFetchRequest, Reader, startRequest } from '@ottla/kafka-protocol';
 import { benchClientId } from './kafka-connection.ts';
 
 /** The version in use: the last one without flexible encoding. */
@@ -90,19 +83,4 @@ export function readFetchHead(frame: Uint8Array): FetchHead {
   const recordsBytes = reader.int32();
   const baseOffset = recordsBytes > 8 ? reader.int64() : -1;
   return { partition, errorCode: partitionError, recordsBytes, baseOffset };
-}
-
-/** A response with this size of records, without the records: the first part that a server without a log sends. */
-export function fetchAnswerHead(topic: string, partition: number, recordsBytes: number): Buffer {
-  const writer = startResponse({ key: ApiKey.Fetch, version: fetchVersion, correlationId: 7 });
-  const data = {
-    partitionIndex: partition,
-    errorCode: 0,
-    highWatermark: 0,
-    abortedTransactions: null,
-    records: new Uint8Array(recordsBytes),
-  };
-  encodeFetchResponse(writer, { throttleTimeMs: 0, responses: [{ topic, partitions: [data] }] }, fetchVersion);
-  const frame = Buffer.concat(writer.finishFrame());
-  return frame.subarray(0, frame.length - recordsBytes);
 }

@@ -5,14 +5,15 @@ import { parseArgs } from 'node:util';
 export interface BenchOptions {
   readonly names: readonly string[];
   readonly quick: boolean;
-  readonly full: boolean;
+  /** `names` are those of published sets. */
+  readonly published: boolean;
+  readonly resume: boolean;
   /** The number of measured pairs, after one that does not count. */
   readonly pairs: number;
   /** Seconds of one measurement. */
   readonly seconds: number;
   readonly minutes: number;
   readonly partitions: number;
-  readonly inFlight: number;
   readonly gigabytes: number;
   /** Only cases whose label contains this text. */
   readonly only: string;
@@ -28,17 +29,18 @@ export interface BenchOptions {
 
 /** Parses the arguments. Throws an error with a sentence for an invalid one. */
 export function readOptions(parameters: readonly string[]): BenchOptions {
-  const { values, positionals } = parseArgs({
+  const { values, positionals, tokens } = parseArgs({
+    tokens: true,
     args: [...parameters],
     allowPositionals: true,
     options: {
       quick: { type: 'boolean', default: false },
-      full: { type: 'boolean', default: false },
+      published: { type: 'boolean', default: false },
+      resume: { type: 'boolean', default: false },
       pairs: { type: 'string' },
       seconds: { type: 'string' },
       minutes: { type: 'string' },
       partitions: { type: 'string' },
-      'in-flight': { type: 'string' },
       gigabytes: { type: 'string' },
       only: { type: 'string', default: '' },
       json: { type: 'string' },
@@ -49,16 +51,17 @@ export function readOptions(parameters: readonly string[]): BenchOptions {
       help: { type: 'boolean', default: false },
     },
   });
+  checkCombination(tokens.flatMap((token) => (token.kind === 'option' ? [token.name] : [])));
   const { quick } = values;
   return {
     names: positionals,
     quick,
-    full: values.full,
+    published: values.published,
+    resume: values.resume,
     pairs: numberOf('pairs', values.pairs, quick ? 1 : 5, 1),
     seconds: numberOf('seconds', values.seconds, quick ? 0.2 : 2, 0.05),
     minutes: numberOf('minutes', values.minutes, quick ? 0.1 : 30, 0.05),
     partitions: numberOf('partitions', values.partitions, quick ? 200 : 10_000, 1),
-    inFlight: numberOf('in-flight', values['in-flight'], 5, 1),
     gigabytes: numberOf('gigabytes', values.gigabytes, 1, 0.001),
     only: values.only,
     json: values.json,
@@ -68,6 +71,18 @@ export function readOptions(parameters: readonly string[]): BenchOptions {
     nodes: numberOf('nodes', values.nodes, 1, 1),
     help: values.help,
   };
+}
+
+function checkCombination(given: readonly string[]): void {
+  const other = given.find((name) => !['published', 'write-docs', 'resume', 'quick', 'help'].includes(name));
+  if (given.includes('published') && other !== undefined)
+    throw new Error(`--published takes no --${other}: each set has its options in bench/report/sets.ts`);
+  if (given.includes('write-docs') && !given.includes('published'))
+    throw new Error('--write-docs stores only published sets: run --published --write-docs [set …]');
+  if (given.includes('write-docs') && given.includes('quick'))
+    throw new Error('--write-docs does not store the meaningless figures of --quick: leave one of them out');
+  if (given.includes('resume') && !given.includes('write-docs'))
+    throw new Error('--resume continues a run that stores its figures: add --published --write-docs');
 }
 
 function numberOf(name: string, text: string | undefined, otherwise: number, least: number): number {
@@ -84,21 +99,20 @@ export const isChosen = ({ only }: BenchOptions, label: string): boolean => labe
 export const usage = `npm run bench -- [options] [scenario …]
 
   --quick            tiny sizes: tests that everything runs; its figures are meaningless
-  --full             all combinations of produce and consume, not one change at a time
+  --published        all sets of docs/performance, or the named ones, each with its own options; less than an hour
+  --write-docs       with --published: stores each set in bench/figures and generates the pages
+  --resume           with --write-docs: leaves out the sets that are stored for the present source
   --pairs N          pairs that count, after one that does not (default 5)
   --seconds N        seconds of one measurement (default 2)
-  --in-flight N      requests in flight of a load generator (default 5)
   --partitions N     for the scenarios partitions and failover (default 10000)
   --minutes N        for soak and soak-parts (default 30)
   --gigabytes N      what kcat sends of records of 1 KiB, and 3 million records of 100 B each (default 1)
   --only TEXT        only cases whose line of progress contains this text
   --json FILE        writes everything that was measured
-  --write-docs       stores the figures of this run in bench/figures and generates docs/performance
   --vs kafka         beside Apache Kafka, which is fetched from Maven Central; needs java, mvn and kcat; all of it, or the
-                     named parts: throughput, reads, writes, many-partitions, durability, loads, tls,
-                     latency, isolation, groups, start, transactions (memory is told with throughput)
+                     named parts: throughput, reads, many-partitions, isolation, groups, start, tls, shares, transactions
   --nodes 3          with --vs kafka: three nodes of each, three replicas, acks=all; all of it, or the named parts:
-                     throughput, writes, loads, latency, stall
+                     latency, stall
   --vs-commit REV    beside another commit of Ottla, with default settings: 512 MB for each case, one node and three;
                      needs kcat, and takes about ten minutes; all of it, or the named parts: commit, replicated-writes,
                      steady-writes, sdk-calls

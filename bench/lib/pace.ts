@@ -1,7 +1,7 @@
 /** Functions for real time: a pause, and two alternating measurements. */
 export { sleep } from '../../test-e2e/lib/processes.ts';
 
-/** The results of paired measurements, in order: `limit[i]` was measured immediately before `ours[i]`. */
+/** The results of paired measurements, in order: `first[i]` was measured immediately before `second[i]`. */
 export interface Pairs<Outcome> {
   readonly first: readonly Outcome[];
   readonly second: readonly Outcome[];

@@ -1,5 +1,5 @@
 /**
- * Separate processes of the benchmarks: load generators, minimal servers, compared clients. A program handles one call
+ * Separate processes of the benchmarks: load generators, compared clients. A program handles one call
  * after another (`serve.ts`), so that one warm process serves a whole series of measurements.
  */
 import { type ChildProcess, spawn } from 'node:child_process';

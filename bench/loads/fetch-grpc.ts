@@ -22,8 +22,8 @@ async function run(load: FetchLoad): Promise<LoadOutcome> {
   await new Promise<void>((resolve, reject) => {
     const message = (response: FetchResponse): void => {
       try {
-        // The responses arrive in any order. A server without a log does not know their requests.
-        plan.received(fetchedPartOf(response), load.checkOffsets ? response.correlationId : undefined);
+        // The responses arrive in any order.
+        plan.received(fetchedPartOf(response), response.correlationId);
       } catch (error) {
         reject(asError(error));
       }

@@ -70,7 +70,7 @@ export class FetchPlan {
       throw new Error(
         `a fetch returned ${bytes} bytes, not whole batches of ${this.#batch.bytes.length} up to ${this.answerBytes}`,
       );
-    if (this.#load.checkOffsets && (baseOffset !== requested.offset || partition !== requested.partition))
+    if (baseOffset !== requested.offset || partition !== requested.partition)
       throw new Error(`a fetch at ${requested.partition}/${requested.offset} returned ${partition}/${baseOffset}`);
     this.#answers += 1;
     this.#bytes += bytes;

@@ -31,8 +31,6 @@ export interface FetchLoad {
   readonly seconds: number;
   /** The number of batches in each partition. After the last one, reading starts again at the first. */
   readonly batchesPerPartition: number;
-  /** False for a server without a log, whose batches all have the same offset. */
-  readonly checkOffsets: boolean;
 }
 
 /** The transferred data. */

@@ -1,12 +1,14 @@
 /** One stream of NATS JetStream with a sync for each write. The client speaks the text protocol itself, so it costs NATS next to nothing. */
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { gatherOutput } from '../../test-e2e/lib/node-process.ts';
-import { hasProgram, waitUntil } from '../../test-e2e/lib/processes.ts';
+import { hasProgram, root, runToEnd, waitUntil } from '../../test-e2e/lib/processes.ts';
+import type { Found } from '../../test-e2e/lib/requirements.ts';
 import { endWithUs, makeFolder, removeFolder } from '../lib/cleanup.ts';
 
 /** Resolves with the new position of the key. */
@@ -17,21 +19,34 @@ interface Reply {
   readonly error?: unknown;
 }
 
-/** The name and version of the `nats-server` in the path, if there is one. */
-export function installedNats(): string | undefined {
-  if (!hasProgram('nats-server')) return undefined;
-  return execFileSync('nats-server', ['--version'], { encoding: 'utf8' }).trim().replace('nats-server: v', 'NATS ');
+export const natsVersion = '2.15.3';
+const buildTimeoutMs = 900_000;
+
+/** Finds `nats-server` in `.cache`, or compiles it. `build: false` does not compile. */
+export async function findNats(build: boolean, progress: (line: string) => void): Promise<Found<string>> {
+  const folder = join(root, '.cache', `nats-${natsVersion}`);
+  const found = join(folder, 'nats-server');
+  if (existsSync(found)) return { found };
+  if (!build) return { missing: 'NATS is not built yet: run the scenario keys once without --quick' };
+  if (!hasProgram('go')) return { missing: 'NATS cannot be built here: go is missing' };
+  progress(`building NATS ${natsVersion} in .cache (once, minutes)`);
+  const command = ['env', `GOBIN=${folder}`, 'go', 'install', `github.com/nats-io/nats-server/v2@v${natsVersion}`];
+  const { stderr } = await runToEnd(command, { timeoutMs: buildTimeoutMs });
+  return existsSync(found) ? { found } : { missing: `NATS could not be built: ${stderr.trim().split('\n').at(-1)}` };
 }
 
-/** Runs a function with a new `nats-server` from the path. */
-export async function withNatsStream<Result>(use: (append: NatsAppend) => Promise<Result>): Promise<Result> {
+/** Runs a function with a new server. */
+export async function withNatsStream<Result>(
+  program: string,
+  use: (append: NatsAppend) => Promise<Result>,
+): Promise<Result> {
   const folder = makeFolder('nats');
   const port = await freePort();
   writeFileSync(
     `${folder}/nats.conf`,
     `listen: "127.0.0.1:${port}"\njetstream { store_dir: "${folder}", sync_interval: always }\n`,
   );
-  const server = spawn('nats-server', ['-c', `${folder}/nats.conf`]);
+  const server = spawn(program, ['-c', `${folder}/nats.conf`]);
   const ended = once(server, 'close');
   const output = gatherOutput(server);
   endWithUs(server);

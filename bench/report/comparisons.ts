@@ -7,8 +7,7 @@ export interface Comparison {
   readonly unit: string;
   readonly ottla: Cell;
   readonly peer: Cell;
-  /** Absent if the peer was overloaded. */
-  readonly ratio?: Cell;
+  readonly ratio: Cell;
 }
 
 /** One table of the summary page. */
@@ -21,51 +20,17 @@ export interface ComparisonGroup {
 
 const measure = (row: string): Cell => ({ row, column: 'median (min–max)' });
 
-function rates(label: string, scenario: string, row: string): Comparison {
-  return { label, scenario, unit: 'MB/s', ottla: { row, column: 'Ottla MB/s' }, peer: { row, column: 'Kafka MB/s' } };
+/** A table with the columns "Ottla `column`" and "Kafka `column`". */
+function sideBySide(row: string, column: string): Pick<Comparison, 'ottla' | 'peer'> {
+  return { ottla: { row, column: `Ottla ${column}` }, peer: { row, column: `Kafka ${column}` } };
 }
 
 function throughput(label: string, scenario: string, row: string): Comparison {
-  return { ...rates(label, scenario, row), ratio: measure(row) };
+  return { label, scenario, unit: 'MB/s', ...sideBySide(row, 'MB/s'), ratio: measure(row) };
 }
 
-const syncModes = {
-  defaults: { ottla: 'Ottla, synced', peer: 'Kafka', ratio: 'defaults: only Ottla synced' },
-  both: { ottla: 'Ottla, synced', peer: 'Kafka, synced', ratio: 'both synced' },
-  neither: { ottla: 'Ottla, os', peer: 'Kafka', ratio: 'neither synced' },
-} as const;
-
-const writeLoads = [
-  ['kcat produces, 1 partition', 'kafka-durability', 'kcat, 1 partition'],
-  ['Java producer, 1 partition', 'kafka-durability', 'Java producer, 1 partition'],
-  ['Java producer, 100 partitions', 'kafka-durability', 'Java producer, 100 partitions'],
-  ['generator writes 1 MB batches, 1 partition', 'kafka-writes', '1 MB, 1 partition'],
-  ['generator writes 16 KiB batches, 1 partition', 'kafka-writes', '16 KiB, 1 partition'],
-  ['generator writes 16 KiB batches, 100 partitions', 'kafka-writes', '16 KiB, 100 partitions'],
-] as const;
-
-function writes(mode: keyof typeof syncModes): Comparison[] {
-  const { ottla, peer, ratio } = syncModes[mode];
-  return writeLoads.map(([label, scenario, row]) => ({
-    label,
-    scenario,
-    unit: 'MB/s',
-    ottla: { row, column: ottla },
-    peer: { row, column: peer },
-    ratio: measure(`${row}, ${ratio}`),
-  }));
-}
-
-function longWrites(client: string, table: string, ottla: string, ratio: string): Comparison {
-  return {
-    label: `${client}, 100 partitions, runs of 5 s or more`,
-    scenario: 'kafka-many-partitions',
-    unit: 'MB/s',
-    ottla: { table, row: ottla, column: 'MB/s' },
-    peer: { table, row: 'Kafka', column: 'MB/s' },
-    ratio: measure(ratio),
-  };
-}
+const smallBatches = (label: string, row: string): Comparison => throughput(label, 'kafka-many-partitions', row);
+const kcatWrites = 'produce 1024 B, acks=all, Ottla synced';
 
 function memory(label: string, row: string, ratio: string): Comparison {
   return {
@@ -78,14 +43,14 @@ function memory(label: string, row: string, ratio: string): Comparison {
   };
 }
 
-function processorTime(row: string): Comparison {
+function during(row: string): Comparison {
   return {
-    label: `processor time of writes, ${row}`,
-    scenario: 'kafka-durability',
-    unit: 's/GB',
-    ottla: { table: 'CPU', row, column: 'Ottla, synced' },
-    peer: { table: 'CPU', row, column: 'Kafka' },
-    ratio: measure(`${row}, CPU for a GB, defaults`),
+    label: row,
+    scenario: 'kafka-isolation',
+    unit: 'ms',
+    ottla: { table: 'Small synced writes to Ottla', row, column: 'p99, ms' },
+    peer: { table: 'Small synced writes to Kafka', row, column: 'p99, ms' },
+    ratio: measure(`p99 of small synced writes, ${row}`),
   };
 }
 
@@ -101,14 +66,14 @@ function latency(column: string): Comparison {
   };
 }
 
-function jobs(label: string, row: string): Comparison {
+function jobs(label: string, row: string, redis: '' | 'synced ' = '', unit = 'jobs/s'): Comparison {
   return {
-    label,
+    label: redis === '' ? label : `${label}, both sync`,
     scenario: 'queues',
-    unit: 'jobs/s',
+    unit,
     ottla: measure(`${row}, Ottla`),
-    peer: measure(`${row}, Redis`),
-    ratio: measure(`${row}, Ottla to BullMQ`),
+    peer: measure(`${row}, ${redis}Redis`),
+    ratio: measure(`${row}, Ottla to ${redis}BullMQ`),
   };
 }
 
@@ -138,35 +103,29 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
   {
     heading: 'Writing to one node',
     text:
-      'Both servers have their default settings, so only Ottla syncs a record to disk before it acknowledges it. ' +
-      'Two scenarios measure kcat with one partition. Their difference shows how far a ratio can vary beyond its range.',
+      'With the default settings, only Ottla syncs a record to disk before it acknowledges it. The last two rows change that, ' +
+      "with Kafka's `flush.messages=1` or Ottla's [`flush.policy=os`](../operations/configure.md#durability).",
     peerName: 'Kafka',
     rows: [
-      ...writes('defaults'),
-      throughput('kcat produces, 1 partition, second scenario', 'kafka', 'produce 1024 B, acks=all, Ottla synced'),
-      longWrites('Java producer', 'Java producer', 'Ottla', 'Java producer, defaults'),
-      throughput('Java producer, 16 partitions', 'kafka-loads', 'Java producer, 16 partitions'),
-      throughput('Java producer with keys, 16 partitions', 'kafka-loads', 'Java producer, keys, 16 partitions'),
-      throughput('kcat produces, 16 partitions', 'kafka-loads', 'kcat, 16 partitions'),
-      throughput('kcat produces, 100 partitions', 'kafka-loads', 'kcat, 100 partitions'),
+      throughput('kcat produces, 1 partition', 'kafka', kcatWrites),
+      smallBatches('Java producer, 1 partition', 'Java producer, 1 partition, defaults'),
+      smallBatches('Java producer, 100 partitions', 'Java producer, defaults'),
+      smallBatches('generator writes 16 KiB batches, 100 partitions', 'cheap writers, defaults'),
+      smallBatches('Java producer, 100 partitions, both sync', 'Java producer, both synced'),
+      smallBatches('generator writes 16 KiB batches, 100 partitions, neither syncs', 'cheap writers, neither synced'),
     ],
   },
   {
-    heading: 'Writing when both sync',
-    text: 'Kafka runs with `flush.messages=1`, so an acknowledged record survives a power loss on both servers.',
-    peerName: 'Kafka',
-    rows: writes('both'),
-  },
-  {
-    heading: 'Writing when neither syncs',
-    text: 'Ottla runs with [`flush.policy=os`](../operations/configure.md#durability). Short runs then measure the page cache, not the disk.',
+    heading: 'Small writes during other work',
+    text: 'One client awaits writes of 200 bytes, which both servers sync. The figure is their p99 while another client causes this work. Lower is better.',
     peerName: 'Kafka',
     rows: [
-      ...writes('neither'),
-      longWrites('Java producer', 'Java producer', 'Ottla, os', 'Java producer, neither synced'),
-      longWrites('generator writes 16 KiB batches', 'Four writers', 'Ottla, os', 'cheap writers, neither synced'),
-      throughput('kcat produces with TLS, 1 partition', 'kafka-tls', 'produce 1024 B, acks=1, flush.policy=os'),
-    ],
+      'first writes to 1,000 partitions',
+      'deletion of 1,000 partitions',
+      'compaction',
+      'reads of a backlog',
+      'rebalances of 900 partitions',
+    ].map(during),
   },
   {
     heading: 'Reading from one node',
@@ -174,24 +133,31 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
     peerName: 'Kafka',
     rows: [
       throughput('kcat consumes, 1 partition', 'kafka', 'consume 1024 B'),
-      throughput('kcat consumes with TLS, 1 partition', 'kafka-tls', 'consume 1024 B'),
-      throughput('Java consumer, 1 partition', 'kafka-loads', 'Java consumer, 1 partition'),
-      throughput('Java consumer, 100 partitions', 'kafka-loads', 'Java consumer, 100 partitions'),
-      throughput('generator reads 1 MB batches, 1 partition', 'kafka-reads', 'batches of 1 MB, 1 partition'),
-      throughput('generator reads 16 KiB batches, 1 partition', 'kafka-reads', 'batches of 16 KiB, 1 partition'),
       throughput('generator reads 16 KiB batches, 100 partitions', 'kafka-reads', 'batches of 16 KiB, 100 partitions'),
       throughput('generator reads records as they are written', 'kafka-reads', 'following a writer, Ottla synced'),
     ],
   },
   {
     heading: 'Memory, processor time and start',
-    text: 'Lower is better. Memory is the resident size of one node; Kafka has its default heap of 1 GiB.',
+    text: 'Lower is better. Memory is the resident size of one node, and its load is that of kcat; Kafka has its default heap of 1 GiB.',
     peerName: 'Kafka',
     rows: [
       memory('memory when idle', 'idle, before any load', 'resident memory, idle'),
       memory('memory under load', 'most, over the whole run', 'resident memory, most under load'),
-      processorTime('kcat, 1 partition'),
-      processorTime('Java producer, 100 partitions'),
+      {
+        label: "processor time of kcat's writes",
+        scenario: 'kafka',
+        unit: 's/GB',
+        ...sideBySide(kcatWrites, 'CPU s/GB'),
+        ratio: measure(`${kcatWrites}: CPU s/GB`),
+      },
+      {
+        label: 'processor time for 16 KiB of the Java producer, 100 partitions',
+        scenario: 'kafka-many-partitions',
+        unit: 'µs',
+        ...sideBySide('Java producer, defaults', 'CPU µs'),
+        ratio: measure('Java producer, defaults: CPU for a GB'),
+      },
       {
         label: 'from an empty directory to the first record',
         scenario: 'kafka-start',
@@ -206,7 +172,7 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
     heading: 'Three nodes',
     text:
       'Partitions have three replicas. Times are taken at 1,000 records a second. Latency includes `linger.ms=5` of the producer, and failover is its longest wait for an acknowledgement. ' +
-      'Throughput has no ratio: three brokers at full speed overload one machine, so it would say nothing about a real cluster.',
+      '[All figures](tables.md#kafka-cluster-latency) include the highest sustained rate.',
     peerName: 'Kafka',
     rows: [
       latency('p50'),
@@ -219,18 +185,19 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
         peer: { column: 'Kafka' },
         ratio: measure('longest wait for an acknowledgement after the death of the leader'),
       },
-      rates('kcat produces, 1 partition', 'kafka-cluster-loads', 'kcat, 1 partition'),
-      rates('Java producer, 100 partitions', 'kafka-cluster-loads', 'Java producer, 100 partitions'),
     ],
   },
   {
     heading: 'Jobs',
-    text: 'Jobs have 200 bytes. Ottla syncs them, and Redis with its defaults does not. [All figures](tables.md#queues) include a Redis that syncs.',
+    text: 'Jobs have 200 bytes. Ottla syncs them, and Redis with its defaults does not. Where both sync, Redis has `appendfsync always`.',
     peerName: 'BullMQ',
     rows: [
       jobs('adding 1,000 jobs at a time', 'bulk adds'),
       jobs('adding one job at a time', 'single adds'),
       jobs('processing with an empty handler', 'processed jobs'),
+      jobs('adding one job at a time', 'single adds', 'synced '),
+      jobs('adding on 50 connections', '50 adders with a connection each', 'synced '),
+      jobs('time from an add to the handler', 'time from add to handler', 'synced ', 'ms'),
     ],
   },
   {
@@ -255,12 +222,12 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
   },
 ];
 
-/** The rows of the README, beside the worst load. Each is the first row with its label, which has the default settings. */
+/** The rows of the README, beside the worst load. */
 export const headlineLabels: readonly string[] = [
   'memory under load',
   'failover after a leader is killed',
   'kcat produces, 1 partition',
-  'kcat produces, 1 partition, second scenario',
   'kcat consumes, 1 partition',
+  'Java producer, 1 partition',
   'Java producer, 100 partitions',
 ];

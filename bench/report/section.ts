@@ -12,6 +12,8 @@ export interface Section {
   readonly commit: string;
   /** The digest of the measured source, if it is known. */
   readonly source?: string;
+  /** The duration of the whole set, if it is known. */
+  readonly seconds?: number;
   readonly tables: readonly Table[];
   readonly pictures: ReadonlyArray<Pick<Figure, 'id' | 'title'>>;
   readonly skipped: readonly string[];

@@ -6,23 +6,6 @@ import { join } from 'node:path';
 import { root } from '../../test-e2e/lib/processes.ts';
 
 const node = ['foundation/base', 'foundation/platform-node', 'formats', 'metadata', 'broker', 'programs/node'];
-/** The scenarios whose clients are the SDKs. */
-const withSdk = [
-  'sdk',
-  'serializers',
-  'latency',
-  'groups',
-  'etcd',
-  'sessions',
-  'tests',
-  'streams',
-  'stream-keys',
-  'keys',
-  'queues',
-  'single-sends',
-  'tiers',
-];
-
 /** The commit of the working tree, and whether it has further changes. */
 export function currentCommit(): string {
   const git = (...parameters: string[]): string =>
@@ -38,7 +21,8 @@ export function currentCommit(): string {
 /** A digest of the source that this scenario measures. It needs no history, so it is the same in a shallow clone. */
 export function sourceDigest(scenario: string): string {
   const hash = createHash('sha256');
-  for (const part of withSdk.includes(scenario) ? [...node, 'sdk'] : node) hash.update(digestOfPart(part));
+  // The scenarios beside Kafka use only Kafka's clients.
+  for (const part of scenario.startsWith('kafka') ? node : [...node, 'sdk']) hash.update(digestOfPart(part));
   return hash.digest('hex').slice(0, 16);
 }
 

@@ -1,7 +1,9 @@
 /** `docs/performance/README.md`, and the table of figures in the README. */
+
 import { type Comparison, type ComparisonGroup, comparisonGroups, headlineLabels } from './comparisons.ts';
 import { generatedNote, markdownTable, page } from './markdown.ts';
 import { findCell, isOutdated, type Section } from './section.ts';
+import { publishedSets } from './sets.ts';
 
 /** A comparison with its stored figures. */
 interface Row {
@@ -12,8 +14,6 @@ interface Row {
   readonly peer: string;
   readonly ratio: string;
 }
-
-const noRatio = '–';
 
 const method = [
   '- Both servers run in turn on one machine, after a warm-up, and share its cores with the same clients. Records have 1 KiB.',
@@ -30,22 +30,20 @@ export function summaryPage(sections: readonly Section[]): string {
   return page([
     '# Performance',
     `This page compares Ottla with ${distinct(used.map(({ peer }) => peer))}, on ${distinct(used.map(({ machine }) => machine))}. ` +
-      'The first number of the machine counts its cores. [All measured figures](tables.md) also cover the [SDKs](tables.md#sdk), ' +
-      '[transactions](tables.md#kafka-transactions), [share consumers](tables.md#kafka-shares), [streams](tables.md#streams), ' +
-      '[connectors](tables.md#connect), [coordination](tables.md#etcd) and [tiered storage](tables.md#tiers).',
+      'The first number of the machine counts its cores. The [list of all sets](#all-sets) also leads to figures of the SDK, a standby, sizing and tiered storage.',
     '## Method',
     method,
     ...comparisonGroups.flatMap((group) => paragraphsOf(group, sections)),
-    '## Repeat the measurements',
-    '[Benchmarks](../../bench/README.md) says what these commands need.',
+    '## All sets',
+    '`npm run bench -- --published` measures them all. [Benchmarks](../../bench/README.md) says what it needs, and has further scenarios.',
     markdownTable(
-      ['command', 'figures', 'commit', 'source changed since'],
-      used.map((section) => [
-        `\`${section.command}\``,
-        `[${section.name}](tables.md#${section.name})`,
-        section.commit,
-        isOutdated(section) ? 'yes' : 'no',
-      ]),
+      ['question', 'figures', 'commit', 'source changed since'],
+      publishedSets.map(({ name, question }) => {
+        const section = sections.find((stored) => stored.name === name);
+        const origin =
+          section === undefined ? ['not measured', ''] : [section.commit, isOutdated(section) ? 'yes' : 'no'];
+        return [question, `[${name}](tables.md#${name})`, ...origin];
+      }),
     ),
     generatedNote,
   ]);
@@ -54,24 +52,24 @@ export function summaryPage(sections: readonly Section[]): string {
 /** Replaces the first table below the heading "Figures". The worst load is chosen here, so a new measurement cannot hide it. */
 export function withHeadlines(readme: string, sections: readonly Section[]): string {
   const rows = allRows(sections);
-  const chosen = headlineLabels.map((label) => {
-    const comparison = comparisonGroups.flatMap((group) => group.rows).find((row) => row.label === label);
-    const row = comparison && rowOf(comparison, sections);
-    if (row !== undefined) return row;
-    throw new Error(
-      `bench/figures lacks "${label}" for the README; store a run of ${comparison?.scenario} that has it`,
-    );
-  });
-  const worst = rows
-    .filter(({ unit, ratio }) => unit === 'MB/s' && ratio !== noRatio)
-    .reduce((lowest, row) => (Number.parseFloat(row.ratio) < Number.parseFloat(lowest.ratio) ? row : lowest));
+  const [worst] = rows
+    .filter(({ unit, section }) => unit === 'MB/s' && section.name.startsWith('kafka'))
+    .sort((one, other) => Number.parseFloat(one.ratio) - Number.parseFloat(other.ratio));
   const shown = [
-    ...chosen.filter(({ label, ratio }) => label !== worst.label || ratio !== worst.ratio),
-    { ...worst, label: `worst load: ${worst.label}` },
+    ...headlineLabels.flatMap((label) => rows.find((row) => row.label === label && row !== worst) ?? []),
+    ...(worst === undefined ? [] : [{ ...worst, label: `worst load: ${worst.label}` }]),
   ];
   const table = /(?<=^## Figures\n[^|#]*)^(\|.*\n)+/m;
   if (!table.test(readme)) throw new Error('README.md needs a table below the heading "Figures"');
   return readme.replace(table, `${tableOf('Kafka', shown)}\n`);
+}
+
+/** The labels of the rows that the summary expects of this section, and does not find. */
+export function missingRows(section: Section): string[] {
+  return comparisonGroups
+    .flatMap(({ rows }) => rows)
+    .filter((row) => row.scenario === section.name && rowOf(row, [section]) === undefined)
+    .map(({ label }) => label);
 }
 
 function allRows(sections: readonly Section[]): Row[] {
@@ -84,7 +82,7 @@ function paragraphsOf({ heading, text, peerName, rows }: ComparisonGroup, sectio
   return [
     `## ${heading}`,
     text,
-    tableOf(peerName, found),
+    ...(found.length === 0 ? [] : [tableOf(peerName, found)]),
     ...(missing.length === 0 ? [] : [`No stored result: ${missing.join('; ')}.`]),
   ];
 }
@@ -94,7 +92,7 @@ function rowOf(comparison: Comparison, sections: readonly Section[]): Row | unde
   if (section === undefined) return undefined;
   const ottla = findCell(section, comparison.ottla);
   const peer = findCell(section, comparison.peer);
-  const ratio = comparison.ratio === undefined ? noRatio : findCell(section, comparison.ratio);
+  const ratio = findCell(section, comparison.ratio);
   if (ottla === undefined || peer === undefined || ratio === undefined) return undefined;
   return { label: comparison.label, unit: comparison.unit, section, ottla, peer, ratio };
 }

@@ -5,6 +5,7 @@ import { cpuSecondsOf } from '../../test-e2e/lib/process-stat.ts';
 import { sleep, waitUntil } from '../../test-e2e/lib/processes.ts';
 import { readMetrics } from '../lib/metrics.ts';
 import { type BenchNode, withNode } from '../lib/nodes.ts';
+import { isChosen } from '../lib/options.ts';
 import { type Program, withProgram } from '../lib/programs.ts';
 import { ratiosOf, spreadOf } from '../lib/statistics.ts';
 import type { PlanTimes, PlanWork } from '../loads/balancer-plans.ts';
@@ -25,9 +26,9 @@ export const balancerScenario: Scenario = {
   run: (context) =>
     withProgram('loads/write-topic.ts', async (writer) => {
       const measures = [
-        ...(await repair(writer, context)),
-        ...(await scrubbing(writer, context)),
-        ...(await plans(context)),
+        ...(isChosen(context.options, 'repair') ? await repair(writer, context) : []),
+        ...(isChosen(context.options, 'scrubbing') ? await scrubbing(writer, context) : []),
+        ...(isChosen(context.options, 'plans') ? await plans(context) : []),
       ];
       return { ...nothing, measures };
     }),
@@ -53,7 +54,7 @@ async function repair(writer: Program, { options, progress }: BenchContext): Pro
   const rounds: RepairRound[] = [];
   try {
     const victim = await cluster.addMember(4, 'broker');
-    for (let round = 0; round < (options.quick ? 1 : 5); round += 1) {
+    for (let round = 0; round < options.pairs; round += 1) {
       rounds.push(await repairRound({ cluster, admin, writer, victim }, `repaired-${round}`, options.quick ? 1 : 3));
       progress(`repair: ${JSON.stringify(rounds.at(-1))}`);
     }

@@ -5,61 +5,62 @@ import { cpuSecondsOf, peakBytesOf } from '../../test-e2e/lib/process-stat.ts';
 import { type BenchNode, withNode } from '../lib/nodes.ts';
 import { sleep } from '../lib/pace.ts';
 import { median, ratiosOf, spreadOf } from '../lib/statistics.ts';
-import { installedNats, withNatsStream } from '../peers/nats-stream.ts';
+import { findNats, natsVersion, withNatsStream } from '../peers/nats-stream.ts';
 import type { Measure } from '../report/result.ts';
 import type { Scenario } from './scenario.ts';
 
 const value = 'v'.repeat(100);
 const writers = 64;
 const historyRecords = 10;
-const rounds = 5;
 /** `probes`: the keys with a history. Each is read once, so that no earlier read of the key has filled a cache. */
 const fullSizes = { few: 100_000, many: 10_000_000, probes: 1000, roundMs: 2000 };
 const quickSizes = { few: 10_000, many: 150_000, probes: 20, roundMs: 300 };
 
 type Write = (key: string, expected: number | null, value: string) => Promise<number>;
 
-const peer = installedNats();
-
 export const keysScenario: Scenario = {
   name: 'keys',
-  ...(peer === undefined ? {} : { peer }),
+  peer: `NATS ${natsVersion}`,
   about:
     'the index with 10 million keys: histories, conditional appends beside plain ones and NATS JetStream, bulk writes',
-  run: ({ options, progress }) =>
-    withNode(
+  run: async ({ options, progress }) => {
+    const nats = await findNats(!options.quick, progress);
+    return withNode(
       async (node) => {
-        const run = new KeysRun(node, options.quick ? quickSizes : fullSizes);
+        const run = new KeysRun(node, options.quick ? quickSizes : fullSizes, options.pairs);
         try {
           await run.bulkWrites();
           progress('the keys are written');
           await run.histories();
           progress('the histories are read');
-          await (peer === undefined ? run.appends() : withNatsStream((append) => run.appends(append)));
+          await ('missing' in nats ? run.appends() : withNatsStream(nats.found, (append) => run.appends(append)));
         } finally {
           await run.close();
         }
-        const skipped = peer === undefined ? ['NATS JetStream: nats-server is not in the path'] : [];
+        const skipped = 'missing' in nats ? [nats.missing] : [];
         return { measures: run.measures, tables: [], figures: [], skipped };
       },
       [],
       ['--max-old-space-size=256'],
-    ),
+    );
+  },
 };
 
 class KeysRun {
   readonly measures: Measure[] = [];
   readonly #node: BenchNode;
   readonly #sizes: typeof fullSizes;
+  readonly #rounds: number;
   readonly #producer: Producer;
   readonly #keyed: Readonly<Record<'few' | 'many', KeyedTopic<string | null>>>;
   #serial = 0;
 
-  constructor(node: BenchNode, sizes: typeof fullSizes) {
+  constructor(node: BenchNode, sizes: typeof fullSizes, rounds: number) {
     const bootstrapServers = `127.0.0.1:${node.process.ports.grpc}`;
     const options = { bootstrapServers, serde: serdes.string };
     this.#node = node;
     this.#sizes = sizes;
+    this.#rounds = rounds;
     this.#producer = new Producer({ bootstrapServers });
     this.#keyed = { few: new KeyedTopic('few', options), many: new KeyedTopic('many', options) };
   }
@@ -85,9 +86,9 @@ class KeysRun {
 
   async histories(): Promise<void> {
     const medians = { few: [] as number[], many: [] as number[] };
-    for (let round = 0; round < rounds; round += 1) {
+    for (let round = 0; round < this.#rounds; round += 1) {
       const times = { few: [] as number[], many: [] as number[] };
-      for (let probe = round; probe < this.#sizes.probes; probe += rounds)
+      for (let probe = round; probe < this.#sizes.probes; probe += this.#rounds)
         for (const topic of ['few', 'many'] as const)
           times[topic].push(await historyMs(this.#keyed[topic], `probe-${probe}`));
       for (const topic of ['few', 'many'] as const) medians[topic].push(median(times[topic]));
@@ -153,7 +154,7 @@ class KeysRun {
   /** The kinds take turns. The first round warms up, and does not count. */
   async #rates(kinds: readonly Write[]): Promise<number[][]> {
     const rates = kinds.map((): number[] => []);
-    for (let round = 0; round <= rounds; round += 1)
+    for (let round = 0; round <= this.#rounds; round += 1)
       for (const [index, write] of kinds.entries()) rates[index]?.push(await this.#rate(write));
     return rates.map((all) => all.slice(1));
   }

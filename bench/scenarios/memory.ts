@@ -74,7 +74,7 @@ async function peakUnderLoad({ options }: BenchContext, node: BenchNode): Promis
     ['loads/fetch-kafka.ts', kafka],
     ['loads/fetch-grpc.ts', grpc],
   ] as const) {
-    const fetch: FetchLoad = { ...load, port, batchesPerFetch: 1, batchesPerPartition, checkOffsets: true };
+    const fetch: FetchLoad = { ...load, port, batchesPerFetch: 1, batchesPerPartition };
     await withProgram(program, (generator) => generator.call<LoadOutcome>(fetch));
   }
   return peakBytesOf(node.process.pid);

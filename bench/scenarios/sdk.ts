@@ -147,7 +147,12 @@ function report(clients: readonly Client[], rows: readonly Row[], skipped: reado
     measures: rows.flatMap((row) => measuresOf(clients, row)),
     tables: kinds.map((kind) => ({
       title: `${kindText[kind]}: records per second, and CPU seconds of the client per million records`,
-      columns: ['client', ...recordSizes.flatMap((size) => [`${size} B: records/s`, 'CPU s/M'])],
+      columns: [
+        'client',
+        ...rows
+          .filter((row) => row.kind === kind)
+          .flatMap(({ recordBytes }) => [`${recordBytes} B: records/s`, 'CPU s/M']),
+      ],
       rows: clients.map(({ name }, index) => [
         name,
         ...rows

@@ -39,7 +39,7 @@ interface Run {
 
 export const streamsScenario: Scenario = {
   name: 'streams',
-  about: 'word count and five Nexmark queries beside Kafka Streams: CPU, memory; only by name',
+  about: 'word count and five Nexmark queries beside Kafka Streams: CPU, memory',
   run: async ({ options, progress }) => {
     const jars = await findKafkaStreams(progress);
     const classPath =

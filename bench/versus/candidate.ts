@@ -4,12 +4,13 @@ import { cpuSecondsOf } from '../../test-e2e/lib/process-stat.ts';
 import { waitUntil } from '../../test-e2e/lib/processes.ts';
 import { createTopic, withAdmin } from '../../test-e2e/lib/topics.ts';
 import { sleep } from '../lib/pace.ts';
+import type { WriteLoad } from '../loads/write-topic.ts';
 import type { Input } from './inputs.ts';
 import { type KcatServer, kcatConsume, kcatProduce } from './kcat.ts';
 
 /** A started server, or a cluster of several nodes. */
 export interface Candidate extends KcatServer {
-  readonly name: 'Ottla' | 'Kafka' | 'the bare server';
+  readonly name: 'Ottla' | 'Kafka';
   /** The port of its first node. */
   readonly port: number;
   readonly pids: readonly number[];
@@ -92,3 +93,15 @@ async function timed({ pids }: Candidate, input: Input, work: () => Promise<numb
 /** The sum over all processes. */
 export const sumOf = (pids: readonly number[], valueOf: (pid: number) => number): number =>
   pids.reduce((sum, pid) => sum + valueOf(pid), 0);
+
+export function leadersOf({ port }: Candidate, topic: string): Promise<WriteLoad['leaders']> {
+  return withAdmin(`127.0.0.1:${port}`, async (admin) => {
+    const { brokers } = await admin.describeCluster();
+    const partitions = (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]?.partitions ?? [];
+    const ledBy = (nodeId: number): number[] =>
+      partitions.filter(({ leader }) => leader === nodeId).map(({ partitionId }) => partitionId);
+    return brokers
+      .map((broker) => ({ port: broker.port, partitions: ledBy(broker.nodeId) }))
+      .filter((leader) => leader.partitions.length > 0);
+  });
+}

@@ -7,43 +7,24 @@ import { type Found, findKcat } from '../../test-e2e/lib/requirements.ts';
 import { sleep } from '../lib/pace.ts';
 import { merged, nothing, type ScenarioResult } from '../report/result.ts';
 import type { BenchContext, Scenario } from '../scenarios/scenario.ts';
-import { measureDurability } from './durability.ts';
 import { measureStart, reportMemory, residentNow, residentPeak } from './footprint.ts';
 import { kafkaGroupsScenario } from './groups.ts';
 import { onInputs } from './inputs.ts';
 import { findJavaClient, withJavaClient } from './java-client.ts';
 import { measureLatency } from './latency.ts';
-import { measureLoads } from './loads.ts';
 import { findOpenLoop } from './open-loop-client.ts';
 import { measureReads } from './reads.ts';
 import { measureShares } from './shares.ts';
 import { measureStall } from './stall.ts';
 import { withClusters } from './three-nodes.ts';
-import { measureThroughput, type ThroughputPlan } from './throughput.ts';
+import { measureThroughput } from './throughput.ts';
 import { withTlsServers } from './tls-servers.ts';
 import { measureTransactions } from './transactions.ts';
 import { withServers } from './two-servers.ts';
-import { loadsOfOneNode, loadsOfThreeNodes } from './usual-loads.ts';
-import { measureWrites } from './writes.ts';
 
 const idleMs = { usual: 10_000, quick: 500 };
 const stallRounds = { usual: 3, quick: 1 };
 const sizeOf = ({ options }: BenchContext): 'usual' | 'quick' => (options.quick ? 'quick' : 'usual');
-
-const replicated: ThroughputPlan = {
-  id: 'kafka-cluster',
-  produce: [{ acks: 'all', wanted: '>= 1.2' }],
-  consumes: false,
-  topics: 'one partition with three replicas',
-};
-
-const encrypted: ThroughputPlan = {
-  id: 'kafka-tls',
-  produce: [{ acks: '1', wanted: '>= 1' }],
-  consumes: true,
-  consumeWanted: '>= 1',
-  topics: 'one partition, with TLS',
-};
 
 /** The parts of `--vs kafka`. */
 export const besideOneNode: readonly Scenario[] = [
@@ -58,31 +39,19 @@ export const besideOneNode: readonly Scenario[] = [
   besideKafka({ name: 'kafka-reads', part: 'reads' }, (context, kafka) =>
     withServers(kafka, context, (match) => measureReads(match, context)),
   ),
-  besideKafka({ name: 'kafka-writes', part: 'writes' }, (context, kafka) =>
-    withServers(kafka, context, (match) => measureWrites(match, context)),
-  ),
-  besideKafka({ name: 'kafka-durability', part: 'durability', findClient: findTools }, (context, kafka, classPath) =>
-    withServers(kafka, context, (match) => measureDurability(match, context, classPath)),
-  ),
-  besideKafka({ name: 'kafka-loads', part: 'loads', findClient: findTools }, (context, kafka, classPath) =>
-    withServers(kafka, context, (match) => measureLoads(match, context, { classPath, loads: loadsOfOneNode })),
-  ),
   besideKafka({ name: 'kafka-tls', part: 'tls', findClient: findKcat }, (context, kafka) =>
-    withTlsServers(kafka, context, (match) =>
-      onInputs(context, (inputs) => measureThroughput(match, inputs, encrypted)),
-    ),
-  ),
-  besideKafka({ name: 'kafka-latency', part: 'latency', findClient: findOpenLoop }, (context, kafka, program) =>
-    withServers(kafka, context, (match) => measureLatency(match, { id: 'kafka', program, size: sizeOf(context) })),
+    withTlsServers(kafka, context, (match) => onInputs(context, (inputs) => measureThroughput(match, inputs))),
   ),
   besideKafka({ name: 'kafka-start', part: 'start' }, ({ options }, kafka) => measureStart(kafka, options.pairs)),
   kafkaGroupsScenario,
-  besideKafka({ name: 'kafka-shares', part: 'shares', findClient: findTools }, (context, kafka, tools) =>
-    withServers(kafka, context, (match) =>
-      withJavaClient(tools, 'PerformanceTools', (java) =>
-        measureShares(match, java, context.options.quick ? 20_000 : 3_000_000),
+  besideKafka(
+    { name: 'kafka-shares', part: 'shares', findClient: () => findJavaClient('PerformanceTools') },
+    (context, kafka, tools) =>
+      withServers(kafka, context, (match) =>
+        withJavaClient(tools, 'PerformanceTools', (java) =>
+          measureShares(match, java, context.options.quick ? 20_000 : 3_000_000),
+        ),
       ),
-    ),
   ),
   besideKafka(
     { name: 'kafka-transactions', part: 'transactions', findClient: () => findJavaClient('TransactionLoad') },
@@ -95,17 +64,6 @@ export const besideOneNode: readonly Scenario[] = [
 
 /** The parts of `--vs kafka --nodes 3`: three replicas and `acks=all`. */
 export const besideThreeNodes: readonly Scenario[] = [
-  besideKafka({ name: 'kafka-cluster', part: 'throughput', findClient: findKcat }, (context, kafka) =>
-    withClusters(kafka, context, (match) =>
-      onInputs(context, (inputs) => measureThroughput(match, inputs, replicated)),
-    ),
-  ),
-  besideKafka({ name: 'kafka-cluster-writes', part: 'writes' }, (context, kafka) =>
-    withClusters(kafka, context, (match) => measureWrites(match, context)),
-  ),
-  besideKafka({ name: 'kafka-cluster-loads', part: 'loads', findClient: findTools }, (context, kafka, classPath) =>
-    withClusters(kafka, context, (match) => measureLoads(match, context, { classPath, loads: loadsOfThreeNodes })),
-  ),
   besideKafka({ name: 'kafka-cluster-latency', part: 'latency', findClient: findOpenLoop }, (context, kafka, program) =>
     withClusters(kafka, context, (match) =>
       measureLatency(match, { id: 'kafka-cluster', program, size: sizeOf(context) }),
@@ -117,11 +75,6 @@ export const besideThreeNodes: readonly Scenario[] = [
     ),
   ),
 ];
-
-async function findTools(): Promise<Found<string>> {
-  const kcat = await findKcat();
-  return 'missing' in kcat ? kcat : findJavaClient('PerformanceTools');
-}
 
 interface Part {
   readonly name: string;

@@ -8,8 +8,6 @@ export interface KcatServer {
   /** `host:port` of all nodes, separated by commas. */
   readonly bootstrap: string;
   readonly kcatSettings?: readonly string[];
-  /** kcat consumes with its default queue of 64 MB. Default: false. */
-  readonly hasDefaultQueue?: boolean;
 }
 
 /** Options of kcat for producing. The queue has the records that the network cannot accept immediately. */
@@ -31,7 +29,7 @@ export function kcatSpread(server: KcatServer, topic: string, input: Input): Pro
 
 /** Reads this many records of partition 0 from its start and discards them. Returns the duration in seconds. */
 export function kcatConsume(server: KcatServer, topic: string, records: number): Promise<number> {
-  const queue = server.hasDefaultQueue === true ? [] : largeQueue.flatMap((setting) => ['-X', setting]);
+  const queue = largeQueue.flatMap((setting) => ['-X', setting]);
   return timed([
     '-C',
     ...flagsFor(server),

@@ -5,10 +5,9 @@
  */
 import { atPercentile, type Percentiles } from '../lib/latencies.ts';
 import { inTurn, type Pairs } from '../lib/pace.ts';
-import { ratiosOf, spreadOf } from '../lib/statistics.ts';
+import { median, ratiosOf, spreadOf } from '../lib/statistics.ts';
 import type { Figure, Measure, ScenarioResult, Table } from '../report/result.ts';
 import { short, spreadText } from '../report/text.ts';
-import { medianPoints } from '../scenarios/latency.ts';
 import { type Candidate, dropTopic, makeTopic } from './candidate.ts';
 import { type OpenLoopLatencies, type OpenLoopRun, runOpenLoop } from './open-loop-client.ts';
 import type { Match } from './throughput.ts';
@@ -178,4 +177,10 @@ function curve(id: string, { first, second }: Pairs<OpenLoopLatencies>): Figure 
       { label: 'Ottla, synced', points: medianPoints(second.map(({ toConsume }) => toConsume)) },
     ],
   };
+}
+
+/** The median over the rounds for each point. */
+function medianPoints(rounds: readonly Percentiles[]): Array<readonly [number, number]> {
+  const [first = []] = rounds;
+  return first.map(([percentile], index) => [percentile, median(rounds.map((round) => round[index]?.[1] ?? 0))]);
 }

@@ -13,6 +13,7 @@ import { hasProgram, runToEnd, waitUntil } from '../../test-e2e/lib/processes.ts
 import { withAdmin } from '../../test-e2e/lib/topics.ts';
 import { endWithUs, makeFolder, removeFolder } from '../lib/cleanup.ts';
 import { type BenchNode, withNode } from '../lib/nodes.ts';
+import { isChosen } from '../lib/options.ts';
 import { ratiosOf, spreadOf } from '../lib/statistics.ts';
 import { type Measure, nothing, type Table } from '../report/result.ts';
 import type { BenchContext, Scenario } from '../scenarios/scenario.ts';
@@ -52,7 +53,7 @@ interface Match {
 
 const countedProcesses: Table = {
   title: 'The processes that count',
-  note: 'The source counts for neither. Records are uncompressed, there is no TLS, and both targets sync to disk. MirrorMaker has the Java flags of its script, two tasks, and larger batches and socket buffers than by default. Memory is the peak of resident memory.',
+  note: 'The source counts for neither. Records are uncompressed, there is no TLS, and both targets sync to disk. MirrorMaker has the Java flags of its script, two tasks, and larger batches and socket buffers than by default. Memory is the peak of resident memory',
   columns: ['name', 'processes'],
   rows: [
     ['link', 'the whole Ottla node, which fetches and stores the records'],
@@ -96,6 +97,7 @@ async function compare(
   const measures: Measure[] = [];
   let total = 0;
   for (const { label, recordBytes, ...backlog } of backlogs) {
+    if (!isChosen(options, label)) continue;
     const records = backlog.records / (options.quick ? 20 : 1);
     const input = writeInput(folder, recordBytes, records);
     const ours: Run[] = [];

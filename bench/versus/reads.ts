@@ -1,5 +1,5 @@
 /** Four readers that cost almost nothing, so that the broker is the limit. Each reads the whole topic. Records have 1 KiB. */
-
+import { execFileSync } from 'node:child_process';
 import { cpuSecondsOf } from '../../test-e2e/lib/process-stat.ts';
 import { inTurn, type Pairs } from '../lib/pace.ts';
 import { prepareBatch } from '../lib/prepared-batches.ts';
@@ -17,10 +17,8 @@ interface Load {
   readonly label: string;
   readonly batchBytes: number;
   readonly partitions: number;
-  /** A writer appends at this rate to the backlog that is being read. */
-  readonly writerBytesPerSecond?: number;
-  /** There is no backlog: the readers follow a writer that is as fast as it can be. The value is Ottla's `flush.policy`. */
-  readonly follows?: 'os' | 'group';
+  /** There is no backlog: the readers follow a writer that is as fast as it can be. */
+  readonly follows: boolean;
 }
 
 interface Clients {
@@ -32,30 +30,20 @@ interface Clients {
 
 interface Run {
   readonly mbPerSecond: number;
-  readonly writerMbPerSecond: number;
   readonly serverSecondsPerGb: number;
   readonly clientSecondsPerGb: number;
 }
 
 const loads: readonly Load[] = [
-  { label: 'batches of 16 KiB, 1 partition', batchBytes: 16_384, partitions: 1 },
-  { label: 'batches of 16 KiB, 100 partitions', batchBytes: 16_384, partitions: 100 },
-  { label: 'batches of 1 MB, 1 partition', batchBytes: 1_000_000, partitions: 1 },
-  {
-    label: 'batches of 16 KiB, 1 partition, beside a writer',
-    batchBytes: 16_384,
-    partitions: 1,
-    writerBytesPerSecond: 20e6,
-  },
-  { label: 'following a writer, flush.policy=os', batchBytes: 262_144, partitions: 4, follows: 'os' },
-  { label: 'following a writer, Ottla synced', batchBytes: 262_144, partitions: 4, follows: 'group' },
+  { label: 'batches of 16 KiB, 100 partitions', batchBytes: 16_384, partitions: 100, follows: false },
+  { label: 'following a writer, Ottla synced', batchBytes: 262_144, partitions: 4, follows: true },
 ];
 const readerCount = 4;
 const recordBytes = 1024;
 /** With `--gigabytes 1`. */
 const topicBytes = { usual: 500e6, quick: 4e6 };
-/** Runs of each load and server that do not count, until Java has compiled their code. */
-const warmRuns = 3;
+/** A run reads a backlog this often, so that it lasts several seconds. */
+const backlogPasses = 2;
 const topic = 'reads';
 
 export async function measureReads(match: Match, { options }: BenchContext): Promise<ScenarioResult> {
@@ -68,13 +56,14 @@ export async function measureReads(match: Match, { options }: BenchContext): Pro
   try {
     for (const load of loads.filter(({ label }) => match.isChosen(label))) {
       match.progress(load.label);
-      const withBacklog = load.follows === undefined ? [match.kafka, match.ottla] : [];
+      const withBacklog = load.follows ? [] : [match.kafka, match.ottla];
       for (const to of withBacklog) {
         await makeTopic(to, topic, {}, load.partitions);
         await write(clients, load, to);
       }
       const both = [() => runOnce(clients, load, match.kafka), () => runOnce(clients, load, match.ottla)] as const;
-      if (!options.quick) await inTurn(warmRuns - 2, ...both);
+      // A second unmeasured round, until Java has compiled its code.
+      if (!options.quick) await inTurn(0, ...both);
       rows.set(load.label, await inTurn(match.pairs, ...both));
       for (const to of withBacklog) await dropTopic(to, topic);
     }
@@ -90,69 +79,55 @@ function contentOf({ bytes }: Clients, { batchBytes }: Load): { batches: number;
   return { batches, records: batches * batch.records, bytes: batches * batch.bytes.length };
 }
 
-function write(
-  clients: Clients,
-  load: Load,
-  { port }: Candidate,
-  changes: Partial<ProduceLoad> = {},
-): Promise<LoadOutcome> {
+function write(clients: Clients, load: Load, { port }: Candidate): Promise<LoadOutcome> {
   const { batchBytes, partitions } = load;
   const limits = { inFlight: 5, seconds: 600, requestsMax: contentOf(clients, load).batches };
-  const produce: ProduceLoad = { port, topic, partitions, acks: -1, batchBytes, recordBytes, ...limits, ...changes };
+  const produce: ProduceLoad = { port, topic, partitions, acks: -1, batchBytes, recordBytes, ...limits };
   return clients.writer.call(produce);
 }
 
 async function runOnce(clients: Clients, load: Load, to: Candidate): Promise<Run> {
-  const { partitions, follows, writerBytesPerSecond } = load;
-  if (follows !== undefined)
-    await makeTopic(to, topic, to.name === 'Ottla' ? { 'flush.policy': follows } : {}, partitions);
+  const { partitions, follows } = load;
+  if (follows) await makeTopic(to, topic, {}, partitions);
+  execFileSync('sync');
   const { records, bytes } = contentOf(clients, load);
   const reading: TopicLoad = { port: to.port, topic, partitions, records };
   const clientPids = [clients.writer, ...clients.readers].map(({ pid }) => pid);
   const [serverBefore, clientBefore] = [sumOf(to.pids, cpuSecondsOf), sumOf(clientPids, cpuSecondsOf)];
   const started = performance.now();
-  const took = { ms: 0, writtenBytes: 0 };
-  const read = Promise.all(clients.readers.map((reader) => reader.call(reading))).finally(() => {
-    took.ms = performance.now() - started;
-  });
-  const written = async (): Promise<void> => {
-    if (follows !== undefined) took.writtenBytes = (await write(clients, load, to)).bytes;
-    while (writerBytesPerSecond !== undefined && took.ms === 0)
-      took.writtenBytes += (
-        await write(clients, load, to, { seconds: 0.2, bytesPerSecondMax: writerBytesPerSecond })
-      ).bytes;
+  const passes = follows ? 1 : backlogPasses;
+  const read = async (reader: Program): Promise<void> => {
+    for (let pass = 0; pass < passes; pass += 1) await reader.call(reading);
   };
-  await Promise.all([read, written()]);
-  const gigabytes = (readerCount * bytes) / 1e9;
+  await Promise.all([...clients.readers.map(read), ...(follows ? [write(clients, load, to)] : [])]);
+  const gigabytes = (passes * readerCount * bytes) / 1e9;
   const run = {
-    mbPerSecond: (gigabytes * 1e6) / took.ms,
-    writerMbPerSecond: took.writtenBytes / 1e3 / (performance.now() - started),
+    mbPerSecond: (gigabytes * 1e6) / (performance.now() - started),
     serverSecondsPerGb: (sumOf(to.pids, cpuSecondsOf) - serverBefore) / gigabytes,
     clientSecondsPerGb: (sumOf(clientPids, cpuSecondsOf) - clientBefore) / gigabytes,
   };
-  if (follows !== undefined) await dropTopic(to, topic);
+  if (follows) await dropTopic(to, topic);
   return run;
 }
 
 function report(rows: ReadonlyMap<string, Pairs<Run>>, bytes: number): ScenarioResult {
   const all = (runs: readonly Run[], figure: keyof Run): number[] => runs.map((run) => run[figure]);
   const measures = [...rows].map(([name, { first, second }]) => ({
-    ...{ name, unit: 'of Kafka', wanted: '>= 0.8' },
+    ...{ name, unit: 'of Kafka', wanted: '>= 0.95' },
     value: ratiosOf(all(second, 'mbPerSecond'), all(first, 'mbPerSecond')),
   }));
-  const mean = measures.reduce((product, { value }) => product * value.median, 1) ** (1 / measures.length);
   return {
     ...nothing,
-    measures: [...measures, { name: 'geometric mean', unit: 'of Kafka', value: spreadOf([mean]), wanted: '>= 1.0' }],
+    measures,
     tables: [
       {
-        title: `Four readers of ${short(bytes / 1e6)} MB each, alternating runs`,
-        note: 'MB/s is what all readers receive. The last three columns are for Kafka and for Ottla, CPU in seconds for a GB of that. Writers use acks=all. One aims at 20 MB/s, and the followed one sends batches of 256 KiB to 4 partitions',
-        columns: ['load', 'Kafka MB/s', 'Ottla MB/s', 'writer MB/s', 'CPU of the server', 'CPU of the clients'],
+        title: `Four readers of a topic of ${short(bytes / 1e6)} MB, alternating runs`,
+        note: 'MB/s is what all readers receive. The last two columns are for Kafka and for Ottla, CPU in seconds for a GB of that. The followed writer sends batches of 256 KiB to 4 partitions, with acks=all',
+        columns: ['load', 'Kafka MB/s', 'Ottla MB/s', 'CPU of the server', 'CPU of the clients'],
         rows: [...rows].map(([label, { first, second }]) => [
           label,
           ...[first, second].map((runs) => spreadText(spreadOf(all(runs, 'mbPerSecond')))),
-          ...(['writerMbPerSecond', 'serverSecondsPerGb', 'clientSecondsPerGb'] as const).map((figure) =>
+          ...(['serverSecondsPerGb', 'clientSecondsPerGb'] as const).map((figure) =>
             [first, second].map((runs) => short(median(all(runs, figure)))).join(' / '),
           ),
         ]),

@@ -14,8 +14,8 @@ import type { Cluster, ClusterNode } from './three-nodes.ts';
 const topic = 'stall';
 const load = { recordsPerSecond: 1_000, recordBytes: 1024, warmupSeconds: 0 };
 const beforeMs = 4_000;
-/** Longer than the session timeout of both brokers, which is 9 s. */
-const seconds = 25;
+/** The load outlasts the kill by more than the session timeout of 9 s. The client then waits for all acknowledgements. */
+const seconds = 18;
 const wholeMsMax = 120_000;
 
 export interface StallOptions {

@@ -1,7 +1,8 @@
 /** kcat with both servers, in turn: the throughput of writes and reads, and the cost for the server. */
+import { execFileSync } from 'node:child_process';
 import { inTurn, type Pairs } from '../lib/pace.ts';
 import { median, ratiosOf, spreadOf } from '../lib/statistics.ts';
-import type { ScenarioResult } from '../report/result.ts';
+import { nothing, type ScenarioResult } from '../report/result.ts';
 import { short, spreadText } from '../report/text.ts';
 import { type Candidate, consumeAll, dropTopic, type KcatRun, makeTopic, produceAll } from './candidate.ts';
 import type { Input } from './inputs.ts';
@@ -19,154 +20,73 @@ export interface Match {
 interface Row {
   readonly label: string;
   readonly wanted: string;
-  readonly cpuWanted: string | undefined;
+  readonly cpuWanted: string;
   readonly runs: Pairs<KcatRun>;
 }
 
-/** The cases to measure. */
-export interface ThroughputPlan {
-  /** Begins the ids of the pictures. */
-  readonly id: string;
-  /** The target of producing, by `acks`. */
-  readonly produce: ReadonlyArray<{ readonly acks: '1' | 'all'; readonly wanted: string }>;
-  readonly consumes: boolean;
-  /** The target of consuming. Default: `>= 0.9`. */
-  readonly consumeWanted?: string;
-  /** The targets of CPU for a GB. Default: `<= 1.3`. */
-  readonly cpuWanted?: { readonly produce: string; readonly consume: string };
-  /** Describes the topics in titles. */
-  readonly topics: string;
-}
-
-/** The cases for two single servers. */
-export const singleServers: ThroughputPlan = {
-  id: 'kafka',
-  produce: [
-    { acks: '1', wanted: '>= 1.3' },
-    { acks: 'all', wanted: '>= 1.2' },
-  ],
-  consumes: true,
-  cpuWanted: { produce: '<= 0.6', consume: '<= 0.9' },
-  topics: 'one partition',
-};
-
-const unsynced = { 'flush.policy': 'os' };
-/** The settings of a topic that only has the defaults of Kafka. */
-const defaults = {};
-const warmRuns = 2;
-
-/** All measurements with kcat. Each row follows two full runs that do not count, and the first row two more. */
-export async function measureThroughput(
-  match: Match,
-  inputs: readonly Input[],
-  plan: ThroughputPlan = singleServers,
-): Promise<ScenarioResult> {
-  await warm(match, inputs, plan);
+/** One partition, and the defaults of both servers. */
+export async function measureThroughput(match: Match, inputs: readonly Input[]): Promise<ScenarioResult> {
   const rows: Row[] = [];
-  for (const { acks, wanted } of plan.produce)
-    for (const input of inputs) {
-      const label = `produce ${input.recordBytes} B, acks=${acks}${acks === '1' ? ', flush.policy=os' : ', Ottla synced'}`;
-      if (!match.isChosen(label)) continue;
-      match.progress(label);
-      const measureOne = (to: Candidate): Promise<KcatRun> => produceOnce(to, input, acks);
-      const runs = await inTurn(
-        match.pairs,
-        () => measureOne(match.kafka),
-        () => measureOne(match.ottla),
-      );
-      rows.push({ label, wanted, cpuWanted: plan.cpuWanted?.produce, runs });
-    }
-  const reads = [
-    ...inputs.map((input) => ({ input, hasDefaultQueue: false })),
-    ...inputs.slice(0, 1).map((input) => ({ input, hasDefaultQueue: true })),
-  ];
-  for (const { input, hasDefaultQueue } of plan.consumes ? reads : []) {
-    const label = `consume ${input.recordBytes} B${hasDefaultQueue ? ", kcat's default queue" : ''}`;
-    if (!match.isChosen(label)) continue;
-    match.progress(label);
-    const topic = `consume-${rows.length}`;
-    for (const to of [match.kafka, match.ottla]) {
-      await makeTopic(to, topic, settingsOf(to, '1'));
-      await produceAll(to, topic, input, '1');
-    }
-    const runs = await inTurn(
-      match.pairs,
-      () => consumeAll({ ...match.kafka, hasDefaultQueue }, topic, input),
-      () => consumeAll({ ...match.ottla, hasDefaultQueue }, topic, input),
+  for (const input of inputs) {
+    const size = `${input.recordBytes} B`;
+    if (!match.isChosen(size)) continue;
+    const both = [
+      () => writeAndRead(match, match.kafka, input),
+      () => writeAndRead(match, match.ottla, input),
+    ] as const;
+    // A second unmeasured round, until Java has compiled its code.
+    if (rows.length === 0) await inTurn(0, ...both);
+    const { first, second } = await inTurn(match.pairs, ...both);
+    const runsOf = (work: keyof Round): Pairs<KcatRun> => ({
+      first: first.map((round) => round[work]),
+      second: second.map((round) => round[work]),
+    });
+    rows.push(
+      {
+        label: `produce ${size}, acks=all, Ottla synced`,
+        wanted: '>= 1.2',
+        cpuWanted: '<= 0.6',
+        runs: runsOf('written'),
+      },
+      { label: `consume ${size}`, wanted: '>= 0.9', cpuWanted: '<= 0.9', runs: runsOf('read') },
     );
-    for (const to of [match.kafka, match.ottla]) await dropTopic(to, topic);
-    rows.push({ label, wanted: plan.consumeWanted ?? '>= 0.9', cpuWanted: plan.cpuWanted?.consume, runs });
   }
-  return report(rows, plan);
+  return report(rows);
 }
 
-async function warm(match: Match, inputs: readonly Input[], { produce }: ThroughputPlan): Promise<void> {
-  const acks = produce[0]?.acks ?? 'all';
-  for (let run = 0; run < warmRuns; run += 1)
-    for (const to of [match.kafka, match.ottla])
-      for (const input of inputs) {
-        match.progress(`warming ${to.name}, ${input.recordBytes} B`);
-        await makeTopic(to, 'warm', settingsOf(to, acks));
-        await produceAll(to, 'warm', input, acks);
-        await consumeAll(to, 'warm', input);
-        await dropTopic(to, 'warm');
-      }
-}
+type Round = Readonly<Record<'written' | 'read', KcatRun>>;
 
-/** Ours does not sync with acks=1, like Kafka, and has its default otherwise. */
-function settingsOf({ name }: Candidate, acks: 'all' | '1'): Readonly<Record<string, string>> {
-  return name === 'Ottla' && acks === '1' ? unsynced : defaults;
-}
-
-async function produceOnce(to: Candidate, input: Input, acks: 'all' | '1'): Promise<KcatRun> {
-  await makeTopic(to, 'produce', settingsOf(to, acks));
-  const run = await produceAll(to, 'produce', input, acks);
-  await dropTopic(to, 'produce');
-  return run;
+/** Before each run, the disk writes what the input file or Kafka has left in the page cache. */
+async function writeAndRead({ progress }: Match, to: Candidate, input: Input): Promise<Round> {
+  const topic = 'throughput';
+  progress(`${to.name}, ${input.recordBytes} B`);
+  await makeTopic(to, topic, {});
+  execFileSync('sync');
+  const written = await produceAll(to, topic, input, 'all');
+  execFileSync('sync');
+  const read = await consumeAll(to, topic, input);
+  await dropTopic(to, topic);
+  return { written, read };
 }
 
 type Pick = (run: KcatRun) => number;
 const rateOf: Pick = ({ mbPerSecond }) => mbPerSecond;
 const cpuOf: Pick = ({ cpuSecondsPerGb }) => cpuSecondsPerGb;
 
-function report(rows: readonly Row[], { id, topics }: ThroughputPlan): ScenarioResult {
+function report(rows: readonly Row[]): ScenarioResult {
   return {
-    measures: rows.flatMap(({ label, wanted, cpuWanted = '<= 1.3', runs }) => [
+    ...nothing,
+    measures: rows.flatMap(({ label, wanted, cpuWanted, runs }) => [
       { name: label, unit: 'of Kafka', value: ratio(runs, rateOf), wanted },
       { name: `${label}: CPU s/GB`, unit: 'of Kafka', value: ratio(runs, cpuOf), wanted: cpuWanted },
     ]),
-    tables: [table(rows, topics)],
-    figures: [
-      {
-        kind: 'bars',
-        id: `${id}-throughput`,
-        title: `Throughput with kcat, ${topics}`,
-        unit: 'MB/s',
-        series: ['Kafka', 'Ottla'],
-        groups: rows.map(({ label, runs }) => ({
-          label,
-          values: [middle(runs.first, rateOf), middle(runs.second, rateOf)],
-        })),
-      },
-      {
-        kind: 'bars',
-        id: `${id}-cpu`,
-        title: `CPU of the server with kcat, ${topics}`,
-        unit: 's/GB',
-        series: ['Kafka', 'Ottla'],
-        groups: rows.map(({ label, runs }) => ({
-          label,
-          values: [middle(runs.first, cpuOf), middle(runs.second, cpuOf)],
-        })),
-      },
-    ],
-    skipped: [],
+    tables: [table(rows)],
   };
 }
 
-function table(rows: readonly Row[], topics: string): ScenarioResult['tables'][number] {
+function table(rows: readonly Row[]): ScenarioResult['tables'][number] {
   return {
-    title: `kcat, ${topics}, alternating runs`,
+    title: 'kcat, one partition, alternating runs',
     columns: ['run', 'Kafka MB/s', 'Ottla MB/s', 'Ottla records/s', 'Kafka CPU s/GB', 'Ottla CPU s/GB'],
     rows: rows.map(({ label, runs }) => [
       label,

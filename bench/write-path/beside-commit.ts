@@ -8,10 +8,11 @@ import { type Program, withProgram } from '../lib/programs.ts';
 import { nothing } from '../report/result.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import { ottlaCluster, whileRunning } from '../versus/three-nodes.ts';
-import { cheapRuns, ratioOf, runsTable, secondsOf, type WriteRun } from './write-runs.ts';
+import { cheapWriter, partitions, ratioOf, runsOn, runsTable, secondsOf, type WriteRun } from './write-runs.ts';
 
 /** Three nodes share the processors, so each needs longer until its code is compiled. */
 const warmRuns = 2;
+const topic = { name: 'cheap', partitions, isSynced: true };
 
 export const replicatedWritesScenario = (revision: string): Scenario => ({
   name: 'replicated-writes',
@@ -38,8 +39,8 @@ async function compare(writer: Program, program: string, options: BenchOptions):
   const other = await ottlaCluster(join(folder, 'other'), { nodes: 3, program });
   const ours = await ottlaCluster(join(folder, 'ours'), { nodes: 3 });
   return whileRunning([other, ours], async () => {
-    const runOther = await cheapRuns(writer, other, true);
-    const runOurs = await cheapRuns(writer, ours, true);
+    const runOther = await runsOn(other, topic, cheapWriter(writer));
+    const runOurs = await runsOn(ours, topic, cheapWriter(writer));
     for (const run of [runOther, runOurs]) await run(warmRuns * seconds);
     return inTurn(
       options.pairs,

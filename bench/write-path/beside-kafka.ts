@@ -1,115 +1,126 @@
-/** Small batches for 100 partitions, beside Apache Kafka. Each topic serves all runs of its case, so its files exist. */
-import { peakBytesOf } from '../../test-e2e/lib/process-stat.ts';
+/** Small batches, beside Apache Kafka. Each topic serves all runs of its case, so its files exist. */
 import type { BenchOptions } from '../lib/options.ts';
-import { inTurn } from '../lib/pace.ts';
-import { type Program, withProgram } from '../lib/programs.ts';
+import type { Pairs } from '../lib/pace.ts';
+import { withProgram } from '../lib/programs.ts';
 import { spreadOf } from '../lib/statistics.ts';
-import { merged, nothing, type ScenarioResult } from '../report/result.ts';
+import { nothing, type ScenarioResult } from '../report/result.ts';
+import { spreadText } from '../report/text.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
-import { type Candidate, makeTopic, sumOf, syncConfigs } from '../versus/candidate.ts';
-import { findJavaClient, type JavaClient, withJavaClient } from '../versus/java-client.ts';
+import { dropTopic } from '../versus/candidate.ts';
+import { findJavaClient, withJavaClient } from '../versus/java-client.ts';
 import { besideKafka } from '../versus/kafka-scenario.ts';
 import type { Match } from '../versus/throughput.ts';
 import { withServers } from '../versus/two-servers.ts';
-import { produceWithJava } from '../versus/usual-loads.ts';
 import {
-  cheapRuns,
-  measured,
+  cheapWriter,
+  javaWriter,
   partitions,
   ratioOf,
-  recordBytes,
-  runsTable,
+  runsOn,
   secondsOf,
   type WriteRun,
+  type Writer,
 } from './write-runs.ts';
 
+const sides = {
+  ottla: { server: 'ottla', isSynced: true },
+  kafka: { server: 'kafka', isSynced: false },
+  ottlaUnsynced: { server: 'ottla', isSynced: false },
+  kafkaSynced: { server: 'kafka', isSynced: true },
+} as const;
+
+type Side = keyof typeof sides;
+
+const modes = {
+  defaults: { ours: 'ottla', theirs: 'kafka', wanted: '>= 0.85' },
+  'neither synced': { ours: 'ottlaUnsynced', theirs: 'kafka', wanted: '>= 0.95' },
+  'both synced': { ours: 'ottla', theirs: 'kafkaSynced', wanted: '>= 2' },
+} as const;
+
+interface Case {
+  readonly label: string;
+  readonly partitions: number;
+  readonly compared: ReadonlyArray<keyof typeof modes>;
+  /** Each topic gets a writer of its own. */
+  readonly newWriter: () => Writer;
+}
+
+interface Row {
+  readonly label: string;
+  readonly wanted: string;
+  readonly runs: Pairs<WriteRun>;
+}
+
 const unit = 'of Kafka';
-/** Runs of each load until Java has compiled Kafka's code. */
-const warmRuns = 3;
-const firstRecords = { usual: 300_000, quick: 2000 };
-/** The Java producer takes a count. It gets that of the last run's rate, with this reserve, so that it runs long enough. */
-const reserve = 1.2;
+/** Unmeasured runs of Kafka in each case, until Java has compiled its code. The other sides have one. */
+const kafkaWarmRuns = 3;
 
 export const manyPartitionsScenario: Scenario = besideKafka(
   { name: 'kafka-many-partitions', part: 'many-partitions', findClient: () => findJavaClient('PerformanceTools') },
-  (context, kafka, classPath) => withServers(kafka, context, (match) => compare(match, context.options, classPath)),
+  (context, kafka, classPath) =>
+    withServers(kafka, context, (match) =>
+      withProgram('loads/write-topic.ts', (program) =>
+        withJavaClient(classPath, 'PerformanceTools', (client) => {
+          const cheap = (): Writer => cheapWriter(program);
+          const java = (): Writer => javaWriter(client);
+          // The cheap writers come first: they send several times the requests of the Java producer, which warms both servers for it.
+          return compare(match, context.options, [
+            { label: 'cheap writers', partitions, compared: ['defaults', 'neither synced'], newWriter: cheap },
+            { label: 'Java producer', partitions, compared: ['defaults', 'both synced'], newWriter: java },
+            { label: 'Java producer, 1 partition', partitions: 1, compared: ['defaults'], newWriter: java },
+          ]);
+        }),
+      ),
+    ),
 );
 
-async function compare(match: Match, options: BenchOptions, classPath: string): Promise<ScenarioResult> {
-  const results: ScenarioResult[] = [];
-  // The cheap writers come first: they send several times the requests of the Java producer, which warms both servers for it.
-  if (match.isChosen('cheap writers'))
-    results.push(
-      await withProgram('loads/write-topic.ts', (writer) => cheapWriters(match, writer, secondsOf(options))),
-    );
-  if (match.isChosen('Java producer'))
-    results.push(await withJavaClient(classPath, 'PerformanceTools', (java) => javaProducer(match, java, options)));
-  const value = spreadOf([sumOf(match.ottla.pids, peakBytesOf) / sumOf(match.kafka.pids, peakBytesOf)]);
-  return merged([
-    ...results,
-    { ...nothing, measures: [{ name: 'peak of resident memory', unit, value, wanted: '<= 0.25' }] },
-  ]);
-}
-
-async function cheapWriters(match: Match, writer: Program, seconds: number): Promise<ScenarioResult> {
-  match.progress('cheap writers');
-  const runKafka = await cheapRuns(writer, match.kafka, false);
-  const runOttla = await cheapRuns(writer, match.ottla, false);
-  await runKafka((warmRuns - 1) * seconds);
-  const runs = await inTurn(
-    match.pairs,
-    () => runKafka(seconds),
-    () => runOttla(seconds),
-  );
-  return {
-    ...nothing,
-    measures: [{ name: 'cheap writers, neither synced', unit, value: ratioOf(runs, 'mbPerSecond'), wanted: '>= 0.9' }],
-    tables: [runsTable('Four writers, 100 partitions', { Kafka: runs.first, 'Ottla, os': runs.second })],
-  };
-}
-
-async function javaProducer(match: Match, java: JavaClient, options: BenchOptions): Promise<ScenarioResult> {
-  match.progress('Java producer');
-  const runKafka = await javaRuns(java, match.kafka, false, options);
-  const runSynced = await javaRuns(java, match.ottla, true, options);
-  const runUnsynced = await javaRuns(java, match.ottla, false, options);
-  for (let run = 0; run < warmRuns; run += 1) await runKafka();
-  for (const run of [runSynced, runUnsynced, runSynced, runUnsynced]) await run();
-  const kafka: WriteRun[] = [];
-  const synced: WriteRun[] = [];
-  const unsynced: WriteRun[] = [];
-  while (kafka.length < match.pairs) {
-    synced.push(await runSynced());
-    kafka.push(await runKafka());
-    unsynced.push(await runUnsynced());
+async function compare(match: Match, options: BenchOptions, cases: readonly Case[]): Promise<ScenarioResult> {
+  const rows: Row[] = [];
+  for (const each of cases.filter(({ label }) => match.isChosen(label))) {
+    match.progress(each.label);
+    rows.push(...(await measureCase(match, options, each)));
   }
-  const defaults = { first: kafka, second: synced };
-  const neither = { first: kafka, second: unsynced };
-  return {
-    ...nothing,
-    measures: [
-      { name: 'Java producer, defaults', unit, value: ratioOf(defaults, 'mbPerSecond'), wanted: '>= 0.85' },
-      { name: 'Java producer, neither synced', unit, value: ratioOf(neither, 'mbPerSecond'), wanted: '>= 0.95' },
-      { name: 'Java producer, defaults: CPU for a GB', unit, value: ratioOf(defaults, 'cpuMicros'), wanted: '<= 1.5' },
-    ],
-    tables: [runsTable('Java producer, 100 partitions', { Kafka: kafka, Ottla: synced, 'Ottla, os': unsynced })],
-  };
+  return report(rows, secondsOf(options));
 }
 
-async function javaRuns(
-  java: JavaClient,
-  to: Candidate,
-  isSynced: boolean,
-  options: BenchOptions,
-): Promise<() => Promise<WriteRun>> {
-  const topic = isSynced ? 'synced' : 'unsynced';
-  await makeTopic(to, topic, syncConfigs(to, isSynced), partitions);
-  let nextRecords = firstRecords[options.quick ? 'quick' : 'usual'];
-  return () =>
-    measured(to, async () => {
-      const records = nextRecords;
-      const seconds = await produceWithJava({ java, to, input: { records, recordBytes } }, topic);
-      nextRecords = Math.ceil((records / seconds) * secondsOf(options) * reserve);
-      return { records, bytes: records * recordBytes, seconds };
-    });
+async function measureCase(match: Match, options: BenchOptions, each: Case): Promise<Row[]> {
+  const seconds = secondsOf(options);
+  const used = new Set<Side>(each.compared.flatMap((mode) => [modes[mode].ours, modes[mode].theirs]));
+  const runners = new Map<Side, (seconds: number) => Promise<WriteRun>>();
+  const topicOf = (side: Side): string => `${each.label.replaceAll(/\W+/g, '-')}-${side}`;
+  for (const side of used) {
+    const { server, isSynced } = sides[side];
+    const topic = { name: topicOf(side), partitions: each.partitions, isSynced };
+    const run = await runsOn(match[server], topic, each.newWriter());
+    await run(side === 'kafka' ? kafkaWarmRuns * seconds : seconds);
+    runners.set(side, run);
+  }
+  const runs: Record<Side, WriteRun[]> = { ottla: [], kafka: [], ottlaUnsynced: [], kafkaSynced: [] };
+  for (let round = 0; round < match.pairs; round += 1)
+    for (const [side, run] of runners) runs[side].push(await run(seconds));
+  await Promise.all([...used].map((side) => dropTopic(match[sides[side].server], topicOf(side))));
+  return each.compared.map((mode) => {
+    const { ours, theirs, wanted } = modes[mode];
+    return { label: `${each.label}, ${mode}`, wanted, runs: { first: runs[theirs], second: runs[ours] } };
+  });
+}
+
+function report(rows: readonly Row[], seconds: number): ScenarioResult {
+  const cells = ({ first, second }: Row['runs'], figure: keyof WriteRun): string[] =>
+    [first, second].map((runs) => spreadText(spreadOf(runs.map((run) => run[figure]))));
+  return {
+    ...nothing,
+    measures: rows.flatMap(({ label, wanted, runs }) => [
+      { name: label, unit, value: ratioOf(runs, 'mbPerSecond'), wanted },
+      { name: `${label}: CPU for a GB`, unit, value: ratioOf(runs, 'cpuMicros'), wanted: '<= 1.5' },
+    ]),
+    tables: [
+      {
+        title: `Batches of 16 KiB, ${partitions} partitions unless the load names another number`,
+        note: `A run lasts at least ${seconds} s. CPU is that of the server for 16 KiB`,
+        columns: ['load', 'Kafka MB/s', 'Ottla MB/s', 'Kafka CPU µs', 'Ottla CPU µs'],
+        rows: rows.map(({ label, runs }) => [label, ...cells(runs, 'mbPerSecond'), ...cells(runs, 'cpuMicros')]),
+      },
+    ],
+  };
 }

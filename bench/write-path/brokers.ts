@@ -9,12 +9,10 @@ import type { SmallRequestsLoad } from '../loads/small-requests.ts';
 import { nothing, type ScenarioResult } from '../report/result.ts';
 import { spreadText } from '../report/text.ts';
 import type { BenchContext, Scenario } from '../scenarios/scenario.ts';
-import { oneNode, sumOf } from '../versus/candidate.ts';
-import { leadersOf } from '../versus/writes.ts';
+import { leadersOf, oneNode, sumOf } from '../versus/candidate.ts';
 
 const counts = [1, 2, 4];
-/** Each has a topic of its name. Syncs keep requests waiting, which makes work for the garbage collector's threads on the second core. */
-const policies = { os: 'not synced', group: 'synced' } as const;
+const topic = 'small';
 const partitions = 16;
 const recordBytes = 100;
 const secondsMin = 6;
@@ -30,8 +28,7 @@ const columns = {
 } as const;
 
 type Run = Readonly<Record<keyof typeof columns, number>>;
-type Policy = keyof typeof policies;
-type Runner = (policy: Policy, seconds: number) => Promise<Run>;
+type Runner = (seconds: number) => Promise<Run>;
 
 export const brokersScenario: Scenario = {
   name: 'brokers',
@@ -42,7 +39,7 @@ export const brokersScenario: Scenario = {
 /** All hosts run at once, so that they can be measured in turn. */
 function withHosts(client: Program, runners: readonly Runner[], context: BenchContext): Promise<ScenarioResult> {
   const count = counts[runners.length];
-  if (count === undefined) return compareBoth(runners, context);
+  if (count === undefined) return compare(runners, context);
   const next = async (node: BenchNode): Promise<ScenarioResult> =>
     withHosts(client, [...runners, await runnerOf(node, count, client)], context);
   return withNode(next, ['--brokers', String(count)]);
@@ -51,15 +48,15 @@ function withHosts(client: Program, runners: readonly Runner[], context: BenchCo
 async function runnerOf(node: BenchNode, count: number, client: Program): Promise<Runner> {
   const { pid } = node.process;
   const pids = [pid, ...childrenOf(pid)];
-  const led = { os: await createTopic(node, 'os', count), group: await createTopic(node, 'group', count) };
+  const led = await createTopic(node, count);
   const idleMebibytes = sumOf(pids, residentBytesOf) / 2 ** 20;
-  return async (topic, wantedSeconds) => {
+  return async (wantedSeconds) => {
     const storedBefore = await node.recordsIn(topic, partitions);
     execFileSync('sync');
     const cpuBefore = sumOf(pids, cpuSecondsOf);
     const loopsBefore = sumOf(pids, eventLoopSecondsOf);
     const clientBefore = cpuSecondsOf(client.pid);
-    const load: SmallRequestsLoad = { topic, partitions: led[topic], recordBytes, seconds: wantedSeconds };
+    const load: SmallRequestsLoad = { topic, partitions: led, recordBytes, seconds: wantedSeconds };
     const { requests, records, bytes, seconds } = await client.call<LoadOutcome>(load);
     const cpuSeconds = sumOf(pids, cpuSecondsOf) - cpuBefore;
     const run = {
@@ -77,41 +74,27 @@ async function runnerOf(node: BenchNode, count: number, client: Program): Promis
   };
 }
 
-async function createTopic(node: BenchNode, policy: Policy, count: number): Promise<SmallRequestsLoad['partitions']> {
-  await node.createTopic({ name: policy, partitions, flushPolicy: policy });
-  const leaders = await leadersOf(oneNode('Ottla', node.process.ports.kafka, node.process.pid), policy);
+async function createTopic(node: BenchNode, count: number): Promise<SmallRequestsLoad['partitions']> {
+  await node.createTopic({ name: topic, partitions, flushPolicy: 'group' });
+  const leaders = await leadersOf(oneNode('Ottla', node.process.ports.kafka, node.process.pid), topic);
   if (leaders.length !== count) throw new Error(`${leaders.length} of ${count} brokers lead partitions`);
   return leaders.flatMap((leader) => leader.partitions.map((partition) => ({ partition, port: leader.port })));
 }
 
-async function compareBoth(runners: readonly Runner[], context: BenchContext): Promise<ScenarioResult> {
-  const results = [await compare('group', runners, context), await compare('os', runners, context)];
-  return {
-    ...nothing,
-    measures: results.flatMap(({ measures }) => measures),
-    tables: results.flatMap(({ tables }) => tables),
-  };
-}
-
-async function compare(
-  policy: Policy,
-  runners: readonly Runner[],
-  { options, progress }: BenchContext,
-): Promise<ScenarioResult> {
-  const label = policies[policy];
+async function compare(runners: readonly Runner[], { options, progress }: BenchContext): Promise<ScenarioResult> {
   const seconds = options.quick ? options.seconds : Math.max(options.seconds, secondsMin);
   const runs = runners.map((): Run[] => []);
-  progress(`${label}: warming up`);
-  for (const run of runners) await run(policy, 2 * seconds);
+  progress('warming up');
+  for (const run of runners) await run(2 * seconds);
   for (let round = 1; round <= options.pairs; round += 1) {
-    progress(`${label}: round ${round}`);
-    for (const [index, run] of runners.entries()) runs[index]?.push(await run(policy, seconds));
+    progress(`round ${round}`);
+    for (const [index, run] of runners.entries()) runs[index]?.push(await run(seconds));
   }
   const [one = [], two = [], four = []] = runs.map((own) => own.map((run) => run.requestsPerSecond));
   const fields = Object.keys(columns) as (keyof Run)[];
   const table = {
-    title: `Requests with one record of ${recordBytes} B, ${partitions} partitions with one replica, ${label}`,
-    note: 'Each partition has a connection with up to 100 requests in flight. GB are those of the batches. CPU and resident memory are sums over the brokers and their supervisor, so shared pages count several times.',
+    title: `Requests with one record of ${recordBytes} B, ${partitions} partitions with one replica, synced`,
+    note: 'Each partition has a connection with up to 100 requests in flight. GB are those of the batches. CPU and resident memory are sums over the brokers and their supervisor, so shared pages count several times',
     columns: ['brokers', ...Object.values(columns)],
     rows: runs.map((own, index) => [
       String(counts[index]),
@@ -119,8 +102,8 @@ async function compare(
     ]),
   };
   const measures = [
-    { name: `throughput of two brokers, ${label}`, unit: 'of one', value: ratiosOf(two, one), wanted: '>= 1.4' },
-    { name: `throughput of four brokers, ${label}`, unit: 'of one', value: ratiosOf(four, one) },
+    { name: 'throughput of two brokers', unit: 'of one', value: ratiosOf(two, one), wanted: '>= 1.4' },
+    { name: 'throughput of four brokers', unit: 'of one', value: ratiosOf(four, one) },
   ];
   return { ...nothing, measures, tables: [table] };
 }

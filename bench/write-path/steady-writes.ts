@@ -8,8 +8,8 @@ import { nothing } from '../report/result.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import { type Candidate, makeTopic } from '../versus/candidate.ts';
 import { findJavaClient, type JavaClient, withJavaClient } from '../versus/java-client.ts';
+import { produceWithJava } from '../versus/java-producer.ts';
 import { ottlaCluster, whileRunning } from '../versus/three-nodes.ts';
-import { produceWithJava } from '../versus/usual-loads.ts';
 import { measured, ratioOf, recordBytes, runsTable, type WriteRun } from './write-runs.ts';
 
 const topic = 'steady';

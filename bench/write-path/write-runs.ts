@@ -10,8 +10,9 @@ import type { LoadOutcome } from '../loads/load.ts';
 import type { WriteLoad } from '../loads/write-topic.ts';
 import type { Table } from '../report/result.ts';
 import { spreadText } from '../report/text.ts';
-import { type Candidate, makeTopic, sumOf, syncConfigs } from '../versus/candidate.ts';
-import { leadersOf } from '../versus/writes.ts';
+import { type Candidate, leadersOf, makeTopic, sumOf, syncConfigs } from '../versus/candidate.ts';
+import type { JavaClient } from '../versus/java-client.ts';
+import { produceWithJava } from '../versus/java-producer.ts';
 
 export const partitions = 100;
 export const recordBytes = 1024;
@@ -20,6 +21,9 @@ const recordsPerBatch = 16;
 const batchBytes = (recordsPerBatch + 1) * recordBytes;
 /** A shorter run ends before a log without syncs gets its periodic one. */
 const secondsMin = 5;
+/** The Java producer takes a count. It gets that of its last rate, with this reserve, so that one call is usually long enough. */
+const javaReserve = 1.2;
+const javaFirstRecordsPerSecond = 5000;
 
 /** Times are in microseconds for 16 records. */
 export interface WriteRun {
@@ -47,27 +51,42 @@ export async function measured({ pids }: Candidate, write: () => Promise<Written
   };
 }
 
-/** `writer` is `loads/write-topic.ts`. */
-export function writeCheaply(
-  writer: Program,
-  load: Pick<WriteLoad, 'topic' | 'leaders' | 'seconds'>,
-): Promise<Written> {
-  return writer.call<LoadOutcome>({ ...load, batchBytes, recordBytes } satisfies WriteLoad);
+/** Writes for at least these seconds. */
+export type Writer = (to: Candidate, load: Pick<WriteLoad, 'topic' | 'leaders' | 'seconds'>) => Promise<Written>;
+
+/** `program` is `loads/write-topic.ts`. */
+export function cheapWriter(program: Program): Writer {
+  return (_to, load) => program.call<LoadOutcome>({ ...load, batchBytes, recordBytes } satisfies WriteLoad);
+}
+
+export function javaWriter(java: JavaClient): Writer {
+  let recordsPerSecond = javaFirstRecordsPerSecond;
+  return async (to, { topic, seconds }) => {
+    const sum = { records: 0, seconds: 0 };
+    while (sum.seconds < seconds) {
+      const records = Math.ceil(recordsPerSecond * (javaReserve * seconds - sum.seconds));
+      const tookSeconds = await produceWithJava({ java, to, input: { records, recordBytes } }, topic);
+      recordsPerSecond = records / tookSeconds;
+      sum.records += records;
+      sum.seconds += tookSeconds;
+    }
+    return { ...sum, bytes: sum.records * recordBytes };
+  };
 }
 
 /** Creates a topic. The result makes one run on it, and throws if the topic then lacks an acknowledged record. */
-export async function cheapRuns(
-  writer: Program,
+export async function runsOn(
   to: Candidate,
-  isSynced: boolean,
+  shape: { readonly name: string; readonly partitions: number; readonly isSynced: boolean },
+  write: Writer,
 ): Promise<(seconds: number) => Promise<WriteRun>> {
-  const topic = 'cheap';
-  await makeTopic(to, topic, syncConfigs(to, isSynced), partitions);
+  const topic = shape.name;
+  await makeTopic(to, topic, syncConfigs(to, shape.isSynced), shape.partitions);
   let acknowledged = 0;
   return async (seconds) => {
     const leaders = await leadersOf(to, topic);
     const run = await measured(to, async () => {
-      const written = await writeCheaply(writer, { topic, leaders, seconds });
+      const written = await write(to, { topic, leaders, seconds });
       acknowledged += written.records;
       return written;
     });
@@ -93,9 +112,7 @@ export function runsTable(title: string, servers: Readonly<Record<string, readon
     columns: ['server', 'MB/s', 'µs of CPU for 16 KiB', 'of it, event loop'],
     rows: Object.entries(servers).map(([name, runs]) => [
       name,
-      ...figures.map((figure) =>
-        name === 'Kafka' && figure === 'loopMicros' ? '' : spreadText(spreadOf(runs.map((run) => run[figure]))),
-      ),
+      ...figures.map((figure) => spreadText(spreadOf(runs.map((run) => run[figure])))),
     ]),
   };
 }

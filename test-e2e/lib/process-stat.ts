@@ -6,22 +6,17 @@ const ticksPerSecond = 100;
 const afterName = 2;
 const userTicks = 11;
 const systemTicks = 12;
-/** The same two fields for children that have ended follow them. */
-const ofChildren = 2;
 
 /** The CPU time of all threads of a process in seconds, in user mode and in the kernel. */
-export const cpuSecondsOf = (pid: number): number => secondsOf(`/proc/${pid}`, 0);
+export const cpuSecondsOf = (pid: number): number => secondsOf(`/proc/${pid}`);
 
 /** The same for the first thread, which runs the event loop of Node. */
-export const eventLoopSecondsOf = (pid: number): number => secondsOf(`/proc/${pid}/task/${pid}`, 0);
+export const eventLoopSecondsOf = (pid: number): number => secondsOf(`/proc/${pid}/task/${pid}`);
 
-/** The CPU time of all programs that this process has started and that have ended. */
-export const endedChildrenCpuSeconds = (): number => secondsOf('/proc/self', ofChildren);
-
-function secondsOf(folder: string, shift: number): number {
+function secondsOf(folder: string): number {
   const text = readOrNothing(`${folder}/stat`);
   const fields = text.slice(text.lastIndexOf(')') + afterName).split(' ');
-  return (Number(fields[userTicks + shift] ?? 0) + Number(fields[systemTicks + shift] ?? 0)) / ticksPerSecond;
+  return (Number(fields[userTicks] ?? 0) + Number(fields[systemTicks] ?? 0)) / ticksPerSecond;
 }
 
 /** The current resident memory in bytes. */

@@ -1,0 +1,38 @@
+/** Finds, downloads or builds the programs of the published sets, so that a missing one is named before the first measurement. */
+import { findKafka, findMirrorMaker } from '../../test-e2e/lib/kafka-distribution.ts';
+import { findRdKafka } from '../../test-e2e/lib/node-rdkafka.ts';
+import { hasProgram } from '../../test-e2e/lib/processes.ts';
+import { type Found, findKcat } from '../../test-e2e/lib/requirements.ts';
+import { findSeaweedFs } from '../../test-e2e/lib/seaweedfs.ts';
+import { asError } from '../lib/as-error.ts';
+import { findNats } from '../peers/nats-stream.ts';
+import type { Need } from '../report/sets.ts';
+import { findJavaClient } from '../versus/java-client.ts';
+import { findOpenLoop } from '../versus/open-loop-client.ts';
+
+const finders: Readonly<Record<Need, () => Promise<Found<string>>>> = {
+  kafka: () => findKafka(console.log),
+  kcat: findKcat,
+  javaTools: () => findJavaClient('PerformanceTools'),
+  openLoop: findOpenLoop,
+  redis: () =>
+    Promise.resolve(
+      hasProgram('redis-server') ? { found: 'redis-server' } : { missing: 'redis-server is not installed' },
+    ),
+  nats: () => findNats(true, console.log),
+  rdKafka: () => findRdKafka(true, console.log),
+  mirrorMaker: () => findMirrorMaker(console.log),
+  seaweedFs: findSeaweedFs,
+};
+
+/** Returns the reason for each need that cannot be met. */
+export async function prepare(needs: readonly Need[]): Promise<ReadonlyMap<Need, string>> {
+  const reasons = new Map<Need, string>();
+  for (const need of new Set(needs)) {
+    const outcome = await finders[need]().catch((error: unknown) => ({ missing: asError(error).message }));
+    if (!('missing' in outcome)) continue;
+    console.error(`MISSING: ${outcome.missing}`);
+    reasons.set(need, outcome.missing);
+  }
+  return reasons;
+}

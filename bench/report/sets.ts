@@ -1,0 +1,184 @@
+/** All that docs/performance publishes: one set of figures for each question of a user. */
+
+/** A program that a set needs. `published/needs.ts` finds or installs it. */
+export type Need =
+  'kafka' | 'kcat' | 'javaTools' | 'openLoop' | 'redis' | 'nats' | 'rdKafka' | 'mirrorMaker' | 'seaweedFs';
+
+export interface PublishedSet {
+  /** The name of its scenario, of its file in `bench/figures`, and of its section in `tables.md`. */
+  readonly name: string;
+  readonly question: string;
+  /** The arguments that choose the scenario and its cases. */
+  readonly scenario: readonly string[];
+  /** The arguments that `--quick` replaces. */
+  readonly sizes: readonly string[];
+  readonly needs: readonly Need[];
+  /** An estimate for two cores. All sets together must stay below an hour, also on a machine that is a third slower. */
+  readonly seconds: number;
+}
+
+const oneNode = ['--vs', 'kafka'];
+const threeNodes = [...oneNode, '--nodes', '3'];
+const threePairs = ['--pairs', '3'];
+
+/** In the order of the run and of the page. The sets of the README come first. */
+export const publishedSets: readonly PublishedSet[] = [
+  {
+    name: 'kafka',
+    question: 'How fast is one partition written and read, and how much memory does a node need?',
+    scenario: [...oneNode, 'throughput', '--only', '1024 B'],
+    sizes: ['--gigabytes', '1.5'],
+    needs: ['kafka', 'kcat'],
+    seconds: 180,
+  },
+  {
+    name: 'kafka-many-partitions',
+    question: 'How fast are small batches written, and what do syncs cost?',
+    scenario: [...oneNode, 'many-partitions'],
+    sizes: threePairs,
+    needs: ['kafka', 'javaTools'],
+    seconds: 290,
+  },
+  {
+    name: 'kafka-cluster-stall',
+    question: 'How long does a producer wait when a leader dies?',
+    scenario: [...threeNodes, 'stall'],
+    sizes: [],
+    needs: ['kafka', 'openLoop'],
+    seconds: 200,
+  },
+  {
+    name: 'kafka-reads',
+    question: 'How much can a broker deliver to several readers?',
+    scenario: [...oneNode, 'reads'],
+    sizes: [...threePairs, '--gigabytes', '2'],
+    needs: ['kafka'],
+    seconds: 130,
+  },
+  {
+    name: 'kafka-cluster-latency',
+    question: 'How long does a record take through three replicas, and up to which rate?',
+    scenario: [...threeNodes, 'latency'],
+    sizes: threePairs,
+    needs: ['kafka', 'openLoop'],
+    seconds: 360,
+  },
+  {
+    name: 'kafka-isolation',
+    question: 'Does the work of other clients delay small writes?',
+    scenario: [...oneNode, 'isolation'],
+    sizes: threePairs,
+    needs: ['kafka'],
+    seconds: 270,
+  },
+  {
+    name: 'isolation',
+    question: 'Do a backup, a restore or the build of an index delay small writes?',
+    scenario: ['isolation'],
+    sizes: threePairs,
+    needs: [],
+    seconds: 50,
+  },
+  {
+    name: 'kafka-groups',
+    question: 'How long does the rebalance of a large group take?',
+    scenario: [...oneNode, 'groups'],
+    sizes: threePairs,
+    needs: ['kafka'],
+    seconds: 45,
+  },
+  {
+    name: 'kafka-start',
+    question: 'How soon does a new node take its first record?',
+    scenario: [...oneNode, 'start'],
+    sizes: threePairs,
+    needs: ['kafka'],
+    seconds: 35,
+  },
+  {
+    name: 'queues',
+    question: 'How fast are jobs added and processed?',
+    scenario: ['queues'],
+    sizes: threePairs,
+    needs: ['redis'],
+    seconds: 80,
+  },
+  {
+    name: 'sdk',
+    question: 'How does the SDK compare with the Kafka clients for Node?',
+    scenario: ['sdk', '--only', '1024 B'],
+    sizes: threePairs,
+    needs: ['rdKafka'],
+    seconds: 130,
+  },
+  {
+    name: 'keys',
+    question: 'How fast are streams by key with ten million keys?',
+    scenario: ['keys'],
+    sizes: threePairs,
+    needs: ['nats'],
+    seconds: 130,
+  },
+  {
+    name: 'mirror',
+    question: 'How fast is a Kafka cluster copied?',
+    scenario: ['mirror', '--only', '1 KiB'],
+    sizes: threePairs,
+    needs: ['kafka', 'kcat', 'mirrorMaker'],
+    seconds: 110,
+  },
+  {
+    name: 'standby',
+    question: 'What does a standby cost, how far does it lag, and how long does a switch take?',
+    scenario: ['standby'],
+    sizes: ['--pairs', '2'],
+    needs: [],
+    seconds: 210,
+  },
+  {
+    name: 'sizing',
+    question: 'How much processor time do a byte, a record and a batch cost?',
+    scenario: ['sizing'],
+    sizes: [...threePairs, '--gigabytes', '0.3'],
+    needs: ['kcat'],
+    seconds: 60,
+  },
+  {
+    name: 'brokers',
+    question: 'Do several brokers on one machine help?',
+    scenario: ['brokers'],
+    sizes: threePairs,
+    needs: [],
+    seconds: 100,
+  },
+  {
+    name: 'failover',
+    question: 'What do 30,000 replicated partitions cost?',
+    scenario: ['failover'],
+    sizes: ['--partitions', '30000'],
+    needs: [],
+    seconds: 85,
+  },
+  {
+    name: 'balancer',
+    question: 'How much does a repair slow producers down?',
+    scenario: ['balancer', '--only', 'repair'],
+    sizes: threePairs,
+    needs: [],
+    seconds: 55,
+  },
+  {
+    name: 'tiers',
+    question: 'What does tiered storage cost?',
+    scenario: ['tiers'],
+    sizes: threePairs,
+    needs: ['seaweedFs'],
+    seconds: 110,
+  },
+];
+
+/** The command that measures this set alone. */
+export function commandOf({ scenario, sizes }: PublishedSet): string {
+  const words = [...scenario, ...sizes].map((word) => (word.includes(' ') ? `'${word}'` : word));
+  return `npm run bench -- ${words.join(' ')}`;
+}

@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import { readOptions } from '../lib/options.ts';
+import { comparisonGroups, headlineLabels } from '../report/comparisons.ts';
+import type { Section } from '../report/section.ts';
+import { publishedSets } from '../report/sets.ts';
+import { missingRows, summaryPage, withHeadlines } from '../report/summary.ts';
+import { tablesPage } from '../report/tables-page.ts';
+
+const readme = '## Figures\n\n| old |\n';
+
+function smallBatches(ratios: Readonly<Record<string, string>>): Section {
+  const columns = ['load', 'median (min–max)', 'Kafka MB/s', 'Ottla MB/s'];
+  const rows = Object.entries(ratios).map((row) => [...row, '100', '50']);
+  const tables = [{ title: '', columns, rows }];
+  return { name: 'kafka-many-partitions', command: '', machine: '', commit: '', tables, pictures: [], skipped: [] };
+}
+
+test('the estimates of all sets fit into an hour on a machine that is a third slower', () => {
+  expect(publishedSets.reduce((sum, { seconds }) => sum + seconds, 0)).toBeLessThanOrEqual(45 * 60);
+});
+
+test('each row of the summary has a label of its own and a published set', () => {
+  const rows = comparisonGroups.flatMap((group) => group.rows);
+  const labels = rows.map(({ label }) => label);
+
+  expect(labels).toEqual([...new Set(labels)]);
+  expect(labels).toEqual(expect.arrayContaining([...headlineLabels]));
+  expect(publishedSets.map(({ name }) => name)).toEqual(expect.arrayContaining(rows.map(({ scenario }) => scenario)));
+});
+
+test('a set without figures keeps its heading, which other pages link to', () => {
+  expect(tablesPage([])).toMatch(/## sizing\n\n.*\n\nNo figures are stored/);
+  expect(summaryPage([])).toContain('[sizing](tables.md#sizing) | not measured');
+});
+
+test.each([
+  ['0.400', ['Java producer, 100 partitions', 'worst load: generator writes 16 KiB batches, 100 partitions']],
+  ['0.900', ['worst load: Java producer, 100 partitions']],
+])('the README shows the worst load once if the generator reaches %s', (ratio, labels) => {
+  const section = smallBatches({ 'cheap writers, defaults': ratio, 'Java producer, defaults': '0.500' });
+
+  expect(withHeadlines(readme, [section]).match(/(?<=^\| )\w.*?(?= \|)/gm)).toEqual(labels);
+});
+
+test('a result without the worst load is incomplete', () => {
+  const missing = missingRows(smallBatches({ 'Java producer, defaults': '0.500' }));
+
+  expect(missing).toContain('generator writes 16 KiB batches, 100 partitions');
+  expect(missing).not.toContain('Java producer, 100 partitions');
+});
+
+test.each([
+  ['queues --write-docs', 'only published sets'],
+  ['--published --write-docs --quick', 'meaningless'],
+  ['--published --pairs 1', 'takes no --pairs'],
+  ['--published --resume', 'add --published --write-docs'],
+])('%s is refused', (line, reason) => {
+  expect(() => readOptions(line.split(' '))).toThrow(reason);
+});
