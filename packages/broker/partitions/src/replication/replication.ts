@@ -2,6 +2,7 @@ import type { BrokerId, Counter, Platform, RpcNetwork } from '@ottla/base';
 import type { MetadataAccess, MetadataDelta, NodeDefaults } from '@ottla/metadata-core';
 import type { Partition } from '../partition/partition.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
+import { beyondCutBack } from './cut-back-records.ts';
 import { IsrKeeper } from './isr-keeper.ts';
 import { LogReporter } from './log-reporter.ts';
 import { LongerFollowers } from './longer-followers.ts';
@@ -54,7 +55,10 @@ export class Replication {
     const { metrics } = platform;
     const common = { nodeId, metadata, partitions, timers, nowMs, logger, metrics };
     this.setAside = new SetAsideRecords({ ...options, ...common, files: platform.files });
-    const setAside = this.setAside.store.bind(this.setAside);
+    const setAside: SetAsideRecords['store'] = async (partition, removed) => {
+      const rest = await beyondCutBack(metadata, partition, removed);
+      if (rest !== undefined) await this.setAside.store(partition, rest);
+    };
     this.#manager = new ReplicaManager({ nodeId, image, rpc, platform, lacksSpace, setAside });
     this.#reporter = new LogReporter({ ...options, ...common });
     this.#sharedEnds = new SharedEndReporter(metadata, timers);
