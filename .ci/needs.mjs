@@ -33,17 +33,6 @@ function nodeLine(major) {
   };
 }
 
-/** With the librdkafka of conda-forge, because its own copy takes long to compile and Debian's is too old. */
-function nodeRdKafka() {
-  const folder = join(root, '.cache', 'librdkafka');
-  const flags = `CXXFLAGS='-I${folder}/include/librdkafka' LDFLAGS='-L${folder}/lib -Wl,-rpath,${folder}/lib'`;
-  return {
-    debian: ['g++', 'make', 'python3'],
-    install: `[ -d '${folder}/lib' ] || micromamba create -y -q -p '${folder}' -c conda-forge librdkafka=2.14
-      BUILD_LIBRDKAFKA=0 ${flags} ${fetched('node-rdkafka')}`,
-  };
-}
-
 /**
  * `debian` has packages of the system, which are installed before the first part. `install` is a line of bash, which runs before the
  * first part with this need. Such parts get the folder `path` at the end of their PATH, and `firstPath` at its start.
@@ -76,7 +65,6 @@ const needs = {
   registry: { debian: ['docker-registry'] },
   pip: { debian: ['python3-pip'] },
   helm: program('helm', 'kubernetes-helm'),
-  'node-rdkafka': nodeRdKafka(),
   'node-24': nodeLine(24),
   'node-26': nodeLine(26),
   image: { debian: has('dockerd') ? [] : ['docker.io', 'iptables'], prepare: buildImage },

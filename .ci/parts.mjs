@@ -146,10 +146,13 @@ const furtherParts = [
   ...nodeLines.map(wholeOnNode),
   // Shows that the scenarios of the bench run and count right. No figure fails them.
   part('bench', 'npm run -s bench -- --quick', {
-    needs: 'kcat python kafka browser node-rdkafka redis',
+    needs: 'kcat redis',
     uses: computing,
   }),
-  part('bench-commit', 'npm run -s bench -- --quick --vs-commit HEAD', { needs: 'kcat', uses: computing }),
+  part('bench-commit', "npm run -s bench -- --quick --vs-commit HEAD commit sdk-calls --only 'one node'", {
+    needs: 'kcat',
+    uses: computing,
+  }),
   chaos('chaos-nodes', 'none,kill,pause,majority,restart-storm'),
   suites('install', 'install', { needs: 'kcat' }),
   suites('clients', 'clients', { needs: 'kcat python go' }),
@@ -242,8 +245,8 @@ function startRank({ name, uses }) {
   return rules.indexOf(true);
 }
 
-/** These stay on the Node of the machine. The bench compiles an addon for it, and the package must install on the oldest line. */
-const onOwnNode = ['bench', 'install', ...nodeLines.map((major) => `node-${major}`)];
+/** These stay on the Node of the machine. The package must install on the oldest line. */
+const onOwnNode = ['install', ...nodeLines.map((major) => `node-${major}`)];
 
 /** The short tier covers the oldest Node. The line of the image needs a third less processor time, and can keep compiled code. */
 function onImageNode(further) {

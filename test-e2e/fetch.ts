@@ -6,7 +6,6 @@
 import { findVersion, releases } from './lib/earlier-version.ts';
 import { findKafka, findKafkaConnect, findKafkaStreams } from './lib/kafka-distribution.ts';
 import { findMinio } from './lib/minio.ts';
-import { findRdKafka } from './lib/node-rdkafka.ts';
 import { findNewPostgres } from './lib/postgres.ts';
 import { type Found, findPython } from './lib/requirements.ts';
 import { findSeaweedFs } from './lib/seaweedfs.ts';
@@ -18,7 +17,6 @@ const finders: Readonly<Record<string, readonly (() => Promise<Found<string>>)[]
   'kafka-streams': [() => findKafkaStreams(console.log)],
   'kafka-connect': [() => findKafkaConnect(console.log)],
   'new-postgres': [findNewPostgres],
-  'node-rdkafka': [() => findRdKafka(true, console.log)],
   mongodb: [findMongodb],
   minio: [findMinio],
   seaweedfs: [findSeaweedFs],
