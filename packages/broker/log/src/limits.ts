@@ -344,10 +344,10 @@ export const KEY_RUN_ROWS_MAX: number = 2 ** 26;
 export const KEY_BLOCKS_CACHED_MAX = 4096;
 /** Blocks of the filter of a new file that are in memory. Then they are written. */
 export const KEY_FILTER_BLOCKS_PER_STEP = 8;
-/** Blocks that a merge reads or writes before other work gets its turn. */
-export const KEY_BLOCKS_PER_STEP = 16;
-/** Rows of a table that are sorted at a time, on average. They fill about that many blocks. */
-export const KEY_ROWS_SORTED_PER_STEP = 4096;
+/** Blocks that a merge reads or writes in one call. */
+export const KEY_BLOCKS_PER_STEP = 32;
+/** Rows that are sorted or merged at a time. */
+export const KEY_ROWS_PER_STEP = 1024;
 /** Open files of the indexes of a node. The least recently used one is closed. */
 export const KEY_FILES_OPEN_MAX = 128;
 /** Bytes of batches that an index reads in one step. */

@@ -2,7 +2,7 @@
 import { indexRowBytes } from '@ottla/record-batch';
 import { expect, test } from 'vitest';
 import { RowTable } from '../src/keys/row-table.ts';
-import { KEY_ROWS_SORTED_PER_STEP, KEY_TABLE_ROWS_MAX } from '../src/limits.ts';
+import { KEY_ROWS_PER_STEP, KEY_TABLE_ROWS_MAX } from '../src/limits.ts';
 
 test.each([0, 1, 20_000, KEY_TABLE_ROWS_MAX])('%d rows are sorted by hash and offset, in small parts', (count) => {
   const edges = [2 ** 32 - 1, 0, 2 ** 31, 2 ** 31 - 1];
@@ -16,5 +16,5 @@ test.each([0, 1, 20_000, KEY_TABLE_ROWS_MAX])('%d rows are sorted by hash and of
   const parts = [...table.sortedParts()];
 
   expect(parts.flatMap((part) => [...part]).join()).toBe(rows.sort((one, other) => hashOf(one) - hashOf(other)).join());
-  for (const { length } of parts) expect(length).toBeLessThan(1.1 * KEY_ROWS_SORTED_PER_STEP);
+  for (const { length } of parts) expect(length).toBeLessThan(1.1 * KEY_ROWS_PER_STEP);
 });

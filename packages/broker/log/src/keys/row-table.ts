@@ -1,6 +1,6 @@
 import { assert } from '@ottla/base';
 import { indexRowBytes } from '@ottla/record-batch';
-import { KEY_ROWS_SORTED_PER_STEP, KEY_TABLE_ROWS_MAX } from '../limits.ts';
+import { KEY_ROWS_PER_STEP, KEY_TABLE_ROWS_MAX } from '../limits.ts';
 import { hashAt, type KeyRow, matchAt, offsetAt, type RowQuery, viewOf } from './rows.ts';
 
 /** The rows of a range of offsets in memory: a chained hash table outside the heap, to which rows are only added. */
@@ -72,13 +72,17 @@ export class RowTable {
   *sortedParts(): Generator<Float64Array> {
     const rows = this.#rows;
     const order = new Float64Array(this.#count);
-    const width = Math.ceil(2 ** 32 / Math.ceil(order.length / KEY_ROWS_SORTED_PER_STEP));
-    for (let low = 0; low < 2 ** 32; low += width) {
+    const lastRows = new Int32Array(Math.max(1, Math.ceil(order.length / KEY_ROWS_PER_STEP))).fill(-1);
+    const previousRows = new Int32Array(order.length);
+    for (let row = 0; row < order.length; row += 1) {
+      const part = Math.floor((hashAt(rows, row) * lastRows.length) / 2 ** 32);
+      previousRows[row] = lastRows[part] as number;
+      lastRows[part] = row;
+    }
+    for (const last of lastRows) {
       let count = 0;
-      for (let row = 0; row < order.length; row += 1) {
-        const hash = hashAt(rows, row);
-        if (hash >= low && hash < low + width) order[count++] = hash * KEY_TABLE_ROWS_MAX + row;
-      }
+      for (let row = last; row >= 0; row = previousRows[row] as number)
+        order[count++] = hashAt(rows, row) * KEY_TABLE_ROWS_MAX + row;
       yield order
         .subarray(0, count)
         .sort()

@@ -1,7 +1,7 @@
 /** Writes the content of a run: from a table, or by merging two runs. The work between two waits for the disk is bounded. */
 import { type BackgroundPorts, backgroundStep, type Crc32c, type FileHandle } from '@ottla/base';
 import { indexRowBytes, type KeyHash } from '@ottla/record-batch';
-import { KEY_BLOCKS_PER_STEP, KEY_FILTER_BLOCKS_PER_STEP } from '../limits.ts';
+import { KEY_BLOCKS_PER_STEP, KEY_FILTER_BLOCKS_PER_STEP, KEY_ROWS_PER_STEP } from '../limits.ts';
 import type { RowTable } from './row-table.ts';
 import { copyRow, hashAt, keyAt, offsetAt, viewOf } from './rows.ts';
 import {
@@ -49,7 +49,7 @@ export class RunWriter {
   /** Adds the next row. Returns true if `flush` must follow. */
   add(rows: DataView, row: number): boolean {
     const isFilterDue = this.#filter?.add(keyAt(rows, row)) === true;
-    return this.#addToLevel(rows, row) || isFilterDue;
+    return this.#addToLevel(rows, row) || isFilterDue || this.#levelRows % KEY_ROWS_PER_STEP === 0;
   }
 
   async flush(): Promise<void> {
