@@ -1,5 +1,6 @@
 /** Two paired clusters on virtual time. Each test has a topic of its own, and leaves a standby that follows. */
 import type { Offset } from '@ottla/base';
+import { Coordination } from '@ottla/coordination';
 import { Producer } from '@ottla/producer';
 import { Queue } from '@ottla/queue';
 import { createSeededRandomness, VirtualObjectStore } from '@ottla/testing';
@@ -296,6 +297,60 @@ story('a promotion names each topic that a lost broker blocks, and ends after it
   expect((await standby.admin.standby.status()).setAside).toContainEqual(
     expect.objectContaining({ topic: 'dropped', records: 2 }),
   );
+  await primary.admin.deleteTopics(['lowered']);
+});
+
+story('a node that returns late sets aside only the records that its leader has not', async () => {
+  await create('late');
+  await nextPoint();
+  const resume = cutOff();
+  await write(primary, 'late', 'shared');
+  const { topicId, state } = primary.leader('late')!;
+  const late = primary.cluster.members.find(({ id }) => id === state.leader)!;
+  const others = primary.cluster.members.filter((member) => member !== late);
+  const producer = new Producer({ ...primary.client(), acks: 1, enableIdempotence: false });
+  for (const { machine } of others) machine.powerLoss();
+  await producer.send({ topic: 'late', value: 'alone' }).finally(() => producer.close());
+  late.machine.powerLoss();
+  await standby.admin.standby.promote();
+  swap();
+  resume();
+  await Promise.all(others.map(({ supervisor }) => supervisor.up()));
+  await nextPoint();
+
+  await standby.cluster.up();
+  await until(() => standby.leader('late')?.state.isr.length === 3);
+
+  const files = (await late.machine.disk.list(`/data/logs/${topicId}`)).filter(({ kind }) => kind === 'file');
+  expect(files.map(({ name }) => name)).toEqual([expect.stringContaining('0.unconfirmed-1-2-')]);
+});
+
+story('metadata of several pages reaches the standby, and returns after a drill', async () => {
+  const paths = Array.from({ length: 25 }, (_, index) => `/large/${index}`);
+  const first = new Coordination(primary.client());
+  const second = new Coordination(standby.client());
+  const resume = cutOff();
+  for (const path of paths) await first.put(path, 'x'.repeat(50_000));
+  resume();
+  await nextPoint();
+  await standby.admin.standby.startDrill();
+  cutOff();
+  const pages = standby.image.standby?.saved.length;
+  for (const path of paths) await second.put(path, 'drill');
+
+  await standby.admin.standby.endDrill();
+
+  expect(pages).toBe(2);
+  expect(paths.map((path) => standby.image.coordination.keys.get(path)?.value.length)).toEqual(paths.map(() => 50_000));
+  for (const path of paths) await first.delete(path);
+  await Promise.all([first.close(), second.close()]);
+});
+
+story('a user of sasl.users that the primary lacks keeps no node of the standby from its start', async () => {
+  const { users } = standby.cluster.members[0]!.machine.node!.broker.services;
+
+  expect(await users.ensure('only-here', 'a long password')).toMatchObject({ code: 0 });
+  expect(standby.image.credentials.size).toBe(0);
 });
 
 story('a standby that has missed a tombstone copies the partition again', async () => {
