@@ -6,6 +6,7 @@ import { Producer } from '@ottla/producer';
 import { delayingProxy } from '../../packages/formats/rpc/test/grpc/delaying-proxy.ts';
 import { freePorts } from '../../packages/programs/node/src/cluster/free-ports.ts';
 import { startNodeProcess } from '../../test-e2e/lib/node-process.ts';
+import { cpuSecondsOf } from '../../test-e2e/lib/process-stat.ts';
 import { waitUntil } from '../../test-e2e/lib/processes.ts';
 import { makeFolder, removeFolder } from '../lib/cleanup.ts';
 import { atPercentile } from '../lib/latencies.ts';
@@ -26,11 +27,13 @@ const senders = 8;
 interface Site {
   readonly admin: Admin;
   readonly grpcPort: number;
+  /** Of all its nodes so far. */
+  readonly cpuSeconds: () => number;
   /** The addresses for the other site, behind the delay. */
   readonly far: { readonly kafka: string; readonly grpc: string };
 }
 
-type Run = Record<'rate' | 'latencyMs' | 'steadyAgeMs' | 'fullAgeMs' | 'switchMs', number>;
+type Run = Record<'rate' | 'latencyMs' | 'steadyAgeMs' | 'fullAgeMs' | 'switchMs' | 'firstCpu' | 'secondCpu', number>;
 
 export const standbyScenario: Scenario = {
   name: 'standby',
@@ -48,14 +51,14 @@ export const standbyScenario: Scenario = {
         );
       }
     const all = (kind: keyof typeof runs, field: keyof Run): number[] => runs[kind].map((run) => run[field]);
-    const compared = (name: string, unit: string, field: keyof Run, wanted: string): Measure[] => [
+    const compared = (name: string, unit: string, field: keyof Run, wanted?: string): Measure[] => [
       { name: `${name}, standby`, unit, value: spreadOf(all('standby', field)) },
       { name: `${name}, link`, unit, value: spreadOf(all('link', field)) },
       {
         name: `${name}, standby to link`,
         unit: '×',
         value: ratiosOf(all('standby', field), all('link', field)),
-        wanted,
+        ...(wanted !== undefined && { wanted }),
       },
     ];
     const own = (name: string, field: keyof Run, wanted: string): Measure => ({
@@ -67,6 +70,8 @@ export const standbyScenario: Scenario = {
     const measures = [
       ...compared('full rate', 'MB/s', 'rate', '>= 0.9'),
       ...compared('p99 of acknowledgements at 1,000/s', 'ms', 'latencyMs', '<= 1.2'),
+      ...compared('CPU of the first site', 's/GB', 'firstCpu'),
+      ...compared('CPU of the second site', 's/GB', 'secondCpu'),
       own('p99 of the age of the point at 1,000/s', 'steadyAgeMs', '<= 2000'),
       own('p99 of the age of the point at the full rate', 'fullAgeMs', '<= 2000'),
       own('from the command for a switch to the first write', 'switchMs', '<= 5000'),
@@ -78,13 +83,17 @@ export const standbyScenario: Scenario = {
 async function measure(east: Site, west: Site, kind: 'standby' | 'link', seconds: number): Promise<Run> {
   const { standby, mirrors } = west.admin;
   await east.admin.createTopics([
+    { name: 'watched', partitions: 1 },
     { name: 'steady', partitions: 1 },
     { name: 'full', partitions },
   ]);
-  // Both kinds get the same requests for the status.
   const ageMs = async (): Promise<number> => (await standby.status()).pointAgeMs ?? Infinity;
-  const caughtUp = (): Promise<unknown> =>
-    waitUntil('the standby has a new point', 120_000, async () => kind === 'link' || (await ageMs()) < 2000);
+  const caughtUp = (nowMs = Date.now()): Promise<unknown> =>
+    waitUntil('the second site has all records', 120_000, async () =>
+      kind === 'link'
+        ? (await mirrors.status('east')).lagRecords === 0
+        : ((await standby.status()).pointTakenAtMs ?? 0) > nowMs,
+    );
   if (kind === 'link') await mirrors.create('east', { source: { 'bootstrap.servers': east.far.kafka } });
   else
     await standby.pair(east.admin.standby, {
@@ -102,20 +111,22 @@ async function measure(east: Site, west: Site, kind: 'standby' | 'link', seconds
     seconds,
     acks: -1,
   };
-  const steady = withProgram('loads/latency-sdk.ts', (program) => program.call<LatencyOutcome>(load));
-  const steadyAgeMs = await p99During(steady, ageMs);
-  const full = write(east, seconds);
-  const fullAgeMs = await p99During(full, ageMs);
+  // Each status of a standby calls all nodes of the primary. So the cost is measured in a second pass without them.
+  const steady = await withProgram('loads/latency-sdk.ts', async (program) => {
+    const steadyAgeMs = await p99During(program.call({ ...load, topic: 'watched' }), ageMs);
+    const { toAck } = await program.call<LatencyOutcome>(load);
+    return { steadyAgeMs, latencyMs: atPercentile(toAck, 99) };
+  });
+  const fullAgeMs = await p99During(write(east, seconds), ageMs);
   await caughtUp();
+  const before = { east: east.cpuSeconds(), west: west.cpuSeconds() };
+  const { rate, gigabytes } = await write(east, seconds);
+  await caughtUp();
+  const firstCpu = (east.cpuSeconds() - before.east) / gigabytes;
+  const secondCpu = (west.cpuSeconds() - before.west) / gigabytes;
   const beganMs = performance.now();
   if (kind === 'standby') await standby.switchOver().then(() => write(west, 0));
-  return {
-    rate: await full,
-    latencyMs: atPercentile((await steady).toAck, 99),
-    steadyAgeMs,
-    fullAgeMs,
-    switchMs: performance.now() - beganMs,
-  };
+  return { ...steady, rate, fullAgeMs, firstCpu, secondCpu, switchMs: performance.now() - beganMs };
 }
 
 async function p99During(work: Promise<unknown>, sample: () => Promise<number>): Promise<number> {
@@ -125,8 +136,8 @@ async function p99During(work: Promise<unknown>, sample: () => Promise<number>):
   return values.sort((one, other) => one - other)[Math.floor(0.99 * values.length)] ?? Number.NaN;
 }
 
-/** Writes to all partitions, at least once. Resolves with the rate in MB/s. */
-async function write({ grpcPort }: Site, seconds: number): Promise<number> {
+/** Writes to all partitions, at least once. The rate is in MB/s. */
+async function write({ grpcPort }: Site, seconds: number): Promise<{ rate: number; gigabytes: number }> {
   const producer = new Producer({ bootstrapServers: `${host}:${grpcPort}` });
   const value = valueOf(recordBytes);
   const records = Array.from({ length: seconds === 0 ? partitions : 600 }, (_, index) => ({
@@ -143,7 +154,7 @@ async function write({ grpcPort }: Site, seconds: number): Promise<number> {
     } while (performance.now() - beganMs < seconds * 1000);
   };
   await Promise.all(Array.from({ length: senders }, send)).finally(() => producer.close());
-  return bytes / 1000 / (performance.now() - beganMs);
+  return { rate: bytes / 1000 / (performance.now() - beganMs), gigabytes: bytes / 1e9 };
 }
 
 async function withSite<Result>(name: string, size: number, use: (site: Site) => Promise<Result>): Promise<Result> {
@@ -178,8 +189,9 @@ async function withSite<Result>(name: string, size: number, use: (site: Site) =>
   const far = (protocol: 'kafka' | 'grpc'): string =>
     nodes.map(({ proxies }) => `${host}:${proxies[protocol].port}`).join();
   try {
-    await Promise.all(starts);
-    return await use({ admin, grpcPort, far: { kafka: far('kafka'), grpc: far('grpc') } });
+    const started = await Promise.all(starts);
+    const cpuSeconds = (): number => started.reduce((sum, { pid }) => sum + cpuSecondsOf(pid), 0);
+    return await use({ admin, grpcPort, cpuSeconds, far: { kafka: far('kafka'), grpc: far('grpc') } });
   } finally {
     await admin.close();
     await Promise.allSettled(starts.map(async (node) => (await node).stop()));
