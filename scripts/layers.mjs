@@ -89,10 +89,8 @@ export const layers = [
     pure: false,
     imports: [
       'base',
-      'rpc',
       'metadata-core',
       'replication',
-      'coordinators',
       'log',
       'login',
       'admission',

@@ -4,6 +4,11 @@ import { layers } from './layers.mjs';
 const pureFolders = layers.filter(({ pure }) => pure).map(({ path }) => `/packages/${path}/src/`);
 const isPure = ({ filename }) => pureFolders.some((folder) => filename.replaceAll('\\', '/').includes(folder));
 
+const isIn =
+  (folders) =>
+  ({ filename }) =>
+    folders.test(filename.replaceAll('\\', '/'));
+
 const forbid = (selector, message, applies = () => true) => ({
   create: (context) => (applies(context) ? { [selector]: (node) => context.report({ node, message }) } : {}),
 });
@@ -15,7 +20,17 @@ export default {
     'no-own-turns': forbid(
       "NewExpression[callee.name='Promise'] > :function > CallExpression[callee.property.name='soon']",
       'Long work awaits backgroundStep. Only work that a client waits for awaits nextTurn.',
-      ({ filename }) => /[\\/]packages[\\/](broker|metadata)[\\/]/.test(filename),
+      isIn(/\/packages\/(broker|metadata)\//),
+    ),
+    'listeners-check-no-rights': forbid(
+      "Identifier[name=/^(authorizer|authorize|permits|findPermitted|nodeCaller)$/], MemberExpression[property.name='refusal']:matches([object.name='admission'], [object.property.name='admission'])",
+      'A listener only translates. Let a service check the right, so that all protocols have one rule.',
+      isIn(/\/packages\/broker\/\w+-listener\//),
+    ),
+    'broker-only-assembles': forbid(
+      "ClassDeclaration[id.name!='AssembledBroker'], SwitchStatement, CallExpression[callee.property.name=/^(handle|call|submit|reading|counter|gauge|histogram)$/]",
+      'The package broker only assembles. State machines, calls between nodes and metrics belong in services or partitions.',
+      isIn(/\/packages\/broker\/broker\//),
     ),
     'pure-waits-for-nothing': forbid(
       'AwaitExpression, :function[async=true]',

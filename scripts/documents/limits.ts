@@ -129,8 +129,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/raft-node': 'initialVotersMax',
     'metadata/metadata-core': 'quotaEntitiesMax',
     'broker/admission': 'quotaClientIdCharsMax throttleMsMax',
-    'broker/broker': 'groupLagPartitionsMax',
-    'broker/services': 'historyStepMs historySamplesMax historySeriesMax',
+    'broker/services': 'groupLagPartitionsMax historyStepMs historySamplesMax historySeriesMax',
     'foundation/platform-node': 'metricSeriesMax logWaitingBytesMax',
   },
   'Connectors for files, S3 and HTTP': {

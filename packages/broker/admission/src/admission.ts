@@ -75,4 +75,9 @@ export class Admission {
   permits(caller: Caller, operation: Operation, resource: Resource): boolean {
     return this.authorizer.permits(caller, operation, resource);
   }
+
+  /** The sentence for a refusal that a service has returned as a code. It checks nothing. */
+  denialText(caller: Caller, operation: Operation, resource: Resource | string): string {
+    return this.authorizer.denial(caller, operation, resource).message;
+  }
 }

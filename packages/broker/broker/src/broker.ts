@@ -22,19 +22,19 @@ import {
 import {
   BrokerMetrics,
   type BrokerServices,
+  ClockChecks,
   type DiskWatch,
+  declareReadings,
+  GroupLagMetrics,
   type HostedCoordinator,
   type LazyMirroring,
+  NodeClock,
   type RemoteStorage,
 } from '@ottla/services';
 import { admissionOf } from './admission-of.ts';
 import type { Broker, BrokerOptions } from './broker-options.ts';
-import { ClockChecks } from './clock/clock-checks.ts';
-import { NodeClock } from './clock/node-clock.ts';
 import { diskWatchOf } from './disk-watch-of.ts';
 import { leaveMsMax, partitionsClosedPerTurnMax, shutDownMsMax, stopGraceMsDefault } from './limits.ts';
-import { GroupLagMetrics } from './measuring/group-lag.ts';
-import { declareReadings } from './measuring/readings.ts';
 import { nodeDefaults } from './node-defaults.ts';
 import { reportOrphans } from './orphaned-logs.ts';
 import { servicesOf } from './services-of.ts';

@@ -41,13 +41,13 @@ export {
   type BrokerServices,
   type FetchResult,
   type MayDescribe,
+  NodeClock,
   type NodeFinding,
   PeerCallServer,
   type ProduceResult,
 } from '@ottla/services';
 export { createBroker } from './broker.ts';
 export type { Broker, BrokerOptions } from './broker-options.ts';
-export { NodeClock } from './clock/node-clock.ts';
 export { memoryShares } from './memory-shares.ts';
 export { logSettingsOf, nodeDefaults } from './node-defaults.ts';
 export { scrubSettings } from './scrub-settings.ts';

@@ -1,17 +1,7 @@
-/** The shares of memory for each kind of work, and the bounds of measurements and of a shutdown. The settings are in settings.ts. */
+/** The shares of memory for each kind of work, and the bounds of a shutdown. The settings are in settings.ts. */
 
 /** Milliseconds that a shutdown waits for requests in flight. Then their connections are closed. */
 export const stopGraceMsDefault = 5000;
-
-/**
- * Partitions of consumer groups whose lag a node measures for its metrics. Groups beyond that are only counted, in
- * `ottla_groups_unmeasured`; `ottla group describe` shows the lag of every group.
- */
-export const groupLagPartitionsMax = 1_000;
-/** Milliseconds that a scrape waits for the lag of groups. Then it contains the lags of the previous one. */
-export const groupLagWaitMs = 1_000;
-/** Milliseconds that another node may take to answer for the partitions that it leads. Then their lags are missing. */
-export const groupLagCallMs = 500;
 
 /**
  * The share of `memory.max.bytes` for requests, from the frame to the response, unless `queued.max.request.bytes` is
@@ -74,15 +64,3 @@ export const partitionsClosedPerTurnMax = 64;
 export const shutDownMsMax = 3000;
 /** Milliseconds that a shutdown waits until the session is closed. Then the session expires by itself. */
 export const leaveMsMax = 2000;
-
-/** How often a broker looks at its clock while nothing else reads it, and compares it with others while they do not agree. */
-export const clockCheckMs = 1000;
-
-/** How often it compares a clock that agrees with the others. */
-export const clockComparisonMs = 10_000;
-
-/** The number of other brokers whose clocks a broker asks: those with the next ids. */
-export const comparedClocksMax = 6;
-
-/** How long a broker waits for a first comparison before it warns that nothing expires. */
-export const clockUncomparedMsMax = 30_000;

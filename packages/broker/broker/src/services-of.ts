@@ -27,6 +27,7 @@ import {
   KeysService,
   LazyMirroring,
   MirrorsService,
+  NodeClock,
   OffsetsService,
   offsetsTopicSettings,
   type PeerCallServer,
@@ -48,7 +49,6 @@ import {
   UsesService,
 } from '@ottla/services';
 import type { BrokerOptions } from './broker-options.ts';
-import { NodeClock } from './clock/node-clock.ts';
 import { nodeDefaults } from './node-defaults.ts';
 import type { BrokerSettings } from './settings.ts';
 

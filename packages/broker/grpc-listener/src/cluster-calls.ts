@@ -1,11 +1,10 @@
 /** The calls of the `Cluster` service: the nodes, and the leaders of partitions. */
 
-import { nodeCaller } from '@ottla/admission';
 import { awaitsSharedEnd, ErrorCode } from '@ottla/base';
-import { type Caller, clusterResource } from '@ottla/login';
+import type { Caller } from '@ottla/login';
 import { topicNamed } from '@ottla/partitions';
 import type { DescribeClusterResponse, GetMetadataRequest, GetMetadataResponse, Node, TopicMetadata } from '@ottla/rpc';
-import { type NodeDescription, offsetsTopicName, type TopicDescription, transactionTopicName } from '@ottla/services';
+import type { NodeDescription, TopicDescription } from '@ottla/services';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { itemError } from './proto-values.ts';
 
@@ -18,28 +17,13 @@ export async function getMetadata(
   const outcomes =
     request.allowAutoCreate && requested !== 'all' ? await parts.services.topics.ensure(caller, requested) : undefined;
   const { clusterId, controllerId, nodes } = nodesFor(parts, caller);
-  const described =
-    requested === 'all'
-      ? parts.services.topics.describe(caller, requested)
-      : requested.flatMap((topic) =>
-          parts.services.topics.describe(mayFindCoordinators(parts, caller, topic.name) ? nodeCaller : caller, [topic]),
-        );
+  const described = parts.services.topics.describeForRouting(caller, requested);
   const topics = described.map((topic) => {
     const creation = topic.name === undefined ? undefined : outcomes?.get(topic.name);
     const why = creation === undefined || creation.code === 0 ? topic.outcome : creation;
     return { ...metadataOf(topic, why), created: creation?.isNew === true ? true : undefined };
   });
   return { clusterId, controllerId, nodes, topics };
-}
-
-/** The admin client finds coordinators as the leaders of these topics. Their records need the usual rights. */
-function mayFindCoordinators({ admission }: GrpcListenerParts, caller: Caller, topic: string | undefined): boolean {
-  if (topic === transactionTopicName) return admission.authorizer.permitsAny(caller, 'describe', 'transactionalId');
-  if (topic !== offsetsTopicName) return false;
-  return (
-    admission.authorizer.permitsAny(caller, 'describe', 'group') ||
-    admission.permits(caller, 'describe', clusterResource)
-  );
 }
 
 export async function describeCluster(parts: GrpcListenerParts, caller: Caller): Promise<DescribeClusterResponse> {

@@ -58,7 +58,7 @@ export async function describeGroups(
 }
 
 async function describeOne(parts: GrpcListenerParts, caller: Caller, groupId: string): Promise<GroupDescription> {
-  const { services, admission } = parts;
+  const { services } = parts;
   const undescribed = (code: ErrorCode): GroupDescription => {
     const error = groupError(parts, caller, code, { group: ['describe', groupId] });
     return { groupId, error, state: '', protocolType: '', protocol: '', members: [], offsets: [] };
@@ -87,9 +87,7 @@ async function describeOne(parts: GrpcListenerParts, caller: Caller, groupId: st
     ...group,
     members: group.members.map((member) => ({
       ...member,
-      partitions: member.partitions.filter(({ topic: name }) =>
-        admission.permits(caller, 'describe', { kind: 'topic', name }),
-      ),
+      partitions: services.topics.visible(caller, member.partitions),
     })),
     offsets: offsets.reply.map(({ topic, partition, offset, leaderEpoch, metadata }) => ({
       topic,
@@ -247,6 +245,6 @@ function resultsOf(
 function groupError(parts: GrpcListenerParts, caller: Caller, code: ErrorCode, rights: Rights): ItemError | undefined {
   if (code === ErrorCode.NON_EMPTY_GROUP) return itemError(code, 'The group has members; stop them first.');
   if (code === ErrorCode.TOPIC_AUTHORIZATION_FAILED && rights.topic === undefined)
-    return itemError(code, parts.admission.authorizer.denial(caller, 'describe', 'a topic of the group').message);
+    return itemError(code, parts.admission.denialText(caller, 'describe', 'a topic of the group'));
   return itemError(...lacking(parts, caller, code, rights));
 }

@@ -22,5 +22,5 @@ export function lacking(
   const kind = kinds.get(code);
   const right = kind && rights[kind];
   if (kind === undefined || right === undefined) return [code, ''];
-  return [code, admission.authorizer.denial(caller, right[0], { kind, name: right[1] }).message];
+  return [code, admission.denialText(caller, right[0], { kind, name: right[1] })];
 }

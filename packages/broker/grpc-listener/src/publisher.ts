@@ -2,7 +2,7 @@
  * Publishes single records: creates missing topics if that is allowed, packs the records into batches, appends these,
  * and returns a result for each record. A failed record does not affect the others.
  */
-import { ErrorCode, type ProtocolOutcome } from '@ottla/base';
+import { ErrorCode } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import type { Cancel } from '@ottla/partitions';
 import { type PublishRecord, type PublishResult, Acks as WireAcks } from '@ottla/rpc';
@@ -41,7 +41,8 @@ export class Publisher {
    */
   publish(publication: Publication, done: (results: () => readonly PublishResult[]) => void): Cancel {
     const { caller, records, acks } = publication;
-    const { batches, unpacked } = packRecords(this.#parts, records, this.#refusals(publication));
+    const refusals = this.#parts.services.topics.writeRefusals(caller, records);
+    const { batches, unpacked } = packRecords(this.#parts, records, refusals);
     const results: PublishResult[] = [];
     for (const item of unpacked) results[item.slot] = unpackedResult(publication, item);
     if (batches.length === 0) {
@@ -61,18 +62,6 @@ export class Publisher {
         return results;
       });
     });
-  }
-
-  /** These are known before the records are packed, because other errors would reveal the partitions of a topic. */
-  #refusals({ caller, records }: Publication): ReadonlyMap<string, ProtocolOutcome> {
-    const { admission } = this.#parts;
-    const refusals = new Map<string, ProtocolOutcome>();
-    if (!admission.authorizer.isEnforced) return refusals;
-    for (const name of new Set(records.map(({ topic }) => topic))) {
-      const refusal = admission.refusal(caller, 'write', { kind: 'topic', name });
-      if (refusal !== undefined) refusals.set(name, refusal);
-    }
-    return refusals;
   }
 }
 

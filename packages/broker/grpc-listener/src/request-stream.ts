@@ -14,11 +14,11 @@ import {
 } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import type { Cancel } from '@ottla/partitions';
+import type { StreamRights, TopicItem } from '@ottla/services';
 import { giveUpCall, resumeCall } from './guarded.ts';
 import { callerOf, type GrpcListenerParts } from './listener-parts.ts';
 import { costOfWork } from './quota-costs.ts';
 import { ReadingGate } from './reading-gate.ts';
-import { StreamRights, type TopicItem } from './stream-rights.ts';
 import { WaitingRequests } from './waiting-requests.ts';
 
 /** What one kind of stream does. */
@@ -48,9 +48,7 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
   readonly gate: ReadingGate;
   readonly #server: RequestServer<Request>;
   readonly #waiting = new WaitingRequests();
-  /** Undefined if the node enforces no ACLs. */
-  readonly #rights: StreamRights | undefined;
-  readonly #unsubscribe: (() => void) | undefined;
+  readonly #rights: StreamRights;
   #refusal: ProtocolOutcome | undefined;
   #isEnding = false;
   #isOver = false;
@@ -66,18 +64,16 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
     this.caller = callerOf(parts, info);
     this.gate = new ReadingGate(stream, parts, { appends, inFlightMax });
     this.#server = serve(this);
-    const { authorizer } = parts.admission;
-    if (!authorizer.isEnforced) return;
-    this.#rights = new StreamRights(parts, this.caller, appends ? 'write' : 'read');
-    this.#unsubscribe = authorizer.onChange(() => {
-      this.#refusal ??= this.#rights?.lost();
-      if (this.#refusal !== undefined) this.ended();
+    const service = appends ? parts.services.produce : parts.services.fetch;
+    this.#rights = service.watchRights(this.caller, (refusal) => {
+      this.#refusal = refusal;
+      this.ended();
     });
   }
 
   /** A request names these topics. */
   uses(items: readonly TopicItem[]): void {
-    this.#rights?.add(items);
+    this.#rights.add(items);
   }
 
   /** Whether the stream has ended or failed, so that nothing may be written to it. */
@@ -133,7 +129,7 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
 
   failed(): void {
     this.#isOver = true;
-    this.#unsubscribe?.();
+    this.#rights.close();
     this.#waiting.cancelAll();
     this.#server.emptied?.();
     this.gate.close();
@@ -144,7 +140,7 @@ export class RequestStream<Request, Response> implements RpcStreamHandler<Reques
     this.#isOver = true;
     this.#server.emptied?.();
     this.gate.close();
-    this.#unsubscribe?.();
+    this.#rights.close();
     if (this.#refusal === undefined) this.stream.end();
     // Clients repeat requests after this status. One that is on its way may be for a further topic, which is allowed.
     else this.stream.abort(new RpcError('aborted', this.#refusal.message));

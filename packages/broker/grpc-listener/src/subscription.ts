@@ -15,7 +15,7 @@ import {
   type RpcStreamHandler,
   type Timer,
 } from '@ottla/base';
-import type { Caller, RightCheck } from '@ottla/login';
+import type { Caller } from '@ottla/login';
 import type { TopicReference } from '@ottla/metadata-core';
 import { type IsolationLevel, topicDenial, topicNamed } from '@ottla/partitions';
 import { batchEndOffset, forEachBatch, openBatch, RecordBatchError, RecordCursor, recordAt } from '@ottla/record-batch';
@@ -116,11 +116,8 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
   }
 
   async #begin(request: SubscribeRequest): Promise<void> {
-    const check: RightCheck = () =>
-      this.#parts.admission.refusal(this.#caller, 'read', { kind: 'topic', name: request.topic });
-    const refusal = check();
+    const refusal = this.#parts.services.fetch.subscribe(this.#caller, request.topic);
     if (refusal !== undefined) throw failureOf(refusal.code, refusal.message);
-    this.#caller.openCall?.keepWhile('topic', check);
     if (this.#parts.partitionCount(request.topic) === undefined)
       await this.#parts.makeTopics(this.#caller, [request.topic]);
     const { topicIds } = this.#parts.metadata.image();

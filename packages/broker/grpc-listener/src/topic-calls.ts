@@ -2,12 +2,7 @@
 
 import { type BrokerId, ErrorCode, type PartitionIndex } from '@ottla/base';
 import type { Caller } from '@ottla/login';
-import {
-  ConfigResourceType,
-  ConfigSource,
-  type NewTopic as PlannedTopic,
-  type TopicReference,
-} from '@ottla/metadata-core';
+import type { NewTopic as PlannedTopic, TopicReference } from '@ottla/metadata-core';
 import type {
   CreatePartitionsRequest,
   CreatePartitionsResponse,
@@ -144,12 +139,7 @@ function described(parts: GrpcListenerParts, caller: Caller, topic: TopicDescrip
 /** Only the configs that are set on the topic itself. DescribeConfigs returns the others. */
 function ownConfigs(parts: GrpcListenerParts, caller: Caller, topic: TopicDescription): WireTopic['configs'] {
   if (topic.name === undefined || topic.outcome.code !== ErrorCode.NONE) return [];
-  if (!parts.admission.permits(caller, 'describeConfigs', { kind: 'topic', name: topic.name })) return [];
-  const requested = { type: ConfigResourceType.topic, name: topic.name, names: undefined };
-  const [resource] = parts.services.configs.describe(caller, [requested]);
-  return (resource?.configs ?? [])
-    .filter((config) => config.source === ConfigSource.dynamicTopic)
-    .map(({ name, value }) => ({ name, value: value ?? '' }));
+  return parts.services.configs.setOnTopic(caller, topic.name).map(({ name, value }) => ({ name, value: value ?? '' }));
 }
 
 export async function createPartitions(

@@ -20,6 +20,8 @@ export { TopicsService } from './admin/topics-service.ts';
 export type { LogDirectoryDescription, PartitionDescription, TopicDescription } from './admin/topics-types.ts';
 export { UsersService } from './admin/users-service.ts';
 export type { BrokerServices } from './broker-services.ts';
+export { ClockChecks } from './clock/clock-checks.ts';
+export { NodeClock } from './clock/node-clock.ts';
 export type { CoordinationCommand } from './coordination/coordination-rights.ts';
 export { CoordinationService, type Found } from './coordination/coordination-service.ts';
 export type { HostedCoordinator } from './coordinators/hosted-coordinator.ts';
@@ -54,7 +56,9 @@ export {
   keyFailure,
 } from './keys/keys-types.ts';
 export { BrokerMetrics } from './measuring/broker-metrics.ts';
+export { GroupLagMetrics } from './measuring/group-lag.ts';
 export { HistoryService } from './measuring/history-service.ts';
+export { declareReadings } from './measuring/readings.ts';
 export { type ApiMeter, RequestMetrics, RequestTiming } from './measuring/request-metrics.ts';
 export type * from './mirror-calls.ts';
 export { LazyMirroring, type Mirroring } from './mirroring.ts';
@@ -73,6 +77,7 @@ export type { RemoteStorage, RemoteStorageParts } from './remote-storage.ts';
 export { restoreSchedules } from './schedules/restored-schedules.ts';
 export { Scheduler } from './schedules/scheduler.ts';
 export { SchedulesService, scheduleProblem } from './schedules/schedules-service.ts';
+export type { StreamRights, TopicItem } from './stream-rights.ts';
 export { ProducersService } from './transactions/producers-service.ts';
 export { transactionTopicName } from './transactions/transaction-coordinators.ts';
 export { transactionSettingDeclarations } from './transactions/transaction-settings.ts';

@@ -272,3 +272,25 @@ export const sharedBatchBytesMax: number = 32 * 1024;
 
 /** The share of a topic's retention, by age or size, above which its unfinished jobs are reported as expiring. */
 export const expiringJobsShare = 0.5;
+
+/**
+ * Partitions of consumer groups whose lag a node measures for its metrics. Groups beyond that are only counted, in
+ * `ottla_groups_unmeasured`; `ottla group describe` shows the lag of every group.
+ */
+export const groupLagPartitionsMax = 1_000;
+/** Milliseconds that a scrape waits for the lag of groups. Then it contains the lags of the previous one. */
+export const groupLagWaitMs = 1_000;
+/** Milliseconds that another node may take to answer for the partitions that it leads. Then their lags are missing. */
+export const groupLagCallMs = 500;
+
+/** How often a broker looks at its clock while nothing else reads it, and compares it with others while they do not agree. */
+export const clockCheckMs = 1000;
+
+/** How often it compares a clock that agrees with the others. */
+export const clockComparisonMs = 10_000;
+
+/** The number of other brokers whose clocks a broker asks: those with the next ids. */
+export const comparedClocksMax = 6;
+
+/** How long a broker waits for a first comparison before it warns that nothing expires. */
+export const clockUncomparedMsMax = 30_000;

@@ -179,17 +179,17 @@ class MemberStream implements RpcStreamHandler<JoinRequest>, StreamedMember {
   /** Returns whether the assignment has changed. */
   #assign({ assignment, addedFrom }: ConsumerHeartbeatReply): boolean {
     if (assignment === null || assignment === undefined) return false;
-    const { metadata, admission } = this.#parts;
+    const { metadata, services } = this.#parts;
     const { topics: known } = metadata.image();
-    const partitions = assignment.topicPartitions.flatMap(({ topicId, partitions: indexes }): MemberTopic[] => {
+    const assigned = assignment.topicPartitions.flatMap(({ topicId, partitions: indexes }): MemberTopic[] => {
       const topic = known.get(topicId)?.name;
-      // Members with the same regular expression share its topics, but may have different rights.
-      if (topic === undefined || !admission.permits(this.#caller, 'describe', { kind: 'topic', name: topic }))
-        return [];
+      if (topic === undefined) return [];
       const first = addedFrom?.get(topicId) ?? Infinity;
       const hasAdded = indexes.some((index) => index >= first);
       return [{ topic, topicId, partitions: indexes, ...(hasAdded ? { addedFrom: first } : {}) }];
     });
+    // Members with the same regular expression share its topics, but may have different rights.
+    const partitions = services.topics.visible(this.#caller, assigned);
     if (this.#assignment > 0 && JSON.stringify(partitions) === JSON.stringify(this.#partitions)) return false;
     this.#assignment += 1;
     this.#partitions = partitions;

@@ -100,6 +100,13 @@ export class ConfigsService {
     });
   }
 
+  /** The configs that are set on the topic itself, for its description. A caller without the right gets none, and no refusal is audited. */
+  setOnTopic(caller: Caller, name: string): ConfigDescription[] {
+    if (!this.#context.admission.permits(caller, 'describeConfigs', { kind: 'topic', name })) return [];
+    const [topic] = this.describe(caller, [{ type: ConfigResourceType.topic, name, names: undefined }]);
+    return (topic?.configs ?? []).filter(({ source }) => source === ConfigSource.dynamicTopic);
+  }
+
   /**
    * The effective configs of a topic that is created with `configs`. Undefined if the caller is not authorized to read
    * them.

@@ -1,4 +1,4 @@
-import { type Admission, authorizedOperations } from '@ottla/admission';
+import { type Admission, authorizedOperations, nodeCaller } from '@ottla/admission';
 import { type BrokerId, ErrorCode, noTopicId, outcome, type ProtocolOutcome, success, type TopicId } from '@ottla/base';
 import { type Caller, clusterResource, type Operation } from '@ottla/login';
 import {
@@ -15,6 +15,7 @@ import {
   topicNameProblem,
 } from '@ottla/metadata-core';
 import { type PartitionTable, type Readiness, topicDenial, topicNamed, topicOf, unknownTopic } from '@ottla/partitions';
+import { offsetsTopicName } from '../groups/groups-service.ts';
 import {
   adminWaitMsMax,
   autoCreateTopicsPerRequestMax,
@@ -22,6 +23,7 @@ import {
   topicsDeletedPerCommandMax,
 } from '../limits.ts';
 import { submit } from '../submit.ts';
+import { transactionTopicName } from '../transactions/transaction-coordinators.ts';
 import { audited } from './audited.ts';
 import { describeTopic } from './describe-topic.ts';
 import type { OnDemandOutcome, PartitionStorage, TopicDescription } from './topics-types.ts';
@@ -59,6 +61,31 @@ export class TopicsService {
   describe(caller: Caller, requested: readonly TopicReference[] | 'all'): TopicDescription[] {
     const topics = requested === 'all' ? this.namesOf(caller).map(topicNamed) : requested;
     return topics.map((topic) => this.#describeOne(caller, topic));
+  }
+
+  /** Like `describe`, for a client that finds coordinators as the leaders of their topics. The records of these need the usual rights. */
+  describeForRouting(caller: Caller, requested: readonly TopicReference[] | 'all'): TopicDescription[] {
+    if (requested === 'all') return this.describe(caller, requested);
+    return requested.map((topic) =>
+      this.#describeOne(this.#mayFindCoordinators(caller, topic.name) ? nodeCaller : caller, topic),
+    );
+  }
+
+  /** Those of the items whose topics the caller may see. */
+  visible<Item extends { readonly topic: string }>(caller: Caller, items: readonly Item[]): Item[] {
+    return items.filter(({ topic }) => this.#maySee(caller, topic));
+  }
+
+  /** The topics that the caller may not write. Ask before records get partitions, because those errors would reveal the partitions of a topic. */
+  writeRefusals(caller: Caller, records: readonly { readonly topic: string }[]): ReadonlyMap<string, ProtocolOutcome> {
+    const { admission } = this.#context;
+    const refusals = new Map<string, ProtocolOutcome>();
+    if (!admission.authorizer.isEnforced) return refusals;
+    for (const name of new Set(records.map(({ topic }) => topic))) {
+      const refusal = admission.refusal(caller, 'write', { kind: 'topic', name });
+      if (refusal !== undefined) refusals.set(name, refusal);
+    }
+    return refusals;
   }
 
   /** The names of all topics that the caller may see, sorted. */
@@ -254,6 +281,15 @@ export class TopicsService {
   #mayCreate(caller: Caller, name: string): boolean {
     const { admission } = this.#context;
     return admission.permits(caller, 'create', clusterResource) || this.#may(caller, 'create', name);
+  }
+
+  #mayFindCoordinators(caller: Caller, topic: string | undefined): boolean {
+    const { authorizer } = this.#context.admission;
+    if (topic === transactionTopicName) return authorizer.permitsAny(caller, 'describe', 'transactionalId');
+    if (topic !== offsetsTopicName) return false;
+    return (
+      authorizer.permitsAny(caller, 'describe', 'group') || authorizer.permits(caller, 'describe', clusterResource)
+    );
   }
 
   #maySee(caller: Caller, name: string): boolean {

@@ -1,4 +1,4 @@
-import { type BufferRef, ErrorCode, releaseAll } from '@ottla/base';
+import { type BufferRef, ErrorCode, type ProtocolOutcome, releaseAll } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import {
   type Cancel,
@@ -10,6 +10,7 @@ import {
 } from '@ottla/partitions';
 import { fetchWaitMsMax, fullResponseBytes, partitionsReadPerTurnMax } from '../limits.ts';
 import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
+import { type RightsLost, StreamRights } from '../stream-rights.ts';
 import { FetchMemory, memoryOfResponse, type ReadRoom } from './fetch-memory.ts';
 import { type ReadContext, readPartition } from './fetch-partition.ts';
 import { failedFetch, withoutLeader } from './fetch-results.ts';
@@ -51,6 +52,23 @@ export class FetchService {
   /** Calls `answer` once, possibly before this returns, and never after a cancel. */
   fetch(caller: Caller, request: FetchRequest, answer: (answer: FetchAnswer) => void): OpenFetch {
     return new Fetch(this.#context, { caller, request, answer }).begin();
+  }
+
+  /** Begins a call that follows one topic, or returns the refusal. The call is ended when its caller loses the right. */
+  subscribe(caller: Caller, topic: string): ProtocolOutcome | undefined {
+    const refusal = this.readRefusal(caller, topic);
+    if (refusal === undefined) caller.openCall?.keepWhile('topic', () => this.readRefusal(caller, topic));
+    return refusal;
+  }
+
+  /** For a reader that does not fetch itself, because one fetch serves many. A refusal goes to the audit log. */
+  readRefusal(caller: Caller, topic: string): ProtocolOutcome | undefined {
+    return this.#context.admission.refusal(caller, 'read', { kind: 'topic', name: topic });
+  }
+
+  /** For a stream of requests, which closes the result at its end. */
+  watchRights(caller: Caller, onLost: RightsLost): StreamRights {
+    return new StreamRights(this.#context, caller, 'read', onLost);
   }
 
   /** Returns the response memory of an answer (`FetchAnswer.heldBytes`). */

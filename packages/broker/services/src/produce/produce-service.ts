@@ -25,6 +25,7 @@ import {
 } from '@ottla/record-batch';
 import { produceWaitMsMax } from '../limits.ts';
 import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
+import { type RightsLost, StreamRights } from '../stream-rights.ts';
 import { transactionRefusal } from '../transactions/transactions-service.ts';
 import type { WriteGate } from '../transactions/write-gate.ts';
 import { type CheckedBatch, checkBatch } from './batch-checks.ts';
@@ -84,6 +85,11 @@ export class ProduceService {
       this.#abandon(delayed);
       ended();
     };
+  }
+
+  /** For a stream of requests, which closes the result at its end. */
+  watchRights(caller: Caller, onLost: RightsLost): StreamRights {
+    return new StreamRights(this.#context, caller, 'write', onLost);
   }
 
   /** Before the broker gives up its partitions. A producer with `acks=0` would not send these batches again. */

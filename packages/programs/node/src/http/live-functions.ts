@@ -5,7 +5,7 @@ import type { NodeAccess, ReadRefusal, TopicAccess } from '@ottla/http';
 import { lifeOf, type MetadataAccess, type TopicConfig, topicByName } from '@ottla/metadata-core';
 
 export function topicAccessOf(
-  admission: Broker['admission'],
+  broker: Broker,
   metadata: Pick<MetadataAccess, 'image' | 'caughtUp'>,
   configOf: (topic: string) => TopicConfig,
 ): NodeAccess['topicAccess'] {
@@ -16,7 +16,7 @@ export function topicAccessOf(
       life: state === undefined ? firstLife('') : lifeOf(state),
       partitionCount: state?.partitions.length ?? 0,
       hasKeyIndex: state !== undefined && configOf(topic).keyIndexEnable,
-      refusals: callers.map((caller) => refusalOf(admission, caller, topic)),
+      refusals: callers.map((caller) => refusalOf(broker, caller, topic)),
     };
   };
   return async (topic, callers, confirmsRefusal) => {
@@ -34,12 +34,12 @@ export function topicAccessOf(
 const unavailable = (message: string): ReadRefusal => ({ status: 503, code: 'UNAVAILABLE', message });
 
 /** The messages reach web pages, so they do not name the user. The audit log does. */
-function refusalOf(admission: Broker['admission'], caller: Caller, topic: string): ReadRefusal | undefined {
+function refusalOf({ admission, services }: Broker, caller: Caller, topic: string): ReadRefusal | undefined {
   const { openCalls, authenticator } = admission;
   if (openCalls.refusal !== undefined) return unavailable(openCalls.refusal.message);
   const ended = authenticator.endOf(caller.principal);
   if (ended !== undefined) return { status: 401, code: 'LOGIN_FAILED', message: ended.message };
-  if (admission.authorize(caller, 'read', { kind: 'topic', name: topic })) return undefined;
+  if (services.fetch.readRefusal(caller, topic) === undefined) return undefined;
   const message = `the user, or the issuer of the token, lacks the right "read" on topic ${topic}; an administrator grants it with "ottla acl grant"`;
   return { status: 403, code: 'TOPIC_AUTHORIZATION_FAILED', message };
 }

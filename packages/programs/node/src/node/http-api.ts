@@ -179,9 +179,7 @@ export class HttpApi {
       readListing: (id) => this.#exchanges.get(id)?.listing?.step() ?? { items: [], isLast: true },
       topicConfig: async (topic) => resolveTopicConfig(metadata.image(), topic, defaults),
       topicId: async (topic) => metadata.image().topicIds.get(topic) ?? '',
-      topicAccess: topicAccessOf(broker.admission, metadata, (topic) =>
-        resolveTopicConfig(metadata.image(), topic, defaults),
-      ),
+      topicAccess: topicAccessOf(broker, metadata, (topic) => resolveTopicConfig(metadata.image(), topic, defaults)),
       reportLive: this.#reportLive,
       logError: (event, fields) => this.#platform.logger.error(event, fields),
     };

@@ -9,15 +9,14 @@ import type { ListedGroup } from '@ottla/coordinators';
 import { type MetadataAccess, topicByName } from '@ottla/metadata-core';
 import { topicNamed } from '@ottla/partitions';
 import { type LagPosition, type MeasuredLag, peerGroupsService } from '@ottla/rpc';
-import {
-  type BrokerServices,
-  type OffsetAnswer,
-  type OffsetResult,
-  type PeerCallServer,
-  type PeerCalls,
-  resultOf,
-} from '@ottla/services';
+import type { GroupOffsetsService } from '../groups/group-offsets-service.ts';
+import type { GroupsService } from '../groups/groups-service.ts';
+import { type OffsetResult, resultOf } from '../groups/groups-types.ts';
 import { groupLagCallMs, groupLagPartitionsMax, groupLagWaitMs } from '../limits.ts';
+import type { OffsetsService } from '../offsets/offsets-service.ts';
+import type { OffsetAnswer } from '../offsets/offsets-types.ts';
+import type { PeerCallServer } from '../peers/peer-call-server.ts';
+import type { PeerCalls } from '../peers/peer-calls.ts';
 
 /** The collaborators. */
 export interface GroupLagContext {
@@ -26,7 +25,11 @@ export interface GroupLagContext {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly metadata: MetadataAccess;
-  readonly services: Pick<BrokerServices, 'groups' | 'groupOffsets' | 'offsets'>;
+  readonly services: {
+    readonly groups: GroupsService;
+    readonly groupOffsets: GroupOffsetsService;
+    readonly offsets: OffsetsService;
+  };
   readonly peers: PeerCalls;
   readonly server: PeerCallServer;
 }

@@ -1,8 +1,9 @@
 import type { BrokerId, Platform, Timer } from '@ottla/base';
 import { hasCapability, hasOtherHosts, type MetadataAccess, witnessesFor } from '@ottla/metadata-core';
 import { peerClocksService } from '@ottla/rpc';
-import type { PeerCallServer, PeerCalls } from '@ottla/services';
 import { clockCheckMs, clockComparisonMs, clockUncomparedMsMax, comparedClocksMax } from '../limits.ts';
+import type { PeerCallServer } from '../peers/peer-call-server.ts';
+import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { NodeClock } from './node-clock.ts';
 import { isTrusted, type PeerClock } from './step-clock.ts';
 

@@ -2,9 +2,18 @@
  * The topics on which a stream of records has had its right. One stream serves all topics of a client, so it ends only when it has
  * lost the right on all of them. Until then the requests for the lost ones are refused.
  */
+import type { Admission } from '@ottla/admission';
 import type { ProtocolOutcome, TopicId } from '@ottla/base';
 import type { Caller } from '@ottla/login';
-import type { GrpcListenerParts } from './listener-parts.ts';
+import type { MetadataAccess } from '@ottla/metadata-core';
+
+interface StreamRightsContext {
+  readonly admission: Admission;
+  readonly metadata: MetadataAccess;
+}
+
+/** Gets the refusal when a stream has lost its right on the last of its topics. It is called once. */
+export type RightsLost = (refusal: ProtocolOutcome) => void;
 
 /** A part of a request. Its id takes precedence, unless that is empty. */
 export interface TopicItem {
@@ -13,23 +22,38 @@ export interface TopicItem {
 }
 
 export class StreamRights {
-  readonly #parts: Pick<GrpcListenerParts, 'admission' | 'metadata'>;
+  readonly #context: StreamRightsContext;
   readonly #caller: Caller;
   readonly #operation: 'read' | 'write';
   /** The names, by the id or name in the requests. */
   readonly #topics = new Map<string, string>();
+  /** Undefined if the node enforces no ACLs. */
+  readonly #unsubscribe: (() => void) | undefined;
+  #refusal: ProtocolOutcome | undefined;
 
-  constructor(parts: Pick<GrpcListenerParts, 'admission' | 'metadata'>, caller: Caller, operation: 'read' | 'write') {
-    this.#parts = parts;
+  constructor(context: StreamRightsContext, caller: Caller, operation: 'read' | 'write', onLost: RightsLost) {
+    this.#context = context;
     this.#caller = caller;
     this.#operation = operation;
+    const { authorizer } = context.admission;
+    if (!authorizer.isEnforced) return;
+    this.#unsubscribe = authorizer.onChange(() => {
+      if (this.#refusal !== undefined) return;
+      this.#refusal = this.#lost();
+      if (this.#refusal !== undefined) onLost(this.#refusal);
+    });
+  }
+
+  close(): void {
+    this.#unsubscribe?.();
   }
 
   add(items: readonly TopicItem[]): void {
+    if (this.#unsubscribe === undefined) return;
     for (const { topic, topicId = '' } of items) {
       const key = topicId === '' ? topic : topicId;
       if (this.#topics.has(key)) continue;
-      const { topics, topicIds } = this.#parts.metadata.image();
+      const { topics, topicIds } = this.#context.metadata.image();
       const name = topicId === '' ? topic : topics.get(topicId as TopicId)?.name;
       if (name === undefined || !topicIds.has(name) || !this.#permits(name)) continue;
       // Each topic has at most two keys, so some of these topics were deleted.
@@ -39,14 +63,14 @@ export class StreamRights {
   }
 
   /** The refusal, if no topic is left. */
-  lost(): ProtocolOutcome | undefined {
+  #lost(): ProtocolOutcome | undefined {
     const names = [...this.#topics.values()];
     const [name] = names;
     if (name === undefined || names.some((one) => this.#permits(one))) return undefined;
-    return this.#parts.admission.refusal(this.#caller, this.#operation, { kind: 'topic', name });
+    return this.#context.admission.refusal(this.#caller, this.#operation, { kind: 'topic', name });
   }
 
   #permits(name: string): boolean {
-    return this.#parts.admission.permits(this.#caller, this.#operation, { kind: 'topic', name });
+    return this.#context.admission.permits(this.#caller, this.#operation, { kind: 'topic', name });
   }
 }
