@@ -106,3 +106,6 @@ export const setAsideCheckMs = 5_000;
 export const setAsideReadBytes = 1_048_576;
 /** Files with unconfirmed records that `doctor` names, the newest ones. A crash under load leaves one for each partition. */
 export const unconfirmedShownMax = 5;
+
+/** Topics with configs of their own whose resolved configs a broker keeps. Above: they are resolved again. */
+export const resolvedConfigsMax = 1_000;

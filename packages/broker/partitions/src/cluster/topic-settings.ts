@@ -1,11 +1,14 @@
 import { type BrokerId, CodecId, ErrorCode } from '@ottla/base';
 import type { LogSettings } from '@ottla/log';
 import {
+  ConfigResourceType,
+  configOf,
   isRestoring,
   type MetadataImage,
   type NodeDefaults,
   type PartitionState,
   pointEndsOf,
+  type ResourceConfig,
   resolveTopicConfig,
   siblingAmong,
   type TopicConfig,
@@ -14,6 +17,7 @@ import {
   whyReadOnly,
   whySiteIsClosed,
 } from '@ottla/metadata-core';
+import { resolvedConfigsMax } from '../limits.ts';
 import { schemaRuleOf } from '../partition/schema-rule.ts';
 import type { PartitionMode } from '../partition/write-rule.ts';
 
@@ -39,8 +43,7 @@ interface NodeLogSettings extends Pick<LogSettings, 'producerIdExpirationMs' | '
 }
 
 /** The effective settings of a topic on this node. */
-export function topicSettings(image: MetadataImage, topic: string, node: NodeLogSettings): TopicSettings {
-  const config = resolveTopicConfig(image, topic, node.defaults);
+function topicSettings(image: MetadataImage, topic: string, config: TopicConfig, node: NodeLogSettings): TopicSettings {
   const state = topicByName(image, topic);
   const isSealed = state?.seal !== undefined;
   const pointEnds = state && pointEndsOf(image.standby, state.id);
@@ -129,10 +132,28 @@ function tiersOf(config: TopicConfig): LogSettings['tiers'] {
 
 /** `topicSettings` with a cache for the last topic, because successive partitions often belong to the same topic. */
 export function rememberedSettings(node: NodeLogSettings): (image: MetadataImage, topic: string) => TopicSettings {
+  const configFor = rememberedConfigs(node.defaults);
   let last: { readonly image: MetadataImage; readonly topic: string; readonly settings: TopicSettings } | undefined;
   return (image, topic) => {
     if (last?.image !== image || last.topic !== topic)
-      last = { image, topic, settings: topicSettings(image, topic, node) };
+      last = { image, topic, settings: topicSettings(image, topic, configFor(image, topic), node) };
     return last.settings;
+  };
+}
+
+/**
+ * `resolveTopicConfig` with a cache that lasts until any config changes. A failover changes partitions of every topic, and to parse all
+ * configs again for each would take longer than to give them their roles.
+ */
+function rememberedConfigs(defaults: NodeDefaults): (image: MetadataImage, topic: string) => TopicConfig {
+  let configs: MetadataImage['configs'] | undefined;
+  const byOwnValues = new Map<ResourceConfig, TopicConfig>();
+  return (image, name) => {
+    if (configs !== image.configs || byOwnValues.size >= resolvedConfigsMax) byOwnValues.clear();
+    configs = image.configs;
+    const own = configOf(image, { type: ConfigResourceType.topic, name });
+    const config = byOwnValues.get(own) ?? resolveTopicConfig(image, name, defaults);
+    byOwnValues.set(own, config);
+    return config;
   };
 }
