@@ -142,7 +142,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'sdk/streams':
       'eventTimeMsMax windowKeyBytesMax windowsPerRecordMax uncommittedEntriesMax deletionsKeptMs leadRecordsMax repartitionLagMax',
     'sdk/consumer': 'fetchBytesMax leaveTimeoutMsMax lastRecordsMax',
-    'programs/node': 'clusterNodesMax clusterBrokersMax virtualSettleMsMax',
+    'programs/node': 'clusterNodesMax clusterBrokersMax virtualBrokersMax virtualSettleMsMax',
   },
 };
 

@@ -47,8 +47,10 @@ export const clusterPortsPerBlock = 13;
 export const clusterStartTriesMax = 5;
 /** Metadata nodes of `startCluster`. Above: refused, because more nodes only make each write slower. */
 export const clusterNodesMax = 7;
-/** Brokers of `startCluster`. Above: refused, because one process could not serve them. */
+/** Brokers of `startCluster` with the real clock. Above: refused, because one process could not serve them before their timeouts. */
 export const clusterBrokersMax = 30;
+/** Brokers of `startCluster` with a virtual clock, which waits for the process. Above: refused, because each has a copy of the metadata. */
+export const virtualBrokersMax = 200;
 /** Milliseconds of virtual time in which a promise must settle. Above: `clock.settle` fails. */
 export const virtualSettleMsMax = 600_000;
 /** Milliseconds of virtual time that data needs from one node to another. */

@@ -1,6 +1,6 @@
 /** The size of a cluster inside one process. */
 import type { Logger, SettingValue } from '@ottla/base';
-import { clusterBrokersMax, clusterNodesMax } from '../limits.ts';
+import { clusterBrokersMax, clusterNodesMax, virtualBrokersMax } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
 
 /** The options of `startCluster`. Without a `dataDir` the data is in memory and is lost when the cluster stops. */
@@ -66,8 +66,11 @@ export function sizeOf(options: StartClusterOptions): ClusterSize {
   const metadataNodes = options.metadataNodes ?? Math.min(brokers, clusterNodesMax);
   if (!Number.isInteger(metadataNodes) || metadataNodes < 1 || metadataNodes > clusterNodesMax)
     throw wrong(`metadataNodes is ${metadataNodes}, but it must be a whole number from 1 to ${clusterNodesMax}`);
-  if (!Number.isInteger(brokers) || brokers < 0 || brokers > clusterBrokersMax)
-    throw wrong(`brokers is ${brokers}, but it must be a whole number from 0 to ${clusterBrokersMax}`);
+  const brokersMax = clock === 'virtual' ? virtualBrokersMax : clusterBrokersMax;
+  if (!Number.isInteger(brokers) || brokers < 0 || brokers > brokersMax)
+    throw wrong(
+      `brokers is ${brokers}, but it must be a whole number from 0 to ${clusterBrokersMax}, or to ${virtualBrokersMax} with clock: 'virtual'`,
+    );
   return { nodes: Math.max(metadataNodes, brokers), metadataNodes, brokers };
 }
 
