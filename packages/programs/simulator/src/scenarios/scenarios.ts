@@ -9,6 +9,7 @@ import { mirrorScenario } from './mirror-scenario.ts';
 import { nodeScenario } from './node-scenario.ts';
 import { queuesScenario } from './queues-scenario.ts';
 import { raftScenario } from './raft-scenario.ts';
+import { scaleScenario } from './scale-scenario.ts';
 import type { Scenario } from './scenario.ts';
 import { schemasScenario } from './schemas-scenario.ts';
 import { standbyScenario } from './standby-scenario.ts';
@@ -28,6 +29,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   schemasScenario,
   queuesScenario,
   balancerScenario,
+  scaleScenario,
   tiersScenario,
   keysScenario,
   transfersScenario,
