@@ -132,8 +132,12 @@ export class FileState {
 
   private remember(position: number, length: number, sequence: number): void {
     const last = Math.floor((position + length - 1) / sectorBytes);
-    for (let sector = Math.floor(position / sectorBytes); sector <= last; sector += 1) {
-      const version = { sequence, bytes: this.content.slice(sector * sectorBytes, sectorBytes), forgotten: false };
+    const first = Math.floor(position / sectorBytes);
+    // One copy for all sectors, because a buffer for each keeps the garbage collector busy.
+    const copy = this.content.slice(first * sectorBytes, (last + 1 - first) * sectorBytes);
+    for (let sector = first; sector <= last; sector += 1) {
+      const start = (sector - first) * sectorBytes;
+      const version = { sequence, bytes: copy.subarray(start, start + sectorBytes), forgotten: false };
       const versions = this.sectors.get(sector);
       if (versions === undefined) this.sectors.set(sector, [version]);
       else versions.push(version);
