@@ -74,6 +74,13 @@ function simulation(scenario, seeds) {
   return part(`simulate-${scenario}`, `${simulate} --seeds ${seeds}; ${simulate} --plant all`, { uses: background });
 }
 
+/** 100 nodes share one heap. Without the last flag, which Node 20 lacks, their buffers make V8 collect all of it again and again. */
+function atScale() {
+  const heap = '--max-old-space-size=8192 --max-semi-space-size=256 --external-memory-accounted-in-global-limit';
+  const command = `node ${heap} packages/programs/simulator/dist/main.js --scenario scale --seed 1`;
+  return part('simulate-scale', command, { needs: 'node-24', uses: background });
+}
+
 function underWindowsRules() {
   const tests = ['crash', 'compaction-crash', 'journal-crash', 'kill-then-power', 'key-index', 'log-manager'];
   const files = tests.map((name) => `packages/broker/log/test/${name}.test.ts`).join(' ');
@@ -128,6 +135,7 @@ const chaos = (name, scenarios) =>
 /** What `--full` adds. */
 const furtherParts = [
   part('searches', 'npm run -s verify -- searches', { uses: alone }),
+  atScale(),
   simulation('cluster', '1-16'),
   simulation('elections', '1-40'),
   simulation('transactions', '1-4'),
