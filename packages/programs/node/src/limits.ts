@@ -50,7 +50,7 @@ export const clusterNodesMax = 7;
 /** Brokers of `startCluster` with the real clock. Above: refused, because one process could not serve them before their timeouts. */
 export const clusterBrokersMax = 30;
 /** Brokers of `startCluster` with a virtual clock, which waits for the process. Above: refused, because each has a copy of the metadata. */
-export const virtualBrokersMax = 200;
+export const virtualBrokersMax = 100;
 /** Milliseconds of virtual time in which a promise must settle. Above: `clock.settle` fails. */
 export const virtualSettleMsMax = 600_000;
 /** Milliseconds of virtual time that data needs from one node to another. */

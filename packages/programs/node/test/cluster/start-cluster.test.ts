@@ -140,8 +140,8 @@ describe('a cluster in one process', () => {
   it.each<[object, RegExp]>([
     [{ metadataNodes: 0 }, /metadataNodes is 0/],
     [{ metadataNodes: 8 }, /from 1 to 7/],
-    [{ brokers: 31 }, /brokers is 31.*from 0 to 30, or to 200 with clock: 'virtual'/],
-    [{ brokers: 201, clock: 'virtual' }, /brokers is 201/],
+    [{ brokers: 31 }, /brokers is 31.*from 0 to 30, or to 100 with clock: 'virtual'/],
+    [{ brokers: 101, clock: 'virtual' }, /brokers is 101/],
     [{ nodes: 3 }, /no option nodes/],
     [{ brokers: 2, settings: { 'log.retention.ms': 'soon' } }, /log\.retention\.ms is set to "soon"/],
   ])('is not started with %j', async (options, problem) => {
