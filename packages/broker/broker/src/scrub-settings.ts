@@ -6,7 +6,7 @@ const bytesPerSecond: NumberSetting = {
   kind: 'size',
   name: 'log.scrub.bytes.per.second',
   documentation:
-    'The rate at which the node reads its closed segments in the background, to find damage. 0: damage is found only when somebody reads the records.',
+    'The rate at which the node reads its segments in the background, to find damage. 0: damage is found only when somebody reads the records.',
   default: 8_388_608,
   min: 0,
   applies: 'restart',
@@ -15,7 +15,7 @@ const intervalMs: NumberSetting = {
   kind: 'duration',
   name: 'log.scrub.interval.ms',
   documentation:
-    'The least time between the beginnings of two passes over all closed segments. The first pass begins ten minutes after the start, or after this time if it is shorter.',
+    'The least time between the beginnings of two passes over all segments. The first pass begins ten minutes after the start, or after this time if it is shorter.',
   default: 86_400_000,
   min: 1000,
   max: 2_073_600_000,

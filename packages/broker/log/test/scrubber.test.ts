@@ -95,3 +95,18 @@ test('segments that are deleted during their check are no damage, and the manage
 
   expect(rig.events.filter(({ event }) => /damage|scrub/.test(event))).toEqual([]);
 });
+
+test('a flipped bit in the active segment is found, and appends during its check are no damage', async () => {
+  const { rig, log, segments } = await scrubbed();
+  for (let count = 0; count < 4; count += 1) await rig.store(log, batch({ values: ['x'.repeat(mebibyte / 2)] }));
+  while (rig.time.elapsedMs < intervalMs + 30_000) {
+    await rig.store(log, batch({ values: ['x'] }));
+    await rig.time.advance(500);
+  }
+  const before = log.damage;
+
+  rig.disk.flipBit(`${directory}/${segments[3]}`, 1000);
+  await rig.time.advance(intervalMs);
+
+  expect([before, log.damage]).toMatchObject([undefined, { file: segments[3] }]);
+});

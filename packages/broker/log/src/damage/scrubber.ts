@@ -1,5 +1,5 @@
 /**
- * Reads the closed segments of all logs in the background, so that damage is found while other replicas are still whole. It only
+ * Reads the segments of all logs in the background, so that damage is found while other replicas are still whole. It only
  * reports damage, as a read does, and changes no file.
  *
  * No position is stored. Each pass begins at a random log and segment instead, so that a node which restarts more often than a pass
@@ -39,9 +39,9 @@ export class Scrubber {
   constructor(parts: ScrubberParts) {
     this.#parts = parts;
     const counter = (name: string, help: string): Count => (parts.metrics ?? silentMetrics).counter({ name, help });
-    this.#readBytes = counter('ottla_log_scrub_bytes_total', 'Bytes of closed segments that scrubbing has checked.');
+    this.#readBytes = counter('ottla_log_scrub_bytes_total', 'Bytes of segments that scrubbing has checked.');
     this.#damaged = counter('ottla_log_scrub_damaged_segments_total', 'Segments in which scrubbing has found damage.');
-    this.#passes = counter('ottla_log_scrub_passes_total', 'Completed passes of scrubbing over all closed segments.');
+    this.#passes = counter('ottla_log_scrub_passes_total', 'Completed passes of scrubbing over all segments.');
   }
 
   /** Resolves after `stop`. */
@@ -63,9 +63,10 @@ export class Scrubber {
 
   async #pass(): Promise<void> {
     const { cores, ports } = this.#parts;
-    for (const core of this.#rotated(cores().filter(({ segments }) => segments.all.length > 1))) {
+    for (const core of this.#rotated(cores())) {
       try {
-        for (const segment of this.#rotated(core.segments.all.slice(0, -1))) await this.#scrub(core, segment);
+        for (const segment of this.#rotated(core.segments.all.filter(({ writtenBytes }) => writtenBytes > 0)))
+          await this.#scrub(core, segment);
       } catch (error) {
         const { topicId, partition } = core.place;
         ports.logger.warn('log.scrub_failed', { topicId, partition, reason: messageOf(error) });
@@ -80,6 +81,8 @@ export class Scrubber {
     const isWanted = (): boolean =>
       !this.#stop.signal.aborted &&
       core.status.state !== 'closed' &&
+      // After a failed write, only recovery knows where the active segment ends.
+      (segment !== core.segments.active || core.status.state === 'open') &&
       core.segments.has(segment) &&
       damageOf(core) === undefined;
     if (!isWanted()) return;
