@@ -192,7 +192,8 @@ export class Trial implements Surroundings {
     );
     await coordination.close();
     for (const { level, check, found, remedy = '' } of findings)
-      if (level !== 'ok' && check !== 'logins') this.show(`doctor: ${check}: ${found}; ${remedy}`);
+      if (level !== 'ok' && check !== 'logins' && check !== 'access to the cluster')
+        this.show(`doctor: ${check}: ${found}; ${remedy}`);
   }
 
   #seen(): string {

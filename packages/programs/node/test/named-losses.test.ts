@@ -74,3 +74,23 @@ test('a log that older metadata does not know is named until its directory is de
   rmSync(path, { recursive: true });
   expect(await lossesAfterStart(dataDir)).toEqual([]);
 }, 120_000);
+
+test('ACLs that every user may change are named until the cluster has a rule', async () => {
+  const settings = { 'super.users': 'User:ANONYMOUS', 'allow.everyone.if.no.acl.found': true };
+  await using node = await startNode({ memory: true, settings });
+  await using admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  const isNamed = async () => (await admin.diagnose()).some(({ check }) => check === 'access to the cluster');
+  expect(await isNamed()).toBe(true);
+
+  await admin.acls.create([
+    {
+      principal: 'User:admin',
+      permission: 'allow',
+      operation: 'all',
+      resourceType: 'cluster',
+      resourceName: 'kafka-cluster',
+    },
+  ]);
+
+  expect(await isNamed()).toBe(false);
+}, 120_000);

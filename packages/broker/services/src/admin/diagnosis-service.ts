@@ -116,10 +116,11 @@ export class DiagnosisService {
       partitions,
       kafka,
       findings: [
-        ...(this.#context.findings?.((resource) => admission.authorize(caller, 'describe', resource)) ?? []),
+        ...(this.#context.findings?.((resource) => admission.permits(caller, 'describe', resource)) ?? []),
         ...ofMetadata,
         ...this.#behindTheirLogs(),
         ...this.#unfreed(caller),
+        ...this.#openCluster(),
         ...orphanFindings(logManager.logs.values(), metadata.image(), logDirectory),
       ],
       openPorts,
@@ -135,7 +136,7 @@ export class DiagnosisService {
     const all = damagedReplicas(logManager, repairs, clock.wallMs(), this.#context.setAside);
     const shown = all.slice(0, damagedReplicasShownMax).map(({ topicId, ...replica }) => {
       const name = metadata.image().topics.get(topicId)?.name;
-      const isVisible = name !== undefined && admission.authorize(caller, 'describe', { kind: 'topic', name });
+      const isVisible = name !== undefined && admission.permits(caller, 'describe', { kind: 'topic', name });
       return { ...replica, topic: isVisible ? name : topicId };
     });
     return { damagedReplicas: shown, damagedReplicasOmitted: all.length - shown.length };
@@ -153,6 +154,17 @@ export class DiagnosisService {
     return [{ level: 'problem', check: 'leader epochs', found, remedy }];
   }
 
+  /** Rules for topics protect nothing while every user may delete them. */
+  #openCluster(): NodeFinding[] {
+    const { authorizer } = this.#context.admission;
+    const ground = authorizer.groundOf({ principal: { kind: 'user', name: '' }, host: '' }, 'alter', clusterResource);
+    if (ground !== 'noAcls' || !authorizer.allows(ground)) return [];
+    const found =
+      'every user may change the ACLs, because allow.everyone.if.no.acl.found is true and the cluster has no rule';
+    const remedy = 'give your administrators a rule for the cluster with "ottla acl grant"';
+    return [{ level: 'warning', check: 'access to the cluster', found, remedy }];
+  }
+
   /** The operator has deleted records to make room, and must learn why the space is not back. */
   #unfreed(caller: Caller): NodeFinding[] {
     const { partitions, admission } = this.#context;
@@ -160,7 +172,7 @@ export class DiagnosisService {
       .flatMap(({ topicName: name, index, log: { unfreed } }) =>
         unfreed === undefined ? [] : { name, index, ...unfreed },
       )
-      .filter(({ name }) => admission.authorize(caller, 'describe', { kind: 'topic', name }))
+      .filter(({ name }) => admission.permits(caller, 'describe', { kind: 'topic', name }))
       .sort((one, other) => other.bytes - one.bytes)
       .slice(0, unfreedLogsShownMax)
       .map(({ name, index, bytes, endOffset }) => ({

@@ -12,11 +12,15 @@ interface Loss {
   /** The names of the subjects complete this sentence. */
   readonly found: string;
   readonly remedy: string;
+  /** The names for which the event is no loss. */
+  readonly ignored?: RegExp;
 }
 
 const lossesByEvent: Readonly<Record<string, Loss>> = {
   'group.offsets.expired': {
     kind: 'group',
+    // Tools and services that generate a group for each run abandon some every day, so the warning would never end.
+    ignored: /^(console|perf)-consumer-\d+$|[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i,
     found: 'committed offsets have expired for',
     remedy:
       'such a group may skip or repeat records when it reads again, so set its offsets first with "ottla group reset-offsets"; offsets.retention.minutes keeps offsets longer',
@@ -92,7 +96,7 @@ export class RecentLosses {
     const times = this.#times.get(event) ?? new Map<string, number>();
     this.#times.set(event, times);
     for (const name of [fields['topics'] ?? fields[loss.kind]].flat()) {
-      if (typeof name !== 'string') continue;
+      if (typeof name !== 'string' || loss.ignored?.test(name) === true) continue;
       times.delete(name);
       times.set(name, this.#clock.monotonicMs());
       const [oldest = name] = times.keys();

@@ -46,3 +46,12 @@ test('many expired groups displace the oldest group, and no loss of another kind
   expect(['g0', 'g1', 'clicks'].map((name) => found(name).length)).toEqual([0, 1, 1]);
   expect(found()[0]).toContain(`g${lossNamesMax} and others`);
 });
+
+test('the expiry of a group with a generated name is no loss', () => {
+  const { logger, found } = watched();
+
+  for (const group of ['perf-consumer-4711', 'billing-2', 'anonymous.3f2b8c1e-7a4d-4e9b-b5c6-0d1e2f3a4b5c'])
+    logger.warn('group.offsets.expired', { group });
+
+  expect(found()).toEqual(['committed offsets have expired for group billing-2']);
+});
