@@ -5,8 +5,12 @@ import { platformOf } from '@ottla/client-core';
 import { type Job, Queue, type Worker } from '@ottla/queue';
 import { type EventMethod, getQueueToken, type WorkerEvent } from './decorators.ts';
 import { type DecoratedProvider, discoverProviders } from './discovery.ts';
+import { handlesSigterm } from './main.ts';
 import type { QueueRegistry } from './queue-registry.ts';
 import { type WorkerHost, workerOf } from './worker-host.ts';
+
+/** An application context can enable its hooks only after its workers have started, and a short test needs none. */
+const hooksGraceMs = 60_000;
 
 /** Runs the workers and listeners of the decorated providers, from the start of the application to its shutdown. */
 export class ProcessorRunner implements OnModuleInit, OnModuleDestroy {
@@ -31,6 +35,7 @@ export class ProcessorRunner implements OnModuleInit, OnModuleDestroy {
       const providers = discoverProviders(this.#modules);
       for (const provider of providers) await this.#listen(provider);
       if (this.#registry.hasWorkers) for (const provider of providers) this.#work(provider);
+      if (this.#workers.length > 0) this.#expectShutdownHooks();
     } catch (error) {
       // Nest calls no hooks after a failed start, and the workers that have started would continue.
       await this.#registry.onApplicationShutdown();
@@ -54,6 +59,14 @@ export class ProcessorRunner implements OnModuleInit, OnModuleDestroy {
     });
     if (this.#eventCalls.size > 0)
       this.#logger.warn(`Calls of event methods that have not ended within closeTimeoutMs: ${this.#eventCalls.size}`);
+  }
+
+  #expectShutdownHooks(): void {
+    const timer = platformOf(this.#registry.defaults).timers.after(hooksGraceMs, () => {
+      if (!handlesSigterm())
+        this.#logger.warn('SIGTERM would interrupt the running jobs like a crash. Call app.enableShutdownHooks()');
+    });
+    this.#unsubscribes.push(() => timer.cancel());
   }
 
   async #listen(provider: DecoratedProvider): Promise<void> {

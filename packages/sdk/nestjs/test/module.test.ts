@@ -233,3 +233,15 @@ test.each(['its own', 'a given'])(
     await expect(client.ping()).rejects.toMatchObject({ code: 'closed' });
   },
 );
+
+test.each([
+  [false, [expect.stringContaining('Call app.enableShutdownHooks()')]],
+  [true, []],
+])('an application with workers is warned unless it has shutdown hooks (%s)', async (hasHooks, expected) => {
+  await boot([Plain]);
+  if (hasHooks) app?.enableShutdownHooks();
+
+  await advance(61_000);
+
+  expect(logged).toEqual(expected);
+});
