@@ -42,6 +42,24 @@ export const pipelineCases: Cases = {
       deepStrictEqual(await roles(), [`connect/${trial.from} writes`]);
     }),
 
+  'pipeline: a snapshot deletes no key while a second source writes its topic': (trial) =>
+    withPipeline(trial, async (pipeline) => {
+      const { uses } = pipeline.admin;
+      const second = { kind: 'connector', name: 'connect/second' } as const;
+      const command = `ottla connect snapshot ${trial.from} ${trial.from}.items`;
+      await createTables(trial);
+      await pipeline.start({ 'snapshot.auto': 'false', 'skipped.operations': 't' });
+      await pipeline.untilEqual('items');
+      // The topic keeps key 17, as if the second source had written it.
+      await trial.run(`truncate FROM.items; insert into FROM.items select n, 1 from ${trial.server.numbers(1, 16)}`);
+      await uses.declare({ ...second, topics: [{ topic: pipeline.topicOf('items'), role: 'writes' }] });
+
+      match(await pipeline.follow(command, 2), /lacks 1 key .* connector connect\/second, which also writes/);
+
+      await uses.withdraw(second);
+      match(await pipeline.follow(command), /deleted 1 vanished key/);
+    }),
+
   'pipeline: a deleted topic returns with all rows, and holds up no other table': (trial) =>
     withPipeline(trial, async (pipeline) => {
       await createTables(trial);
@@ -198,7 +216,7 @@ export const pipelineCases: Cases = {
       match(await pipeline.follow(advice, 1), /A foreign key refers to/);
       await trial.run('drop table TO.child');
       const output = await pipeline.follow(advice);
-      match(output, /The column n has changed from int\S* to date/);
+      match(output, /The column n has changed from int\S* to date\. If it had a default/);
       strictEqual(
         (await trial.run(`select id from ${/old rows are in (\S+);/.exec(output)?.[1]} where id > 1`)).length,
         16,

@@ -80,7 +80,7 @@ test('a kept point is proved, and verify, status and doctor name its damage', as
   });
   expect(
     await ottla('restore', url, '--point', 'audit', '--skip-lost', '--data-dir', join(root, 'copy')),
-  ).toMatchObject({ code: 0 });
+  ).toMatchObject({ code: 0, out: expect.stringContaining('if a transaction had records at these offsets') });
   await expect.poll(async () => (await run('backup', 'status')).err, slowly).toContain('point audit lacks');
   expect(await run('doctor')).toMatchObject({ code: 1, out: expect.stringContaining('ottla backup verify') });
   // The damage may be reported before the new point is complete.
@@ -184,4 +184,30 @@ test('a key and its value leave a stream store, a queue, its dead letters and th
 
   expect(await storeAfter('bob', '"stays"')).toEqual([['bob', 'stays']]);
   await expect.poll(() => ['secret ', 'secret-name'].flatMap((text) => filesWith(text, root)), slowly).toEqual([]);
+});
+
+test('a replacement names the open transactions, which its undo point would abort', async () => {
+  const { bootstrapServers, run } = await started({ 'transaction.state.log.num.partitions': 1 });
+  const plan = async () => (await run('topic', 'restore', 'orders', '--replace', '--groups', '--plan')).err;
+  await using producer = new Producer({ bootstrapServers, transactionalId: 'copier' });
+  const open = await producer.beginTransaction();
+  await open.send({ topic: 'orders', partition: 0, value: 'v' });
+
+  await expect.poll(plan, slowly).toContain('transactions are open in partition 0 of orders');
+  await open.commit();
+  await expect.poll(plan, slowly).toBe('');
+});
+
+test('a restore names the configs that it removes, and an empty partition is no loss', async () => {
+  const { root, url, run } = await started();
+  const dataDir = join(root, 'copy');
+  await run('topic', 'create', 'empty');
+  await run('config', 'set', 'broker', '1', 'message.max.bytes=5000', 'log.retention.bytes=9000000');
+  await run('backup', 'keep', 'audit');
+
+  const { out } = await ottla('restore', url, '--point', 'audit', '--data-dir', dataDir);
+
+  expect(out.match(/^removed .*/gm)).toEqual(['removed a config of the old node 1: message.max.bytes=5000']);
+  await using node = await startNode({ dataDir });
+  expect((await ottla('doctor', '--bootstrap-server', node.grpcBootstrap)).out).not.toContain('recent losses');
 });

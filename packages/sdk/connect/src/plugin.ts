@@ -114,6 +114,8 @@ export interface SourceContext extends TaskContext {
   ): AsyncIterable<readonly PublishedRecord[]>;
   /** The present end of the topic that a record like this one goes to. Undefined if that topic does not exist. */
   endOf?(sample: ConnectRecord): Promise<CopyStart | undefined>;
+  /** The other connectors that have declared to write the topic of a record like this one, each as `GROUP/NAME`. */
+  otherWriters?(sample: ConnectRecord): Promise<readonly string[]>;
   /** Whether the transform `outbox` turns the rows into events, which must not be published again unasked. */
   readonly isOutbox?: boolean;
   /**
@@ -125,6 +127,8 @@ export interface SourceContext extends TaskContext {
 
 /** A record that a source reads back from its topic. */
 export interface PublishedRecord extends Pick<ConnectRecord, 'key' | 'keySchema' | 'value'> {
+  /** Set if the record shows that it is of another table, database or program. */
+  readonly isForeign?: boolean;
   /** Whether the key has other fields than that of the sample, a number or bytes where that has text, or text where that has bytes. */
   readonly hasFormerKey?: boolean;
 }

@@ -125,6 +125,16 @@ export function endOfTopicLike(run: TaskRun, stages: Stages, sample: ConnectReco
   );
 }
 
+/** See `SourceContext.otherWriters`. */
+export async function otherWritersLike(run: TaskRun, stages: Stages, sample: ConnectRecord): Promise<string[]> {
+  const { runtime, pipeline } = run.spec;
+  const { uses } = await runtime.admin.uses.list([transformed(stages, sample)?.topic ?? sample.topic]);
+  return uses
+    .filter(({ kind, role }) => kind === 'connector' && role === 'writes')
+    .map(({ name }) => name)
+    .filter((name) => name !== `${runtime.group}/${pipeline.name}`);
+}
+
 /** Undefined if the topic does not exist. */
 export async function copyStartOf(
   runtime: Runtime,
@@ -171,7 +181,7 @@ export async function* publishedLike(
         // The last writer of a key owns it.
         const hasFormerKey = retiresKeys && isFormerKey(key.value, sample.keySchema, key.schema);
         const isKnownForm = hasFormerKey || hasFieldsOf(key.value, sample);
-        if (isForeign && isKnownForm) records.push({ key: key.value, value: null, hasFormerKey });
+        if (isForeign && isKnownForm) records.push({ key: key.value, value: null, hasFormerKey, isForeign });
         if (isForeign || (isHidden && value.value === null)) continue;
         if (isHidden) throw new DataError('the transforms hide which row a record belongs to.');
         if (key.value !== null && !isKnownForm) throw new DataError('the topic has keys of another form.');

@@ -26,7 +26,7 @@ import {
 import { BadRecords, sizeOf } from './bad-records.ts';
 import { KeyChanges } from './key-changes.ts';
 import { Positions } from './positions.ts';
-import { endOfTopicLike, followRequests, publishedLike, transformed } from './snapshots.ts';
+import { endOfTopicLike, followRequests, otherWritersLike, publishedLike, transformed } from './snapshots.ts';
 import { SourceTopics } from './source-topics.ts';
 import { type Bytes, type Encoded, type Stage, Stages } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
@@ -80,6 +80,7 @@ export async function runSource(run: TaskRun, connector: SourceConnector): Promi
     reject: (record, error) => flow.skip(record, 'TASK_POLL', error),
     published: (sample, options) => publishedLike(run, stages, sample, options?.withFormerKeys),
     endOf: (sample) => endOfTopicLike(run, stages, sample),
+    otherWriters: (sample) => otherWritersLike(run, stages, sample),
     isOutbox,
     ...(requestsOf && { snapshotRequests: requestsOf(known) }),
   });

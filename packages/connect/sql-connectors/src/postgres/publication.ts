@@ -40,7 +40,7 @@ const serverQuery = `select current_setting('server_version_num'), current_setti
   current_setting('max_replication_slots')::int - (select count(*) from pg_replication_slots),
   (select rolsuper or rolreplication from pg_roles where rolname = current_user)
     or exists (select from pg_roles where rolname = 'rds_replication' and pg_has_role(oid, 'member')),
-  has_database_privilege(current_database(), 'create')`;
+  has_database_privilege(current_database(), 'create'), current_setting('max_slot_wal_keep_size', true)`;
 const slotQuery = `select active, confirmed_flush_lsn, wal_status = 'lost', plugin = 'pgoutput' and database = current_database(),
   pg_size_pretty(${logEnd} - restart_lsn), to_jsonb(slots) ->> 'failover' from pg_replication_slots slots where slot_name = $1`;
 const tablesQuery = `select n.nspname, c.relname, pg_has_role(c.relowner, 'usage'),
@@ -58,7 +58,7 @@ export async function findSlot(database: Postgres, name: string): Promise<Slot |
 
 /** Changes nothing. */
 export async function checkServer(database: Postgres, names: Names, filter: Filter): Promise<Refusal[]> {
-  const [[version, level, freeSlots, mayReplicate, mayCreate] = []] = await database.query(serverQuery);
+  const [[version, level, freeSlots, mayReplicate, mayCreate, keptWal] = []] = await database.query(serverQuery);
   if (Number(version) < 130_000) return [error(`${database.product} is too old. Version 13 or newer is needed.`)];
   const findings: Finding[] = [];
   const user = database.quote(database.address.user);
@@ -81,6 +81,13 @@ export async function checkServer(database: Postgres, names: Names, filter: Filt
     );
   else if (slot !== undefined)
     findings.push({ level: 'ok', message: `The slot ${names.slot} retains ${slot.retained} of WAL.` });
+  // This is PostgreSQL's default, and a limit costs a new copy after a long stop. So it is no warning.
+  if (keptWal === '-1')
+    findings.push({
+      level: 'ok',
+      message:
+        'While the source is stopped, its slot keeps WAL until the disk is full. max_slot_wal_keep_size sets a limit.',
+    });
   const published = await publishedTables(database, names.publication);
   if (published === undefined && names.autocreate === 'disabled')
     findings.push(

@@ -66,7 +66,10 @@ export class TableRebuild {
     }
     return [
       `${fullName(name)} was emptied. Its old rows are in ${fullName(aside)}; drop that table when you do not need them.`,
-      ...[...types].map(([column, type]) => `The column ${column.name} has changed from ${column.sqlType} to ${type}.`),
+      ...[...types].map(
+        ([column, type]) =>
+          `The column ${column.name} has changed from ${column.sqlType} to ${type}. If it had a default, set that again.`,
+      ),
     ];
   }
 

@@ -176,19 +176,22 @@ export class Recopy {
       return true;
     }
     // More keys may vanish after the count, as by a TRUNCATE.
-    if (allowed !== undefined && sweep.expectedCount > allowed) return this.#decide(catalog, sweep.expectedCount);
+    if (allowed !== undefined && sweep.expectedCount > allowed)
+      return this.#decide(catalog, sweep, sweep.expectedCount);
     const before = sweep.count;
     const isDone = await sweep.step();
     if (allowed !== undefined) this.#set({ deleted: this.progress.deleted + sweep.count - before });
     if (!isDone) return true;
     await this.close();
     if (allowed === undefined && !sweep.hasFailedQuery && sweep.count + sweep.formerCount > 0)
-      return this.#decide(catalog, sweep.count, sweep.formerCount);
+      return this.#decide(catalog, sweep, sweep.count, sweep.formerCount);
     return this.#set({ state: 'copying', message: sweep.problem ?? null });
   }
 
-  async #decide(catalog: CatalogTable, keys: number, formerKeys = 0): Promise<true> {
-    const { percentMax, refuses, advice } = this.#limit;
+  async #decide(catalog: CatalogTable, sweep: Sweep, keys: number, formerKeys = 0): Promise<true> {
+    const { refuses, advice } = this.#limit;
+    const writer = await sweep.hiddenWriter();
+    const percentMax = writer === undefined ? this.#limit.percentMax : 0;
     const rows = Math.max(rowsNeededToDelete(keys, percentMax), rowsNeededToRetire(formerKeys, percentMax));
     if (rows === 0 || (rows < Infinity && (await hasMoreRows(this.#parts.log, catalog, rows - 1)))) {
       this.#allowedKeys = keys;
@@ -206,7 +209,9 @@ export class Recopy {
       formerKeys > keys && percentMax > 0
         ? `has got another key, and has too few rows for the ${counted(formerKeys, 'old key')} of its topic`
         : `lacks ${counted(keys || formerKeys, 'key')} of its topic${share}`;
-    const message = `${fullName(this.name)} ${found}. ${advice}`;
+    const owner =
+      writer === undefined ? '' : ` They may belong to the connector ${writer}, which also writes that topic.`;
+    const message = `${fullName(this.name)} ${found}.${owner} ${advice}`;
     return this.#set({ state: refuses ? 'refused' : 'copying', message });
   }
 

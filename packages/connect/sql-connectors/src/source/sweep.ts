@@ -64,6 +64,7 @@ export class Sweep {
   /** The ids of those present keys for which the topic has no later record. */
   readonly #inherited = new Set<string>();
   #isDone = false;
+  #hasForeignRecords = false;
   #unchecked: (readonly [string, Struct])[] = [];
   /** Whether the unchecked keys have vanished before. They are checked again, because their rows may have come back meanwhile. */
   #isFinal = false;
@@ -116,6 +117,11 @@ export class Sweep {
     }
   }
 
+  /** A connector whose keys may be among the vanished ones: it writes this topic, yet all records look like this source's own. */
+  async hiddenWriter(): Promise<string | undefined> {
+    return this.#hasForeignRecords ? undefined : (await this.#parts.context.otherWriters?.(this.#sample))?.[0];
+  }
+
   async close(): Promise<void> {
     await this.#batches?.return?.();
   }
@@ -127,6 +133,7 @@ export class Sweep {
     const live = new Map<string, Struct>();
     for (const record of next.value) {
       const { value, keySchema } = record;
+      this.#hasForeignRecords ||= record.isForeign === true;
       if (isStruct(value) ? value['op'] === 't' : record.key === null) continue;
       const isDeleted = isDelete(value);
       if (record.hasFormerKey === true) {

@@ -15,6 +15,7 @@ import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
 import { bucketLocation } from './bucket-location.ts';
 import { print, say } from './client-options.ts';
+import { lostLines } from './topic-restore.ts';
 import { pauseLine } from './topic-retention.ts';
 
 interface RestoreFlags {
@@ -144,9 +145,7 @@ function report(
     `${dataDir} has cluster ${clusterId} as it was at ${new Date(takenAtMs).toISOString()} (point ${id}); everything later is lost`,
     `${counted(topics, 'topic')}, ${counted(partitions.length, 'partition')}, ${sizeText(restored.copiedBytes)} copied${resumed}`,
     `transactions in progress: ${restored.committedTransactions} committed, ${restored.abortedTransactions} aborted`,
-    ...restored.skipped.map(
-      (one) => `LOST: offsets ${one.startOffset} to ${one.endOffset - 1} of partition ${one.partition} of ${one.topic}`,
-    ),
+    ...lostLines(restored.skipped),
     ...restored.pausedRetention.map((pause) => pauseLine(pause.topic, pause)),
     ...(discarded === 0 ? [] : [`records after the point, which the bucket had and will lose: ${discarded}`]),
     ...(restored.discardedPoints.length === 0
@@ -155,6 +154,9 @@ function report(
     ...(defaults.length === 0
       ? []
       : [`settings of the old nodes that are now configs of all brokers: ${defaults.join(', ')}`]),
+    ...(restored.removedConfigs ?? []).map(
+      (one) => `removed a config of the old node ${one.nodeId}: ${one.name}=${one.value}`,
+    ),
     ...(tookOver || tieredTopics.length === 0
       ? []
       : [`copied whole, and no longer tiered: ${tieredTopics.join(', ')}`]),

@@ -11,7 +11,7 @@ import {
 import { type Command, Option } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { word } from '../input/typed-values.ts';
-import { noticeInterruption, printJson, printLines } from '../output/print.ts';
+import { notice, noticeInterruption, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, counted, print, repeated, say } from './client-options.ts';
 import { type RegistryFlags, registryOf, withRegistryFlag } from './registry-flags.ts';
@@ -99,6 +99,13 @@ async function register(subject: string, file: string, flags: FileFlags): Promis
     ? `registered version ${version} of ${subject} with id ${id}`
     : `${subject} already has this schema: version ${version}, id ${id}`;
   say(flags, text, { subject, version, id, guid, created });
+  if (created && schema.type === 'JSON' && flags.json !== true) noticeUncheckedKeywords(schema.schema);
+}
+
+/** A keyword has text as its value. A property with the same name has a schema. */
+function noticeUncheckedKeywords(text: string): void {
+  if (/"format"\s*:\s*"/.test(text)) notice('values are not checked against "format"; "pattern" is checked');
+  if (/"\$dynamicRef"\s*:\s*"/.test(text)) notice('"$dynamicRef" is resolved like "$ref", without its dynamic scope');
 }
 
 const ifNoSubject =

@@ -1,5 +1,6 @@
 /** Finds accepted work that an operation would remove from a topic, while its reader goes on with a wrong result. */
 import { type Admin, type TopicOperation, type TopicUse, titleOfUse } from '@ottla/admin';
+import { counted, messageOf } from '@ottla/base';
 
 /** A sentence with a remedy for each such reader. `uses` are those that the operations affect. */
 export async function endangeredBacklogs(
@@ -23,6 +24,26 @@ export async function endangeredBacklogs(
       );
   }
   return sentences;
+}
+
+/** A sentence for each consumer group that is behind in a topic that is to be deleted. The lag also counts markers of transactions. */
+export async function unreadByGroups(admin: Admin, topic: string): Promise<string[]> {
+  try {
+    const { groups } = await admin.listGroups();
+    const ids = groups
+      .filter(({ protocolType }) => ['', 'consumer'].includes(protocolType))
+      .map(({ groupId }) => groupId);
+    // A lag costs a read of each partition, so it is requested only for the readers of this topic.
+    const readers = (await admin.describeGroups(ids, { lag: false }))
+      .filter(({ offsets }) => offsets.some((one) => one.topic === topic))
+      .map(({ groupId }) => groupId);
+    return (await admin.describeGroups(readers)).flatMap(({ groupId, offsets }) => {
+      const lag = offsets.filter((one) => one.topic === topic && one.lag > 0).reduce((sum, one) => sum + one.lag, 0);
+      return lag === 0 ? [] : `group ${groupId} loses up to ${counted(lag, 'unread record')}`;
+    });
+  } catch (error) {
+    return [`its consumer groups were not checked: ${messageOf(error)}`];
+  }
 }
 
 export function setsCompaction(operation: TopicOperation): boolean {

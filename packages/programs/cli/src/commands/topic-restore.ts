@@ -1,6 +1,7 @@
 /** `ottla topic restore`: brings one topic back from the backup, into the running cluster. */
 
 import type { Admin, RestoreSafeguards, RestoreTopicOptions, RestoreTopicResult } from '@ottla/admin';
+import { messageOf, placesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { configsFrom } from '../input/typed-configs.ts';
 import { wholeNumber } from '../input/typed-values.ts';
@@ -99,10 +100,22 @@ async function restore(name: string, flags: RestoreFlags): Promise<void> {
 async function announceReplacement(admin: Admin, topic: string, flags: RestoreFlags): Promise<Affected> {
   if (!(await admin.listTopics()).some(({ name }) => name === topic)) return {};
   const affected = await consultUses(admin, topic, [{ kind: 'replace', groups: flags.groups }], flags);
-  if (!flags.undo || (await admin.storage.describe()).backup.enabled) return affected;
-  const warning = `the backup is off, so no point of the present is taken, and the replacement of ${topic} cannot be undone`;
+  const warning = flags.undo ? await undoWarning(admin, topic) : undefined;
+  if (warning === undefined) return affected;
   if (flags.json !== true) notice(warning);
   return { ...affected, warnings: [...(affected.warnings ?? []), warning] };
+}
+
+async function undoWarning(admin: Admin, topic: string): Promise<string | undefined> {
+  if (!(await admin.storage.describe()).backup.enabled)
+    return `the backup is off, so no point of the present is taken, and the replacement of ${topic} cannot be undone`;
+  try {
+    const open = (await admin.transactions.listBlocking()).transactions.filter((one) => one.topic === topic);
+    if (open.length === 0) return undefined;
+    return `transactions are open in ${placesText(open)}. Unless they end before the undo point, undoing the replacement does not bring their records back, even if they commit`;
+  } catch (error) {
+    return `the open transactions of ${topic} were not checked: ${messageOf(error)}`;
+  }
 }
 
 function safeguardLines(
@@ -148,10 +161,7 @@ function report(result: RestoreTopicResult, flags: RestoreFlags): string[] {
     `restored ${name} from point ${point.id} of ${point.takenAt.toISOString()}: ${counted(offsets, 'offset')}`,
   ];
   if (!begun) lines.push('an earlier command has begun this restore, and its flags count');
-  for (const one of result.skipped)
-    lines.push(
-      `LOST: offsets ${one.startOffset} to ${one.endOffset - 1} of partition ${one.partition} of ${one.topic}`,
-    );
+  lines.push(...lostLines(result.skipped));
   if (
     result.expiredOffsets > 0 &&
     result.pausedRetention === undefined &&
@@ -168,4 +178,15 @@ function report(result: RestoreTopicResult, flags: RestoreFlags): string[] {
       `SKIPPED: ${counted(skippedGroups, 'group')} whose id has another kind of group now; see topic.restore.group.skipped in the logs`,
     );
   return lines;
+}
+
+/** The offsets that `--skip-lost` has given up. Only the lost objects could tell which transactions they had. */
+export function lostLines(skipped: RestoreTopicResult['skipped']): string[] {
+  if (skipped.length === 0) return [];
+  return [
+    ...skipped.map(
+      (one) => `LOST: offsets ${one.startOffset} to ${one.endOffset - 1} of partition ${one.partition} of ${one.topic}`,
+    ),
+    'if a transaction had records at these offsets, readers get only its other records',
+  ];
 }

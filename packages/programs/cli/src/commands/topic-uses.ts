@@ -15,7 +15,7 @@ import { defaultClientPlatform, wait } from '@ottla/client-core';
 import { Argument, type Command } from 'commander';
 import { notice } from '../output/print.ts';
 import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
-import { endangeredBacklogs, removesTopic, setsCompaction } from './topic-backlogs.ts';
+import { endangeredBacklogs, removesTopic, setsCompaction, unreadByGroups } from './topic-backlogs.ts';
 
 export interface UseFlags extends ClientFlags {
   readonly plan?: boolean;
@@ -53,8 +53,11 @@ export async function consultUses(
   if (refusedBecause !== undefined && flags.plan !== true)
     throw Object.assign(new Error(`topic ${topic} was not changed, because ${refusedBecause}`), { code: 'topicInUse' });
   const hasJobs = consequences.some(({ use }) => use.kind === 'queue' && use.role === 'reads');
+  // During an outage, the command would wait once more for the same coordinators.
+  const checksGroups = operations.some(({ kind }) => kind === 'delete') && !isOutage(incompleteBecause);
   const warnings = operations
     .flatMap((one) => consumerWarnings(one, hasJobs))
+    .concat(checksGroups ? await unreadByGroups(admin, topic) : [])
     .map((warning) => `topic ${topic}: ${warning}`);
   const affected = {
     ...(warnings.length > 0 && { warnings }),
@@ -180,17 +183,20 @@ export async function consultOtherUses(
 
 export function combined(all: readonly Affected[]): Affected {
   const consequences = all.flatMap((one) => one.consequences ?? []);
+  const warnings = all.flatMap((one) => one.warnings ?? []);
   return {
     ...all.find((one) => one.usesIncompleteBecause !== undefined),
     ...all.find((one) => one.refusedBecause !== undefined),
     ...(consequences.length > 0 && { consequences }),
+    ...(warnings.length > 0 && { warnings }),
   };
 }
 
 /** The output of `--plan`. */
 export function sayPlan(flags: UseFlags, affected: Affected): void {
   const lines = linesOf(affected);
-  if (lines.length === 0) lines.push('no known use is affected; consumer groups and plain producers are not checked');
+  if (lines.length === 0)
+    lines.push('no known use is affected; consumer groups and plain producers do not count as uses');
   const hasOwner = affected.consequences?.some((one) => one.needsForce) === true;
   if (!hasOwner && affected.refusedBecause !== undefined) lines.push(affected.refusedBecause);
   const needsForce = hasOwner || affected.refusedBecause !== undefined;

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Admin } from '@ottla/admin';
 import { type Node, startCluster, startNode } from '@ottla/node';
+import { Producer } from '@ottla/producer';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { type Ended, ottla } from '../typed.ts';
 
@@ -232,4 +233,16 @@ test('deletion and compaction need --force while queues are unknown', { timeout:
   const compaction = await ottla('config', 'set', 'topic', 't', 'cleanup.policy=compact', ...command.slice(3));
   expect(compaction.err).toContain('not all its uses are known');
   expect(await ottla(...command, '--force')).toMatchObject({ code: 0 });
+});
+
+test('a deletion names the consumer groups that have unread records, and needs no flag', async () => {
+  await using producer = new Producer({ bootstrapServers: node.grpcBootstrap });
+  const partition = { topic: 'invoices', partition: 0 };
+  await producer.sendMany(['a', 'b', 'c'].map((value) => ({ ...partition, value })));
+  await admin.setGroupOffsets('behind', [{ ...partition, offset: 1 }]);
+  await admin.setGroupOffsets('done', [{ ...partition, offset: 3 }]);
+  const warning = 'topic invoices: group behind loses up to 2 unread records';
+
+  expect(JSON.parse((await run('topic delete invoices --plan --json')).out)).toMatchObject({ warnings: [warning] });
+  expect(await run('topic delete invoices')).toMatchObject({ code: 0, err: expect.stringContaining(warning) });
 });

@@ -2,7 +2,13 @@
 import { resolve } from 'node:path';
 import type { BrokerId, Platform } from '@ottla/base';
 import { openLogManager } from '@ottla/log';
-import { ConfigResourceType, configOf, type MetadataImage, topicConfigDeclarations } from '@ottla/metadata-core';
+import {
+  ConfigResourceType,
+  configOf,
+  type MetadataImage,
+  resourceOfKey,
+  topicConfigDeclarations,
+} from '@ottla/metadata-core';
 import { foundRestoredLog } from '@ottla/metadata-service';
 import type { Backup, OpenPoint, PointSecurity } from '@ottla/tiers';
 import { takeDataDirectory } from '../node/data-directory.ts';
@@ -60,6 +66,8 @@ export interface RestoredBackup extends ListedBackupPoint {
   readonly tieredTopics: readonly string[];
   /** Settings of the old nodes about retention, which are now configs of all brokers. */
   readonly defaults: Readonly<Record<string, string>>;
+  /** The configs of single old brokers that the new cluster does not have. */
+  readonly removedConfigs?: readonly { readonly nodeId: number; readonly name: string; readonly value: string }[];
   /** The topics whose records were about to expire, each with its retention and the configs that were set to pause it. */
   readonly pausedRetention: readonly {
     readonly topic: string;
@@ -205,6 +213,7 @@ export async function restoreInto(
     security: securityReport(open),
     tieredTopics: [...names.values()].filter(isTiered).sort(),
     defaults: Object.fromEntries(open.defaults),
+    removedConfigs: removedConfigsOf(open),
     partitions: open.partitions.map(({ topicId, partition, startOffset, endOffset }) => ({
       topic: names.get(topicId) ?? '',
       partition,
@@ -212,6 +221,17 @@ export async function restoreInto(
       endOffset,
     })),
   };
+}
+
+function removedConfigsOf({ image, defaults }: OpenPoint): NonNullable<RestoredBackup['removedConfigs']> {
+  const kept = new Map(defaults);
+  return [...image.configs].flatMap(([key, values]) => {
+    const resource = resourceOfKey(key);
+    if (resource.type !== ConfigResourceType.broker || resource.name === '') return [];
+    return [...values]
+      .filter(([name, value]) => kept.get(name) !== value)
+      .map(([name, value]) => ({ nodeId: Number(resource.name), name, value }));
+  });
 }
 
 function securityOf({ security, image }: OpenPoint): PointSecurity {
