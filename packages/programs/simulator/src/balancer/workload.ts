@@ -27,9 +27,13 @@ export const undisturbed: Partial<ClusterSwarm> = {
   safetyMs: 3500,
   spares: { running: 0, later: 2 },
   plainProducers: 3,
+  plainAcks: ['leader', 'leader', 'leader', 'all'],
   compacts: false,
   valueBytesMax: 200,
-  thinkMs: 20,
+  thinkMs: 10,
+  // With fast disks and uneven links, a leader changes within the lag of a follower.
+  syncMs: [0.2, 2],
+  wireMs: [1, 30],
 };
 
 export class BalancerWorkload implements ClusterExtension {
