@@ -438,6 +438,7 @@ test('a promotion names what stays behind before it begins, and can end there', 
   const from = `--from ${source.cluster.kafkaBootstrap}`;
   const warning = expect.stringMatching(/warning: the queues of an Ottla source.*ottla standby pair/) as unknown;
   expect(await target.run(`mirror check ${from} --fail-on warning`)).toMatchObject({ code: 1, out: warning });
+  expect(await target.run('mirror status --fail-on problem')).toMatchObject({ code: 1 });
   await target.ok(`mirror create old ${from} --sync-interval 1h`);
   await source.admin.users.create('late', 'password-of-late');
 

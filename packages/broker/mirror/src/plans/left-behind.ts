@@ -27,7 +27,7 @@ export function streamsGroupNotice(groupId: string): Notice {
 export function shareGroupNotice(groupId: string, isCopied: boolean): Notice {
   const lost = `the position of the share group ${groupId} is not copied, so by default it skips all records before its first start here; "ottla config set group ${groupId} share.auto.offset.reset=earliest" makes it read them all, also the finished ones`;
   const ifForced = forMove(warning('group', groupId, lost));
-  const copied = `the share group ${groupId} continues at its position; in a partition that it has not drained at the source, it may repeat finished records`;
+  const copied = `the share group ${groupId} continues at its position after a planned promotion, but not after a forced one; in a partition that it has not drained at the source, it may repeat finished records`;
   return isCopied ? { ...forMove(remark('group', groupId, copied)), ifForced } : ifForced;
 }
 

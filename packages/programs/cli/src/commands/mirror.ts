@@ -44,7 +44,7 @@ export function addMirrorCommands(program: Command): void {
   withLinkFlags(command('update <link>', 'change the given options, such as the login or the rate')).action(update);
   command('status [link]', 'show the lag, and what is not copied')
     .option('--partitions', 'show each partition')
-    .addOption(failOnOption('exit with 1 from this level on; a pause is a warning'))
+    .addOption(failOnOption('exit with 1 from this level on; a pause is a warning, and no link at all a problem'))
     .action(showStatus);
   command('verify <link> [topic...]', 'compare all copied batches with those of the source').action(verify);
   command('pause <link>', 'copy nothing until resume').action((name: string, flags: ClientFlags) =>
@@ -124,6 +124,8 @@ async function showStatus(
     name === undefined ? mirrors.list() : [await mirrors.status(name)],
   );
   const states = links.map(({ state }) => ({ blocks: state === 'failing', warns: state === 'paused' }));
+  // A monitor must notice that its link was deleted.
+  if (links.length === 0) states.push({ blocks: true, warns: false });
   if (fails(flags.failOn, [...states, ...links.flatMap(({ notices }) => notices)])) process.exitCode = 1;
   if (flags.json === true) {
     printJson(name === undefined ? links : links[0]);
