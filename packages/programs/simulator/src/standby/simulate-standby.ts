@@ -14,7 +14,7 @@ import { RunControl, type RunOptions } from '../run-control.ts';
 import { Applications, Confirmed, drillPrefix } from './applications.ts';
 import { valuesOf, whyDifferent, whyNotExact } from './checks.ts';
 import { PairedSite } from './paired-site.ts';
-import type { PointPlant } from './plants.ts';
+import { type PointPlant, plantSettings } from './plants.ts';
 
 const faultsMs = 2500;
 /** It covers the locks of a killed worker, and the timeout of a transaction. */
@@ -52,6 +52,7 @@ class StandbySimulation {
       // The first fault comes within twice this time, so each step has one on each of its sites.
       faultEveryMs: Math.min(drawn.faultEveryMs, 1000),
       flushPolicy: 'group',
+      ...(plant && { settings: plantSettings }),
     };
     this.#control = control;
     this.#chance = chance;
@@ -128,14 +129,24 @@ class StandbySimulation {
     const next = this.#standby;
     const all = this.#confirmed;
     await this.#control.pause(this.#chance.between(0, 1500));
-    const { revision } = lost.image.coordination;
+    // The old site gives tokens until it is replaced. Soon after that, it has the revision of the new one.
+    let before = lost.image.coordination.revision;
+    this.#control.onStep = () => {
+      const { standby, coordination } = lost.image;
+      if (standby?.phase === 'primary' && coordination.revision > before) before = coordination.revision;
+    };
     if (this.#chance.chance(0.5)) lost.losePower();
     else next.cluster.stall(next.linksTo(lost));
     await this.#withFaults('disaster', [next], async () => {
       await this.#command(next, 'primary', () => next.admin.standby.promote({ force: true }));
       this.#confirmed = all.before(next.image.standby?.point?.takenAtMs ?? Infinity);
-      if (next.image.coordination.revision <= Math.max(revision, lost.image.coordination.revision))
-        this.#report('standby-tokens', 'the revision has not risen');
+      this.#control.onStep = undefined;
+      const { coordination, standby } = next.image;
+      if (coordination.revision <= before)
+        this.#report(
+          'standby-tokens',
+          `era ${standby?.era} begins with revision ${coordination.revision}, after ${before}`,
+        );
       this.#moveApplications();
     });
     await lost.cluster.up();
