@@ -2,7 +2,7 @@
 import { backgroundStep, type LeaderEpoch, type NetworkAddress, type Offset, type ProducerId, wait } from '@ottla/base';
 import { type PartitionLog, resetProducerId } from '@ottla/log';
 import { wholeMetadata } from '@ottla/metadata-core';
-import { batchBaseOffset, buildEndTransactionBatch, setBatchLeaderEpoch } from '@ottla/record-batch';
+import { batchBaseOffset, batchLeaderEpoch, buildEndTransactionBatch, setBatchLeaderEpoch } from '@ottla/record-batch';
 import { type Divergence, missedTombstones, replicaEndOf, truncationOffset } from '@ottla/replication';
 import { type SiteBatches, type SiteRead, sitesService } from '@ottla/rpc';
 import { changeSite, type StandbyContext } from '../context.ts';
@@ -87,9 +87,12 @@ function take(led: LedLog, { batches, problem, removedTombstonesEnd }: SiteBatch
   const { log } = led.partition;
   if (problem !== '') throw led.error(`on the primary, ${problem}`);
   led.mustLead();
-  if (batches.length === 0) return cut.startOffset === cut.endOffset ? skipTo(led, cut.startOffset) : [];
+  if (batches.length === 0)
+    return cut.startOffset === cut.endOffset
+      ? skipTo(led, cut.startOffset, cut.lastEpoch < 0 ? cut.leaderEpoch : cut.lastEpoch)
+      : [];
   const writes = [
-    ...skipTo(led, Math.min(cut.startOffset, batchBaseOffset(batches, 0))),
+    ...skipTo(led, Math.min(cut.startOffset, batchBaseOffset(batches, 0)), batchLeaderEpoch(batches, 0)),
     led.append(batches, 'standby'),
   ];
   log.noteRemovedTombstones(removedTombstonesEnd as Offset);
@@ -101,7 +104,7 @@ function take(led: LedLog, { batches, problem, removedTombstonesEnd }: SiteBatch
  * would destroy the present point. So a marker ends the gap, and resets the producers, whose transactions may have ended in it. It lies
  * below the start of the next point, so no client sees it.
  */
-function skipTo(led: LedLog, offset: number): Promise<void>[] {
+function skipTo(led: LedLog, offset: number, nextEpoch: number): Promise<void>[] {
   const { log } = led.partition;
   const { clock, crc32c } = led.job.context;
   if (offset <= log.endOffset) return [];
@@ -110,7 +113,9 @@ function skipTo(led: LedLog, offset: number): Promise<void>[] {
     { producerId: resetProducerId as ProducerId, producerEpoch: 0 },
     { timestampMs: clock.wallMs(), crc32c, baseOffset: (offset - 1) as Offset },
   );
-  setBatchLeaderEpoch(marker, 0, Math.max(0, log.epochOfOffset((log.endOffset - 1) as Offset)) as LeaderEpoch);
+  // An empty log has no last epoch. A follower may still have the deleted records, and refuses a batch with a lower epoch than theirs.
+  const lastEpoch = log.epochOfOffset((log.endOffset - 1) as Offset);
+  setBatchLeaderEpoch(marker, 0, lastEpoch < 0 ? (nextEpoch as LeaderEpoch) : lastEpoch);
   return [led.append(marker, 'standby')];
 }
 
