@@ -3,6 +3,7 @@ import { ErrorCode } from '@ottla/base';
 import type { GroupReplies, ListedGroup } from '@ottla/coordinators';
 import { decodeConsumerProtocolAssignment, ProtocolError, Reader } from '@ottla/kafka-protocol';
 import type { Caller } from '@ottla/login';
+import { standbyRefusal } from '@ottla/metadata-core';
 import type {
   DeleteGroupOffsetsRequest,
   DeleteGroupOffsetsResponse,
@@ -26,10 +27,11 @@ import type { GrpcListenerParts } from './listener-parts.ts';
 import { failureOf, itemError, topicReference } from './proto-values.ts';
 
 export async function findCoordinators(
-  { services }: GrpcListenerParts,
+  { services, metadata }: GrpcListenerParts,
   caller: Caller,
   { groupIds }: FindCoordinatorsRequest,
 ): Promise<FindCoordinatorsResponse> {
+  mustRunCoordinators(metadata);
   const coordinators = await Promise.all(
     groupIds.map(async (groupId) => {
       const { error, message, nodeId, partition } = await services.groups.findCoordinator(caller, groupId);
@@ -40,10 +42,11 @@ export async function findCoordinators(
 }
 
 export async function listGroups(
-  { services }: GrpcListenerParts,
+  { services, metadata }: GrpcListenerParts,
   caller: Caller,
   _request: ListGroupsRequest,
 ): Promise<ListGroupsResponse> {
+  mustRunCoordinators(metadata);
   const result = await resultOf<readonly ListedGroup[]>((answer) => services.groups.list(caller, answer));
   if (!result.ok) throw failureOf(result.error);
   return { groups: result.reply.map(({ groupId, state, protocolType }) => ({ groupId, state, protocolType })) };
@@ -54,7 +57,14 @@ export async function describeGroups(
   caller: Caller,
   { groupIds }: DescribeGroupsRequest,
 ): Promise<DescribeGroupsResponse> {
+  mustRunCoordinators(parts.metadata);
   return { groups: await Promise.all(groupIds.map((groupId) => describeOne(parts, caller, groupId))) };
+}
+
+/** A standby loads no group, so its list would be empty, and a client would look for the coordinator until its timeout. */
+function mustRunCoordinators(metadata: GrpcListenerParts['metadata']): void {
+  const refusal = standbyRefusal(metadata.image());
+  if (refusal !== undefined) throw failureOf(refusal.code, refusal.message);
 }
 
 async function describeOne(parts: GrpcListenerParts, caller: Caller, groupId: string): Promise<GroupDescription> {

@@ -1,6 +1,7 @@
 /** Several services return only an error code. The call knows which right the code stands for, and names it. */
 import { ErrorCode } from '@ottla/base';
 import type { Caller, Operation } from '@ottla/login';
+import { standbyRefusal } from '@ottla/metadata-core';
 import type { GrpcListenerParts } from './listener-parts.ts';
 
 /** The operations that a call performs, each with the name of its resource. */
@@ -12,13 +13,14 @@ const kinds: ReadonlyMap<ErrorCode, keyof Rights> = new Map<ErrorCode, keyof Rig
   [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 'transactionalId'],
 ]);
 
-/** The code and the sentence that says who lacks which right. The sentence is empty for other errors. */
+/** The code and the sentence that says who lacks which right, or that this is a standby. The sentence is empty for other errors. */
 export function lacking(
-  { admission }: Pick<GrpcListenerParts, 'admission'>,
+  { admission, metadata }: Pick<GrpcListenerParts, 'admission' | 'metadata'>,
   caller: Caller,
   code: ErrorCode,
   rights: Rights,
 ): [ErrorCode, string] {
+  if (code === ErrorCode.POLICY_VIOLATION) return [code, standbyRefusal(metadata.image())?.message ?? ''];
   const kind = kinds.get(code);
   const right = kind && rights[kind];
   if (kind === undefined || right === undefined) return [code, ''];

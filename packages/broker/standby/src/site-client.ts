@@ -116,7 +116,12 @@ export class SiteClient {
       const failed = (error: unknown): void => {
         const isRefusal = error instanceof RpcError && error.code === 'failedPrecondition';
         if (!isRefusal && this.#preferred === address) this.#preferred = undefined;
-        reject(new RpcError(isRefusal ? error.code : 'unavailable', `The other site at ${name}: ${messageOf(error)}`));
+        reject(
+          new RpcError(
+            isRefusal ? error.code : 'unavailable',
+            `The other site at ${name}: ${messageOf(error).replace(method.path, 'the request')}`,
+          ),
+        );
       };
       void channel
         .unary(method, request, { deadlineMs, metadata: new Map([[secretHeader, secret]]) })

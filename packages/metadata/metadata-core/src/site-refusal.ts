@@ -15,6 +15,12 @@ export function siteRefusal(image: MetadataImage, command: MetadataCommand): Pro
   return outcome(isPassing ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.POLICY_VIOLATION, message);
 }
 
+/** For a request that a standby can never serve. A site that opens within seconds lets its clients try again instead. */
+export function standbyRefusal({ standby }: MetadataImage): ProtocolOutcome | undefined {
+  const closed = whySiteIsClosed(standby);
+  return closed?.isPassing === false ? outcome(ErrorCode.POLICY_VIOLATION, closed.message) : undefined;
+}
+
 const topicDefaults = new Set([...topicConfigSynonyms.values()].flat().map(({ name }) => name));
 
 /** Whether a standby has the value of its primary. Each site has its own bucket and its own brokers. */

@@ -49,6 +49,7 @@ test('one node follows three, forgets a drill, and takes over with records, keys
   await east.ok('key put /mode real');
   await east.registry().register('real', avro('int'));
   await send(east.address);
+  await east.ok('consume orders --group g --from-beginning --exit-at-end');
 
   expect(await east.refusal(`standby pair --primary ${west.address}`)).toContain('has 1 topic, 1 key, 1 schema');
   expect(await west.ok('standby status')).toContain('is not paired');
@@ -58,7 +59,12 @@ test('one node follows three, forgets a drill, and takes over with records, keys
   expect(await west.refusal('standby promote')).toContain('The primary responds');
   expect(await east.refusal('standby switch')).toContain('is the primary');
 
+  expect(await east.refusal(`standby pair --primary ${west.address}`)).toContain('paired the other way');
+  for (const line of ['group list', 'group describe g', 'queue list', 'consume orders --from-beginning --exit-at-end'])
+    expect(await west.refusal(line), line).toContain('is the standby of');
+
   await west.ok('standby drill start');
+  expect((await west.run('standby status --fail-on warning')).code).toBe(1);
   await west.ok('key put /mode drill');
   await west.registry().register('drill', avro('long'));
   expect(await send(west.address)).toBe(1);

@@ -19,6 +19,7 @@ export type * from './acl-types.ts';
 export * from './admin.ts';
 export type * from './balancer-admin.ts';
 export { queueRisks } from './doctor/check-queues.ts';
+export { checkStandby } from './doctor/check-standby.ts';
 export type { Finding } from './doctor/finding.ts';
 export { isTransient } from './error-kinds.ts';
 export * from './group-types.ts';

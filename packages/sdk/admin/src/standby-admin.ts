@@ -18,6 +18,15 @@ import type {
   StandbyWaitOptions,
 } from './standby-types.ts';
 
+const actionWords = {
+  switch: 'switch the sites',
+  promote: 'promote the standby',
+  startDrill: 'start the drill',
+  endDrill: 'end the drill',
+  unpair: 'unpair the site',
+};
+type Action = keyof typeof actionWords;
+
 /** A second site that follows a whole cluster. Except for `status` and `unpair`, call these on the standby. */
 export class StandbyAdmin {
   readonly #connection: Connection;
@@ -83,7 +92,7 @@ export class StandbyAdmin {
 
   /** Closes the primary, copies its last writes, opens this site, and makes the other one its standby. Nothing is lost. */
   async switchOver(options: StandbySwitchOptions = {}): Promise<StandbyStatus> {
-    await this.#begin('switch', 'primary', options);
+    await this.#begin('switch', options);
     const status = await this.#until(
       ({ phase, otherPhase }) => phase === 'primary' || otherPhase === 'primary',
       options,
@@ -123,21 +132,13 @@ export class StandbyAdmin {
     );
   }
 
-  async #change(action: string, goal: StandbyPhase, options: StandbyPromotionOptions): Promise<StandbyStatus> {
-    await this.#begin(action, goal, options);
+  async #change(action: Action, goal: StandbyPhase, options: StandbyPromotionOptions): Promise<StandbyStatus> {
+    await this.#begin(action, options);
     return this.#until(({ phase }) => phase === goal, options);
   }
 
-  async #begin(
-    action: string,
-    goal: StandbyPhase,
-    { force = false, acceptIncomplete = false }: StandbyPromotionOptions,
-  ): Promise<void> {
-    await this.#connection.callAny(
-      standbyService.changeSite,
-      { action, force, acceptIncomplete },
-      `bring the site into the phase ${goal}`,
-    );
+  async #begin(action: Action, { force = false, acceptIncomplete = false }: StandbyPromotionOptions): Promise<void> {
+    await this.#connection.callAny(standbyService.changeSite, { action, force, acceptIncomplete }, actionWords[action]);
   }
 
   async #until(
@@ -189,6 +190,8 @@ function pairProblem(first: StandbyStatus, second: StandbyStatus): string | unde
     return `cluster ${second.clusterId} belongs to a pair that cluster ${first.clusterId} does not know. A new standby must be an empty cluster`;
   if (second.phase === 'unpaired' && first.phase !== 'unpaired' && first.phase !== 'primary')
     return `cluster ${first.clusterId} is no primary; see "ottla standby status" there`;
+  if (second.phase === 'primary' && first.phase !== 'primary' && second.otherClusterId === first.clusterId)
+    return `the sites are paired the other way: cluster ${second.clusterId} is the primary. Swap them in this command to replace the secret, or run "ottla standby switch" on cluster ${first.clusterId} to change their roles`;
   const index = first.settings.findIndex((setting, at) => setting !== second.settings[at]);
   if (index < 0) return undefined;
   return `the primary has ${first.settings[index]}, and the standby ${second.settings[index]}. Give the nodes of both the same setting`;

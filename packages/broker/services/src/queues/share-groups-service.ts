@@ -2,7 +2,7 @@ import { nodeCaller } from '@ottla/admission';
 import { describeError, ErrorCode, outcome, type ProtocolOutcome, success, type TopicId } from '@ottla/base';
 import type { GroupReplies, ShareGroupDescription } from '@ottla/coordinators';
 import type { Caller, Operation } from '@ottla/login';
-import { hasCapability, levelProblem, topicByName } from '@ottla/metadata-core';
+import { hasCapability, levelProblem, standbyRefusal, topicByName } from '@ottla/metadata-core';
 import type { Submitted } from '@ottla/partitions';
 import { peerSharesService, type QueueDescription, type RedriveRequest } from '@ottla/rpc';
 import { type GroupRequest, type GroupRequestKind, type GroupResult, resultOf } from '../groups/groups-types.ts';
@@ -176,7 +176,7 @@ export class ShareGroupsService {
     // Nodes of an earlier version would not answer.
     if (groupId === '' && !hasCapability(metadata.image(), 'shareGroups')) return { ok: true, reply: [] };
     const refusal = groupId === '' ? undefined : this.refusal(caller, groupId, 'describe');
-    const shares = refusal ?? (await listShares(this.#context, groupId));
+    const shares = refusal ?? standbyRefusal(metadata.image()) ?? (await listShares(this.#context, groupId));
     if (!Array.isArray(shares)) return refused(typeof shares === 'number' ? failed(shares) : shares);
     const visible = shares.filter(({ groupId: name, topicId }) => {
       const topic = metadata.image().topics.get(topicId as TopicId)?.name ?? '';

@@ -2,7 +2,7 @@ import type { Admission } from '@ottla/admission';
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import type { ProducerDescription } from '@ottla/log';
 import { type Caller, clusterResource } from '@ottla/login';
-import { type MetadataAccess, type TopicReference, whySiteIsClosed } from '@ottla/metadata-core';
+import { type MetadataAccess, standbyRefusal, type TopicReference } from '@ottla/metadata-core';
 import { findPermitted, type PartitionTable } from '@ottla/partitions';
 import { producerIdWaitersMax } from '../limits.ts';
 
@@ -48,8 +48,8 @@ export class ProducersService {
     if (!mayWrite && !authorizer.authorize(caller, 'idempotentWrite', clusterResource))
       return refused(authorizer.denial(caller, 'write', 'any topic'));
     // The primary may give the same id to another producer, whose batches this site would have after its promotion.
-    const closed = whySiteIsClosed(this.#context.metadata.image().standby);
-    if (closed?.isPassing === false) return refused(outcome(ErrorCode.POLICY_VIOLATION, closed.message));
+    const closed = standbyRefusal(this.#context.metadata.image());
+    if (closed !== undefined) return refused(closed);
     for (;;) {
       const producerId = this.takeId();
       if (producerId !== undefined) return { outcome: success, producerId, producerEpoch: 0 };

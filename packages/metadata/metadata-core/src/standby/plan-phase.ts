@@ -15,7 +15,10 @@ import type { EnterPhase } from './commands.ts';
 import { highestLeaderEpoch, planned, refused, type SitePlan, siteRecord } from './site-records.ts';
 
 const phases: Readonly<Record<SitePhase, { readonly next: readonly SitePhase[]; readonly words: string }>> = {
-  primary: { next: ['closing', 'replaced'], words: 'is the primary, and this command is for a standby' },
+  primary: {
+    next: ['closing', 'replaced'],
+    words: 'is the primary already, so applications belong here. The command is for a standby, and has changed nothing',
+  },
   closing: { next: ['primary', 'replaced'], words: 'is closed for a switch' },
   replaced: {
     next: ['returning'],

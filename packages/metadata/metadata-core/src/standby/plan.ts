@@ -73,13 +73,15 @@ function pairProblem(image: MetadataImage, otherId: string, isStandby: boolean):
     return `Cluster ${clusterId} is paired with ${pairedId}; run "ottla standby unpair" there first.`;
   if (image.links.size > 0)
     return `Cluster ${clusterId} has the links ${[...image.links.keys()].join(', ')}, which a standby cannot follow; end them with "ottla mirror promote" and "ottla mirror delete".`;
+  const topics = [...image.topicIds.keys()].filter((name) => !isInternalTopic(name));
   const contents = Object.entries({
-    topic: [...image.topicIds.keys()].filter((name) => !isInternalTopic(name)).length,
+    topic: topics.length,
     key: image.coordination.keys.size,
     schema: image.registry.schemas.size,
   }).flatMap(([noun, count]) => (count > 0 ? [counted(count, noun)] : []));
   if (!isStandby || contents.length === 0) return undefined;
-  return `Cluster ${clusterId} has ${contents.join(', ')}, which it would lose as a standby. Use an empty cluster, and check that the two sites are not swapped.`;
+  const example = topics.length === 0 ? '' : `, such as topic ${topics[0]}`;
+  return `Cluster ${clusterId} has ${contents.join(', ')}, which it would lose as a standby${example}. Use an empty cluster, and check that the two sites are not swapped.`;
 }
 
 function planUnpair(

@@ -16,7 +16,8 @@ export async function interruptible<Result>(
     noticeInterruption(consequence);
     process.exit(130);
   };
-  process.once('SIGINT', interrupt);
+  // A wrapper such as `timeout` sends the signal twice. Without a listener, the second one would end the process before its message.
+  process.on('SIGINT', interrupt);
   try {
     return await withAdmin(flags, task);
   } finally {

@@ -20,10 +20,10 @@ export const phaseWords: Readonly<Record<StandbyPhase, string>> = {
 export function printStandby(status: StandbyStatus): void {
   const { clusterId, phase, otherClusterId, otherAddresses, otherPhase, incomplete, remainingOffsets, setAside } =
     status;
-  printLines(`cluster ${clusterId} ${phaseWords[phase]}`);
+  printLines(`this site, cluster ${clusterId}, ${phaseWords[phase]}`);
   if (phase === 'unpaired') return;
   printLines(
-    `cluster ${otherClusterId} (${otherAddresses}) ${otherPhase === undefined ? 'does not respond' : phaseWords[otherPhase]}`,
+    `the other site, cluster ${otherClusterId} (${otherAddresses}), ${otherPhase === undefined ? 'does not respond' : phaseWords[otherPhase]}`,
     protection(status),
   );
   if (remainingOffsets > 0) printLines(`the next point lacks ${counted(remainingOffsets, 'offset')}`);
@@ -32,10 +32,18 @@ export function printStandby(status: StandbyStatus): void {
       `${phase === 'primary' ? 'incomplete at the promotion' : 'incomplete until the next point'}: ${incomplete.join(', ')}`,
     );
   for (const problem of status.problems) printLines(`problem: ${problem}`);
+  if (phase === 'following' && otherPhase === undefined && status.pointTakenAtMs !== undefined)
+    printLines('if the primary is lost, "ottla standby promote" opens this site');
   if (setAside.length === 0) return;
+  const internal = setAside
+    .filter(({ topic }) => topic.startsWith('__'))
+    .reduce((sum, { records }) => sum + records, 0);
   printLines(
     '',
-    `this site has set aside ${counted(status.setAsideRecords, 'record')}; "ottla record dump FILE" reads them on their node`,
+    `this site has set aside ${counted(status.setAsideRecords, 'record')}; "ottla record dump FILE --json" reads them on their node`,
+    ...(internal > 0
+      ? [`${internal} of them are offsets and states in internal topics, which nobody needs to write again`]
+      : []),
   );
   printTable(
     ['TOPIC', 'PARTITION', 'OFFSETS', 'RECORDS', 'NODE', 'FILE'],
@@ -51,6 +59,8 @@ export function printStandby(status: StandbyStatus): void {
 }
 
 function protection({ pointAgeMs, phase, otherPhase }: StandbyStatus): string {
+  if (otherPhase === 'replaced' || otherPhase === 'returning')
+    return 'new writes are protected when the other site has become the standby, which it does by itself';
   if (pointAgeMs === undefined) return 'no complete point of the standby is known, so count nothing as protected';
   const age = `the newest complete point is ${durationText(pointAgeMs)} old`;
   return phase === 'drill' || otherPhase === 'drill'

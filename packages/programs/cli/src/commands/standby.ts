@@ -1,6 +1,12 @@
 /** `ottla standby pair | status | switch | promote | drill start | drill end | unpair`. */
-import type { SiteAddress, StandbyAdmin, StandbyPromotionOptions, StandbyStatus } from '@ottla/admin';
-import type { Command } from 'commander';
+import {
+  checkStandby,
+  type SiteAddress,
+  type StandbyAdmin,
+  type StandbyPromotionOptions,
+  type StandbyStatus,
+} from '@ottla/admin';
+import { type Command, Option } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
@@ -35,9 +41,14 @@ export function addStandbyCommands(program: Command): void {
       "this cluster as the primary's brokers reach it (default: --bootstrap-server)",
     )
     .action(pair);
-  command('status', 'show the role of each site, and the age of the newest complete point').action(
-    async (flags: ClientFlags) => show(flags, await withAdmin(flags, (admin) => admin.standby.status())),
-  );
+  command('status', 'show the role of each site, and the age of the newest complete point')
+    .addOption(
+      new Option(
+        '--fail-on <level>',
+        'exit with 1 from this level on; a drill or a missing point is a warning, a missing pair a problem',
+      ).choices(['problem', 'warning']),
+    )
+    .action(showStatus);
   command('switch', 'make this standby the primary, and the primary its standby; loses nothing')
     .option('--accept-incomplete', 'switch although the standby has deleted old records that the primary still has')
     .action(
@@ -73,6 +84,15 @@ export function addStandbyCommands(program: Command): void {
     });
 }
 
+async function showStatus(flags: ClientFlags & { readonly failOn?: 'problem' | 'warning' }): Promise<void> {
+  const status = await withAdmin(flags, (admin) => admin.standby.status());
+  show(flags, status);
+  const fails =
+    status.phase === 'unpaired' ||
+    checkStandby(status).some(({ level }) => level === 'problem' || level === flags.failOn);
+  if (flags.failOn !== undefined && fails) process.exitCode = 1;
+}
+
 async function pair(flags: PairFlags): Promise<void> {
   const profile =
     flags.primaryProfile === undefined ? undefined : await flagsOfProfile('--primary-profile', flags.primaryProfile);
@@ -88,12 +108,11 @@ async function pair(flags: PairFlags): Promise<void> {
     withAdmin(primary, (first) => second.standby.pair(first.standby, addresses)),
   );
   const tiered = `the standby keeps all records of ${counted(status.tieredTopics, 'tiered topic')} on its disks, because the configs of the bucket are not copied`;
-  show(
-    flags,
-    status,
-    'paired; from its first point on, the standby has the users and passwords of the primary',
-    ...(status.tieredTopics > 0 ? [tiered] : []),
-  );
+  const lines = [
+    `paired: cluster ${status.otherClusterId} is the standby of cluster ${status.clusterId}; "ottla standby status" shows when it has a complete point`,
+    'from its first point on, the standby has the users and passwords of the primary',
+  ];
+  say(flags, status.tieredTopics > 0 ? [...lines, tiered] : lines, status);
 }
 
 /** Brokers read no files for a pair, so they get the certificates that this command uses. */
@@ -135,7 +154,7 @@ function changing(
 }
 
 function promotionText({ pointTakenAtMs = 0 }: StandbyStatus): string {
-  return `promoted to the point of ${new Date(pointTakenAtMs).toISOString()}; later writes are undone, and systems outside may be ahead of it`;
+  return `promoted to the point of ${new Date(pointTakenAtMs).toISOString()}; later writes are undone, and systems outside may be ahead of it. Start the applications with the addresses of this site`;
 }
 
 function show({ json }: ClientFlags, status: StandbyStatus, ...results: readonly string[]): void {

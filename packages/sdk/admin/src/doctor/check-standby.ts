@@ -3,6 +3,7 @@ import { standbyAgeWarningMs } from '../limits.ts';
 import type { StandbyStatus } from '../standby-types.ts';
 import { type Finding, fine } from './finding.ts';
 
+/** The findings of `ottla doctor` for the status of a site. A site that is not paired has none. */
 export function checkStandby({ phase, otherPhase, otherClusterId, pointAgeMs, problems }: StandbyStatus): Finding[] {
   const finding = (
     level: Finding['level'],
@@ -23,5 +24,11 @@ export function checkStandby({ phase, otherPhase, otherClusterId, pointAgeMs, pr
     );
   return pointAgeMs >= standbyAgeWarningMs
     ? finding('problem', age)
-    : [fine('standby', undefined, `paired with ${otherClusterId}; ${age}`)];
+    : [
+        fine(
+          'standby',
+          undefined,
+          `paired with ${otherClusterId}, as its ${phase === 'primary' ? 'primary' : 'standby'}; ${age}`,
+        ),
+      ];
 }
