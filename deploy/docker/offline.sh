@@ -48,6 +48,7 @@ base() {
     dpkg-deb --fsys-tarfile "$package" | tar -x --keep-directory-symlink -C "$folder/image" --exclude './usr/share/*'
   done
   ln -sf dash "$folder/image/usr/bin/sh"
+  echo 'root:x:0:0::/root:/bin/sh' >"$folder/image/etc/passwd"
   cp /etc/ssl/certs/ca-certificates.crt "$folder/image/etc/ssl/certs/"
   npm install --prefix "$folder/node" --no-save --no-audit --no-fund "node-linux-$(node -p process.arch)@${1:-24}" >/dev/null
   mkdir -p "$folder"/image/usr/local/{bin,lib/node_modules}

@@ -68,6 +68,7 @@ const refusals: Readonly<Record<string, string>> = {
   'metadata.dedicated=true,broker.replicas=11,external.enabled=true': 'ports for 10 pods',
   'broker.portsFor=9,external.enabled=true': '8 brokers each',
   'settings.cluster.id=other': 'Use clusterId',
+  'settings.OTTLA_HTTP_API=on': 'set OTTLA_HTTP_API.',
   'settings.log.retension.ms=1d': 'log.retension.ms, which is no setting',
   'broker.perPod=2,broker.resources.limits.memory=1.5Gi': 'at least 2Gi',
   'settings.num.partitions=1,settings.num\\.partitions=2': 'twice',

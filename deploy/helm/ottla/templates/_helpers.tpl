@@ -111,7 +111,7 @@ enableServiceLinks: false
 {{- with (first .).Values.imagePullSecrets }}
 imagePullSecrets:
   {{- range . }}
-  - name: {{ quote . }}
+  - name: {{ if kindIs "map" . }}{{ quote .name }}{{ else }}{{ quote . }}{{ end }}
   {{- end }}
 {{- end }}
 {{- range $key, $value := pick (last .) "nodeSelector" "tolerations" "priorityClassName" }}

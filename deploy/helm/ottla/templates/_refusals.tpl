@@ -64,7 +64,7 @@
   {{- $_ := set $seen $variable true }}
   {{- range $pattern, $reason := $reasons }}
     {{- if regexMatch (printf "^OTTLA_(%s)$" $pattern) $variable }}
-      {{- fail (printf "settings cannot set %s. %s" $variable $reason) }}
+      {{- fail (printf "settings cannot set %s. %s" (replace "OTTLA_OTTLA_" "OTTLA_" $variable) $reason) }}
     {{- end }}
   {{- end }}
   {{- /* If an earlier chart has accepted the name, the upgrade goes on. NOTES.txt names it. */}}

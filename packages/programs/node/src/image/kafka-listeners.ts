@@ -3,6 +3,7 @@ import { hostAndPort, type SecurityProtocol } from '@ottla/base';
 import { isWildcard, securityProtocolOf } from '../settings/client-listeners.ts';
 import { itemsOf } from '../settings/kafka-settings.ts';
 import { nodeSettings } from '../settings/node-settings.ts';
+import { settingNames } from '../settings/resolve.ts';
 import { isLoopback } from '../settings/security.ts';
 import { type Translation, take, writtenName } from './kafka-variables.ts';
 
@@ -48,6 +49,7 @@ export function translateListeners(
     );
   }
   if (voters.length === 0) mustBeAlone(translation, hostName, [...all, ...advertised]);
+  if (!hasPeers && own('brokers') === undefined) checkSingleNode(translation, voters[0], controller, own);
 
   const grpcPort = movePorts(translation, [...all, ...advertised], controller, own);
   protectPeerPort(translation, interBroker, hasPeers, own);
@@ -95,6 +97,26 @@ function mustBeAlone(translation: Translation, hostName: string, listeners: read
       `${writtenName(translation, name)} cannot tell Ottla which nodes vote. For a single broker, remove it. For several, set KAFKA_CONTROLLER_QUORUM_VOTERS on each, as 1@kafka-1:9094,2@kafka-2:9094,3@kafka-3:9094, with the ports of their CONTROLLER listeners if they have any.`,
     );
   }
+}
+
+/** The usual leftovers in a file that was cut down to one node. With them, the node or its clients would wait for others. */
+function checkSingleNode(
+  translation: Translation,
+  voter: string | undefined,
+  controller: KafkaListener | undefined,
+  own: OwnSetting,
+): void {
+  const { texts, warnings } = translation;
+  const id = own('node.id') ?? texts.get('node.id');
+  if (controller !== undefined && id !== undefined && voter?.startsWith(`${id}@`) === false)
+    warnings.push(
+      `${writtenName(translation, 'node.id')} is ${id}, so this node waits for the only voter, ${voter}; for a single node, give both the same id`,
+    );
+  for (const [name, text] of texts)
+    if (name.endsWith('.replication.factor') && settingNames.has(name) && Number(own(name) ?? text) > 1)
+      warnings.push(
+        `${writtenName(translation, name)} is ${text}, so clients that need such a topic wait for more brokers; for a single node, set it to 1`,
+      );
 }
 
 /** Advertised ports count as taken, because the file publishes them. Returns the port of the gRPC API. */

@@ -1,5 +1,6 @@
 /** Reads what a compose file gives to the images of Apache, Confluent and Bitnami, as the properties of a Kafka broker. Pure. */
-import { parseProperties } from '@ottla/base';
+import { nearestName, parseProperties } from '@ottla/base';
+import { isKafkaSetting } from '@ottla/metadata-core';
 import { translatedNames } from '../settings/kafka-settings.ts';
 import { nodeSettings } from '../settings/node-settings.ts';
 import { settingNames } from '../settings/resolve.ts';
@@ -102,8 +103,17 @@ export function readKafkaVariables(container: Container): Translation {
 
 /** The last step. Kafka ignores unknown names too, and its images have many, such as `KAFKA_JMX_PORT`. */
 export function ignoreUnknown(translation: Translation): void {
-  for (const name of translation.texts.keys())
-    if (!settingNames.has(name) && !translatedNames.has(name)) ignore(translation, name);
+  for (const [name, text] of translation.texts) {
+    const written = writtenName(translation, name);
+    if (settingNames.has(name) || translatedNames.has(name)) {
+      if (/^".*"$/.test(text)) translation.warnings.push(`the quotes of ${written} are part of its value; remove them`);
+      continue;
+    }
+    const meant = isKafkaSetting(name) ? undefined : nearestName(name, [...settingNames, ...translatedNames.keys()]);
+    if (meant !== undefined && !onlyOfOttla.has(meant))
+      translation.warnings.push(`${written} names no setting. Did you mean ${meant}?`);
+    ignore(translation, name);
+  }
 }
 
 export function ignore(translation: Translation, name: string): void {

@@ -1,6 +1,6 @@
 /** Finds the volume that a compose file has for Kafka's data. Pure. */
 import { itemsOf } from '../settings/kafka-settings.ts';
-import { type Container, type Translation, take } from './kafka-variables.ts';
+import { type Container, type Translation, take, writtenName } from './kafka-variables.ts';
 
 /** The image's own volume. */
 export const imageDirectory = '/var/lib/ottla';
@@ -58,6 +58,10 @@ export function translateVolume(translation: Translation, container: Container, 
   if (wanted !== undefined && clusterId !== wanted)
     warnings.push(
       `the cluster id ${wanted} is ignored, because ${directory} belongs to the cluster ${clusterId ?? ''}`,
+    );
+  if (stored !== undefined && clusterId !== stored)
+    warnings.push(
+      `${directory} has another cluster; set ${writtenName(translation, 'cluster.id')}=${stored}, or mount a new volume`,
     );
   if (clusterId !== undefined || texts.has('controller.quorum.voters'))
     texts.set('cluster.id', clusterId ?? defaultClusterId);

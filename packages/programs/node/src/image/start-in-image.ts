@@ -1,7 +1,7 @@
 /** What `ottla start` does only in the image: it reads its container, and tells the image's scripts where the node listens. */
 import { accessSync, constants, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { fileSystemError, messageOf, type SettingSource } from '@ottla/base';
+import { fileSystemError, hostAndPort, messageOf, type SettingSource } from '@ottla/base';
 import { NodeError } from '../node-error.ts';
 import type { OnReady } from '../process-io.ts';
 import { isWildcard } from '../settings/client-listeners.ts';
@@ -18,12 +18,15 @@ export function resolveImageSettings(
 ): { readonly settings: NodeSettings; readonly onReady: OnReady } {
   const mounts = (read('/proc/self/mountinfo') ?? '').split('\n').flatMap((line) => line.split(' ')[4] ?? []);
   const plan = planStart({ environment: process.env, hostName: hostname(), mounts, read }, sources);
+  // They may explain a refusal.
+  for (const warning of plan.warnings) warn(warning);
   const settings = resolveNodeSettings(plan.sources, [...sourceProblems, ...plan.problems]);
-  for (const warning of [...plan.warnings, ...addressWarnings(settings)]) warn(warning);
+  for (const warning of addressRemarks(settings)) warn(warning);
   // The node and its further brokers would warn of each one.
   if (plan.mode !== 'own')
     for (const name of Object.keys(process.env))
       if (name.startsWith('KAFKA_')) Reflect.deleteProperty(process.env, name);
+  mustBeWritable(settings.dataDir);
   if (plan.mode === 'kafka') mark(settings.dataDir);
   const hasNode = (): boolean => existsSync(`${settings.dataDir}/node.json`);
   const isNew = !hasNode();
@@ -46,12 +49,17 @@ export function resolveImageSettings(
   return { settings, onReady };
 }
 
-function addressWarnings({ listeners, roles }: NodeSettings): string[] {
-  if (
-    !roles.includes('broker') ||
-    !listeners.kafka.every(({ host, advertised }) => isWildcard(advertised.host ?? host))
-  )
-    return [];
+/** A wrong advertised address is the usual fault in a container. */
+function addressRemarks({ listeners, roles }: NodeSettings): string[] {
+  if (!roles.includes('broker')) return [];
+  const addresses = listeners.kafka
+    .map(({ host, port, advertised }) => ({ host: advertised.host ?? host, port: advertised.port ?? port }))
+    .filter(({ host }) => !isWildcard(host));
+  const withPort = addresses.find(({ host }) => /^[^:]+:\d+$/.test(host));
+  if (withPort !== undefined)
+    return [`no client can reach the advertised host ${withPort.host}; move its port to OTTLA_ADVERTISED_PORT`];
+  if (addresses.length > 0)
+    return [`Kafka clients are sent to ${addresses.map(({ host, port }) => hostAndPort(host, port)).join(', ')}`];
   return [
     "Kafka clients are sent to this container's own address. If they reach only a published port, as with Docker Desktop, set OTTLA_ADVERTISED_HOST=localhost",
   ];
@@ -60,10 +68,22 @@ function addressWarnings({ listeners, roles }: NodeSettings): string[] {
 /** The node syncs the directory when it writes its identity, so the marker is never lost alone. */
 function mark(directory: string): void {
   const path = `${directory}/${markerName}`;
-  try {
+  writingTo(directory, () => {
     mkdirSync(directory, { recursive: true });
-    accessSync(directory, constants.W_OK);
     if (!existsSync(path)) writeFileSync(path, '', { flush: true });
+  });
+}
+
+/** Each user can write to a new volume, but not to the folders that another user has created in it. */
+function mustBeWritable(directory: string): void {
+  for (const path of [directory, `${directory}/metadata`])
+    if (existsSync(path)) writingTo(path, () => accessSync(path, constants.W_OK));
+}
+
+/** The node's own advice, another directory, would lead off the volume. */
+function writingTo(directory: string, write: () => void): void {
+  try {
+    write();
   } catch (cause) {
     const user = process.getuid?.() ?? 0;
     const advice = `run \`chown -R ${user}\` on the mounted directory, or set the service's \`user:\` to its owner`;

@@ -248,3 +248,12 @@ test('mounts without an effect are named', () => {
   );
   expect(start({ ...broker, KAFKA_LOG_DIRS: '/tmp/kafka-logs' }, ['/tmp']).dataDir).toBe('/tmp/kafka-logs');
 });
+
+test.each<[Texts, RegExp]>([
+  [{ KAFKA_LOG_RETENTION_HOUR: '-1' }, /^KAFKA_LOG_RETENTION_HOUR .*Did you mean log\.retention\.hours/],
+  [{ KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' }, /^KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR is 3/],
+  [{ KAFKA_NODE_ID: '1' }, /^KAFKA_NODE_ID is 1.*2@b:9093/],
+  [{ KAFKA_BROKER_RACK: '"a"' }, /quotes of KAFKA_BROKER_RACK/],
+])('the slip %o in the file of a single node is named', (variables, warning) => {
+  expect(start({ ...broker, KAFKA_CONTROLLER_QUORUM_VOTERS: '2@b:9093', ...variables }).warnings[0]).toMatch(warning);
+});
