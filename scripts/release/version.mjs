@@ -10,7 +10,6 @@ export const versionPrefixes = {
   'deploy/docker/Dockerfile': /^ARG VERSION=/,
   'deploy/helm/ottla/Chart.yaml': /^(version|appVersion): /,
   'docs/guides/kafka-image.md': /ottla:/,
-  'docs/operations/backup.md': /cluster tour {2}version /,
   'docs/operations/monitor.md': /cluster tour {2}version /,
 };
 
