@@ -2,10 +2,9 @@
  * `Log.Fetch`: returns record batches without decoding them. Several requests of a stream may wait at the same time;
  * each one is answered when it is complete.
  */
-import { type RpcServerHandler, releaseAll } from '@ottla/base';
+import { joined, type RpcServerHandler, releaseAll } from '@ottla/base';
 import { type FetchRequest, type FetchResponse, logService, type FetchPartition as WirePartition } from '@ottla/rpc';
 import { type ApiMeter, boundsWithin, type FetchAnswer, type FetchResult, type RequestTiming } from '@ottla/services';
-import { joined } from './bytes.ts';
 import { lacking } from './lacking.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { isolationOf, itemError, leaderOf, topicReference } from './proto-values.ts';

@@ -29,7 +29,7 @@ export function otherSiteRegistrations({ standby }: BrokerServices): RpcRegistra
       const handle = call.security && standby.admit(clientOf(call, call.security), method.path, call);
       if (handle !== undefined) {
         call.loggedIn?.();
-        return serveUnary(method, handle).handler(stream, call);
+        return serveUnary(method, (request) => handle(request, stream)).handler(stream, call);
       }
       stream.pause();
       stream.abort(new RpcError('unauthenticated', 'it is stopping, or is not paired with this cluster'));

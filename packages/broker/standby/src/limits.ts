@@ -16,7 +16,9 @@ export const siteCallMsMax = 60_000;
 export const siteSilenceMsMax = 5000;
 /** Bytes of a message between the sites. */
 export const siteMessageBytesMax: number = 64 * 1024 * 1024;
-/** Bytes of batches in one response. A larger batch comes alone. Each pair of brokers has one request in flight. */
+/** Bytes of batches in one response, except for a larger batch. It fits a pooled buffer on both sites. */
+export const responseBytesMax: number = 1024 * 1024;
+/** Bytes of batches after which a request gets no further response. Each pair of brokers has one request in flight. */
 export const readBytesMax: number = 8 * 1024 * 1024;
 /** Partitions in one request. The others wait for the next one. */
 export const readPartitionsMax = 1000;

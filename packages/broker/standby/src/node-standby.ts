@@ -1,4 +1,4 @@
-import { assert, type RpcCallInfo } from '@ottla/base';
+import { assert, type RpcCallInfo, type RpcStream } from '@ottla/base';
 import { linkCoordinator, type MetadataImage, type SitePhase } from '@ottla/metadata-core';
 import {
   type ChangeSiteRequest,
@@ -94,10 +94,10 @@ export class NodeStandby implements PairedNode {
     return this.#client.admits(call);
   }
 
-  async serve(path: string, request: unknown, call: RpcCallInfo): Promise<unknown> {
+  async serve(path: string, request: unknown, call: RpcCallInfo, stream: RpcStream<unknown>): Promise<unknown> {
     const handler = this.#handlers.get(path);
     assert(handler !== undefined, 'each method of Sites has a handler');
-    return await handler(request as never, call);
+    return await handler(request as never, call, stream);
   }
 
   #follow(image: MetadataImage): void {

@@ -1,9 +1,11 @@
 /** The connections of one node to the other site, and the secret that both sites share. */
 import {
+  type BufferRef,
   hostAndPort,
   messageOf,
   type NetworkAddress,
   type RpcCallInfo,
+  type RpcCallOptions,
   type RpcChannel,
   RpcError,
   type RpcMethod,
@@ -69,7 +71,7 @@ export class SiteClient {
   /** Asks all known addresses, so that a dead node costs no time. */
   async exchange(site: SiteReport): Promise<SiteReport> {
     const attempts = this.#current().addresses.map(async (address) => {
-      const response = await this.callAt(address, sitesService.exchangeSites, { site }, exchangeMsMax);
+      const response = await this.#unary(address, sitesService.exchangeSites, { site }, exchangeMsMax);
       if (response.site === undefined || response.site.clusterId === site.clusterId)
         throw refusal(
           `${hostAndPort(address.host, address.port)} leads to this site. Give each site addresses of its own.`,
@@ -89,15 +91,55 @@ export class SiteClient {
 
   async call<Request, Response>(method: RpcMethod<Request, Response>, request: Request): Promise<Response> {
     if (this.#preferred === undefined) throw new RpcError('unavailable', 'The other site does not respond.');
-    return this.callAt(this.#preferred, method, request);
+    return this.#unary(this.#preferred, method, request, siteCallMsMax);
   }
 
-  callAt<Request, Response>(
+  /** Passes the responses to `take`, one at a time and not after the end. It must not reject, and must retain the memory that it keeps. */
+  async stream<Request, Response>(
     address: NetworkAddress,
     method: RpcMethod<Request, Response>,
     request: Request,
-    deadlineMs: number = siteCallMsMax,
+    take: (response: Response, bufferRef: BufferRef | undefined) => Promise<void>,
+  ): Promise<void> {
+    let taken = Promise.resolve();
+    let isOver = false;
+    const message = (response: Response, bufferRef?: BufferRef): void => {
+      if (isOver) return;
+      bufferRef?.retain();
+      taken = taken.then(() => take(response, bufferRef)).then(() => bufferRef?.release());
+    };
+    const open = (channel: RpcChannel, options: RpcCallOptions): Promise<void> =>
+      new Promise((ended, failed) => {
+        const handler = { message, drained: () => undefined, ended, failed };
+        const stream = channel.open(method, handler, { ...options, borrowsResponses: true });
+        stream.write(request);
+        stream.end();
+      });
+    try {
+      await this.#callAt(address, method.path, siteCallMsMax, open);
+    } finally {
+      isOver = true;
+      await taken;
+    }
+  }
+
+  #unary<Request, Response>(
+    address: NetworkAddress,
+    method: RpcMethod<Request, Response>,
+    request: Request,
+    deadlineMs: number,
   ): Promise<Response> {
+    return this.#callAt(address, method.path, deadlineMs, (channel, options) =>
+      channel.unary(method, request, options),
+    );
+  }
+
+  #callAt<Result>(
+    address: NetworkAddress,
+    path: string,
+    deadlineMs: number,
+    call: (channel: RpcChannel, options: RpcCallOptions) => Promise<Result>,
+  ): Promise<Result> {
     const { secret, tls } = this.#current();
     const { host, port } = address;
     const name = hostAndPort(host, port);
@@ -119,12 +161,11 @@ export class SiteClient {
         reject(
           new RpcError(
             isRefusal ? error.code : 'unavailable',
-            `The other site at ${name}: ${messageOf(error).replace(method.path, 'the request')}`,
+            `The other site at ${name}: ${messageOf(error).replace(path, 'the request')}`,
           ),
         );
       };
-      void channel
-        .unary(method, request, { deadlineMs, metadata: new Map([[secretHeader, secret]]) })
+      void call(channel, { deadlineMs, metadata: new Map([[secretHeader, secret]]) })
         .then(resolve, failed)
         .finally(() => this.#pending.delete(reject));
     });

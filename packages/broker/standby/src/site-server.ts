@@ -1,15 +1,16 @@
 /** Serves the calls of the other site. The listener has checked its secret. */
-import type { RpcCallInfo, RpcMethod } from '@ottla/base';
+import type { RpcCallInfo, RpcMethod, RpcStream } from '@ottla/base';
 import { sitesService } from '@ottla/rpc';
 import type { Contact } from './contact.ts';
 import { currentSite, enterPhase, refusal, type StandbyContext } from './context.ts';
 import { cutOf } from './cuts.ts';
 import { Points } from './primary/points.ts';
-import { readBatches } from './primary/read-batches.ts';
+import { sendBatches } from './primary/read-batches.ts';
 
 type Handler<Request = never, Response = unknown> = (
   request: Request,
   call: RpcCallInfo,
+  stream: RpcStream<Response>,
 ) => Promise<Response> | Response;
 
 /** By the path of the method. */
@@ -22,9 +23,10 @@ export function siteHandlers(context: StandbyContext, contact: Contact): Readonl
     }),
     handler(sitesService.takeSitePoint, (request, call) => points.take(request, call)),
     handler(sitesService.readSitePage, (request) => ({ page: points.page(request) })),
-    handler(sitesService.readSiteBatches, async ({ reads }) => ({
-      results: await readBatches(context, reads),
-    })),
+    handler(sitesService.readSiteBatches, async ({ reads }, _call, stream) => {
+      await sendBatches(context, reads, stream);
+      return { results: [] };
+    }),
     handler(sitesService.closeSite, async ({ era }) => {
       const site = await currentSite(context);
       if (site.era !== era) throw refusal(`it is in era ${site.era}, not ${era}`);

@@ -23,6 +23,7 @@ export * from './job-id.ts';
 export { workerTasksWaitingMax } from './limits.ts';
 export * from './memory/buffer-pool.ts';
 export * from './memory/buffer-ref.ts';
+export * from './memory/joined.ts';
 export * from './message-text.ts';
 export * from './murmur2.ts';
 export * from './name-of-value.ts';

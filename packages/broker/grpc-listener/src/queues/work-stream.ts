@@ -5,6 +5,7 @@
 import {
   describeError,
   ErrorCode,
+  joined,
   outcome,
   type ProtocolOutcome,
   type RpcServerHandler,
@@ -25,7 +26,6 @@ import {
   type Taken,
   type Verdict,
 } from '@ottla/services';
-import { joined } from '../bytes.ts';
 import { giveUpCall } from '../guarded.ts';
 import { workOutcomesMax, workProblemMs, workRetryMs } from '../limits.ts';
 import { callerOf, type GrpcListenerParts } from '../listener-parts.ts';

@@ -9,6 +9,7 @@ import {
   outcome,
   type RpcCallInfo,
   RpcError,
+  type RpcStream,
 } from '@ottla/base';
 import { type Caller, type Client, clusterResource } from '@ottla/login';
 import {
@@ -47,7 +48,8 @@ export interface PairedNode {
   change(request: ChangeSiteRequest): Promise<void>;
   /** Whether the call has the secret of the pair. */
   admits(call: RpcCallInfo): boolean;
-  serve(path: string, request: unknown, call: RpcCallInfo): Promise<unknown>;
+  /** Resolves with the last response. A method with several writes the earlier ones to `stream`. */
+  serve(path: string, request: unknown, call: RpcCallInfo, stream: RpcStream<unknown>): Promise<unknown>;
 }
 
 interface StandbyContext extends Omit<StandbyParts, 'sharedSettings'> {
@@ -75,7 +77,11 @@ export class StandbyService {
   }
 
   /** Checks the secret of a call from the other site. Returns its handler, or undefined if it is refused. */
-  admit(client: Client, path: string, call: RpcCallInfo): ((request: unknown) => Promise<unknown>) | undefined {
+  admit(
+    client: Client,
+    path: string,
+    call: RpcCallInfo,
+  ): ((request: unknown, stream: RpcStream<unknown>) => Promise<unknown>) | undefined {
     const { audit } = this.#context.admission;
     const node = this.#running;
     if (node?.admits(call) !== true) {
@@ -83,8 +89,8 @@ export class StandbyService {
       return undefined;
     }
     audit.loggedIn(client, otherSite);
-    return async (request) => {
-      const response = await node.serve(path, request, call);
+    return async (request, stream) => {
+      const response = await node.serve(path, request, call, stream);
       const action = auditedCalls.get(path);
       if (action !== undefined)
         audit.changed({ principal: otherSite, host: client.host, listener: 'grpc', clientId: '' }, action);

@@ -1,5 +1,13 @@
 /** Copies the logs that one broker of the primary leads, up to their cuts. Each batch keeps its offsets, its producer and its leader epoch. */
-import { backgroundStep, type LeaderEpoch, type NetworkAddress, type Offset, type ProducerId, wait } from '@ottla/base';
+import {
+  type BufferRef,
+  backgroundStep,
+  type LeaderEpoch,
+  type NetworkAddress,
+  type Offset,
+  type ProducerId,
+  wait,
+} from '@ottla/base';
 import { type PartitionLog, resetProducerId } from '@ottla/log';
 import { wholeMetadata } from '@ottla/metadata-core';
 import { batchBaseOffset, batchLeaderEpoch, buildEndTransactionBatch, setBatchLeaderEpoch } from '@ottla/record-batch';
@@ -28,34 +36,41 @@ export class Copier {
       if (isCopiedAgain(led))
         await rewind(led, { leaderEpoch: missedTombstones, endOffset: led.cut.startOffset as Offset });
     const open = new Set(logs.filter((led) => !endsAtCut(led)));
-    const errors: unknown[] = [];
+    const errors = new Map<LedLog, unknown>();
     const writes: Promise<void>[] = [];
     for (let progressMs = clock.monotonicMs(); open.size > 0; ) {
       const asked = [...open].slice(0, readPartitionsMax);
-      const { results } = await this.#client.callAt(address, sitesService.readSiteBatches, {
-        reads: asked.map((led) => this.#readOf(led)),
-      });
-      // The disk has written the previous response during this request.
-      await Promise.all(writes.splice(0));
-      for (const [index, result] of results.entries()) {
-        const led = asked[index] as LedLog;
-        open.delete(led);
-        await backgroundStep(this.#context);
-        try {
-          if (result.divergence === undefined) writes.push(...take(led, result));
-          else await rewind(led, result.divergence as Divergence);
-          if (result.divergence !== undefined || led.partition.log.endOffset < led.cut.endOffset) open.add(led);
-        } catch (error) {
-          errors.push(error);
+      const ends = asked.map(({ partition }) => partition.log.endOffset);
+      const reads = asked.map((led) => this.#readOf(led));
+      // The disk writes the previous responses during this request.
+      const written = Promise.all(writes.splice(0));
+      await this.#client.stream(address, sitesService.readSiteBatches, { reads }, async ({ results }, bufferRef) => {
+        await written;
+        for (const result of results) {
+          const led = asked[result.read];
+          if (led === undefined || errors.has(led)) continue;
+          open.delete(led);
+          await backgroundStep(this.#context);
+          try {
+            const { log } = led.partition;
+            // A full volume rolls appends back, and these batches would leave a gap.
+            if (log.endOffset !== ends[result.read]) throw led.error('its disk has not taken the records');
+            if (result.divergence === undefined) writes.push(...take(led, result, bufferRef));
+            else await rewind(led, result.divergence as Divergence);
+            ends[result.read] = log.endOffset;
+            if (result.divergence !== undefined || log.endOffset < led.cut.endOffset) open.add(led);
+          } catch (error) {
+            errors.set(led, error);
+          }
         }
-      }
+      });
       const [waiting] = open;
       if (writes.length > 0 || waiting === undefined) progressMs = clock.monotonicMs();
       else if (clock.monotonicMs() - progressMs > replicaWaitMsMax)
         throw waiting.error('the primary does not commit the records of the point');
       else await wait(timers, pollMs);
     }
-    if (errors.length > 0) throw errors[0];
+    if (errors.size > 0) throw [...errors.values()][0];
   }
 
   /** A tombstone stays for `delete.retention.ms` after its older records are removed, so a copy that began later has none of those. */
@@ -82,7 +97,11 @@ function endsAtCut({ cut, partition: { log } }: LedLog): boolean {
   return log.endOffset === cut.endOffset && (cut.startOffset === cut.endOffset || log.lastEpoch === cut.lastEpoch);
 }
 
-function take(led: LedLog, { batches, problem, removedTombstonesEnd }: SiteBatches): Promise<void>[] {
+function take(
+  led: LedLog,
+  { batches, problem, removedTombstonesEnd }: SiteBatches,
+  bufferRef: BufferRef | undefined,
+): Promise<void>[] {
   const { cut } = led;
   const { log } = led.partition;
   if (problem !== '') throw led.error(`on the primary, ${problem}`);
@@ -93,7 +112,7 @@ function take(led: LedLog, { batches, problem, removedTombstonesEnd }: SiteBatch
       : [];
   const writes = [
     ...skipTo(led, Math.min(cut.startOffset, batchBaseOffset(batches, 0)), batchLeaderEpoch(batches, 0)),
-    led.append(batches, 'standby'),
+    led.append(batches, 'standby', bufferRef),
   ];
   log.noteRemovedTombstones(removedTombstonesEnd as Offset);
   return writes;

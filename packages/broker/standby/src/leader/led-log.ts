@@ -1,5 +1,5 @@
 /** The changes that a leader of the standby makes to its log. Its followers repeat them by ordinary replication. */
-import { type Offset, releaseAll, wait } from '@ottla/base';
+import { type BufferRef, type Offset, releaseAll, wait } from '@ottla/base';
 import type { StandbyState } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import { batchIsControl, batchRecordCount, forEachBatch } from '@ottla/record-batch';
@@ -80,7 +80,7 @@ export class LedLog {
   }
 
   /** Throws if the log refuses the batches. The promise resolves when they no longer wait for the local disk. */
-  append(batches: Uint8Array, writer: 'standby' | 'promotion'): Promise<void> {
+  append(batches: Uint8Array, writer: 'standby' | 'promotion', bufferRef?: BufferRef): Promise<void> {
     this.mustLead();
     let end = (): void => undefined;
     const written = new Promise<void>((resolve) => {
@@ -88,6 +88,7 @@ export class LedLog {
     });
     const outcome = this.partition.append(batches, this.job.context.clock.wallMs(), {
       writer,
+      bufferRef,
       acks: 'leader',
       waiter: { acknowledged: end, rejected: end },
     });

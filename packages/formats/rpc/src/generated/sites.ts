@@ -707,7 +707,7 @@ export function readSiteRead(reader: ProtoReader): SiteRead {
 
 /** The message ReadSiteBatchesResponse. */
 export interface ReadSiteBatchesResponse {
-  /** In the order of the request. Those for which the response has no room are missing. */
+  /** In the order of the request. A read may have several results, and has none if the call had no room for it. */
   readonly results: readonly SiteBatches[];
 }
 
@@ -759,6 +759,8 @@ export interface SiteBatches {
   /** Why this cut cannot be copied. */
   readonly problem: string;
   readonly divergence?: SiteDivergence | undefined;
+  /** The index of the read in the request. */
+  readonly read: number;
 }
 
 /** Encodes and decodes {@link SiteBatches}. */
@@ -769,6 +771,10 @@ export const SiteBatches: MessageCodec<SiteBatches> = {
 };
 
 export function writeSiteBatches(writer: ProtoWriter, message: SiteBatches): void {
+  if (message.read !== 0) {
+    writer.int32(message.read);
+    writer.tag(40);
+  }
   if (message.divergence !== undefined) {
     const mark4 = writer.written;
     writeSiteDivergence(writer, message.divergence);
@@ -800,6 +806,7 @@ export function readSiteBatches(reader: ProtoReader): SiteBatches {
   let removedTombstonesEnd: number = 0;
   let problem: string = '';
   let divergence: SiteDivergence | undefined;
+  let read: number = 0;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -818,11 +825,14 @@ export function readSiteBatches(reader: ProtoReader): SiteBatches {
         reader.leave(outer);
         break;
       }
+      case 40:
+        read = reader.int32();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { batches, removedTombstonesEnd, problem, divergence };
+  return { batches, removedTombstonesEnd, problem, divergence, read };
 }
 
 /** The message SiteDivergence. */
@@ -1476,7 +1486,7 @@ export const sitesService: {
   },
   readSiteBatches: {
     path: '/ottla.peer.v1.Sites/ReadSiteBatches',
-    kind: 'unary',
+    kind: 'serverStream',
     request: ReadSiteBatchesRequest,
     response: ReadSiteBatchesResponse,
   },

@@ -67,7 +67,7 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
 
   start(metadata: Metadata): void {
     this.#call.start(metadata, {
-      onReceiveMetadata: () => undefined,
+      onReceiveMetadata: () => this.#pool(),
       onReceiveMessage: (bytes: Buffer) => this.#received(bytes),
       onReceiveStatus: (outcome) => this.#ended(outcome),
     });
@@ -167,12 +167,13 @@ export class GrpcClientStream<Request, Response> implements RpcStream<Request> {
     const bufferRef = this.#bufferRefs?.get(bytes.buffer);
     this.#handler.message(decoded.message, bufferRef);
     bufferRef?.release();
-    if (this.#bufferRefs === undefined && this.#setting.buffers !== undefined) this.#pool(this.#setting.buffers);
     this.#read();
   }
 
-  /** Reads the following responses into pooled memory. */
-  #pool(buffers: BufferPool): void {
+  /** Reads the responses into pooled memory. */
+  #pool(): void {
+    const { buffers } = this.#setting;
+    if (buffers === undefined) return;
     const bufferRefs: MessageBufferRefs = new WeakMap();
     if (!this.#over && poolResponses(this.#call, buffers, bufferRefs)) this.#bufferRefs = bufferRefs;
   }

@@ -1,6 +1,6 @@
 /**
  * Reads responses into pooled memory, as `pooled-requests.ts` does with requests. The decoder belongs to the innermost of the library's calls,
- * which exists when the first response has arrived. If the library's internals differ from the tested ones, nothing is replaced, which works
+ * which exists when the server's headers have arrived. If the library's internals differ from the tested ones, nothing is replaced, which works
  * but is slower.
  */
 import type { ChannelInterface } from '@grpc/grpc-js';

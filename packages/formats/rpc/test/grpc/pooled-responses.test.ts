@@ -25,7 +25,7 @@ interface Taken {
   readonly bufferRef: BufferRef | undefined;
 }
 
-/** The server answers the first request with a greeting, and the second one with these messages. */
+/** The server answers a request with these messages. */
 async function receive(
   messages: readonly Uint8Array[],
   { buffers, borrowsResponses }: { readonly buffers: BufferPool; readonly borrowsResponses: boolean },
@@ -33,8 +33,8 @@ async function receive(
   const network = createGrpcNetwork({ clock, timers, buffers });
   const limits = { messageBytesMax, connectionsMax: 10, streamsPerConnectionMax: 10, healthAndReflection: false };
   const registration = serve(method, (stream) => ({
-    message: ([request]) => {
-      for (const message of request === 1 ? [new Uint8Array(1)] : messages) stream.write(message);
+    message: () => {
+      for (const message of messages) stream.write(message);
     },
     drained: () => undefined,
     ended: () => stream.end(),
@@ -51,8 +51,7 @@ async function receive(
     const handler = {
       message: (message: Uint8Array, bufferRef?: BufferRef) => {
         taken.push({ message: Uint8Array.from(message), bufferRef });
-        if (taken.length === 1) setImmediate(() => stream.write(Uint8Array.of(2)));
-        if (taken.length === 1 + messages.length) stream.end();
+        if (taken.length === messages.length) stream.end();
       },
       drained: () => undefined,
       ended: resolve,
@@ -61,10 +60,10 @@ async function receive(
     const stream = channel.open(method, handler, { borrowsResponses });
     stream.write(Uint8Array.of(1));
   });
-  return taken.slice(1);
+  return taken;
 }
 
-it('large responses after the first one arrive complete, in memory of the pool that is released afterwards', async () => {
+it('large responses arrive complete, in memory of the pool that is released afterwards', async () => {
   const buffers = new BufferPool({ poison: true });
   const messages = [70_000, 10, 500_000, 70_000].map((length, index) => new Uint8Array(length).fill(index + 1));
 

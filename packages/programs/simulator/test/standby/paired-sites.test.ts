@@ -154,6 +154,20 @@ story(
   },
 );
 
+story('a backlog that needs several requests and responses arrives whole and in order', async () => {
+  const topics = ['large-1', 'large-2', 'large-3', 'large-4'];
+  const values = [...'abcdefghijklmnopqrstuvwx'].map((letter, index) => letter.repeat(index % 2 === 0 ? 400_000 : 10));
+  await Promise.all(topics.map((topic) => create(topic, { 'segment.bytes': String(2 ** 21) })));
+  const resume = cutOff();
+  await Promise.all(topics.map((topic) => write(primary, topic, ...values)));
+
+  resume();
+  await nextPoint();
+
+  for (const topic of topics) expect((await valuesOf(standby, topic)).join() === values.join(), topic).toBe(true);
+  await primary.admin.deleteTopics(topics);
+});
+
 story('a promotion aborts an open transaction, and a returning site keeps the records that it shares', async () => {
   await create('open');
   const producer = new Producer({ ...primary.client(), transactionalId: 'open', transactionTimeoutMs: 600_000 });

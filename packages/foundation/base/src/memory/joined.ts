@@ -1,4 +1,5 @@
-import type { BufferPool, BufferRef } from '@ottla/base';
+import type { BufferPool } from './buffer-pool.ts';
+import type { BufferRef } from './buffer-ref.ts';
 
 /** Contiguous bytes, and their pooled memory if they were copied into one. */
 export interface JoinedBytes {
