@@ -23,7 +23,7 @@ export default {
       isIn(/\/packages\/(broker|metadata)\//),
     ),
     'listeners-check-no-rights': forbid(
-      "Identifier[name=/^(authorizer|authorize|permits|findPermitted|nodeCaller)$/], MemberExpression[property.name='refusal']:matches([object.name='admission'], [object.property.name='admission'])",
+      "Identifier[name=/^(authorizer|authorize|permits|findPermitted|nodeCaller)$/], MemberExpression[property.name='refusal']:matches([object.name=/^(admission|groups)$/], [object.property.name=/^(admission|groups)$/])",
       'A listener only translates. Let a service check the right, so that all protocols have one rule.',
       isIn(/\/packages\/broker\/\w+-listener\//),
     ),

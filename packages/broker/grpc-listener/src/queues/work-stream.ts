@@ -130,16 +130,13 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     if (start === undefined) return outcome(ErrorCode.INVALID_REQUEST, 'The first message must have `start`.');
     const { groupId, topic: name, requiredConfigs } = start;
     const { services, metadata } = this.#parts;
-    const check = (): ProtocolOutcome | undefined =>
-      services.queues.groups.refusal(this.#caller, groupId, 'read', [name]);
-    const refusal = check() ?? lifeProblem(metadata.image(), name, start.lifeId);
+    const refusal = services.queues.groups.admitWorker(this.#caller, groupId, name) ?? lifeProblem(metadata.image(), name, start.lifeId);
     if (refusal !== undefined) return refusal;
     const topic = topicByName(metadata.image(), name);
     if (topic === undefined) return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}.`);
     const configs = configOf(metadata.image(), { type: ConfigResourceType.group, name: groupId });
     const missing = requiredConfigs.filter((config) => !configs.has(config));
     if (missing.length > 0) return unconfigured(groupId, missing);
-    this.#caller.openCall?.keepWhile('queue', check);
     services.queues.keepDeadLettersOf(groupId);
     const session = services.queues.openSession(groupId);
     session.changed = () => this.#take();

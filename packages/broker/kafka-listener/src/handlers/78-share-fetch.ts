@@ -126,7 +126,7 @@ function waitForRecords(call: KafkaCall, session: ShareSession, request: ShareFe
       const mustEnd =
         worker.isClosed ||
         queues.isStopping ||
-        queues.groups.refusal(call.caller, worker.groupId, 'read') !== undefined;
+        queues.groups.memberRefusal(call.caller, worker.groupId) !== undefined;
       const taken = mustEnd ? nothing : worker.take(call.caller, wanted);
       if (taken !== undefined) end(taken);
     };

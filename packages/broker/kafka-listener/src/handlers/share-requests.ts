@@ -36,7 +36,7 @@ export function sessionOf(call: KafkaCall, request: ShareRequest): ShareSession 
     return outcome(ErrorCode.INVALID_REQUEST, 'The request needs the ids of a group and of a member.');
   const { services, shareSessions } = call.listener;
   const session =
-    services.queues.groups.refusal(call.caller, groupId, 'read') ??
+    services.queues.groups.memberRefusal(call.caller, groupId) ??
     shareSessions.enter({ groupId, memberId, epoch, connection: call.connection });
   return typeof session === 'number' ? outcome(session, describeError(session).sentence) : session;
 }

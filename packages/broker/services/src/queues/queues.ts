@@ -72,7 +72,7 @@ export class Queues implements HostedCoordinator {
     return this.#isStopping;
   }
 
-  /** The caller checks the right on the group with each request. The session checks those on topics. */
+  /** After `groups.admitWorker` or `groups.memberRefusal`, because the session checks only the rights on topics. */
   openSession(groupId: string): QueueSession {
     this.#holders += 1;
     return new QueueSession(this.#host, groupId, this.#holders);

@@ -51,6 +51,19 @@ export class ShareGroupsService {
     this.#context = context;
   }
 
+  /** For each request of a share consumer. Its session checks the rights on topics. */
+  memberRefusal(caller: Caller, groupId: string): ProtocolOutcome | undefined {
+    return this.refusal(caller, groupId, 'read');
+  }
+
+  /** Begins the call of a worker, or returns the refusal. The call is ended when its caller loses a right. */
+  admitWorker(caller: Caller, groupId: string, topic: string): ProtocolOutcome | undefined {
+    const check = (): ProtocolOutcome | undefined => this.refusal(caller, groupId, 'read', [topic]);
+    const refusal = check();
+    if (refusal === undefined) caller.openCall?.keepWhile('queue', check);
+    return refusal;
+  }
+
   /** The reason why the caller may not do this with the group, or with one of the topics. */
   refusal(
     caller: Caller,
