@@ -130,7 +130,9 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     if (start === undefined) return outcome(ErrorCode.INVALID_REQUEST, 'The first message must have `start`.');
     const { groupId, topic: name, requiredConfigs } = start;
     const { services, metadata } = this.#parts;
-    const refusal = services.queues.groups.admitWorker(this.#caller, groupId, name) ?? lifeProblem(metadata.image(), name, start.lifeId);
+    const refusal =
+      services.queues.groups.admitWorker(this.#caller, groupId, name) ??
+      lifeProblem(metadata.image(), name, start.lifeId);
     if (refusal !== undefined) return refusal;
     const topic = topicByName(metadata.image(), name);
     if (topic === undefined) return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}.`);

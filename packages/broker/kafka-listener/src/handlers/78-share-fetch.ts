@@ -124,9 +124,7 @@ function waitForRecords(call: KafkaCall, session: ShareSession, request: ShareFe
     const check = (): void => {
       if (isOver) return;
       const mustEnd =
-        worker.isClosed ||
-        queues.isStopping ||
-        queues.groups.memberRefusal(call.caller, worker.groupId) !== undefined;
+        worker.isClosed || queues.isStopping || queues.groups.memberRefusal(call.caller, worker.groupId) !== undefined;
       const taken = mustEnd ? nothing : worker.take(call.caller, wanted);
       if (taken !== undefined) end(taken);
     };

@@ -78,7 +78,10 @@ export class NoHarm implements ClusterInvariant {
     if (before === undefined || after === undefined) return;
     const hasEnded = before.reassignment !== undefined && after.reassignment === undefined;
     const isOneStep = after.partitionEpoch === before.partitionEpoch + 1;
-    if (hasEnded && isOneStep && after.isr.length < before.isr.length)
+    // A move that waits for the hand-over of its leader has both the old and the new replica in its ISR.
+    const { adding: added = [], removing: removed = [] } = before.reassignment ?? {};
+    const hasBoth = removed.includes(before.leader) && added.every((id) => before.isr.includes(id));
+    if (hasEnded && isOneStep && after.isr.length < before.isr.length - (hasBoth ? added.length : 0))
       violate('INV-BALANCE-1', `the end of a move has reduced the ISR ${before.isr.join()} to ${after.isr.join()}`);
     if (countOf(after) !== countOf(before)) violate('INV-BALANCE-1', `the replicas are ${after.replicas.join()} now`);
     const { origin, adding = [], removing = [] } = after.reassignment ?? {};
