@@ -57,17 +57,23 @@ describe('compaction', () => {
     expect(log.endOffset).toBe(end);
   });
 
-  it('reports the bytes that it has removed', async () => {
+  it('reports the bytes that it has removed, also if the log grows meanwhile', async () => {
     const rig = new Rig(undefined, compactedSettings);
     const { manager, log } = await rig.withManager();
     await storeAll(rig, log, [...['1', '2', '3'].map((value) => keyedBatch({ records: [['a', value]] })), last]);
     const before = log.describe().sizeBytes;
+    const added = keyedBatch({ records: [['b', '1']] });
+    log.noteHighWatermark(log.endOffset);
+    await rig.run(manager.upkeep());
 
-    await compact(rig, manager, log);
+    const compacting = manager.compact();
+    await storeAll(rig, log, [added]);
+    await rig.run(compacting);
 
-    const removedBytes = before - log.describe().sizeBytes;
+    const removedBytes = before + added.length - log.describe().sizeBytes;
     expect(removedBytes).toBeGreaterThan(0);
-    expect(rig.events.filter(({ event }) => event === 'log.compacted')).toMatchObject([{ fields: { removedBytes } }]);
+    const runs = rig.events.filter(({ event }) => event === 'log.compacted');
+    expect(runs.reduce((sum, { fields }) => sum + Number(fields['removedBytes']), 0)).toBe(removedBytes);
   });
 
   it('uses no commit marker from after the point of a standby, which a promotion removes', async () => {
