@@ -62,7 +62,7 @@ import { createLogMetrics, declareCaches } from './log-metrics.ts';
 import type { CopyVerdict } from './outcomes/log-damage.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { takeCleanStop, writeCleanStop } from './recovery/clean-stop.ts';
-import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
+import type { CleanStopEntry, LastStop } from './recovery/clean-stop-entry.ts';
 import { isDamageError } from './recovery/recovery-damage.ts';
 import type { LogSettings } from './settings.ts';
 import { PendingTotal, type PendingWrites } from './state/pending-total.ts';
@@ -191,7 +191,7 @@ class DiskLogManager implements LogManager {
       const syncTopic = (): Promise<void> => files.syncDirectory(topicDirectory(directory, one.topicId));
       const topicSync = topicSyncs.get(one.topicId) ?? this.#waitingForFiles(syncTopic);
       topicSyncs.set(one.topicId, topicSync);
-      await this.#openFound(one, { topicSync, entry: cleanStop.take(keyOf(one)) });
+      await this.#openFound(one, { topicSync, lastStop: cleanStop.take(keyOf(one)) });
     });
     for (const name of shortSegments) await this.logs.get(directoryOf(name))?.noteShortSegment(fileNameOf(name));
     this.#arm();
@@ -339,13 +339,13 @@ class DiskLogManager implements LogManager {
 
   async #openFound(
     found: PartitionKey,
-    known: { readonly topicSync: Promise<void>; readonly entry: CleanStopEntry | undefined },
+    known: { readonly topicSync: Promise<void>; readonly lastStop: LastStop },
   ): Promise<void> {
     const { topicId, partition } = found;
     try {
       await known.topicSync;
       const settings = this.#options.settingsOf(topicId, partition);
-      const open = () => DiskPartitionLog.open(this.#shared, this.#placeOf(found), settings, known.entry);
+      const open = () => DiskPartitionLog.open(this.#shared, this.#placeOf(found), settings, known.lastStop);
       const log = await this.#waitingForFiles(open);
       // Without any file it is not known whether the log had records, so it counts as missing.
       if (log !== undefined) this.logs.set(keyOf({ topicId, partition }), log);

@@ -20,7 +20,7 @@ import type {
 import type { LogDescription, LogListener, LogProducers, LogState, PartitionLog } from './partition-log.ts';
 import { readLog } from './reading/read.ts';
 import { findByOffset, findByTime, findMaxTimestamp } from './reading/time-lookup.ts';
-import type { CleanStopEntry } from './recovery/clean-stop-entry.ts';
+import type { CleanStopEntry, LastStop } from './recovery/clean-stop-entry.ts';
 import { closeLog } from './recovery/close-log.ts';
 import { beginLog, recoverLog } from './recovery/recovery.ts';
 import type { LogHistory } from './segments/log-history.ts';
@@ -58,18 +58,15 @@ export class DiskPartitionLog implements PartitionLog {
     return new DiskPartitionLog(core);
   }
 
-  /**
-   * Opens and recovers the log of a directory. Undefined if the directory is empty. `entry` is the log's entry of the
-   * last clean shutdown, if nothing has changed since.
-   */
+  /** Opens and recovers the log of a directory. Undefined if the directory is empty. */
   static async open(
     shared: LogShared,
     place: LogPlace,
     settings: LogSettings,
-    entry?: CleanStopEntry,
+    lastStop?: LastStop,
   ): Promise<DiskPartitionLog | undefined> {
     const core = newCore(shared, place, settings);
-    if (!(await recoverLog(core, entry))) return undefined;
+    if (!(await recoverLog(core, lastStop))) return undefined;
     const log = new DiskPartitionLog(core);
     await dropBelowLocalStart(core);
     log.#upkeep.recovered();

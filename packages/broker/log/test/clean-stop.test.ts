@@ -394,6 +394,27 @@ describe('no clean-shutdown entry', () => {
     }
   });
 
+  it.each([
+    ['in place of its log', true],
+    ['to a node without that log', false],
+  ])('is used for a directory that was copied %s, and syncs its old segments too', async (_, hadLog) => {
+    const source = new Rig(undefined, { segmentBytes: 100 });
+    const { manager, log } = await source.withManager();
+    for (const value of ['a', 'b', 'c']) await source.store(log, batch({ values: [value] }));
+    await source.run(manager.close());
+    const rig = await recorded();
+    await (hadLog ? closed(rig) : rig.run((await rig.open()).close()));
+    await rig.disk.removeDirectory(directory);
+    await rig.disk.makeDirectory(directory);
+    for (const { name } of await source.disk.list(directory))
+      await copyTo(rig.disk, `${directory}/${name}`, await source.disk.readFile(`${directory}/${name}`));
+
+    await rig.log();
+
+    const again = rig.after(rig.disk.crash(allLost));
+    expect((await readAll(again, await again.log())).map(({ value }) => value)).toEqual(['a', 'b', 'c']);
+  });
+
   it.each(['group', 'os'] as const)(
     'is used for a damaged file, whose damage is not truncated (policy %s)',
     async (flushPolicy) => {

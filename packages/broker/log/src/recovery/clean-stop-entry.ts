@@ -43,6 +43,9 @@ export interface CleanStopEntry {
   readonly tail: StoredTail | null;
 }
 
+/** What the last shutdown says of a log. `unlisted`: it was clean, but the log was offline or absent. Undefined after a crash. */
+export type LastStop = CleanStopEntry | 'unlisted' | undefined;
+
 /** What recovery would otherwise read from the batches after the checkpoint. All of them are in the active segment. */
 export interface StoredTail {
   /** The row of the active segment, see `segmentRow`. */

@@ -18,7 +18,7 @@ import {
 import { temporarySuffix } from '../files/paths.ts';
 import { parseHeaded, removeIfPresent, type SideFileKind, writeHeaded } from '../files/side-file.ts';
 import { CLEAN_STOP_BYTES_MAX } from '../limits.ts';
-import { type CleanStopEntry, parseCleanStopEntry } from './clean-stop-entry.ts';
+import { type CleanStopEntry, type LastStop, parseCleanStopEntry } from './clean-stop-entry.ts';
 
 const kind: SideFileKind = { name: 'ottla-clean-stop', version: 1 };
 const fileName = 'clean-stop';
@@ -39,21 +39,24 @@ export class CleanStop {
   /** Whether no log lacks records that it had acknowledged. */
   readonly isComplete: boolean;
   readonly #lines: Map<string, Uint8Array>;
+  readonly #wasClean: boolean;
 
-  constructor(lines: Map<string, Uint8Array>) {
-    this.isComplete = lines.delete(completeKey);
-    this.#lines = lines;
+  /** Without `lines`, there was no valid file. */
+  constructor(lines?: Map<string, Uint8Array>) {
+    this.#wasClean = lines !== undefined;
+    this.#lines = lines ?? new Map<string, Uint8Array>();
+    this.isComplete = this.#lines.delete(completeKey);
   }
 
   get size(): number {
     return this.#lines.size;
   }
 
-  /** Returns the log's entry. The second call for the same log returns nothing. */
-  take(key: string): CleanStopEntry | undefined {
+  /** Returns the log's entry, but only once. */
+  take(key: string): LastStop {
     const line = this.#lines.get(key);
     this.#lines.delete(key);
-    if (line === undefined) return undefined;
+    if (line === undefined) return this.#wasClean ? 'unlisted' : undefined;
     try {
       const entry = parseCleanStopEntry(JSON.parse(new TextDecoder().decode(line)));
       return entry !== undefined && keyOf(entry) === key ? entry : undefined;
@@ -103,14 +106,14 @@ export async function takeCleanStop(ports: CleanStopPorts, directory: string): P
     bytes = await ports.files.readFile(path);
   } catch (error) {
     if (!(error instanceof FileSystemError) || error.code !== 'notFound') throw error;
-    return new CleanStop(new Map());
+    return new CleanStop();
   }
   await ports.files.remove(path);
   await ports.files.syncDirectory(directory);
   const read = parseHeaded(bytes, kind, ports.crc32c);
   if (read.kind === 'content') return new CleanStop(linesOf(read.content));
   ports.logger.warn('log.clean_stop_damaged', { path, reason: read.why });
-  return new CleanStop(new Map());
+  return new CleanStop();
 }
 
 function linesOf(body: Uint8Array): Map<string, Uint8Array> {

@@ -32,6 +32,7 @@ import { readSideFile } from '../files/side-file.ts';
 import { SegmentIndex } from '../indexes/segment-index.ts';
 import type { LogCore } from '../log-core.ts';
 import { newSegment, type Segment, segmentOfRow, segmentRow } from '../segments/segment.ts';
+import { quietly } from '../upkeep/log-upkeep.ts';
 import { finishEmptying, isEmptying } from '../writing/empty-log.ts';
 import { removeSegmentFiles } from '../writing/truncate.ts';
 import {
@@ -39,6 +40,7 @@ import {
   type CleanStopEntry,
   type FoundSegment,
   identityOf,
+  type LastStop,
   type RestoredTail,
   restoreTail,
 } from './clean-stop-entry.ts';
@@ -59,11 +61,11 @@ export class LogIdentityError extends Error {
 }
 
 /**
- * Loads the log of a directory. Returns false if the directory is empty. `entry` is the log's entry of the last clean
- * shutdown, if nothing has changed since. With it, the part after the checkpoint is known to be durable and need not be
- * read.
+ * Loads the log of a directory. Returns false if the directory is empty. If the files still match their entry of the last
+ * clean shutdown, the part after the checkpoint is known to be durable and need not be read.
  */
-export async function recoverLog(core: LogCore, entry?: CleanStopEntry): Promise<boolean> {
+export async function recoverLog(core: LogCore, lastStop: LastStop): Promise<boolean> {
+  const entry = lastStop === 'unlisted' ? undefined : lastStop;
   let file = await readPartitionFile(core);
   let names = await removeLeftovers(core, file, await namesIn(core));
   if (file === undefined && names.length === 0) return false;
@@ -75,6 +77,7 @@ export async function recoverLog(core: LogCore, entry?: CleanStopEntry): Promise
   const found = await findSegments(core, names);
   const isUnchanged = entry !== undefined && (await isOf(core, entry, file, found));
   const tail = isUnchanged && entry.tail !== null ? restoreTail(entry.tail) : undefined;
+  if (lastStop !== undefined && !isUnchanged) await syncCopiedFiles(core, names);
   // A killed process may have left file names that are not durable yet. They must be, before new changes depend on
   // them.
   if (!isUnchanged || (tail === undefined && entry.tail !== null))
@@ -99,6 +102,18 @@ export async function recoverLog(core: LogCore, entry?: CleanStopEntry): Promise
   // appends are acknowledged before their sync.
   if (file?.flushPolicy !== core.commit.policy) await writePartitionFile(core, core.checkpoint, core.offsets.start);
   return true;
+}
+
+/**
+ * Files that an operator has copied in while the node was stopped may be only in the page cache, also those before the
+ * checkpoint. An error is only logged, because one bad file must not take the other segments offline.
+ */
+async function syncCopiedFiles(core: LogCore, names: readonly string[]): Promise<void> {
+  for (const name of names)
+    await quietly(core, 'log.copy_sync_failed', async () => {
+      const file = await core.shared.ports.files.open(`${core.place.directory}/${name}`, 'write');
+      await file.sync().finally(() => file.close());
+    });
 }
 
 function restoreMarks(core: LogCore, file: PartitionFile | undefined): void {
