@@ -455,6 +455,27 @@ test('a promotion names what stays behind before it begins, and can end there', 
   });
 });
 
+test('a check and a dry run name what they cannot see, and a terminal gets each warning once', {
+  timeout,
+}, async () => {
+  const [source, target] = await twoSites();
+  const from = `--from ${source.cluster.kafkaBootstrap}`;
+  expect(await target.ok(`mirror check ${from}`)).toContain('no ACLs are copied, because the source does not enforce');
+  await target.ok(`mirror create old ${from}`);
+  expect(await target.ok('mirror promote old --dry-run')).toMatch(/not checked: .*delete their schedules/);
+  await source.cluster.stop();
+  expect(await target.ok('mirror promote old --dry-run')).toContain('if the source is lost, --force');
+
+  for (const stream of [process.stdout, process.stderr]) {
+    const { isTTY } = stream;
+    stream.isTTY = true;
+    onTestFinished(() => void Object.assign(stream, { isTTY }));
+  }
+  const { code, out, err } = await target.run('mirror promote old --force');
+
+  expect([code, (out + err).match(/the queues of an Ottla source/g)?.length]).toEqual([0, 1]);
+});
+
 test('a share group gets its position from the source, unless it was used here', { timeout }, async () => {
   const [source, target] = await twoSites();
   const workUntil = async ({ cluster }: Site, last: number, added: readonly number[]): Promise<unknown[]> => {

@@ -58,6 +58,8 @@ async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notice
   }
   const response = await source.request('any', 'DescribeAcls', everyAcl).catch(ifUnsupported);
   if (response === undefined) return without('no ACLs are copied, because the source has no API for them');
+  if (response.errorCode === ErrorCode.SECURITY_DISABLED && run.isCheck)
+    return { wanted: [], notices: [remark('acl', '', 'no ACLs are copied, because the source does not enforce any')] };
   if (response.errorCode === ErrorCode.SECURITY_DISABLED || !choiceOf(link()).acls) return without();
   if (response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
     return without(

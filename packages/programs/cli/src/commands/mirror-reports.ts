@@ -133,6 +133,23 @@ export function printPreview(notices: readonly ShownNotice[]): void {
   for (const notice of notices) progressOutput().write(`${printable(noticeText(notice))}\n`);
 }
 
+/** A terminal already shows the preview. A report that goes to a file or a script must be complete. */
+export function unseenNotices(
+  notices: readonly MirrorNotice[],
+  previewed: readonly MirrorNotice[],
+): readonly MirrorNotice[] {
+  if (!process.stdout.isTTY || !progressOutput().isTerminal) return notices;
+  const seen = new Set(previewed.map(noticeText));
+  return notices.filter((notice) => !seen.has(noticeText(notice)));
+}
+
+/** Clients usually still run during a dry run, and Kafka's protocol does not tell their records from those of a schedule. */
+export function promotionAdvice(notices: readonly MirrorNotice[]): string {
+  return notices.some(({ kind, blocks }) => kind === 'source' && blocks)
+    ? 'if the source is lost, --force promotes what has been copied, and --force --dry-run says what will be missing'
+    : 'not checked: whether the source is quiet. Before you promote, stop the clients of these topics, and at an Ottla source delete their schedules';
+}
+
 function noticeText({ blocks, warns, message }: ShownNotice): string {
   return `${blocks ? 'PROBLEM' : warns === true ? 'warning' : 'note'}: ${message}`;
 }

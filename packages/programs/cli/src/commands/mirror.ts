@@ -16,6 +16,8 @@ import {
   printPromotion,
   printStatus,
   printVerification,
+  promotionAdvice,
+  unseenNotices,
 } from './mirror-reports.ts';
 import { consultOtherUses } from './topic-uses.ts';
 
@@ -153,7 +155,8 @@ async function verify(name: string, topics: readonly string[], flags: ClientFlag
 }
 
 async function promote(name: string, topics: readonly string[], flags: PromoteFlags): Promise<void> {
-  if (!(await preview(name, topics, flags))) return;
+  const previewed = await preview(name, topics, flags);
+  if (previewed === undefined) return;
   const show = progressPrinter(flags, 0);
   const ms = (seconds: number | undefined): number | undefined =>
     seconds === undefined ? undefined : Math.round(seconds * 1000);
@@ -172,26 +175,31 @@ async function promote(name: string, topics: readonly string[], flags: PromoteFl
       }),
   );
   if (flags.json === true) printJson(result);
-  else printPromotion(result);
+  else printPromotion({ ...result, notices: unseenNotices(result.notices, previewed) });
   if (fails(flags.failOn, result.notices)) process.exitCode = 1;
 }
 
-/** A promotion cannot be undone, so its warnings come first. Returns whether it may begin. */
-async function preview(name: string, topics: readonly string[], flags: PromoteFlags): Promise<boolean> {
+/** A promotion cannot be undone, so its warnings come first. Returns them, or undefined if it must not begin. */
+async function preview(
+  name: string,
+  topics: readonly string[],
+  flags: PromoteFlags,
+): Promise<readonly MirrorNotice[] | undefined> {
   const options = { topics: topics.length === 0 ? undefined : topics, force: flags.force };
   const notices = await withAdmin(flags, ({ mirrors }) => mirrors.previewPromotion(name, options));
   const isRefused = fails(flags.failOn, notices);
   if (!isRefused && flags.dryRun !== true) {
     if (flags.json !== true) printPreview(notices);
-    return true;
+    return notices;
   }
   say(flags, `nothing was promoted, because of ${isRefused ? `--fail-on ${flags.failOn}` : '--dry-run'}`, {
     topics: [],
     notices,
   });
   if (flags.json !== true) printNotices(notices);
+  if (flags.json !== true && flags.force !== true) printLines('', promotionAdvice(notices));
   if (isRefused) process.exitCode = 1;
-  return false;
+  return undefined;
 }
 
 async function remove(name: string, flags: ClientFlags & { readonly deleteTopics?: boolean }): Promise<void> {
