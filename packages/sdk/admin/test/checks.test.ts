@@ -40,6 +40,14 @@ it('each value has its limit', async () => {
   expect(await levelsOf({ partitions: { ...partitions, underMinIsr: 1 } })).toEqual(['problem: partitions']);
 });
 
+it('records that were set aside come with a warning about the groups that had read them', async () => {
+  const damagedReplicas = [{ topic: 't', partition: 0, state: 'setAside', path: '0.diverged-5-9-1.log', reason: '' }];
+
+  const findings = await checkNode(nodeWith({ damagedReplicas }), () => Promise.resolve(undefined));
+
+  expect(findings.find(({ check }) => check === 'damage')?.remedy).toContain('may skip the new records');
+});
+
 it('different clocks and versions, a silent voter, a fenced broker and a shared address are found', () => {
   const member = { id: 1, address: undefined, role: 'voter', lastPosition: 9, silentMs: undefined } as const;
   const members = [member, { ...member, id: 2 }, { ...member, id: 3, silentMs: 60_000 }];

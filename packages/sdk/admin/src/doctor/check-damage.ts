@@ -70,7 +70,7 @@ const textsByState: ReadonlyMap<string, Texts> = new Map<string, Texts>([
     {
       level: 'problem',
       what: 'has lost committed records, which this node has set aside',
-      remedy: `read them with "ottla record dump FILE", and then move or delete the file; see ${setAside}`,
+      remedy: `read them with "ottla record dump FILE", and then move or delete the file. A group that had read them may skip the new records at their offsets; see ${setAside}`,
     },
   ],
   [
