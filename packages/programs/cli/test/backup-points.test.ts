@@ -108,6 +108,22 @@ test('a second return to the same point fails, until the command says that it is
   expect(await values()).toBe('good\n');
 });
 
+test('a restore warns if the newest point of a deleted topic is the one that undoes its replacement', async () => {
+  const { producer, run } = await started();
+  const restore = async (...args: string[]): Promise<string> => (await run('topic', 'restore', ...args)).out;
+  const withoutWarning = /^restored (?![^]*WARNING)/;
+  for (const topic of ['orders', 'other']) await producer.send({ topic, partition: 0, value: 'good' });
+  await run('backup', 'keep', 'good');
+  await producer.send({ topic: 'orders', partition: 0, value: 'bad' });
+  expect(await restore('orders', '--point', 'good', '--replace')).toMatch(withoutWarning);
+  for (const topic of ['orders', 'other']) await run('topic', 'delete', topic);
+
+  expect(await restore('orders')).toMatch(/WARNING: point \d+ is the undo point.*--point ID --replace/);
+  expect(await restore('other')).toMatch(withoutWarning);
+  expect(await restore('orders', '--point', 'good', '--replace')).toMatch(withoutWarning);
+  expect((await run('consume', 'orders', '--from-beginning', '--exit-at-end')).out).toBe('good\n');
+});
+
 test('both restores pause the retention of expired records, and the printed commands resume it and undo a replacement', async () => {
   const { root, url, producer, run } = await started({ 'log.retention.check.interval.ms': 3_600_000 });
   const values = async (): Promise<string> => (await run('consume', 'orders', '--from-beginning', '--exit-at-end')).out;

@@ -61,18 +61,18 @@ function objects(part: string): string[] {
   return paths.filter((path) => path.includes(part) && /-[0-9a-f]{13}$/.test(path));
 }
 
-/** The rules do not depend on the feature level, so the old cluster has the lowest one with a backup. */
-async function foundAtLevel9(dataDir: string): Promise<void> {
+async function foundAtLevel(metadataLevel: number, dataDir: string): Promise<void> {
   const file = join(root, 'empty.snapshot');
   const writer = snapshotWriter({ clusterId: 'old', position: 1, savedAtMs: 0 });
-  const records = encodeRecords([{ kind: 'clusterInitialised', clusterId: 'old', metadataLevel: 9 }]);
+  const records = encodeRecords([{ kind: 'clusterInitialised', clusterId: 'old', metadataLevel }]);
   writeFileSync(file, Buffer.concat([writer.head, writer.part(records, 1), writer.end()]));
   await restoreSnapshot({ file, dataDir, nodeId: 1 });
 }
 
 beforeAll(async () => {
   mkdirSync(bucket, { recursive: true });
-  await foundAtLevel9(join(stage, 'old'));
+  // The rules do not depend on the feature level, so the old cluster has the lowest one with a backup.
+  await foundAtLevel(9, join(stage, 'old'));
   const history = async (admin: Admin, write: Write): Promise<void> => {
     await admin.createTopics([{ name: 'tiered', configs: { 'remote.storage.enable': 'true' } }, { name: 'plain' }]);
     await Promise.all([write('tiered', 10), write('plain', 10)]);
@@ -172,4 +172,17 @@ test('a lost manifest of the new cluster is not replaced by one with later recor
     expect(await admin.storage.takeOver()).toBe(true);
     expect(await uploadedEnds(admin)).toEqual([10]);
   });
+});
+
+test('a replacement below level 11 says that its undo point may lack the last records', async () => {
+  rmSync(stage, { recursive: true });
+  mkdirSync(bucket, { recursive: true });
+  await foundAtLevel(10, join(stage, 'old'));
+  const replace = async (admin: Admin): Promise<void> => {
+    await admin.createTopics([{ name: 'plain' }]);
+    await admin.storage.backUp();
+    const { warnings } = await admin.storage.restoreTopic('plain', { replace: true });
+    expect(warnings).toEqual([expect.stringContaining('producers do not wait')]);
+  };
+  await using('old', replace, { 'backup.enable': true });
 });

@@ -73,6 +73,8 @@ export interface RestoreSafeguards {
   readonly pausedRetention?:
     | { readonly retentionMs: number; readonly configs: Readonly<Record<string, string>> }
     | undefined;
+  /** Sentences about the chosen point and the undo point. Absent if there are none. */
+  readonly warnings?: readonly string[];
 }
 
 export interface RestoreTopicResult extends TopicRestore, RestoreSafeguards {
@@ -169,8 +171,9 @@ async function begin(
   }
 }
 
-function safeguardsOf({ undoPoint, pausedRetention }: RestoreTopicResponse): RestoreSafeguards {
+function safeguardsOf({ undoPoint, pausedRetention, warnings }: RestoreTopicResponse): RestoreSafeguards {
   return {
+    ...(warnings.length > 0 && { warnings }),
     undoPoint: undoPoint && {
       id: undoPoint.id,
       takenAt: new Date(undoPoint.takenAtMs),

@@ -32,6 +32,7 @@ export interface PreparedRestore {
   readonly expiredOffsets: number;
   /** The command has its configs. */
   readonly pause: RetentionPause | undefined;
+  readonly warnings: readonly string[];
 }
 
 type NewTopic = Omit<BeginTopicRestore['topic'], 'configs'> & { readonly configs: ReadonlyMap<string, string> };
@@ -102,7 +103,16 @@ export async function prepareRestore(
       times.nowMs - retentionMsOf(metadata.image(), topic.configs, defaults),
     ),
     pause,
+    warnings: point === '' ? defaultSourceWarnings(found) : [],
   };
+}
+
+/** If a topic is replaced and soon deleted, its newest point has the state that the operator has rejected. Only a replacement seals a topic. */
+function defaultSourceWarnings({ open, topic }: Source): string[] {
+  if (topic.seal === undefined) return [];
+  return [
+    `point ${open.point.id} is the undo point of a replacement, so it has ${topic.name} as it was before that. For another state, choose a point in "ottla backup status", and add --point ID --replace`,
+  ];
 }
 
 /** The command for the metadata after the check; undefined if another request has begun this restore. */

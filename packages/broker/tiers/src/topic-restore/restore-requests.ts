@@ -76,6 +76,7 @@ export class RestoreRequests {
       allBytes,
       expiredOffsets: 0,
       chosenPointId: 0,
+      warnings: [],
     };
     if (prepared === 'checking') {
       await this.#setHold(check.pointId, true);
@@ -109,7 +110,7 @@ export class RestoreRequests {
     const verdict = submitted.kind === 'committed' ? submitted.reply.outcome : submitted.outcome;
     if (!succeeded(verdict)) return { ok: false, outcome: verdict };
     await this.#setHold(pointId, false);
-    return { ok: true, reply: { ...done(), begun: true, ...safeguardsOf(kept?.point, prepared?.pause) } };
+    return { ok: true, reply: { ...done(), begun: true, ...safeguardsOf(kept, prepared) } };
   }
 
   /** Undefined if the client must ask again. */
@@ -152,11 +153,19 @@ export class RestoreRequests {
 }
 
 function safeguardsOf(
-  kept: KeptPoint | undefined,
-  pause: PreparedRestore['pause'],
-): Pick<RestoreTopicResponse, 'undoPoint' | 'pausedRetention'> {
+  present: KeptPresent | undefined,
+  prepared: PreparedRestore | undefined,
+): Pick<RestoreTopicResponse, 'undoPoint' | 'pausedRetention' | 'warnings'> {
+  const kept = present?.point;
+  const pause = prepared?.pause;
+  const warnings = [...(prepared?.warnings ?? [])];
+  if (present !== undefined && present.sealed === undefined)
+    warnings.push(
+      `below feature level 11, producers do not wait for a replacement. If any were running, their records between point ${present.point.id} and the replacement are lost, also after an undo`,
+    );
   const configs = Object.entries(pause?.configs ?? {}).map(([name, value]) => ({ name, value }));
   return {
+    warnings,
     ...(kept && { undoPoint: { id: kept.id, takenAtMs: kept.takenAtMs, keptUntilMs: kept.heldUntilMs ?? 0 } }),
     ...(pause && { pausedRetention: { retentionMs: pause.retentionMs, configs } }),
   };

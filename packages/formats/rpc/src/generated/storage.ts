@@ -880,6 +880,8 @@ export interface RestoreTopicResponse {
   readonly undoPoint?: UndoPoint | undefined;
   /** Set if the new topic has got configs that keep its records from expiring. */
   readonly pausedRetention?: PausedRetention | undefined;
+  /** Sentences for the operator about the chosen point and the undo point. Set only with `begun`. */
+  readonly warnings: readonly string[];
 }
 
 /** Encodes and decodes {@link RestoreTopicResponse}. */
@@ -889,6 +891,10 @@ export const RestoreTopicResponse: MessageCodec<RestoreTopicResponse> = {
 };
 
 export function writeRestoreTopicResponse(writer: ProtoWriter, message: RestoreTopicResponse): void {
+  for (let index = message.warnings.length - 1; index >= 0; index -= 1) {
+    writer.string(message.warnings[index] as string);
+    writer.tag(82);
+  }
   if (message.pausedRetention !== undefined) {
     const mark9 = writer.written;
     writePausedRetention(writer, message.pausedRetention);
@@ -941,6 +947,7 @@ export function readRestoreTopicResponse(reader: ProtoReader): RestoreTopicRespo
   let chosenPointId: number = 0;
   let undoPoint: UndoPoint | undefined;
   let pausedRetention: PausedRetention | undefined;
+  const warnings: string[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -977,11 +984,15 @@ export function readRestoreTopicResponse(reader: ProtoReader): RestoreTopicRespo
         reader.leave(outer);
         break;
       }
+      case 82:
+        reader.element();
+        warnings.push(reader.string());
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { topicId, begun, checking, checkedBytes, allBytes, expiredOffsets, chosenPointId, undoPoint, pausedRetention };
+  return { topicId, begun, checking, checkedBytes, allBytes, expiredOffsets, chosenPointId, undoPoint, pausedRetention, warnings };
 }
 
 /** A point that has the replaced topic. */

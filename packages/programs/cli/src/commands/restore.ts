@@ -166,6 +166,7 @@ function report(
     others.length === 0
       ? 'each partition has one replica'
       : `the partitions get their other replicas when these nodes join with empty directories: ${others.join(', ')}`,
+    'groups and queues list their old members and workers until those sessions time out',
     ...securityLines(restored),
     `restart all clients, and run: ottla start ${flags.join(' ')}`,
   ];

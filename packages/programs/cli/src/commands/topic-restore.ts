@@ -94,7 +94,9 @@ async function restore(name: string, flags: RestoreFlags): Promise<void> {
     throw new Error(
       `nothing was changed: an earlier command has completely restored ${result.topic} from point ${result.point.id}, and clients may have used it since. To return to that point once more, add --replace --again`,
     );
-  say(flags, [...report(result, flags), ...seen.safeguards], { ...result, ...affected });
+  const warnings = [...(affected.warnings ?? []), ...(result.warnings ?? [])];
+  const json = { ...result, ...affected, ...(warnings.length > 0 && { warnings }) };
+  say(flags, [...report(result, flags), ...seen.safeguards], json);
 }
 
 async function announceReplacement(admin: Admin, topic: string, flags: RestoreFlags): Promise<Affected> {
@@ -120,10 +122,11 @@ async function undoWarning(admin: Admin, topic: string): Promise<string | undefi
 
 function safeguardLines(
   topic: string,
-  { undoPoint, pausedRetention }: RestoreSafeguards,
+  { undoPoint, pausedRetention, warnings = [] }: RestoreSafeguards,
   { force }: RestoreFlags,
 ): string[] {
   const lines = pausedRetention === undefined ? [] : [pauseLine(topic, pausedRetention)];
+  lines.push(...warnings.map((warning) => `WARNING: ${warning}`));
   if (undoPoint === undefined) return lines;
   const { id, takenAt, keptUntil } = undoPoint;
   return [
@@ -149,7 +152,8 @@ function progressPrinters(): Pick<RestoreTopicOptions, 'onCheck' | 'onUndoPoint'
     onProgress: ({ point, copiedOffsets, offsets, problem }) => {
       if (problem !== undefined && problem !== reported) notice(`the restore is delayed: ${problem}`);
       reported = problem ?? reported;
-      show(`copied ${copiedOffsets} of ${offsets} offsets from point ${point.id}`);
+      const done = copiedOffsets === 0 ? 'copying' : `copied ${copiedOffsets} of`;
+      show(`${done} ${counted(offsets, 'offset')} from point ${point.id}`);
     },
   };
 }
