@@ -80,3 +80,20 @@ test('a handler that awaits close is named when close gives it up', async () => 
 
   expect(await advice()).toEqual([expect.stringContaining('has not ended within 1000 ms')]);
 });
+
+test.each([
+  ['does nothing', [expect.stringContaining('await commit() in the listener assigned')]],
+  ['commits', []],
+  ['seeks', []],
+])('a start at the end with manual commits is named unless it is safe: the listener %s', async (kind, expected) => {
+  const { consumer, advice } = await logging({ enableAutoCommit: false, autoOffsetReset: 'latest' }, ['a']);
+
+  consumer.subscribe(['t'], {
+    assigned: async () => {
+      if (kind === 'commits') await consumer.commit();
+      if (kind === 'seeks') consumer.seek({ topic: 't', partition: 0 }, 1);
+    },
+  });
+
+  expect(await advice()).toEqual(expected);
+});

@@ -34,6 +34,7 @@ export class Handover {
   #topics: Promise<KnownTopics> = Promise.resolve(new Map());
   /** Lost partitions whose listener was not called yet. */
   #stopped: readonly Ownership[] = [];
+  #hasWarnedOfStart = false;
 
   constructor(parts: HandoverParts, settings: GroupSettings) {
     this.#parts = parts;
@@ -69,6 +70,7 @@ export class Handover {
     for (const owner of held) owner.announce();
     try {
       await this.#subscription.listener.assigned?.(held.map(identity));
+      this.#warnOfUnstoredStart(held.filter((owner) => places.get(owner)?.isAdded === false));
     } finally {
       // The partitions are also read if the listener fails.
       for (const owner of held) owner.read();
@@ -155,6 +157,19 @@ export class Handover {
     const { connection, commits } = this.#parts;
     while (!(await commits.finished()) && isMember() && owners.some(({ awaitsCommit }) => awaitsCommit))
       await wait(connection.platform.timers, connection.settings.retryBackoffMaxMs);
+  }
+
+  /** Once for each consumer. With manual commits, only the application may store the start. */
+  #warnOfUnstoredStart(owners: readonly Ownership[]): void {
+    const { connection, settings } = this.#parts;
+    if (this.#hasWarnedOfStart || this.#settings.enableAutoCommit || settings.autoOffsetReset !== 'latest') return;
+    const owner = owners.find(({ startsByPolicy }) => startsByPolicy);
+    if (owner === undefined) return;
+    this.#hasWarnedOfStart = true;
+    connection.platform.logger.warn('consumer.start.uncommitted', {
+      reason: `group ${this.#settings.groupId} has no offset for ${owner.topic}-${owner.partition}, so until the first commit, a restart or a rebalance skips to the end of the log`,
+      advice: "await commit() in the listener assigned, or set autoOffsetReset: 'earliest'",
+    });
   }
 
   #findTopics(): Promise<KnownTopics> {

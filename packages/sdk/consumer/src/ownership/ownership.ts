@@ -78,6 +78,7 @@ export class Ownership {
   #chosenOffset = 0;
   #hasUncommittedRecords = false;
   #awaitsCommit = false;
+  #wasMoved = false;
 
   constructor(state: PartitionState, terms?: GroupTerms) {
     this.topic = state.topic;
@@ -132,6 +133,11 @@ export class Ownership {
    */
   get awaitsCommit(): boolean {
     return this.#awaitsCommit && this.isOwned;
+  }
+
+  /** The group has no offset, and the application has not set the position. */
+  get startsByPolicy(): boolean {
+    return this.#committedOffset === undefined && !this.#wasMoved;
   }
 
   /** Whether the application has received records at or above the committed offset. */
@@ -350,6 +356,7 @@ export class Ownership {
 
   /** The application has set the position, so neither the committed offset nor the policy matters. */
   #moved(): void {
+    this.#wasMoved = true;
     if (this.isOwned) this.#rewound = [];
     this.#awaitsCommit = false;
     if (this.#phase === 'restoring') this.#phase = 'reading';
