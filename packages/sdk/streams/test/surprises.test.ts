@@ -280,7 +280,7 @@ test('map becomes mapValues, and a release with another store is rolled back and
   expect(countsOf(await started(release(2), 'deploy', { retired: ['counts-repartition'] }))).toEqual({ k: 6 });
 });
 
-test('an application that has begun with keys of version 1 keeps them', async () => {
+test('an application that has begun with keys of version 1 keeps them, and says so once', async () => {
   await create(1, 'former');
   await settle(
     admin.createTopics([{ name: 'former-topology', partitions: 1, configs: { 'cleanup.policy': 'compact' } }]),
@@ -297,9 +297,11 @@ test('an application that has begun with keys of version 1 keeps them', async ()
     .stream('former')
     .groupBy((_key, value) => Number(value))
     .count('counts');
+  const lines: string[] = [];
 
-  const streams = await started(topology, 'former');
+  const streams = await started(topology, 'former', logged(lines));
 
+  expect(lines).toEqual([expect.stringMatching(/^streams.keys.former .*10 before 9/)]);
   expect([...streams.view(counts).range()]).toEqual([
     [10, 1],
     [9, 1],

@@ -98,3 +98,40 @@ test('an option or a field of a record that the driver does not know is named', 
     expect.stringMatching(/"timestampMs".*timestamp/),
   ]);
 });
+
+class Cart {
+  readonly #items = ['shoes'];
+  get size(): number {
+    return this.#items.length;
+  }
+}
+class Point {
+  readonly x = 1;
+}
+
+test.each([
+  ['methods', new Cart(), ['topic test-last-repartition', 'store last']],
+  ['inherited methods', new (class extends Cart {})(), ['topic test-last-repartition', 'store last']],
+  ['only public fields', new Point(), []],
+  ['a class that is cloned', new Date(0), []],
+])('an instance is named once where it loses something: %s', (_kind, part, targets) => {
+  const topology = new Topology();
+  topology
+    .stream('in')
+    .mapValues(() => ({ part }))
+    .groupBy(() => 'all')
+    .aggregate<unknown>(
+      () => 0,
+      () => ({ part }),
+      { name: 'last' },
+    );
+  const [driver, lines] = watched(topology);
+
+  for (const value of ['x', 'y']) driver.write('in', { value });
+
+  expect(lines).toEqual(
+    targets.map((target) =>
+      expect.stringContaining(`value.part is an instance of Cart, and comes back from ${target}`),
+    ),
+  );
+});

@@ -15,10 +15,7 @@ import {
 import { JsonReader } from './json-reader.ts';
 import { jsonBinaryOf, jsonBytesOf } from './json-writer.ts';
 import { native } from './slab.ts';
-import { checkCloneable, checkWritable, isJson, lossInJson } from './values.ts';
-
-/** Gets the path and kind of a part that `serdes.json` has written as null or an empty object, or has left out. */
-export type LossListener = (loss: string) => void;
+import { checkCloneable, checkWritable, isJson, type LossListener, lossInJson } from './values.ts';
 
 export interface Header {
   readonly key: string;
@@ -104,8 +101,8 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
 /** Internal values: JSON if that loses nothing, else the format of `structuredClone`, which begins with the byte 0xff. */
 export const anyValue: Codec = {
   ...packing('any', packValue, unpackValue),
-  encode: (value) =>
-    jsonBytesOf(value, 'exact') ?? (isJson(value) ? bytesOfText(JSON.stringify(value)) : cloneBytes(value)),
+  encode: (value, _headers, onLoss) =>
+    jsonBytesOf(value, 'exact') ?? (isJson(value) ? bytesOfText(JSON.stringify(value)) : cloneBytes(value, onLoss)),
   decode: (bytes) => (bytes === null ? null : decodeValue(bytes)),
 };
 
@@ -143,10 +140,11 @@ function packing(format: string, pack: Codec['pack'], unpack: Codec['unpack']): 
   };
 }
 
-function packValue(value: unknown): string {
+function packValue(value: unknown, onLoss?: LossListener): string {
   if (Number.isFinite(value) && !Object.is(value, -0)) return String(value);
   return (
-    jsonBinaryOf(value) ?? (isJson(value) ? binaryOfText(JSON.stringify(value)) : cloneBytes(value).toString('latin1'))
+    jsonBinaryOf(value) ??
+    (isJson(value) ? binaryOfText(JSON.stringify(value)) : cloneBytes(value, onLoss).toString('latin1'))
   );
 }
 
@@ -169,7 +167,7 @@ function jsonOf(value: unknown): string {
   return text;
 }
 
-function cloneBytes(value: unknown): Buffer {
-  checkCloneable(value);
+function cloneBytes(value: unknown, onLoss: LossListener | undefined): Buffer {
+  checkCloneable(value, onLoss);
   return serialize(value);
 }

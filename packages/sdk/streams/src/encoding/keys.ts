@@ -24,6 +24,8 @@ export class InternalKeys implements Codec {
   readonly writesHeaders = false;
   /** Set when an application starts. Without that, it is 2. */
   version: 1 | 2 | undefined;
+  /** Called once, at the first key that version 1 stores as plain JSON. */
+  onFormerKey: (() => void) | undefined;
 
   encode(key: unknown): Uint8Array {
     return bytesOf(this.pack(key));
@@ -39,7 +41,11 @@ export class InternalKeys implements Codec {
     if (typeof key === 'string' && (this.version === 1 || !/\p{Surrogate}/u.test(key))) return binaryOfText(key);
     if (typeof key === 'bigint') return `\xfd${key}`;
     if (isBytes(key)) return `\xfc${binaryOf(key)}`;
-    if (this.version === 1 && isFormerKey(key, 0)) return `\xfe${binaryOfText(JSON.stringify(key))}`;
+    if (this.version === 1 && isFormerKey(key, 0)) {
+      this.onFormerKey?.();
+      this.onFormerKey = undefined;
+      return `\xfe${binaryOfText(JSON.stringify(key))}`;
+    }
     if (typeof key === 'number' && !Number.isNaN(key)) return `\xfa${packNumber(key)}`;
     return `\xfb${binaryOfText(JSON.stringify(tagged(key, 'key', 0)))}`;
   }

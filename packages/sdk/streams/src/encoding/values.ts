@@ -16,24 +16,37 @@ export function isJson(value: unknown, depth = 0): boolean {
   return true;
 }
 
+/**
+ * Gets the path and kind of a part that is not kept. With `methods`, the part comes back as a plain object. Otherwise `serdes.json` has
+ * written it as null or an empty object, or has left it out.
+ */
+export type LossListener = (loss: string, lost?: 'methods') => void;
+
 /** Throws if a part of the value would not come back from the format of `structuredClone`. */
-export function checkCloneable(value: unknown, path = 'value', seen: Set<object> = new Set()): void {
+export function checkCloneable(
+  value: unknown,
+  onLoss: LossListener | undefined,
+  path = 'value',
+  seen: Set<object> = new Set(),
+): void {
   if (typeof value === 'function' || typeof value === 'symbol') throw refusal(path, `a ${typeof value}`, storeAdvice);
   if (typeof value !== 'object' || value === null || seen.has(value)) return;
   seen.add(value);
   if (ArrayBuffer.isView(value)) return;
   const kind = kindOf(value);
   if (hasSymbolKey(value)) throw refusal(path, 'an object with a symbol as key', storeAdvice);
+  const className = kind === 'Object' ? classWithMethodsOf(value) : undefined;
+  if (className !== undefined) onLoss?.(`${path} is an instance of ${className}`, 'methods');
   if (kind === 'Object' || kind === 'Array') {
-    for (const [name, member] of Object.entries(value)) checkCloneable(member, pathOf(path, value, name), seen);
+    for (const [name, member] of Object.entries(value)) checkCloneable(member, onLoss, pathOf(path, value, name), seen);
     return;
   }
   if (!cloned.has(kind)) throw refusal(path, `an instance of ${kind}`, storeAdvice);
   const [lost] = kind === 'String' ? [] : Object.keys(value);
   if (lost !== undefined) throw refusal(pathOf(path, value, lost), `a property of an instance of ${kind}`, storeAdvice);
-  if (types.isNativeError(value)) checkCloneable(value.cause, `${path}.cause`, seen);
+  if (types.isNativeError(value)) checkCloneable(value.cause, onLoss, `${path}.cause`, seen);
   if (types.isSet(value) || types.isMap(value))
-    for (const [index, member] of [...value].entries()) checkCloneable(member, `[...${path}][${index}]`, seen);
+    for (const [index, member] of [...value].entries()) checkCloneable(member, onLoss, `[...${path}][${index}]`, seen);
 }
 
 /** Throws if JSON would turn a part of an output into null or an empty object. Dates become text, and undefined fields are left out. */
@@ -78,6 +91,15 @@ const topicAdvice = 'convert it, or give the topic a serde of your own that keep
 const cloned: ReadonlySet<string> = new Set(
   'Date Map Set RegExp Error ArrayBuffer Boolean Number String BigInt'.split(' '),
 );
+
+/** A class with only public fields loses no content. Under Jest, the last prototype may be the `Object.prototype` of another realm. */
+function classWithMethodsOf(value: object): string | undefined {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === null || prototype === Object.prototype || Object.getPrototypeOf(prototype) === null)
+    return undefined;
+  if (Reflect.ownKeys(prototype).every((name) => name === 'constructor')) return classWithMethodsOf(prototype);
+  return (prototype.constructor as { name?: string } | undefined)?.name || 'a class';
+}
 
 /** It builds a path only for a problem. */
 function unwritable(value: unknown, depth: number): { readonly path: string; readonly what: string } | undefined {

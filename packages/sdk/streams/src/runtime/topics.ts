@@ -136,6 +136,12 @@ async function adopt(
     throw incompatible(
       'this Topology also runs in an application with another format of keys; build one for each application',
     );
+  keys.onFormerKey = () =>
+    platform.logger.warn('streams.keys.former', {
+      reason:
+        'the application keeps the key format of version 0.3.0: objects whose fields differ in order are different keys, and range returns 10 before 9',
+      remedy: `if that matters, stop all instances and run ${resetCommand(plan.applicationId)} to compute everything again`,
+    });
   for (const warning of warnings) platform.logger.warn('streams.topology.changed', warning);
   return manifest;
 }

@@ -3,8 +3,9 @@
  * entry, followed by the packed value. Beside its entries, a store has the event time of its operator and a queue of due items.
  */
 import { messageOf } from '@ottla/base';
-import type { Codec, LossListener } from '../encoding/codec.ts';
+import type { Codec } from '../encoding/codec.ts';
 import { entriesEnd, timeAt, timeChars, timeId } from '../encoding/ids.ts';
+import type { LossListener } from '../encoding/values.ts';
 import { StreamsError } from '../errors.ts';
 import { cachedEntryBytes, firstCacheBytes, pageEntriesMax } from '../limits.ts';
 import { SortedIds } from './sorted-ids.ts';

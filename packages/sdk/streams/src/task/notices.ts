@@ -3,6 +3,7 @@ import type { Logger } from '@ottla/base';
 import type { PartitionPosition } from '@ottla/consumer';
 import { entriesEnd, packedKeyOf, sizedKeyAt, timeChars } from '../encoding/ids.ts';
 import { shownKey } from '../encoding/keys.ts';
+import type { LossListener } from '../encoding/values.ts';
 import { resetCommand } from '../errors.ts';
 import type { StoreSpec } from '../graph/graph.ts';
 import { noticeIntervalMs } from '../limits.ts';
@@ -37,6 +38,7 @@ export class Notices {
   readonly #tallies = new Map<string, Tally>();
   readonly #waiting = new Set<string>();
   readonly #topicsInSeconds = new Set<string>();
+  readonly #targetsWithInstances = new Set<string>();
 
   constructor(counts: NoticeCounts, logger: Pick<Logger, 'warn' | 'info'>, applicationId: string) {
     this.#counts = counts;
@@ -96,7 +98,22 @@ export class Notices {
   }
 
   /** A store may pack a value at the commit, so it has no `origin`. */
-  lossy(target: string, loss: string, origin = (): string => 'a record'): void {
+  lossesIn(target: string, origin = (): string => 'a record'): LossListener {
+    return (loss, lost) => (lost === 'methods' ? this.#instance(target, loss) : this.#lossy(target, loss, origin));
+  }
+
+  /** Once for each target, and not counted: a program that reads only public fields loses nothing. */
+  #instance(target: string, loss: string): void {
+    if (this.#targetsWithInstances.has(target)) return;
+    this.#targetsWithInstances.add(target);
+    this.#logger.warn('streams.value.instance', {
+      in: target,
+      reason: `${loss}, and comes back from ${target} as a plain object, without methods and private fields`,
+      remedy: 'convert it to plain data',
+    });
+  }
+
+  #lossy(target: string, loss: string, origin: () => string): void {
     this.#note('lossy', target, () => ({
       reason: `${origin()} has lost a part of its result in ${target}: ${loss}, which JSON cannot hold`,
       remedy: 'convert that part to text, finite numbers, arrays or plain objects',

@@ -230,7 +230,7 @@ export class Task implements TaskContext, Journal {
     const { notices, shelfOf } = this.#setup;
     const store = new Store(shelfOf(spec, this.partition), spec.value, this);
     store.nameOf = (id) => entryName(spec, id);
-    store.onLoss = (loss) => notices.lossy(`store ${spec.name}`, loss);
+    store.onLoss = notices.lossesIn(`store ${spec.name}`);
     if (store.recordTimeMs > this.horizonMs) notices.storeAhead(spec.name, store.recordTimeMs);
     this.stores.set(spec, store);
     return store;
@@ -254,7 +254,7 @@ export class Task implements TaskContext, Journal {
   writerTo(ref: TopicRef, keys: Codec, values: Codec): ReturnType<TaskContext['writerTo']> {
     const topic = this.#setup.plan.topicOf(ref);
     const writesHeaders = keys.writesHeaders || values.writesHeaders;
-    const onLoss = (loss: string): void => this.#setup.notices.lossy(`topic ${topic}`, loss, this.#origin);
+    const onLoss = this.#setup.notices.lossesIn(`topic ${topic}`, this.#origin);
     const write: ResultWriter = (key, value, timestamp, partition, given = this.headers) => {
       const own = writesHeaders ? [...given] : undefined;
       const keyBytes = key === null ? null : keys.encode(key, own, onLoss);
