@@ -113,6 +113,10 @@ export class DiskPartitionLog implements PartitionLog {
     return this.#core.marks.compactedOffset as Offset;
   }
 
+  get deletedForSizeUntilMs(): number | undefined {
+    return this.#core.marks.deletedForSizeUntilMs;
+  }
+
   get removedTombstonesEnd(): Offset {
     return this.#core.marks.removedTombstonesEnd as Offset;
   }
@@ -192,7 +196,7 @@ export class DiskPartitionLog implements PartitionLog {
     const { metadata } = startsOf(this.#core, facts);
     if (metadata === undefined) return undefined;
     await commit(metadata.to);
-    reportAdvance(this.#core, 'log', metadata);
+    reportAdvance(this.#core, 'log', metadata, facts.manifest?.segments ?? []);
     return metadata;
   }
 

@@ -122,6 +122,8 @@ export interface PartitionLog {
    * that ends before it may still have the deleted records, and no longer learns of their deletion.
    */
   readonly removedTombstonesEnd: Offset;
+  /** The time of the newest record that `retention.bytes` has deleted while this replica led. It is not stored. */
+  readonly deletedForSizeUntilMs: number | undefined;
   /** Compaction has removed each record that has a newer one with its key below this offset. */
   readonly compactedOffset: Offset;
   /** Compaction has removed records because of newer ones below this offset. It rises before they are removed. */

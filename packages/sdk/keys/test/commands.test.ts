@@ -1,13 +1,20 @@
 /** Appends in transactions, deduplication, and `update`. */
 import { Admin } from '@ottla/admin';
-import { silentLogger } from '@ottla/base';
+import { type Logger, silentLogger } from '@ottla/base';
 import { startCluster } from '@ottla/node';
 import { Producer, type Transaction, TransactionPool, type TransactionPoolOptions } from '@ottla/producer';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { type Decide, KeyedTopic, KeyHeldError } from '../src/index.ts';
 
+const nodeWarnings: string[] = [];
+const logger: Logger = { ...silentLogger, child: () => logger, warn: (event) => void nodeWarnings.push(event) };
 const start = () =>
-  startCluster({ brokers: 1, clock: 'virtual', settings: { 'transaction.state.log.num.partitions': '1' } });
+  startCluster({
+    brokers: 1,
+    clock: 'virtual',
+    logger,
+    settings: { 'log.retention.check.interval.ms': '5000', 'transaction.state.log.num.partitions': '1' },
+  });
 let cluster: Awaited<ReturnType<typeof start>>;
 let topic = 't';
 let keyed: KeyedTopic<number>;
@@ -260,6 +267,20 @@ test.each<[Record<string, string>, object, string]>([
 
   expect(String(await failure(keyed.append('a', records(1), { expected: null, ...options })))).toContain(reason);
   expect(await stored('a')).toEqual([[]]);
+});
+
+test('the node warns if retention.bytes has deleted ids within the window', async () => {
+  await createTopic({ 'retention.bytes': '1', 'segment.ms': '1000' });
+  const warns = async (id: string, deduplicate: '1s' | '1h'): Promise<boolean> => {
+    await settle(keyed.append(id, records(1), { expected: null, id, deduplicate }));
+    await cluster.clock.advance(15_000);
+    return nodeWarnings.includes('key_index.window_cut');
+  };
+
+  expect(await warns('in the first segment', '1h')).toBe(false);
+  expect(await warns('displaces the first segment', '1h')).toBe(false);
+  expect(await warns('short window', '1s')).toBe(false);
+  expect(await warns('long window', '1h')).toBe(true);
 });
 
 test('concurrent updates decide again, so an account is not overdrawn', async () => {

@@ -19,6 +19,8 @@ export class LogMarks implements StoredMarks {
   #gapsAreNoted = false;
   /** See `PartitionLog.noteFinished`. */
   finishedEnd = 0;
+  /** See `PartitionLog.deletedForSizeUntilMs`. */
+  deletedForSizeUntilMs: number | undefined;
   /** See `PartitionLog.belongTo`. */
   owner: LogOwner | undefined;
   /** See `PartitionLog.hadKeyIndex`. */

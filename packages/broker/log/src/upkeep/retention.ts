@@ -5,7 +5,7 @@
 import { expiryMs, FileSystemError, messageOf, WorkerError } from '@ottla/base';
 import { makeCheckpoint, writePartitionFile } from '../checkpoints/checkpoint.ts';
 import { indexOf } from '../checkpoints/load-index.ts';
-import type { Advance, DeletionFacts, DeletionRequest, Starts } from '../deletion/facts.ts';
+import type { Advance, DeletionFacts, DeletionRequest, Starts, StoredSegment } from '../deletion/facts.ts';
 import { piecesOf } from '../deletion/pieces.ts';
 import type { LogCore } from '../log-core.ts';
 import { findRecord, visitBatches } from '../reading/record-scan.ts';
@@ -83,13 +83,24 @@ export async function deleteOnRequest(core: LogCore, writer: GroupWriter, reques
   if (files !== undefined) await advanceFiles(core, writer, files);
 }
 
-/** Logs and counts an advance that is durable. Clients see the start of the `log`; that of the `files` differs only with tiers. */
-export function reportAdvance(core: LogCore, start: 'log' | 'files', advance: Advance): void {
+/**
+ * Logs and counts an advance that is durable. Clients see the start of the `log`; that of the `files` differs only with tiers. The
+ * `segments` are those from before the advance.
+ */
+export function reportAdvance(
+  core: LogCore,
+  start: 'log' | 'files',
+  advance: Advance,
+  segments: readonly StoredSegment[],
+): void {
   const { topicId, partition } = core.place;
   const { metrics, ports } = core.shared;
   const topic = core.marks.owner?.topicName ?? '';
   metrics.deletedOffsets.with({ start, reason: advance.reason }).add(advance.to - advance.from);
   ports.logger.info('log.start_advanced', { topic, topicId, partition, start, ...advance });
+  const last = advance.reason === 'size' ? segments.findLast(({ endOffset }) => endOffset <= advance.to) : undefined;
+  // A new replica or an upload stores old records at a late time, and a producer's clock may be ahead.
+  if (last !== undefined) core.marks.deletedForSizeUntilMs = Math.min(last.lastAppendMs, last.maxTimestampMs);
 }
 
 /** A file without a record above the start, as an earlier release has left it after DeleteRecords. */
@@ -124,11 +135,12 @@ async function readTimes(core: LogCore, unknown: Segment, isStopped: () => boole
 const wholeBatch = { startOffset: 0, endOffset: Number.MAX_SAFE_INTEGER, timestampMs: undefined } as const;
 
 async function advanceFiles(core: LogCore, writer: GroupWriter, advance: Advance): Promise<void> {
+  const segments = core.segments.below(advance.to);
   try {
     await deleteBelow(core, writer, advance.to);
   } finally {
     if (core.offsets.start > advance.from) {
-      reportAdvance(core, core.settings.tiers === undefined ? 'log' : 'files', advance);
+      reportAdvance(core, core.settings.tiers === undefined ? 'log' : 'files', advance, segments);
       core.marks.owner?.onStartMoved();
     }
   }

@@ -1,6 +1,6 @@
 /** The steps that an append needs in addition if it belongs to a transaction, or is deduplicated. */
 import type { Admission } from '@ottla/admission';
-import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
+import { ErrorCode, outcome, type ProtocolOutcome, type ThrottledLog } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { levelProblem, type MetadataAccess } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
@@ -37,6 +37,22 @@ export function termsProblem(
   return (
     levelProblem(metadata.image(), 'appendTerms') ?? (deduplication && windowProblem(partition, deduplication.windowMs))
   );
+}
+
+/** Such an append is not refused, because a burst of records would then stop all writers until the window has passed. */
+export function warnOfCutWindow(warnings: ThrottledLog, partition: Partition, { deduplication }: KeyAppend): void {
+  if (deduplication === undefined || deduplication.windowMs === 0) return;
+  const { topicName: topic, log } = partition;
+  const keptMs = deduplication.nowMs - (log.deletedForSizeUntilMs ?? -Infinity);
+  if (keptMs >= deduplication.windowMs) return;
+  warnings.warn(topic, 'key_index.window_cut', {
+    topic,
+    keptMs,
+    windowMs: deduplication.windowMs,
+    reason:
+      'retention.bytes has deleted ids within the window of deduplication, so a repeated command may be stored again',
+    remedy: 'raise retention.bytes of the topic, or deduplicate within a shorter time',
+  });
 }
 
 function isValid({ producerId, producerEpoch, baseSequence }: AppendTransaction): boolean {

@@ -1,4 +1,4 @@
-import { Budget, type CancelSignal, ErrorCode } from '@ottla/base';
+import { Budget, type CancelSignal, ErrorCode, ThrottledLog } from '@ottla/base';
 import { type KeyIndex, readKey } from '@ottla/log';
 import type { Caller } from '@ottla/login';
 import { partitionOf } from '@ottla/metadata-core';
@@ -6,7 +6,13 @@ import { type Cancel, findPermitted, type Partition, type Purgatory, topicDenial
 import { keyHashOf } from '@ottla/record-batch';
 import { conditionChecksMax, fetchWaitMsMax, keyReadsMax } from '../limits.ts';
 import type { WritePass } from '../transactions/write-gate.ts';
-import { attemptInTransaction, checkTransactions, type TermsContext, termsProblem } from './append-terms.ts';
+import {
+  attemptInTransaction,
+  checkTransactions,
+  type TermsContext,
+  termsProblem,
+  warnOfCutWindow,
+} from './append-terms.ts';
 import { appendProblem, checkByRecords, checkRequestSize, holdsByIndex } from './check-condition.ts';
 import { type KeyedReplica, KeyIndexes, type KeyIndexesContext } from './key-indexes.ts';
 import {
@@ -30,11 +36,13 @@ interface KeysContext extends KeyIndexesContext, TermsContext {
 export class KeysService {
   readonly indexes: KeyIndexes;
   readonly #context: KeysContext;
+  readonly #warnings: ThrottledLog;
   /** Separate, so that a bucket that hangs does not stop the reads of other topics. */
   readonly #reads = { local: new Budget(keyReadsMax), tiered: new Budget(keyReadsMax) };
 
   constructor(context: KeysContext) {
     this.#context = context;
+    this.#warnings = new ThrottledLog(context.logger, context.clock);
     this.indexes = new KeyIndexes(context);
   }
 
@@ -102,6 +110,7 @@ export class KeysService {
     if (problem !== undefined) return keyFailure(ErrorCode.INVALID_REQUEST, problem);
     const refusal = termsProblem(this.#context, indexed.partition, append);
     if (refusal !== undefined) return keyFailure(refusal.code, refusal.message);
+    warnOfCutWindow(this.#warnings, indexed.partition, append);
     try {
       for (let checks = 0; checks < conditionChecksMax; checks += 1) {
         const result = await (transaction === undefined
