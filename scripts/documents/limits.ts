@@ -122,7 +122,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   Connect: {
     'connect/connect-worker':
-      'connectorNameCharsMax connectorConfigBytesMax connectorTasksMax sourceQueueBytesMax sinkPrefetchBytes sinkBatchBytesMax crashLoopCrashesMin crashMemoryMs topicOriginsMax mergedBytesMax postponedMsMax missedWarningMs deadLetterBytesMax taskStopMsMax sinkCallMsMax checkMsMax scrubbedCharsMin activeTopicsMax statusWarningsMax listedDifferencesMax',
+      'connectorNameCharsMax connectorConfigBytesMax connectorTasksMax sourceQueueBytesMax sinkPrefetchBytes sinkBatchBytesMax crashLoopCrashesMin crashMemoryMs topicOriginsMax mergedBytesMax postponedMsMax rememberedSkipsMax missedWarningMs deadLetterBytesMax taskStopMsMax sinkCallMsMax checkMsMax scrubbedCharsMin activeTopicsMax statusWarningsMax listedDifferencesMax',
   },
   'Cluster, quotas and metrics': {
     'metadata/raft-core': 'membersMax',

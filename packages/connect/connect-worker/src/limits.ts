@@ -24,6 +24,8 @@ export const mergeEndsAgeMsMax = 1_000;
 export const mergeEndsWaitMsMax = 200;
 /** Milliseconds of the longest pause of a topic that a sink cannot write. Then the sink tries again. */
 export const postponedMsMax = 15_000;
+/** Unreadable records of a partition that a sink task remembers while their topic waits. Further ones get a dead letter at each attempt. */
+export const rememberedSkipsMax = 10_000;
 /** Milliseconds for which a sink warns of records that were deleted before it had read them. Then the warning ends. */
 export const missedWarningMs: number = 7 * 86_400_000;
 /** Milliseconds between two looks for new topics, if whole topics of a pattern are shared among tasks. */

@@ -3,6 +3,7 @@ import { type Logger, silentLogger } from '@ottla/base';
 import { type ConnectOptions, checkConnector, runConnectors, startWorker, type Worker } from '@ottla/connect-worker';
 import { Consumer } from '@ottla/consumer';
 import { type Cluster, startCluster } from '@ottla/node';
+import { Producer } from '@ottla/producer';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 
 const patience = { timeout: 30_000, interval: 20 };
@@ -185,3 +186,66 @@ test.each([
   },
   60_000,
 );
+
+/** Runs a sink on a topic with a good, an unreadable and a good record, until `check` passes. It gets a consumer in the sink's group. */
+async function runSinkUntil(
+  topic: string,
+  config: object,
+  task: object,
+  check: (consumer: Consumer) => Promise<void>,
+): Promise<void> {
+  const options = optionsOf('sinks');
+  const producer = new Producer(options.client);
+  await producer.sendMany(['1', '{', '2'].map((value) => ({ topic, partition: 0, value })));
+  await producer.close();
+  const consumer = new Consumer({ ...options.client, groupId: topic, enableAutoCommit: false });
+  const stop = new AbortController();
+  const start = () => ({ put: async () => undefined, ...task });
+  const running = runConnectors(
+    [{ name: topic, 'connector.class': 'drain', topics: topic, 'consumer.override.group.id': topic, ...config }],
+    {
+      ...options,
+      plugins: [{ kind: 'sink', name: 'drain', doc: 'Stores nothing.', settings: {}, start }],
+      signal: stop.signal,
+    },
+  );
+  try {
+    await Promise.race([running, vi.waitFor(() => check(consumer), patience)]);
+  } finally {
+    stop.abort();
+    await Promise.all([running, consumer.close()]);
+  }
+}
+
+test('an unreadable record has one dead letter, although its topic is postponed and read again', async () => {
+  const place = { topic: 'postponed', partition: 0 };
+  const config = {
+    'errors.tolerance': 'all',
+    'errors.deadletterqueue.topic.name': 'letters',
+    'offset.flush.interval.ms': '100',
+  };
+  let received = 0;
+  const postponed = [{ ...place, offset: 0 }];
+  const task = {
+    put: async (records: readonly unknown[]) => {
+      received += records.length;
+    },
+    takePostponed: () => (received < 2 ? [] : postponed.splice(0)),
+  };
+  let letters: number | undefined;
+
+  await runSinkUntil(place.topic, config, task, async (consumer) => {
+    expect(received).toBe(4);
+    letters = (await consumer.endOffsets([{ topic: 'letters', partition: 0 }]))[0]?.offset;
+  });
+
+  expect(letters).toBe(1);
+}, 60_000);
+
+test('a sink that begins at the end of the log commits that start before its first flush', async () => {
+  const config = { 'consumer.override.auto.offset.reset': 'latest', 'offset.flush.interval.ms': '600000' };
+
+  await runSinkUntil('tail', config, {}, async (consumer) => {
+    expect(await consumer.committed([{ topic: 'tail', partition: 0 }])).toMatchObject([{ offset: 3 }]);
+  });
+}, 60_000);

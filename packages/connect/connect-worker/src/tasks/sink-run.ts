@@ -14,7 +14,7 @@ import {
 } from '@ottla/connect';
 import { Consumer, type MissedOffsets, partitionKey, type RebalanceListener } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
-import { deadLetterBytesMax, decodedRecordsPerTurn, sinkCallMsMax } from '../limits.ts';
+import { deadLetterBytesMax, decodedRecordsPerTurn, rememberedSkipsMax, sinkCallMsMax } from '../limits.ts';
 import { BadRecords } from './bad-records.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { historyOf, metadataOf, missedWarningOf, type ReadHistory, withGap } from './missed-records.ts';
@@ -106,6 +106,8 @@ interface Owned extends TopicPartition {
   readonly startOffset: number;
   /** The number of the last postponement that has rewound it. */
   lastRewind?: number;
+  /** The offsets of unreadable records from `flushed` on. A rewind reads them again, and must not repeat their dead letters. */
+  readonly skipped: Set<number>;
   history: ReadHistory;
   /** About the loss in `history`. */
   warning?: { readonly message: string; readonly end: () => void } | undefined;
@@ -219,10 +221,20 @@ class SinkFlow {
         offset: undefined,
         committed: undefined,
         startOffset: committed[index]?.offset ?? 0,
+        skipped: new Set(),
         history: historyOf(committed[index]?.metadata),
       });
       run.spec.events.usesTopic(run.spec.pipeline.scrubber.text(topic));
     }
+    if (run.spec.pipeline.common['consumer.override.auto.offset.reset'] !== 'latest') return;
+    // After a crash before the first flush, the next task would begin at a later end of the log.
+    await this.#commit(
+      partitions.flatMap(({ topic, partition }, index) => {
+        const isNew = committed[index] === undefined && assigned.has(partitionKey({ topic, partition }));
+        const offset = isNew ? consumer.positionNow({ topic, partition }) : undefined;
+        return offset === undefined ? [] : { topic, partition, offset };
+      }),
+    );
   }
 
   async #close(partitions: readonly TopicPartition[]): Promise<void> {
@@ -300,8 +312,11 @@ class SinkFlow {
   }
 
   #skip(stored: StoredRecord, cause: unknown): { readonly error: unknown; readonly stored: StoredRecord } | undefined {
+    const owned = this.#owned.get(partitionKey(stored));
+    if (owned?.lastRewind !== undefined && owned.skipped.has(stored.offset)) return undefined;
     try {
       this.#parts.letters.add(stored, this.#parts.stages.stage, cause);
+      if (owned !== undefined && owned.skipped.size < rememberedSkipsMax) owned.skipped.add(stored.offset);
       return undefined;
     } catch (error) {
       return { error, stored };
@@ -319,7 +334,7 @@ class SinkFlow {
   }
 
   async #flush(closing: boolean): Promise<void> {
-    const { run, sink, consumer, letters } = this.#parts;
+    const { run, sink, letters } = this.#parts;
     const offsets = [...this.#owned.values()].flatMap(({ topic, partition, offset }) =>
       offset === undefined ? [] : [{ topic, partition, offset }],
     );
@@ -329,11 +344,16 @@ class SinkFlow {
     for (const owned of this.#owned.values()) this.#showLoss(owned);
     const changed = allowed.flatMap((one) => {
       const owned = this.#owned.get(partitionKey(one));
-      if (owned !== undefined) owned.flushed = one.offset;
-      return owned === undefined || owned.committed === one.offset
-        ? []
-        : { ...one, metadata: metadataOf(owned.history) };
+      if (owned === undefined) return [];
+      owned.flushed = one.offset;
+      for (const offset of owned.skipped) if (offset < one.offset) owned.skipped.delete(offset);
+      return owned.committed === one.offset ? [] : { ...one, metadata: metadataOf(owned.history) };
     });
+    await this.#commit(changed);
+  }
+
+  async #commit(changed: readonly PartitionOffset[]): Promise<void> {
+    const { run, consumer } = this.#parts;
     if (changed.length === 0 || run.context.signal.aborted) return;
     try {
       await consumer.commit(changed);

@@ -31,7 +31,7 @@ import { SourceTopics } from './source-topics.ts';
 import { type Bytes, type Encoded, type Stage, Stages } from './stages.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
 import { ensureDeadLetterTopic } from './topics.ts';
-import { unchangedColumnOf } from './unchanged-values.ts';
+import { isUpdate, unchangedColumnOf } from './unchanged-values.ts';
 
 /** The batches for the next transaction. */
 class Queue {
@@ -105,8 +105,8 @@ class SourceFlow {
   readonly #parts: FlowParts;
   /** The last queued offset of each partition, as JSON. An idle source that repeats it causes no transaction. */
   readonly #offsets: Map<string, string>;
-  /** The topics in which an update has omitted a large value. */
-  readonly #topicsWithOmissions = new Set<string>();
+  /** By topic: whether its updates are searched for omitted values. That ends with the warning, or if the topic is not compacted. */
+  readonly #isSearched = new Map<string, boolean>();
   #queue = new Queue();
   /** The dead letters of the batch that is being polled or converted. */
   #letters: Encoded[] = [];
@@ -186,7 +186,10 @@ class SourceFlow {
       const needsKey = encoded.key === null && topics.isCompacted(encoded.topic);
       if (needsKey !== false && (await needsKey)) encoded = await this.#withKey(record, topics);
       if (encoded === null) continue;
-      const omitted = this.#topicsWithOmissions.has(encoded.topic) ? undefined : unchangedColumnOf(record.value);
+      const isSearched =
+        this.#isSearched.get(encoded.topic) ??
+        (isUpdate(record.value) && (await this.#decideSearch(encoded.topic, topics)));
+      const omitted = isSearched ? unchangedColumnOf(record.value) : undefined;
       if (omitted !== undefined) await this.#noteOmission(encoded.topic, omitted, topics);
       keyChanges?.add(record, encoded);
       converted.push(encoded);
@@ -194,8 +197,15 @@ class SourceFlow {
     return converted;
   }
 
+  async #decideSearch(topic: string, topics: SourceTopics): Promise<boolean> {
+    // The node may not know a new topic yet. The first omission then reads its policy again.
+    const mayBeCompacted = await Promise.resolve(topics.isCompacted(topic)).catch(() => true);
+    this.#isSearched.set(topic, mayBeCompacted);
+    return mayBeCompacted;
+  }
+
   async #noteOmission(topic: string, column: string, topics: SourceTopics): Promise<void> {
-    this.#topicsWithOmissions.add(topic);
+    this.#isSearched.set(topic, false);
     if (!(await topics.isCompacted(topic))) return;
     this.#parts.run.context.logger.warn('connect.value.omitted', {
       reason: `An update in ${topic} omits the unchanged value of ${column}, and compaction will remove the record that has it.`,

@@ -7,10 +7,14 @@ const markBytes = Buffer.from(mark);
 /** The mark as text, and as bytes in hexadecimal and in Base64. */
 export const unchangedMarks: readonly unknown[] = [mark, markBytes.toString('hex'), markBytes.toString('base64')];
 
+export function isUpdate(value: unknown): value is Struct {
+  return (value as Struct | null | undefined)?.['op'] === 'u';
+}
+
 /** The first column with the mark, if the value is the event of an update. */
 export function unchangedColumnOf(value: unknown): string | undefined {
-  const { op, after } = (value ?? {}) as Struct;
-  if (op !== 'u' || typeof after !== 'object' || after === null) return undefined;
+  const after = isUpdate(value) ? value['after'] : undefined;
+  if (typeof after !== 'object' || after === null) return undefined;
   return Object.keys(after).find((column) => isMark((after as Struct)[column]));
 }
 

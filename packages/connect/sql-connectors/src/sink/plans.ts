@@ -1,10 +1,11 @@
 /** The work for a shape of record is done once, and kept as a plan. Making a plan brings the table into the form that the shape needs. */
-import { messageOf } from '@ottla/base';
+import { type Logger, messageOf } from '@ottla/base';
 import { ConnectConfigError, DataError, type Field, type SinkRecord, type StructSchema } from '@ottla/connect';
 import { type CatalogTable, type Encode, fullName, quoteTable, type TableName } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
 import type { SinkConfig } from '../settings.ts';
 import { checkedEncoderOf, type NarrowColumn } from './encoders.ts';
+import { LostFields } from './lost-fields.ts';
 import type { Migrations } from './migrations.ts';
 import { contentOf, formerKeyOf, unknownSchema } from './shapes.ts';
 import type { NamingTask } from './table-names.ts';
@@ -29,6 +30,8 @@ export interface Shape {
 }
 
 export interface PlanningTask extends NamingTask {
+  /** A comparison has none. */
+  readonly logger?: Logger;
   /** Resolves when the connection has no open transaction. */
   untilIdle(): Promise<void>;
   /** Set with `auto.migrate`. */
@@ -57,6 +60,7 @@ export class Plans {
   readonly #keyOwners = new Map<string, string>();
   /** By table, a key that it does not have. A topic may have millions of records with it, from before a change of the key. */
   readonly #otherKeys = new Map<TableName, unknown>();
+  readonly #lostFields = new LostFields();
   #count = 0;
 
   constructor(config: SinkConfig, writer: Writer, task: PlanningTask) {
@@ -108,6 +112,7 @@ export class Plans {
     if (!this.#keyOwners.has(fullName(table)) && this.#keyOwners.size < cachedShapesMax)
       this.#keyOwners.set(fullName(table), record.topic);
     const plan = this.#planOf(table, key, others, isEvent && !hidesTypes && record.value !== null);
+    if (isEvent && !hidesTypes && shape.schema !== undefined) this.#warnOfLostFields(plan, record);
     if (++this.#count % cachedShapesMax === 0) this.clear();
     const bySchema = this.#plans.get(shape.table) ?? new Map<unknown, Map<unknown, Plan>>();
     const byKey = bySchema.get(shape.schema) ?? new Map<unknown, Plan>();
@@ -133,6 +138,17 @@ export class Plans {
     await this.#task.beforeMigration?.(record);
     this.clear();
     await this.#task.migrations?.completeKey(table);
+  }
+
+  /** Only in the log: the column may stay on purpose, and a warning in the status would then never end. */
+  #warnOfLostFields({ table, target }: Plan, record: SinkRecord): void {
+    const names = target.columns.map(({ name }) => name);
+    for (const name of this.#lostFields.add(fullName(table), names, record))
+      if (this.#tables.columnOf(table, name) !== undefined)
+        this.#task.logger?.warn('connect.column.stale', {
+          reason: `The records of ${record.origin.topic} have lost the field ${name}, so ${fullName(table)}.${name} keeps its last values.`,
+          remedy: 'If you do not need them, drop that column when the sink has caught up.',
+        });
   }
 
   async #withKey(table: CatalogTable, key: readonly Field[], record: SinkRecord): Promise<CatalogTable> {

@@ -67,6 +67,7 @@ export class TableSink implements SinkTask {
     this.#rows = new Rows(config, writer, {
       untilIdle: () => this.#writing,
       warn: (message) => warn(context, message),
+      logger: context.logger,
       written: this.#resumed,
       migrations: migrates ? new Migrations(writer, context, config['delete.enabled']) : undefined,
       beforeMigration: async ({ origin }) => {
