@@ -20,8 +20,8 @@ export function appendInTransaction(
     });
     const { id } = append.options;
     writer.appended(id, appended.isRepeated);
-    if (appended.isRepeated)
-      return {
+    if (appended.isRepeated) {
+      const watched = {
         ...appended,
         // The commit must know whether the application has seen the repetition.
         get isRepeated() {
@@ -29,6 +29,9 @@ export function appendInTransaction(
           return true;
         },
       };
+      // A logger that writes the result as JSON has checked nothing.
+      return Object.defineProperty(watched, 'toJSON', { value: () => appended });
+    }
     sequence.advance(append.records.length);
     turn.acquired();
     return appended;

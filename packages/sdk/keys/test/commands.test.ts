@@ -318,6 +318,18 @@ test.each(['record', 'append'])('a repeated command does not commit its other %s
   expect(await stored('a', 'other')).toEqual([[1], [2]]);
 });
 
+test('logging a result as JSON does not count as the check for a repetition', async () => {
+  let logged = '';
+  const pay = async (transaction: Transaction): Promise<void> => {
+    logged = JSON.stringify(await keyed.update('a', booking(1), { id: 'pay', transaction }));
+    await transaction.send({ topic, key: 'job', value: '2' });
+  };
+  await settle(pool.transaction(pay));
+
+  expect(await failure(pool.transaction(pay))).toMatchObject({ code: 'repeatedCommand' });
+  expect(logged).toContain('"isRepeated":true');
+});
+
 test('a transaction with a repeated and a new command commits the writes of the new one', async () => {
   const payAll = (ids: string[]) => async (transaction: Transaction) => {
     for (const id of ids) {
