@@ -80,3 +80,5 @@ export const recentTransactionsMax = 1_000;
 export const droppedColumnsMax = 100;
 /** One query asks MySQL for the text of values with at most this size together. A larger value gets a query of its own. */
 export const convertedBytesMax: number = 256 * 1024;
+/** Other sources of one topic that a snapshot tells apart. If more connectors write the topic, it deletes keys only with `--force`. */
+export const otherSourcesMax = 10_000;

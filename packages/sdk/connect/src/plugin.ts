@@ -127,8 +127,8 @@ export interface SourceContext extends TaskContext {
 
 /** A record that a source reads back from its topic. */
 export interface PublishedRecord extends Pick<ConnectRecord, 'key' | 'keySchema' | 'value'> {
-  /** Set if the record shows that it is of another table, database or program. */
-  readonly isForeign?: boolean;
+  /** Identifies the writer of a change event that has another `source.name` or `source.db`. */
+  readonly otherSource?: string | undefined;
   /** Whether the key has other fields than that of the sample, a number or bytes where that has text, or text where that has bytes. */
   readonly hasFormerKey?: boolean;
 }

@@ -181,7 +181,8 @@ export async function* publishedLike(
         // The last writer of a key owns it.
         const hasFormerKey = retiresKeys && isFormerKey(key.value, sample.keySchema, key.schema);
         const isKnownForm = hasFormerKey || hasFieldsOf(key.value, sample);
-        if (isForeign && isKnownForm) records.push({ key: key.value, value: null, hasFormerKey, isForeign });
+        if (isForeign && isKnownForm)
+          records.push({ key: key.value, value: null, hasFormerKey, otherSource: otherSourceOf(source, own) });
         if (isForeign || (isHidden && value.value === null)) continue;
         if (isHidden) throw new DataError('the transforms hide which row a record belongs to.');
         if (key.value !== null && !isKnownForm) throw new DataError('the topic has keys of another form.');
@@ -192,6 +193,12 @@ export async function* publishedLike(
   } catch (cause) {
     throw isRefusal(cause) ? new DataError(`the worker may not read ${topic}.`, { cause }) : cause;
   }
+}
+
+/** A record of another program shows no second connector. Nor does one of another table, which this connector may have routed here. */
+function otherSourceOf(source: ReturnType<typeof sourceOf>, own: ReturnType<typeof sourceOf>): string | undefined {
+  if (source === undefined || (source['name'] === own?.['name'] && source['db'] === own?.['db'])) return undefined;
+  return `${String(source['name'])} ${String(source['db'])}`;
 }
 
 /** Undefined unless the value is a change event. */

@@ -20,7 +20,7 @@ import {
   type Raw,
   type Table,
 } from '../database.ts';
-import { sweptKeysMax, vanishedKeysMax } from '../limits.ts';
+import { otherSourcesMax, sweptKeysMax, vanishedKeysMax } from '../limits.ts';
 import { comparableOf, isStruct } from '../values/structs.ts';
 import type { ChangeLog } from './change-log.ts';
 import type { Events } from './events.ts';
@@ -63,8 +63,9 @@ export class Sweep {
   >();
   /** The ids of those present keys for which the topic has no later record. */
   readonly #inherited = new Set<string>();
+  /** The other sources whose records show their origin. */
+  readonly #otherSources = new Set<string>();
   #isDone = false;
-  #hasForeignRecords = false;
   #unchecked: (readonly [string, Struct])[] = [];
   /** Whether the unchecked keys have vanished before. They are checked again, because their rows may have come back meanwhile. */
   #isFinal = false;
@@ -117,9 +118,10 @@ export class Sweep {
     }
   }
 
-  /** A connector whose keys may be among the vanished ones: it writes this topic, yet all records look like this source's own. */
+  /** A connector whose keys may be among the vanished ones: the topic has more writers than its records show. */
   async hiddenWriter(): Promise<string | undefined> {
-    return this.#hasForeignRecords ? undefined : (await this.#parts.context.otherWriters?.(this.#sample))?.[0];
+    const writers = (await this.#parts.context.otherWriters?.(this.#sample)) ?? [];
+    return writers.length > this.#otherSources.size ? writers.join(' or ') : undefined;
   }
 
   async close(): Promise<void> {
@@ -132,8 +134,8 @@ export class Sweep {
     if (next === undefined || next.done === true) return false;
     const live = new Map<string, Struct>();
     for (const record of next.value) {
-      const { value, keySchema } = record;
-      this.#hasForeignRecords ||= record.isForeign === true;
+      const { value, keySchema, otherSource } = record;
+      if (otherSource !== undefined && this.#otherSources.size < otherSourcesMax) this.#otherSources.add(otherSource);
       if (isStruct(value) ? value['op'] === 't' : record.key === null) continue;
       const isDeleted = isDelete(value);
       if (record.hasFormerKey === true) {
