@@ -31,7 +31,7 @@ export const balancerConfigs: BalancerConfigs = {
     kind: 'enum',
     name: 'balancer.mode',
     documentation:
-      'Which replicas the cluster moves by itself. repair: those of lost brokers, of full disks, and those that share a rack. balance: also those that make brokers uneven. In a cluster that was created before version 0.4.0, the default is off.',
+      'Which replicas the cluster moves by itself. repair: those of lost brokers, of full disks, and those that share a rack. balance: also those that make brokers uneven. An upgraded cluster may have the default off; see the upgrade guide.',
     default: 'balance',
     allowed: ['off', 'repair', 'balance'],
     applies: 'dynamic',

@@ -9,7 +9,7 @@ export const voterConfigs: { readonly replacement: BooleanSetting; readonly away
     kind: 'boolean',
     name: 'metadata.voter.replacement.enable',
     documentation:
-      'Whether a learner with the role `metadata` gets the vote of a lost voter, which becomes a learner. In a cluster that was created before version 0.5.0, the default is false.',
+      'Whether a learner with the role `metadata` gets the vote of a lost voter, which becomes a learner. An upgraded cluster may have the default false; see the upgrade guide.',
     default: true,
     applies: 'dynamic',
   },
