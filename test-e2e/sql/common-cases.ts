@@ -1,5 +1,6 @@
 /** The cases for all databases. */
 import { deepStrictEqual, match, ok, rejects, strictEqual } from 'node:assert';
+import { type Logger, silentLogger } from '@ottla/base';
 import type { SourceHarness } from '@ottla/connect';
 import { Samples } from './samples.ts';
 import type { Row } from './servers.ts';
@@ -150,7 +151,9 @@ export const commonCases: Cases = {
     await trial.run(
       'create table FROM.items (id int primary key, old int, late int); insert into FROM.items values (1, 1, 1)',
     );
-    const [source, sink] = [trial.source(), await trial.sink()];
+    const warnings: string[] = [];
+    const logger: Logger = { ...silentLogger, warn: (...line) => void warnings.push(JSON.stringify(line)) };
+    const [source, sink] = [trial.source(), await trial.sink(trial.sinkConfig(), false, { logger })];
     await source.start();
     await source.readUntil(1);
     await source.stop();
@@ -168,6 +171,7 @@ export const commonCases: Cases = {
       { id: 3, late: 3, added: 'new' },
     ]);
     deepStrictEqual(await trial.run('select old, added from TO.items where id = 3'), [{ old: null, added: 'new' }]);
+    deepStrictEqual(warnings.join().match(/lost the field \w+/g), ['lost the field old']);
   },
 
   'a table that is included later is copied, and excluded columns are left out': async (trial) => {

@@ -52,6 +52,7 @@ export const pipelineCases: Cases = {
       await pipeline.untilEqual('items');
       // The topic keeps key 17, as if the second source had written it.
       await trial.run(`truncate FROM.items; insert into FROM.items select n, 1 from ${trial.server.numbers(1, 16)}`);
+      await pipeline.writeStray(pipeline.topicOf('items'));
       await uses.declare({ ...second, topics: [{ topic: pipeline.topicOf('items'), role: 'writes' }] });
 
       match(await pipeline.follow(command, 2), /lacks 1 key .* connector connect\/second, which also writes/);

@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Admin } from '@ottla/admin';
 import { verifyConnector } from '@ottla/connect-worker';
+import { Consumer } from '@ottla/consumer';
+import { Producer } from '@ottla/producer';
 import { closingAdmin } from '../lib/closing-admin.ts';
 import { type ConnectWorker, shortSessionFlags, startConnectWorker } from '../lib/connect-worker.ts';
 import { program, startNodeProcess } from '../lib/node-process.ts';
@@ -77,6 +79,16 @@ class Pipeline {
 
   topicOf(table: string): string {
     return `db.${this.#trial.from}.${table}`;
+  }
+
+  /** Writes a record that is no change event, as another program would. It has the first key of the topic as key and value. */
+  async writeStray(topic: string): Promise<void> {
+    await using consumer = new Consumer({ bootstrapServers: this.#grpc, autoOffsetReset: 'earliest' });
+    await using producer = new Producer({ bootstrapServers: this.#grpc });
+    consumer.assign([{ topic, partition: 0 }]);
+    const [first] = await consumer.poll(30_000);
+    ok(first);
+    await producer.send({ topic, key: first.key, value: first.key });
   }
 
   async untilEqual(...tables: string[]): Promise<void> {

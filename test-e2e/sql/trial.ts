@@ -6,7 +6,6 @@ import {
   configOf,
   createPluginContext,
   type Finding,
-  type OffsetScope,
   type PartitionOffset,
   type SchemaAndValue,
   type SinkConnector,
@@ -94,7 +93,7 @@ export class Trial {
   async sink(
     config: Config = this.sinkConfig(),
     tolerant = false,
-    scope: Partial<OffsetScope> = {},
+    scope: ConstructorParameters<typeof SinkHarness>[2] = {},
   ): Promise<SinkHarness> {
     const harness = new SinkHarness(sqlSink, config, { connector: this.from, tolerant, ...scope });
     this.#stops.push(() => harness.crash());
