@@ -320,13 +320,13 @@ test.each(['record', 'append'])('a repeated command does not commit its other %s
 
 test('logging a result as JSON does not count as the check for a repetition', async () => {
   let logged = '';
-  const pay = async (transaction: Transaction): Promise<void> => {
-    logged = JSON.stringify(await keyed.update('a', booking(1), { id: 'pay', transaction }));
-    await transaction.send({ topic, key: 'job', value: '2' });
+  const payAll = (ids: string[]) => async (transaction: Transaction) => {
+    for (const id of ids) logged += JSON.stringify(await keyed.update('a', booking(1), { id, transaction }));
+    await transaction.sendMany(ids.map((value) => ({ topic, key: 'job', value })));
   };
-  await settle(pool.transaction(pay));
+  await settle(pool.transaction(payAll(['1'])));
 
-  expect(await failure(pool.transaction(pay))).toMatchObject({ code: 'repeatedCommand' });
+  expect(await failure(pool.transaction(payAll(['1', '2'])))).toMatchObject({ code: 'repeatedCommand' });
   expect(logged).toContain('"isRepeated":true');
 });
 
