@@ -56,6 +56,10 @@ export function printStandby(status: StandbyStatus): void {
       one.path,
     ]),
   );
+  if (phase === 'following')
+    printLines(
+      'after a disaster, logs/set-aside/era-N.metadata.jsonl on the broker with the lowest id has the former keys, schemas and configs',
+    );
 }
 
 function protection({ pointAgeMs, phase, otherPhase }: StandbyStatus): string {
