@@ -1,5 +1,7 @@
-import { ErrorCode } from '@ottla/base';
-import { topicNamed } from '@ottla/partitions';
+import { type BrokerId, ErrorCode, type LeaderEpoch, type PartitionIndex, type TopicId } from '@ottla/base';
+import { defaultLogSettings } from '@ottla/log';
+import { Partition, PartitionTable, Purgatory, topicNamed } from '@ottla/partitions';
+import { BrokerMetrics, OffsetsService } from '@ottla/services';
 import { expect, test } from 'vitest';
 import { batchOf } from '../support/batches.ts';
 import { startTestNode, testCaller } from '../support/test-node.ts';
@@ -23,5 +25,45 @@ test('a partition with unreadable records does not fail the timestamp lookups of
     [ErrorCode.KAFKA_STORAGE_ERROR, -1],
     [ErrorCode.NONE, 0],
   ]);
+  await node.stop();
+});
+
+test('a new leader lets the client repeat a deletion of records that may be committed', async () => {
+  const node = await startTestNode();
+  const [topicId, index] = ['a'.repeat(32) as TopicId, 0 as PartitionIndex];
+  const log = await node.settle(node.logManager.create(topicId, index, defaultLogSettings));
+  log.append(batchOf(['a']), { leaderEpoch: 0 as LeaderEpoch, origin: 'client', nowMs: 0 });
+  await node.time.advance(100);
+  const leader = 7 as BrokerId;
+  const replicas = [leader, 8 as BrokerId];
+  const partitions = new PartitionTable();
+  const partition = new Partition(
+    { topicId, topicName: 't', index, log, traffic: new BrokerMetrics(node.metrics, node.time.clock).traffic.of('t') },
+    {
+      replicas,
+      isr: replicas,
+      eligibleLeaders: [],
+      leader,
+      leaderEpoch: 1 as LeaderEpoch,
+      partitionEpoch: 1,
+      recovering: false,
+    },
+    { nodeId: leader, nowMs: () => 0, roleChanged: () => undefined },
+  );
+  partition.takeRole(partition.state, 1);
+  partitions.addTopic(topicId, 't').partitions[0] = partition;
+  const offsets = new OffsetsService({
+    metadata: node.metadata,
+    partitions,
+    admission: node.broker.admission,
+    waiting: new Purgatory(node.time),
+    soon: (task) => node.time.timers.soon(task),
+    defaults: { brokerId: leader, texts: new Map() },
+  });
+
+  const requested = [1, 2].map((beforeOffset) => ({ topic: topicNamed('t'), partition: 0, beforeOffset }));
+  const answers = await node.settle(offsets.deleteRecords(testCaller, requested));
+
+  expect(answers.map(({ error }) => error)).toEqual([ErrorCode.LEADER_NOT_AVAILABLE, ErrorCode.OFFSET_OUT_OF_RANGE]);
   await node.stop();
 });

@@ -99,6 +99,9 @@ export class OffsetsService {
     const refusal = isCopy ? ErrorCode.POLICY_VIOLATION : this.#reasonToKeep(partition.topicName);
     if (refusal !== ErrorCode.NONE) return { error: refusal, logStartOffset: -1 };
     const before = item.beforeOffset === -1 ? partition.highWatermark : (item.beforeOffset as Offset);
+    // A new leader may not know yet that these records are committed, and the former one may have deleted them already.
+    if (!partition.knowsCommitted && before > partition.highWatermark && before <= partition.log.endOffset)
+      return { error: ErrorCode.LEADER_NOT_AVAILABLE, logStartOffset: -1 };
     if (before < 0 || before > partition.highWatermark)
       return { error: ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset: -1 };
     try {
