@@ -7,7 +7,6 @@ import { nodeMembers } from '../groups/member-programs.ts';
 import { waitUntil } from '../lib/processes.ts';
 import { readPartition } from '../lib/topics.ts';
 import { nodePrograms, type RunningWriter, startWriter } from '../load/writers.ts';
-import { bundled } from './bundle.ts';
 import type { Place } from './cluster.ts';
 import { Group, type Topic } from './group.ts';
 
@@ -37,7 +36,7 @@ export class Clients {
     this.#writers = places.flatMap((place) =>
       nodePrograms.map((program) => {
         const name = `${program.name}-${place.name}`;
-        const command = place.command([...bundled(program.command), '--rate', recordsPerSecond]);
+        const command = place.command([...program.command, '--rate', recordsPerSecond]);
         return startWriter({ ...program, name, command }, place[program.listener], topic, this.#ledger);
       }),
     );

@@ -7,7 +7,6 @@ import { GroupMember } from '../groups/group-member.ts';
 import type { MemberEvent, MemberProgram } from '../groups/member-programs.ts';
 import { Processed } from '../groups/processed.ts';
 import { sleep, waitUntil } from '../lib/processes.ts';
-import { bundled } from './bundle.ts';
 import type { Place } from './cluster.ts';
 
 const sessionMs = 10_000;
@@ -44,7 +43,7 @@ export class Group {
     this.#admin = new Admin({ bootstrapServers: places[0]?.grpc ?? '' });
     this.#members = places.map((place) => {
       const { kafka, grpc } = place;
-      const command: MemberProgram['command'] = (joining) => place.command(bundled(program.command(joining)));
+      const command: MemberProgram['command'] = (joining) => place.command(program.command(joining));
       const placed = { ...program, name: `${program.name} ${place.name}`, command };
       const joining = { kafka, grpc, topic: topic.name, group: program.name, sessionMs };
       return new GroupMember(placed, joining, (member, event) => this.#happened(member, event));

@@ -1,4 +1,5 @@
 /** The clients that run as members of a group, and how to read what they print. */
+import { compiled } from '../../packages/foundation/testing/test/support/compiled.ts';
 import { findKafka } from '../lib/kafka-distribution.ts';
 import { root } from '../lib/processes.ts';
 import { type Found, findKcat, findPython } from '../lib/requirements.ts';
@@ -35,11 +36,7 @@ export type MemberPrograms = Readonly<
 >;
 
 const pythonFolder = `${root}test-e2e/clients/python/`;
-/** The program `tsx` would start another process, which a signal to the member does not stop. */
-const nodeMember = (file: string): readonly string[] => [
-  ...[process.execPath, '--import', 'tsx', '--conditions=@ottla/source'],
-  `${root}test-e2e/groups/${file}`,
-];
+const nodeMember = (file: string): readonly string[] => [process.execPath, compiled(new URL(file, import.meta.url))];
 
 /** The members that need only Node. */
 export const nodeMembers: Readonly<Record<'sdk' | 'kafkajs', MemberProgram>> = {

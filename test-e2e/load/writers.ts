@@ -1,7 +1,8 @@
 /** Starts load programs and reads their output. */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { compiled } from '../../packages/foundation/testing/test/support/compiled.ts';
 import { endWithUs } from '../lib/node-process.ts';
-import { root, typescript } from '../lib/processes.ts';
+import { root } from '../lib/processes.ts';
 import { findPython } from '../lib/requirements.ts';
 import type { Ledger } from './ledger.ts';
 
@@ -22,10 +23,13 @@ export interface RunningWriter {
 
 const finishTimeoutMs = 90_000;
 
+/** The command of a program in this folder. */
+export const nodeLoad = (file: string): string[] => [process.execPath, compiled(new URL(file, import.meta.url))];
+
 /** The load programs that need only Node. */
 export const nodePrograms: readonly LoadProgram[] = [
-  { name: 'ottla-sdk', listener: 'grpc', command: typescript('test-e2e/load/sdk-load.ts') },
-  { name: 'kafkajs', listener: 'kafka', command: typescript('test-e2e/load/kafkajs-load.ts') },
+  { name: 'ottla-sdk', listener: 'grpc', command: nodeLoad('sdk-load.ts') },
+  { name: 'kafkajs', listener: 'kafka', command: nodeLoad('kafkajs-load.ts') },
 ];
 
 /** Every load program that can run on this machine, and the reasons why the others cannot. */

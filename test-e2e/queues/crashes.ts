@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { Queue } from '@ottla/queue';
 import { type Attempt, type JobData, QueueHistory } from '@ottla/simulator';
+import { compiled } from '../../packages/foundation/testing/test/support/compiled.ts';
 import { RealCluster } from '../cluster/real-cluster.ts';
 import { endWithUs } from '../lib/node-process.ts';
 import { root, sleep, waitUntil } from '../lib/processes.ts';
@@ -24,7 +25,7 @@ class WorkerProcess {
   readonly #ended: Promise<unknown>;
 
   constructor(bootstrap: string, history: QueueHistory) {
-    const program = ['--import', 'tsx', `${root}test-e2e/queues/worker.ts`, bootstrap];
+    const program = [compiled(new URL('worker.ts', import.meta.url)), bootstrap];
     const child = spawn(process.execPath, program, { cwd: root, stdio: ['pipe', 'pipe', 'inherit'] });
     endWithUs(child);
     this.#child = child;

@@ -3,7 +3,6 @@
  * engine runs, otherwise plain processes. Every acknowledged record must exist once and in order, and the groups must process all records.
  * A scaled run repeats the scenarios with the following seeds.
  */
-import { bundlePrograms } from '../chaos/bundle.ts';
 import type { ChaosCluster, ClusterOptions } from '../chaos/cluster.ts';
 import { ProcessCluster } from '../chaos/process-cluster.ts';
 import { runScenario } from '../chaos/run-scenario.ts';
@@ -29,7 +28,6 @@ export async function runChaos(): Promise<string[]> {
   );
   if (chosen.length === 0) return [];
   const stage = await findStage(wanted);
-  await bundlePrograms();
   const summary = new Summary();
   const problems: string[] = [];
   for (let seed = firstSeed; seed < firstSeed + sized(1); seed += 1)

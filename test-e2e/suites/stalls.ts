@@ -9,11 +9,11 @@ import { killed, type NodeFault, suspended, unreached } from '../cluster/node-fa
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { histogramLines, percentileOf, Waits } from '../cluster/waits.ts';
 import { slowness } from '../lib/machine-speed.ts';
-import { root, sleep, typescript, waitUntil } from '../lib/processes.ts';
+import { root, sleep, waitUntil } from '../lib/processes.ts';
 import { findPython } from '../lib/requirements.ts';
 import { sized } from '../lib/settings.ts';
 import { tooSlow } from '../lib/verdict.ts';
-import { type LoadProgram, startWriter } from '../load/writers.ts';
+import { type LoadProgram, nodeLoad, startWriter } from '../load/writers.ts';
 
 const kills = sized(5);
 const busySeconds = 15;
@@ -42,7 +42,7 @@ const series: readonly Series[] = [
 
 /** The problems. Waits that a busy machine may have caused do not count. */
 export async function runStalls(): Promise<string[]> {
-  const programs: LoadProgram[] = [{ name: sdk, listener: 'grpc', command: typescript('test-e2e/load/sdk-waits.ts') }];
+  const programs: LoadProgram[] = [{ name: sdk, listener: 'grpc', command: nodeLoad('sdk-waits.ts') }];
   const python = await findPython();
   if ('missing' in python) console.log(`SKIPPED confluent-kafka: ${python.missing}`);
   else {

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { Admin } from '@ottla/admin';
 import { Queue } from '@ottla/queue';
 import { accountsTopic, type Booking, receiptsTopic, TransferAudit, type TransferResult } from '@ottla/simulator';
+import { compiled } from '../../packages/foundation/testing/test/support/compiled.ts';
 import { RealCluster } from '../cluster/real-cluster.ts';
 import { endWithUs } from '../lib/node-process.ts';
 import { root, waitUntil } from '../lib/processes.ts';
@@ -80,9 +81,9 @@ class Tellers {
   }
 
   start(): void {
-    const child = fork(`${root}test-e2e/keys/teller.ts`, [this.#bootstrap], {
+    const child = fork(compiled(new URL('../keys/teller.ts', import.meta.url)), [this.#bootstrap], {
       cwd: root,
-      execArgv: ['--import', 'tsx'],
+      execArgv: [],
     });
     const open = new Map<number, number>();
     endWithUs(child);

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
+import { compiled } from '../../packages/foundation/testing/test/support/compiled.ts';
 import { type Member, RealCluster } from '../cluster/real-cluster.ts';
 import { endWithUs, program } from '../lib/node-process.ts';
 import { root, runToEnd, sleep, waitUntil } from '../lib/processes.ts';
@@ -56,9 +57,9 @@ export async function checkDisaster(bucket: DistantBucket): Promise<void> {
 }
 
 function startClients(cluster: RealCluster, mode: 'writes' | 'idle'): () => void {
-  const script = ['--import', 'tsx', '--conditions=@ottla/source', 'test-e2e/tiers/applications.ts'];
+  const script = compiled(new URL('applications.ts', import.meta.url));
   const parameters = [cluster.bootstrap(), mkdtempSync(join(cluster.folder, 'state-')), mode];
-  const child = spawn(process.execPath, [...script, ...parameters], {
+  const child = spawn(process.execPath, [script, ...parameters], {
     cwd: root,
     stdio: ['ignore', 'inherit', 'inherit'],
   });

@@ -1,15 +1,24 @@
 /** A TypeScript program of a test as JavaScript, for a child process or a worker thread. It starts in a tenth of the time that tsx needs. */
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 
 const root = fileURLToPath(new URL('../../../../../', import.meta.url));
+// As deep as test-e2e/lib, whose files find the root of the repository from their own path.
+const outdir = `${root}.cache/compiled`;
+const done = new Set<string>();
 
 /** Bundles the file with its relative imports; packages are loaded from their `dist/`. Returns the path of the result. */
 export function compiled(source: URL): string {
-  // As deep as test-e2e/lib, whose files find the root of the repository from their own path.
-  const outdir = `${root}.cache/compiled`;
-  buildSync({
+  if (!done.has(source.href)) compile(source);
+  done.add(source.href);
+  return `${outdir}/${basename(source.pathname, '.ts')}.mjs`;
+}
+
+function compile(source: URL): void {
+  const { outputFiles } = buildSync({
     entryPoints: [fileURLToPath(source)],
     outdir,
     outExtension: { '.js': '.mjs' },
@@ -20,6 +29,13 @@ export function compiled(source: URL): string {
     format: 'esm',
     target: 'node20',
     logLevel: 'error',
+    write: false,
   });
-  return `${outdir}/${basename(source.pathname, '.ts')}.mjs`;
+  mkdirSync(outdir, { recursive: true });
+  for (const { path, contents } of outputFiles) {
+    // Another suite may be starting the same program.
+    const partial = `${path}.${randomUUID()}`;
+    writeFileSync(partial, contents);
+    renameSync(partial, path);
+  }
 }
