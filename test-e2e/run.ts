@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startNodeProcess } from './lib/node-process.ts';
+import { relaxPolls } from './lib/processes.ts';
 import { type Found, findProcessFiles, findProgram, findSpace, skip } from './lib/requirements.ts';
 import { firstSeed, scale, settingProblems, sized, takeFilterProblems } from './lib/settings.ts';
 import { summaryOf, type Verdict } from './lib/verdict.ts';
@@ -179,6 +180,7 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => 
 const wrongSettings = settingProblems();
 for (const problem of wrongSettings) console.error(`WRONG ${problem}`);
 if (wrongSettings.length > 0) process.exit(2);
+if (process.env['OTTLA_E2E_JUDGE_TIMES'] !== '1') relaxPolls();
 process.exit((await runSuites(process.argv.slice(2))) ? 0 : 1);
 
 function chosenBy(parameters: readonly string[]): readonly string[] {

@@ -14,7 +14,7 @@ import { succeeds } from './probe.ts';
 import type { ContainerPlan, ContainerRuntime, RunningContainer } from './runtime.ts';
 import { PodVolumes } from './volumes.ts';
 
-const pollMs = 200;
+const pollMs = 500;
 const restartMsMax = 300_000;
 const pods = `${namespacePath}/pods`;
 

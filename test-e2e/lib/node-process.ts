@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
-import { root, sleep } from './processes.ts';
+import { pollPause, root, sleep } from './processes.ts';
 
 /** The ports of the four listeners. */
 export interface Ports {
@@ -146,15 +146,15 @@ async function untilReady(
   printed: () => string,
   { readyTimeoutMs = defaultReadyTimeoutMs, address }: NodeOptions,
 ): Promise<Ports> {
-  const end = performance.now() + readyTimeoutMs;
-  while (performance.now() < end) {
+  const beganMs = performance.now();
+  for (let checkedMs = beganMs; checkedMs < beganMs + readyTimeoutMs; checkedMs = performance.now()) {
     if (child.exitCode !== null || child.signalCode !== null) {
       await sleep(50);
       throw new NodeDidNotStart(child.exitCode, printed());
     }
     const ports = findPorts();
     if (ports !== undefined && (await isReady(ports.http, address))) return ports;
-    await sleep(10);
+    await pollPause(10, beganMs, checkedMs);
   }
   child.kill('SIGKILL');
   throw new NodeDidNotStart(null, printed());

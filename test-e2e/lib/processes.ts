@@ -66,18 +66,32 @@ export const typescript = (file: string, ...parameters: string[]): string[] => [
   ...parameters,
 ];
 
+let pollPauseMsMax = 0;
+
+/** Lets long waits ask less often. The bench does not call this, because it measures times with its waits. */
+export function relaxPolls(): void {
+  pollPauseMsMax = 250;
+}
+
 /**
- * Waits until the condition is true, with a check every 20 ms. Throws an error with the sentence after the time limit.
+ * The pause after a check that began at `checkedMs`. Fifty requests a second take a large part of a processor from the nodes that are
+ * awaited. A check of a variable costs nothing, and stays frequent.
  */
+export function pollPause(shortestMs: number, waitBeganMs: number, checkedMs: number): Promise<void> {
+  const nowMs = performance.now();
+  return sleep(Math.max(shortestMs, Math.min(pollPauseMsMax, (nowMs - waitBeganMs) / 10, (nowMs - checkedMs) * 50)));
+}
+
+/** Waits until the condition is true. Throws an error with the sentence after the time limit. */
 export async function waitUntil(
   sentence: string,
   timeoutMs: number,
   condition: () => Promise<boolean> | boolean,
 ): Promise<void> {
-  const end = performance.now() + timeoutMs;
-  while (!(await condition())) {
-    if (performance.now() > end) throw new Error(`waited ${timeoutMs} ms in vain: ${sentence}`);
-    await sleep(20);
+  const beganMs = performance.now();
+  for (let checkedMs = beganMs; !(await condition()); checkedMs = performance.now()) {
+    if (performance.now() > beganMs + timeoutMs) throw new Error(`waited ${timeoutMs} ms in vain: ${sentence}`);
+    await pollPause(20, beganMs, checkedMs);
   }
 }
 

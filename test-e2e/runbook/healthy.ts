@@ -7,7 +7,8 @@ import { sleep } from '../lib/processes.ts';
 
 /** Only a cluster that is stuck needs so long. */
 export const stuckAfterMs = 120_000;
-const pollMs = 500;
+/** Many checks start a command, so the pause between them grows. */
+const pauseMs = { first: 200, longest: 2_000 };
 /** The findings of these checks depend on the machine. */
 const machineChecks = ['sync of the disk', 'free space', 'open files', 'clocks'];
 /** These checks report what an earlier procedure has lost on purpose, and do not end with that procedure. */
@@ -71,10 +72,11 @@ export function mustEqual(what: string, found: unknown, expected: unknown): void
 
 /** Waits until there is no problem. Throws with those that remain. */
 export async function untilNone(problemsOf: () => Promise<readonly string[]>): Promise<void> {
-  const endMs = performance.now() + stuckAfterMs;
+  const beganMs = performance.now();
   for (let problems = await problemsOf(); problems.length > 0; problems = await problemsOf()) {
-    if (performance.now() > endMs) throw new Error(problems.slice(0, 5).join('; '));
-    await sleep(pollMs);
+    const waitedMs = performance.now() - beganMs;
+    if (waitedMs > stuckAfterMs) throw new Error(problems.slice(0, 5).join('; '));
+    await sleep(Math.min(pauseMs.longest, pauseMs.first + waitedMs / 4));
   }
 }
 
