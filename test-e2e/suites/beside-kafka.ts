@@ -98,7 +98,13 @@ async function withBoth(
   const ottla = await startNodeProcess({ dataDir: join(folder, 'ottla'), flags });
   const kafka =
     runningKafka() ??
-    (await startKafkaProcess({ classPath, folder, heapMegabytes, settings: [...kafkaSettings, ...more] }));
+    (await startKafkaProcess({
+      classPath,
+      folder,
+      heapMegabytes,
+      isLight: true,
+      settings: [...kafkaSettings, ...more],
+    }));
   try {
     const peers = [new Peer('Kafka', kafka.port), new Peer('Ottla', ottla.ports.kafka)] as const;
     await Promise.race([untilReady(peers[0]), kafka.ended]);

@@ -1,6 +1,7 @@
 /** `kafka-consumer-groups.sh` of Apache Kafka with a node: it lists, describes, resets and deletes a group. */
 import { Admin } from '@ottla/admin';
 import { Producer } from '@ottla/producer';
+import { lightJava } from '../lib/java.ts';
 import { findKafka } from '../lib/kafka-distribution.ts';
 import { runToEnd } from '../lib/processes.ts';
 import { skip } from '../lib/requirements.ts';
@@ -31,7 +32,7 @@ export async function runGroupTool(listeners: { readonly kafka: string; readonly
   await prepare(listeners.grpc);
   const problems: string[] = [];
   for (const { call, prints } of steps) {
-    const command = ['java', '-cp', kafka.found, tool, '--bootstrap-server', listeners.kafka, ...call];
+    const command = [...lightJava, '-cp', kafka.found, tool, '--bootstrap-server', listeners.kafka, ...call];
     const { code, stdout, stderr } = await runToEnd(command, { timeoutMs: 120_000 });
     if (code !== 0 || !prints.test(stdout))
       problems.push(`${call.join(' ')} ended with ${code} and printed: ${(stdout + stderr).trim().slice(-1_500)}`);

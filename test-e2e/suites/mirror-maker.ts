@@ -158,6 +158,7 @@ async function startBrokers(classPath: string, parent: string): Promise<readonly
       const folder = join(parent, `kafka-${member.id}`);
       mkdirSync(folder);
       return startKafkaProcess({
+        isLight: true,
         classPath,
         folder,
         heapMegabytes: 384,
