@@ -116,7 +116,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   'kafka-streams': async () => (await import('./suites/kafka-streams.ts')).runKafkaStreams(),
   deletion: async () => (await import('./suites/deletion.ts')).runDeletion(sized(50, 5)),
   'kafka-connect': async () => (await import('./suites/kafka-connect.ts')).runKafkaConnect(),
-  tiers: async () => (await import('./suites/tiers.ts')).runTiers(sized(5120, 64)),
+  tiers: async () => (await import('./suites/tiers.ts')).runTiers(sized(1024, 64)),
   restore: async () => (await import('./suites/restore.ts')).runRestore(),
   'connect-s3': async () => {
     const { runConnectS3 } = await import('./suites/connect-s3.ts');

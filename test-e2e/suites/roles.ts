@@ -49,7 +49,7 @@ async function placesProblems(cluster: RealCluster, brokers: readonly Member[]):
 }
 
 async function faultProblems(cluster: RealCluster, brokers: readonly Member[]): Promise<string[]> {
-  const load = await ReplicatedLoad.started('separate', brokers);
+  const load = await ReplicatedLoad.started('separate', brokers, { rate: 2_000 });
   const problems: string[] = [];
   const [first, second] = brokers as [Member, Member];
   const faults: readonly [string, Member, boolean][] = [
