@@ -23,8 +23,8 @@ const problemLinesMax = 40;
 const { options, chosen } = readOptions();
 if (options.list) {
   const width = Math.max(...chosen.map(({ name }) => name.length));
-  for (const part of chosen)
-    console.log(`${part.name.padEnd(width)}  ${shortParts.includes(part) ? 'short' : 'full '}  ${part.command}`);
+  const tierOf = (name) => (shortParts.some((part) => part.name === name) ? 'short' : 'full ');
+  for (const { name, command } of chosen) console.log(`${name.padEnd(width)}  ${tierOf(name)}  ${command}`);
   process.exit(0);
 }
 
@@ -57,7 +57,6 @@ process.exitCode = report() ? 0 : 1;
 
 function readOptions() {
   const names = ['full', 'only', 'resume', 'no-install', 'list', 'help'];
-  const all = [...new Set([...fullParts, ...shortParts])];
   try {
     const flags = Object.fromEntries(names.map((name) => [name, { type: 'boolean' }]));
     const { values, positionals } = parseArgs({ options: flags, allowPositionals: true });
@@ -66,9 +65,11 @@ function readOptions() {
       process.exit(0);
     }
     if (Boolean(values.only) !== positionals.length > 0) throw new Error('Give the names of parts after --only.');
+    const tier = values.full ? fullParts : shortParts;
+    // A part of both tiers may have another Node in each.
+    const all = [...new Map([...fullParts, ...shortParts, ...tier].map((part) => [part.name, part])).values()];
     const unknown = positionals.find((name) => all.every((part) => part.name !== name));
     if (unknown !== undefined) throw new Error(`No part is named ${unknown}. See .ci/run --full --list.`);
-    const tier = values.full ? fullParts : shortParts;
     return { options: values, chosen: values.only ? all.filter(({ name }) => positionals.includes(name)) : tier };
   } catch (error) {
     console.error(`${error.message}\n\n${usage}`);

@@ -46,6 +46,9 @@ const excerpt = (short) => ({ ...short, isExcerpt: true });
 
 const small = (name, names, options) => excerpt(sample(name, names, { ...options, size: 'small' }));
 
+/** For a suite with fixed ports, which a connection of another suite could take. It has only a loopback interface. */
+const inOwnNetwork = (one) => ({ ...one, command: `unshare --net sh -ec 'ip link set lo up; ${one.command}'` });
+
 /** The line of the image, and the newest one. */
 const nodeLines = [24, 26];
 
@@ -171,7 +174,7 @@ const furtherParts = [
   suites('acls', 'beside-kafka-acls acl-tool', { needs: 'kafka' }),
   chaos('chaos-repair', 'self-repair'),
   chaos('chaos-machines', 'disconnect,one-way,slow-disk,full-disk,clock-skew'),
-  suites('released', 'released', { needs: 'tools', uses: onlySuite }),
+  inOwnNetwork(suites('released', 'released', { needs: 'tools namespaces' })),
   suites('released-connectors', 'released-connectors', { needs: 'releases databases mongodb seaweedfs' }),
   suites('released-journal', 'released-journal', { needs: 'releases' }),
   suites('peers', 'peers'),
@@ -234,7 +237,7 @@ furtherParts.push(part('other-suites', `${e2e} --all-except node-clients ${[...w
 
 /** Suites that would keep the run waiting if they started last. */
 const longParts = words(
-  'combinations runbook-hosts runbook-nodes tiers sql-connectors mysql restore install stops upgrade queues sql-crashes other-suites',
+  'combinations runbook-hosts runbook-nodes tiers sql-connectors mysql restore released brokers roles deletion install stops upgrade queues sql-crashes other-suites',
 );
 
 /**
@@ -253,17 +256,18 @@ function startRank({ name, uses }) {
   return rules.indexOf(true);
 }
 
-/** These stay on the Node of the machine. The package must install on the oldest line. */
-const onOwnNode = ['install', ...nodeLines.map((major) => `node-${major}`)];
+/** These stay on the Node of the machine. The package must install, and pass its tests, on the oldest line. */
+const onOwnNode = ['test', 'slow', 'samples', 'counts', 'install', 'thin-client'];
 
 /** The short tier covers the oldest Node. The line of the image needs a third less processor time, and can keep compiled code. */
-function onImageNode(further) {
-  return onOwnNode.includes(further.name) ? further : { ...further, needs: [...further.needs, `node-${nodeLines[0]}`] };
+function onImageNode(one) {
+  const hasNode = onOwnNode.includes(one.name) || one.needs.some((need) => need.startsWith('node-'));
+  return hasNode ? one : { ...one, needs: [...one.needs, `node-${nodeLines[0]}`] };
 }
 
 /** What a part takes in a tier. */
 export const usesOf = ({ uses }, isFull) => (isFull && uses === computing ? { ...uses, suites: 1 } : uses);
 
-export const fullParts = [...shortParts.filter(({ isExcerpt }) => !isExcerpt), ...furtherParts.map(onImageNode)].sort(
-  (one, other) => startRank(one) - startRank(other),
-);
+export const fullParts = [...shortParts.filter(({ isExcerpt }) => !isExcerpt), ...furtherParts]
+  .map(onImageNode)
+  .sort((one, other) => startRank(one) - startRank(other));
