@@ -7,10 +7,15 @@ import { startNodeProcess } from '../lib/node-process.ts';
 import { mustEqual, read, untilNone, withAdmin, write } from './healthy.ts';
 import { mustContain, offline, type Procedure, type Stage } from './stage.ts';
 
-export const backups: readonly Procedure[] = [
-  ['backup: a point is kept, proved and restored as a copy', keepPoint, 'Back up', 'Keep a point', 'Prove a point'],
+/** The suite `combinations` has these on plain nodes, so they run there only by name. */
+export const topicRestores: readonly Procedure[] = [
   ['backup: one topic is restored', restoreTopic, 'Restore one topic'],
   ['backup: a replacement is undone', undoReplacement, 'Undo a replacement', 'Retention after a restore'],
+];
+
+export const backups: readonly Procedure[] = [
+  ['backup: a point is kept, proved and restored as a copy', keepPoint, 'Back up', 'Keep a point', 'Prove a point'],
+  ...topicRestores,
   ['backup: the cluster moves to another bucket', moveBucket, 'Give the cluster a bucket'],
   ['backup: a mistaken take-over is undone', undoTakeOver, 'Take the bucket over'],
   ['backup: an object is lost', loseObject, 'Lost objects'],

@@ -101,7 +101,8 @@ async function helmCase(
   folder: string,
   run: (helm: Helm) => Promise<readonly string[]>,
 ): Promise<readonly string[]> {
-  if (!isChosen(name)) return [];
+  // The suite `publish` runs this case with the packed chart.
+  if (!isChosen(name, name !== 'helm-secure')) return [];
   const bin = await findHelm();
   if ('missing' in bin) {
     console.log(`SKIPPED ${name}: ${bin.missing}`);

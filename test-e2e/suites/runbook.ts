@@ -7,7 +7,7 @@ import { messageOf } from '@ottla/base';
 import { findHelm } from '../kubernetes/programs.ts';
 import { skip } from '../lib/requirements.ts';
 import { chosenVariants, isChosen } from '../lib/settings.ts';
-import { backups } from '../runbook/backups.ts';
+import { backups, topicRestores } from '../runbook/backups.ts';
 import { mustHaveEqualBrokers } from '../runbook/equal-brokers.ts';
 import { damagedMetadata, forkedMetadata } from '../runbook/forked-metadata.ts';
 import { fullDisk } from '../runbook/full-disk.ts';
@@ -55,7 +55,7 @@ export async function runRunbook(): Promise<string[]> {
   for (const layout of chosenVariants(layouts, layouts))
     for (const { procedures, needsHosts = false, ...options } of groups) {
       if (needsHosts && layout !== 'hosts') continue;
-      const chosen = procedures.filter(([name]) => isChosen(name));
+      const chosen = procedures.filter((one) => isChosen(one[0], layout === 'hosts' || !topicRestores.includes(one)));
       problems.push(...(await runInTurn(chosen, { ...options, layout, helm: `${helm.found}helm` })));
     }
   return problems;
