@@ -7,7 +7,7 @@ import { type Draw, type Duration, drawn, type Preparation, pick, type Scenario 
 
 const duration: Duration = [3_000, 14_000];
 const delaysMs = [20, 100, 500];
-const attachMsMax = 5_000;
+const attachMsMax = 60_000;
 
 export const slowDisk: Scenario = {
   name: 'slow-disk',

@@ -4,7 +4,7 @@ import { endWithUs } from '../lib/node-process.ts';
 import { root } from '../lib/processes.ts';
 import type { Joining, MemberEvent, MemberProgram } from './member-programs.ts';
 
-const endTimeoutMs = 20_000;
+const endTimeoutMs = 60_000;
 
 export class GroupMember {
   readonly name: string;

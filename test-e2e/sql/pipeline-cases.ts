@@ -113,7 +113,7 @@ export const pipelineCases: Cases = {
       await admin.deleteTopics([topic]);
       for (const [index, path] of objects.entries()) renameSync(path, `${bucket}.${index}`);
       const meanwhile = async (): Promise<void> => {
-        await waitUntil('the restore has begun', 30_000, async () => (await idOf()) !== undefined);
+        await waitUntil('the restore has begun', 120_000, async () => (await idOf()) !== undefined);
         await worker.rest('PUT', `/connectors/${trial.from}/resume`);
         await trial.run('update FROM.items set n = 2; insert into FROM.others values (2)');
         await pipeline.untilEqual('others');

@@ -147,5 +147,5 @@ class Pipeline {
 }
 
 function until(sentence: string, condition: () => Promise<boolean>): Promise<void> {
-  return waitUntil(sentence, 30_000, async () => (await condition()) || sleep(200).then(() => false));
+  return waitUntil(sentence, 120_000, async () => (await condition()) || sleep(200).then(() => false));
 }

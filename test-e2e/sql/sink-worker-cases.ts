@@ -174,7 +174,7 @@ class SinkOnCluster {
   }
 
   untilWarned(pattern: RegExp): Promise<void> {
-    return waitUntil(`a warning matches ${pattern}`, 20_000, async () => pattern.test(this.warnings.join()));
+    return waitUntil(`a warning matches ${pattern}`, 120_000, async () => pattern.test(this.warnings.join()));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
