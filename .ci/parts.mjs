@@ -21,7 +21,8 @@ const testNeeds = 'kubectl';
 /** The suites that some part runs with all their cases. */
 const whole = new Set();
 
-const e2e = 'node_modules/.bin/tsx --conditions=@ottla/source test-e2e/run.ts';
+const tsx = 'node_modules/.bin/tsx';
+const e2e = `${tsx} --conditions=@ottla/source test-e2e/run.ts`;
 const words = (text) => text.split(' ').filter((word) => word !== '');
 
 /** `needs` has names of needs.mjs. */
@@ -262,7 +263,9 @@ const onOwnNode = ['test', 'slow', 'samples', 'counts', 'install', 'thin-client'
 /** The short tier covers the oldest Node. The line of the image needs a third less processor time, and can keep compiled code. */
 function onImageNode(one) {
   const hasNode = onOwnNode.includes(one.name) || one.needs.some((need) => need.startsWith('node-'));
-  return hasNode ? one : { ...one, needs: [...one.needs, `node-${nodeLines[0]}`] };
+  if (hasNode) return one;
+  // It runs TypeScript itself. The code from tsx is slower, because it sets the name of each new function.
+  return { ...one, command: one.command.replace(tsx, 'node'), needs: [...one.needs, `node-${nodeLines[0]}`] };
 }
 
 /** What a part takes in a tier. */
