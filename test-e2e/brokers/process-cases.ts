@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { portStep } from '../lib/host-ports.ts';
+import { program } from '../lib/node-process.ts';
 import { childrenOf, residentBytesOf } from '../lib/process-stat.ts';
 import { runToEnd } from '../lib/processes.ts';
 import { eventually, ottla, type TestHost } from './test-host.ts';
@@ -26,7 +27,11 @@ export async function onePort(host: TestHost): Promise<void> {
   });
   assert.equal(registered.status, 200, await registered.text());
   assert((await host.get('/subjects/large/versions/1')).text.includes(doc));
-  await host.cli('doctor');
+  const doctor = await runToEnd([process.execPath, program, 'doctor', '--json', '--bootstrap-server', host.at('grpc')]);
+  const findings = JSON.parse(doctor.stdout) as readonly { level: string; check: string }[];
+  // Other suites share the disk.
+  const problems = findings.filter(({ level, check }) => level === 'problem' && check !== 'sync of the disk');
+  assert.deepEqual(problems, []);
 
   process.kill(host.pidOf(1), 'SIGSTOP');
   const [probe, page, live] = await Promise.all([host.get('/readyz'), host.get('/'), host.get('/livez')]);
