@@ -7,7 +7,8 @@ import { buildSync } from 'esbuild';
 
 const root = fileURLToPath(new URL('../../../../../', import.meta.url));
 // As deep as test-e2e/lib, whose files find the root of the repository from their own path.
-const outdir = `${root}.cache/compiled`;
+// Not in .cache: if clones share it through a link, a program there would load the packages of another clone.
+const outdir = `${root}test-e2e/dist`;
 const done = new Set<string>();
 
 /** Bundles the file with its relative imports; packages are loaded from their `dist/`. Returns the path of the result. */
