@@ -22,9 +22,10 @@ export async function runMirror(): Promise<string[]> {
     ...scriptMember('franz-go', []),
     command: ({ kafka, topic, group }) => [go.found, 'member', kafka, topic, group],
   };
-  const four = [programs.java, programs.librdkafka, franzGo, nodeMembers.kafkajs];
+  const four = [programs.java, forBacklog(programs.librdkafka), franzGo, nodeMembers.kafkajs];
+  const five = [...four, forBacklog(programs.librdkafkaServer)];
   const cases = [
-    { name: 'kafka-4', version: kafkaVersion, brokers: 2, members: [...four, programs.librdkafkaServer], run: move },
+    { name: 'kafka-4', version: kafkaVersion, brokers: 2, members: five, run: move },
     { name: 'kafka-3', version: '3.9.1', brokers: 2, members: four, run: move },
     { name: 'kafka-2', version: '2.8.2', brokers: 1, members: [franzGo], run: move },
     { name: 'switch', version: kafkaVersion, brokers: 1, members: four, run: switchAddress },
@@ -45,4 +46,9 @@ export async function runMirror(): Promise<string[]> {
     });
   }
   return problems;
+}
+
+/** With a commit after each 100 records, librdkafka reads more slowly than the load writes. */
+function forBacklog(program: MemberProgram): MemberProgram {
+  return { ...program, command: (joining) => [...program.command(joining), '--records-per-commit', '2000'] };
 }

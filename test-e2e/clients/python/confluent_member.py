@@ -18,7 +18,7 @@ consumer = Consumer({
 })
 consumer.subscribe([flags.topic], on_assign=lambda _, partitions: print_assigned(partitions))
 while not stopped.is_set():
-    records = consumer.consume(100, 0.2)
+    records = consumer.consume(flags.records_per_commit, 0.2)
     for record in records:
         if record.error() is None:
             print_record(record.partition(), record.offset())

@@ -9,6 +9,7 @@ def options():
     for flag in ['bootstrap', 'topic', 'group', 'session-ms']:
         parser.add_argument(f'--{flag}', required=True)
     parser.add_argument('--protocol', choices=['classic', 'consumer'], default='classic')
+    parser.add_argument('--records-per-commit', type=int, default=100)
     return parser.parse_args()
 
 
