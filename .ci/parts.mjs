@@ -130,10 +130,11 @@ export const shortParts = [
   suites('thin-client', 'thin-client'),
 ];
 
-const chaos = (name, scenarios) =>
+const chaos = (name, scenarios, uses) =>
   suites(name, 'chaos', {
     cases: `containers,${scenarios}`,
     needs: 'faults image',
+    uses,
   });
 
 /** What `--full` adds. */
@@ -173,7 +174,8 @@ const furtherParts = [
   // Five brokers and five groups under a steady load. Beside other suites they fall behind, and starve those too.
   suites('mirror', 'mirror', { needs: 'kcat python kafka go', uses: onlySuite }),
   suites('acls', 'beside-kafka-acls acl-tool', { needs: 'kafka' }),
-  chaos('chaos-repair', 'self-repair'),
+  // All containers together get as much processor time as one suite. Beside others, `doctor` finds these five nodes too slow.
+  chaos('chaos-repair', 'self-repair', onlySuite),
   chaos('chaos-machines', 'disconnect,one-way,slow-disk,full-disk,clock-skew'),
   inOwnNetwork(suites('released', 'released', { needs: 'tools namespaces' })),
   suites('released-connectors', 'released-connectors', { needs: 'releases databases mongodb seaweedfs' }),
@@ -192,7 +194,8 @@ const furtherParts = [
   suites('cluster', 'cluster frozen histories'),
   suites('replication', 'replication', { needs: 'faults python' }),
   suites('roles', 'roles moves', { needs: 'faults python' }),
-  suites('kubernetes', 'kubernetes', { needs: 'kubectl helm image minio' }),
+  // One place for the control plane, and one for the pods.
+  suites('kubernetes', 'kubernetes', { needs: 'kubectl helm image minio', uses: { suites: 2 } }),
   suites('image', 'image', { needs: 'image compose kcat databases pip java go' }),
   suites('publish', 'publish', { needs: 'image helm registry' }),
   suites('stops', 'stops', { needs: 'python' }),
@@ -248,7 +251,7 @@ const longParts = words(
 function startRank({ name, uses }) {
   const rules = [
     uses === alone,
-    uses === onlySuite,
+    uses.suites === Infinity,
     'engine' in uses,
     uses === computing,
     longParts.includes(name),
