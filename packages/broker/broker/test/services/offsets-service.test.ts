@@ -32,7 +32,7 @@ test('a new leader lets the client repeat a deletion of records that may be comm
   const node = await startTestNode();
   const [topicId, index] = ['a'.repeat(32) as TopicId, 0 as PartitionIndex];
   const log = await node.settle(node.logManager.create(topicId, index, defaultLogSettings));
-  log.append(batchOf(['a']), { leaderEpoch: 0 as LeaderEpoch, origin: 'client', nowMs: 0 });
+  log.append(batchOf(['a']), { leaderEpoch: 0 as LeaderEpoch, origin: 'client', nowMs: node.time.clock.wallMs() });
   await node.time.advance(100);
   const leader = 7 as BrokerId;
   const replicas = [leader, 8 as BrokerId];
