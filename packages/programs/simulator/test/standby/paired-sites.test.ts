@@ -156,7 +156,7 @@ story(
 
 story('a backlog that needs several requests and responses arrives whole and in order', async () => {
   const topics = ['large-1', 'large-2', 'large-3', 'large-4'];
-  const values = [...'abcdefghijklmnopqrstuvwx'].map((letter, index) => letter.repeat(index % 2 === 0 ? 400_000 : 10));
+  const values = Array.from({ length: 24 }, (_, index) => index.toString(36).repeat(index % 2 === 0 ? 400_000 : 10));
   await Promise.all(topics.map((topic) => create(topic, { 'segment.bytes': String(2 ** 21) })));
   const resume = cutOff();
   await Promise.all(topics.map((topic) => write(primary, topic, ...values)));
