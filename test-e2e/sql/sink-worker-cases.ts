@@ -1,12 +1,13 @@
 /** A sink on a cluster, whose topics grow, lose records, or cannot be written. */
 import { deepStrictEqual, match } from 'node:assert';
-import { Admin } from '@ottla/admin';
+import { Admin, type OffsetQuestion } from '@ottla/admin';
 import { type Logger, silentLogger } from '@ottla/base';
 import { checkConnector } from '@ottla/connect-worker';
 import { type Cluster, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
 import { checkBacklog } from '../lib/connect-memory.ts';
-import { waitUntil } from '../lib/processes.ts';
+import { program } from '../lib/node-process.ts';
+import { runToEnd, waitUntil } from '../lib/processes.ts';
 import { whileRunning } from './running.ts';
 import type { Config } from './servers.ts';
 import type { Cases, Trial } from './trial.ts';
@@ -97,6 +98,41 @@ export const sinkWorkerCases: Cases = {
     match(JSON.stringify(await checkConnector(sink.config, { client: sink.client })), loss);
   },
 
+  'sink: tombstones that were removed unread are named, and the advice mends the table': async (trial) => {
+    await using sink = new SinkOnCluster(trial, await startCluster());
+    const configs = { 'cleanup.policy': 'compact', 'max.compaction.lag.ms': '1', 'delete.retention.ms': '0' };
+    await sink.admin.createTopics([{ name: 'items', partitions: 1, configs }]);
+    const rows = async (): Promise<number> => (await trial.run('select from TO.items').catch(() => [])).length;
+    await sink.write('items', 10, 1);
+    let end = await sink.forgetKeys(3);
+    for (let start = 0; start < 2; start++) {
+      await sink.write('items', 1, 2);
+      await sink.run({}, () => sink.untilWritten(++end));
+      deepStrictEqual(sink.warnings, []);
+    }
+
+    end = await sink.forgetKeys(5);
+    const loss = /may keep deleted keys of items, partition 0/;
+    for (let start = 0; start < 2; start++)
+      await sink.run({}, () => sink.untilWarned(loss).then(() => sink.untilWritten(end)));
+
+    match(JSON.stringify(await checkConnector(sink.config, { client: sink.client })), loss);
+    deepStrictEqual(await rows(), 8);
+    await sink.run({}, async () => {
+      await sink.untilWarned(loss);
+      const rebuild = ['connect', 'rebuild', 'sink', 'items', '--from-beginning', '--execute'];
+      const { code, stderr } = await runToEnd([
+        process.execPath,
+        program,
+        ...rebuild,
+        '--bootstrap-server',
+        sink.client.bootstrapServers,
+      ]);
+      deepStrictEqual(code, 0, stderr);
+    });
+    deepStrictEqual(await rows(), 6);
+  },
+
   'sink: a table that cannot be widened waits over a restart, and loses nothing': async (trial) => {
     await using sink = new SinkOnCluster(trial, await startCluster());
     await sink.admin.createTopics(['items', 'others'].map((name) => ({ name, partitions: 2 })));
@@ -149,6 +185,19 @@ class SinkOnCluster {
     await using producer = new Producer(this.client);
     const value = n === null ? null : JSON.stringify({ n });
     await producer.sendMany(Array.from({ length }, (_, index) => ({ topic, key: `{"id":${index % 30}}`, value })));
+  }
+
+  /** Deletes the first keys of `items`, and writes key 0 until compaction has removed their tombstones. Returns the end of the log. */
+  async forgetKeys(count: number): Promise<number> {
+    const offsetAt = async (at: OffsetQuestion): Promise<number> =>
+      (await this.admin.listOffsets([{ topic: 'items', partition: 0 }], at))[0]?.offset ?? -1;
+    await this.write('items', count, null);
+    const end = await offsetAt('latest');
+    await waitUntil('the tombstones are removed', 120_000, async () => {
+      await this.write('items', 1, 0);
+      return (await offsetAt('removedTombstonesEnd')) === end;
+    });
+    return offsetAt('latest');
   }
 
   run(config: Config, work: () => Promise<void>): Promise<void> {

@@ -53,6 +53,8 @@ function questionOf(item: ListOffsetsPartition): OffsetQuestion {
       return { kind: 'maxTimestamp' };
     case 'latest':
       return { kind: 'latest' };
+    case 'removedTombstonesEnd':
+      return { kind: 'removedTombstonesEnd' };
     case 'fromOffset':
       return { kind: 'offset', offset: item.at.value };
     default:

@@ -96,7 +96,7 @@ export const partitionFetchBytesMin: number = 64 * 1024;
 export const crashLoopCrashesMin = 3;
 /** Milliseconds that a task must run until its crashes are forgotten. */
 export const crashMemoryMs = 600_000;
-/** Milliseconds between two checks of a task for deleted or replaced topics, and for requests to rebuild a table. */
+/** Milliseconds between two checks of a task for deleted or replaced topics, for removed tombstones, and for requests to rebuild a table. */
 export const topicCheckMs = 2_000;
 /** Milliseconds for which a task that stops waits for the write of a key. Then it stops without it. */
 export const lastWriteMsMax = 2_000;

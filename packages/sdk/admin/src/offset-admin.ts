@@ -79,6 +79,6 @@ function answered<Answer>(error: ItemError | undefined, answer: Answer, about: s
 
 function wireQuestion(question: OffsetQuestion): NonNullable<ListOffsetsPartition['at']> {
   if (typeof question !== 'object')
-    return { kind: wordArgument('at', question, ['earliest', 'latest', 'maxTimestamp']) };
+    return { kind: wordArgument('at', question, ['earliest', 'latest', 'maxTimestamp', 'removedTombstonesEnd']) };
   return { kind: 'timestampMs', value: integerArgument('timestampMs', question.timestampMs, 0) };
 }

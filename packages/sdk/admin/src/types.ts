@@ -115,9 +115,11 @@ export interface TopicPartition {
 
 /**
  * The requested offset: the first one, the one behind the last record, that of the record with the largest timestamp,
- * or that of a timestamp in milliseconds.
+ * or that of a timestamp in milliseconds. `removedTombstonesEnd` is behind the last tombstone or transaction marker that compaction
+ * has removed, so a reader that continues below it may miss the deletion of a key. It is -1 if the topic is not compacted.
  */
-export type OffsetQuestion = 'earliest' | 'latest' | 'maxTimestamp' | { readonly timestampMs: number };
+export type OffsetQuestion =
+  'earliest' | 'latest' | 'maxTimestamp' | 'removedTombstonesEnd' | { readonly timestampMs: number };
 
 /** The records of a partition before an offset. -1: all records that can be read at this moment. */
 export interface RecordsBefore extends TopicPartition {

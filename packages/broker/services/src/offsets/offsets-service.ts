@@ -177,6 +177,8 @@ async function offsetOf(
       return recordAt(await records.offsetOfMaxTimestamp(end));
     case 'offset':
       return recordAt(await records.recordFrom(item.at.offset as Offset, end));
+    case 'removedTombstonesEnd':
+      return log.settings.compacted ? { ...noOffset, offset: log.removedTombstonesEnd } : noOffset;
     case 'lastUploaded':
       return uploadedEnd === undefined ? noOffset : at(uploadedEnd - 1);
     case 'firstNotUploaded':

@@ -5,6 +5,8 @@ import type { TopicReference } from '@ottla/metadata-core';
 export type OffsetQuestion =
   | { readonly kind: 'earliest' }
   | { readonly kind: 'latest' }
+  /** See `PartitionLog.removedTombstonesEnd`. Only a compacted topic has it. */
+  | { readonly kind: 'removedTombstonesEnd' }
   /** The first record with this timestamp or a later one. */
   | { readonly kind: 'timestamp'; readonly timestampMs: number }
   | { readonly kind: 'maxTimestamp' }

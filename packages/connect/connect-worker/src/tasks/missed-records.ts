@@ -11,31 +11,51 @@ export interface ReadHistory {
   readonly missedCount: number;
   readonly missedEndOffset: number;
   readonly missedAtMs: number;
+  /** The removal of a tombstone below this offset is harmless, or is reported already. */
+  readonly tombstonesEnd: number;
+  /** When the removal of an unread tombstone was noticed, or 0. */
+  readonly tombstonesMissedAtMs: number;
 }
 
 /** Metadata of another program, or none, gives zeros. */
 export function historyOf(metadata = ''): ReadHistory {
-  const numbers = /^put=(\d+)(?: missed=(\d+),(\d+),(\d+))?$/.exec(metadata);
+  const numbers = /^put=(\d+)(?: missed=(\d+),(\d+),(\d+))?(?: tombstones=(\d+),(\d+))?$/.exec(metadata);
   const at = (group: number): number => Number(numbers?.[group] ?? 0);
-  return { putOffset: at(1), missedCount: at(2), missedEndOffset: at(3), missedAtMs: at(4) };
+  return {
+    putOffset: at(1),
+    missedCount: at(2),
+    missedEndOffset: at(3),
+    missedAtMs: at(4),
+    tombstonesEnd: at(5),
+    tombstonesMissedAtMs: at(6),
+  };
 }
 
-export function metadataOf({ putOffset, missedCount, missedEndOffset, missedAtMs }: ReadHistory): string {
-  return `put=${putOffset}${missedCount === 0 ? '' : ` missed=${missedCount},${missedEndOffset},${missedAtMs}`}`;
+export function metadataOf(history: ReadHistory): string {
+  const { putOffset, missedCount, missedEndOffset, missedAtMs, tombstonesEnd, tombstonesMissedAtMs } = history;
+  const parts = [`put=${putOffset}`];
+  if (missedCount > 0) parts.push(`missed=${missedCount},${missedEndOffset},${missedAtMs}`);
+  if (tombstonesEnd > putOffset || tombstonesMissedAtMs > 0)
+    parts.push(`tombstones=${tombstonesEnd},${tombstonesMissedAtMs}`);
+  return parts.join(' ');
 }
 
 /**
- * The history after the consumer has skipped from `offset` to `continuesAt`. A sink that stores offsets resumes behind its last record,
- * say at 10, while the group has committed 11, behind a transaction's marker. If the log then begins at 11, nothing is lost.
+ * How far a sink that resumes at `offset` has read. One that stores offsets resumes behind its last record, say at 10, while the group has
+ * committed 11, behind a transaction's marker. If the log then begins at 11, nothing is lost.
  */
+export function readEndOf({ putOffset }: ReadHistory, offset: number, committedOffset: number): number {
+  return offset >= putOffset ? Math.max(offset, committedOffset) : offset;
+}
+
+/** The history after the consumer has skipped from `offset` to `continuesAt`. */
 export function withGap(
   history: ReadHistory,
   { offset, continuesAt }: { readonly offset: number; readonly continuesAt: number },
   committedOffset: number,
   wallMs: number,
 ): ReadHistory {
-  const readOffset = offset >= history.putOffset ? Math.max(offset, committedOffset) : offset;
-  const count = continuesAt - Math.max(readOffset, history.missedEndOffset);
+  const count = continuesAt - Math.max(readEndOf(history, offset, committedOffset), history.missedEndOffset);
   if (count <= 0) return history;
   return { ...history, missedCount: history.missedCount + count, missedEndOffset: continuesAt, missedAtMs: wallMs };
 }
@@ -46,6 +66,9 @@ export function missedWarningOf(
   history: ReadHistory,
   wallMs: number,
 ): string | undefined {
-  if (history.missedCount === 0 || wallMs - history.missedAtMs >= missedWarningMs) return undefined;
-  return `The sink lacks up to ${counted(history.missedCount, 'record')} of ${topic}, partition ${partition}, before offset ${history.missedEndOffset}. They were deleted before it had read them. Raise the retention of the topic, and publish them again, as with ottla connect snapshot at the source. That repeats no deletion, so mend the table of an sql-sink with ottla connect rebuild.`;
+  const isRecent = (atMs: number): boolean => wallMs - atMs < missedWarningMs;
+  if (history.missedCount > 0 && isRecent(history.missedAtMs))
+    return `The sink lacks up to ${counted(history.missedCount, 'record')} of ${topic}, partition ${partition}, before offset ${history.missedEndOffset}. They were deleted before it had read them. Raise the retention of the topic, and publish them again, as with ottla connect snapshot at the source. That repeats no deletion, so mend the table of an sql-sink with ottla connect rebuild.`;
+  if (history.tombstonesMissedAtMs === 0 || !isRecent(history.tombstonesMissedAtMs)) return undefined;
+  return `The sink may keep deleted keys of ${topic}, partition ${partition}. Compaction has removed tombstones or transaction markers before it had read them. Raise delete.retention.ms of the topic. Then mend the table of an sql-sink with ottla connect rebuild, or empty the target and reset the offsets of the sink.`;
 }

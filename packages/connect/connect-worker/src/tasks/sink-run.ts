@@ -17,7 +17,8 @@ import { Producer } from '@ottla/producer';
 import { deadLetterBytesMax, decodedRecordsPerTurn, rememberedSkipsMax, sinkCallMsMax } from '../limits.ts';
 import { BadRecords } from './bad-records.ts';
 import { DeadLetters } from './dead-letters.ts';
-import { historyOf, metadataOf, missedWarningOf, type ReadHistory, withGap } from './missed-records.ts';
+import { historyOf, metadataOf, missedWarningOf, readEndOf, withGap } from './missed-records.ts';
+import { checkTombstones, type ReadPartition } from './missed-tombstones.ts';
 import { type Refills, serveRebuilds } from './rebuilds.ts';
 import { SinkInput } from './sink-input.ts';
 import { SinkLives } from './sink-lives.ts';
@@ -96,7 +97,7 @@ interface FlowParts {
   readonly refills: Refills;
 }
 
-interface Owned extends TopicPartition {
+interface Owned extends ReadPartition {
   /** Behind the records that the sink has been given. */
   offset: number | undefined;
   committed: number | undefined;
@@ -108,7 +109,6 @@ interface Owned extends TopicPartition {
   lastRewind?: number;
   /** The offsets of unreadable records from `flushed` on. A rewind reads them again, and must not repeat their dead letters. */
   readonly skipped: Set<number>;
-  history: ReadHistory;
   /** About the loss in `history`. */
   warning?: { readonly message: string; readonly end: () => void } | undefined;
 }
@@ -138,6 +138,7 @@ class SinkFlow {
       revoked: (partitions) => listen(() => this.#flush(true).then(() => this.#close(partitions))),
       lost: (partitions) => listen(() => this.#close(partitions)),
     };
+    run.repeat(() => this.#checkTombstones());
     let dueMs = clock.monotonicMs() + intervalMs;
     while (!stopping.aborted && !signal.aborted) {
       input.followBudget();
@@ -183,6 +184,13 @@ class SinkFlow {
     this.#showLoss(owned);
   }
 
+  async #checkTombstones(): Promise<void> {
+    for (const owned of await checkTombstones(this.#parts.run, [...this.#owned.values()])) {
+      owned.committed = undefined;
+      if (this.#owned.get(partitionKey(owned)) === owned) this.#showLoss(owned);
+    }
+  }
+
   #showLoss(owned: Owned): void {
     const { context } = this.#parts.run;
     const message = missedWarningOf(owned, owned.history, context.clock.wallMs());
@@ -213,19 +221,25 @@ class SinkFlow {
     this.#parts.topics.assignmentChanged();
     const assigned = new Set(consumer.assignment().map(partitionKey));
     for (const one of starts) if (assigned.has(partitionKey(one))) consumer.seek(one, one.offset);
+    const sought = new Map(starts.map((one) => [partitionKey(one), one.offset]));
     for (const [index, { topic, partition }] of partitions.entries()) {
+      const history = historyOf(committed[index]?.metadata);
+      const startOffset = committed[index]?.offset ?? 0;
+      const resumesAt = sought.get(partitionKey({ topic, partition })) ?? startOffset;
       this.#parts.input.assign({ topic, partition });
       this.#owned.set(partitionKey({ topic, partition }), {
         topic,
         partition,
         offset: undefined,
         committed: undefined,
-        startOffset: committed[index]?.offset ?? 0,
+        startOffset,
+        uncheckedOffset: history.putOffset === 0 ? 0 : readEndOf(history, resumesAt, startOffset),
         skipped: new Set(),
-        history: historyOf(committed[index]?.metadata),
+        history,
       });
       run.spec.events.usesTopic(run.spec.pipeline.scrubber.text(topic));
     }
+    await this.#checkTombstones();
     if (run.spec.pipeline.common['consumer.override.auto.offset.reset'] !== 'latest') return;
     // After a crash before the first flush, the next task would begin at a later end of the log.
     await this.#commit(

@@ -420,6 +420,7 @@ export {
   ListOffsetsPartitionEarliest,
   ListOffsetsPartitionLatest,
   ListOffsetsPartitionMaxTimestamp,
+  ListOffsetsPartitionRemovedTombstonesEnd,
   ListOffsetsPartitionResult,
   ListOffsetsRequest,
   ListOffsetsResponse,

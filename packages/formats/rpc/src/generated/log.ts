@@ -1003,6 +1003,8 @@ export interface ListOffsetsPartition {
     | { readonly kind: 'maxTimestamp' }
     /** The first record at this offset or a later one, with its timestamp. Markers and aborted records do not count. */
     | { readonly kind: 'fromOffset'; readonly value: number }
+    /** The offset after the last tombstone or transaction marker that compaction has removed; -1 if the topic is not compacted. */
+    | { readonly kind: 'removedTombstonesEnd' }
     | undefined;
 }
 
@@ -1013,6 +1015,10 @@ export const ListOffsetsPartition: MessageCodec<ListOffsetsPartition> = {
 };
 
 export function writeListOffsetsPartition(writer: ProtoWriter, message: ListOffsetsPartition): void {
+  if (message.at?.kind === 'removedTombstonesEnd') {
+    writer.int32(0);
+    writer.tag(74);
+  }
   if (message.at?.kind === 'fromOffset') {
     writer.int64(message.at.value);
     writer.tag(64);
@@ -1091,6 +1097,13 @@ export function readListOffsetsPartition(reader: ProtoReader): ListOffsetsPartit
       case 64:
         at = { kind: 'fromOffset', value: reader.int64() };
         break;
+      case 74: {
+        const outer = reader.enter();
+        readListOffsetsPartitionRemovedTombstonesEnd(reader);
+        at = { kind: 'removedTombstonesEnd' };
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
@@ -1154,6 +1167,27 @@ export function writeListOffsetsPartitionMaxTimestamp(_writer: ProtoWriter, _mes
 }
 
 export function readListOffsetsPartitionMaxTimestamp(reader: ProtoReader): ListOffsetsPartitionMaxTimestamp {
+  while (reader.more()) {
+    const tag = reader.tag();
+    reader.skip(tag);
+  }
+  return {};
+}
+
+/** A reader that continues below this offset may miss the deletion of a key. */
+export interface ListOffsetsPartitionRemovedTombstonesEnd {
+}
+
+/** Encodes and decodes {@link ListOffsetsPartitionRemovedTombstonesEnd}. */
+export const ListOffsetsPartitionRemovedTombstonesEnd: MessageCodec<ListOffsetsPartitionRemovedTombstonesEnd> = {
+  encode: (message) => encodeWith(message, writeListOffsetsPartitionRemovedTombstonesEnd, 0),
+  decode: (bytes) => readListOffsetsPartitionRemovedTombstonesEnd(new ProtoReader(bytes)),
+};
+
+export function writeListOffsetsPartitionRemovedTombstonesEnd(_writer: ProtoWriter, _message: ListOffsetsPartitionRemovedTombstonesEnd): void {
+}
+
+export function readListOffsetsPartitionRemovedTombstonesEnd(reader: ProtoReader): ListOffsetsPartitionRemovedTombstonesEnd {
   while (reader.more()) {
     const tag = reader.tag();
     reader.skip(tag);
