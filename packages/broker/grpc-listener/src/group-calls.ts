@@ -201,10 +201,9 @@ export async function setGroupOffsets(
 ): Promise<SetGroupOffsetsResponse> {
   if (offsets.some(({ offset }) => offset < 0))
     throw failureOf(ErrorCode.INVALID_REQUEST, 'an offset of the request is negative');
-  const withoutMembership = { groupId, memberId: '', instanceId: null, generation: -1, retentionMs: -1 };
   const items = offsets.map(({ topic, ...item }) => ({ ...item, topic: topicReference(topic) }));
   const result = await resultOf<readonly ErrorCode[]>((answer) =>
-    parts.services.groupOffsets.commit(caller, { ...withoutMembership, offsets: items }, answer),
+    parts.services.groupOffsets.set(caller, { groupId, offsets: items }, answer),
   );
   // A share group refuses commits with this code. It has start offsets instead.
   if (result.ok && result.reply.includes(ErrorCode.GROUP_ID_NOT_FOUND)) {
@@ -212,8 +211,6 @@ export async function setGroupOffsets(
     const codes = set.ok ? set.reply.map(({ error }) => error) : offsets.map(() => set.outcome.code);
     return { offsets: resultsOf(parts, caller, { places: offsets, codes, group: ['read', groupId] }) };
   }
-  if (result.ok && result.reply.includes(ErrorCode.NONE))
-    parts.admission.audit.changed(caller, 'group.offsets.set', { group: groupId });
   // A group with members refuses a commit without membership like that of an unknown member.
   const codes = result.ok
     ? result.reply.map((code) => (code === ErrorCode.UNKNOWN_MEMBER_ID ? ErrorCode.NON_EMPTY_GROUP : code))

@@ -67,6 +67,20 @@ export class GroupOffsetsService {
     );
   }
 
+  /** An administrator sets the offsets of a group without members. */
+  set(
+    caller: Caller,
+    request: Pick<CommitRequest, 'groupId' | 'offsets'>,
+    answer: (result: GroupResult<readonly ErrorCode[]>) => void,
+  ): Cancel {
+    const withoutMembership = { memberId: '', instanceId: null, generation: -1, retentionMs: -1 };
+    return this.commit(caller, { ...withoutMembership, ...request }, (result) => {
+      if (result.ok && result.reply.includes(ErrorCode.NONE))
+        this.#context.admission.audit.changed(caller, 'group.offsets.set', { group: request.groupId });
+      answer(result);
+    });
+  }
+
   /** Whether the caller may commit none of these offsets, because it may not read their topics. */
   refusesAll(caller: Caller, offsets: readonly OffsetItem[]): boolean {
     if (!this.#context.admission.authorizer.isEnforced || offsets.length === 0) return false;
