@@ -60,7 +60,7 @@ function questionOf(item: ListOffsetsPartition): OffsetQuestion {
     default:
       throw failureOf(
         ErrorCode.INVALID_REQUEST,
-        `the question about ${item.topic}/${item.partition} names no position: set earliest, latest, timestamp_ms, max_timestamp or from_offset`,
+        `the question about ${item.topic}/${item.partition} names no position: set earliest, latest, timestamp_ms, max_timestamp, from_offset or removed_tombstones_end`,
       );
   }
 }

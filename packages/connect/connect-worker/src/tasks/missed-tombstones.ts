@@ -1,5 +1,6 @@
 /** Finds the partitions in which compaction has removed a tombstone before a sink has read it. Its target then keeps a deleted key. */
 import type { OffsetQuestion } from '@ottla/admin';
+import { OttlaClientError } from '@ottla/client-core';
 import type { TopicPartition } from '@ottla/connect';
 import { topicCheckMs } from '../limits.ts';
 import type { ReadHistory } from './missed-records.ts';
@@ -44,11 +45,17 @@ async function offsetsOf<Read extends ReadPartition>(
 ): Promise<ReadonlyMap<Read, number>> {
   if (partitions.length === 0) return new Map();
   const places = partitions.map(({ topic, partition }) => ({ topic, partition }));
-  const answers = await Promise.allSettled(run.spec.runtime.admin.listOffsetsEach(places, at, topicCheckMs));
+  const asked = run.spec.runtime.admin.listOffsetsEach(places, at, topicCheckMs);
+  const offsets = await Promise.all(asked.map((answer) => answer.then(({ offset }) => offset, offsetAfter)));
   return new Map(
     partitions.flatMap((one, index) => {
-      const answer = answers[index];
-      return answer?.status === 'fulfilled' ? [[one, answer.value.offset] as const] : [];
+      const offset = offsets[index];
+      return offset === undefined ? [] : [[one, offset] as const];
     }),
   );
+}
+
+/** A broker of 0.5.0 does not know the question. The consumer reports other errors, because it meets them too. */
+function offsetAfter(error: unknown): number | undefined {
+  return error instanceof OttlaClientError && error.kafkaError === 'INVALID_REQUEST' ? -1 : undefined;
 }

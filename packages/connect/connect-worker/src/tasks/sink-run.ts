@@ -138,7 +138,7 @@ class SinkFlow {
       revoked: (partitions) => listen(() => this.#flush(true).then(() => this.#close(partitions))),
       lost: (partitions) => listen(() => this.#close(partitions)),
     };
-    run.repeat(() => this.#checkTombstones());
+    run.repeat(() => this.#checkTombstones([...this.#owned.values()]));
     let dueMs = clock.monotonicMs() + intervalMs;
     while (!stopping.aborted && !signal.aborted) {
       input.followBudget();
@@ -184,8 +184,8 @@ class SinkFlow {
     this.#showLoss(owned);
   }
 
-  async #checkTombstones(): Promise<void> {
-    for (const owned of await checkTombstones(this.#parts.run, [...this.#owned.values()])) {
+  async #checkTombstones(partitions: readonly Owned[]): Promise<void> {
+    for (const owned of await checkTombstones(this.#parts.run, partitions)) {
       owned.committed = undefined;
       if (this.#owned.get(partitionKey(owned)) === owned) this.#showLoss(owned);
     }
@@ -225,7 +225,7 @@ class SinkFlow {
     for (const [index, { topic, partition }] of partitions.entries()) {
       const history = historyOf(committed[index]?.metadata);
       const startOffset = committed[index]?.offset ?? 0;
-      const resumesAt = sought.get(partitionKey({ topic, partition })) ?? startOffset;
+      const resumesAt = sought.get(partitionKey({ topic, partition })) ?? (history.putOffset === 0 ? 0 : startOffset);
       this.#parts.input.assign({ topic, partition });
       this.#owned.set(partitionKey({ topic, partition }), {
         topic,
@@ -233,22 +233,22 @@ class SinkFlow {
         offset: undefined,
         committed: undefined,
         startOffset,
-        uncheckedOffset: history.putOffset === 0 ? 0 : readEndOf(history, resumesAt, startOffset),
+        uncheckedOffset: resumesAt === 0 ? 0 : readEndOf(history, resumesAt, startOffset),
         skipped: new Set(),
         history,
       });
       run.spec.events.usesTopic(run.spec.pipeline.scrubber.text(topic));
     }
-    await this.#checkTombstones();
-    if (run.spec.pipeline.common['consumer.override.auto.offset.reset'] !== 'latest') return;
+    const isLatest = run.spec.pipeline.common['consumer.override.auto.offset.reset'] === 'latest';
     // After a crash before the first flush, the next task would begin at a later end of the log.
     await this.#commit(
       partitions.flatMap(({ topic, partition }, index) => {
-        const isNew = committed[index] === undefined && assigned.has(partitionKey({ topic, partition }));
+        const isNew = isLatest && committed[index] === undefined && assigned.has(partitionKey({ topic, partition }));
         const offset = isNew ? consumer.positionNow({ topic, partition }) : undefined;
         return offset === undefined ? [] : { topic, partition, offset };
       }),
     );
+    await this.#checkTombstones(partitions.flatMap((one) => this.#owned.get(partitionKey(one)) ?? []));
   }
 
   async #close(partitions: readonly TopicPartition[]): Promise<void> {
@@ -366,7 +366,7 @@ class SinkFlow {
     await this.#commit(changed);
   }
 
-  async #commit(changed: readonly PartitionOffset[]): Promise<void> {
+  async #commit(changed: readonly (PartitionOffset & { readonly metadata?: string })[]): Promise<void> {
     const { run, consumer } = this.#parts;
     if (changed.length === 0 || run.context.signal.aborted) return;
     try {
@@ -380,7 +380,8 @@ class SinkFlow {
     }
     for (const one of changed) {
       const owned = this.#owned.get(partitionKey(one));
-      if (owned !== undefined) owned.committed = one.offset;
+      // A loss that was noticed during the commit needs another one.
+      if (owned !== undefined && one.metadata === metadataOf(owned.history)) owned.committed = one.offset;
     }
   }
 }
