@@ -2,7 +2,7 @@
 import { ConnectConfigError, type CopyStart, createPluginContext } from '@ottla/connect';
 import { jsonOf } from '@ottla/coordination';
 import { keyPathOf } from './keys.ts';
-import { refillProblemMsMax, requestPollMs } from './limits.ts';
+import { refillProblemMsMax, requestPollMs, topicCheckMs } from './limits.ts';
 import { createRuntime, type Runtime } from './runtime.ts';
 import { problemOfSink } from './sink-problems.ts';
 import { Positions } from './tasks/positions.ts';
@@ -56,11 +56,13 @@ export async function requestRebuild(sink: string, topic: string, options: Rebui
 
 /** Also checks the name of the sink. Below feature level 11, the cluster knows no connector. */
 async function sourceOf(
-  { admin, group }: Runtime,
+  runtime: Runtime,
   sink: string,
   topic: string,
   options: RebuildOptions,
+  waitedMs = 0,
 ): Promise<string | null> {
+  const { admin, group } = runtime;
   const uses = (await admin.uses.list([topic])).uses.filter(
     ({ kind, name }) => kind === 'connector' && name.startsWith(`${group}/`),
   );
@@ -72,6 +74,11 @@ async function sourceOf(
   if (options.fromBeginning === true) return null;
   const [source, other] = options.source === undefined ? namesOf('writes') : [options.source];
   if (source !== undefined && other === undefined) return source;
+  // A source declares a new topic at its next check. The sink may have failed at a record of it, and advised this command, before that.
+  if (source === undefined && waitedMs < 3 * topicCheckMs && !options.signal.aborted) {
+    await createPluginContext({ signal: options.signal }).sleep(requestPollMs);
+    return sourceOf(runtime, sink, topic, options, waitedMs + requestPollMs);
+  }
   throw new ConnectConfigError(
     `${source === undefined ? 'No known source' : 'More than one source'} of the group ${group} writes ${topic}. Name the one that has all rows with --source, or give --from-beginning to fill the table from the records that the topic has.`,
   );
