@@ -7,10 +7,12 @@
  * How much can be in use at a time. In the full tier, a part that computes takes one of the three places for suites. With more at once,
  * the steady loads of the suites overload two cores, and each suite costs more. A part in the `background` gets the time that they leave.
  */
-export const capacityOf = (isFull) => ({ computing: 1, suites: isFull ? 3 : 2, engine: 1, background: 1 });
+export const capacityOf = (isFull) => ({ computing: 1, suites: isFull ? 3 : 2, engine: 1, background: 2 });
 
 const onlySuite = { suites: Infinity };
-const alone = { computing: 1, background: 1, ...onlySuite };
+const alone = { computing: 1, ...onlySuite };
+/** The time of `npm test` is a promise, so it is measured without simulations beside it. */
+const wholeMachine = { ...alone, background: Infinity };
 const computing = { computing: 1 };
 /** Only for work on virtual time, which has no timeouts. */
 const background = { background: 1 };
@@ -101,7 +103,7 @@ function underWindowsRules() {
 
 /** The short tier must end within 30 minutes on two cores, from a fresh clone. */
 export const shortParts = [
-  part('test', 'npm test', { needs: testNeeds, uses: alone }),
+  part('test', 'npm test', { needs: testNeeds, uses: wholeMachine }),
   part('static', 'nice npm run -s verify -- --keep-going static', { uses: computing }),
   part('seeds', 'nice npm run -s verify -- --keep-going seeds', { uses: computing }),
   excerpt(part('cluster-seeds', 'nice npm run -s simulate -- --scenario cluster --seeds 1-3', { uses: computing })),
@@ -250,6 +252,7 @@ const longParts = words(
  */
 function startRank({ name, uses }) {
   const rules = [
+    uses === wholeMachine,
     uses === alone,
     uses.suites === Infinity,
     'engine' in uses,
