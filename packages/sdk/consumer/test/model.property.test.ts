@@ -39,6 +39,8 @@ class PartitionModel {
   /** The highest offset that the program has received. */
   highest = -1;
   isOwned = false;
+  /** The group's partitions stay until they are revoked, also through `unsubscribe` and `assign`. */
+  isOfGroup = false;
   isPaused = false;
 
   get firstOpen(): number {
@@ -57,8 +59,9 @@ class PartitionModel {
     for (let before = 0; before < offset; before += 1) this.settled.add(before);
   }
 
-  own(next: number | undefined): void {
-    this.jump(next);
+  own(isOfGroup: boolean): void {
+    this.jump(undefined);
+    this.isOfGroup = isOfGroup;
     this.isOwned = true;
     this.isPaused = false;
   }
@@ -110,14 +113,14 @@ class Program {
     this.#state = 'subscribed';
     const { committed, nodes } = this.#coordinator;
     const drop = (places: readonly TopicPartition[]): void => {
-      if (this.#state !== 'assigned') for (const place of places) this.#model(place).isOwned = false;
+      for (const place of places) if (this.#model(place).isOfGroup) this.#model(place).isOwned = false;
     };
     const assigned = async (places: readonly TopicPartition[]): Promise<void> => {
       this.trace.push(`assigned ${places.map(({ partition }) => partition).join()}`);
       for (const place of places) {
         const position = this.consumer.positionNow(place);
         this.#check(position !== undefined, `${place.partition} has no position at ${committed.get(place.partition)}`);
-        this.#model(place).own(undefined);
+        this.#model(place).own(true);
         nodes.logs = nodes.logs.map((log, partition) => (partition === place.partition ? values : log));
       }
       await this.#wait(this.#draw(100));
@@ -194,8 +197,8 @@ class Program {
 
   #assign(wanted: readonly number[]): void {
     for (const [partition, model] of this.models.entries()) {
-      if (!wanted.includes(partition)) model.isOwned = false;
-      else if (this.#state !== 'assigned' || !model.isOwned) model.own(undefined);
+      if (!wanted.includes(partition)) model.isOwned &&= model.isOfGroup;
+      else if (model.isOfGroup || !model.isOwned) model.own(false);
     }
     this.#state = 'assigned';
     this.consumer.assign(wanted.map((partition) => ({ topic: 't', partition })));
@@ -278,7 +281,7 @@ class Program {
     const name = `${partition}/${offset} by ${this.#way}`;
     this.trace.push(name);
     const isGap = this.#state === 'closed' && this.#way === 'key' && offset < model.highest;
-    const isReading = this.#state === 'subscribed' || this.#state === 'assigned' || isGap;
+    const isReading = this.#state === (model.isOfGroup ? 'subscribed' : 'assigned') || isGap;
     model.highest = Math.max(model.highest, offset);
     this.#check(isReading && model.isOwned && !model.isPaused, `${name} is not wanted`);
     if (this.#way !== 'key')
@@ -355,12 +358,14 @@ async function live(seed: number, options: Options = {}): Promise<readonly strin
     if (options.enableAutoCommit === false) program.commit();
     await time.advance(1000);
   }
-  const problems = isCommitted() ? [] : [`only ${[...coordinator.committed].join(' ')} is committed`];
+  const problems = isCommitted()
+    ? []
+    : [`only ${[...coordinator.committed].join(' ')} is committed, after:\n${program.trace.slice(-25).join('\n')}`];
   await time.settle(Promise.all([program.close(), reading]));
   return [...program.problems, ...problems];
 }
 
-test.each(Array.from({ length: 40 }, (_, index) => index + 1))(
+test.each(Array.from({ length: 140 }, (_, index) => index + 1))(
   'a consumer delivers exactly the records that the calls ask for, and commits no other, with seed %i',
   async (seed) => {
     expect(await live(seed)).toEqual([]);

@@ -76,6 +76,11 @@ export class MemberCore {
   #epoch = 0;
   #assignment = 0;
   #held: Partitions = none;
+  /**
+   * Held partitions that `leave` has given up. Their ownerships may end before their turn to be released, as by `assign`. So they are
+   * released even if the application subscribes again, and are then taken anew.
+   */
+  #givenUp = new Set<string>();
   /** Undefined until the coordinator has answered on this stream. */
   #target: Partitions | undefined;
   #work: MemberWork | undefined;
@@ -180,6 +185,7 @@ export class MemberCore {
     if (this.#phase === 'outside' || this.#phase === 'leaving') return [];
     this.#phase = 'leaving';
     this.#target = none;
+    this.#givenUp = new Set(this.#held.keys());
     return this.#reconcile();
   }
 
@@ -189,6 +195,7 @@ export class MemberCore {
     if (work === undefined || work.kind === 'take') return this.#reconcile();
     const released = new Set(work.partitions.map(keyOf));
     this.#held = new Map([...this.#held].filter(([key]) => !released.has(key)));
+    for (const key of released) this.#givenUp.delete(key);
     const tells = work.kind === 'release' && this.#phase === 'member' && !this.#isLost;
     return [...(tells ? [{ kind: 'send' } as const] : []), ...this.#reconcile()];
   }
@@ -199,7 +206,9 @@ export class MemberCore {
     if (this.#isLost) return this.#held.size > 0 ? this.#begin('lose', [...this.#held.values()]) : this.#lostAll();
     const target = this.#target;
     if (target === undefined) return [];
-    const surplus = [...this.#held].filter(([key]) => !target.has(key)).map(([, partition]) => partition);
+    const surplus = [...this.#held]
+      .filter(([key]) => !target.has(key) || this.#givenUp.has(key))
+      .map(([, partition]) => partition);
     if (surplus.length > 0) return this.#begin('release', surplus);
     if (this.#phase === 'leaving') return this.#left();
     const missing = [...target].filter(([key]) => !this.#held.has(key)).map(([, partition]) => partition);

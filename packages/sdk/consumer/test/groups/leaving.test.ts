@@ -80,3 +80,21 @@ test('a member that leaves and subscribes again during a rebalance returns its u
   ]);
   await time.settle(consumer.close());
 });
+
+test('a member that subscribes again before it has left reads a partition that it had assigned itself meanwhile', async () => {
+  const coordinator = await VirtualCoordinator.start([['a'], ['b']], [0, 1]);
+  const { time } = coordinator;
+  const consumer = coordinator.consumer();
+  consumer.subscribe(['t'], { revoked: () => new Promise<void>((resolve) => void time.timers.after(500, resolve)) });
+  await time.advance(1000);
+  coordinator.assign(0);
+  await time.advance(100);
+
+  void consumer.unsubscribe();
+  consumer.assign([{ topic: 't', partition: 0 }]);
+  consumer.assign([]);
+  consumer.subscribe(['t']);
+
+  expect(await time.settle(consumer.poll(5000))).toMatchObject([{ value: 'a' }]);
+  await time.settle(consumer.close());
+});
