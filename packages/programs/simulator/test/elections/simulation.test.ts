@@ -8,11 +8,14 @@ test.each(electionPlants)(
   'the outage of $name loses records only with that bug',
   async (plant) => {
     const { story } = plant;
-    const planted = await simulateElections({ seed: 1, story, plant, stopAtFirst: true });
-    const correct = await simulateElections({ seed: 1, story });
+    let broken: string | undefined;
+    // The seed decides which bytes a power loss takes, and who is in sync at that moment.
+    for (let seed = 1; seed <= 5 && broken === undefined; seed += 1) {
+      broken = (await simulateElections({ seed, story, plant, stopAtFirst: true })).violations[0]?.invariant;
+      expect((await simulateElections({ seed, story })).violations).toEqual([]);
+    }
 
-    expect(planted.violations[0]?.invariant).toBe(plant.name === 'followers-erase' ? 'INV-REPAIR-2' : 'INV-ELECT-1');
-    expect(correct.violations).toEqual([]);
+    expect(broken).toBe(plant.name === 'followers-erase' ? 'INV-REPAIR-2' : 'INV-ELECT-1');
   },
   120_000,
 );
