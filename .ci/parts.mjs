@@ -7,13 +7,15 @@
  * How much can be in use at a time. In the full tier, a part that computes takes one of the three places for suites. With more at once,
  * the steady loads of the suites overload two cores, and each suite costs more. A part in the `background` gets the time that they leave.
  */
-export const capacityOf = (isFull) => ({ computing: 1, suites: isFull ? 3 : 2, engine: 1, background: 2 });
+export const capacityOf = (isFull) => ({ computing: 1, suites: isFull ? 3 : 2, waiting: 1, engine: 1, background: 2 });
 
-const onlySuite = { suites: Infinity };
+const onlySuite = { suites: Infinity, waiting: 1 };
 const alone = { computing: 1, ...onlySuite };
 /** The time of `npm test` is a promise, so it is measured without simulations beside it. */
 const wholeMachine = { ...alone, background: Infinity };
 const computing = { computing: 1 };
+/** A place of its own for suites that use less than a third of a processor. */
+const waiting = { waiting: 1 };
 /** Only for work on virtual time, which has no timeouts. */
 const background = { background: 1 };
 
@@ -181,7 +183,7 @@ const furtherParts = [
   chaos('chaos-machines', 'disconnect,one-way,slow-disk,full-disk,clock-skew'),
   inOwnNetwork(suites('released', 'released', { needs: 'tools namespaces' })),
   suites('released-connectors', 'released-connectors', { needs: 'releases databases mongodb seaweedfs' }),
-  suites('released-journal', 'released-journal', { needs: 'releases' }),
+  suites('released-journal', 'released-journal', { needs: 'releases', uses: waiting }),
   suites('peers', 'peers'),
   suites('upgrade', 'upgrade', { needs: 'releases' }),
   sample('chaos-upgrade', 'chaos', {
@@ -192,7 +194,7 @@ const furtherParts = [
   }),
   ...['nodes', 'hosts'].map((cases) => suites(`runbook-${cases}`, 'runbook', { cases, needs: 'helm faults' })),
   suites('deletion', 'deletion', { needs: 'faults kcat' }),
-  suites('faults', 'faults'),
+  suites('faults', 'faults', { uses: waiting }),
   suites('cluster', 'cluster frozen histories'),
   suites('replication', 'replication', { needs: 'faults python' }),
   suites('roles', 'roles moves', { needs: 'faults python' }),
@@ -201,16 +203,16 @@ const furtherParts = [
   suites('image', 'image', { needs: 'image compose kcat databases pip java go' }),
   suites('publish', 'publish', { needs: 'image helm registry' }),
   suites('stops', 'stops', { needs: 'python' }),
-  suites('brokers', 'brokers', { needs: 'namespaces faults' }),
-  suites('hand-over', 'hand-over hung-disk'),
+  suites('brokers', 'brokers', { needs: 'namespaces faults', uses: waiting }),
+  suites('hand-over', 'hand-over hung-disk', { uses: waiting }),
   suites('secure', 'secure secure-compose tls-scan', { needs: 'testssl' }),
   suites('transactions', 'transactions', { needs: 'kcat python kafka' }),
   suites('shares', 'share-java share-failover share-go', { needs: 'kafka go' }),
   suites('queues', 'queue-crashes queue-delays'),
-  suites('beside-bullmq', 'beside-bullmq', { needs: 'redis' }),
+  suites('beside-bullmq', 'beside-bullmq', { needs: 'redis', uses: waiting }),
   suites('keys', 'keys'),
   suites('transfers', 'transfers transfers-upgrade', { needs: 'releases' }),
-  suites('combinations', 'combinations', { needs: 'releases databases' }),
+  suites('combinations', 'combinations', { needs: 'releases databases', uses: waiting }),
   suites('nestjs', 'nestjs'),
   ...['wine', 'qemu'].map((cases) => suites(cases, 'platforms', { cases, needs: cases, uses: computing })),
   underWindowsRules(),
@@ -243,7 +245,7 @@ furtherParts.push(part('other-suites', `${e2e} --all-except node-clients ${[...w
 
 /** Suites that would keep the run waiting if they started last. */
 const longParts = words(
-  'combinations runbook-hosts runbook-nodes tiers sql-connectors mysql restore released brokers roles deletion install stops upgrade queues sql-crashes other-suites',
+  'runbook-hosts runbook-nodes tiers sql-connectors mysql restore released deletion install upgrade queues console live-pages limits transactions',
 );
 
 /**
