@@ -113,13 +113,14 @@ async function runSideBySide(parts) {
 }
 
 async function runPart({ name, command, needs, uses }) {
-  const line = uses?.background ? inBackground(command) : command;
+  // A part that takes all places also takes those of the background, and keeps its priority.
+  const run = uses?.background === 1 ? inBackground : shell;
   const [log, partStartedMs] = [logOf(name), performance.now()];
   console.log(`[${clock()}] ${name} starts`);
   rmSync(markOf(name), { force: true });
   writeFileSync(log, '');
   const ran = await provide(needs, log)
-    .then((env) => (isInterrupted ? { passed: false } : shell(line, log, env)))
+    .then((env) => (isInterrupted ? { passed: false } : run(command, log, env)))
     .catch((error) => {
       appendFileSync(log, `FAIL ${error.message}\n`);
       return { passed: false };

@@ -5,13 +5,15 @@ import { root } from '../scripts/run.mjs';
 
 /** Only a command that hangs takes that long, also beside two other parts on two cores. */
 const commandMinutesMax = 60;
+/** A command with a low priority may wait for the processors until the others have ended. */
+const backgroundMinutesMax = 180;
 const stopMsMax = 5_000;
 
 /** Each command leads a process group. */
 const running = new Set();
 
 /** Runs a line of bash. Returns whether it succeeded, and the processor time of its processes. Containers are not counted. */
-export async function shell(line, log, env = {}) {
+export async function shell(line, log, env = {}, minutesMax = commandMinutesMax) {
   const output = openSync(log, 'a');
   const script = `(set -eo pipefail; ${line}) 3>&-; code=$?; times >&3; exit $code`;
   const child = spawn('bash', ['-c', script], {
@@ -23,9 +25,9 @@ export async function shell(line, log, env = {}) {
   let times = '';
   child.stdio[3].on('data', (chunk) => (times += chunk));
   const timer = setTimeout(() => {
-    appendFileSync(log, `FAIL it was ended after ${commandMinutesMax} minutes: ${line}\n`);
+    appendFileSync(log, `FAIL it was ended after ${minutesMax} minutes: ${line}\n`);
     void stop(child);
-  }, commandMinutesMax * 60_000);
+  }, minutesMax * 60_000);
   const code = await new Promise((resolve) => child.on('close', resolve));
   clearTimeout(timer);
   await stop(child);
@@ -34,9 +36,10 @@ export async function shell(line, log, env = {}) {
   return { passed: code === 0, processorSeconds: spent.reduce((sum, seconds) => sum + seconds, 0) };
 }
 
-/** The same line with a low priority. Linux shares the processors between sessions first, so `nice` alone may have no effect. */
-export function inBackground(line) {
-  return `{ echo 10 >/proc/self/autogroup; } 2>/dev/null || true; renice -n 10 -p $BASHPID >/dev/null; ${line}`;
+/** Like `shell`, with a low priority. Linux shares the processors between sessions first, so `nice` alone may have no effect. */
+export function inBackground(line, log, env) {
+  const lowered = '{ echo 10 >/proc/self/autogroup; } 2>/dev/null || true; renice -n 10 -p $BASHPID >/dev/null';
+  return shell(`${lowered}; ${line}`, log, env, backgroundMinutesMax);
 }
 
 export function stopAll() {
