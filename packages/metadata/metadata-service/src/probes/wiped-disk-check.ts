@@ -5,14 +5,14 @@
  * Its commit index protects against an earlier node with the same id (`RaftOptions.joinedAt`).
  *
  *     created --permitted()--> asking --a member does not know it as a voter--> permitted
- *                              `--a member does, noteMemberContact(), or close()--> refused
+ *                              `--a member does, contacts go on, or close()--> refused
  *
  * A node that is only a broker never votes. It may come back with an empty disk, and joins again before it starts its log.
  * So does a standby. Any other learner, such as a replaced voter, is refused: nobody has checked that its replicas exist elsewhere.
  */
 import { backoffMs, chanceOf, type Platform, wait } from '@ottla/base';
 import type { LogIndex, Place, Term } from '@ottla/raft-core';
-import { BootstrapError, wipedVoterError } from '@ottla/raft-node';
+import { BootstrapError, leavingMs, reconnectMsMax, wipedVoterError } from '@ottla/raft-node';
 import { wipedDiskRetryMsMax, wipedDiskRetryMsMin } from '../limits.ts';
 import { type FoundMember, queryMembers } from './query-members.ts';
 
@@ -39,6 +39,10 @@ export class WipedDiskCheck {
   #faults: readonly string[] = [];
   #joinsAt: Place | undefined;
   #failures = 0;
+  /** Resolves when a member that has made contact would have repeated it. */
+  #contacts: Promise<void> | undefined;
+  #wasContacted = false;
+  #doesContactRefuse = false;
 
   constructor(options: WipedDiskCheckOptions) {
     this.#options = options;
@@ -60,6 +64,7 @@ export class WipedDiskCheck {
    */
   async permitted(): Promise<Place | undefined> {
     this.#isAsking = true;
+    if (this.#wasContacted) this.#contacts ??= this.#watchContacts();
     try {
       await Promise.race([this.#refused, this.#untilPermitted()]);
       return this.#joinsAt;
@@ -75,9 +80,15 @@ export class WipedDiskCheck {
     return members.some((found) => found.members.includes(nodeId)) ? undefined : latestCommit(members);
   }
 
-  /** Called when a Raft message arrives: its sender considers this node a member. A learner may have lost its disk. */
+  /**
+   * Called when a member opens a Raft stream. It also does that for a short while after the removal of a node, which `readmit` starts
+   * again at once. So only lasting contacts show that this node is a member. A learner may have lost its disk.
+   */
   noteMemberContact(from: number): void {
-    if (this.#options.join === undefined) this.#end(wipedVoterError(this.#options.nodeId, from));
+    if (this.#options.join !== undefined) return;
+    this.#wasContacted = true;
+    if (this.#doesContactRefuse) this.#end(wipedVoterError(this.#options.nodeId, from));
+    else if (this.#isAsking) this.#contacts ??= this.#watchContacts();
   }
 
   /** Stops the check. */
@@ -92,6 +103,14 @@ export class WipedDiskCheck {
 
   async #untilPermitted(): Promise<void> {
     while (!this.#ended.signal.aborted && !(await this.#look())) await this.#pause();
+    await this.#contacts;
+  }
+
+  async #watchContacts(): Promise<void> {
+    const { timers } = this.#options.platform;
+    await wait(timers, leavingMs + reconnectMsMax, this.#ended.signal);
+    this.#doesContactRefuse = true;
+    await wait(timers, 2 * reconnectMsMax, this.#ended.signal);
   }
 
   async #look(): Promise<boolean> {
