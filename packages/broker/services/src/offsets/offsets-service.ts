@@ -75,7 +75,11 @@ export class OffsetsService {
     return requested.map((item) => {
       const found = this.#led(asker, 'describe', item);
       if ('error' in found) return { error: found.error, leaderEpoch: -1, endOffset: -1 };
-      const end = found.partition.log.endOffsetForEpoch(item.leaderEpoch as Partition['leaderEpoch']);
+      const { log, leaderEpoch, topicId } = found.partition;
+      // A consumer that comes from the source of a mirror has an epoch of that cluster. Java's resets its position if the epoch is unknown.
+      if (item.leaderEpoch > leaderEpoch && this.#context.metadata.image().topics.get(topicId)?.mirror !== undefined)
+        return { error: ErrorCode.NONE, leaderEpoch, endOffset: log.endOffset };
+      const end = log.endOffsetForEpoch(item.leaderEpoch as Partition['leaderEpoch']);
       return { error: ErrorCode.NONE, leaderEpoch: end.leaderEpoch, endOffset: end.endOffset };
     });
   }

@@ -580,3 +580,16 @@ test.each([1, 3])('three leaders together copy at the rate of the link if %i of 
   expect(copiedBatches() - before).toBeGreaterThan(34);
   expect(copiedBatches() - before).toBeLessThan(45);
 });
+
+test('a consumer with a leader epoch of the source finds no truncation after the promotion', async () => {
+  await mirror();
+  await write(['a', 'b']);
+  await copied();
+  await promote();
+  const { leaderEpoch } = leader(target);
+  const asked = { topic: topicNamed('t'), partition: 0, currentLeaderEpoch: -1, leaderEpoch: leaderEpoch + 1 };
+
+  expect(services().offsets.epochEnds(nodeCaller, [asked])).toEqual([
+    { error: ErrorCode.NONE, leaderEpoch, endOffset: 2 },
+  ]);
+});
