@@ -14,8 +14,14 @@ import { Probe } from './probe.ts';
 
 type Side = Pick<Round, 'probe' | 'logsDirectory'>;
 
-/** By default Kafka removes files after a minute and compacts after 15 s, which would be during a measurement of Ottla. */
-const settings = ['log.segment.delete.delay.ms=500', 'log.initial.task.delay.ms=500', 'log.cleaner.backoff.ms=1000'];
+const settings = [
+  // By default Kafka removes files after a minute and compacts after 15 s, which would be during a measurement of Ottla.
+  'log.segment.delete.delay.ms=500',
+  'log.initial.task.delay.ms=500',
+  'log.cleaner.backoff.ms=1000',
+  // Otherwise Kafka is idle for much of the time in which its rebalances are measured.
+  'group.initial.rebalance.delay.ms=0',
+];
 
 export const kafkaIsolationScenario: Scenario = besideKafka(
   { name: 'kafka-isolation', part: 'isolation' },

@@ -95,7 +95,7 @@ async function readBacklog({ probe, index, scale }: Round): Promise<void> {
   await withProgram('loads/read-topic.ts', async (reader) => {
     await reader.call({ ...load, records: 0 });
     await probe.during('reads of a backlog', async () => {
-      for (let count = 0; count < 10; count += 1) await reader.call(load);
+      for (let count = 0; count < 25; count += 1) await reader.call(load);
     });
   });
 }
@@ -104,7 +104,7 @@ async function rebalance({ probe, index, scale }: Round): Promise<void> {
   const { server } = probe;
   const topic = 'shared';
   const partitions = 900 * scale;
-  const load: ClassicMembersLoad = { port: server.port, topic, partitions, members: 5, rounds: 5, heartbeatMs: 200 };
+  const load: ClassicMembersLoad = { port: server.port, topic, partitions, members: 5, rounds: 15, heartbeatMs: 200 };
   if (index === 0) {
     await makeTopic(server, topic, {}, partitions);
     await sendRepeatedly(server, [produceFrame(topic, numbersBelow(partitions), -1, prepareBatch(1, 100).bytes)], 1);

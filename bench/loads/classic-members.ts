@@ -70,6 +70,8 @@ serve(async (load: ClassicMembersLoad): Promise<RebalanceOutcome> => {
     outcome.rebalanceMs.push(endMs - Math.max(...members.map(({ toldAtMs }) => toldAtMs)));
     members.push(await Member.start(load));
   }
+  // A member that has no id yet cannot leave, and the next call would wait for the end of its session.
+  await becomeStable(members, load.partitions);
   await Promise.all(members.map((member) => member.leave()));
   return outcome;
 });
