@@ -87,10 +87,10 @@ export class ShareGroupsService {
     );
   }
 
-  /** Makes the worker a member for a session timeout, or ends that. */
+  /** Makes the worker a member for a session timeout, or ends that. A standby refuses, or its workers would wait for jobs in silence. */
   async report(caller: Caller, worker: Worker, leaves: boolean): Promise<ProtocolOutcome> {
     const { groupId, topic } = worker;
-    const refusal = this.refusal(caller, groupId, 'read', [topic]);
+    const refusal = this.refusal(caller, groupId, 'read', [topic]) ?? standbyRefusal(this.#context.metadata.image());
     if (refusal !== undefined) return refusal;
     if (topicByName(this.#context.metadata.image(), topic) === undefined) return noTopic(topic);
     const found = await this.#context.groups.findCoordinator(nodeCaller, groupId);
