@@ -1,7 +1,11 @@
 /** `ottla standby` between real clusters, with the commands of the guide. */
-import { Admin } from '@ottla/admin';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Admin, type StandbyStatus } from '@ottla/admin';
 import { type StartClusterOptions, startCluster } from '@ottla/node';
 import { Producer } from '@ottla/producer';
+import { Queue } from '@ottla/queue';
 import { SchemaRegistry } from '@ottla/schemas';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -116,6 +120,53 @@ test('a primary serves no standby but the one that it was last paired with', { t
   await north.ok(`standby pair --primary ${east.address}`);
 
   expect(await west.ok('standby status')).toContain('is not paired with this cluster');
+});
+
+test('workers that stay at the former primary, or start there, say where the primary is', { timeout }, async () => {
+  const [east, west] = await Promise.all([site(), site()]);
+  const work = (handler: () => void): Promise<unknown> =>
+    new Promise((onError) => {
+      const queue = new Queue<string>('jobs', { bootstrapServers: east.address });
+      onTestFinished(() => queue.close(0));
+      queue.work(handler, { onError });
+    });
+  await east.ok('topic create jobs --partitions 1');
+  await west.ok(`standby pair --primary ${east.address}`);
+  const handler = vi.fn();
+  const running = work(handler);
+  const producer = new Producer({ bootstrapServers: east.address });
+  await producer.send({ topic: 'jobs', value: '"first"' }).finally(() => producer.close());
+  await vi.waitFor(() => expect(handler).toHaveBeenCalled(), { timeout: 60_000 });
+  await west.nextPoint();
+
+  await west.ok('standby switch');
+
+  expect(String(await running)).toContain(`is the standby of cluster ${west.cluster.clusterId}`);
+  expect(String(await work(handler))).toContain(`is the standby of cluster ${west.cluster.clusterId}`);
+});
+
+test('the file of a returned site is dumped with its topic and partition', { timeout }, async () => {
+  const dataDir = await mkdtemp(join(tmpdir(), 'ottla-site-'));
+  onTestFinished(() => rm(dataDir, { recursive: true, force: true }));
+  const [east, west] = await Promise.all([site({ dataDir }), site()]);
+  await east.ok('topic create shop-1.orders --partitions 3');
+  await west.ok(`standby pair --primary ${east.address}`);
+  await west.nextPoint();
+  // The standby copies nothing during a drill, so only the east has this record.
+  await west.ok('standby drill start');
+  const producer = new Producer({ bootstrapServers: east.address });
+  await producer.send({ topic: 'shop-1.orders', partition: 2, value: 'lost' }).finally(() => producer.close());
+  await east.cluster.kill(0);
+  await west.ok('standby drill end');
+  await west.ok('standby promote');
+
+  await east.cluster.restart(0);
+  await east.nextPoint();
+
+  const status = JSON.parse(await east.ok('standby status --json')) as StandbyStatus;
+  const { out } = await ottla('record', 'dump', status.setAside[0]?.path ?? '', '--format', '%t %p %s');
+  expect(out).toMatch(/^[0-9a-f]{32} 2 lost/);
+  expect(await east.ok('standby status')).toContain('files of earlier disasters are not listed');
 });
 
 test('a Kafka group continues after a switch at its offset, without waiting for its former member', {

@@ -40,9 +40,7 @@ async function dump(file: string, flags: DumpFlags): Promise<void> {
   const format: RecordFormat =
     flags.json === true ? (record) => Buffer.from(recordJson(record)) : recordFormat(flags.format ?? defaultFormat);
   const { readLogFile } = await import('@ottla/node');
-  // Only the path names the partition.
-  const [, topic = '', partition = -1] =
-    /(?:([0-9a-f]{32})[\\/])?(\d+)(?:\.[a-z]+-[-\d]+|[\\/][.\d]+)\.log$/.exec(resolve(file)) ?? [];
+  const { topic = '', partition = -1 } = partitionOfPath(resolve(file));
   const skipped = { abort: 0, open: 0 };
   try {
     for await (const { records, transaction } of readLogFile(file)) {
@@ -61,4 +59,11 @@ async function dump(file: string, flags: DumpFlags): Promise<void> {
         `skipped ${counted(skipped.abort, 'record')} of aborted transactions, and ${skipped.open} of transactions that do not end in this file; --isolation-level read_uncommitted prints them`,
       );
   }
+}
+
+/** Only the path names the partition. A replica has its files in the directory of its topic, and a paired site has all in one directory. */
+function partitionOfPath(path: string): { readonly topic?: string; readonly partition?: string } {
+  const ofSite = /-(?<partition>\d+)\.\d+-\d+--?\d+\.(?<topic>[0-9a-f]{32})\.log$/;
+  const ofReplica = /(?:(?<topic>[0-9a-f]{32})[\\/])?(?<partition>\d+)(?:\.[a-z]+-[-\d]+|[\\/][.\d]+)\.log$/;
+  return (ofSite.exec(path) ?? ofReplica.exec(path))?.groups ?? {};
 }

@@ -9,7 +9,7 @@ export const phaseWords: Readonly<Record<StandbyPhase, string>> = {
   primary: 'is the primary',
   closing: 'is closed for a switch',
   replaced: 'is closed, and waits for the new primary',
-  returning: 'becomes the standby, and sets aside what only it has',
+  returning: 'becomes the standby, and sets aside any record that only it has',
   following: 'is the standby',
   promoting: 'is being promoted',
   drillStarting: 'is the standby, and starts a drill',
@@ -55,6 +55,9 @@ export function printStandby(status: StandbyStatus): void {
       one.nodeId,
       one.path,
     ]),
+  );
+  printLines(
+    'deleted files stay in this list; files of earlier disasters are not listed, and stay in the same directories',
   );
   if (phase === 'following')
     printLines(
