@@ -92,7 +92,7 @@ async function restore(name: string, flags: RestoreFlags): Promise<void> {
   // A script that rolls a topic back a second time must not take this for a success.
   if (!result.begun && !seen.isUnfinished)
     throw new Error(
-      `nothing was changed: an earlier command has completely restored ${result.topic} from point ${result.point.id}, and clients may have used it since. To return to that point once more, add --replace --again`,
+      `nothing was changed: an earlier command has completely restored ${result.topic} from point ${result.point.id}, and clients may have used it since. To return to that point once more, add --point ${result.point.id} --replace --again; "ottla backup status" has other points`,
     );
   const warnings = [...(affected.warnings ?? []), ...(result.warnings ?? [])];
   const json = { ...result, ...affected, ...(warnings.length > 0 && { warnings }) };
@@ -177,6 +177,8 @@ function report(result: RestoreTopicResult, flags: RestoreFlags): string[] {
   if (markers > 0) lines.push(`transactions that were open at the point were ended with ${counted(markers, 'marker')}`);
   if (flags.groups === true || groups > 0) lines.push(`restored the positions of ${counted(groups, 'group')}`);
   else lines.push('without --groups, no consumer group has got its position back');
+  if (flags.groups !== true && groups > 0 && begun)
+    lines.push('their queues have returned to the point, so the jobs that were finished or cancelled after it run');
   if (skippedGroups > 0)
     lines.push(
       `SKIPPED: ${counted(skippedGroups, 'group')} whose id has another kind of group now; see topic.restore.group.skipped in the logs`,

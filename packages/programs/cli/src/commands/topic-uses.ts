@@ -160,7 +160,7 @@ function consumerWarnings(operation: TopicOperation, hasJobs: boolean): string[]
   if (operation.kind === 'replace' && operation.groups !== true)
     return [
       hasJobs
-        ? 'plain consumer groups lose their positions, if the topic has any beside its queues; --groups avoids that, but runs the jobs that were finished or cancelled after the point'
+        ? 'plain consumer groups lose their positions, if the topic has any beside its queues; --groups avoids that, but runs the jobs that were finished or cancelled after the point. Those run in any case if the topic has lost records of the point, as when it was deleted and created again'
         : 'consumer groups lose their positions, and read the restored records again or skip them; --groups avoids that',
     ];
   return setsCompaction(operation) ? ['readers that are behind get only the last record of each key'] : [];
