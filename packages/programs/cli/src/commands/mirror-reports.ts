@@ -102,6 +102,9 @@ export function printPromotion({
   if (topics.length > 0) printLines(`promoted ${topicsText(topics)} ${how}`);
   if (alreadyPromoted.length > 0) printLines(`promoted earlier: ${topicsText(alreadyPromoted)}`);
   printLines('every partition takes writes; start the clients with the address of this cluster');
+  printLines(
+    'restart every producer: a running one has its id from the source, and this cluster may give that id to another',
+  );
   if (
     forced ||
     partitions.some(({ missingRecords = 0, abortedTransactions }) => missingRecords + abortedTransactions > 0)
