@@ -5,7 +5,7 @@ import { WorkVerdict } from '@ottla/rpc';
 import type { HeldJob } from './held-job.ts';
 import { type AnyTopic, deserialize, loadSchemas } from './job-codec.ts';
 import { backoffMsOf, jobHeaders, numberIn } from './job-headers.ts';
-import { jobValueCharsMax, timeoutMsMax } from './limits.ts';
+import { abortedHandlerMsMax, jobValueCharsMax, timeoutMsMax } from './limits.ts';
 import { isRejection, postponementMsOf, reasonOf } from './thrown.ts';
 import type { OutcomeDetails } from './work-stream.ts';
 
@@ -48,11 +48,25 @@ export async function runAttempt(host: AttemptHost, job: HeldJob): Promise<void>
 function callHandler(host: AttemptHost, job: HeldJob): unknown {
   const timeoutMs = numberIn(job.options, jobHeaders.timeoutMs, timeoutMsMax) ?? host.timeoutMs;
   if (timeoutMs === Infinity) return host.handler(job);
-  return within(host.platform.timers, timeoutMs, Promise.resolve(host.handler(job)), () => {
+  const handling = Promise.resolve(host.handler(job));
+  return within(host.platform.timers, timeoutMs, handling, () => {
     const error = new TimedOutError(`the attempt has taken longer than its timeout of ${timeoutMs} ms`);
     job.abort(error);
+    warnUnlessEnded(host, job, handling);
     throw error;
   });
+}
+
+/** A handler that ignores its signal runs beside the next attempt, and beside the next job of its key. */
+function warnUnlessEnded({ platform, topic }: AttemptHost, job: HeldJob, handling: Promise<unknown>): void {
+  void within<unknown>(platform.timers, abortedHandlerMsMax, Promise.allSettled([handling]), () =>
+    platform.logger.warn('queue.handler.abandoned', {
+      queue: topic.name,
+      job: job.id,
+      attempt: job.attempt,
+      advice: `the handler still runs ${abortedHandlerMsMax} ms after its timeout, so it may run beside the next attempt; pass job.signal to fetch and similar calls`,
+    }),
+  );
 }
 
 function fail(host: AttemptHost, job: HeldJob, thrown: unknown): void {

@@ -1,6 +1,7 @@
 /** Checks the arguments of the calls that add jobs. */
 import type { Logger } from '@ottla/base';
 import { InvalidOptionError, listArgument, objectArgument } from '@ottla/client-core';
+import { placedIdsMax } from './limits.ts';
 import { type AddOptions, checkNames, jobOptionNames } from './options.ts';
 
 export function checkNewJobs(jobs: readonly object[]): void {
@@ -34,5 +35,24 @@ export function dataFirstCheck(logger: Logger, queue: string): (data: unknown, o
       advice:
         'add stores its first argument, a text, as the data of the job, and reads the second as options; the call is add(data, { name }), not add(name, data). If the text is the data, addMany([{ data, name }]) adds it without this warning',
     });
+  };
+}
+
+/** Each partition finds its own duplicates. The returned function warns, once, if the keys of two jobs with one id lead to two partitions. */
+export function samePartitionCheck(logger: Logger, queue: string): (customId: string, partition: number) => void {
+  const partitions = new Map<string, number>();
+  let hasWarned = false;
+  return (customId, partition) => {
+    if (hasWarned) return;
+    hasWarned = (partitions.get(customId) ?? partition) !== partition;
+    if (hasWarned || partitions.size >= placedIdsMax) partitions.clear();
+    partitions.set(customId, partition);
+    if (hasWarned)
+      logger.warn('queue.duplicate.undetected', {
+        topic: queue,
+        customId,
+        advice:
+          'two jobs with this customId went to different partitions, so neither is dropped as a duplicate; give jobs with one id the same key, or no key',
+      });
   };
 }

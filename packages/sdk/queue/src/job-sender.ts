@@ -14,6 +14,7 @@ import {
   within,
 } from '@ottla/client-core';
 import { Producer } from '@ottla/producer';
+import { samePartitionCheck } from './call-checks.ts';
 import { type AnyTopic, encodeJob, type JobRecord } from './job-codec.ts';
 import { headersOf, needsJobOptions } from './job-headers.ts';
 import { partitionCountAgeMsMax, stalledAddMs } from './limits.ts';
@@ -38,6 +39,7 @@ interface Prepared {
 /** Turns jobs into records, and sends them once their topic exists. */
 export class JobSender {
   readonly #parts: SenderParts;
+  readonly #checkPartition: ReturnType<typeof samePartitionCheck>;
   #producer: Producer | undefined;
   /** Each call waits for this promise, and a later one follows the earlier one. That keeps the order of the calls. */
   #prepared: Promise<Prepared> | undefined;
@@ -53,6 +55,7 @@ export class JobSender {
 
   constructor(parts: SenderParts) {
     this.#parts = parts;
+    this.#checkPartition = samePartitionCheck(parts.platform.logger, parts.topic.name);
     this.#canSerialize =
       parts.topic.key.loadToSerialize === undefined && parts.topic.value.loadToSerialize === undefined;
   }
@@ -121,7 +124,7 @@ export class JobSender {
       let placed = records ?? encode();
       if (hasOptions && partitions !== undefined) {
         if (partitions.status === 'rejected') throw partitions.reason;
-        placed = placed.map((record, index) => placeById(record, checked[index]?.customId, partitions.value));
+        placed = placed.map((record, index) => this.#placeById(record, checked[index]?.customId, partitions.value));
       }
       const writing = write(placed);
       producer = this.#producer;
@@ -148,6 +151,14 @@ export class JobSender {
     if (this.#pending > 0) await within(this.#parts.platform.timers, timeoutMs, drained, () => undefined);
     // A call that still waits for the set-up must find a closed producer, and not create one.
     await (this.#pending > 0 ? this.producer : this.#producer)?.close(0);
+  }
+
+  /** Each partition finds its own duplicates, so jobs with one id must meet there. A key takes precedence, for the order of its jobs. */
+  #placeById(record: JobRecord, customId: string | undefined, partitions: number): JobRecord {
+    if (customId === undefined) return record;
+    const partition = partitionOfKey(record.key ?? Buffer.from(customId), partitions);
+    this.#checkPartition(customId, partition);
+    return record.key === null ? { ...record, partition } : record;
   }
 
   async #prepare(): Promise<Prepared> {
@@ -196,12 +207,6 @@ export class JobSender {
     }
     if (this.#pending > 0) this.#watchForStall();
   }
-}
-
-/** Each partition finds its own duplicates, so jobs with one id must meet there. */
-function placeById(record: JobRecord, customId: string | undefined, partitions: number): JobRecord {
-  if (customId === undefined || record.key !== null) return record;
-  return { ...record, partition: partitionOfKey(Buffer.from(customId), partitions) };
 }
 
 function topicDeleted(topic: string): Error {

@@ -240,7 +240,14 @@ export class LeaderStreams implements WorkStreamEvents {
     if (this.#life !== undefined && this.#life.id !== topic.life.id) {
       this.#topicReplacedMs = this.#nowMs;
       for (const stream of [...this.#streams.values()]) stream.drop();
-    }
+    } else if (this.#leaders.length > 0 && topic.partitions.length > this.#leaders.length)
+      // Kafka's tools and the REST API add partitions without asking what uses the topic.
+      this.#connection.platform.logger.warn('queue.partitions.added', {
+        queue: name,
+        partitions: topic.partitions.length,
+        reason:
+          'keys and ids have moved to other partitions, so a new job may overtake or duplicate an unfinished one from before',
+      });
     this.#life = topic.life;
     const start = { ...this.#start, lifeId: topic.life.id };
     const leaders = topic.partitions.map(({ partition }) => leaderOf(view, name, partition));

@@ -42,3 +42,7 @@ export const timeoutMsMax: number = 24 * 86_400_000;
 export const partitionCountAgeMsMax = 10_000;
 /** Milliseconds after which `result` looks its job up again. A drain, a reset and retention end jobs without an event. */
 export const resultCheckMs = 10_000;
+/** Milliseconds for which a handler may go on after its timeout. Then the worker warns. */
+export const abortedHandlerMsMax = 1_000;
+/** Ids of jobs whose partition a queue remembers, to warn if an id goes to two partitions. Then it forgets them all. */
+export const placedIdsMax = 1_000;

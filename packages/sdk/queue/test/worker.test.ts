@@ -2,7 +2,7 @@
 import { type Logger, silentLogger } from '@ottla/base';
 import { afterEach, expect, test } from 'vitest';
 import { RejectJobError } from '../src/index.ts';
-import { advance, cluster, collect, nowMs, queueOf, settle, sleep, start, stop } from './virtual-queues.ts';
+import { admin, advance, cluster, collect, nowMs, queueOf, settle, sleep, start, stop } from './virtual-queues.ts';
 
 const jobsOf = (length: number): { data: string }[] => Array.from({ length }, (_, index) => ({ data: String(index) }));
 const forever = (): Promise<void> => new Promise(() => undefined);
@@ -182,4 +182,50 @@ test('one worker is paused and gets another concurrency, while a time limit ends
     state: 'dead',
     error: expect.stringContaining('timeout of 2000 ms'),
   });
+});
+
+test.each([
+  ['ignores its signal is named', ['queue.job.failed', 'queue.handler.abandoned']],
+  ['ends at its signal only fails', ['queue.job.failed']],
+])('after a timeout, a handler that %s', async (kind, expected) => {
+  await start();
+  const events: string[] = [];
+  const queue = queueOf({ attempts: 1, logger: loggerInto(events) });
+  const aborted = (signal: AbortSignal): Promise<void> =>
+    new Promise((_resolve, reject) => signal.addEventListener('abort', () => reject(new Error('aborted'))));
+  queue.work(({ signal }) => (kind.startsWith('ignores') ? forever() : aborted(signal)), { timeout: '2s' });
+
+  await settle(queue.add('x'));
+  await advance(5_000);
+
+  expect(events).toEqual(expected);
+});
+
+test.each([
+  ['different keys runs twice, and is named', ['a', 'b', 'c', 'd'], ['queue.duplicate.undetected'], 2],
+  ['the same key runs once', ['a', 'a', 'a', 'a'], [], 1],
+  ['no key runs once', [undefined, undefined], [], 1],
+])('an id with %s', async (_name, keys, expected, runs) => {
+  await start();
+  const events: string[] = [];
+  const queue = queueOf({ partitions: 2, logger: loggerInto(events) });
+
+  for (const key of keys) await settle(queue.add('x', { customId: 'report', ...(key && { key }) }));
+  const seen = collect(queue);
+  await advance(3_000);
+
+  expect([events, seen.length]).toEqual([expected, runs]);
+});
+
+test('a worker names partitions that are added to its topic', async () => {
+  await start();
+  const events: string[] = [];
+  collect(queueOf({ partitions: 2, logger: loggerInto(events) }));
+  await advance(11_000);
+  expect(events).toEqual([]);
+
+  await settle(admin.createPartitions('jobs', 3));
+  await advance(11_000);
+
+  expect(events).toEqual(['queue.partitions.added']);
 });
