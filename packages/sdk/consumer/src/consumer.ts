@@ -230,7 +230,13 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     if (!Number.isSafeInteger(offset) || offset < 0)
       throw new InvalidStateError(`${offset} is no offset; seek needs an integer from 0 on`);
     this.#assertOpen();
-    this.#parts.assignment.seek(place, offset);
+    const skippedOffset = this.#parts.assignment.seek(place, offset);
+    if (skippedOffset !== undefined)
+      this.#parts.connection.platform.logger.warn('consumer.retry.skipped', {
+        ...identity(place),
+        reason: `this seek skips the offsets ${skippedOffset} to ${offset - 1}, which an earlier seek has asked for again`,
+        advice: 'to retry after a delay, call seek and pause in the handler, and only resume in the timer',
+      });
     this.#parts.changed();
   }
 

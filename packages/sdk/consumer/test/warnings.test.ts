@@ -97,3 +97,34 @@ test.each([
 
   expect(await advice()).toEqual(expected);
 });
+
+test.each([
+  ['in a timer is named, because it skips a retry', [expect.stringContaining('only resume in the timer')], [1]],
+  ['in the handler repeats both records', [], [0, 1]],
+])('the seek of two handlers %s', async (kind, expected, repeated) => {
+  const { coordinator, consumer, advice } = await logging({}, ['a', 'b']);
+  const seen: number[] = [];
+  const timers: (() => void)[] = [];
+  consumer.subscribe(['t']);
+  void consumer.run({
+    concurrency: 2,
+    orderBy: 'key',
+    eachRecord: async (record) => {
+      if (seen.push(record.offset) > 2) return;
+      await Promise.resolve();
+      const seek = (): void => consumer.seek(record, record.offset);
+      if (kind.startsWith('in a timer')) timers.push(seek);
+      else {
+        seek();
+        consumer.pause([record]);
+        timers.push(() => consumer.resume([record]));
+      }
+    },
+  });
+  await coordinator.time.advance(6000);
+
+  for (const timer of timers) timer();
+
+  expect(await advice()).toEqual(expected);
+  expect(seen.slice(2)).toEqual(repeated);
+});

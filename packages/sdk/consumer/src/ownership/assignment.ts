@@ -109,10 +109,16 @@ export class Assignment {
     throw new InvalidStateError(`${place.topic}-${place.partition} is not assigned; assign it first`);
   }
 
-  /** A handler from an earlier ownership that seeks to its record must not move the new one past the records of other keys. */
-  seek(place: TopicPartition, offset: number): void {
+  /**
+   * A handler from an earlier ownership that seeks to its record must not move the new one past the records of other keys. Returns the
+   * offset from which this call skips records that a parallel handler has asked for again.
+   */
+  seek(place: TopicPartition, offset: number): number | undefined {
     const owner = this.get(place);
-    owner.seek(offset, owner.isRetry(offset) || this.#formerOf(place, (one) => one.isRetry(offset)) !== undefined);
+    const isRetry = owner.isRetry(offset) || this.#formerOf(place, (one) => one.isRetry(offset)) !== undefined;
+    const skippedOffset = this.isParallel && !isRetry ? owner.skippedRetry(offset) : undefined;
+    owner.seek(offset, isRetry);
+    return skippedOffset;
   }
 
   /** The ownership under which the application has received the record before this offset; undefined if the partition is not assigned. */

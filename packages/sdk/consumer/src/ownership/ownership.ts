@@ -71,6 +71,8 @@ export class Ownership {
   #takenEndOffset = 0;
   /** Behind the last record that the application has received, since the position last went back. */
   #startedEndOffset = 0;
+  /** Behind the highest record that the application has received. It never decreases. */
+  #receivedEndOffset = 0;
   /** The first position. `restore` returns to it if nothing is committed. */
   #first: ReadPosition | undefined;
   #committedOffset: number | undefined;
@@ -245,6 +247,7 @@ export class Ownership {
     if (!isWanted || !this.#pending.has(work)) return false;
     this.#running.add(work);
     this.#startedEndOffset = Math.max(this.#startedEndOffset, work.span.endOffset);
+    this.#receivedEndOffset = Math.max(this.#receivedEndOffset, work.span.endOffset);
     this.#hasUncommittedRecords = true;
     return true;
   }
@@ -261,6 +264,15 @@ export class Ownership {
   /** Whether a seek to this offset repeats a record that is processed beside others of the partition. */
   isRetry(offset: number): boolean {
     return [...this.#running].some(({ span }) => span.isUnordered && span.offset === offset);
+  }
+
+  /**
+   * The first record that a seek to this offset skips, if an earlier seek has asked for that record again. For example, two handlers fail
+   * at 0 and at 3, and each seeks to its record in a timer. The second seek then skips the records 0 to 2.
+   */
+  skippedRetry(offset: number): number | undefined {
+    const overridesSeek = this.#wasMoved && this.#startedEndOffset < offset && offset < this.#receivedEndOffset;
+    return overridesSeek ? this.#startedEndOffset : undefined;
   }
 
   /**
