@@ -133,6 +133,22 @@ export const sinkWorkerCases: Cases = {
     deepStrictEqual(await rows(), 6);
   },
 
+  'sink: tombstones that were removed during a long first read are named': async (trial) => {
+    await using sink = new SinkOnCluster(trial, await startCluster());
+    const configs = { 'cleanup.policy': 'compact', 'max.compaction.lag.ms': '1', 'delete.retention.ms': '0' };
+    await sink.admin.createTopics([{ name: 'items', partitions: 1, configs }]);
+    await trial.run('create table TO.items (id int primary key, gone int not null)');
+    await sink.write('items', 10, 1);
+    await sink.write('items', 3, null);
+
+    await sink.run({ 'auto.migrate': 'true' }, async () => {
+      await sink.untilWarned(/The records of items wait/);
+      await sink.untilTombstonesRemoved();
+
+      await sink.untilWarned(/may keep deleted keys of items, partition 0/);
+    });
+  },
+
   'sink: a table that cannot be widened waits over a restart, and loses nothing': async (trial) => {
     await using sink = new SinkOnCluster(trial, await startCluster());
     await sink.admin.createTopics(['items', 'others'].map((name) => ({ name, partitions: 2 })));
@@ -187,11 +203,16 @@ class SinkOnCluster {
     await producer.sendMany(Array.from({ length }, (_, index) => ({ topic, key: `{"id":${index % 30}}`, value })));
   }
 
-  /** Deletes the first keys of `items`, and writes key 0 until compaction has removed their tombstones. Returns the end of the log. */
+  /** Deletes the first keys of `items`, and lets compaction remove their tombstones. Returns the end of the log. */
   async forgetKeys(count: number): Promise<number> {
+    await this.write('items', count, null);
+    return this.untilTombstonesRemoved();
+  }
+
+  /** Writes key 0 until compaction has removed the tombstone with which `items` ends now. Returns the end of the log. */
+  async untilTombstonesRemoved(): Promise<number> {
     const offsetAt = async (at: OffsetQuestion): Promise<number> =>
       (await this.admin.listOffsets([{ topic: 'items', partition: 0 }], at))[0]?.offset ?? -1;
-    await this.write('items', count, null);
     const end = await offsetAt('latest');
     await waitUntil('the tombstones are removed', 120_000, async () => {
       await this.write('items', 1, 0);

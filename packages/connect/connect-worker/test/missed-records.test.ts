@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { missedWarningMs } from '../src/limits.ts';
-import { historyOf, metadataOf, missedWarningOf, withGap } from '../src/tasks/missed-records.ts';
+import { historyOf, metadataOf, missedWarningOf, withGap, withRemovedTombstones } from '../src/tasks/missed-records.ts';
 
 test.each([
   ['unread records', 'put=10', 11, 30, 19],
@@ -20,4 +20,16 @@ test('the warning outlives a commit, and ends after its time', () => {
 
   expect(missedWarningOf(place, history, 99 + missedWarningMs)).toMatch('up to 5 records of t, partition 2');
   expect(missedWarningOf(place, history, 100 + missedWarningMs)).toBeUndefined();
+});
+
+test.each([
+  ['within delete.retention.ms of its first read are harmless', 'put=5 first=1000,40', 1499, false],
+  ['later during its first read are named', 'put=5 first=1000,40', 1500, true],
+  ['after its first read are named', 'put=40 first=1000,40', 1499, true],
+])('unread tombstones that a restarted sink loses %s', (_name, metadata, wallMs, isNamed) => {
+  const restarted = historyOf(metadataOf(historyOf(metadata)));
+
+  const history = withRemovedTombstones(restarted, { removedEnd: 50, retentionMs: 500 }, wallMs);
+
+  expect(history).toMatchObject({ tombstonesEnd: 50, tombstonesMissedAtMs: isNamed ? wallMs : 0 });
 });

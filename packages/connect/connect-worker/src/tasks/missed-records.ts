@@ -15,11 +15,16 @@ export interface ReadHistory {
   readonly tombstonesEnd: number;
   /** When the removal of an unread tombstone was noticed, or 0. */
   readonly tombstonesMissedAtMs: number;
+  /** When the sink began to read the partition, and the end of the log at that time. Both are dropped when it has read that far. */
+  readonly firstReadAtMs: number;
+  readonly firstReadEnd: number;
 }
 
 /** Metadata of another program, or none, gives zeros. */
 export function historyOf(metadata = ''): ReadHistory {
-  const numbers = /^put=(\d+)(?: missed=(\d+),(\d+),(\d+))?(?: tombstones=(\d+),(\d+))?$/.exec(metadata);
+  const numbers = /^put=(\d+)(?: missed=(\d+),(\d+),(\d+))?(?: tombstones=(\d+),(\d+))?(?: first=(\d+),(\d+))?$/.exec(
+    metadata,
+  );
   const at = (group: number): number => Number(numbers?.[group] ?? 0);
   return {
     putOffset: at(1),
@@ -28,6 +33,8 @@ export function historyOf(metadata = ''): ReadHistory {
     missedAtMs: at(4),
     tombstonesEnd: at(5),
     tombstonesMissedAtMs: at(6),
+    firstReadAtMs: at(7),
+    firstReadEnd: at(8),
   };
 }
 
@@ -37,6 +44,7 @@ export function metadataOf(history: ReadHistory): string {
   if (missedCount > 0) parts.push(`missed=${missedCount},${missedEndOffset},${missedAtMs}`);
   if (tombstonesEnd > putOffset || tombstonesMissedAtMs > 0)
     parts.push(`tombstones=${tombstonesEnd},${tombstonesMissedAtMs}`);
+  if (history.firstReadEnd > putOffset) parts.push(`first=${history.firstReadAtMs},${history.firstReadEnd}`);
   return parts.join(' ');
 }
 
@@ -58,6 +66,20 @@ export function withGap(
   const count = continuesAt - Math.max(readEndOf(history, offset, committedOffset), history.missedEndOffset);
   if (count <= 0) return history;
   return { ...history, missedCount: history.missedCount + count, missedEndOffset: continuesAt, missedAtMs: wallMs };
+}
+
+/**
+ * The history after compaction has removed unread tombstones below `removedEnd`. The values of a key are removed `retentionMs` before its
+ * tombstone. So a sink that began to read within that time has none of those values, and needs none of those tombstones.
+ */
+export function withRemovedTombstones(
+  history: ReadHistory,
+  { removedEnd, retentionMs }: { readonly removedEnd: number; readonly retentionMs: number },
+  wallMs: number,
+): ReadHistory {
+  const isHarmless = history.firstReadAtMs > 0 && wallMs - history.firstReadAtMs < retentionMs;
+  const tombstonesMissedAtMs = isHarmless ? history.tombstonesMissedAtMs : wallMs;
+  return { ...history, tombstonesEnd: removedEnd, tombstonesMissedAtMs };
 }
 
 /** Undefined if there is no recent loss. */

@@ -3,8 +3,11 @@ import type { OffsetQuestion } from '@ottla/admin';
 import { OttlaClientError } from '@ottla/client-core';
 import type { TopicPartition } from '@ottla/connect';
 import { topicCheckMs } from '../limits.ts';
-import type { ReadHistory } from './missed-records.ts';
+import { type ReadHistory, withRemovedTombstones } from './missed-records.ts';
 import type { TaskRun } from './task-run.ts';
+
+/** The default of `delete.retention.ms`, for a sink that lacks the right to read the configs of its topic. */
+const usualRetentionMs = 86_400_000;
 
 export interface ReadPartition extends TopicPartition {
   readonly offset: number | undefined;
@@ -23,19 +26,33 @@ export async function checkTombstones<Read extends ReadPartition>(
   const ends = await offsetsOf(run, beginning, 'latest');
   const changed: Read[] = [];
   for (const [one, removedEnd] of removedEnds) {
-    const { history } = one;
     const readEnd = one.uncheckedOffset ?? one.offset ?? Infinity;
+    const wallMs = run.context.clock.wallMs();
     if (beginning.includes(one)) {
-      // The values of a key go `delete.retention.ms` before its tombstone, so a new sink needs no tombstone that goes during its first read.
-      const tombstonesEnd = ends.get(one);
-      if (tombstonesEnd === undefined) continue;
-      one.history = { ...history, tombstonesEnd };
-    } else if (removedEnd > Math.max(readEnd, history.tombstonesEnd))
-      one.history = { ...history, tombstonesEnd: removedEnd, tombstonesMissedAtMs: run.context.clock.wallMs() };
+      const firstReadEnd = ends.get(one);
+      if (firstReadEnd === undefined) continue;
+      one.history = { ...one.history, tombstonesEnd: removedEnd, firstReadAtMs: wallMs, firstReadEnd };
+      changed.push(one);
+    } else if (removedEnd > Math.max(readEnd, one.history.tombstonesEnd)) {
+      const retentionMs = await tombstoneRetentionMsOf(run, one.topic);
+      if (retentionMs === undefined) continue;
+      one.history = withRemovedTombstones(one.history, { removedEnd, retentionMs }, wallMs);
+      changed.push(one);
+    }
     one.uncheckedOffset = undefined;
-    if (one.history !== history) changed.push(one);
   }
   return changed;
+}
+
+/** Undefined if the cluster does not answer. */
+async function tombstoneRetentionMsOf(run: TaskRun, name: string): Promise<number | undefined> {
+  try {
+    const [config] = await run.spec.runtime.admin.describeConfigs({ type: 'topic', name }, ['delete.retention.ms']);
+    return Number(config?.value ?? usualRetentionMs);
+  } catch (error) {
+    const isRefused = error instanceof OttlaClientError && error.kafkaError === 'TOPIC_AUTHORIZATION_FAILED';
+    return isRefused ? usualRetentionMs : undefined;
+  }
 }
 
 async function offsetsOf<Read extends ReadPartition>(
