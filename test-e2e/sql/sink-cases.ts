@@ -65,6 +65,27 @@ export const sinkCases: Cases = {
     deepStrictEqual([await write('r', 'code'), sink.warnings], [1, []]);
   },
 
+  'sink: a new key names the other topics whose rows it deletes, and their copy brings those back': async (trial) => {
+    const sink = await migratingSink(trial, 'items');
+    const write = async (topic: string, op: string, name: string): Promise<number> => {
+      const row = { type: 'struct', fields: [{ name, schema: { type: 'int32' } }] } as const;
+      const valueSchema = { type: 'struct', fields: [{ name: 'after', schema: row }] } as const;
+      const key = { [name]: topic === 'east' ? 1 : 2 };
+      sink.append([{ topic, key, keySchema: row, value: { op, source: {}, after: key }, valueSchema }]);
+      await sink.deliver();
+      await sink.flush();
+      return (await trial.run('select * from TO.items')).length;
+    };
+    deepStrictEqual([await write('east', 'c', 'id'), await write('west', 'c', 'id')], [1, 2]);
+    await sink.crash();
+    await sink.start();
+
+    deepStrictEqual(await write('east', 'r', 'code'), 1);
+
+    match(sink.warnings.join(), /rows without that key were deleted, also those of .*west/);
+    deepStrictEqual(await write('west', 'r', 'code'), 2);
+  },
+
   'sink: a table that refuses a row waits, and the others go on': async (trial) => {
     const source = await trial.withMarks(
       `create table FROM.items (id int primary key); create table TO.items (id int primary key, gone int not null);

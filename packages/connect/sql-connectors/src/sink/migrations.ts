@@ -67,7 +67,7 @@ export class Migrations {
     const name = fullName(table);
     if (table.key.length === 0 && (await this.#keyOf(table)) !== undefined) {
       const remedy = this.#mayDelete
-        ? 'They are replaced when the source copies the table again, as with ottla connect snapshot.'
+        ? 'They are replaced when the source copies the table again, as with ottla connect snapshot. That also deletes the rows without this key that other topics or programs have written.'
         : 'They stay, because delete.enabled is false. Fill in their key or delete them, add the primary key, and restart the task.';
       const message = `${name} has got a key that its older rows lack, so it may have them twice. ${remedy}`;
       this.#pending.set(name, warn(this.#context, message));

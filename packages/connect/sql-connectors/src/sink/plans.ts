@@ -1,5 +1,5 @@
 /** The work for a shape of record is done once, and kept as a plan. Making a plan brings the table into the form that the shape needs. */
-import { type Logger, messageOf } from '@ottla/base';
+import { type Logger, messageOf, topicsText } from '@ottla/base';
 import { ConnectConfigError, DataError, type Field, type SinkRecord, type StructSchema } from '@ottla/connect';
 import { type CatalogTable, type Encode, fullName, quoteTable, type TableName } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
@@ -58,6 +58,8 @@ export class Plans {
   readonly #plans = new Map<TableName, Map<unknown, Map<unknown, Plan>>>();
   /** By table, the first topic that was written to it. Two topics with different keys would change its key back and forth. */
   readonly #keyOwners = new Map<string, string>();
+  /** By table, the topics that this task has written to it. Only with `auto.migrate`. */
+  readonly #writers = new Map<string, Set<string>>();
   /** By table, a key that it does not have. A topic may have millions of records with it, from before a change of the key. */
   readonly #otherKeys = new Map<TableName, unknown>();
   readonly #lostFields = new LostFields();
@@ -111,6 +113,7 @@ export class Plans {
     }
     if (!this.#keyOwners.has(fullName(table)) && this.#keyOwners.size < cachedShapesMax)
       this.#keyOwners.set(fullName(table), record.topic);
+    this.#addWriter(table, record);
     const plan = this.#planOf(table, key, others, isEvent && !hidesTypes && record.value !== null);
     if (isEvent && !hidesTypes && shape.schema !== undefined) this.#warnOfLostFields(plan, record);
     if (++this.#count % cachedShapesMax === 0) this.clear();
@@ -138,6 +141,25 @@ export class Plans {
     await this.#task.beforeMigration?.(record);
     this.clear();
     await this.#task.migrations?.completeKey(table);
+    this.#warnOfOtherWriters(table, record);
+  }
+
+  #addWriter(table: TableName, { origin }: SinkRecord): void {
+    if (this.#task.migrations === undefined || this.#writers.size >= cachedShapesMax) return;
+    const topics = this.#writers.get(fullName(table)) ?? new Set<string>();
+    this.#writers.set(fullName(table), topics.add(origin.topic));
+  }
+
+  /** A row does not tell its topic. So the copy of one topic deletes the old rows of all topics, and brings back only its own. */
+  #warnOfOtherWriters(table: TableName, { origin }: SinkRecord): void {
+    const hasOneTable = !this.#config['table.name.format'].includes('${');
+    const topics = new Set(hasOneTable ? this.#task.written : []);
+    for (const topic of this.#writers.get(fullName(table)) ?? []) topics.add(topic);
+    topics.delete(origin.topic);
+    if (topics.size > 0)
+      this.#task.warn(
+        `${fullName(table)} has a new key, and its rows without that key were deleted, also those of ${topicsText([...topics])}. Let their sources copy their tables again, as with ottla connect snapshot.`,
+      );
   }
 
   /** Only in the log: the column may stay on purpose, and a warning in the status would then never end. */
