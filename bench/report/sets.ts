@@ -101,7 +101,7 @@ export const publishedSets: readonly PublishedSet[] = [
     scenario: ['queues'],
     sizes: threePairs,
     needs: ['redis'],
-    seconds: 80,
+    seconds: 150,
   },
   {
     name: 'sdk',

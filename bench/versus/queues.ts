@@ -17,6 +17,8 @@ const data = { text: 'x'.repeat(200 - '{"text":""}'.length) };
 const jobsPerBulk = 1_000;
 const concurrency = 100;
 const adders = 50;
+/** The speed of a shared machine changes within seconds. With short turns, such a change affects all servers of a round alike. */
+const turns = 5;
 /** After each timed job, so that its acceptance is stored and the worker is idle again. */
 const idleMs = 3;
 
@@ -60,9 +62,12 @@ const figures = {
   'time from add to handler': { unit: 'ms', toSynced: '<= 1.2' },
 } as const;
 
+const servers = ['Ottla', 'Redis', 'synced Redis'] as const;
+
+type Server = (typeof servers)[number];
 type Figure = keyof typeof figures;
 type Figures = Record<Figure, number>;
-type Runs = Record<'Ottla' | 'Redis' | 'synced Redis', Figures[]>;
+type Runs = Record<Server, Figures[]>;
 
 export const queuesScenario: Scenario = {
   name: 'queues',
@@ -71,7 +76,7 @@ export const queuesScenario: Scenario = {
   run: async ({ options, progress }) => {
     if (!hasProgram('redis-server')) return { ...nothing, skipped: ['there is no redis-server on the path'] };
     const bullmq: BullMq = await loadBullMq();
-    const jobs = options.quick ? 2_000 : 20_000;
+    const jobs = options.quick ? 1_000 : 30_000;
     const runs: Runs = { Ottla: [], Redis: [], 'synced Redis': [] };
     const lateMs: number[] = [];
     await withNode(({ process: { ports } }) =>
@@ -80,12 +85,13 @@ export const queuesScenario: Scenario = {
           // The first round warms everything up.
           for (let round = 0; round <= options.pairs; round += 1) {
             progress(`round ${round} of ${options.pairs}`);
-            runs.Ottla[Math.max(0, round - 1)] = await measure(
-              ottlaQueue(`127.0.0.1:${ports.grpc}`, `jobs-${round}`),
-              jobs,
-            );
-            runs.Redis[Math.max(0, round - 1)] = await measure(bullQueue(bullmq, usual), jobs);
-            runs['synced Redis'][Math.max(0, round - 1)] = await measure(bullQueue(bullmq, synced), jobs);
+            const queues = {
+              Ottla: ottlaQueue(`127.0.0.1:${ports.grpc}`, `jobs-${round}`),
+              Redis: bullQueue(bullmq, usual),
+              'synced Redis': bullQueue(bullmq, synced),
+            };
+            const measured = await measure(queues, jobs);
+            if (round > 0) for (const server of servers) runs[server].push(measured[server]);
           }
           for (let round = 0; round < options.pairs; round += 1)
             lateMs.push(await latenessMs(`127.0.0.1:${ports.grpc}`, `delayed-${round}`, options.quick ? 100 : 500));
@@ -105,15 +111,15 @@ export const queuesScenario: Scenario = {
 
 function measuresOf(figure: Figure, runs: Runs): Measure[] {
   const { unit, toUsual, toSynced }: { unit: string; toUsual?: string; toSynced?: string } = figures[figure];
-  const of = (name: keyof Runs): number[] => runs[name].map((run) => run[figure]);
-  const ratio = (name: string, peer: keyof Runs, wanted: string | undefined): Measure => ({
+  const of = (name: Server): number[] => runs[name].map((run) => run[figure]);
+  const ratio = (name: string, peer: Server, wanted: string | undefined): Measure => ({
     name: `${figure}, Ottla to ${name}`,
     unit: '×',
     value: ratiosOf(of('Ottla'), of(peer)),
     ...(wanted === undefined ? {} : { wanted }),
   });
   return [
-    ...(Object.keys(runs) as (keyof Runs)[]).map((name) => ({
+    ...servers.map((name) => ({
       name: `${figure}, ${name}`,
       unit,
       value: spreadOf(of(name)),
@@ -124,30 +130,60 @@ function measuresOf(figure: Figure, runs: Runs): Measure[] {
 }
 
 /** Each adder awaits its jobs one by one. The concurrent ones share a client, as the requests of a web server do. */
-async function measure(queue: Contender, jobs: number): Promise<Figures> {
-  const singles = jobs / 20;
-  const concurrent = jobs / 4;
-  const clients = Array.from({ length: adders }, () => queue.connect());
+async function measure(queues: Record<Server, Contender>, jobs: number): Promise<Record<Server, Figures>> {
+  const singles = jobs / 10;
+  const concurrent = jobs / 2;
   const all = 1 + adders + jobs + singles + 2 * concurrent;
-  const addTogether = (through: readonly Pick<Contender, 'add'>[]): Promise<number> =>
-    rateOf(concurrent, () => Promise.all(through.map((client) => repeat(concurrent / adders, () => client.add()))));
-  for (const client of [queue, ...clients]) await client.add();
-  const measured = {
-    'bulk adds': await rateOf(jobs, () => repeat(jobs / jobsPerBulk, () => queue.addBulk(jobsPerBulk))),
-    'single adds': await rateOf(singles, () => repeat(singles, () => queue.add())),
-    '50 concurrent adders': await addTogether(clients.map(() => queue)),
-    '50 adders with a connection each': await addTogether(clients),
-    'processed jobs': await rateOf(all, () => queue.process(all)),
-    'time from add to handler': await waitMs(queue, jobs / 100),
-  };
-  for (const client of [...clients, queue]) await client.close();
-  return measured;
+  const clients = byServer((server) => Array.from({ length: adders }, () => queues[server].connect()));
+  const addTogether = (through: readonly Pick<Contender, 'add'>[], count: number): Promise<unknown> =>
+    Promise.all(through.map((client) => repeat(count / adders, () => client.add())));
+  for (const server of servers) for (const client of [queues[server], ...clients[server]]) await client.add();
+
+  const bulk = await ratesInTurns(jobs, turns, (server, count) => addInBulks(queues[server], count));
+  const single = await ratesInTurns(singles, turns, (server, count) => repeat(count, () => queues[server].add()));
+  const shared = await ratesInTurns(concurrent, turns, (server, count) =>
+    addTogether(Array<Contender>(adders).fill(queues[server]), count),
+  );
+  const connected = await ratesInTurns(concurrent, turns, (server, count) => addTogether(clients[server], count));
+  // A worker fetches ahead, so it cannot stop after a part of the jobs.
+  const processed = await ratesInTurns(all, 1, (server, count) => queues[server].process(count));
+  const waitsMs = byServer((): number[] => []);
+  for (let turn = 0; turn < turns; turn += 1)
+    for (const server of servers) waitsMs[server].push(await waitMs(queues[server], jobs / 100 / turns));
+
+  for (const server of servers) for (const client of [...clients[server], queues[server]]) await client.close();
+  return byServer((server) => ({
+    'bulk adds': bulk[server],
+    'single adds': single[server],
+    '50 concurrent adders': shared[server],
+    '50 adders with a connection each': connected[server],
+    'processed jobs': processed[server],
+    'time from add to handler': spreadOf(waitsMs[server]).median,
+  }));
 }
 
-async function rateOf(count: number, work: () => Promise<unknown>): Promise<number> {
-  const beganMs = performance.now();
-  await work();
-  return (1_000 * count) / (performance.now() - beganMs);
+function byServer<Value>(make: (server: Server) => Value): Record<Server, Value> {
+  return { Ottla: make('Ottla'), Redis: make('Redis'), 'synced Redis': make('synced Redis') };
+}
+
+/** Jobs per second of each server, which does an equal share of `count` in each turn. */
+async function ratesInTurns(
+  count: number,
+  turnCount: number,
+  work: (server: Server, count: number) => Promise<unknown>,
+): Promise<Record<Server, number>> {
+  const spentMs = byServer(() => 0);
+  for (let turn = 0; turn < turnCount; turn += 1)
+    for (const server of servers) {
+      const beganMs = performance.now();
+      await work(server, count / turnCount);
+      spentMs[server] += performance.now() - beganMs;
+    }
+  return byServer((server) => (1_000 * count) / spentMs[server]);
+}
+
+async function addInBulks(queue: Contender, count: number): Promise<void> {
+  for (let left = count; left > 0; left -= jobsPerBulk) await queue.addBulk(Math.min(left, jobsPerBulk));
 }
 
 async function repeat(times: number, work: () => Promise<unknown>): Promise<void> {
