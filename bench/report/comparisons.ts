@@ -172,11 +172,19 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
     heading: 'Three nodes',
     text:
       'Partitions have three replicas. Times are taken at 1,000 records a second. Latency includes `linger.ms=5` of the producer, and failover is its longest wait for an acknowledgement. ' +
-      '[All figures](tables.md#kafka-cluster-latency) include the highest sustained rate.',
+      'A rate is sustained if nine of ten records reach the consumer within 200 ms. It is from one search, in which all three nodes share the cores.',
     peerName: 'Kafka',
     rows: [
       latency('p50'),
       latency('p99'),
+      {
+        label: 'highest sustained rate, three replicas',
+        scenario: 'kafka-cluster-latency',
+        unit: 'records/s',
+        ottla: { table: 'Highest sustained rate', column: 'Ottla' },
+        peer: { table: 'Highest sustained rate', column: 'Kafka' },
+        ratio: measure('highest sustained rate, in steps of 9 %'),
+      },
       {
         label: 'failover after a leader is killed',
         scenario: 'kafka-cluster-stall',

@@ -53,7 +53,7 @@ export function summaryPage(sections: readonly Section[]): string {
 export function withHeadlines(readme: string, sections: readonly Section[]): string {
   const rows = allRows(sections);
   const [worst] = rows
-    .filter(({ unit, section }) => unit === 'MB/s' && section.name.startsWith('kafka'))
+    .filter(({ unit, section }) => unit.endsWith('/s') && section.name.startsWith('kafka'))
     .sort((one, other) => Number.parseFloat(one.ratio) - Number.parseFloat(other.ratio));
   const shown = [
     ...headlineLabels.flatMap((label) => rows.find((row) => row.label === label && row !== worst) ?? []),

@@ -42,6 +42,22 @@ test.each([
   expect(withHeadlines(readme, [section]).match(/(?<=^\| )\w.*?(?= \|)/gm)).toEqual(labels);
 });
 
+test('the worst load may be a rate of records', () => {
+  const tables = [
+    {
+      title: '',
+      columns: ['figure', 'median (min–max)'],
+      rows: [['highest sustained rate, in steps of 9 %', '0.300']],
+    },
+    { title: 'Highest sustained rate, records/s', columns: ['Kafka', 'Ottla'], rows: [['60 000', '18 000']] },
+  ];
+  const section = smallBatches({ 'Java producer, defaults': '0.500' });
+
+  expect(withHeadlines(readme, [section, { ...section, name: 'kafka-cluster-latency', tables }])).toContain(
+    '| worst load: highest sustained rate, three replicas | 18,000 records/s | 60,000 records/s | 0.30 |',
+  );
+});
+
 test('a result without the worst load is incomplete', () => {
   const missing = missingRows(smallBatches({ 'Java producer, defaults': '0.500' }));
 

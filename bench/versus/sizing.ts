@@ -1,4 +1,4 @@
-/** What a byte, a record and a batch cost a cluster with three replicas, and what follows from that for a large load. */
+/** What a byte, a record and a batch cost a cluster with three replicas. The sizing guide calculates with such costs. */
 
 import { cpuSecondsOf, eventLoopSecondsOf } from '../../test-e2e/lib/process-stat.ts';
 import { findKcat } from '../../test-e2e/lib/requirements.ts';
@@ -23,11 +23,10 @@ interface Costs {
 type Used = readonly [number, number];
 
 const batchBytes = { small: 16 * 1024, large: 1_000_000 };
-const planned = { gigabytes: 2.75, millionRecords: 13, replicas: 3, busyShare: 0.6 };
 
 export const sizingScenario: Scenario = {
   name: 'sizing',
-  about: 'the CPU for a byte, a record and a batch with three replicas, and a calculation for a large cluster',
+  about: 'the CPU for a byte, a record and a batch with three replicas',
   run: async (context) => {
     const kcat = await findKcat();
     if ('missing' in kcat) return { ...nothing, skipped: [kcat.missing] };
@@ -36,7 +35,7 @@ export const sizingScenario: Scenario = {
     const [all, loops] = await whileRunning([cluster], () =>
       onInputs(context, (inputs) => measure(cluster, inputs, context)),
     ).finally(() => removeFolder(folder));
-    return { ...nothing, tables: [measuredTable(all, loops), calculatedTable(all, loops)] };
+    return { ...nothing, tables: [measuredTable(all, loops)] };
   },
 };
 
@@ -90,22 +89,5 @@ function measuredTable(all: Costs, loops: Costs): Table {
       row('a written batch, µs', 'millionBatches'),
       row('a read byte, ns', 'gigabyteRead'),
     ],
-  };
-}
-
-function calculatedTable(all: Costs, loops: Costs): Table {
-  const { gigabytes, millionRecords, replicas, busyShare } = planned;
-  const needed = (costs: Costs, bytes: number): number => {
-    const ofBytes = gigabytes * (costs.gigabyteWritten + costs.gigabyteRead + (costs.millionBatches * 1e3) / bytes);
-    return Math.ceil((ofBytes + millionRecords * costs.millionRecords) / busyShare);
-  };
-  return {
-    title: `Calculated, not measured: ${millionRecords} million records and ${gigabytes} GB a second, three replicas, read once`,
-    note: `Event loops and cores are ${100 * busyShare} % busy, and the costs grow in proportion to the load`,
-    columns: ['batches', 'brokers', 'cores', 'cores for each broker', 'synced MB/s of each broker'],
-    rows: Object.entries({ '1 MB': batchBytes.large, '16 KiB': batchBytes.small }).map(([name, bytes]) => {
-      const [brokers, cores] = [needed(loops, bytes), needed(all, bytes)];
-      return [name, ...[brokers, cores, cores / brokers, (gigabytes * 1e3 * replicas) / brokers].map(short)];
-    }),
   };
 }
