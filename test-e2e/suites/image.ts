@@ -17,6 +17,9 @@ import { unexpected } from '../security/secured-deployment.ts';
 
 const roundTrip = 'echo first | kcat -b "$0" -P -t orders; kcat -b "$0" -G readers -o beginning -c 1 orders';
 
+/** If `/.dockerenv` exists, Testcontainers looks for published ports at the default gateway. That is another host if the engine runs here. */
+const onLoopback = ['env', 'TESTCONTAINERS_HOST_OVERRIDE=localhost', 'TESTCONTAINERS_CONNECTION_MODE=docker_host'];
+
 /** Returns the problems. */
 export async function runImage(): Promise<string[]> {
   const built = await findImage();
@@ -41,7 +44,7 @@ export async function runImage(): Promise<string[]> {
     cases.set(`testcontainers-${language}`, async () => {
       const command = await find();
       if ('found' in command)
-        return unexpected('kcat', await runToEnd([...command.found, image, roundTrip]), 0, /^first$/m);
+        return unexpected('kcat', await runToEnd([...onLoopback, ...command.found, image, roundTrip]), 0, /^first$/m);
       skip(command.missing);
       return [];
     });
