@@ -39,20 +39,26 @@ export function dataFirstCheck(logger: Logger, queue: string): (data: unknown, o
 }
 
 /** Each partition finds its own duplicates. The returned function warns, once, if the keys of two jobs with one id lead to two partitions. */
-export function samePartitionCheck(logger: Logger, queue: string): (customId: string, partition: number) => void {
+export function samePartitionCheck(
+  logger: Logger,
+  queue: string,
+): (customId: string, partition: number, partitionCount: number) => void {
   const partitions = new Map<string, number>();
+  let knownCount = 0;
   let hasWarned = false;
-  return (customId, partition) => {
+  return (customId, partition, partitionCount) => {
     if (hasWarned) return;
+    // Added partitions move an id although its key is the same. The workers warn of that.
+    if (partitionCount !== knownCount || partitions.size >= placedIdsMax) partitions.clear();
+    knownCount = partitionCount;
     hasWarned = (partitions.get(customId) ?? partition) !== partition;
-    if (hasWarned || partitions.size >= placedIdsMax) partitions.clear();
     partitions.set(customId, partition);
     if (hasWarned)
       logger.warn('queue.duplicate.undetected', {
         topic: queue,
         customId,
         advice:
-          'two jobs with this customId went to different partitions, so neither is dropped as a duplicate; give jobs with one id the same key, or no key',
+          'two jobs with this customId went to different partitions, so the second runs even if the first is unfinished; give jobs with one id the same key, or no key',
       });
   };
 }

@@ -157,7 +157,7 @@ export class JobSender {
   #placeById(record: JobRecord, customId: string | undefined, partitions: number): JobRecord {
     if (customId === undefined) return record;
     const partition = partitionOfKey(record.key ?? Buffer.from(customId), partitions);
-    this.#checkPartition(customId, partition);
+    this.#checkPartition(customId, partition, partitions);
     return record.key === null ? { ...record, partition } : record;
   }
 

@@ -217,15 +217,19 @@ test.each([
   expect([events, seen.length]).toEqual([expected, runs]);
 });
 
-test('a worker names partitions that are added to its topic', async () => {
+test('a worker names partitions that are added to its topic, and ids that move cause no further warning', async () => {
   await start();
   const events: string[] = [];
-  collect(queueOf({ partitions: 2, logger: loggerInto(events) }));
+  const queue = queueOf({ partitions: 2, logger: loggerInto(events) });
+  const jobs = jobsOf(10).map(({ data }) => ({ data, customId: data }));
+  collect(queue);
+  await settle(queue.addMany(jobs));
   await advance(11_000);
   expect(events).toEqual([]);
 
   await settle(admin.createPartitions('jobs', 3));
   await advance(11_000);
+  await settle(queue.addMany(jobs));
 
   expect(events).toEqual(['queue.partitions.added']);
 });

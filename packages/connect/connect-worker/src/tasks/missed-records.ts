@@ -15,7 +15,7 @@ export interface ReadHistory {
   readonly tombstonesEnd: number;
   /** When the removal of an unread tombstone was noticed, or 0. */
   readonly tombstonesMissedAtMs: number;
-  /** When the sink began to read the partition, and the end of the log at that time. Both are dropped when it has read that far. */
+  /** When the sink began to read the partition, and the end of the log at that time. Commits have them until it has read that far. */
   readonly firstReadAtMs: number;
   readonly firstReadEnd: number;
 }

@@ -1,6 +1,6 @@
 /** Finds the partitions in which compaction has removed a tombstone before a sink has read it. Its target then keeps a deleted key. */
 import type { OffsetQuestion } from '@ottla/admin';
-import { OttlaClientError } from '@ottla/client-core';
+import { OttlaClientError, within } from '@ottla/client-core';
 import type { TopicPartition } from '@ottla/connect';
 import { topicCheckMs } from '../limits.ts';
 import { type ReadHistory, withRemovedTombstones } from './missed-records.ts';
@@ -34,7 +34,9 @@ export async function checkTombstones<Read extends ReadPartition>(
       one.history = { ...one.history, tombstonesEnd: removedEnd, firstReadAtMs: wallMs, firstReadEnd };
       changed.push(one);
     } else if (removedEnd > Math.max(readEnd, one.history.tombstonesEnd)) {
-      const retentionMs = await tombstoneRetentionMsOf(run, one.topic);
+      // A rebalance waits for this check.
+      const asked = tombstoneRetentionMsOf(run, one.topic);
+      const retentionMs = await within(run.context.timers, topicCheckMs, asked, () => undefined);
       if (retentionMs === undefined) continue;
       one.history = withRemovedTombstones(one.history, { removedEnd, retentionMs }, wallMs);
       changed.push(one);

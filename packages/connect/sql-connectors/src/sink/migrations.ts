@@ -79,14 +79,16 @@ export class Migrations {
     return this.#mayDelete && this.#pending.size > 0 && this.#pending.has(fullName(table));
   }
 
-  /** Call it when the source has begun to copy the table again. That copy has each row under its new key. */
-  async completeKey(table: TableName): Promise<void> {
+  /** Call it when the source has begun to copy the table again. That copy has each row under its new key. False if another task was first. */
+  async completeKey(table: TableName): Promise<boolean> {
     const key = await this.#keyOf(table);
-    if (key?.name.startsWith(pendingPrefix) === true) {
+    const isPending = key?.name.startsWith(pendingPrefix) === true;
+    if (isPending) {
       await this.#writer.database.query(`delete ${this.#rowsWithout(table, key.columns)}`);
       await this.#alter(table, [this.#writer.keyRemoval(key.name), `add primary key (${this.#listOf(key.columns)})`]);
     }
     this.#endWarning(fullName(table));
+    return isPending;
   }
 
   #endWarning(name: string): void {

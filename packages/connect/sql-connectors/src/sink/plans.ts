@@ -140,8 +140,7 @@ export class Plans {
   async completeKey(table: TableName, record: SinkRecord): Promise<void> {
     await this.#task.beforeMigration?.(record);
     this.clear();
-    await this.#task.migrations?.completeKey(table);
-    this.#warnOfOtherWriters(table, record);
+    if ((await this.#task.migrations?.completeKey(table)) === true) this.#warnOfOtherWriters(table, record);
   }
 
   #addWriter(table: TableName, { origin }: SinkRecord): void {
@@ -158,7 +157,7 @@ export class Plans {
     topics.delete(origin.topic);
     if (topics.size > 0)
       this.#task.warn(
-        `${fullName(table)} has a new key, and its rows without that key were deleted, also those of ${topicsText([...topics])}. Let their sources copy their tables again, as with ottla connect snapshot.`,
+        `${fullName(table)} has a new key, and its rows without that key were deleted, also those of ${topicsText([...topics])}. Let their sources copy their tables again, as with ottla connect snapshot. This warning stays until the task restarts.`,
       );
   }
 

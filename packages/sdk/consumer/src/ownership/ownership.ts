@@ -71,7 +71,7 @@ export class Ownership {
   #takenEndOffset = 0;
   /** Behind the last record that the application has received, since the position last went back. */
   #startedEndOffset = 0;
-  /** Behind the highest record that the application has received. It never decreases. */
+  /** Behind the highest record that the application has received. A seek does not lower it. */
   #receivedEndOffset = 0;
   /** The first position. `restore` returns to it if nothing is committed. */
   #first: ReadPosition | undefined;
@@ -271,7 +271,7 @@ export class Ownership {
    * at 0 and at 3, and each seeks to its record in a timer. The second seek then skips the records 0 to 2.
    */
   skippedRetry(offset: number): number | undefined {
-    const overridesSeek = this.#wasMoved && this.#startedEndOffset < offset && offset < this.#receivedEndOffset;
+    const overridesSeek = this.#wasMoved && this.#startedEndOffset < offset && offset <= this.#receivedEndOffset;
     return overridesSeek ? this.#startedEndOffset : undefined;
   }
 
@@ -319,6 +319,7 @@ export class Ownership {
     if (this.#phase === 'reading') this.#phase = 'restoring';
     for (const work of this.#pending) this.#drop(work);
     this.#wentBack(0);
+    this.#receivedEndOffset = 0;
     this.#hasUncommittedRecords = false;
     this.state.lose('policy');
   }
