@@ -19,6 +19,8 @@ const method = [
   '- Both servers run in turn on one machine, after a warm-up, and share its cores with the same clients. Records have 1 KiB.',
   "- A figure is the median of its runs. A ratio is Ottla's figure divided by the other, for each pair of runs, and is given as median (minimum–maximum). " +
     'So it can differ from the quotient of the two medians. If its range includes 1, the runs do not show which server is faster.',
+  '- The machine is virtual, and the speed of its processors and its disk varies. A ratio can leave its range in a later run, and a p99 or the highest ' +
+    'sustained rate can differ by a factor of two or more.',
   '- kcat and the Java clients do work for each record, and can be the limit themselves. The *generator* repeats prepared requests, or reads only ' +
     'the headers of batches, so it shows the limit of the broker.',
   '- Most runs last seconds, and all use the loopback interface. A broker of Ottla has one event loop, while Kafka uses more cores if it gets them. ' +
