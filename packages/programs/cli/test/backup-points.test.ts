@@ -102,10 +102,43 @@ test('a second return to the same point fails, until the command says that it is
   expect(await run(...rollBack)).toMatchObject({ code: 0 });
   await producer.send({ topic: 'orders', partition: 0, value: 'bad' });
 
-  expect(await run(...rollBack)).toMatchObject({ code: 1, out: '', err: expect.stringContaining('--again') });
+  const refused = await run(...rollBack);
+  expect(refused).toMatchObject({ code: 1, out: '' });
   expect(await values()).toBe('good\nbad\n');
-  expect(await run(...rollBack, '--again')).toMatchObject({ code: 0 });
+  const advice = /add (--point .* --again)/.exec(refused.err)?.[1]?.split(' ') ?? [];
+  expect(await run('topic', 'restore', 'orders', ...advice)).toMatchObject({ code: 0 });
   expect(await values()).toBe('good\n');
+});
+
+test('a cancelled job returns with --groups, and without it only if its topic has lost records of the point', async () => {
+  const { bootstrapServers, run } = await started();
+  await using queue = new Queue<string>('mails', { bootstrapServers });
+  const restore = async (point: string, ...flags: string[]): Promise<string> =>
+    (await run('topic', 'restore', 'mails', '--point', point, ...flags)).out;
+  const returned = 'their queues have returned to the point';
+  await run('topic', 'create', 'mails', '--partitions', '1');
+  await queue.add('first');
+  await run('backup', 'keep', 'early');
+  const id = await queue.add('second');
+  const stateOfJob = async (): Promise<string | undefined> => (await queue.getJob(id))?.state;
+  expect(await stateOfJob()).toBe('ready');
+  await run('backup', 'keep', 'late');
+  await queue.cancel(id);
+
+  expect(await restore('late', '--replace')).not.toContain(returned);
+  expect(await stateOfJob()).toBe('finished');
+  await restore('late', '--replace', '--groups', '--again');
+  expect(await stateOfJob()).toBe('ready');
+
+  await queue.cancel(id);
+  await restore('early', '--replace');
+  expect(await restore('late', '--replace')).toContain(returned);
+  expect(await stateOfJob()).toBe('ready');
+
+  await queue.cancel(id);
+  await run('topic', 'delete', 'mails');
+  expect(await restore('late')).toContain(returned);
+  expect(await stateOfJob()).toBe('ready');
 });
 
 test('a restore warns if the newest point of a deleted topic is the one that undoes its replacement', async () => {

@@ -154,7 +154,7 @@ test('after a promotion, the last record is found', {
   const [source, target] = await twoSites();
   await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap}`);
 
-  await target.ok('mirror promote old --quiet-time 0');
+  expect(await target.ok('mirror promote old --quiet-time 0')).toContain('restart every producer');
   await target.admin.mirrors.delete('old');
 
   expect(await target.ok('consume orders --offset -1 --exit-at-end')).toBe('c\n');
