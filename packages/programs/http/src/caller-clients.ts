@@ -2,7 +2,7 @@
 import { Admin } from '@ottla/admin';
 import { type Clock, SerialQueues, silentLogger, type Timer } from '@ottla/base';
 import type { ClientOptions } from '@ottla/client-core';
-import { Consumer } from '@ottla/consumer';
+import { Consumer, type MissedOffsets } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';
 import { HttpError, httpBodyBytesMax } from '@ottla/http-guards';
 import type { Caller } from '@ottla/login';
@@ -83,8 +83,8 @@ export class CallerClients {
     });
   }
 
-  /** A consumer for one request. End it with `closeReader`. */
-  openReader(isolationLevel: 'read_committed' | 'read_uncommitted'): Consumer {
+  /** A consumer for one request. It adds the deleted offsets that it skips to `missed`. End it with `closeReader`. */
+  openReader(isolationLevel: 'read_committed' | 'read_uncommitted', missed: MissedOffsets[] = []): Consumer {
     if ([...this.#readers.values()].filter((owner) => owner === this.#owner).length >= httpReadersPerCallerMax)
       throw new HttpError(
         429,
@@ -96,6 +96,7 @@ export class CallerClients {
       ...this.#options,
       isolationLevel,
       autoOffsetReset: 'earliest',
+      onMissed: (gap) => void missed.push(gap),
       fetchMaxBytes: readerPrefetchBytes,
       prefetchBytes: readerPrefetchBytes,
       maxDecompressedBatchBytes: httpBatchBytesMax,

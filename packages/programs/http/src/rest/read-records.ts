@@ -1,11 +1,11 @@
 /** Reads records: those that exist as one answer, or live as server-sent events. */
 import { messageOf } from '@ottla/base';
-import type { Consumer, TopicPartition } from '@ottla/consumer';
+import type { Consumer, MissedOffsets, TopicPartition } from '@ottla/consumer';
 import { HttpError } from '@ottla/http-guards';
 import { eventsQuietMs, httpReadBytesMax, httpRecordsMax, httpRecordsMsMax } from '../limits.ts';
 import { routeRefusalOf } from '../refusal.ts';
 import { jsonBytes } from './json-text.ts';
-import { type Call, choice, flag, integer, list, members, type Operation, text } from './operation.ts';
+import { type Call, choice, flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
 import { bytesOf, type Encoding, recordJson, shownRecord } from './record-shape.ts';
 import { type Beginning, begin, placesOf, type Start, startQuery } from './start-offsets.ts';
 
@@ -24,6 +24,13 @@ const query = {
 /** Markers and aborted records move a position without ending a poll, so the end is checked this often. */
 export const pollMs = 50;
 
+const missedOffsets = members({
+  topic: text(),
+  partition: partitionNumber,
+  offset: integer('The first deleted offset.', 0),
+  continuesAt: integer('The offset after the last deleted one.', 0),
+});
+
 const readRecords: Operation<Reading> = {
   id: 'readRecords',
   method: 'get',
@@ -34,14 +41,20 @@ const readRecords: Operation<Reading> = {
     records: list(shownRecord),
     cursor: text('Continues behind these records.'),
     isAtEnd: flag('Whether no further record existed when the request began.'),
+    'missed?': list(missedOffsets, 'The offsets that were deleted before they could be read, as by retention.'),
   }),
   run: async (call) => {
     const { clients, node, pages } = call.c.var;
-    const reader = clients.openReader(call.input.isolation ?? 'read_committed');
+    const missed: MissedOffsets[] = [];
+    const reader = clients.openReader(call.input.isolation ?? 'read_committed', missed);
     try {
       const places = await placesOf(reader, call.param('topic'), call.input);
       const beginning = await begin(reader, places, { ...call.input, fallback: 'earliest' }, node);
-      return await pages.with(1, async () => jsonBytes(await readPage(reader, beginning, call)));
+      missed.push(...beginning.deleted);
+      return await pages.with(1, async () => {
+        const page = await readPage(reader, beginning, call);
+        return jsonBytes(missed.length === 0 ? page : { ...page, missed });
+      });
     } finally {
       await clients.closeReader(reader);
     }
@@ -92,20 +105,21 @@ const followRecords: Operation<Reading> = {
   method: 'get',
   path: '/topics/{topic}/events',
   summary:
-    'Follows a topic, by default from its end. Each record is an event whose id is a cursor, so `Last-Event-ID` resumes on any node. The first event is named `start`; one named `failure` ends the stream.',
+    'Follows a topic, by default from its end. Each record is an event whose id is a cursor, so `Last-Event-ID` resumes on any node. The first event is named `start`; one named `missed` has offsets that were deleted before they could be read; one named `failure` ends the stream.',
   query,
   answer: shownRecord,
   isStream: true,
   run: async (call) => {
     const { c, param, input } = call;
-    const reader = c.var.clients.openReader(input.isolation ?? 'read_committed');
+    const missed: MissedOffsets[] = [];
+    const reader = c.var.clients.openReader(input.isolation ?? 'read_committed', missed);
     const close = (): void => void c.var.clients.closeReader(reader);
     c.env.incoming.ended.addEventListener('abort', close);
     if (c.env.incoming.ended.aborted) close();
     const cursor = c.req.header('last-event-id') ?? input.cursor;
     const places = await placesOf(reader, param('topic'), input);
     const start = { ...input, ...(cursor === undefined ? {} : { cursor }), fallback: 'latest' } as const;
-    const events = eventsOf(reader, await begin(reader, places, start, c.var.node), call);
+    const events = eventsOf(reader, await begin(reader, places, start, c.var.node), missed, call);
     const body = new ReadableStream<Uint8Array>({
       pull: async (controller) => {
         const { value } = await events.next();
@@ -122,7 +136,8 @@ const chunkCharsMax = 64 * 1024;
 
 async function* eventsOf(
   reader: Consumer,
-  { next, cursors }: Beginning,
+  { next, cursors, deleted }: Beginning,
+  missed: MissedOffsets[],
   call: Call<Reading>,
 ): AsyncGenerator<Uint8Array, undefined> {
   const { c, param, input } = call;
@@ -135,11 +150,19 @@ async function* eventsOf(
     chunk = '';
     return bytes;
   };
-  yield Buffer.from(`event: start\nid: ${cursors.textOf(next)}\ndata: {}\n\n`);
+  const missedEvent = (gap: MissedOffsets): string => {
+    // Records from before the gap may still follow in this poll, so only a gap at the position moves it.
+    if (next.get(gap.partition) === gap.offset) next.set(gap.partition, gap.continuesAt);
+    return `event: missed\nid: ${cursors.textOf(next)}\ndata: ${JSON.stringify(gap)}\n\n`;
+  };
+  // A client that reconnects with the id of `start` must be told of the gaps again.
+  for (const { partition, offset } of deleted) next.set(partition, offset);
+  yield Buffer.from(`event: start\nid: ${cursors.textOf(next)}\ndata: {}\n\n${deleted.map(missedEvent).join('')}`);
   try {
     while (true) {
       const records = await reader.poll(eventsQuietMs);
       await cursors.checkTopic();
+      chunk += missed.splice(0).map(missedEvent).join('');
       for (const record of records) {
         next.set(record.partition, record.offset + 1);
         chunk += `id: ${cursors.textOf(next)}\ndata: ${JSON.stringify(recordJson(record, input.encoding ?? 'text'))}\n\n`;

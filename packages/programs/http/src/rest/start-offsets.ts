@@ -1,6 +1,12 @@
 /** Where a request begins to read. */
 import { isValidPosition, parseTime, type TopicLife } from '@ottla/base';
-import { type Consumer, LastRecords, type PartitionRange, type TopicPartition } from '@ottla/consumer';
+import {
+  type Consumer,
+  LastRecords,
+  type MissedOffsets,
+  type PartitionRange,
+  type TopicPartition,
+} from '@ottla/consumer';
 import { HttpError } from '@ottla/http-guards';
 import { httpPartitionsMax, httpRecordsMsMax } from '../limits.ts';
 import type { NodeAccess, TopicAccess } from '../node-access.ts';
@@ -89,6 +95,8 @@ export interface Beginning {
   readonly next: Offsets;
   readonly ends: Offsets;
   readonly cursors: Cursors;
+  /** The offsets after the cursor that have been deleted. */
+  readonly deleted: readonly MissedOffsets[];
 }
 
 /** Assigns the partitions, and sets their positions. */
@@ -118,6 +126,7 @@ export async function begin(
   const tails = offset < 0 && cursor === undefined ? await startsOfLast(reader, ranges, -offset, node) : [];
   const next: Offsets = new Map();
   const ends: Offsets = new Map();
+  const deleted: MissedOffsets[] = [];
   reader.assign(places);
   for (const [index, place] of places.entries()) {
     const end = lasts[index] ?? 0;
@@ -125,11 +134,13 @@ export async function begin(
     const asked = at === 'earliest' ? Math.min(tails[index] ?? offset, end) : first;
     // A partition that the cursor does not know was added later.
     const from = Math.max(first, cursor === undefined ? asked : (cursor.get(place.partition) ?? 0));
+    const atCursor = cursor?.get(place.partition) ?? from;
+    if (atCursor < from) deleted.push({ ...place, offset: atCursor, continuesAt: from });
     reader.seek(place, from);
     next.set(place.partition, from);
     ends.set(place.partition, end);
   }
-  return { places, next, ends, cursors };
+  return { places, next, ends, cursors, deleted };
 }
 
 function startsOfLast(

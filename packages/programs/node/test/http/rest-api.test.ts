@@ -1,3 +1,4 @@
+import { Admin } from '@ottla/admin';
 import { Coordination } from '@ottla/coordination';
 import { Producer } from '@ottla/producer';
 import { describe, expect, it } from 'vitest';
@@ -151,6 +152,28 @@ describe('records over HTTP', () => {
       '5',
       '6',
     ]);
+  });
+
+  it('names the offsets after a cursor that have been deleted, in a page and in a stream', async () => {
+    await using admin = new Admin({ bootstrapServers: cluster.grpcBootstrap });
+    await ok('POST', '/topics', { name: 'expired', partitions: 1 });
+    await ok('POST', '/topics/expired/records', [{ value: 'a' }, { value: 'b' }, { value: 'c' }, { value: 'd' }]);
+    await admin.deleteRecords({ topic: 'expired', partition: 0 }, 3);
+    const gap = { topic: 'expired', partition: 0, offset: 1, continuesAt: 3 };
+
+    const page = await ok('GET', '/topics/expired/records?cursor=0:1');
+    const events: Record<string, string>[] = [];
+    for await (const event of follow(portOf(1), '/topics/expired/events', '0:1')) if (events.push(event) === 3) break;
+
+    expect(page).toMatchObject({ records: [{ value: 'd' }], missed: [gap] });
+    for (const query of ['', 'cursor=0:3'])
+      expect(await ok('GET', `/topics/expired/records?${query}`)).not.toHaveProperty('missed');
+    expect(events.map(({ event, id }) => [event, id?.split('.')[1]])).toEqual([
+      ['start', '0:1'],
+      ['missed', '0:3'],
+      [undefined, '0:4'],
+    ]);
+    expect(JSON.parse(events[1]?.['data'] ?? '')).toEqual(gap);
   });
 
   it('refuses the cursor of a topic that was created again', async () => {
