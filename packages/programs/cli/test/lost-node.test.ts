@@ -52,9 +52,10 @@ test('a stopped node with the only replica of a partition is removed only with -
 
 test('ottla doctor does not advise to start a removed node, and names the partition without a leader once', async () => {
   const removed = await ottla('doctor');
-  await ottla('cluster', 'unregister', '3');
+  const { err } = await ottla('cluster', 'unregister', '3');
   const unregistered = await ottla('doctor');
 
+  expect(err).toMatch(/no other broker has the records of partition \d of single; they are lost/);
   expect(removed.out).toMatch(
     /^brokers: do not start them again\. Run "ottla cluster decommission 3 --execute".*unregister 3"$/m,
   );
@@ -88,12 +89,23 @@ test('a decommission of an unregistered node ends when its replicas are replaced
   await admin.deleteTopics(['single']);
   await lose(4);
   const removed = await ottla('cluster', 'members', 'remove', '4');
-  await ottla('cluster', 'unregister', '4');
+  const unregistered = await ottla('cluster', 'unregister', '4');
   const before = await replicasOf('copied');
   const moved = await ottla('cluster', 'decommission', '4', '--execute');
 
   expect(removed.code).toBe(0);
+  expect(unregistered.err).toBe('');
   expect(before).toContain(4);
   expect(moved).toMatchObject({ code: 0, out: 'node 4 has no replicas\n' });
   expect(await replicasOf('copied')).not.toContain(4);
+}, 120_000);
+
+test('on the two hosts that are left, a new topic with one replica is named, with the command that adds another', async () => {
+  const chosen = await ottla('topic', 'create', 'chosen', '--replication-factor', '1');
+  const { err } = await ottla('topic', 'create', 'plain', '--partitions', '1');
+  const advice = /"ottla (topic alter .*)"/.exec(err)?.[1]?.split(' ') ?? [];
+
+  expect(chosen).toMatchObject({ code: 0, err: '' });
+  expect(await ottla(...advice)).toMatchObject({ code: 0 });
+  expect(await replicasOf('plain')).toHaveLength(2);
 }, 120_000);

@@ -1,7 +1,7 @@
 /** `ottla cluster status | members | transfer-leader | decommission | rebalance | moves | balancer | remove | upgrade | snapshot`. */
 
-import type { BrokerHealth, ClusterDescription, ClusterHealth } from '@ottla/admin';
-import { hostAndPort, nodesText } from '@ottla/base';
+import type { Admin, BrokerHealth, ClusterDescription, ClusterHealth } from '@ottla/admin';
+import { hostAndPort, nodesText, placesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { distributionText } from '../output/distribution-text.ts';
@@ -118,6 +118,8 @@ async function unregister(id: number, flags: ClientFlags): Promise<void> {
   const ids = await withAdmin(flags, async (admin) => {
     const leaving = unregisteredWith(await admin.describeQuorum(), id);
     for (const one of leaving) await admin.unregisterBroker(one);
+    // The user may lack the right to see topics, and the brokers are unregistered all the same.
+    await warnOfOnlyReplicas(admin, leaving).catch(() => undefined);
     return leaving;
   });
   const further = ids.filter((one) => one !== id);
@@ -127,6 +129,18 @@ async function unregister(id: number, flags: ClientFlags): Promise<void> {
     unregistered: true,
     ...(further.length > 0 && { further }),
   });
+}
+
+async function warnOfOnlyReplicas(admin: Admin, ids: readonly number[]): Promise<void> {
+  const places = (await admin.describeTopics([], { sizes: false })).flatMap(({ name, partitions }) =>
+    partitions
+      .filter(({ replicaIds }) => replicaIds.every((id) => ids.includes(id)))
+      .map(({ partition }) => ({ topic: name, partition })),
+  );
+  if (places.length > 0)
+    notice(
+      `no other broker has the records of ${placesText(places)}; they are lost unless you restore the files of ${nodesText(ids)} or a backup`,
+    );
 }
 
 async function decommission(nodeId: number, flags: HostFlags): Promise<void> {

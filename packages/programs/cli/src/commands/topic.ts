@@ -107,7 +107,18 @@ async function create(name: string, flags: CreateFlags): Promise<void> {
     // The user may lack the right to read configs, and the topic exists all the same.
     if ((created?.replicationFactor ?? 1) >= 3)
       await warnOfMinIsr(admin, name, created?.replicationFactor ?? 1).catch(() => undefined);
+    if (created?.replicationFactor === 1 && flags.replicationFactor === undefined)
+      await warnOfOneReplica(admin, name).catch(() => undefined);
   });
+}
+
+/** A cluster that has shrunk to two hosts gives new topics one replica, while its older topics have two. */
+async function warnOfOneReplica(admin: Admin, name: string): Promise<void> {
+  const { brokers } = await admin.describeQuorum();
+  if (new Set(brokers.map(({ id, hostId }) => hostId ?? id)).size === 2)
+    notice(
+      `topic ${name} has one replica, which is the default on two hosts, so one lost disk loses records; "ottla topic alter ${name} --replication-factor 2" changes that`,
+    );
 }
 
 async function list(flags: ClientFlags): Promise<void> {
