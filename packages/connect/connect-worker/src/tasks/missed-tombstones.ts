@@ -52,8 +52,12 @@ async function tombstoneRetentionMsOf(run: TaskRun, name: string): Promise<numbe
     const [config] = await run.spec.runtime.admin.describeConfigs({ type: 'topic', name }, ['delete.retention.ms']);
     return Number(config?.value ?? usualRetentionMs);
   } catch (error) {
-    const isRefused = error instanceof OttlaClientError && error.kafkaError === 'TOPIC_AUTHORIZATION_FAILED';
-    return isRefused ? usualRetentionMs : undefined;
+    if (!(error instanceof OttlaClientError) || error.kafkaError !== 'TOPIC_AUTHORIZATION_FAILED') return undefined;
+    run.context.logger.warn('connect.tombstones.unchecked', {
+      reason: `Compaction has removed unread tombstones of ${name}. The sink may not read delete.retention.ms, and assumes one day. If it is shorter, the sink may keep deleted keys.`,
+      remedy: 'Grant the worker describe-configs on the topic.',
+    });
+    return usualRetentionMs;
   }
 }
 

@@ -199,16 +199,17 @@ class SourceFlow {
 
   async #decideSearch(topic: string, topics: SourceTopics): Promise<boolean> {
     // The node may not know a new topic yet. The first omission then reads its policy again.
-    const mayBeCompacted = await Promise.resolve(topics.isCompacted(topic)).catch(() => true);
+    const mayBeCompacted = await topics.mayBeCompacted(topic).catch(() => true);
     this.#isSearched.set(topic, mayBeCompacted);
     return mayBeCompacted;
   }
 
   async #noteOmission(topic: string, column: string, topics: SourceTopics): Promise<void> {
     this.#isSearched.set(topic, false);
-    if (!(await topics.isCompacted(topic))) return;
+    if (!(await topics.mayBeCompacted(topic))) return;
+    const doubt = (await topics.isCompacted(topic)) ? '' : ' The worker may not read whether this topic is compacted.';
     this.#parts.run.context.logger.warn('connect.value.omitted', {
-      reason: `An update in ${topic} omits the unchanged value of ${column}, and compaction will remove the record that has it.`,
+      reason: `An update in ${topic} omits the unchanged value of ${column}, and compaction will remove the record that has it.${doubt}`,
       remedy: 'Give the table REPLICA IDENTITY FULL, and copy it again with ottla connect snapshot.',
     });
   }

@@ -33,6 +33,8 @@ export class SourceTopics {
   /** Replaced topics whose restore goes on. They keep their old ids in `#written`, so the start after the restore finds the loss. */
   readonly #restoring = new Set<string>();
   readonly #compacted = new Map<string, boolean>();
+  /** The topics whose configs the worker may not read. */
+  readonly #hidden = new Set<string>();
   /** These two are committed with the next batch. */
   readonly #changed = new Set<string>();
   readonly #losses = new Map<string, 'replaced' | 'keyless'>();
@@ -90,6 +92,11 @@ export class SourceTopics {
     return this.#compacted.get(topic) ?? this.#readPolicy(topic);
   }
 
+  /** Also true if the worker lacks the right to find that out. */
+  async mayBeCompacted(topic: string): Promise<boolean> {
+    return (await this.isCompacted(topic)) || this.#hidden.has(topic);
+  }
+
   droppedKeyless(origin: string): void {
     if (!this.#losses.has(origin)) this.#losses.set(origin, 'keyless');
   }
@@ -129,8 +136,9 @@ export class SourceTopics {
     const [policy] = await admin
       .describeConfigs({ type: 'topic', name: topic }, ['cleanup.policy'])
       .catch((error: unknown) => {
-        if (isUnauthorized(error)) return [];
-        throw error;
+        if (!isUnauthorized(error)) throw error;
+        this.#hidden.add(topic);
+        return [];
       });
     const isCompacted = policy?.value?.includes('compact') === true;
     this.#compacted.set(topic, isCompacted);
