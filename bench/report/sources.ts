@@ -38,7 +38,8 @@ function digestOfPart(part: string): string {
 function readDigest(folder: string): string {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .map((path) => path.replaceAll('\\', '/'))
-    .filter((path) => /^([^/]+\/)?src\/.*\.ts$/.test(path));
+    // No published set runs `sdk/streams`.
+    .filter((path) => /^([^/]+\/)?src\/.*\.ts$/.test(path) && !path.startsWith('streams/'));
   const hash = createHash('sha256');
   for (const path of files.sort()) hash.update(readFileSync(join(folder, path), 'utf8').replaceAll('\r\n', '\n'));
   return hash.digest('hex');
