@@ -267,8 +267,11 @@ test('map becomes mapValues, and a release with another store is rolled back and
   await settle(producer.send({ topic: 'deploy-counts-repartition', key: 'k', value: '"x"' }));
 
   expect(counts).toEqual([1, 2, 3, 4, 5, 6]);
-  expect(lines.map((line) => /no store last|last is back|counts now gets .*? from \S+/.exec(line)?.[0])).toEqual([
+  expect(
+    lines.map((line) => /last is new|no store last|last is back|counts now gets .*? from \S+/.exec(line)?.[0]),
+  ).toEqual([
     'counts now gets its records from deploy',
+    'last is new',
     'no store last',
     'last is back',
     'counts now gets its records from deploy-counts-repartition',
@@ -301,7 +304,10 @@ test('an application that has begun with keys of version 1 keeps them, and says 
 
   const streams = await started(topology, 'former', logged(lines));
 
-  expect(lines).toEqual([expect.stringMatching(/^streams.keys.former .*10 before 9/)]);
+  expect(lines).toEqual([
+    expect.stringContaining('store counts is new'),
+    expect.stringMatching(/^streams.keys.former .*10 before 9/),
+  ]);
   expect([...streams.view(counts).range()]).toEqual([
     [10, 1],
     [9, 1],

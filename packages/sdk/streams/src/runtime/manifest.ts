@@ -62,7 +62,7 @@ export function manifestOf(times: TimePlan): Manifest {
 
 /** Throws if the new topology would misread state, or seems to lose it by a new name. */
 export function nextManifest(
-  stored: Manifest,
+  { topics: stored, topicIds }: StoredManifest,
   wanted: Manifest,
   { retired, applicationId }: Pick<StreamsSettings, 'retired' | 'applicationId'>,
 ): ManifestChange {
@@ -108,6 +108,13 @@ export function nextManifest(
         `${isStore(topic) ? 'store ' : ''}${name} was ${shownShape(was ?? shape)} and is now ${shownShape(now)}: give it a new name, and add ${name} to the option retired`,
       );
   }
+  // An application without stores has stored only the ids of its topics.
+  const hasRun = !isNew || Object.keys(topicIds).length > 0;
+  for (const name of hasRun ? added : [])
+    warnings.push({
+      in: name,
+      reason: `store ${name} is new, and gets only the records that the application has not read yet. To compute everything again, stop all instances and run ${resetCommand(applicationId)}`,
+    });
   if (problems.length === 0) return { manifest: next, keyVersion, unread, warnings };
   throw new StreamsError(
     'incompatibleTopology',

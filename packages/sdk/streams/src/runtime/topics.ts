@@ -60,7 +60,7 @@ export async function prepareTopics(parts: InstanceParts, isFirst: boolean): Pro
   if (plan.stages.length === 0)
     return { taskCounts, topics, times, lifeIds: lifeIdsOf(await describe(admin, read), read) };
   const stored = topics.has(manifestTopicOf(applicationId)) ? await readManifest(client, applicationId) : noManifest;
-  const manifest = isFirst ? await adopt(parts, stored.topics, { topics, times }) : stored.topics;
+  const manifest = isFirst ? await adopt(parts, stored, { topics, times }) : stored.topics;
   const wanted = internalTopics(plan, taskCounts, settings);
   // Another instance may have created topics and stored its manifest since the first list.
   topics = await listTopics(admin);
@@ -112,7 +112,7 @@ function adoptTopicIds(
 /** The manifest to store, if the topology may replace the stored one. */
 async function adopt(
   parts: InstanceParts,
-  stored: Manifest,
+  stored: StoredManifest,
   { topics, times }: Pick<Layout, 'topics' | 'times'>,
 ): Promise<Manifest> {
   const { admin, plan, settings, platform } = parts;
@@ -128,7 +128,7 @@ async function adopt(
     });
     if ((await countCommitted(parts, ends, 1)) > 0)
       throw incompatible(
-        `the topology no longer reads topic ${topic}, which has unprocessed records. Let the previous release process them first, or add ${stored[topic]?.name ?? ''}-repartition to the option retired to leave them out. The stores keep their state in both cases`,
+        `the topology no longer reads topic ${topic}, which has unprocessed records. Let the previous release process them first, or add ${stored.topics[topic]?.name ?? ''}-repartition to the option retired to leave them out. The stores keep their state in both cases`,
       );
   }
   const { keys } = plan.graph;
