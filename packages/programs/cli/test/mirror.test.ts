@@ -247,7 +247,7 @@ test('a second site takes over after a disaster, and gives the topics back', { t
   await west.ok('mirror resume from-east');
   await eventually(async () => expect(await west.ok('mirror status')).toContain('partition 0 from offset 4'));
 
-  expect(await follow('The way back')).toMatch(/^lost$/m);
+  expect(await follow('The way back')).toMatch(/"offset":4,.*"value":"lost"/);
 
   await east.produce('f');
   expect(await east.consume()).toBe('ef');
