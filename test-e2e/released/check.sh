@@ -29,7 +29,7 @@ members=1@127.0.0.1:39194,2@127.0.0.1:39294,3@127.0.0.1:39394
 # The system may have given one of these ports to an outgoing connection, which holds it for a minute after its end.
 await_ports() {
   for _ in $(seq 1 120); do
-    node -e 'for (const port of [39194, 39294, 39394, 39494, 39504]) net.createServer().listen(port, "127.0.0.1").unref()' 2>/dev/null && return
+    node -e 'for (const port of [39194, 39294, 39394, 39494, 39504, 39693, 39694, 39793, 39794]) net.createServer().listen(port, "127.0.0.1").unref()' 2>/dev/null && return
     sleep 1
   done
 }
@@ -40,6 +40,10 @@ start_kind() { # start_kind KIND DIR
     await_ports
     for i in 1 2 3; do start "$2/n$i" --node-id $i --cluster-id released --metadata-nodes $members --peer-port "39${i}94" "${bucket[@]}"; done
     ready "$2"/n1 "$2"/n2 "$2"/n3
+  elif [ "$1" = sites ]; then
+    await_ports
+    for i in 1 2; do start "$2/n$i" --cluster-id "site$i" --grpc-port "39$((i + 5))93" --peer-port "39$((i + 5))94"; done
+    ready "$2"/n1 "$2"/n2
   elif [ "$1" = host ]; then await_ports; start "$2/n1" --peer-port 39494 --brokers 2 "${bucket[@]}"; ready "$2"/n1
   else start "$2/n1" --peer-port 0 "${bucket[@]}"; ready "$2"/n1; fi
 }
@@ -59,6 +63,9 @@ jobs_of() { # jobs_of STEP DIR
 keys_of() { # keys_of STEP DIR [SOURCE…]
   node "$here/keys.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")" "${@:3}"
 }
+sites_of() { # sites_of STEP
+  node "$here/sites.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" 127.0.0.1:39693 127.0.0.1:39793
+}
 restored() { # restored DIR: a node that is made from the bucket alone continues too
   node "$project/packages/programs/cli/bin/ottla.js" restore "file://$1/bucket" --data-dir "$1/copy/n1" >"$1/restore.log" 2>&1 ||
     { tail -n 2 "$1/restore.log" >&2; return 1; }
@@ -70,12 +77,13 @@ contents() { # contents KIND DIR: prints what must equal the stored JSON
 
 if [ -n "$write" ]; then
   mkdir -p "$here/$write"
-  for kind in ${KIND:-clean killed cluster host streams}; do
+  for kind in ${KIND:-clean killed cluster host streams sites}; do
     dir=$work/$kind; mkdir -p "$dir"/n1
     [ "$kind" != cluster ] || mkdir "$dir"/n2 "$dir"/n3
-    [ "$kind" = streams ] || mkdir "$dir"/bucket
+    [[ $kind = streams || $kind = sites ]] || mkdir "$dir"/bucket
     start_kind "$kind" "$dir"
     if [ "$kind" = streams ]; then node "$here/streams.mjs" write "$(grpc "$dir")" "$dir/state"
+    elif [ "$kind" = sites ]; then sites_of write
     else
       node "$here/write.mjs" "$(grpc "$dir")" "$([ "$kind" = cluster ] && echo 3 || echo 1)"
       contents "$kind" "$dir" >"$here/$write/$kind.json"
@@ -84,7 +92,7 @@ if [ -n "$write" ]; then
       apps write "$dir"
       jobs_of write "$dir"
     fi
-    [ "$kind" = killed ] && stop KILL || stop TERM
+    [[ $kind = killed || $kind = sites ]] && stop KILL || stop TERM
     (cd "$dir" && tar --sort=name --exclude=ports.json --exclude=reserve -cJf "$here/$write/$kind.tar.xz" -- */)
     # Later builds must continue as the release itself does.
     [ "$kind" != streams ] || { start_kind "$kind" "$dir"; contents "$kind" "$dir" >"$here/$write/$kind.json"; stop TERM; }
@@ -96,7 +104,9 @@ failed=0
 check() { # check ARCHIVE [FOLDER]: without this folder of the archive
   local kind name dir; kind=$(basename "$1" .tar.xz); name="$(basename "$(dirname "$1")")/$kind${2:+ without $2}"; dir=$(mktemp -d -p "$work")
   tar -C "$dir" ${2:+--exclude="$2"} -xJf "$1"
-  if { [ ! -d "$dir/bucket" ] || restored "$dir"; } &&
+  if [ "$kind" = sites ]; then
+    if start_kind sites "$dir" && sites_of continue; then echo "$name: whole"; else echo "$name: DIFFERS"; failed=1; fi
+  elif { [ ! -d "$dir/bucket" ] || restored "$dir"; } &&
     start_kind "$kind" "$dir" && contents "$kind" "$dir" >"$dir.json" && diff -U 2 "${1%.tar.xz}.json" "$dir.json" >"$dir.diff" &&
     { [ ! -d "$dir/apps" ] || apps continue "$dir"; } && { [ ! -d "$dir/bucket" ] || jobs_of continue "$dir"; } &&
     { [ "${name%/*}" -lt 5 ] || [ "$kind" = streams ] || keys_of continue "$dir"; }; then echo "$name: whole"
