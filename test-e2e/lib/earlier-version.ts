@@ -12,6 +12,7 @@ export const releases = [
   { commit: 'cf3e4661', level: 6, replicates: true, hasConnect: true },
   { commit: '82a4cde7', level: 9, replicates: true, hasConnect: true },
   { commit: 'd50174db', level: 10, replicates: true, hasConnect: true },
+  { commit: 'a37aec40', level: 11, replicates: true, hasConnect: true },
 ] as const;
 
 /** The file of the command `ottla`, which loads `dist/main.js`. */

@@ -59,6 +59,7 @@ const capabilities = {
   logComparisons: { level: 11, words: 'Elections that compare the logs of replicas' },
   metadataChecksums: { level: 11, words: 'Comparisons of the metadata between nodes' },
   standby: { level: 11, words: 'Standby clusters' },
+  trustedProducers: { level: 12, words: 'Topics that trust their producers' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */
