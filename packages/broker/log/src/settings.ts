@@ -52,6 +52,8 @@ export interface LogSettings {
   readonly maxMessageBytes: number;
   /** `compression.type`: the codec in which a leader stores batches; undefined keeps the producer's codec. */
   readonly compressionCodec: CodecId | undefined;
+  /** `batch.validation=relaxed`: a leader stores a compressed batch unopened if its header is plausible. Default: false. */
+  readonly trustsProducers?: boolean;
   /** `message.timestamp.type`. */
   readonly messageTimestampType: 'CreateTime' | 'LogAppendTime';
   /** `message.timestamp.before.max.ms`: how far a timestamp may lie in the past. */

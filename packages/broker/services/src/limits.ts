@@ -294,3 +294,6 @@ export const comparedClocksMax = 6;
 
 /** How long a broker waits for a first comparison before it warns that nothing expires. */
 export const clockUncomparedMsMax = 30_000;
+
+/** How far the maximum timestamp in the header of a trusted batch may be ahead of the clock before the broker reads the records. */
+export const trustedTimeAheadMsMax = 3_600_000;

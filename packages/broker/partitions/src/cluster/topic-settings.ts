@@ -3,6 +3,7 @@ import type { LogSettings } from '@ottla/log';
 import {
   ConfigResourceType,
   configOf,
+  hasCapability,
   isRestoring,
   type MetadataImage,
   type NodeDefaults,
@@ -70,6 +71,8 @@ function topicSettings(image: MetadataImage, topic: string, config: TopicConfig,
     tiers: config.remoteStorageEnable ? tiersOf(config) : undefined,
     maxMessageBytes: config.maxMessageBytes,
     compressionCodec: storedCodecs[config.compressionType],
+    // The settings of a node can ask for it at any level.
+    trustsProducers: config.batchValidation === 'relaxed' && hasCapability(image, 'trustedProducers'),
     messageTimestampType: config.messageTimestampType,
     messageTimestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
     messageTimestampAfterMaxMs: config.messageTimestampAfterMaxMs,

@@ -221,14 +221,13 @@ export class ConfigsService {
     return description;
   }
 
-  /** Users of Kafka's AlterConfigs write back all that they have read, so `retention.paused` is left out until the cluster accepts it. */
+  /** Users of Kafka's AlterConfigs write back all that they have read, so a config is left out until the cluster accepts it. */
   #effectiveTopicConfigs(own: ReadonlyMap<string, string>): ConfigDescription[] {
     const image = this.#context.metadata.image();
-    const accepted = [...effectiveConfigOf(image, own, this.#context.defaults).values()].filter(
-      ({ declaration }) =>
-        declaration.name !== topicConfigDeclarations.retentionPaused.name || hasCapability(image, 'retentionPauses'),
-    );
-    return sorted(accepted.map(describeEffective));
+    const accepted = new Map(effectiveConfigOf(image, own, this.#context.defaults));
+    if (!hasCapability(image, 'retentionPauses')) accepted.delete(topicConfigDeclarations.retentionPaused.name);
+    if (!hasCapability(image, 'trustedProducers')) accepted.delete(topicConfigDeclarations.batchValidation.name);
+    return sorted([...accepted.values()].map(describeEffective));
   }
 
   #groupConfigs(name: string): readonly ConfigDescription[] {

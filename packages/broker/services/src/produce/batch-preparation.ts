@@ -2,13 +2,15 @@
  * Prepares the records of a produced batch for the append: validates them if the log cannot do that itself, and
  * compresses them as the topic demands. Small batches are prepared in place, large ones by the worker pool.
  */
-import { CodecId, ErrorCode, type TaskTools, WorkerError, type WorkerPool } from '@ottla/base';
+import { type Clock, CodecId, ErrorCode, type TaskTools, WorkerError, type WorkerPool } from '@ottla/base';
 import type { LogSettings } from '@ottla/log';
 import {
+  batchBaseTimestamp,
   batchCodec,
   batchHeaderBytes,
   batchMagic,
   batchMagic2,
+  batchMaxTimestamp,
   batchSizeBytes,
   DECOMPRESSION_LIMITS,
   IN_PLACE_BATCH_BYTES_MAX,
@@ -18,12 +20,14 @@ import {
   prepareBatchTask,
 } from '@ottla/record-batch';
 import { recordFaultsMax } from '../limits.ts';
+import { hasPlausibleTimes } from './trusted-batch.ts';
 
 /** A batch to append, or the reason why it is rejected. */
 export type PreparedBatch = Omit<PrepareBatchOutput, 'isTooLargeToOpen'>;
 
 export interface PreparationContext extends TaskTools {
   readonly workerPool: WorkerPool;
+  readonly clock: Clock;
 }
 
 /** Undefined if the log can take the batch as it is. A promise never rejects. */
@@ -36,9 +40,13 @@ export function prepareBatch(
   const ownCodec = batchCodec(batch, 0);
   const codec = settings.compressionCodec ?? ownCodec;
   const isTimed = ownCodec !== CodecId.none && settings.messageTimestampType === 'CreateTime';
-  // Nothing else opens a batch that gets the broker's time. The index would skip one that it cannot open, so conditions would miss its writes.
-  const isIndexed = settings.indexesKeys === true && settings.messageTimestampType !== 'CreateTime';
-  if (codec === ownCodec && !isTimed && !isIndexed && !settings.compacted) return undefined;
+  // The index would skip a batch that it cannot open, so conditions would miss its writes. The log itself reads uncompressed ones with CreateTime.
+  const isIndexed = settings.indexesKeys === true && (isTimed || settings.messageTimestampType !== 'CreateTime');
+  if (codec === ownCodec && !isIndexed && !settings.compacted) {
+    if (!isTimed) return undefined;
+    if (settings.trustsProducers === true && hasPlausibleTimes(batch, settings, context.clock.wallMs()))
+      return fromHeader(batch);
+  }
   const input: PrepareBatchInput = {
     batch,
     codec,
@@ -63,6 +71,20 @@ export function isPreparable(batch: Uint8Array, { maxMessageBytes }: LogSettings
 
 function isCodec(codec: number): boolean {
   return codec <= CodecId.zstd;
+}
+
+const noKeyless: readonly number[] = [];
+
+/** The result for a trusted batch, which is not opened. The log still checks its CRC and its header. */
+function fromHeader(batch: Uint8Array): PreparedBatch {
+  return {
+    faultCode: ErrorCode.NONE,
+    faultMessage: '',
+    earliestMs: batchBaseTimestamp(batch, 0),
+    latestMs: batchMaxTimestamp(batch, 0),
+    keyless: noKeyless,
+    recompressed: undefined,
+  };
 }
 
 /** The batch was not stored, so the client may send it again. */

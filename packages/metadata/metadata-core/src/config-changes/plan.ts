@@ -11,6 +11,7 @@ import {
   success,
 } from '@ottla/base';
 import { balancerConfigProblem } from '../configs/balancer-configs.ts';
+import { batchValidationProblem } from '../configs/batch-validation-config.ts';
 import { configConflict, configValueProblem, declarationsFor } from '../configs/check-config.ts';
 import { groupConfigConflict, groupNameProblem } from '../configs/check-group-config.ts';
 import { storageConfigProblem } from '../configs/check-storage.ts';
@@ -121,6 +122,7 @@ function planResources<Item extends NamedResource>(
       ? (configConflict(named.resource.type, worked.values) ??
         balancerConfigProblem(image, named.resource, worked.values) ??
         voterConfigProblem(image, named.resource, worked.values) ??
+        batchValidationProblem(image, worked.values) ??
         keyIndexConfigProblem(image, worked.values) ??
         schemaConfigProblem(image, worked.values) ??
         storageConfigProblem(image, named.resource, worked.values, work.context.node) ??

@@ -4,6 +4,7 @@
  */
 import type { BooleanSetting, NumberSetting, SettingDeclaration } from '@ottla/base';
 import { balancerConfigs } from './balancer-configs.ts';
+import { batchValidationDefault } from './batch-validation-config.ts';
 import { cordonedLogDirs } from './cordon-config.ts';
 import { storageConfigs } from './storage-configs.ts';
 import { throttledRates } from './throttle-configs.ts';
@@ -25,6 +26,7 @@ export const topicConfigSynonyms: ReadonlyMap<string, readonly ConfigSynonym[]> 
   string,
   readonly ConfigSynonym[]
 >([
+  ['batch.validation', plain(batchValidationDefault)],
   ['cleanup.policy', plain('log.cleanup.policy')],
   ['compression.type', plain('compression.type')],
   ['delete.retention.ms', plain('log.cleaner.delete.retention.ms')],

@@ -7,6 +7,7 @@ import {
   type NumberSetting,
   type SettingDeclaration,
 } from '@ottla/base';
+import { batchValidation } from './batch-validation-config.ts';
 import { inertTopicConfigs } from './inert-topic-configs.ts';
 import { keyIndexEnable } from './key-index-config.ts';
 import { schemaConfigs } from './schema-configs.ts';
@@ -19,6 +20,7 @@ const dynamic = 'dynamic' as const;
 
 /** The declarations by the camelCase form of their names, so that code needs no strings. */
 export interface TopicConfigDeclarations extends TierTopicConfigs {
+  readonly batchValidation: EnumSetting<'strict' | 'relaxed'>;
   readonly cleanupPolicy: ListSetting<'delete' | 'compact'>;
   readonly compressionType: EnumSetting<'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd'>;
   readonly deleteRetentionMs: NumberSetting;
@@ -53,6 +55,7 @@ export interface TopicConfigDeclarations extends TierTopicConfigs {
 }
 
 export const topicConfigDeclarations: TopicConfigDeclarations = {
+  batchValidation,
   cleanupPolicy: {
     kind: 'list',
     name: 'cleanup.policy',

@@ -10,6 +10,7 @@ import {
   success,
   type TopicId,
 } from '@ottla/base';
+import { batchValidationProblem } from '../configs/batch-validation-config.ts';
 import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { configConflict, configValueProblem } from '../configs/check-config.ts';
 import { storageConfigProblem } from '../configs/check-storage.ts';
@@ -107,6 +108,7 @@ function planTopic(image: MetadataImage, topic: NewTopic, context: PlanContext):
     mirrorProblem(image, topic) ??
     configsProblem(topic.configs) ??
     storageConfigProblem(image, { type: ConfigResourceType.topic, name: topic.name }, topic.configs, context.node) ??
+    batchValidationProblem(image, topic.configs) ??
     keyIndexConfigProblem(image, topic.configs) ??
     schemaConfigProblem(image, topic.configs) ??
     shareConfigProblem(image, topic.configs);

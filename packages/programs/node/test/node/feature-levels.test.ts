@@ -64,6 +64,30 @@ test('the described configs of a topic can be written back at level 10, and afte
   await admin.close();
 });
 
+test('below level 12 neither a topic nor the brokers can get batch.validation', async () => {
+  const dataDir = join(root, 'level-11-validation');
+  await restoreOld(dataDir, 11);
+  await using node = await startNode({ dataDir });
+  const admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  const relax = (type: 'topic' | 'broker', name: string, config: string): Promise<unknown> =>
+    admin.alterConfigs({ type, name }, [{ name: config, operation: 'set', value: 'relaxed' }]);
+  const create = (): Promise<unknown> =>
+    admin.createTopics([{ name: 'clicks', configs: { 'batch.validation': 'relaxed' } }]);
+  await admin.createTopics([{ name: 'orders' }]);
+
+  await expect(create()).rejects.toThrow('need level 12');
+  await expect(relax('topic', 'orders', 'batch.validation')).rejects.toThrow('need level 12');
+  await expect(relax('broker', '', 'log.batch.validation')).rejects.toThrow('need level 12');
+  await admin.raiseFeatureLevels();
+  await create();
+  await relax('broker', '', 'log.batch.validation');
+
+  expect(await admin.describeConfigs({ type: 'topic', name: 'orders' })).toContainEqual(
+    expect.objectContaining({ name: 'batch.validation', value: 'relaxed' }),
+  );
+  await admin.close();
+});
+
 test('both listeners refuse transactions at level 4, and the same producer works after the upgrade', async () => {
   const dataDir = join(root, 'level-4');
   await restoreOld(dataDir, 4);
