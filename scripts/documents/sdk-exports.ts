@@ -64,7 +64,20 @@ function declaredBy(declaration: ts.Statement): Exported[] {
 /** The public members of a class or an interface. */
 export function membersOf(declaration: ts.Statement): (ts.ClassElement | ts.TypeElement)[] {
   if (!ts.isClassDeclaration(declaration) && !ts.isInterfaceDeclaration(declaration)) return [];
-  return [...declaration.members].filter(({ name }) => name !== undefined && ts.isIdentifier(name));
+  const own = [...declaration.members].filter(({ name }) => name !== undefined && ts.isIdentifier(name));
+  const base = inlineBaseOf(declaration);
+  return base === undefined ? own : [...membersOf(base), ...own];
+}
+
+/** A base class with the tag `@inline` has no section, so its members are listed with those of the derived class. */
+export function inlineBaseOf(declaration: ts.ClassDeclaration | ts.InterfaceDeclaration): ts.Statement | undefined {
+  const name = declaration.heritageClauses?.[0]?.types[0]?.expression.getText();
+  if (name === undefined) return undefined;
+  const { text, fileName } = declaration.getSourceFile();
+  const [, from] = new RegExp(`^import \\{ ${name} \\} from '(\\..*)'`, 'm').exec(text) ?? [];
+  const exported = from === undefined ? [] : exportsOf(posix.join(fileName, '..', from));
+  const base = exported.find((one) => one.name === name)?.declaration;
+  return base !== undefined && commentOf(base).text.includes('@inline') ? base : undefined;
 }
 
 /** The doc comment, and the code after each `@example` in it. */

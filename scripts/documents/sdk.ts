@@ -1,7 +1,7 @@
 /** The reference of the SDKs: everything that the imports of the package export, with its doc comments and examples. */
 import ts from 'typescript';
 import { page, sentencesOf, table } from './markdown.ts';
-import { commentOf, type Exported, exportsOf, membersOf, sdkImports } from './sdk-exports.ts';
+import { commentOf, type Exported, exportsOf, inlineBaseOf, membersOf, sdkImports } from './sdk-exports.ts';
 
 /** The tests of `packages/sdk/client` hold each client to these rules. */
 const contract = [
@@ -99,7 +99,8 @@ function hasSection(one: Exported): boolean {
 
 /** Overloads need only one comment, and the members of a derived class have those of its base. */
 function undocumentedOf({ name, declaration }: Exported): string[] {
-  if (ts.isClassDeclaration(declaration) && declaration.heritageClauses !== undefined) return [];
+  if (ts.isClassDeclaration(declaration) && declaration.heritageClauses !== undefined && !inlineBaseOf(declaration))
+    return [];
   const nameOf = (member: ts.NamedDeclaration): string => `${name}.${member.name?.getText()}`;
   const members = membersOf(declaration);
   const documented = members.filter((member) => meaningOf(member) !== '').map(nameOf);

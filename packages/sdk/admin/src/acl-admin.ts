@@ -2,8 +2,8 @@
 import { nameOfValue } from '@ottla/base';
 import {
   type AbortOptions,
+  type CallGuard,
   errorOfItem,
-  guardCalls,
   InvalidOptionError,
   listArgument,
   objectArgument,
@@ -28,67 +28,70 @@ import { isNotHere } from './not-here.ts';
 /** Lists, creates and deletes ACLs, and explains decisions. */
 export class AclAdmin {
   readonly #call: Call;
+  readonly #guard: CallGuard;
 
-  constructor(call: Call) {
+  constructor(guard: CallGuard, call: Call) {
+    this.#guard = guard;
     this.#call = call;
   }
 
   /** Creates ACLs; existing ones are no error. Rejects if one of them is refused; the others may exist then. */
-  async create(acls: readonly NewAcl[], _options?: AbortOptions): Promise<void> {
-    const all = listArgument('acls', acls).map((acl) => withDefaults(wireAcl(acl)));
-    const about = 'create ACLs';
-    for (let at = 0; at < all.length; at += aclsPerCallMax) {
-      const request = { acls: all.slice(at, at + aclsPerCallMax) };
-      const { results } = await this.#call(aclsService.createAcls, request, about, (answer) =>
-        isNotHere(answer.results),
-      );
-      for (const { error } of results) if (error !== undefined) throw errorOfItem(error, about);
-    }
+  create(acls: readonly NewAcl[], options?: AbortOptions): Promise<void> {
+    return this.#guard.run('create', options, async () => {
+      const all = listArgument('acls', acls).map((acl) => withDefaults(wireAcl(acl)));
+      const about = 'create ACLs';
+      for (let at = 0; at < all.length; at += aclsPerCallMax) {
+        const request = { acls: all.slice(at, at + aclsPerCallMax) };
+        const { results } = await this.#call(aclsService.createAcls, request, about, (answer) =>
+          isNotHere(answer.results),
+        );
+        for (const { error } of results) if (error !== undefined) throw errorOfItem(error, about);
+      }
+    });
   }
 
   /** Deletes the ACLs that match at least one filter, and returns them. The filter `{}` deletes all ACLs. */
-  async delete(filters: readonly AclFilter[], _options?: AbortOptions): Promise<readonly Acl[]> {
-    const all = listArgument('filters', filters).map(wireAcl);
-    const about = 'delete ACLs';
-    const deleted: Acl[] = [];
-    for (let at = 0; at < all.length; at += aclFiltersPerCallMax) {
-      const request = { filters: all.slice(at, at + aclFiltersPerCallMax) };
-      const { results } = await this.#call(aclsService.deleteAcls, request, about, (answer) =>
-        isNotHere(answer.results),
-      );
-      for (const { error, acls } of results) {
-        if (error !== undefined) throw errorOfItem(error, about);
-        for (const acl of acls) deleted.push(aclOf(acl));
+  delete(filters: readonly AclFilter[], options?: AbortOptions): Promise<readonly Acl[]> {
+    return this.#guard.run('delete', options, async () => {
+      const all = listArgument('filters', filters).map(wireAcl);
+      const about = 'delete ACLs';
+      const deleted: Acl[] = [];
+      for (let at = 0; at < all.length; at += aclFiltersPerCallMax) {
+        const request = { filters: all.slice(at, at + aclFiltersPerCallMax) };
+        const { results } = await this.#call(aclsService.deleteAcls, request, about, (answer) =>
+          isNotHere(answer.results),
+        );
+        for (const { error, acls } of results) {
+          if (error !== undefined) throw errorOfItem(error, about);
+          for (const acl of acls) deleted.push(aclOf(acl));
+        }
       }
-    }
-    return deleted;
+      return deleted;
+    });
   }
 
   /** The ACLs that match the filter, grouped by resource. */
-  async list(filter: AclFilter = {}, _options?: AbortOptions): Promise<readonly Acl[]> {
-    const found: Acl[] = [];
-    const request = { filter: wireAcl(filter), page: '' };
-    do {
-      const { acls, nextPage } = await this.#call(aclsService.listAcls, request, 'list the ACLs');
-      found.push(...acls.map(aclOf));
-      request.page = nextPage;
-    } while (request.page !== '');
-    return found;
+  list(filter: AclFilter = {}, options?: AbortOptions): Promise<readonly Acl[]> {
+    return this.#guard.run('list', options, async () => {
+      const found: Acl[] = [];
+      const request = { filter: wireAcl(filter), page: '' };
+      do {
+        const { acls, nextPage } = await this.#call(aclsService.listAcls, request, 'list the ACLs');
+        found.push(...acls.map(aclOf));
+        request.page = nextPage;
+      } while (request.page !== '');
+      return found;
+    });
   }
 
   /** Whether a node allows a user an operation, and which rule decides that. */
-  async check(question: AccessQuestion, _options?: AbortOptions): Promise<AccessDecision> {
-    const { allowed, reason, acl } = await this.#call(aclsService.checkAccess, wireAcl(question), 'check a right');
-    return { allowed, reason: known(AccessReason, reason), acl: acl && aclOf(acl) };
+  check(question: AccessQuestion, options?: AbortOptions): Promise<AccessDecision> {
+    return this.#guard.run('check', options, async () => {
+      const { allowed, reason, acl } = await this.#call(aclsService.checkAccess, wireAcl(question), 'check a right');
+      return { allowed, reason: known(AccessReason, reason), acl: acl && aclOf(acl) };
+    });
   }
 }
-
-guardCalls(AclAdmin, {
-  create: { at: 1 },
-  delete: { at: 1 },
-  list: { at: 1 },
-  check: { at: 1 },
-});
 
 /** Each generated enum has these members. */
 const noValues = ['unspecified', 'unrecognized'] as const;

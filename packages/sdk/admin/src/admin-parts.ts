@@ -1,5 +1,5 @@
 /** Connects the parts of the admin client. */
-import { type Connection, LeaderCalls, MetadataView } from '@ottla/client-core';
+import { type CallGuard, type Connection, LeaderCalls, MetadataView } from '@ottla/client-core';
 import type { Coordination } from '@ottla/coordination';
 import { adminService, quorumService, replicasService } from '@ottla/rpc';
 import { AclAdmin } from './acl-admin.ts';
@@ -46,7 +46,7 @@ export interface AdminParts {
   readonly moves: ReplicaMoves;
 }
 
-export function adminParts(connection: Connection, coordination: () => Coordination): AdminParts {
+export function adminParts(connection: Connection, guard: CallGuard, coordination: () => Coordination): AdminParts {
   const call = connection.callAny.bind(connection);
   const { metadataMaxAgeMs } = connection.settings;
   const metadata = new MetadataView(connection, { allowAutoCreate: false, maxAgeMs: metadataMaxAgeMs });
@@ -57,22 +57,29 @@ export function adminParts(connection: Connection, coordination: () => Coordinat
     async (id) => callOfBroker(connection, await describeCluster(connection), id),
     adminService,
   );
-  const balancer = new BalancerAdmin(call, configs);
-  const acls = new AclAdmin(call);
-  const nodes = new NodeAdmin(connection);
-  const queues = new QueueAdmin(call, configs, { connection, metadata, leaders });
-  const schedules = new ScheduleAdmin(call);
-  const storage = new StorageAdmin(call, connection.platform.timers);
-  const mirrors = new MirrorAdmin(connection);
-  const uses = new UseAdmin(call, configs);
+  const balancer = new BalancerAdmin(guard, call, configs);
+  const acls = new AclAdmin(guard, call);
+  const nodes = new NodeAdmin(guard, connection);
+  const queues = new QueueAdmin(guard, call, configs, { connection, metadata, leaders });
+  const schedules = new ScheduleAdmin(guard, call);
+  const storage = new StorageAdmin(guard, call, connection.platform.timers);
+  const mirrors = new MirrorAdmin(guard, connection);
+  const uses = new UseAdmin(guard, call, configs);
   const quotas = new QuotaAdmin(call, adminService);
-  const users = new UserAdmin(call);
+  const users = new UserAdmin(guard, call);
   const quorum = new QuorumAdmin(call, quorumService);
   const replicas = new ReplicaAdmin(call, replicasService);
   const offsets = new OffsetAdmin(connection, leaders);
   const groups = new GroupAdmin(connection, metadata, leaders);
-  const transactions = new TransactionAdmin(connection, metadata, leaders);
-  const moves = new ReplicaMoves({ platform: connection.platform, topics, configs, quorum, replicas, coordination });
+  const transactions = new TransactionAdmin(guard, connection, metadata, leaders);
+  const moves = new ReplicaMoves(guard, {
+    platform: connection.platform,
+    topics,
+    configs,
+    quorum,
+    replicas,
+    coordination,
+  });
   return {
     topics,
     configs,
@@ -83,7 +90,7 @@ export function adminParts(connection: Connection, coordination: () => Coordinat
     schedules,
     storage,
     mirrors,
-    standby: new StandbyAdmin(connection),
+    standby: new StandbyAdmin(guard, connection),
     uses,
     quotas,
     users,

@@ -15,16 +15,15 @@ import {
   clientOptionNames,
   closeTimeoutOf,
   type Duration,
-  guardCalls,
   parseAddress,
   platformOf,
   resolveClientOptions,
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Coordination } from '@ottla/coordination';
+import { AdminAreas } from './admin-areas.ts';
 import { type AdminParts, adminParts } from './admin-parts.ts';
 import { describeCluster } from './call.ts';
-import { adminCalls } from './call-rules.ts';
 import { diagnose } from './doctor/diagnose.ts';
 import type { Finding } from './doctor/finding.ts';
 import { examineNodes } from './examine-nodes.ts';
@@ -71,31 +70,7 @@ import type {
  * await admin.createTopics([{ name: 'orders', partitions: 3 }]);
  * await admin.close();
  */
-export class Admin {
-  /** Moves of replicas with throttle and progress: rebalance, decommission, replacement, replication factor. */
-  readonly moves: AdminParts['moves'];
-  /** The automatic moves of replicas: status, pause and mode. */
-  readonly balancer: AdminParts['balancer'];
-  /** Lists, describes and aborts transactions. */
-  readonly transactions: AdminParts['transactions'];
-  /** Creates, lists and deletes users, and changes their passwords. */
-  readonly users: AdminParts['users'];
-  /** Lists, creates and deletes ACLs, and explains decisions. */
-  readonly acls: AdminParts['acls'];
-  /** The history of throughput and lag, and the examination of one node. */
-  readonly nodes: AdminParts['nodes'];
-  /** Lists, pauses and redrives queues. */
-  readonly queues: AdminParts['queues'];
-  /** Sets, lists and deletes schedules. */
-  readonly schedules: AdminParts['schedules'];
-  /** Tiered storage and the backup. */
-  readonly storage: AdminParts['storage'];
-  /** Links that copy topics from Kafka or another Ottla. */
-  readonly mirrors: AdminParts['mirrors'];
-  /** A second site that follows the whole cluster. */
-  readonly standby: AdminParts['standby'];
-  /** What depends on a topic, and what an operation would do to it. */
-  readonly uses: AdminParts['uses'];
+export class Admin extends AdminAreas {
   readonly #connection: Connection;
   readonly #parts: AdminParts;
   readonly #guard: CallGuard;
@@ -104,27 +79,16 @@ export class Admin {
 
   /** Throws an `InvalidOptionError`. Connects at the first use. */
   constructor(options: ClientOptions<Duration> = {}) {
-    this.#connection = new Connection(resolveClientOptions(options), platformOf(options));
-    this.#connection.closeWithClient('control', this);
+    const connection = new Connection(resolveClientOptions(options), platformOf(options));
     const known = { ...clientOptionNames, event: 'admin.option.unknown', of: 'new Admin' };
-    warnOfUnknownOptions(this.#connection.platform.logger, options, known);
-    this.#parts = adminParts(this.#connection, () => this.#coordinationFor('move replicas'));
-    this.balancer = this.#parts.balancer;
-    this.acls = this.#parts.acls;
-    this.nodes = this.#parts.nodes;
-    this.queues = this.#parts.queues;
-    this.schedules = this.#parts.schedules;
-    this.storage = this.#parts.storage;
-    this.mirrors = this.#parts.mirrors;
-    this.standby = this.#parts.standby;
-    this.uses = this.#parts.uses;
-    this.users = this.#parts.users;
-    this.transactions = this.#parts.transactions;
-    this.moves = this.#parts.moves;
-    this.#guard = new CallGuard(this.#connection.platform, known.event).adopt(
-      this,
-      ...(Object.values(this.#parts) as object[]),
-    );
+    warnOfUnknownOptions(connection.platform.logger, options, known);
+    const guard = new CallGuard(connection.platform, known.event);
+    const parts = adminParts(connection, guard, () => this.#coordinationFor('move replicas'));
+    super(parts);
+    this.#connection = connection;
+    this.#guard = guard;
+    this.#parts = parts;
+    connection.closeWithClient('control', this);
     this.#coordinationFor = (purpose) => {
       if (this.#connection.isClosed) throw new ClosedError(`${purpose}: the client is closed`);
       return (this.#coordination ??= new Coordination(options));
@@ -136,17 +100,21 @@ export class Admin {
     topics: readonly NewTopic[],
     options: AlterOptions & AbortOptions = {},
   ): Promise<readonly CreatedTopic[]> {
-    return this.#parts.topics.create(topics, options.validateOnly ?? false);
+    return this.#guard.run({ method: 'createTopics', names: { validateOnly: true } }, options, () =>
+      this.#parts.topics.create(topics, options.validateOnly ?? false),
+    );
   }
 
   /** Deletes topics with all their records. */
-  deleteTopics(names: readonly string[], _options?: AbortOptions): Promise<void> {
-    return this.#parts.topics.delete(names);
+  deleteTopics(names: readonly string[], options?: AbortOptions): Promise<void> {
+    return this.#guard.run('deleteTopics', options, () => this.#parts.topics.delete(names));
   }
 
   /** All topics that the caller may see, by name. */
   listTopics(options: { readonly includeInternal?: boolean } & AbortOptions = {}): Promise<readonly TopicListing[]> {
-    return this.#parts.topics.list(options.includeInternal ?? false);
+    return this.#guard.run({ method: 'listTopics', names: { includeInternal: true } }, options, () =>
+      this.#parts.topics.list(options.includeInternal ?? false),
+    );
   }
 
   /**
@@ -158,21 +126,25 @@ export class Admin {
     names: readonly string[],
     options: { readonly sizes?: boolean } & AbortOptions = {},
   ): Promise<readonly TopicDescription[]> {
-    return this.#parts.topics.describe(names, options.sizes ?? true);
+    return this.#guard.run({ method: 'describeTopics', names: { sizes: true } }, options, () =>
+      this.#parts.topics.describe(names, options.sizes ?? true),
+    );
   }
 
   /** Adds partitions to a topic. `totalCount` is the number afterwards. */
   createPartitions(topic: string, totalCount: number, options: AlterOptions & AbortOptions = {}): Promise<void> {
-    return this.#parts.topics.grow(topic, totalCount, options.validateOnly ?? false);
+    return this.#guard.run({ method: 'createPartitions', names: { validateOnly: true } }, options, () =>
+      this.#parts.topics.grow(topic, totalCount, options.validateOnly ?? false),
+    );
   }
 
   /** The effective configs of a resource: all, or those with the given names. */
   describeConfigs(
     resource: ConfigResource,
     names: readonly string[] = [],
-    _options?: AbortOptions,
+    options?: AbortOptions,
   ): Promise<readonly ConfigDescription[]> {
-    return this.#parts.configs.describe(resource, names);
+    return this.#guard.run('describeConfigs', options, () => this.#parts.configs.describe(resource, names));
   }
 
   /** Changes single configs and keeps the others. Either all changes are made or none. */
@@ -181,12 +153,14 @@ export class Admin {
     changes: readonly ConfigChange[],
     options: AlterOptions & AbortOptions = {},
   ): Promise<void> {
-    return this.#parts.configs.alter(resource, changes, options.validateOnly ?? false);
+    return this.#guard.run({ method: 'alterConfigs', names: { validateOnly: true } }, options, () =>
+      this.#parts.configs.alter(resource, changes, options.validateOnly ?? false),
+    );
   }
 
   /** All quotas of users and client ids. */
-  listQuotas(_options?: AbortOptions): Promise<readonly Quota[]> {
-    return this.#parts.quotas.list();
+  listQuotas(options?: AbortOptions): Promise<readonly Quota[]> {
+    return this.#guard.run('listQuotas', options, () => this.#parts.quotas.list());
   }
 
   /** Sets and removes limits of an entity, and keeps the others. Either all changes are made or none. */
@@ -195,16 +169,18 @@ export class Admin {
     changes: readonly QuotaChange[],
     options: AlterOptions & AbortOptions = {},
   ): Promise<void> {
-    return this.#parts.quotas.alter(entity, changes, options.validateOnly ?? false);
+    return this.#guard.run({ method: 'alterQuota', names: { validateOnly: true } }, options, () =>
+      this.#parts.quotas.alter(entity, changes, options.validateOnly ?? false),
+    );
   }
 
   /** Looks up offsets by position or timestamp at the partitions' leaders. Rejects if one lookup fails. */
-  async listOffsets(
+  listOffsets(
     partitions: readonly TopicPartition[],
     at: OffsetQuestion,
-    _options?: AbortOptions,
+    options?: AbortOptions,
   ): Promise<readonly OffsetAnswer[]> {
-    return Promise.all(this.listOffsetsEach(partitions, at));
+    return this.#guard.run('listOffsets', options, () => Promise.all(this.listOffsetsEach(partitions, at)));
   }
 
   /** The same with a promise for each partition. Each settles as soon as its leader has answered, whatever happens to the others. */
@@ -212,29 +188,33 @@ export class Admin {
     partitions: readonly TopicPartition[],
     at: OffsetQuestion,
     timeoutMs: Duration = leadersTimeoutMsDefault,
-    _options?: AbortOptions,
+    options?: AbortOptions,
   ): Promise<OffsetAnswer>[] {
-    return this.#parts.offsets.list(partitions, at, timeoutMs);
+    return this.#guard.runEach('listOffsetsEach', options, () => this.#parts.offsets.list(partitions, at, timeoutMs));
   }
 
   /** Deletes the records before an offset; -1 means all records that can be read at this moment. Returns the new first offset. */
-  async deleteRecords(partition: TopicPartition, beforeOffset: number, _options?: AbortOptions): Promise<number> {
-    const [first = -1] = await Promise.all(this.deleteRecordsEach([{ ...partition, beforeOffset }]));
-    return first;
+  deleteRecords(partition: TopicPartition, beforeOffset: number, options?: AbortOptions): Promise<number> {
+    return this.#guard.run('deleteRecords', options, async () => {
+      const [first = -1] = await Promise.all(this.deleteRecordsEach([{ ...partition, beforeOffset }]));
+      return first;
+    });
   }
 
   /** The same for many partitions, with a promise for each. */
   deleteRecordsEach(
     partitions: readonly RecordsBefore[],
     timeoutMs: Duration = leadersTimeoutMsDefault,
-    _options?: AbortOptions,
+    options?: AbortOptions,
   ): Promise<number>[] {
-    return this.#parts.offsets.deleteRecords(partitions, timeoutMs);
+    return this.#guard.runEach('deleteRecordsEach', options, () =>
+      this.#parts.offsets.deleteRecords(partitions, timeoutMs),
+    );
   }
 
   /** The consumer groups of all coordinators. If one of them does not answer, `incompleteBecause` contains the reason. */
-  listGroups(_options?: AbortOptions): Promise<GroupListings> {
-    return this.#parts.groups.list();
+  listGroups(options?: AbortOptions): Promise<GroupListings> {
+    return this.#guard.run('listGroups', options, () => this.#parts.groups.list());
   }
 
   /**
@@ -245,38 +225,42 @@ export class Admin {
     groupIds: readonly string[],
     options: { readonly lag?: boolean } & AbortOptions = {},
   ): Promise<readonly GroupDescription[]> {
-    return this.#parts.groups.describe(groupIds, options.lag ?? true);
+    return this.#guard.run({ method: 'describeGroups', names: { lag: true } }, options, () =>
+      this.#parts.groups.describe(groupIds, options.lag ?? true),
+    );
   }
 
   /** Deletes consumer groups with their committed offsets. Rejects if one of them has members. */
-  deleteGroups(groupIds: readonly string[], _options?: AbortOptions): Promise<void> {
-    return this.#parts.groups.delete(groupIds);
+  deleteGroups(groupIds: readonly string[], options?: AbortOptions): Promise<void> {
+    return this.#guard.run('deleteGroups', options, () => this.#parts.groups.delete(groupIds));
   }
 
   /**
    * Sets committed offsets of a group without members, and keeps the others. A group that does not exist is created.
    * Rejects if one of the offsets is refused; the others may be set then.
    */
-  setGroupOffsets(groupId: string, offsets: readonly NewGroupOffset[], _options?: AbortOptions): Promise<void> {
-    return this.#parts.groups.setOffsets(groupId, offsets);
+  setGroupOffsets(groupId: string, offsets: readonly NewGroupOffset[], options?: AbortOptions): Promise<void> {
+    return this.#guard.run('setGroupOffsets', options, () => this.#parts.groups.setOffsets(groupId, offsets));
   }
 
   /** The offsets that `resetOffsets` would set now. Changes nothing, and accepts a group with members. */
-  previewOffsetReset(groupId: string, reset: OffsetReset, { signal }: AbortOptions = {}): Promise<OffsetResetPlan> {
-    return abortable(signal, () => planOffsetReset(this, groupId, reset, 'preview'));
+  previewOffsetReset(groupId: string, reset: OffsetReset, options: AbortOptions = {}): Promise<OffsetResetPlan> {
+    return this.#guard.run('previewOffsetReset', options, () => planOffsetReset(this, groupId, reset, 'preview'));
   }
 
   /** Sets where a group without members continues. After an abort or an `OffsetResetError`, nothing was changed. */
-  async resetOffsets(groupId: string, reset: OffsetReset, { signal }: AbortOptions = {}): Promise<OffsetResetPlan> {
-    const plan = await abortable(signal, () => planOffsetReset(this, groupId, reset, 'reset'));
-    const offsets = plan.offsets.map(({ topic, partition, newOffset }) => ({ topic, partition, offset: newOffset }));
-    await this.setGroupOffsets(groupId, offsets);
-    return plan;
+  resetOffsets(groupId: string, reset: OffsetReset, options: AbortOptions = {}): Promise<OffsetResetPlan> {
+    return this.#guard.run({ method: 'resetOffsets', readsSignal: true }, options, async ({ signal }) => {
+      const plan = await abortable(signal, () => planOffsetReset(this, groupId, reset, 'reset'));
+      const offsets = plan.offsets.map(({ topic, partition, newOffset }) => ({ topic, partition, offset: newOffset }));
+      await this.setGroupOffsets(groupId, offsets);
+      return plan;
+    });
   }
 
   /** Deletes committed offsets of topics that no member of the group subscribes to. */
-  deleteGroupOffsets(groupId: string, partitions: readonly TopicPartition[], _options?: AbortOptions): Promise<void> {
-    return this.#parts.groups.deleteOffsets(groupId, partitions);
+  deleteGroupOffsets(groupId: string, partitions: readonly TopicPartition[], options?: AbortOptions): Promise<void> {
+    return this.#guard.run('deleteGroupOffsets', options, () => this.#parts.groups.deleteOffsets(groupId, partitions));
   }
 
   /**
@@ -287,55 +271,55 @@ export class Admin {
   electLeaders(
     election: 'preferred' | 'unclean',
     partitions: readonly TopicPartition[] | 'all',
-    _options?: AbortOptions,
+    options?: AbortOptions,
   ): Promise<readonly ElectedPartition[]> {
-    return this.#parts.replicas.elect(election, partitions);
+    return this.#guard.run('electLeaders', options, () => this.#parts.replicas.elect(election, partitions));
   }
 
   /** Computes which replicas to move for an aim, and moves nothing. Pass the result to `reassignPartitions`. */
-  proposeMoves(aim: MoveAim, _options?: AbortOptions): Promise<readonly ProposedMove[]> {
-    return this.#parts.replicas.propose(aim);
+  proposeMoves(aim: MoveAim, options?: AbortOptions): Promise<readonly ProposedMove[]> {
+    return this.#guard.run('proposeMoves', options, () => this.#parts.replicas.propose(aim));
   }
 
   /**
    * Begins to move replicas: `[{ topic, partition, replicaIds }]`. `replicaIds: undefined` cancels a move. Resolves before the
    * replicas are copied; see `listReassignments`. The partitions then count as placed by hand, and the balancer leaves them alone.
    */
-  reassignPartitions(partitions: readonly Reassignment[], _options?: AbortOptions): Promise<void> {
-    return this.#parts.replicas.reassign(partitions);
+  reassignPartitions(partitions: readonly Reassignment[], options?: AbortOptions): Promise<void> {
+    return this.#guard.run('reassignPartitions', options, () => this.#parts.replicas.reassign(partitions));
   }
 
   /** The partitions whose replicas are being moved. */
-  listReassignments(_options?: AbortOptions): Promise<readonly OngoingReassignment[]> {
-    return this.#parts.replicas.list();
+  listReassignments(options?: AbortOptions): Promise<readonly OngoingReassignment[]> {
+    return this.#guard.run('listReassignments', options, () => this.#parts.replicas.list());
   }
 
   /** The id of the cluster, its nodes with their gRPC addresses, the id of the metadata leader, and the version of the asked node. */
-  describeCluster(_options?: AbortOptions): Promise<ClusterDescription> {
-    return describeCluster(this.#connection);
+  describeCluster(options?: AbortOptions): Promise<ClusterDescription> {
+    return this.#guard.run('describeCluster', options, () => describeCluster(this.#connection));
   }
 
   /** Describes the quorum of the metadata service, as its leader and the asked node see it, and the brokers. */
-  describeQuorum(_options?: AbortOptions): Promise<ClusterHealth> {
-    return this.#parts.quorum.describe();
+  describeQuorum(options?: AbortOptions): Promise<ClusterHealth> {
+    return this.#guard.run('describeQuorum', options, () => this.#parts.quorum.describe());
   }
 
   /**
    * Adds members to the quorum and removes others. Resolves when the change is complete. After a `TimedOutError`, or an
    * error whose `kafkaError` is REQUEST_TIMED_OUT, new members are still catching up. Repeat the same call to continue.
    */
-  changeMembers(change: MemberChange, _options?: AbortOptions): Promise<void> {
-    return this.#parts.quorum.change(change);
+  changeMembers(change: MemberChange, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('changeMembers', options, () => this.#parts.quorum.change(change));
   }
 
   /** Transfers the leadership of the metadata to a member. Resolves when that member leads. */
-  transferLeader(id: number, _options?: AbortOptions): Promise<void> {
-    return this.#parts.quorum.transferTo(id);
+  transferLeader(id: number, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('transferLeader', options, () => this.#parts.quorum.transferTo(id));
   }
 
   /** Makes the asked node write a snapshot of its metadata. */
-  takeSnapshot(_options?: AbortOptions): Promise<SnapshotTaken> {
-    return this.#parts.quorum.takeSnapshot();
+  takeSnapshot(options?: AbortOptions): Promise<SnapshotTaken> {
+    return this.#guard.run('takeSnapshot', options, () => this.#parts.quorum.takeSnapshot());
   }
 
   /**
@@ -343,17 +327,19 @@ export class Admin {
    * the records of topics. The snapshot is complete if the iteration ends without an error. `ottla snapshot save`
    * writes it to a file.
    */
-  saveSnapshot(_options?: AbortOptions): AsyncIterable<SnapshotPart> {
-    return snapshotParts(this.#connection);
+  saveSnapshot(options?: AbortOptions): AsyncIterable<SnapshotPart> {
+    return this.#guard.iterate('saveSnapshot', options, () => snapshotParts(this.#connection));
   }
 
   /**
    * Asks each active broker to examine its machine and its partitions. A node with only the metadata is examined if its
    * `host:port` is one of `servers`, because the cluster does not list it for clients.
    */
-  async examineNodes(servers: readonly string[] = [], _options?: AbortOptions): Promise<readonly ExaminedNode[]> {
-    const { nodes } = await this.describeCluster();
-    return examineNodes(this.#connection, nodes, servers.map(parseAddress));
+  examineNodes(servers: readonly string[] = [], options?: AbortOptions): Promise<readonly ExaminedNode[]> {
+    return this.#guard.run('examineNodes', options, async () => {
+      const { nodes } = await this.describeCluster();
+      return examineNodes(this.#connection, nodes, servers.map(parseAddress));
+    });
   }
 
   /**
@@ -361,13 +347,15 @@ export class Admin {
    * `examineNodes`; default: the bootstrap servers.
    */
   diagnose(options: AbortOptions & { readonly servers?: readonly string[] } = {}): Promise<readonly Finding[]> {
-    const { signal, servers = this.#connection.settings.bootstrapServers.map(addressText) } = options;
-    return abortable(signal, async () => diagnose(this, servers, whyUnreachable, this.#coordinationFor('diagnose')));
+    return this.#guard.run({ method: 'diagnose', names: { servers: true } }, options, () => {
+      const { servers = this.#connection.settings.bootstrapServers.map(addressText) } = options;
+      return diagnose(this, servers, whyUnreachable, this.#coordinationFor('diagnose'));
+    });
   }
 
   /** Unregisters a broker that will not return. */
-  unregisterBroker(id: number, _options?: AbortOptions): Promise<void> {
-    return this.#parts.quorum.unregister(id);
+  unregisterBroker(id: number, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('unregisterBroker', options, () => this.#parts.quorum.unregister(id));
   }
 
   /**
@@ -377,7 +365,9 @@ export class Admin {
   raiseFeatureLevels(
     options: { readonly validateOnly?: boolean } & AbortOptions = {},
   ): Promise<readonly FeatureLevel[]> {
-    return this.#parts.quorum.raiseFeatureLevels(options.validateOnly ?? false);
+    return this.#guard.run({ method: 'raiseFeatureLevels', names: { validateOnly: true } }, options, () =>
+      this.#parts.quorum.raiseFeatureLevels(options.validateOnly ?? false),
+    );
   }
 
   /** Waits up to `timeout` for the calls in flight, and disconnects. The remaining calls fail. Default: 0. */
@@ -392,5 +382,3 @@ export class Admin {
     return this.close();
   }
 }
-
-guardCalls(Admin, adminCalls);

@@ -1,5 +1,5 @@
 /** The part of the admin client about the balancer, which moves replicas by itself. */
-import { type AbortOptions, guardCalls, textArgument, wordArgument } from '@ottla/client-core';
+import { type AbortOptions, type CallGuard, textArgument, wordArgument } from '@ottla/client-core';
 import { balancerService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import type { ConfigAdmin } from './config-admin.ts';
@@ -83,48 +83,50 @@ export interface BalancedBroker {
 export class BalancerAdmin {
   readonly #call: Call;
   readonly #configs: ConfigAdmin;
+  readonly #guard: CallGuard;
 
   /** @internal */
-  constructor(call: Call, configs: ConfigAdmin) {
+  constructor(guard: CallGuard, call: Call, configs: ConfigAdmin) {
+    this.#guard = guard;
     this.#call = call;
     this.#configs = configs;
   }
 
   /** Asks the metadata leader, which makes a plan for this. */
-  async status(_options?: AbortOptions): Promise<BalancerStatus> {
-    return (await this.#call(balancerService.describeBalancer, {}, 'describe the balancer')) as BalancerStatus;
+  status(options?: AbortOptions): Promise<BalancerStatus> {
+    return this.#guard.run(
+      'status',
+      options,
+      async () => (await this.#call(balancerService.describeBalancer, {}, 'describe the balancer')) as BalancerStatus,
+    );
   }
 
   /** No move begins until `resume`, also after restarts. Moves that have begun continue; `admin.moves.cancel` ends them. */
-  pause(_options?: AbortOptions): Promise<void> {
-    return this.#set('balancer.paused', 'true');
+  pause(options?: AbortOptions): Promise<void> {
+    return this.#guard.run('pause', options, () => this.#set('balancer.paused', 'true'));
   }
 
   /** Ends a pause. The mode stays as it is. */
-  resume(_options?: AbortOptions): Promise<void> {
-    return this.#set('balancer.paused', 'false');
+  resume(options?: AbortOptions): Promise<void> {
+    return this.#guard.run('resume', options, () => this.#set('balancer.paused', 'false'));
   }
 
   /** Sets the mode of the whole cluster. It overrides `balancer.mode` in the settings of the nodes. */
-  async setMode(mode: BalancerMode, _options?: AbortOptions): Promise<void> {
-    await this.#set('balancer.mode', wordArgument('mode', mode, ['off', 'repair', 'balance']));
+  setMode(mode: BalancerMode, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('setMode', options, async () => {
+      await this.#set('balancer.mode', wordArgument('mode', mode, ['off', 'repair', 'balance']));
+    });
   }
 
   /** Lets the balancer move the partitions of a topic that were placed by hand. Resolves with their number. */
-  async adopt(topic: string, _options?: AbortOptions): Promise<number> {
-    const request = { topic: textArgument('topic', topic) };
-    return (await this.#call(balancerService.adoptTopic, request, `give topic ${topic} to the balancer`)).partitions;
+  adopt(topic: string, options?: AbortOptions): Promise<number> {
+    return this.#guard.run('adopt', options, async () => {
+      const request = { topic: textArgument('topic', topic) };
+      return (await this.#call(balancerService.adoptTopic, request, `give topic ${topic} to the balancer`)).partitions;
+    });
   }
 
   #set(name: string, value: string): Promise<void> {
     return this.#configs.alter({ type: 'broker', name: '' }, [{ name, operation: 'set', value }]);
   }
 }
-
-guardCalls(BalancerAdmin, {
-  status: { at: 0 },
-  pause: { at: 0 },
-  resume: { at: 0 },
-  setMode: { at: 1 },
-  adopt: { at: 1 },
-});

@@ -2,9 +2,9 @@
 import { isJobOf, type JobPosition, jobIdOf, parseJobId, type RpcMethod, type TopicLife } from '@ottla/base';
 import {
   type AbortOptions,
+  type CallGuard,
   type Connection,
   flagOption,
-  guardCalls,
   InvalidOptionError,
   integerOption,
   type LeaderCalls,
@@ -56,8 +56,16 @@ export class JobAdmin {
   readonly #group: string;
   readonly #topic: string;
   readonly #hasUniqueIds: boolean;
+  readonly #guard: CallGuard;
 
-  constructor(access: LeaderAccess, group: string, topic: string, { uniqueIds = false }: JobAdminOptions = {}) {
+  constructor(
+    guard: CallGuard,
+    access: LeaderAccess,
+    group: string,
+    topic: string,
+    { uniqueIds = false }: JobAdminOptions = {},
+  ) {
+    this.#guard = guard;
     this.#hasUniqueIds = flagOption('uniqueIds', uniqueIds);
     this.#access = access;
     this.#group = textArgument('group', group);
@@ -65,85 +73,102 @@ export class JobAdmin {
   }
 
   /** Undefined if there is no such job. With `record: false` the fields from the record may be missing, which saves a read of the log. */
-  async get(
-    id: string,
-    { record = true }: { readonly record?: boolean } & AbortOptions = {},
-  ): Promise<JobDescription | undefined> {
-    const found = await Promise.all(
-      (await this.#namesOf(id)).map(async (name) => {
-        const { job, idOf } = await this.#call(
-          name.partition,
-          jobsService.getJob,
-          (life) => ({ ...nameIn(life, name), omitsRecord: !record }),
-          `get job ${id}`,
-        );
-        return job === undefined ? [] : [describedJob(idOf, job)];
-      }),
-    );
-    const jobs = found.flat();
-    const unfinished = jobs.filter(({ state }) => unfinishedStates.includes(state));
-    const candidates = unfinished.length > 0 ? unfinished : jobs;
-    // An id is in several partitions after a change of its key or of their number. Only the records tell which job is the newest.
-    if (candidates.length > 1 && !record) return this.get(id);
-    return candidates.sort((one, other) => addedMsOf(other) - addedMsOf(one))[0];
+  get(id: string, options: { readonly record?: boolean } & AbortOptions = {}): Promise<JobDescription | undefined> {
+    return this.#guard.run({ method: 'get', names: { record: true } }, options, async ({ record = true }) => {
+      const found = await Promise.all(
+        (await this.#namesOf(id)).map(async (name) => {
+          const { job, idOf } = await this.#call(
+            name.partition,
+            jobsService.getJob,
+            (life) => ({ ...nameIn(life, name), omitsRecord: !record }),
+            `get job ${id}`,
+          );
+          return job === undefined ? [] : [describedJob(idOf, job)];
+        }),
+      );
+      const jobs = found.flat();
+      const unfinished = jobs.filter(({ state }) => unfinishedStates.includes(state));
+      const candidates = unfinished.length > 0 ? unfinished : jobs;
+      // An id is in several partitions after a change of its key or of their number. Only the records tell which job is the newest.
+      if (candidates.length > 1 && !record) return this.get(id);
+      return candidates.sort((one, other) => addedMsOf(other) - addedMsOf(one))[0];
+    });
   }
 
   /** A page of the jobs in one state, with why and until when they wait. */
-  async list(state: ListedJobState, options: ListJobsOptions & AbortOptions = {}): Promise<JobPage> {
-    const { cursor = '0-0', limit = 100 } = objectArgument('options', options, 'an object, for example { limit: 10 }');
-    wordArgument('state', state, listedJobStates);
-    integerOption('limit', limit, 1, listedJobsMax);
-    const start = parseJobId(cursor);
-    if (start === undefined)
-      throw new InvalidOptionError(`cursor is ${shown(cursor)}; it must be that of the last page`);
-    let { partition, offset } = start;
-    const count = await this.partitionCount();
-    const jobs: JobDescription[] = [];
-    let bytes = 0;
-    while (partition < count && jobs.length < limit && bytes < listedJobBytesMax) {
-      const request = { state, startOffset: offset, jobsMax: limit - jobs.length };
-      const page = await this.#call(partition, jobsService.listJobs, () => request, 'list the jobs');
-      for (const job of page.jobs) jobs.push(describedJob(page.idOf, job));
-      bytes += page.jobs.reduce((sum, job) => sum + bytesOf(job), 0);
-      if (page.nextOffset === undefined) partition += 1;
-      offset = page.nextOffset ?? 0;
-    }
-    return { jobs, cursor: partition < count ? `${partition}-${offset}` : undefined };
+  list(state: ListedJobState, options: ListJobsOptions & AbortOptions = {}): Promise<JobPage> {
+    return this.#guard.run({ method: 'list', names: { cursor: true, limit: true } }, options, async () => {
+      const { cursor = '0-0', limit = 100 } = objectArgument(
+        'options',
+        options,
+        'an object, for example { limit: 10 }',
+      );
+      wordArgument('state', state, listedJobStates);
+      integerOption('limit', limit, 1, listedJobsMax);
+      const start = parseJobId(cursor);
+      if (start === undefined)
+        throw new InvalidOptionError(`cursor is ${shown(cursor)}; it must be that of the last page`);
+      let { partition, offset } = start;
+      const count = await this.partitionCount();
+      const jobs: JobDescription[] = [];
+      let bytes = 0;
+      while (partition < count && jobs.length < limit && bytes < listedJobBytesMax) {
+        const request = { state, startOffset: offset, jobsMax: limit - jobs.length };
+        const page = await this.#call(partition, jobsService.listJobs, () => request, 'list the jobs');
+        for (const job of page.jobs) jobs.push(describedJob(page.idOf, job));
+        bytes += page.jobs.reduce((sum, job) => sum + bytesOf(job), 0);
+        if (page.nextOffset === undefined) partition += 1;
+        offset = page.nextOffset ?? 0;
+      }
+      return { jobs, cursor: partition < count ? `${partition}-${offset}` : undefined };
+    });
   }
 
   /** Ends a ready, delayed, blocked or dead job. False if it is in another state, or if there is none. */
-  cancel(id: string, _options?: AbortOptions): Promise<boolean> {
-    return this.#change(id, 'cancel');
+  cancel(id: string, options?: AbortOptions): Promise<boolean> {
+    return this.#guard.run('cancel', options, () => this.#change(id, 'cancel'));
   }
 
   /** Ends the delay or back-off of a job. False if it is not delayed. */
-  promote(id: string, _options?: AbortOptions): Promise<boolean> {
-    return this.#change(id, 'promote');
+  promote(id: string, options?: AbortOptions): Promise<boolean> {
+    return this.#guard.run('promote', options, () => this.#change(id, 'promote'));
   }
 
   /** Cancels the ready and blocked jobs that were added before this call, and with `delayed` those too. Resolves with their number. */
-  async drain(
+  drain(
     options: {
       readonly delayed?: boolean | undefined;
       readonly onProgress?: (jobs: number) => void;
     } & AbortOptions = {},
   ): Promise<number> {
-    const { delayed = false, onProgress } = objectArgument(
-      'options',
+    return this.#guard.run(
+      { method: 'drain', names: { delayed: true, onProgress: true } },
       options,
-      'an object, for example { delayed: true }',
+      async (options) => {
+        const { delayed = false, onProgress } = objectArgument(
+          'options',
+          options,
+          'an object, for example { delayed: true }',
+        );
+        return this.#drain(jobsService.drainJobs, flagOption('delayed', delayed), options.signal, onProgress);
+      },
     );
-    return this.#drain(jobsService.drainJobs, flagOption('delayed', delayed), options.signal, onProgress);
   }
 
   /** Ends all dead jobs, so that they cannot be redriven. Their letters stay. Resolves with their number. */
-  async removeDead(options: AbortOptions = {}): Promise<number> {
-    // An id or a filter that is ignored would remove the jobs that the caller wants to keep.
-    if (typeof options !== 'object' || Array.isArray(options) || Object.keys(options).some((name) => name !== 'signal'))
-      throw new InvalidOptionError(
-        'removeDead removes all dead jobs and takes no id or filter, so it has done nothing; cancel(id) removes one',
-      );
-    return this.#drain(jobsService.removeDeadJobs, false, options.signal);
+  removeDead(options: AbortOptions = {}): Promise<number> {
+    return this.#guard.run('removeDead', options, async () => {
+      // An id or a filter that is ignored would remove the jobs that the caller wants to keep.
+      if (
+        typeof options !== 'object' ||
+        Array.isArray(options) ||
+        Object.keys(options).some((name) => name !== 'signal')
+      )
+        throw new InvalidOptionError(
+          'removeDead removes all dead jobs and takes no id or filter, so it has done nothing; cancel(id) removes one',
+        );
+      return this.#drain(jobsService.removeDeadJobs, false, options.signal);
+    });
   }
 
   async #drain(
@@ -176,35 +201,41 @@ export class JobAdmin {
   }
 
   /** Waits up to 2 s for the events of a partition from `sequence` on; 0 is the oldest. Without one, it only returns the current sequence. */
-  async events(partition: number, sequence?: number, _options?: AbortOptions): Promise<JobEventPage> {
-    const { events, nextSequence, hasMissed, idOf, lifeId } = await this.#call(
-      partition,
-      jobsService.readJobEvents,
-      () => ({ sequence }),
-      'read the events',
-    );
-    return { events: events.map((event) => describedEvent(idOf, event)), sequence: nextSequence, lifeId, hasMissed };
+  events(partition: number, sequence?: number, options?: AbortOptions): Promise<JobEventPage> {
+    return this.#guard.run('events', options, async () => {
+      const { events, nextSequence, hasMissed, idOf, lifeId } = await this.#call(
+        partition,
+        jobsService.readJobEvents,
+        () => ({ sequence }),
+        'read the events',
+      );
+      return { events: events.map((event) => describedEvent(idOf, event)), sequence: nextSequence, lifeId, hasMissed };
+    });
   }
 
   /** Rejects unless the feature level of the cluster has priorities, ids and attempts of single jobs. */
-  async checkOptions(_options?: AbortOptions): Promise<void> {
-    await this.#access.connection.readAny(jobsService.checkJobOptions, {}, `use options of jobs on ${this.#topic}`);
+  checkOptions(options?: AbortOptions): Promise<void> {
+    return this.#guard.run('checkOptions', options, async () => {
+      await this.#access.connection.readAny(jobsService.checkJobOptions, {}, `use options of jobs on ${this.#topic}`);
+    });
   }
 
   /** The age at which the topic deletes an unfinished job, or Infinity. Undefined without the right `write`, and from nodes before 0.6.0. */
-  async retentionMs(_options?: AbortOptions): Promise<number | undefined> {
-    const topic = this.#topic;
-    const { retentionMs } = await this.#access.connection.readAny(
-      jobsService.checkJobOptions,
-      { topic },
-      `add jobs to ${topic}`,
-    );
-    return retentionMs === -1 ? Infinity : retentionMs;
+  retentionMs(options?: AbortOptions): Promise<number | undefined> {
+    return this.#guard.run('retentionMs', options, async () => {
+      const topic = this.#topic;
+      const { retentionMs } = await this.#access.connection.readAny(
+        jobsService.checkJobOptions,
+        { topic },
+        `add jobs to ${topic}`,
+      );
+      return retentionMs === -1 ? Infinity : retentionMs;
+    });
   }
 
   /** The current number of the topic's partitions. */
-  async partitionCount(_options?: AbortOptions): Promise<number> {
-    return (await this.#currentTopic()).partitions.length;
+  partitionCount(options?: AbortOptions): Promise<number> {
+    return this.#guard.run('partitionCount', options, async () => (await this.#currentTopic()).partitions.length);
   }
 
   /** The life of the topic at the last call. */
@@ -213,17 +244,19 @@ export class JobAdmin {
   }
 
   /** The current life of the topic. */
-  async life(_options?: AbortOptions): Promise<TopicLife> {
-    return (await this.#currentTopic()).life;
+  life(options?: AbortOptions): Promise<TopicLife> {
+    return this.#guard.run('life', options, async () => (await this.#currentTopic()).life);
   }
 
   /** A sentence if this is the id of a job that a restore or a deletion of the topic has removed; otherwise undefined. */
-  async whyGone(id: string, _options?: AbortOptions): Promise<string | undefined> {
-    const position = parseJobId(id);
-    if (position === undefined) return undefined;
-    const life = await this.life();
-    if (isJobOf(life, position)) return undefined;
-    return `job ${id} is gone: topic ${this.#topic} was restored from a point before it, or was created again. Add the job again if it must run`;
+  whyGone(id: string, options?: AbortOptions): Promise<string | undefined> {
+    return this.#guard.run('whyGone', options, async () => {
+      const position = parseJobId(id);
+      if (position === undefined) return undefined;
+      const life = await this.life();
+      if (isJobOf(life, position)) return undefined;
+      return `job ${id} is gone: topic ${this.#topic} was restored from a point before it, or was created again. Add the job again if it must run`;
+    });
   }
 
   async #currentTopic(): Promise<TopicView> {
@@ -292,21 +325,6 @@ export class JobAdmin {
     return response as Promise<InLife<Response>>;
   }
 }
-
-guardCalls(JobAdmin, {
-  get: { at: 1, names: { record: true } },
-  list: { at: 1, names: { cursor: true, limit: true } },
-  cancel: { at: 1 },
-  promote: { at: 1 },
-  drain: { at: 0, names: { delayed: true, onProgress: true } },
-  removeDead: { at: 0 },
-  events: { at: 2 },
-  checkOptions: { at: 0 },
-  retentionMs: { at: 0 },
-  partitionCount: { at: 0 },
-  life: { at: 0 },
-  whyGone: { at: 1 },
-});
 
 /** The leader is also asked for a job that is gone, with an offset that has none. Only it knows whether this life is the present one. */
 function nameIn(life: TopicLife, name: JobName): { readonly offset: number; readonly customId: string | undefined } {

@@ -2,8 +2,8 @@
 import { messageOf } from '@ottla/base';
 import {
   type AbortOptions,
+  type CallGuard,
   type Connection,
-  guardCalls,
   integerOption,
   objectArgument,
   RequestFailedError,
@@ -29,49 +29,64 @@ export interface HistoryQuestion {
 /** `admin.nodes`. */
 export class NodeAdmin {
   readonly #connection: Connection;
+  readonly #guard: CallGuard;
 
-  constructor(connection: Connection) {
+  constructor(guard: CallGuard, connection: Connection) {
+    this.#guard = guard;
     this.#connection = connection;
   }
 
   /** Asks one broker to examine its machine and its partitions. Undefined if no such broker is in service. */
-  async examine(nodeId: number, _options?: AbortOptions): Promise<ExaminedNode | undefined> {
-    return (await examineNodes(this.#connection, await this.#brokers(nodeId), []))[0];
+  examine(nodeId: number, options?: AbortOptions): Promise<ExaminedNode | undefined> {
+    return this.#guard.run(
+      'examine',
+      options,
+      async () => (await examineNodes(this.#connection, await this.#brokers(nodeId), []))[0],
+    );
   }
 
   /**
    * Throughput and lag in the last hour, of the topics and groups that the user may describe. Each broker keeps its share in memory. If
    * a share is missing, `incompleteBecause` says why. Rejects if no broker answers.
    */
-  async history(question: HistoryQuestion & AbortOptions = {}): Promise<History> {
-    const { topic, group, nodeId } = objectArgument('the question', question, 'an object');
-    const request = {
-      topic: topic === undefined ? '' : textArgument('topic', topic),
-      groupId: group === undefined ? '' : textArgument('group', group),
-    };
-    const connection = this.#connection;
-    const ask = async (node: NodeDescription): Promise<NodeHistory> => {
-      const [method, about] = [diagnosisService.describeHistory, `get the history of node ${node.id}`];
-      // A node without a known address is the one that this client is connected to.
-      const response = await (node.host === ''
-        ? connection.callAny(method, request, about)
-        : connection.callAt({ ...node, nodeId: node.id }, method, request, about, sizesTimeoutMsMax));
-      return { ...response, nodeId: node.id, receivedMs: connection.platform.clock.wallMs() };
-    };
-    const settled = await Promise.allSettled((await this.#brokers(nodeId)).map(ask));
-    const histories = settled.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
-    const errors = settled.flatMap((one) => (one.status === 'rejected' ? [one.reason as Error] : []));
-    const refusal = errors.find(
-      (error) => histories.length === 0 || kafkaErrorOf(error)?.endsWith('AUTHORIZATION_FAILED'),
+  history(question: HistoryQuestion & AbortOptions = {}): Promise<History> {
+    return this.#guard.run(
+      { method: 'history', names: { topic: true, group: true, nodeId: true } },
+      question,
+      async () => {
+        const { topic, group, nodeId } = objectArgument('the question', question, 'an object');
+        const request = {
+          topic: topic === undefined ? '' : textArgument('topic', topic),
+          groupId: group === undefined ? '' : textArgument('group', group),
+        };
+        const connection = this.#connection;
+        const ask = async (node: NodeDescription): Promise<NodeHistory> => {
+          const [method, about] = [diagnosisService.describeHistory, `get the history of node ${node.id}`];
+          // A node without a known address is the one that this client is connected to.
+          const response = await (node.host === ''
+            ? connection.callAny(method, request, about)
+            : connection.callAt({ ...node, nodeId: node.id }, method, request, about, sizesTimeoutMsMax));
+          return { ...response, nodeId: node.id, receivedMs: connection.platform.clock.wallMs() };
+        };
+        const settled = await Promise.allSettled((await this.#brokers(nodeId)).map(ask));
+        const histories = settled.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+        const errors = settled.flatMap((one) => (one.status === 'rejected' ? [one.reason as Error] : []));
+        const refusal = errors.find(
+          (error) => histories.length === 0 || kafkaErrorOf(error)?.endsWith('AUTHORIZATION_FAILED'),
+        );
+        if (refusal !== undefined) throw refusal;
+        if (histories.length === 0)
+          throw new RequestFailedError(`no broker ${nodeId === undefined ? '' : `${nodeId} `}is in service`, {
+            kafkaError: 'BROKER_NOT_AVAILABLE',
+            retriable: true,
+          });
+        const absent = nodeId === undefined ? (histories[0]?.absentNodeIds ?? []) : [];
+        return sumOfHistories(histories, [
+          ...absent.map((id) => `node ${id} is out of service`),
+          ...errors.map(messageOf),
+        ]);
+      },
     );
-    if (refusal !== undefined) throw refusal;
-    if (histories.length === 0)
-      throw new RequestFailedError(`no broker ${nodeId === undefined ? '' : `${nodeId} `}is in service`, {
-        kafkaError: 'BROKER_NOT_AVAILABLE',
-        retriable: true,
-      });
-    const absent = nodeId === undefined ? (histories[0]?.absentNodeIds ?? []) : [];
-    return sumOfHistories(histories, [...absent.map((id) => `node ${id} is out of service`), ...errors.map(messageOf)]);
   }
 
   /** The brokers in service, or only the one with this id. */
@@ -81,8 +96,3 @@ export class NodeAdmin {
     return nodes.filter(({ id }) => id === (nodeId ?? id));
   }
 }
-
-guardCalls(NodeAdmin, {
-  examine: { at: 1 },
-  history: { at: 0, names: { topic: true, group: true, nodeId: true } },
-});

@@ -2,8 +2,7 @@
 import { isJobOf, parseJobId } from '@ottla/base';
 import {
   type AbortOptions,
-  CallGuard,
-  guardCalls,
+  type CallGuard,
   InvalidOptionError,
   RequestFailedError,
   shown,
@@ -74,8 +73,10 @@ export class QueueAdmin {
   readonly #call: Call;
   readonly #configs: ConfigAdmin;
   readonly #leaders: LeaderAccess;
+  readonly #guard: CallGuard;
 
-  constructor(call: Call, configs: ConfigAdmin, leaders: LeaderAccess) {
+  constructor(guard: CallGuard, call: Call, configs: ConfigAdmin, leaders: LeaderAccess) {
+    this.#guard = guard;
     this.#leaders = leaders;
     this.#call = call;
     this.#configs = configs;
@@ -83,58 +84,69 @@ export class QueueAdmin {
 
   /** The single jobs of a queue: look them up, list, cancel and promote them. */
   jobs(group: string, topic: string, options?: JobAdminOptions): JobAdmin {
-    return CallGuard.share(this, new JobAdmin(this.#leaders, group, topic, options));
+    return new JobAdmin(this.#guard, this.#leaders, group, topic, options);
   }
 
   /** All queues that the user may see, by group and topic. */
-  list(_options?: AbortOptions): Promise<QueueDescription[]> {
-    return this.#describe('', 'list the queues');
+  list(options?: AbortOptions): Promise<QueueDescription[]> {
+    return this.#guard.run('list', options, () => this.#describe('', 'list the queues'));
   }
 
   /** The queues of a group, one for each of its topics. Rejects if it has none. */
-  async describe(group: string, _options?: AbortOptions): Promise<QueueDescription[]> {
-    const queues = await this.#describe(textArgument('group', group), `describe queue ${group}`);
-    if (queues.length === 0) throw notFound(`there is no queue with the group ${group}; "ottla queue list" shows all`);
-    return queues;
+  describe(group: string, options?: AbortOptions): Promise<QueueDescription[]> {
+    return this.#guard.run('describe', options, async () => {
+      const queues = await this.#describe(textArgument('group', group), `describe queue ${group}`);
+      if (queues.length === 0)
+        throw notFound(`there is no queue with the group ${group}; "ottla queue list" shows all`);
+      return queues;
+    });
   }
 
   /** The queue of a group on one topic. Rejects if there is none. */
-  async describeTopic(group: string, topic: string, _options?: AbortOptions): Promise<QueueDescription> {
-    const queue = (await this.describe(group)).find((one) => one.topic === topic);
-    if (queue === undefined) throw notFound(`share group ${group} does not read topic ${topic}`);
-    return queue;
+  describeTopic(group: string, topic: string, options?: AbortOptions): Promise<QueueDescription> {
+    return this.#guard.run('describeTopic', options, async () => {
+      const queue = (await this.describe(group)).find((one) => one.topic === topic);
+      if (queue === undefined) throw notFound(`share group ${group} does not read topic ${topic}`);
+      return queue;
+    });
   }
 
   /** Creates the share group if it is missing, and makes it read the topic. Its first worker would do that too. */
-  async create(group: string, topic: string, _options?: AbortOptions): Promise<void> {
-    const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic) };
-    await this.#call(queuesService.createQueue, request, `create queue ${group}`);
+  create(group: string, topic: string, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('create', options, async () => {
+      const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic) };
+      await this.#call(queuesService.createQueue, request, `create queue ${group}`);
+    });
   }
 
   /** No member of the group gets further records until `resume`. */
-  pause(group: string, _options?: AbortOptions): Promise<void> {
-    return this.#configs.alter({ type: 'group', name: group }, [
-      { name: 'share.paused', operation: 'set', value: 'true' },
-    ]);
+  pause(group: string, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('pause', options, () =>
+      this.#configs.alter({ type: 'group', name: group }, [{ name: 'share.paused', operation: 'set', value: 'true' }]),
+    );
   }
 
   /** Ends a pause. */
-  resume(group: string, _options?: AbortOptions): Promise<void> {
-    return this.#configs.alter({ type: 'group', name: group }, [{ name: 'share.paused', operation: 'delete' }]);
+  resume(group: string, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('resume', options, () =>
+      this.#configs.alter({ type: 'group', name: group }, [{ name: 'share.paused', operation: 'delete' }]),
+    );
   }
 
   /** Gives the dead records to this group again, or only the one with an id such as "0-42". Resolves with their number. */
-  async redrive(group: string, topic: string, jobId?: string, _options?: AbortOptions): Promise<number> {
-    const one = jobId === undefined ? undefined : parseJobId(jobId);
-    if (jobId !== undefined && one === undefined)
-      throw new InvalidOptionError(
-        `the id of the job is ${shown(jobId)}; it must be partition and offset, such as 0-42. For a customId, look the job up and use its id`,
-      );
-    const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic) };
-    const life = one && (await this.jobs(group, topic).life());
-    if (one !== undefined && life !== undefined && !isJobOf(life, one)) return 0;
-    const job = { partition: one?.partition, offset: one?.offset, lifeId: life?.id };
-    return (await this.#call(queuesService.redrive, { ...request, ...job }, `redrive queue ${group}`)).records;
+  redrive(group: string, topic: string, jobId?: string, options?: AbortOptions): Promise<number> {
+    return this.#guard.run('redrive', options, async () => {
+      const one = jobId === undefined ? undefined : parseJobId(jobId);
+      if (jobId !== undefined && one === undefined)
+        throw new InvalidOptionError(
+          `the id of the job is ${shown(jobId)}; it must be partition and offset, such as 0-42. For a customId, look the job up and use its id`,
+        );
+      const request = { groupId: textArgument('group', group), topic: textArgument('topic', topic) };
+      const life = one && (await this.jobs(group, topic).life());
+      if (one !== undefined && life !== undefined && !isJobOf(life, one)) return 0;
+      const job = { partition: one?.partition, offset: one?.offset, lifeId: life?.id };
+      return (await this.#call(queuesService.redrive, { ...request, ...job }, `redrive queue ${group}`)).records;
+    });
   }
 
   async #describe(groupId: string, about: string): Promise<QueueDescription[]> {
@@ -143,16 +155,6 @@ export class QueueAdmin {
     return queues.map(described).sort((one, other) => (nameOf(one) < nameOf(other) ? -1 : 1));
   }
 }
-
-guardCalls(QueueAdmin, {
-  list: { at: 0 },
-  describe: { at: 1 },
-  describeTopic: { at: 2 },
-  create: { at: 2 },
-  pause: { at: 1 },
-  resume: { at: 1 },
-  redrive: { at: 3 },
-});
 
 function notFound(message: string): Error {
   return new RequestFailedError(message, { kafkaError: 'GROUP_ID_NOT_FOUND' });

@@ -1,10 +1,10 @@
 /** The schedules part of the admin client. */
 import {
   type AbortOptions,
+  type CallGuard,
   type Duration,
   durationOption,
   flagOption,
-  guardCalls,
   InvalidOptionError,
   isBytes,
   objectArgument,
@@ -47,73 +47,75 @@ export interface ScheduleDescription extends NewSchedule {
 /** `admin.schedules`. */
 export class ScheduleAdmin {
   readonly #call: Call;
+  readonly #guard: CallGuard;
 
-  constructor(call: Call) {
+  constructor(guard: CallGuard, call: Call) {
+    this.#guard = guard;
     this.#call = call;
   }
 
   /** Creates or replaces a schedule, and resolves with its next run. That stays the same if its times do. */
-  async put(given: NewSchedule<Duration>, _options?: AbortOptions): Promise<Date> {
-    const {
-      topic,
-      name,
-      cron = '',
-      timeZone = '',
-      everyMs,
-      key,
-      value,
-    } = objectArgument('the schedule', given, 'an object');
-    if (typeof cron !== 'string' || typeof timeZone !== 'string')
-      throw new InvalidOptionError('cron and timeZone must be text');
-    const schedule = {
-      topic: textArgument('topic', topic),
-      name: textArgument('the name of a schedule', name),
-      cron,
-      timeZone,
-      everyMs: everyMs === undefined ? 0 : durationOption('everyMs', everyMs, 1_000, 2 ** 40),
-      key: bytesOf('key', key),
-      value: bytesOf('value', value),
-      options: optionsOf(given),
-    };
-    // A node of an earlier version would ignore the options.
-    if (schedule.options !== undefined) await this.#call(jobsService.checkJobOptions, {}, `set schedule ${name}`);
-    return new Date((await this.#call(schedulesService.putSchedule, { schedule }, `set schedule ${name}`)).nextRunMs);
+  put(given: NewSchedule<Duration>, options?: AbortOptions): Promise<Date> {
+    return this.#guard.run('put', options, async () => {
+      const {
+        topic,
+        name,
+        cron = '',
+        timeZone = '',
+        everyMs,
+        key,
+        value,
+      } = objectArgument('the schedule', given, 'an object');
+      if (typeof cron !== 'string' || typeof timeZone !== 'string')
+        throw new InvalidOptionError('cron and timeZone must be text');
+      const schedule = {
+        topic: textArgument('topic', topic),
+        name: textArgument('the name of a schedule', name),
+        cron,
+        timeZone,
+        everyMs: everyMs === undefined ? 0 : durationOption('everyMs', everyMs, 1_000, 2 ** 40),
+        key: bytesOf('key', key),
+        value: bytesOf('value', value),
+        options: optionsOf(given),
+      };
+      // A node of an earlier version would ignore the options.
+      if (schedule.options !== undefined) await this.#call(jobsService.checkJobOptions, {}, `set schedule ${name}`);
+      return new Date((await this.#call(schedulesService.putSchedule, { schedule }, `set schedule ${name}`)).nextRunMs);
+    });
   }
 
   /** Resolves with whether the schedule existed. */
-  async delete(topic: string, name: string, _options?: AbortOptions): Promise<boolean> {
-    const request = { topic: textArgument('topic', topic), name: textArgument('the name of a schedule', name) };
-    return (await this.#call(schedulesService.deleteSchedule, request, `delete schedule ${name}`)).existed;
+  delete(topic: string, name: string, options?: AbortOptions): Promise<boolean> {
+    return this.#guard.run('delete', options, async () => {
+      const request = { topic: textArgument('topic', topic), name: textArgument('the name of a schedule', name) };
+      return (await this.#call(schedulesService.deleteSchedule, request, `delete schedule ${name}`)).existed;
+    });
   }
 
   /** The schedules of a topic, or of all topics that the user may read. */
-  async list(topic = '', _options?: AbortOptions): Promise<ScheduleDescription[]> {
-    const { schedules } = await this.#call(schedulesService.listSchedules, { topic }, 'list the schedules');
-    return schedules.flatMap(({ schedule, nextRunMs, lastRunMs }) => {
-      if (schedule === undefined) return [];
-      const { cron, timeZone, everyMs, key, value } = schedule;
-      const times = cron === '' ? { everyMs } : { cron, timeZone: timeZone || 'UTC' };
-      const runs = { nextRun: new Date(nextRunMs), lastRun: lastRunMs < 0 ? undefined : new Date(lastRunMs) };
-      return [
-        {
-          topic: schedule.topic,
-          name: schedule.name,
-          ...times,
-          key,
-          value,
-          ...describedOptions(schedule.options),
-          ...runs,
-        },
-      ];
+  list(topic = '', options?: AbortOptions): Promise<ScheduleDescription[]> {
+    return this.#guard.run('list', options, async () => {
+      const { schedules } = await this.#call(schedulesService.listSchedules, { topic }, 'list the schedules');
+      return schedules.flatMap(({ schedule, nextRunMs, lastRunMs }) => {
+        if (schedule === undefined) return [];
+        const { cron, timeZone, everyMs, key, value } = schedule;
+        const times = cron === '' ? { everyMs } : { cron, timeZone: timeZone || 'UTC' };
+        const runs = { nextRun: new Date(nextRunMs), lastRun: lastRunMs < 0 ? undefined : new Date(lastRunMs) };
+        return [
+          {
+            topic: schedule.topic,
+            name: schedule.name,
+            ...times,
+            key,
+            value,
+            ...describedOptions(schedule.options),
+            ...runs,
+          },
+        ];
+      });
     });
   }
 }
-
-guardCalls(ScheduleAdmin, {
-  put: { at: 1 },
-  delete: { at: 2 },
-  list: { at: 1 },
-});
 
 function optionsOf({
   headers: texts = {},

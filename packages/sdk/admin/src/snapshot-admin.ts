@@ -4,7 +4,7 @@ import { quorumService } from '@ottla/rpc';
 import type { SnapshotPart } from './types.ts';
 
 /** Yields the parts in order. Throws if the snapshot is incomplete. */
-export async function* snapshotParts(connection: Connection): AsyncGenerator<SnapshotPart> {
+export async function* snapshotParts(connection: Connection): AsyncGenerator<SnapshotPart, void, undefined> {
   const call = {
     method: quorumService.saveSnapshot,
     request: {},

@@ -1,8 +1,8 @@
 import { randomHex } from '@ottla/base';
 import {
   type AbortOptions,
+  type CallGuard,
   type Connection,
-  guardCalls,
   OttlaClientError,
   RequestFailedError,
   wait,
@@ -30,20 +30,24 @@ type Action = keyof typeof actionWords;
 /** A second site that follows a whole cluster. Except for `status` and `unpair`, call these on the standby. */
 export class StandbyAdmin {
   readonly #connection: Connection;
+  readonly #guard: CallGuard;
 
   /** @internal */
-  constructor(connection: Connection) {
+  constructor(guard: CallGuard, connection: Connection) {
+    this.#guard = guard;
     this.#connection = connection;
   }
 
   /** The phase of this site, and the age of the standby's newest point. */
-  async status(_options?: AbortOptions): Promise<StandbyStatus> {
-    const { otherPhase, ...status } = await this.#connection.callAny(
-      standbyService.describeStandby,
-      {},
-      'describe the site',
-    );
-    return { ...status, otherPhase: otherPhase === '' ? undefined : otherPhase } as StandbyStatus;
+  status(options?: AbortOptions): Promise<StandbyStatus> {
+    return this.#guard.run('status', options, async () => {
+      const { otherPhase, ...status } = await this.#connection.callAny(
+        standbyService.describeStandby,
+        {},
+        'describe the site',
+      );
+      return { ...status, otherPhase: otherPhase === '' ? undefined : otherPhase } as StandbyStatus;
+    });
   }
 
   /**
@@ -54,74 +58,92 @@ export class StandbyAdmin {
    * const [first, second] = [new Admin({ bootstrapServers: 'a1:9093' }), new Admin({ bootstrapServers: 'b1:9093' })];
    * await second.standby.pair(first.standby, { primary: { servers: 'a1:9093,a2:9093' }, standby: { servers: 'b1:9093' } });
    */
-  async pair(
+  pair(
     primary: StandbyAdmin,
     addresses: { readonly primary: SiteAddress; readonly standby: SiteAddress } & AbortOptions,
   ): Promise<StandbyStatus> {
-    const [first, second] = await Promise.all([primary.status(), this.status()]);
-    const problem = pairProblem(first, second);
-    if (problem !== undefined) throw failure(problem);
-    const { randomness } = this.#connection.platform;
-    const shared = { era: first.era, secret: randomHex(randomness) + randomHex(randomness) };
-    for (const validateOnly of [true, false]) {
-      await primary.#pair({
-        ...shared,
-        validateOnly,
-        isStandby: false,
-        otherClusterId: second.clusterId,
-        connection: propertiesOf(addresses.standby),
+    return this.#guard.run({ method: 'pair', names: { primary: true, standby: true } }, addresses, async () => {
+      const [first, second] = await Promise.all([primary.status(), this.status()]);
+      const problem = pairProblem(first, second);
+      if (problem !== undefined) throw failure(problem);
+      const { randomness } = this.#connection.platform;
+      const shared = { era: first.era, secret: randomHex(randomness) + randomHex(randomness) };
+      for (const validateOnly of [true, false]) {
+        await primary.#pair({
+          ...shared,
+          validateOnly,
+          isStandby: false,
+          otherClusterId: second.clusterId,
+          connection: propertiesOf(addresses.standby),
+        });
+        await this.#pair({
+          ...shared,
+          validateOnly,
+          isStandby: true,
+          otherClusterId: first.clusterId,
+          connection: propertiesOf(addresses.primary),
+        });
+      }
+      const isInContact = ({ otherPhase }: StandbyStatus): boolean => otherPhase !== undefined;
+      const unreached =
+        'the sites are paired, but one does not reach the other; correct its addresses, and pair them again';
+      const options = { timeoutMs: standbyWaits.contactMs, signal: addresses.signal };
+      await this.#until(isInContact, options, unreached).catch(async (error: unknown) => {
+        // The first point has replaced the login of this client.
+        if ((await primary.status()).pointAgeMs === undefined) throw error;
       });
-      await this.#pair({
-        ...shared,
-        validateOnly,
-        isStandby: true,
-        otherClusterId: first.clusterId,
-        connection: propertiesOf(addresses.primary),
-      });
-    }
-    const isInContact = ({ otherPhase }: StandbyStatus): boolean => otherPhase !== undefined;
-    const unreached =
-      'the sites are paired, but one does not reach the other; correct its addresses, and pair them again';
-    const options = { timeoutMs: standbyWaits.contactMs, signal: addresses.signal };
-    await this.#until(isInContact, options, unreached).catch(async (error: unknown) => {
-      // The first point has replaced the login of this client.
-      if ((await primary.status()).pointAgeMs === undefined) throw error;
+      return primary.#until(isInContact, options, unreached);
     });
-    return primary.#until(isInContact, options, unreached);
   }
 
   /** Closes the primary, copies its last writes, opens this site, and makes the other one its standby. Nothing is lost. */
-  async switchOver(options: StandbySwitchOptions = {}): Promise<StandbyStatus> {
-    await this.#begin('switch', options);
-    const status = await this.#until(
-      ({ phase, otherPhase }) => phase === 'primary' || otherPhase === 'primary',
+  switchOver(options: StandbySwitchOptions = {}): Promise<StandbyStatus> {
+    return this.#guard.run(
+      { method: 'switchOver', names: { onProgress: true, acceptIncomplete: true } },
       options,
-    );
-    if (status.phase === 'primary') return acceptable(status, options);
-    throw failure(
-      'the standby has not got the last writes in time, so the primary is open again, and nothing has changed',
-      status,
+      async (options) => {
+        await this.#begin('switch', options);
+        const status = await this.#until(
+          ({ phase, otherPhase }) => phase === 'primary' || otherPhase === 'primary',
+          options,
+        );
+        if (status.phase === 'primary') return acceptable(status, options);
+        throw failure(
+          'the standby has not got the last writes in time, so the primary is open again, and nothing has changed',
+          status,
+        );
+      },
     );
   }
 
   /** After a disaster: opens this site at its newest point. The writes after that point are given up. */
-  async promote(options: StandbyPromotionOptions = {}): Promise<StandbyStatus> {
-    return acceptable(await this.#change('promote', 'primary', options), options);
+  promote(options: StandbyPromotionOptions = {}): Promise<StandbyStatus> {
+    return this.#guard.run(
+      { method: 'promote', names: { onProgress: true, force: true, acceptIncomplete: true } },
+      options,
+      async (options) => acceptable(await this.#change('promote', 'primary', options), options),
+    );
   }
 
   /** Opens this site for a test. It copies nothing until `endDrill`. */
   startDrill(options: StandbyWaitOptions = {}): Promise<StandbyStatus> {
-    return this.#change('startDrill', 'drill', options);
+    return this.#guard.run({ method: 'startDrill', names: { onProgress: true } }, options, (options) =>
+      this.#change('startDrill', 'drill', options),
+    );
   }
 
   /** Discards all writes of the drill, and follows the primary again. */
   endDrill(options: StandbyWaitOptions = {}): Promise<StandbyStatus> {
-    return this.#change('endDrill', 'following', options);
+    return this.#guard.run({ method: 'endDrill', names: { onProgress: true } }, options, (options) =>
+      this.#change('endDrill', 'following', options),
+    );
   }
 
   /** Makes this site forget the other one. `force` is for a replaced primary, and for a standby without a point. */
   unpair(options: { readonly force?: boolean | undefined } & AbortOptions = {}): Promise<StandbyStatus> {
-    return this.#change('unpair', 'unpaired', options);
+    return this.#guard.run({ method: 'unpair', names: { force: true } }, options, () =>
+      this.#change('unpair', 'unpaired', options),
+    );
   }
 
   async #pair(request: PairSiteRequest): Promise<void> {
@@ -161,16 +183,6 @@ export class StandbyAdmin {
     }
   }
 }
-
-guardCalls(StandbyAdmin, {
-  status: { at: 0 },
-  pair: { at: 1, names: { primary: true, standby: true } },
-  switchOver: { at: 0, names: { onProgress: true, acceptIncomplete: true } },
-  promote: { at: 0, names: { onProgress: true, force: true, acceptIncomplete: true } },
-  startDrill: { at: 0, names: { onProgress: true } },
-  endDrill: { at: 0, names: { onProgress: true } },
-  unpair: { at: 0, names: { force: true } },
-});
 
 /** Only the promotion itself finds a log whose replicas have all lost records since the point. */
 function acceptable(status: StandbyStatus, { acceptIncomplete }: StandbySwitchOptions): StandbyStatus {

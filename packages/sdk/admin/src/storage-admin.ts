@@ -1,7 +1,7 @@
 /** The part of the admin client about tiered storage and the backup. */
 
 import type { Timers } from '@ottla/base';
-import { type AbortOptions, guardCalls, integerArgument, TimedOutError, wait } from '@ottla/client-core';
+import { type AbortOptions, type CallGuard, integerArgument, TimedOutError, wait } from '@ottla/client-core';
 import { type StoredBackupPoint, storageService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import { backupPollMs, backupProblemMsMax } from './limits.ts';
@@ -85,75 +85,90 @@ export interface BackUpOptions {
 export class StorageAdmin {
   readonly #call: Call;
   readonly #timers: Timers;
+  readonly #guard: CallGuard;
 
-  constructor(call: Call, timers: Timers) {
+  constructor(guard: CallGuard, call: Call, timers: Timers) {
+    this.#guard = guard;
     this.#call = call;
     this.#timers = timers;
   }
 
   /** The state of tiered storage and of the backup. */
-  async describe(_options?: AbortOptions): Promise<StorageDescription> {
-    const found = await this.#call(storageService.describeStorage, {}, 'describe the storage');
-    const [newest] = found.points;
-    return {
-      url: found.url,
-      backup: {
-        enabled: found.backupEnabled,
-        intervalMs: found.backupIntervalMs,
-        ageMs: newest && Math.max(0, found.timeMs - newest.takenAtMs),
-        problem: found.backupProblem || undefined,
-        damage: found.backupDamage || undefined,
-        proofIntervalMs: found.proofIntervalMs || undefined,
-        whyNoProofs: found.whyNoProofs || undefined,
-        points: found.points.map(pointOf),
-      },
-      nodes: found.nodes.map(({ id, problem }) => ({ id, problem: problem || undefined })),
-      restores: found.restoredTopics.filter(({ finished }) => !finished).map(topicRestoreOf),
-      partitions: found.partitions
-        .map((one) => ({ ...one, problem: one.problem || undefined }))
-        .sort((left, right) => left.topic.localeCompare(right.topic) || left.partition - right.partition),
-    };
+  describe(options?: AbortOptions): Promise<StorageDescription> {
+    return this.#guard.run('describe', options, async () => {
+      const found = await this.#call(storageService.describeStorage, {}, 'describe the storage');
+      const [newest] = found.points;
+      return {
+        url: found.url,
+        backup: {
+          enabled: found.backupEnabled,
+          intervalMs: found.backupIntervalMs,
+          ageMs: newest && Math.max(0, found.timeMs - newest.takenAtMs),
+          problem: found.backupProblem || undefined,
+          damage: found.backupDamage || undefined,
+          proofIntervalMs: found.proofIntervalMs || undefined,
+          whyNoProofs: found.whyNoProofs || undefined,
+          points: found.points.map(pointOf),
+        },
+        nodes: found.nodes.map(({ id, problem }) => ({ id, problem: problem || undefined })),
+        restores: found.restoredTopics.filter(({ finished }) => !finished).map(topicRestoreOf),
+        partitions: found.partitions
+          .map((one) => ({ ...one, problem: one.problem || undefined }))
+          .sort((left, right) => left.topic.localeCompare(right.topic) || left.partition - right.partition),
+      };
+    });
   }
 
   /**
    * Takes a backup point with everything that was acknowledged before the call, and resolves when it is complete. Throws a `TimedOutError`
    * with the reason if the attempts fail for a minute.
    */
-  async backUp({ signal, onProblem }: BackUpOptions = {}): Promise<BackupPoint> {
-    const request = (): Promise<{ readonly afterId: number }> =>
-      this.#call(storageService.requestBackupPoint, {}, 'request a backup point');
-    const { afterId } = await request();
-    let reported: string | undefined;
-    for (let failingMs = 0, polls = 1; ; polls += 1) {
-      await wait(this.#timers, backupPollMs);
-      signal?.throwIfAborted();
-      const { points, problem } = (await this.describe()).backup;
-      if (points[0] !== undefined && points[0].id > afterId) return points[0];
-      if (problem !== undefined && problem !== reported) onProblem?.(problem);
-      reported = problem ?? reported;
-      failingMs = problem === undefined ? 0 : failingMs + backupPollMs;
-      if (failingMs > backupProblemMsMax) throw new TimedOutError(`no backup point was completed: ${problem}`);
-      // Another node may take the points by now.
-      if (polls % 40 === 0) await request();
-    }
+  backUp(options: BackUpOptions = {}): Promise<BackupPoint> {
+    return this.#guard.run({ method: 'backUp', names: { onProblem: true } }, options, async ({ signal, onProblem }) => {
+      const request = (): Promise<{ readonly afterId: number }> =>
+        this.#call(storageService.requestBackupPoint, {}, 'request a backup point');
+      const { afterId } = await request();
+      let reported: string | undefined;
+      for (let failingMs = 0, polls = 1; ; polls += 1) {
+        await wait(this.#timers, backupPollMs);
+        signal?.throwIfAborted();
+        const { points, problem } = (await this.describe()).backup;
+        if (points[0] !== undefined && points[0].id > afterId) return points[0];
+        if (problem !== undefined && problem !== reported) onProblem?.(problem);
+        reported = problem ?? reported;
+        failingMs = problem === undefined ? 0 : failingMs + backupPollMs;
+        if (failingMs > backupProblemMsMax) throw new TimedOutError(`no backup point was completed: ${problem}`);
+        // Another node may take the points by now.
+        if (polls % 40 === 0) await request();
+      }
+    });
   }
 
   /** Keeps a complete point under a name until it is released, whatever `backup.retention.ms` says. A restore takes the name for the id. */
-  async keepPoint(id: number, name: string, _options?: AbortOptions): Promise<void> {
-    await this.#call(storageService.keepBackupPoint, { id: integerArgument('id', id, 1), name }, `keep point ${id}`);
+  keepPoint(id: number, name: string, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('keepPoint', options, async () => {
+      await this.#call(storageService.keepBackupPoint, { id: integerArgument('id', id, 1), name }, `keep point ${id}`);
+    });
   }
 
   /** Takes a point and keeps it. A refused name takes none, because each new point lets an earlier one expire. */
-  async keepNewPoint(name: string, options: BackUpOptions = {}): Promise<BackupPoint> {
-    await this.#call(storageService.keepBackupPoint, { id: 0, name }, 'keep a new point');
-    const point = await this.backUp(options);
-    await this.keepPoint(point.id, name);
-    return { ...point, name };
+  keepNewPoint(name: string, options: BackUpOptions = {}): Promise<BackupPoint> {
+    return this.#guard.run({ method: 'keepNewPoint', names: { onProblem: true } }, options, async (options) => {
+      await this.#call(storageService.keepBackupPoint, { id: 0, name }, 'keep a new point');
+      const point = await this.backUp(options);
+      await this.keepPoint(point.id, name);
+      return { ...point, name };
+    });
   }
 
   /** Lets a kept point expire like any other. Resolves with its id, or with undefined if no point has this name. */
-  async releasePoint(name: string, _options?: AbortOptions): Promise<number | undefined> {
-    return (await this.#call(storageService.releaseBackupPoint, { name }, `release the point ${name}`)).id || undefined;
+  releasePoint(name: string, options?: AbortOptions): Promise<number | undefined> {
+    return this.#guard.run(
+      'releasePoint',
+      options,
+      async () =>
+        (await this.#call(storageService.releaseBackupPoint, { name }, `release the point ${name}`)).id || undefined,
+    );
   }
 
   /**
@@ -162,44 +177,42 @@ export class StorageAdmin {
    * reason if it makes no progress for a minute.
    */
   restoreTopic(topic: string, options: RestoreTopicOptions = {}): Promise<RestoreTopicResult> {
-    return restoreTopic(this.#call, this.#timers, topic, options);
+    return this.#guard.run(
+      {
+        method: 'restoreTopic',
+        names: {
+          as: true,
+          point: true,
+          groups: true,
+          replace: true,
+          undo: true,
+          again: true,
+          skipLost: true,
+          replicationFactor: true,
+          configs: true,
+          onCheck: true,
+          onUndoPoint: true,
+          onBegin: true,
+          onProgress: true,
+        },
+      },
+      options,
+      (options) => restoreTopic(this.#call, this.#timers, topic, options),
+    );
   }
 
   /**
    * Makes this cluster the owner of its bucket, after its metadata was restored from a copy or its URL was changed. Another cluster that uses
    * the bucket loses its objects. Resolves with false if nothing had to be changed.
    */
-  async takeOver(_options?: AbortOptions): Promise<boolean> {
-    return (await this.#call(storageService.takeOverBucket, {}, 'take the bucket over')).changed;
+  takeOver(options?: AbortOptions): Promise<boolean> {
+    return this.#guard.run(
+      'takeOver',
+      options,
+      async () => (await this.#call(storageService.takeOverBucket, {}, 'take the bucket over')).changed,
+    );
   }
 }
-
-guardCalls(StorageAdmin, {
-  describe: { at: 0 },
-  backUp: { at: 0, names: { onProblem: true } },
-  keepPoint: { at: 2 },
-  keepNewPoint: { at: 1, names: { onProblem: true } },
-  releasePoint: { at: 1 },
-  restoreTopic: {
-    at: 1,
-    names: {
-      as: true,
-      point: true,
-      groups: true,
-      replace: true,
-      undo: true,
-      again: true,
-      skipLost: true,
-      replicationFactor: true,
-      configs: true,
-      onCheck: true,
-      onUndoPoint: true,
-      onBegin: true,
-      onProgress: true,
-    },
-  },
-  takeOver: { at: 0 },
-});
 
 function pointOf({ id, takenAtMs, name, provedAtMs, readSinceMs, damage }: StoredBackupPoint): BackupPoint {
   return {

@@ -3,8 +3,8 @@ import type { RpcMethod } from '@ottla/base';
 import {
   type AbortOptions,
   asClientError,
+  type CallGuard,
   type Connection,
-  guardCalls,
   InvalidStateError,
   integerArgument,
   type LeaderCalls,
@@ -34,102 +34,118 @@ export class TransactionAdmin {
   readonly #connection: Connection;
   readonly #metadata: MetadataView;
   readonly #leaders: LeaderCalls;
+  readonly #guard: CallGuard;
 
-  constructor(connection: Connection, metadata: MetadataView, leaders: LeaderCalls) {
+  constructor(guard: CallGuard, connection: Connection, metadata: MetadataView, leaders: LeaderCalls) {
+    this.#guard = guard;
     this.#connection = connection;
     this.#metadata = metadata;
     this.#leaders = leaders;
   }
 
   /** The transactional ids of all coordinators, by name. */
-  async list(_options?: AbortOptions): Promise<TransactionListings<TransactionListing>> {
-    const about = 'list transactions';
-    this.#metadata.want([stateTopic]);
-    await this.#metadata.refresh();
-    const partitions = this.#metadata.view.topics.get(stateTopic)?.partitions ?? [];
-    const lists = this.#leaders.each<TopicPartition, readonly TransactionListing[]>(
-      partitions.map(({ partition }) => ({ topic: stateTopic, partition })),
-      {
-        about,
-        timeoutMs: sizesTimeoutMsMax,
-        ask: async (leader, requested) => {
-          const method = transactionsService.listTransactions;
-          const response = await this.#connection.callAt(leader, method, { states: [] }, about, sizesTimeoutMsMax);
-          const listed = response.transactions.map(({ topics: _, ...listing }) => listing);
-          return requested.map((_, index) => ({ ok: true, answer: index === 0 ? listed : [] }));
+  list(options?: AbortOptions): Promise<TransactionListings<TransactionListing>> {
+    return this.#guard.run('list', options, async () => {
+      const about = 'list transactions';
+      this.#metadata.want([stateTopic]);
+      await this.#metadata.refresh();
+      const partitions = this.#metadata.view.topics.get(stateTopic)?.partitions ?? [];
+      const lists = this.#leaders.each<TopicPartition, readonly TransactionListing[]>(
+        partitions.map(({ partition }) => ({ topic: stateTopic, partition })),
+        {
+          about,
+          timeoutMs: sizesTimeoutMsMax,
+          ask: async (leader, requested) => {
+            const method = transactionsService.listTransactions;
+            const response = await this.#connection.callAt(leader, method, { states: [] }, about, sizesTimeoutMsMax);
+            const listed = response.transactions.map(({ topics: _, ...listing }) => listing);
+            return requested.map((_, index) => ({ ok: true, answer: index === 0 ? listed : [] }));
+          },
         },
-      },
-    );
-    const { transactions, incompleteBecause } = await gathered(lists, about);
-    // A coordinator is asked again for a partition that has moved to it.
-    const unique = [...new Map(transactions.map((one) => [one.transactionalId, one])).values()];
-    unique.sort((one, other) => (one.transactionalId < other.transactionalId ? -1 : 1));
-    return { transactions: unique, incompleteBecause };
+      );
+      const { transactions, incompleteBecause } = await gathered(lists, about);
+      // A coordinator is asked again for a partition that has moved to it.
+      const unique = [...new Map(transactions.map((one) => [one.transactionalId, one])).values()];
+      unique.sort((one, other) => (one.transactionalId < other.transactionalId ? -1 : 1));
+      return { transactions: unique, incompleteBecause };
+    });
   }
 
   /** Rejects with TRANSACTIONAL_ID_NOT_FOUND if the id is unknown. */
-  async describe(transactionalId: string, _options?: AbortOptions): Promise<TransactionDescription> {
-    const about = 'describe transaction';
-    const { transaction } = await this.#ofCoordinator(transactionsService.describeTransaction, transactionalId, about);
-    if (transaction === undefined) throw new RequestFailedError(`${about} ${transactionalId}: the response is empty`);
-    const { topics, ...listing } = transaction;
-    const partitions = topics.flatMap(({ topic, partitions: all }) => all.map((partition) => ({ topic, partition })));
-    return { ...listing, partitions };
+  describe(transactionalId: string, options?: AbortOptions): Promise<TransactionDescription> {
+    return this.#guard.run('describe', options, async () => {
+      const about = 'describe transaction';
+      const { transaction } = await this.#ofCoordinator(
+        transactionsService.describeTransaction,
+        transactionalId,
+        about,
+      );
+      if (transaction === undefined) throw new RequestFailedError(`${about} ${transactionalId}: the response is empty`);
+      const { topics, ...listing } = transaction;
+      const partitions = topics.flatMap(({ topic, partitions: all }) => all.map((partition) => ({ topic, partition })));
+      return { ...listing, partitions };
+    });
   }
 
   /** Aborts the open transaction of an id, as its timeout would. Its producer can continue. Resolves with false if none was open. */
-  async abort(transactionalId: string, _options?: AbortOptions): Promise<boolean> {
-    const about = 'abort transaction';
-    return (await this.#ofCoordinator(transactionsService.abortTransaction, transactionalId, about)).aborted;
+  abort(transactionalId: string, options?: AbortOptions): Promise<boolean> {
+    return this.#guard.run('abort', options, async () => {
+      const about = 'abort transaction';
+      return (await this.#ofCoordinator(transactionsService.abortTransaction, transactionalId, about)).aborted;
+    });
   }
 
   /** The oldest open transaction of each partition; the oldest comes first. */
-  async listBlocking(_options?: AbortOptions): Promise<TransactionListings<BlockingTransaction>> {
-    const about = 'list open transactions';
-    await this.#metadata.refresh();
-    const lists = [...this.#metadata.view.nodes.values()].map(async (node) => {
-      const method = transactionsService.listOpenTransactions;
-      return (await this.#connection.callAt(node, method, {}, about, sizesTimeoutMsMax)).transactions;
+  listBlocking(options?: AbortOptions): Promise<TransactionListings<BlockingTransaction>> {
+    return this.#guard.run('listBlocking', options, async () => {
+      const about = 'list open transactions';
+      await this.#metadata.refresh();
+      const lists = [...this.#metadata.view.nodes.values()].map(async (node) => {
+        const method = transactionsService.listOpenTransactions;
+        return (await this.#connection.callAt(node, method, {}, about, sizesTimeoutMsMax)).transactions;
+      });
+      const open = await gathered(lists, about);
+      const known = open.transactions.length === 0 ? undefined : await this.list();
+      const ids = new Map(known?.transactions.map(({ producerId, transactionalId }) => [producerId, transactionalId]));
+      const transactions = open.transactions.map((one) => ({ ...one, transactionalId: ids.get(one.producerId) }));
+      transactions.sort((one, other) => other.blockingMs - one.blockingMs);
+      return { transactions, incompleteBecause: open.incompleteBecause ?? known?.incompleteBecause };
     });
-    const open = await gathered(lists, about);
-    const known = open.transactions.length === 0 ? undefined : await this.list();
-    const ids = new Map(known?.transactions.map(({ producerId, transactionalId }) => [producerId, transactionalId]));
-    const transactions = open.transactions.map((one) => ({ ...one, transactionalId: ids.get(one.producerId) }));
-    transactions.sort((one, other) => other.blockingMs - one.blockingMs);
-    return { transactions, incompleteBecause: open.incompleteBecause ?? known?.incompleteBecause };
   }
 
   /**
    * Aborts a transaction in one partition. Rejects unless it is certain that no coordinator will end it, because that could commit its
    * other partitions.
    */
-  async abortHanging(start: TransactionStart, _options?: AbortOptions): Promise<void> {
-    placesArgument('start', [start]);
-    const { topic, partition, startOffset } = start;
-    integerArgument('startOffset', startOffset, 0);
-    const about = `abort the transaction at offset ${startOffset} of ${topic}-${partition}`;
-    const isHere = (one: TopicPartition): boolean => one.topic === topic && one.partition === partition;
-    const { transactions, incompleteBecause } = await this.listBlocking();
-    if (incompleteBecause !== undefined)
-      throw new InvalidStateError(`${about}: try again when all nodes answer (${incompleteBecause})`);
-    const found = transactions.find((one) => isHere(one) && one.startOffset === startOffset);
-    if (found === undefined) throw new InvalidStateError(`${about}: no transaction blocks readers there`);
-    const { transactionalId } = found;
-    if (transactionalId !== undefined && (await this.describe(transactionalId)).partitions.some(isHere))
-      throw new InvalidStateError(
-        `${about}: it belongs to the transactional id ${transactionalId}; abort it by this id`,
-      );
-    const aborts = this.#leaders.each([{ topic, partition }], {
-      about,
-      aboutOne: () => about,
-      timeoutMs: leadersTimeoutMsDefault,
-      ask: async (leader) => {
-        const request = { topic, partition, startOffset };
-        await this.#connection.callAt(leader, transactionsService.abortOpenTransaction, request, about);
-        return [{ ok: true, answer: undefined }];
-      },
+  abortHanging(start: TransactionStart, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('abortHanging', options, async () => {
+      placesArgument('start', [start]);
+      const { topic, partition, startOffset } = start;
+      integerArgument('startOffset', startOffset, 0);
+      const about = `abort the transaction at offset ${startOffset} of ${topic}-${partition}`;
+      const isHere = (one: TopicPartition): boolean => one.topic === topic && one.partition === partition;
+      const { transactions, incompleteBecause } = await this.listBlocking();
+      if (incompleteBecause !== undefined)
+        throw new InvalidStateError(`${about}: try again when all nodes answer (${incompleteBecause})`);
+      const found = transactions.find((one) => isHere(one) && one.startOffset === startOffset);
+      if (found === undefined) throw new InvalidStateError(`${about}: no transaction blocks readers there`);
+      const { transactionalId } = found;
+      if (transactionalId !== undefined && (await this.describe(transactionalId)).partitions.some(isHere))
+        throw new InvalidStateError(
+          `${about}: it belongs to the transactional id ${transactionalId}; abort it by this id`,
+        );
+      const aborts = this.#leaders.each([{ topic, partition }], {
+        about,
+        aboutOne: () => about,
+        timeoutMs: leadersTimeoutMsDefault,
+        ask: async (leader) => {
+          const request = { topic, partition, startOffset };
+          await this.#connection.callAt(leader, transactionsService.abortOpenTransaction, request, about);
+          return [{ ok: true, answer: undefined }];
+        },
+      });
+      await Promise.all(aborts);
     });
-    await Promise.all(aborts);
   }
 
   /** Asks any node, and follows it to the coordinator. A request is repeated only if it had no effect. */
@@ -163,14 +179,6 @@ export class TransactionAdmin {
     return this.#metadata.view.nodes.get(id);
   }
 }
-
-guardCalls(TransactionAdmin, {
-  list: { at: 0 },
-  describe: { at: 1 },
-  abort: { at: 1 },
-  listBlocking: { at: 0 },
-  abortHanging: { at: 1 },
-});
 
 async function gathered<Item>(
   lists: readonly Promise<readonly Item[]>[],

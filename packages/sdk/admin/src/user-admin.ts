@@ -1,5 +1,5 @@
 /** The users part of the admin client. */
-import { type AbortOptions, errorOfItem, guardCalls, InvalidOptionError, textArgument } from '@ottla/client-core';
+import { type AbortOptions, type CallGuard, errorOfItem, InvalidOptionError, textArgument } from '@ottla/client-core';
 import { type ItemError, usersService } from '@ottla/rpc';
 import type { Call } from './call.ts';
 import { isNotHere } from './not-here.ts';
@@ -14,37 +14,49 @@ export interface UserListing {
 /** `admin.users`. The cluster stores only hashes of the passwords. */
 export class UserAdmin {
   readonly #call: Call;
+  readonly #guard: CallGuard;
 
-  constructor(call: Call) {
+  constructor(guard: CallGuard, call: Call) {
+    this.#guard = guard;
     this.#call = call;
   }
 
   /** All users, by name. */
-  async list(_options?: AbortOptions): Promise<readonly UserListing[]> {
-    return (await this.#call(usersService.listUsers, {}, 'list the users')).users;
+  list(options?: AbortOptions): Promise<readonly UserListing[]> {
+    return this.#guard.run(
+      'list',
+      options,
+      async () => (await this.#call(usersService.listUsers, {}, 'list the users')).users,
+    );
   }
 
   /** The users who may have two valid passwords, one for each SCRAM mechanism. `changePassword` leaves them with one. */
-  async listUnpaired(_options?: AbortOptions): Promise<readonly string[]> {
-    return (await this.#call(usersService.listUsers, {}, 'list the users')).unpaired;
+  listUnpaired(options?: AbortOptions): Promise<readonly string[]> {
+    return this.#guard.run(
+      'listUnpaired',
+      options,
+      async () => (await this.#call(usersService.listUsers, {}, 'list the users')).unpaired,
+    );
   }
 
   /** Creates a user without rights. Rejects if it exists. */
-  create(name: string, password: string, _options?: AbortOptions): Promise<void> {
-    return this.#setPassword(name, password, true);
+  create(name: string, password: string, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('create', options, () => this.#setPassword(name, password, true));
   }
 
   /** Replaces the password of a user. New connections and calls need the new one; open ones continue. */
-  changePassword(name: string, password: string, _options?: AbortOptions): Promise<void> {
-    return this.#setPassword(name, password, false);
+  changePassword(name: string, password: string, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('changePassword', options, () => this.#setPassword(name, password, false));
   }
 
   /** Deletes a user, and ends its connections and streams. Its ACLs and quotas stay. */
-  async delete(name: string, _options?: AbortOptions): Promise<void> {
-    const user = textArgument('the name of a user', name);
-    const about = `delete user ${user}`;
-    const { error } = await this.#call(usersService.deleteUser, { user }, about, isElsewhere);
-    if (error !== undefined) throw errorOfItem(error, about);
+  delete(name: string, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('delete', options, async () => {
+      const user = textArgument('the name of a user', name);
+      const about = `delete user ${user}`;
+      const { error } = await this.#call(usersService.deleteUser, { user }, about, isElsewhere);
+      if (error !== undefined) throw errorOfItem(error, about);
+    });
   }
 
   async #setPassword(name: string, password: unknown, create: boolean): Promise<void> {
@@ -55,14 +67,6 @@ export class UserAdmin {
     if (error !== undefined) throw errorOfItem(error, about);
   }
 }
-
-guardCalls(UserAdmin, {
-  list: { at: 0 },
-  listUnpaired: { at: 0 },
-  create: { at: 2 },
-  changePassword: { at: 2 },
-  delete: { at: 1 },
-});
 
 function isElsewhere(response: { readonly error?: ItemError | undefined }): boolean {
   return isNotHere([response]);

@@ -1,9 +1,11 @@
 /**
- * The contract of the calls that are not on the path of a record. A class lists its methods once with `guardCalls`. Each then
- * - takes a `signal` in its options, so a method that has no other option only declares the parameter,
- * - names the options that it does not know,
+ * The contract of the calls that are not on the path of a record. A method passes its work to the guard of its client. It then
+ * - takes a `signal` in its options,
+ * - reports the options that it does not know,
  * - rejects instead of throwing, and with a client error,
  * - counts as in flight, so that `close(timeout)` can wait for it.
+ *
+ * The lint rule `guarded-calls` finds a method that skips the guard.
  */
 import { isError, messageOf } from '@ottla/base';
 import { onRejection } from './callbacks.ts';
@@ -12,55 +14,20 @@ import type { ClientPlatform } from './platform.ts';
 import { checkCallOptions } from './unknown-options.ts';
 import { type AbortOptions, abortable, checkSignal, within } from './waiting.ts';
 
-interface CallRule<Names = Readonly<Record<string, true>>, Index = number> {
-  /** The index of the parameter with the options. */
-  readonly at: Index;
+interface CallRule {
+  readonly method: string;
   /** The options beside `signal`. */
-  readonly names?: Names;
+  readonly names?: Readonly<Record<string, true>>;
   /** The method reads the signal itself, because it must clean up before it rejects. */
   readonly readsSignal?: true;
-  /** Default: one promise. */
-  readonly returns?: 'promises' | 'iterable';
 }
 
 type NamesOf<Options> = Exclude<keyof NonNullable<Options>, 'signal'>;
 
-type RuleOf<Given extends unknown[], Index extends number = 0 | 1 | 2 | 3> = Index extends unknown
-  ? 'signal' extends keyof NonNullable<Given[Index]>
-    ? CallRule<Record<NamesOf<Given[Index]>, true>, Index> &
-        ([NamesOf<Given[Index]>] extends [never] ? unknown : { names: object })
-    : never
-  : never;
-
-type Waiting = (...given: never) => Promise<unknown> | Promise<unknown>[] | AsyncIterable<unknown>;
-
-/** The type checker demands a row for each method that waits, and each of its options. `byHand`: the method keeps the contract itself. */
-export type CallRules<Client> = {
-  readonly [Name in Exclude<keyof Client & string, 'close'> as Client[Name] extends Waiting ? Name : never]:
-    | (Client[Name] extends (...given: infer Given) => unknown ? RuleOf<Given> : never)
-    | 'byHand';
-};
-
-type Method = (this: object, ...given: unknown[]) => unknown;
-
-const guards = new WeakMap<object, CallGuard>();
-
-/** Wraps the methods of a class. It has an effect on the objects that a `CallGuard` has adopted. */
-export function guardCalls<Client>(
-  { prototype }: { readonly prototype: Client },
-  rules: NoInfer<CallRules<Client>>,
-): void {
-  const methods = prototype as Record<string, Method>;
-  for (const [name, rule] of Object.entries(rules as Record<string, CallRule | 'byHand'>)) {
-    if (rule === 'byHand') continue;
-    const method = methods[name] as Method;
-    methods[name] = function guarded(...given) {
-      const call = (): unknown => method.apply(this, given);
-      const guard = guards.get(this);
-      return guard === undefined ? call() : guard.run(name, rule, given, call);
-    };
-  }
-}
+/** The name of the method is enough if `signal` is its only option. Otherwise the type checker demands each option. */
+type CallWith<Options> = [NamesOf<Options>] extends [never]
+  ? string | CallRule
+  : Omit<CallRule, 'names'> & { readonly names: Readonly<Record<NamesOf<Options>, true>> };
 
 /** The calls of one client, and of the objects that it hands out. */
 export class CallGuard {
@@ -75,15 +42,45 @@ export class CallGuard {
     this.#event = event;
   }
 
-  /** Gives `part` the guard of `owner`. */
-  static share<Part extends object>(owner: object, part: Part): Part {
-    guards.get(owner)?.adopt(part);
-    return part;
+  /**
+   * For a method that returns a promise. `work` gets the options with each `on…` callback wrapped, so that the rejection of an async
+   * callback is logged.
+   */
+  run<Options extends AbortOptions | undefined, Result>(
+    call: NoInfer<CallWith<Options>>,
+    options: Options,
+    work: (options: Options) => Promise<Result>,
+  ): Promise<Result> {
+    return this.#track(options, () =>
+      abortable(this.#check(call, options), () => work(this.#withSafeCallbacks(options))),
+    );
   }
 
-  adopt(...clients: readonly object[]): this {
-    for (const client of clients) guards.set(client, this);
-    return this;
+  /** For a method that returns a promise for each of its items. Wrong arguments throw. */
+  runEach<Options extends AbortOptions | undefined, Result>(
+    call: NoInfer<CallWith<Options>>,
+    options: Options,
+    work: (options: Options) => Promise<Result>[],
+  ): Promise<Result>[] {
+    const signal = this.#check(call, options);
+    if (signal !== undefined) checkSignal(signal);
+    return work(this.#withSafeCallbacks(options)).map((one) => {
+      const tracked = this.#track(options, () => abortable(signal, () => one));
+      // A caller that awaits them one by one has no handler on the second when both fail.
+      tracked.catch(() => undefined);
+      return tracked;
+    });
+  }
+
+  /** For a method that returns an iterator. An iteration does not count as in flight. */
+  iterate<Options extends AbortOptions | undefined, Item>(
+    call: NoInfer<CallWith<Options>>,
+    options: Options,
+    work: (options: Options) => AsyncGenerator<Item, void, undefined>,
+  ): AsyncGenerator<Item, void, undefined> {
+    const signal = this.#check(call, options);
+    const items = work(this.#withSafeCallbacks(options));
+    return signal === undefined ? items : untilAborted(items, signal);
   }
 
   /** Resolves when the calls that are in flight now have ended, or after the timeout. */
@@ -91,48 +88,38 @@ export class CallGuard {
     await within<unknown>(this.#platform.timers, timeoutMs, Promise.all(this.#inFlight), () => undefined);
   }
 
-  run(name: string, rule: CallRule, given: unknown[], call: () => unknown): unknown {
-    if (rule.returns === undefined)
-      return this.#track(given[rule.at], () =>
-        abortable(this.#check(name, rule, given), call as () => Promise<unknown>),
-      );
-    const signal = this.#check(name, rule, given);
-    if (rule.returns === 'iterable')
-      return signal === undefined ? call() : untilAborted(call() as AsyncIterable<unknown>, signal);
-    if (signal !== undefined) checkSignal(signal);
-    return (call() as Promise<unknown>[]).map((one) => {
-      const tracked = this.#track(given[rule.at], () => abortable(signal, () => one));
-      // A caller that awaits them one by one has no handler on the second when both fail.
-      tracked.catch(() => undefined);
-      return tracked;
-    });
+  /** Returns the signal, unless the method reads it. */
+  #check(call: string | CallRule, options: unknown): AbortSignal | undefined {
+    if (!isOptions(options)) return undefined;
+    const { method, names, readsSignal }: CallRule = typeof call === 'string' ? { method: call } : call;
+    const known = { event: this.#event, of: method, names: { ...names, signal: true }, advice };
+    checkCallOptions(this.#platform.logger, options, known);
+    return readsSignal === true ? undefined : (options.signal ?? undefined);
   }
 
-  /** Returns the signal, unless the method reads it. */
-  #check(name: string, { at, names, readsSignal }: CallRule, given: unknown[]): AbortSignal | undefined {
-    const options = given[at];
-    // `ids.map(queue.cancel, queue)` passes an index and an array.
-    if (typeof options !== 'object' || options === null || Array.isArray(options)) return undefined;
-    const { logger } = this.#platform;
-    checkCallOptions(logger, options, { event: this.#event, of: name, names: { ...names, signal: true }, advice });
-    for (const [option, callback] of Object.entries(options)) {
+  #withSafeCallbacks<Options>(options: Options): Options {
+    if (!isOptions(options)) return options;
+    let safe = options;
+    for (const [option, callback] of Object.entries<unknown>(options as Record<string, unknown>)) {
       if (typeof callback !== 'function' || !/^on[A-Z]/.test(option)) continue;
       const failed = (thrown: unknown): void =>
-        logger.error('client.callback.failed', { option, reason: messageOf(thrown) });
-      const caught = (...values: unknown[]): void => onRejection((callback as Method).apply(options, values), failed);
-      given[at] = { ...(given[at] as object), [option]: caught };
+        this.#platform.logger.error('client.callback.failed', { option, reason: messageOf(thrown) });
+      safe = {
+        ...safe,
+        [option]: (...values: unknown[]): void => onRejection(callback.apply(options, values), failed),
+      };
     }
-    return readsSignal === true ? undefined : ((options as AbortOptions).signal ?? undefined);
+    return safe;
   }
 
-  async #track(options: unknown, call: () => Promise<unknown>): Promise<unknown> {
+  async #track<Result>(options: AbortOptions | undefined, call: () => Promise<Result>): Promise<Result> {
     let end = (): void => undefined;
     const ended = new Promise<void>((resolve) => (end = resolve));
     this.#inFlight.add(ended);
     try {
       return await call();
     } catch (thrown) {
-      const isAbort = thrown === (options as AbortOptions | undefined)?.signal?.reason;
+      const isAbort = thrown === options?.signal?.reason;
       if (isError(thrown) && !isAbort && !(thrown instanceof OttlaClientError)) markAsClientError(thrown, 'unknown');
       throw thrown;
     } finally {
@@ -144,7 +131,15 @@ export class CallGuard {
 
 const advice = { timeout: 'use signal: AbortSignal.timeout(milliseconds)' };
 
-async function* untilAborted(items: AsyncIterable<unknown>, signal: AbortSignal): AsyncGenerator<unknown, void> {
+/** `ids.map(queue.cancel, queue)` passes an index and an array. */
+function isOptions(options: unknown): options is AbortOptions {
+  return typeof options === 'object' && options !== null && !Array.isArray(options);
+}
+
+async function* untilAborted<Item>(
+  items: AsyncIterable<Item>,
+  signal: AbortSignal,
+): AsyncGenerator<Item, void, undefined> {
   const iterator = items[Symbol.asyncIterator]();
   try {
     for (;;) {

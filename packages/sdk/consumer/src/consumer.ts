@@ -6,15 +6,12 @@ import {
   ClosedError,
   callSafely,
   type Duration,
-  guardCalls,
   InvalidStateError,
-  integerArgument,
   offerTransactionalReader,
   placesArgument,
   type UnreachablePartition,
   waitArgument,
 } from '@ottla/client-core';
-import { consumerCalls } from './call-rules.ts';
 import { type ConsumerParts, closeParts, consumerParts } from './consumer-parts.ts';
 import { unreachableOf } from './fetching/unreachable.ts';
 import type { ConsumerGroup, GroupMetadata } from './groups/consumer-group.ts';
@@ -33,7 +30,7 @@ import type {
   PartitionPosition,
   TopicPartition,
 } from './record.ts';
-import { iterateRecords, pollRecords, runHandlers } from './running/read-calls.ts';
+import { commitOffsets, iterateRecords, pollRecords, runHandlers } from './running/read-calls.ts';
 import { type RunOptions, resolveRunOptions } from './running/run-options.ts';
 import { pollTraced, withTracedHandlers } from './running/traced-reads.ts';
 import { transactionalReader } from './transactional.ts';
@@ -48,12 +45,13 @@ import { transactionalReader } from './transactional.ts';
  */
 export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   readonly #parts: ConsumerParts<Key, Value>;
+  readonly #guard: CallGuard;
   #closing: Promise<void> | undefined;
 
   /** Throws an `InvalidOptionError`. */
   constructor(options: ConsumerOptions<Key, Value, Duration> = {}) {
     this.#parts = consumerParts(options);
-    new CallGuard(this.#parts.connection.platform, 'consumer.option.unknown').adopt(this);
+    this.#guard = new CallGuard(this.#parts.connection.platform, 'consumer.option.unknown');
     this.#parts.connection.closeWithClient('reader', this);
     offerTransactionalReader(this, () => transactionalReader(this.#parts, this.#ofGroup('sendOffsets')));
   }
@@ -72,11 +70,13 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** Leaves the group. Records that the application has not finished are returned again to the next member. */
-  async unsubscribe(_options?: AbortOptions): Promise<void> {
-    const group = this.#ofGroup('unsubscribe');
-    if (group.isSubscribed) this.#parts.delivery.end('failed');
-    this.#parts.changed();
-    await group.unsubscribe();
+  unsubscribe(options?: AbortOptions): Promise<void> {
+    return this.#guard.run('unsubscribe', options, async () => {
+      const group = this.#ofGroup('unsubscribe');
+      if (group.isSubscribed) this.#parts.delivery.end('failed');
+      this.#parts.changed();
+      await group.unsubscribe();
+    });
   }
 
   /**
@@ -107,27 +107,21 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    * offsets, each that of the next record to read. If the member has lost partitions of the records meanwhile, it commits the offsets of the
    * others and rejects with UNKNOWN_MEMBER_ID.
    */
-  async commit(offsets?: readonly OffsetToCommit[], _options?: AbortOptions): Promise<void> {
-    const group = this.#ofGroup('commit');
-    for (const { offset } of placesArgument('offsets', offsets ?? [])) integerArgument('offset', offset, 0);
-    const { delivery, conditions } = this.#parts;
-    const isLost = offsets === undefined && delivery.isLost;
-    if (offsets === undefined) delivery.end('finished');
-    const committing = group.commits.commit(offsets, this.#parts.tracing?.active);
-    conditions.check();
-    await committing;
-    if (isLost) throw group.commits.lossError();
+  commit(offsets?: readonly OffsetToCommit[], options?: AbortOptions): Promise<void> {
+    return this.#guard.run('commit', options, () => commitOffsets(this.#parts, this.#ofGroup('commit'), offsets));
   }
 
   /** The committed offset of each partition; undefined if there is none. */
-  async committed(
+  committed(
     places: readonly TopicPartition[],
     timeoutMs: Duration = offsetsTimeoutMsDefault,
-    _options?: AbortOptions,
+    options?: AbortOptions,
   ): Promise<(CommittedOffset | undefined)[]> {
-    return this.#ofGroup('committed').coordinator.fetch(
-      placesArgument('partitions', places),
-      waitArgument('timeoutMs', timeoutMs),
+    return this.#guard.run('committed', options, () =>
+      this.#ofGroup('committed').coordinator.fetch(
+        placesArgument('partitions', places),
+        waitArgument('timeoutMs', timeoutMs),
+      ),
     );
   }
 
@@ -137,9 +131,11 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** The partitions of a topic. Rejects if the topic does not exist. */
-  async partitionsFor(topic: string, _options?: AbortOptions): Promise<TopicPartition[]> {
-    this.#assertOpen();
-    return partitionsOf(this.#parts.metadata, topic);
+  partitionsFor(topic: string, options?: AbortOptions): Promise<TopicPartition[]> {
+    return this.#guard.run('partitionsFor', options, async () => {
+      this.#assertOpen();
+      return partitionsOf(this.#parts.metadata, topic);
+    });
   }
 
   /**
@@ -214,12 +210,14 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** The offset of the next record that `poll` will return. Waits until it is known. */
-  async position(
+  position(
     place: TopicPartition,
     timeoutMs: Duration = offsetsTimeoutMsDefault,
-    _options?: AbortOptions,
+    options?: AbortOptions,
   ): Promise<number> {
-    return findPosition(this.#owner(place), this.#parts, waitArgument('timeoutMs', timeoutMs));
+    return this.#guard.run('position', options, () =>
+      findPosition(this.#owner(place), this.#parts, waitArgument('timeoutMs', timeoutMs)),
+    );
   }
 
   /**
@@ -273,32 +271,34 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /** The first record at or after a timestamp, for each partition; undefined if there is none. */
-  async offsetsForTimes(
+  offsetsForTimes(
     questions: readonly (TopicPartition & { readonly timestamp: number })[],
     timeoutMs: Duration = offsetsTimeoutMsDefault,
-    _options?: AbortOptions,
+    options?: AbortOptions,
   ): Promise<(OffsetAndTimestamp | undefined)[]> {
-    this.#assertOpen();
-    const requested = questions.map(({ timestamp, ...place }) => ({ ...place, at: { timestamp } }));
-    return Promise.all(this.#parts.offsets.offsets(requested, waitArgument('timeoutMs', timeoutMs)));
+    return this.#guard.run('offsetsForTimes', options, async () => {
+      this.#assertOpen();
+      const requested = questions.map(({ timestamp, ...place }) => ({ ...place, at: { timestamp } }));
+      return Promise.all(this.#parts.offsets.offsets(requested, waitArgument('timeoutMs', timeoutMs)));
+    });
   }
 
   /** The offset of the first available record, for each partition. */
   beginningOffsets(
     places: readonly TopicPartition[],
     timeoutMs: Duration = offsetsTimeoutMsDefault,
-    _options?: AbortOptions,
+    options?: AbortOptions,
   ): Promise<PartitionPosition[]> {
-    return this.#bounds(places, { at: 'earliest', timeoutMs });
+    return this.#guard.run('beginningOffsets', options, () => this.#bounds(places, { at: 'earliest', timeoutMs }));
   }
 
   /** The offset after the last readable record, for each partition. */
   endOffsets(
     places: readonly TopicPartition[],
     timeoutMs: Duration = offsetsTimeoutMsDefault,
-    _options?: AbortOptions,
+    options?: AbortOptions,
   ): Promise<PartitionPosition[]> {
-    return this.#bounds(places, { at: 'latest', timeoutMs });
+    return this.#guard.run('endOffsets', options, () => this.#bounds(places, { at: 'latest', timeoutMs }));
   }
 
   /**
@@ -310,10 +310,12 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     places: readonly TopicPartition[],
     options: { readonly at: OffsetAt; readonly timeoutMs?: Duration } & AbortOptions,
   ): Promise<OffsetAndTimestamp | undefined>[] {
-    this.#assertOpen();
-    const { at, timeoutMs = offsetsTimeoutMsDefault } = options;
-    const requested = places.map((place) => ({ ...place, at }));
-    return this.#parts.offsets.offsets(requested, waitArgument('timeoutMs', timeoutMs));
+    return this.#guard.runEach({ method: 'lookUp', names: { at: true, timeoutMs: true } }, options, () => {
+      this.#assertOpen();
+      const { at, timeoutMs = offsetsTimeoutMsDefault } = options;
+      const requested = places.map((place) => ({ ...place, at }));
+      return this.#parts.offsets.offsets(requested, waitArgument('timeoutMs', timeoutMs));
+    });
   }
 
   /**
@@ -385,5 +387,3 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     if (this.#closing !== undefined) throw new ClosedError('the consumer is closed; make a new one');
   }
 }
-
-guardCalls(Consumer, consumerCalls);

@@ -14,7 +14,6 @@ import {
   closeTimeoutOf,
   type Duration,
   durationOption,
-  guardCalls,
   integerOption,
   listArgument,
   platformOf,
@@ -23,8 +22,7 @@ import {
   warnOfUnknownOptions,
   within,
 } from '@ottla/client-core';
-import { clusterService, type ListKeysRequest } from '@ottla/rpc';
-import { coordinationCalls } from './call-rules.ts';
+import { clusterService } from '@ottla/rpc';
 import { Caller } from './calls/caller.ts';
 import { isInvalid } from './calls/invalid.ts';
 import { abortController } from './calls/many-listeners.ts';
@@ -43,11 +41,11 @@ import {
   closeGraceMs,
   countPageSize,
   deletesPerTransaction,
-  pageSizeDefault,
   sessionTimeoutMsMax,
   sessionTimeoutMsMin,
   silenceMsMax,
 } from './limits.ts';
+import { listKeys, readPage } from './listing/list-keys.ts';
 import {
   type CandidateInfo,
   type ElectionInfo,
@@ -95,30 +93,34 @@ export class Coordination {
     this.#connection.closeWithClient('control', this);
     const known = { ...clientOptionNames, event: 'coordination.option.unknown', of: 'new Coordination' };
     warnOfUnknownOptions(this.#connection.platform.logger, options, known);
-    this.#guard = new CallGuard(this.#connection.platform, known.event).adopt(this);
+    this.#guard = new CallGuard(this.#connection.platform, known.event);
     this.#servers = new Servers(this.#connection);
     this.#caller = new Caller(this.#connection, this.#servers);
   }
 
   /** The key with this path; undefined if there is none. */
-  async get(path: string, { stale = false }: ReadOptions & AbortOptions = {}): Promise<Key | undefined> {
-    const options = { about: `get key ${path}`, repeatable: true };
-    const { answer } = await this.#caller.call(
-      'get',
-      { kind: 'get', value: { path: textArgument('path', path), stale } },
-      options,
-    );
-    return keyOf(answer.value.key);
+  get(path: string, options: ReadOptions & AbortOptions = {}): Promise<Key | undefined> {
+    return this.#guard.run({ method: 'get', names: { stale: true } }, options, async ({ stale = false }) => {
+      const options = { about: `get key ${path}`, repeatable: true };
+      const { answer } = await this.#caller.call(
+        'get',
+        { kind: 'get', value: { path: textArgument('path', path), stale } },
+        options,
+      );
+      return keyOf(answer.value.key);
+    });
   }
 
   /** Creates or replaces a key. Returns its new state. */
-  async put(path: string, value: Value, options: PutOptions & AbortOptions = {}): Promise<Key> {
-    const { results } = await this.#transact(
-      { operations: [{ kind: 'put', path, value, ...options }] },
-      `put key ${path}`,
-      options,
-    );
-    return written(results[0]?.key, path);
+  put(path: string, value: Value, options: PutOptions & AbortOptions = {}): Promise<Key> {
+    return this.#guard.run({ method: 'put', names: { session: true, sequential: true } }, options, async () => {
+      const { results } = await this.#transact(
+        { operations: [{ kind: 'put', path, value, ...options }] },
+        `put key ${path}`,
+        options,
+      );
+      return written(results[0]?.key, path);
+    });
   }
 
   /**
@@ -126,46 +128,59 @@ export class Coordination {
    * key must not exist. Returns the key, or undefined if it has changed meanwhile. Without `session`, the key stays
    * with the session in `seen`. `session: { id: 0 }` makes it independent of sessions.
    */
-  async compareAndSet(
+  compareAndSet(
     path: string,
     seen: Key | undefined,
     value: Value,
     options: PutOptions & AbortOptions = {},
   ): Promise<Key | undefined> {
-    const conditions = [seen === undefined ? absent(path) : unchanged({ path, modRevision: seen.modRevision })];
-    // A sequential key gets a new path, so it never inherits the session of `seen`.
-    const owner = options.sequential === true ? 0 : (seen?.sessionId ?? 0);
-    const session = options.session ?? { id: owner };
-    const operations = [{ kind: 'put', path, value, ...options, session }] as const;
-    const { held, results } = await this.#transact({ conditions, operations }, `compare and set key ${path}`, options);
-    return held ? written(results[0]?.key, path) : undefined;
+    return this.#guard.run(
+      { method: 'compareAndSet', names: { session: true, sequential: true } },
+      options,
+      async () => {
+        const conditions = [seen === undefined ? absent(path) : unchanged({ path, modRevision: seen.modRevision })];
+        // A sequential key gets a new path, so it never inherits the session of `seen`.
+        const owner = options.sequential === true ? 0 : (seen?.sessionId ?? 0);
+        const session = options.session ?? { id: owner };
+        const operations = [{ kind: 'put', path, value, ...options, session }] as const;
+        const { held, results } = await this.#transact(
+          { conditions, operations },
+          `compare and set key ${path}`,
+          options,
+        );
+        return held ? written(results[0]?.key, path) : undefined;
+      },
+    );
   }
 
   /** Deletes a key. Returns its last state; undefined if it did not exist. */
-  async delete(path: string, options?: AbortOptions): Promise<Key | undefined> {
-    const { results } = await this.#transact({ operations: [{ kind: 'delete', path }] }, `delete key ${path}`, options);
-    return results[0]?.previous;
+  delete(path: string, options?: AbortOptions): Promise<Key | undefined> {
+    return this.#guard.run('delete', options, async () => {
+      const { results } = await this.#transact(
+        { operations: [{ kind: 'delete', path }] },
+        `delete key ${path}`,
+        options,
+      );
+      return results[0]?.previous;
+    });
   }
 
   /**
    * Yields the keys whose paths begin with `prefix`, ordered by path. Each page is a separate read, so changes between
    * two pages may be visible.
    */
-  async *list(prefix: string, options: ListOptions & AbortOptions = {}): AsyncGenerator<Key, void, undefined> {
-    const { stale = false, keysOnly = false, pageSize = pageSizeDefault } = options;
-    const limit = integerOption('pageSize', pageSize, 1);
-    for (let after: string | undefined = options.after ?? ''; after !== undefined; ) {
-      const page: Page = await this.#page({ prefix, after, limit, stale, keysOnly });
-      yield* page.keys;
-      after = page.next;
-    }
+  list(prefix: string, options: ListOptions & AbortOptions = {}): AsyncGenerator<Key, void, undefined> {
+    const names = { after: true, pageSize: true, keysOnly: true, stale: true } as const;
+    return this.#guard.iterate({ method: 'list', names }, options, () => listKeys(this.#caller, prefix, options));
   }
 
   /** The number of keys whose paths begin with `prefix`. */
-  async count(prefix: string, { stale = false }: ReadOptions & AbortOptions = {}): Promise<number> {
-    let count = 0;
-    for await (const _ of this.list(prefix, { stale, keysOnly: true, pageSize: countPageSize })) count += 1;
-    return count;
+  count(prefix: string, options: ReadOptions & AbortOptions = {}): Promise<number> {
+    return this.#guard.run({ method: 'count', names: { stale: true } }, options, async ({ stale = false }) => {
+      let count = 0;
+      for await (const _ of this.list(prefix, { stale, keysOnly: true, pageSize: countPageSize })) count += 1;
+      return count;
+    });
   }
 
   /**
@@ -173,77 +188,91 @@ export class Coordination {
    * are deleted in groups, not at one revision. So keys that are created meanwhile may remain, and after an error some
    * may already be deleted; then repeat the call.
    */
-  async deletePrefix(prefix: string, options?: AbortOptions): Promise<number> {
-    let count = 0;
-    const about = `delete keys below ${prefix}`;
-    let limit = deletesPerTransaction;
-    for (;;) {
-      const page = await this.#page({ prefix, after: '', limit, stale: false, keysOnly: true });
-      const operations = page.keys.map(({ path }) => ({ kind: 'delete', path }) as const);
-      if (operations.length === 0) return count;
-      try {
-        const { results } = await this.#transact({ operations }, about, options);
-        count += results.filter(({ previous }) => previous !== undefined).length;
-        if (page.next === undefined) return count;
-      } catch (error) {
-        // The response has the deleted values. If they do not fit into one, nothing was deleted.
-        if (!isInvalid(error) || operations.length === 1) throw error;
-        limit = Math.ceil(operations.length / 2);
+  deletePrefix(prefix: string, options?: AbortOptions): Promise<number> {
+    return this.#guard.run('deletePrefix', options, async () => {
+      let count = 0;
+      const about = `delete keys below ${prefix}`;
+      let limit = deletesPerTransaction;
+      for (;;) {
+        const page = await readPage(this.#caller, { prefix, after: '', limit, stale: false, keysOnly: true });
+        const operations = page.keys.map(({ path }) => ({ kind: 'delete', path }) as const);
+        if (operations.length === 0) return count;
+        try {
+          const { results } = await this.#transact({ operations }, about, options);
+          count += results.filter(({ previous }) => previous !== undefined).length;
+          if (page.next === undefined) return count;
+        } catch (error) {
+          // The response has the deleted values. If they do not fit into one, nothing was deleted.
+          if (!isInvalid(error) || operations.length === 1) throw error;
+          limit = Math.ceil(operations.length / 2);
+        }
       }
-    }
+    });
   }
 
   /** Applies one of two lists of operations atomically, at one revision. */
   transaction(transaction: Transaction, options?: AbortOptions): Promise<TransactionResult> {
-    return this.#transact(transaction, 'transaction', options);
+    return this.#guard.run('transaction', options, () => this.#transact(transaction, 'transaction', options));
   }
 
   /** Opens a session and keeps it alive until it is closed. */
-  async openSession(options: SessionOptions<Duration> & AbortOptions = {}): Promise<Session> {
-    const timeoutMs = durationOption(
-      'timeoutMs',
-      options.timeoutMs ?? 10_000,
-      sessionTimeoutMsMin,
-      sessionTimeoutMsMax,
+  openSession(options: SessionOptions<Duration> & AbortOptions = {}): Promise<Session> {
+    return this.#guard.run(
+      { method: 'openSession', names: { timeoutMs: true, owner: true }, readsSignal: true },
+      options,
+      async () => {
+        const timeoutMs = durationOption(
+          'timeoutMs',
+          options.timeoutMs ?? 10_000,
+          sessionTimeoutMsMin,
+          sessionTimeoutMsMax,
+        );
+        const owner = textArgument('owner', options.owner ?? this.#connection.settings.clientId);
+        // If the response is lost, the session expires by itself. No keys belong to it.
+        const call = { about: 'open a session', repeatable: true, requestId: this.#caller.newRequestId() };
+        const ask = { kind: 'openSession', value: { owner, timeoutMs } } as const;
+        const { answer, sentMs } = await this.#caller.call('sessionOpened', ask, { ...call, signal: options.signal });
+        const life = new SessionLife(this.#caller, { id: answer.value.sessionId, timeoutMs, sentMs });
+        // It has a guard of its own, because `close` must not wait for a campaign.
+        const guard = new CallGuard(this.#connection.platform, 'coordination.option.unknown');
+        const session = new Session(guard, { caller: this.#caller, life, follow: (wanted) => this.#follow(wanted) });
+        this.#sessions.add(session);
+        life.signal.addEventListener('abort', () => this.#sessions.delete(session), { once: true });
+        return session;
+      },
     );
-    const owner = textArgument('owner', options.owner ?? this.#connection.settings.clientId);
-    // If the response is lost, the session expires by itself. No keys belong to it.
-    const call = { about: 'open a session', repeatable: true, requestId: this.#caller.newRequestId() };
-    const ask = { kind: 'openSession', value: { owner, timeoutMs } } as const;
-    const { answer, sentMs } = await this.#caller.call('sessionOpened', ask, { ...call, signal: options.signal });
-    const life = new SessionLife(this.#caller, { id: answer.value.sessionId, timeoutMs, sentMs });
-    const session = new Session({ caller: this.#caller, life, follow: (wanted) => this.#follow(wanted) });
-    this.#sessions.add(session);
-    // It has a guard of its own, because `close` must not wait for a campaign.
-    new CallGuard(this.#connection.platform, 'coordination.option.unknown').adopt(session);
-    life.signal.addEventListener('abort', () => this.#sessions.delete(session), { once: true });
-    return session;
   }
 
   /** The leader of an election or the holder of a lock; undefined if there is none. */
-  async leader(
-    name: string,
-    { lock = false, stale = false }: ElectionOptions & ReadOptions = {},
-  ): Promise<Leader | undefined> {
-    const ask = {
-      kind: 'election',
-      value: { election: { name: textArgument('name', name), lock }, limit: 0, stale },
-    } as const;
-    const { answer } = await this.#caller.call('election', ask, { about: `leader of ${name}`, repeatable: true });
-    const [first] = answer.value.candidates;
-    return first === undefined || first.token === 0 ? undefined : leaderFrom(first);
+  leader(name: string, options: ElectionOptions & ReadOptions = {}): Promise<Leader | undefined> {
+    return this.#guard.run(
+      { method: 'leader', names: { lock: true, stale: true } },
+      options,
+      async ({ lock = false, stale = false }) => {
+        const ask = {
+          kind: 'election',
+          value: { election: { name: textArgument('name', name), lock }, limit: 0, stale },
+        } as const;
+        const { answer } = await this.#caller.call('election', ask, { about: `leader of ${name}`, repeatable: true });
+        const [first] = answer.value.candidates;
+        return first === undefined || first.token === 0 ? undefined : leaderFrom(first);
+      },
+    );
   }
 
   /**
    * Yields the current leader immediately (undefined if there is none), and then each change. Ends when the client is
    * closed.
    */
-  observe(
-    name: string,
-    { lock = false, signal }: ElectionOptions = {},
-  ): AsyncGenerator<Leader | undefined, void, undefined> {
-    const wanted = { prefixes: [], elections: [{ name: textArgument('name', name), lock }], afterRevision: 0 };
-    return leaders(this.#until(wanted, signal));
+  observe(name: string, options: ElectionOptions = {}): AsyncGenerator<Leader | undefined, void, undefined> {
+    return this.#guard.iterate(
+      { method: 'observe', names: { lock: true }, readsSignal: true },
+      options,
+      ({ lock = false, signal }) => {
+        const wanted = { prefixes: [], elections: [{ name: textArgument('name', name), lock }], afterRevision: 0 };
+        return leaders(this.#until(wanted, signal));
+      },
+    );
   }
 
   /**
@@ -252,53 +281,71 @@ export class Coordination {
    * signal is aborted or the client is closed.
    */
   watch(options: WatchOptions): AsyncGenerator<WatchEvent, void, undefined> {
-    const { prefixes, afterRevision = 0, signal } = options;
-    for (const prefix of listArgument('prefixes', prefixes)) textArgument('a prefix', prefix);
-    return watchEvents(this.#until({ prefixes, elections: [], afterRevision }, signal));
+    return this.#guard.iterate(
+      { method: 'watch', names: { prefixes: true, afterRevision: true }, readsSignal: true },
+      options,
+      () => {
+        const { prefixes, afterRevision = 0, signal } = options;
+        for (const prefix of listArgument('prefixes', prefixes)) textArgument('a prefix', prefix);
+        return watchEvents(this.#until({ prefixes, elections: [], afterRevision }, signal));
+      },
+    );
   }
 
   /** The sessions of all clients and brokers, in the order in which they were opened. */
   sessions(options: SessionListOptions & AbortOptions = {}): AsyncGenerator<SessionInfo, void, undefined> {
-    return listSessions(this.#caller, options);
+    return this.#guard.iterate({ method: 'sessions', names: { after: true, stale: true } }, options, () =>
+      listSessions(this.#caller, options),
+    );
   }
 
   /** The session with this id, of any client; undefined if it has ended or never existed. */
-  findSession(id: number, _options?: AbortOptions): Promise<SessionInfo | undefined> {
-    return findSession(this.#caller, id);
+  findSession(id: number, options?: AbortOptions): Promise<SessionInfo | undefined> {
+    return this.#guard.run('findSession', options, () => findSession(this.#caller, id));
   }
 
   /**
    * Ends the session of another client, with its keys, candidacies and locks. The client notices with its next keep-alive: within a third of
    * the session timeout.
    */
-  async endSession(id: number, _options?: AbortOptions): Promise<void> {
-    const ask = { kind: 'closeSession', value: { sessionId: integerOption('the id of a session', id, 1) } } as const;
-    await this.#caller.call('sessionClosed', ask, { about: `end session ${id}`, repeatable: false });
+  endSession(id: number, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('endSession', options, async () => {
+      const ask = { kind: 'closeSession', value: { sessionId: integerOption('the id of a session', id, 1) } } as const;
+      await this.#caller.call('sessionClosed', ask, { about: `end session ${id}`, repeatable: false });
+    });
   }
 
   /** The elections, or locks, that have candidates, each with its leader, in the order of their names. */
   elections(options: ElectionListOptions & AbortOptions = {}): AsyncGenerator<ElectionInfo, void, undefined> {
-    return listElections(this.#caller, options);
+    return this.#guard.iterate(
+      { method: 'elections', names: { lock: true, prefix: true, waiting: true, stale: true } },
+      options,
+      () => listElections(this.#caller, options),
+    );
   }
 
   /**
    * Removes another client's candidacy: its leadership, its lock or its place in the queue. The client is not notified. Only the end of its
    * session, or a resource that refuses its fencing token, stops it.
    */
-  async removeCandidate(
+  removeCandidate(
     { name, isLock }: ElectionInfo,
     { campaigned, session }: CandidateInfo,
-    _options?: AbortOptions,
+    options?: AbortOptions,
   ): Promise<void> {
-    const value = { election: { name, lock: isLock }, sessionId: session.id, campaigned };
-    const about = `take ${isLock ? 'lock' : 'election'} ${name} from session ${session.id}`;
-    await this.#caller.call('resigned', { kind: 'resign', value }, { about, repeatable: false });
+    return this.#guard.run('removeCandidate', options, async () => {
+      const value = { election: { name, lock: isLock }, sessionId: session.id, campaigned };
+      const about = `take ${isLock ? 'lock' : 'election'} ${name} from session ${session.id}`;
+      await this.#caller.call('resigned', { kind: 'resign', value }, { about, repeatable: false });
+    });
   }
 
   /** The current nodes of the cluster. */
-  async nodes(_options?: AbortOptions): Promise<readonly ClusterNode[]> {
-    const { nodes } = await this.#connection.callAny(clusterService.describeCluster, {}, 'nodes of the cluster');
-    return nodes.map(({ id, host, port, rack }) => ({ id, host, port, rack: rack === '' ? undefined : rack }));
+  nodes(options?: AbortOptions): Promise<readonly ClusterNode[]> {
+    return this.#guard.run('nodes', options, async () => {
+      const { nodes } = await this.#connection.callAny(clusterService.describeCluster, {}, 'nodes of the cluster');
+      return nodes.map(({ id, host, port, rack }) => ({ id, host, port, rack: rack === '' ? undefined : rack }));
+    });
   }
 
   /** Waits up to `timeout` for the calls in flight, closes all sessions and disconnects. The remaining calls fail. Default: 0. */
@@ -327,13 +374,6 @@ export class Coordination {
     return resultOf(answer.value);
   }
 
-  async #page(value: ListKeysRequest): Promise<Page> {
-    const options = { about: `list keys below ${value.prefix}`, repeatable: true };
-    const { answer } = await this.#caller.call('list', { kind: 'list', value }, options);
-    const keys = answer.value.keys.map((key) => keyOf(key));
-    return { keys, next: answer.value.more ? keys.at(-1)?.path : undefined };
-  }
-
   #follow(options: FollowOptions): AsyncIterable<WatchUpdate> {
     return follow({ connection: this.#connection, servers: this.#servers, lanes: this.#caller.lanes }, options);
   }
@@ -350,14 +390,6 @@ export class Coordination {
       stop.release();
     }
   }
-}
-
-guardCalls(Coordination, coordinationCalls);
-
-/** A page of a list, and the start of the next one. */
-interface Page {
-  readonly keys: readonly Key[];
-  readonly next: string | undefined;
 }
 
 function written(key: Key | undefined, path: string): Key {

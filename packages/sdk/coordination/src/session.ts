@@ -5,9 +5,9 @@
 import {
   type AbortOptions,
   awaitUnlessAborted,
+  type CallGuard,
   type Duration,
   durationOption,
-  guardCalls,
   InvalidStateError,
   textArgument,
 } from '@ottla/client-core';
@@ -34,9 +34,11 @@ export interface LockOptions<Time extends Duration = number> extends CampaignOpt
 export class Session {
   readonly #parts: ContestParts;
   readonly #contests = new Map<string, Contest>();
+  readonly #guard: CallGuard;
 
   /** @internal */
-  constructor(parts: ContestParts) {
+  constructor(guard: CallGuard, parts: ContestParts) {
+    this.#guard = guard;
     this.#parts = parts;
   }
 
@@ -73,8 +75,13 @@ export class Session {
    * address. Rejects with a `SessionLostError` if the session is lost before, and with the signal's reason if it is
    * aborted.
    */
-  async campaign(name: string, value: Value = '', { signal }: CampaignOptions = {}): Promise<Leadership> {
-    return new Leadership(await this.#contend({ name, lock: false, value: bytesOf(value), waitMs: undefined, signal }));
+  campaign(name: string, value: Value = '', options: CampaignOptions = {}): Promise<Leadership> {
+    return this.#guard.run(
+      { method: 'campaign', readsSignal: true },
+      options,
+      async ({ signal }) =>
+        new Leadership(await this.#contend({ name, lock: false, value: bytesOf(value), waitMs: undefined, signal })),
+    );
   }
 
   /**
@@ -83,9 +90,15 @@ export class Session {
    * @example
    * await using lock = await session.lock('nightly-report', { waitMs: '30s' });
    */
-  async lock(name: string, { waitMs: wait, value = '', signal }: LockOptions<Duration> = {}): Promise<Lock> {
-    const waitMs = wait === undefined ? undefined : durationOption('waitMs', wait, 0);
-    return new Lock(await this.#contend({ name, lock: true, value: bytesOf(value), waitMs, signal }));
+  lock(name: string, options: LockOptions<Duration> = {}): Promise<Lock> {
+    return this.#guard.run(
+      { method: 'lock', names: { waitMs: true, value: true }, readsSignal: true },
+      options,
+      async ({ waitMs: wait, value = '', signal }) => {
+        const waitMs = wait === undefined ? undefined : durationOption('waitMs', wait, 0);
+        return new Lock(await this.#contend({ name, lock: true, value: bytesOf(value), waitMs, signal }));
+      },
+    );
   }
 
   /**
@@ -118,8 +131,3 @@ export class Session {
     );
   }
 }
-
-guardCalls(Session, {
-  campaign: { at: 2, readsSignal: true },
-  lock: { at: 1, names: { waitMs: true, value: true }, readsSignal: true },
-});

@@ -15,14 +15,11 @@ import {
   type ClientOptions,
   type ClientPlatform,
   checkCallOptions,
-  clientOptionNames,
   closeWithClient,
-  guardCalls,
   InvalidOptionError,
   integerOption,
   objectArgument,
   platformOf,
-  serdes,
   textArgument,
   timeoutArgument,
   warnOfUnknownOptions,
@@ -30,7 +27,6 @@ import {
 import type { Receipt } from '@ottla/producer';
 import { type AddedJob, addedJob } from './added-job.ts';
 import { checkNewJobs, checkScheduleTimes, dataFirstCheck } from './call-checks.ts';
-import { queueCalls } from './call-rules.ts';
 import { type Duration, msOf } from './duration.ts';
 import { EventFeed, type QueueListener } from './event-feed.ts';
 import type { JobHandler } from './job.ts';
@@ -38,14 +34,13 @@ import { type AnyTopic, decodeJob, type JobInfo, type JobRecord, type QueueTopic
 import { headersOf } from './job-headers.ts';
 import { JobResults } from './job-results.ts';
 import { JobSender } from './job-sender.ts';
-import { addMsDefault, closeMs, timeoutMsMax } from './limits.ts';
+import { closeMs, timeoutMsMax } from './limits.ts';
 import {
   type AddManyOptions,
   type AddOptions,
   addManyNames,
   checkNames,
   checkNoSurplus,
-  chosenConfigs,
   type NewJob,
   type QueueOptions,
   queueOptionNames,
@@ -53,6 +48,7 @@ import {
   type WorkOptions,
   workOptionNames,
 } from './options.ts';
+import { resolveQueueSettings } from './queue-settings.ts';
 import { SetUp } from './set-up.ts';
 import { Worker } from './worker.ts';
 
@@ -83,6 +79,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   readonly #feed: EventFeed;
   readonly #results: JobResults;
   readonly #leaveClient: () => void;
+  readonly #guard: CallGuard;
   /** Resolves when topic and group exist. */
   #jobsPrepared: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
@@ -90,26 +87,16 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
 
   /** With a name, jobs are JSON and keys are text. Throws an `InvalidOptionError`. Connects at the first use. */
   constructor(topic: string | QueueTopic<Data, Key, Received, ReceivedKey>, options: QueueOptions<Duration> = {}) {
-    const plain = { name: topic, key: serdes.string, value: serdes.json };
-    // JavaScript can pass anything.
-    const isTyped = typeof topic === 'object' && (topic as unknown) !== null;
-    this.#topic = (isTyped ? topic : plain) as AnyTopic;
-    this.name = textArgument('the name of the queue', this.#topic.name);
-    const {
-      group = this.name,
-      partitions,
-      addTimeout = addMsDefault,
-      uniqueIds = false,
-    } = objectArgument('options', options, 'an object, for example { attempts: 3 }');
-    this.group = textArgument('group', group);
-    const timeoutMs = msOf('addTimeout', addTimeout, 100, 86_400_000);
+    const settings = resolveQueueSettings(topic, options);
+    const { group, partitions, chosen, uniqueIds, addTimeoutMs: timeoutMs } = settings;
+    this.name = settings.topic.name;
+    this.group = group;
+    this.#topic = settings.topic;
     this.#addTimeoutMs = timeoutMs;
-    if (partitions !== undefined) integerOption('partitions', partitions, 1);
-    const chosen = chosenConfigs(options);
-    this.#client = Object.fromEntries(Object.entries(options).filter(([name]) => name in clientOptionNames.names));
+    this.#client = settings.client;
     this.#platform = platformOf(options);
     warnOfUnknownOptions(this.#platform.logger, options, queueOptionNames);
-    new CallGuard(this.#platform, queueOptionNames.event).adopt(this);
+    this.#guard = new CallGuard(this.#platform, queueOptionNames.event);
     this.#checkDataFirst = dataFirstCheck(this.#platform.logger, this.name);
     this.#admin = new Admin(this.#client);
     const isClosed = (): boolean => this.#isClosed;
@@ -226,38 +213,46 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** The job with this id or `customId`: its state, attempts and last error, and why it waits. Undefined if there is none. */
-  async getJob(id: string, _options?: AbortOptions): Promise<JobInfo<Received, ReceivedKey> | undefined> {
-    const job = await this.#withJobs((jobs) => jobs.get(id));
-    return job && ((await decodeJob(this.#topic, job)) as JobInfo<Received, ReceivedKey>);
+  getJob(id: string, options?: AbortOptions): Promise<JobInfo<Received, ReceivedKey> | undefined> {
+    return this.#guard.run('getJob', options, async () => {
+      const job = await this.#withJobs((jobs) => jobs.get(id));
+      return job && ((await decodeJob(this.#topic, job)) as JobInfo<Received, ReceivedKey>);
+    });
   }
 
   /** A page of the jobs in one state. */
-  async listJobs(
+  listJobs(
     state: ListedJobState,
     options: ListJobsOptions & AbortOptions = {},
   ): Promise<JobPage<JobInfo<Received, ReceivedKey>>> {
-    const page = await this.#withJobs((admin) => admin.list(state, options));
-    const jobs: JobInfo<unknown, unknown>[] = [];
-    for (const job of page.jobs) {
-      const isCut = (job.record?.value?.length ?? 0) < (job.record?.valueBytes ?? 0);
-      jobs.push(await decodeJob(this.#topic, isCut ? { ...job, record: (await this.#jobs.get(job.id))?.record } : job));
-    }
-    return { jobs: jobs as JobInfo<Received, ReceivedKey>[], cursor: page.cursor };
+    return this.#guard.run({ method: 'listJobs', names: { cursor: true, limit: true } }, options, async () => {
+      const page = await this.#withJobs((admin) => admin.list(state, options));
+      const jobs: JobInfo<unknown, unknown>[] = [];
+      for (const job of page.jobs) {
+        const isCut = (job.record?.value?.length ?? 0) < (job.record?.valueBytes ?? 0);
+        jobs.push(
+          await decodeJob(this.#topic, isCut ? { ...job, record: (await this.#jobs.get(job.id))?.record } : job),
+        );
+      }
+      return { jobs: jobs as JobInfo<Received, ReceivedKey>[], cursor: page.cursor };
+    });
   }
 
   /** Ends a ready, delayed, blocked or dead job. Resolves with false if it is active or has ended, or if there is none. */
   cancel(id: string, options?: AbortOptions): Promise<boolean> {
-    return this.#withJobs((jobs) => jobs.cancel(id, options));
+    return this.#guard.run('cancel', options, () => this.#withJobs((jobs) => jobs.cancel(id, options)));
   }
 
   /** Ends the delay or back-off of a job. It still waits for its key. Resolves with false if it is not delayed. */
   promote(id: string, options?: AbortOptions): Promise<boolean> {
-    return this.#withJobs((jobs) => jobs.promote(id, options));
+    return this.#guard.run('promote', options, () => this.#withJobs((jobs) => jobs.promote(id, options)));
   }
 
   /** Cancels all ready and blocked jobs, and with `delayed` those too. Resolves with their number. */
   drain(options: { readonly delayed?: boolean } & AbortOptions = {}): Promise<number> {
-    return this.#withJobs((jobs) => jobs.drain(options));
+    return this.#guard.run({ method: 'drain', names: { delayed: true } }, options, () =>
+      this.#withJobs((jobs) => jobs.drain(options)),
+    );
   }
 
   /**
@@ -277,11 +272,13 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** Calls the listener for the ends and the progress of jobs on all workers. Resolves, once it listens, with the function that ends that. Needs `keepResults`. */
-  async listen(listener: QueueListener, options?: AbortOptions): Promise<() => void> {
-    if (typeof listener !== 'function') throw new InvalidOptionError('listen needs a function that takes an event');
-    await this.#withJobs(() => this.#feed.add(listener));
-    if (options?.signal?.aborted === true) this.#feed.delete(listener);
-    return () => this.#feed.delete(listener);
+  listen(listener: QueueListener, options?: AbortOptions): Promise<() => void> {
+    return this.#guard.run('listen', options, async () => {
+      if (typeof listener !== 'function') throw new InvalidOptionError('listen needs a function that takes an event');
+      await this.#withJobs(() => this.#feed.add(listener));
+      if (options?.signal?.aborted === true) this.#feed.delete(listener);
+      return () => this.#feed.delete(listener);
+    });
   }
 
   /**
@@ -309,46 +306,52 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** Deletes a schedule. Resolves with whether it existed. */
-  unschedule(name: string, _options?: AbortOptions): Promise<boolean> {
-    return this.#setUp.retry(() => this.#admin.schedules.delete(this.name, name), ['UNKNOWN_TOPIC_OR_PARTITION']);
+  unschedule(name: string, options?: AbortOptions): Promise<boolean> {
+    return this.#guard.run('unschedule', options, () =>
+      this.#setUp.retry(() => this.#admin.schedules.delete(this.name, name), ['UNKNOWN_TOPIC_OR_PARTITION']),
+    );
   }
 
   /** The schedules of this queue, with their next runs. */
-  schedules(_options?: AbortOptions): Promise<ScheduleDescription[]> {
-    return this.#setUp.retry(() => this.#admin.schedules.list(this.name));
+  schedules(options?: AbortOptions): Promise<ScheduleDescription[]> {
+    return this.#guard.run('schedules', options, () => this.#setUp.retry(() => this.#admin.schedules.list(this.name)));
   }
 
   /** The numbers of jobs in each state. Rejects before the queue exists. */
-  describe(_options?: AbortOptions): Promise<QueueDescription> {
-    return this.#admin.queues.describeTopic(this.group, this.name);
+  describe(options?: AbortOptions): Promise<QueueDescription> {
+    return this.#guard.run('describe', options, () => this.#admin.queues.describeTopic(this.group, this.name));
   }
 
   /** Like `describe`, but it creates a missing queue, as `getJob` does. */
-  counts(_options?: AbortOptions): Promise<QueueDescription> {
-    return this.#withJobs(() => this.describe());
+  counts(options?: AbortOptions): Promise<QueueDescription> {
+    return this.#guard.run('counts', options, () => this.#withJobs(() => this.describe()));
   }
 
   /** Ends all dead jobs, so that they cannot be redriven. Their letters stay. Resolves with their number. */
   removeDead(options?: AbortOptions): Promise<number> {
-    return this.#withJobs((jobs) => jobs.removeDead(options));
+    return this.#guard.run('removeDead', options, () => this.#withJobs((jobs) => jobs.removeDead(options)));
   }
 
   /** No worker of the group gets further jobs until `resume`. Those that workers hold continue. Rejects before the queue exists. */
-  async pause(_options?: AbortOptions): Promise<void> {
-    // A misspelled name must not look like a success.
-    await this.describe();
-    return this.#admin.queues.pause(this.group);
+  pause(options?: AbortOptions): Promise<void> {
+    return this.#guard.run('pause', options, async () => {
+      // A misspelled name must not look like a success.
+      await this.describe();
+      return this.#admin.queues.pause(this.group);
+    });
   }
 
   /** Ends a pause. */
-  async resume(_options?: AbortOptions): Promise<void> {
-    await this.describe();
-    return this.#admin.queues.resume(this.group);
+  resume(options?: AbortOptions): Promise<void> {
+    return this.#guard.run('resume', options, async () => {
+      await this.describe();
+      return this.#admin.queues.resume(this.group);
+    });
   }
 
   /** Gives all dead jobs, or the one with this id, to the group again with all attempts. Resolves with their number. */
-  redrive(jobId?: string, _options?: AbortOptions): Promise<number> {
-    return this.#admin.queues.redrive(this.group, this.name, jobId);
+  redrive(jobId?: string, options?: AbortOptions): Promise<number> {
+    return this.#guard.run('redrive', options, () => this.#admin.queues.redrive(this.group, this.name, jobId));
   }
 
   /** Closes the workers like `Worker.close`, waits within the same time for jobs that are being added, and disconnects. */
@@ -387,5 +390,3 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     }
   }
 }
-
-guardCalls(Queue, queueCalls);

@@ -1,5 +1,5 @@
 /** The client of a schema registry with Confluent's REST API: an Ottla node, or another one. */
-import { type AbortOptions, type Duration, guardCalls, textArgument } from '@ottla/client-core';
+import { type AbortOptions, type CallGuard, type Duration, textArgument } from '@ottla/client-core';
 import {
   type CompatibilityLevel,
   type ParsedSchema,
@@ -32,139 +32,168 @@ type Stored = Omit<SubjectVersion, 'type'> & { readonly schemaType?: SchemaType 
  */
 export class SchemaRegistry {
   readonly #calls: RegistryCalls;
+  readonly #guard: CallGuard;
 
   /** Throws an `InvalidOptionError`. */
   constructor(options: RegistryOptions<Duration> | string = {}) {
     this.#calls = new RegistryCalls(typeof options === 'string' ? { url: options } : options);
-    this.#calls.guard.adopt(this);
+    this.#guard = this.#calls.guard;
   }
 
   /** Adds a version, unless the subject has this schema. `id`, `guid` and `version` need the mode `IMPORT`. */
-  async register(
+  register(
     subject: string,
     schema: Schema,
     options: { readonly normalize?: boolean | undefined; readonly version?: number } & Partial<SchemaId> &
       AbortOptions = {},
   ): Promise<SchemaId> {
-    const { normalize, id, guid, version } = options;
-    const path = `/subjects/${segment(subject)}/versions${query({ normalize })}`;
-    const added = await this.#calls.call<SchemaId>('POST', path, { ...bodyOf(schema), id, guid, version });
-    return { id: added.id, guid: added.guid };
+    return this.#guard.run(
+      { method: 'register', names: { normalize: true, version: true, id: true, guid: true } },
+      options,
+      async () => {
+        const { normalize, id, guid, version } = options;
+        const path = `/subjects/${segment(subject)}/versions${query({ normalize })}`;
+        const added = await this.#calls.call<SchemaId>('POST', path, { ...bodyOf(schema), id, guid, version });
+        return { id: added.id, guid: added.guid };
+      },
+    );
   }
 
   /** The version of the subject that has this schema. */
-  async lookUp(
+  lookUp(
     subject: string,
     schema: Schema,
     options: { readonly normalize?: boolean | undefined } & AbortOptions = {},
   ): Promise<SubjectVersion> {
-    return versionOf(await this.#calls.call('POST', `/subjects/${segment(subject)}${query(options)}`, bodyOf(schema)));
+    return this.#guard.run({ method: 'lookUp', names: { normalize: true } }, options, async () =>
+      versionOf(await this.#calls.call('POST', `/subjects/${segment(subject)}${query(options)}`, bodyOf(schema))),
+    );
   }
 
   /** The reasons why `register` would refuse the schema as incompatible; none if it would not. */
-  async check(
+  check(
     subject: string,
     schema: Schema,
     options: { readonly normalize?: boolean | undefined } & AbortOptions = {},
   ): Promise<string[]> {
-    const path = `/compatibility/subjects/${segment(subject)}/versions${query({ ...options, verbose: true })}`;
-    const verdict = await this.#calls.call<{ is_compatible: boolean; messages?: string[] }>(
-      'POST',
-      path,
-      bodyOf(schema),
-    );
-    if (verdict.is_compatible) return [];
-    return verdict.messages?.length ? verdict.messages : ['the registry gives no reason'];
+    return this.#guard.run({ method: 'check', names: { normalize: true } }, options, async () => {
+      const path = `/compatibility/subjects/${segment(subject)}/versions${query({ ...options, verbose: true })}`;
+      const verdict = await this.#calls.call<{ is_compatible: boolean; messages?: string[] }>(
+        'POST',
+        path,
+        bodyOf(schema),
+      );
+      if (verdict.is_compatible) return [];
+      return verdict.messages?.length ? verdict.messages : ['the registry gives no reason'];
+    });
   }
 
   /** The schema with this id or GUID. */
-  async schema(id: number | string, _options?: AbortOptions): Promise<Schema> {
-    const path = typeof id === 'number' ? `/schemas/ids/${id}` : `/schemas/guids/${encodeURIComponent(id)}`;
-    const { type, schema, references, metadata } = versionOf(await this.#calls.call('GET', path));
-    return { type, schema, references, metadata };
+  schema(id: number | string, options?: AbortOptions): Promise<Schema> {
+    return this.#guard.run('schema', options, async () => {
+      const path = typeof id === 'number' ? `/schemas/ids/${id}` : `/schemas/guids/${encodeURIComponent(id)}`;
+      const { type, schema, references, metadata } = versionOf(await this.#calls.call('GET', path));
+      return { type, schema, references, metadata };
+    });
   }
 
   /** `deleted` includes what was deleted, but not permanently. */
-  async subjects(options: { readonly deleted?: boolean | undefined } & AbortOptions = {}): Promise<string[]> {
-    return this.#calls.call('GET', `/subjects${query(options)}`);
+  subjects(options: { readonly deleted?: boolean | undefined } & AbortOptions = {}): Promise<string[]> {
+    return this.#guard.run({ method: 'subjects', names: { deleted: true } }, options, () =>
+      this.#calls.call('GET', `/subjects${query(options)}`),
+    );
   }
 
   /** The numbers of the versions of a subject. `deleted` includes those that were deleted, but not permanently. */
-  async versions(
+  versions(
     subject: string,
     options: { readonly deleted?: boolean | undefined } & AbortOptions = {},
   ): Promise<number[]> {
-    return this.#calls.call('GET', `/subjects/${segment(subject)}/versions${query(options)}`);
+    return this.#guard.run({ method: 'versions', names: { deleted: true } }, options, () =>
+      this.#calls.call('GET', `/subjects/${segment(subject)}/versions${query(options)}`),
+    );
   }
 
   /** One version of a subject, with its schema and id. Default: the latest. */
-  async version(
+  version(
     subject: string,
     version: number | 'latest' = 'latest',
     options: { readonly deleted?: boolean | undefined } & AbortOptions = {},
   ): Promise<SubjectVersion> {
-    return versionOf(
-      await this.#calls.call('GET', `/subjects/${segment(subject)}/versions/${version}${query(options)}`),
+    return this.#guard.run({ method: 'version', names: { deleted: true } }, options, async () =>
+      versionOf(await this.#calls.call('GET', `/subjects/${segment(subject)}/versions/${version}${query(options)}`)),
     );
   }
 
   /** Deletes a version or all, and returns their numbers. Records stay readable until a second call with `permanent`. */
-  async delete(
+  delete(
     subject: string,
     options: {
       readonly version?: number | 'latest' | undefined;
       readonly permanent?: boolean | undefined;
     } & AbortOptions = {},
   ): Promise<number[]> {
-    const { version, permanent } = options;
-    const path = `/subjects/${segment(subject)}${version === undefined ? '' : `/versions/${version}`}${query({ permanent })}`;
-    return [await this.#calls.call<number | number[]>('DELETE', path)].flat();
+    return this.#guard.run({ method: 'delete', names: { version: true, permanent: true } }, options, async () => {
+      const { version, permanent } = options;
+      const path = `/subjects/${segment(subject)}${version === undefined ? '' : `/versions/${version}`}${query({ permanent })}`;
+      return [await this.#calls.call<number | number[]>('DELETE', path)].flat();
+    });
   }
 
   /** The subject's own configuration, which may be empty. Without a subject: that of the registry. */
-  async config(subject?: string, _options?: AbortOptions): Promise<RegistryConfig> {
-    type Read = RegistryConfig & { readonly compatibilityLevel?: CompatibilityLevel };
-    const read = await this.#calls.call<Read>('GET', `/config${below(subject)}`).catch(ifMissing<Read>({}));
-    return {
-      compatibility: read.compatibilityLevel,
-      normalize: read.normalize,
-      compatibilityPolicy: read.compatibilityPolicy,
-      validateNewSchemas: read.validateNewSchemas,
-    };
+  config(subject?: string, options?: AbortOptions): Promise<RegistryConfig> {
+    return this.#guard.run('config', options, async () => {
+      type Read = RegistryConfig & { readonly compatibilityLevel?: CompatibilityLevel };
+      const read = await this.#calls.call<Read>('GET', `/config${below(subject)}`).catch(ifMissing<Read>({}));
+      return {
+        compatibility: read.compatibilityLevel,
+        normalize: read.normalize,
+        compatibilityPolicy: read.compatibilityPolicy,
+        validateNewSchemas: read.validateNewSchemas,
+      };
+    });
   }
 
   /** Changes the given configs of a subject, such as `compatibility`. With an undefined subject: those of the registry. */
-  async setConfig(subject: string | undefined, config: RegistryConfig, _options?: AbortOptions): Promise<void> {
-    await this.#calls.call('PUT', `/config${below(subject)}`, config);
+  setConfig(subject: string | undefined, config: RegistryConfig, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('setConfig', options, async () => {
+      await this.#calls.call('PUT', `/config${below(subject)}`, config);
+    });
   }
 
   /** The subject's own mode, such as `READONLY`, if it has one. */
-  async mode(subject: string, _options?: AbortOptions): Promise<string | undefined> {
-    type Read = { readonly mode?: string };
-    return (await this.#calls.call<Read>('GET', `/mode${below(subject)}`).catch(ifMissing<Read>({}))).mode;
+  mode(subject: string, options?: AbortOptions): Promise<string | undefined> {
+    return this.#guard.run('mode', options, async () => {
+      type Read = { readonly mode?: string };
+      return (await this.#calls.call<Read>('GET', `/mode${below(subject)}`).catch(ifMissing<Read>({}))).mode;
+    });
   }
 
   /** Undefined removes the subject's own mode. */
-  async setMode(subject: string, mode: string | undefined, _options?: AbortOptions): Promise<void> {
-    if (mode === undefined) await this.#calls.call('DELETE', `/mode${below(subject)}`);
-    else await this.#calls.call('PUT', `/mode${below(subject)}?force=true`, { mode });
+  setMode(subject: string, mode: string | undefined, options?: AbortOptions): Promise<void> {
+    return this.#guard.run('setMode', options, async () => {
+      if (mode === undefined) await this.#calls.call('DELETE', `/mode${below(subject)}`);
+      else await this.#calls.call('PUT', `/mode${below(subject)}?force=true`, { mode });
+    });
   }
 
   /** Parses a schema with all that it references. Rejects with a `SchemaError` if it is invalid. */
-  async parse({ type, schema, references = [] }: Schema, _options?: AbortOptions): Promise<ParsedSchema> {
-    const found = new Map<string, ReferencedSchema>();
-    const pending = [...references];
-    for (const { name, subject, version } of pending) {
-      // `parseSchema` refuses the surplus.
-      if (found.has(name) || found.size > referencesMax) continue;
-      const referenced = await this.version(subject, version, { deleted: true });
-      found.set(name, { name, text: referenced.schema });
-      pending.push(...(referenced.references ?? []));
-    }
-    const source = { type, text: schema, references: [...found.values()] };
-    const parsed = await parseSchema(source);
-    // Message indexes count in our stored form. The text of another registry can have `map<>` before a nested message.
-    return type === 'PROTOBUF' && parsed.text !== schema ? parseSchema({ ...source, text: parsed.text }) : parsed;
+  parse({ type, schema, references = [] }: Schema, options?: AbortOptions): Promise<ParsedSchema> {
+    return this.#guard.run('parse', options, async () => {
+      const found = new Map<string, ReferencedSchema>();
+      const pending = [...references];
+      for (const { name, subject, version } of pending) {
+        // `parseSchema` refuses the surplus.
+        if (found.has(name) || found.size > referencesMax) continue;
+        const referenced = await this.version(subject, version, { deleted: true });
+        found.set(name, { name, text: referenced.schema });
+        pending.push(...(referenced.references ?? []));
+      }
+      const source = { type, text: schema, references: [...found.values()] };
+      const parsed = await parseSchema(source);
+      // Message indexes count in our stored form. The text of another registry can have `map<>` before a nested message.
+      return type === 'PROTOBUF' && parsed.text !== schema ? parseSchema({ ...source, text: parsed.text }) : parsed;
+    });
   }
 
   /** Waits up to `timeout` for the calls in flight. Default: 0. No request is sent after that, also not by serializers that use this client. */
@@ -176,22 +205,6 @@ export class SchemaRegistry {
     return this.close();
   }
 }
-
-guardCalls(SchemaRegistry, {
-  register: { at: 2, names: { normalize: true, version: true, id: true, guid: true } },
-  lookUp: { at: 2, names: { normalize: true } },
-  check: { at: 2, names: { normalize: true } },
-  schema: { at: 1 },
-  subjects: { at: 0, names: { deleted: true } },
-  versions: { at: 1, names: { deleted: true } },
-  version: { at: 2, names: { deleted: true } },
-  delete: { at: 1, names: { version: true, permanent: true } },
-  config: { at: 1 },
-  setConfig: { at: 2 },
-  mode: { at: 1 },
-  setMode: { at: 2 },
-  parse: { at: 1 },
-});
 
 /** For `catch`: the result if the registry does not have the subject, version or setting. */
 export const ifMissing =

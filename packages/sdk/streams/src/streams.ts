@@ -9,7 +9,6 @@ import {
   closeTimeoutOf,
   closeWithClient,
   type Duration,
-  guardCalls,
   InvalidOptionError,
   integerArgument,
   markAsClientError,
@@ -63,6 +62,7 @@ export interface WaitOptions {
 export class Streams {
   readonly #input: InstanceInput;
   readonly #leaveClient: () => void;
+  readonly #guard: CallGuard;
   #instance: Instance | undefined;
   #running: Promise<void> | undefined;
   #isClosed = false;
@@ -77,7 +77,7 @@ export class Streams {
     const settings = resolveStreamsOptions(options);
     const platform = platformOf(options);
     warnOfUnknownOptions(platform.logger, options, streamsOptionNames);
-    new CallGuard(platform, streamsOptionNames.event).adopt(this);
+    this.#guard = new CallGuard(platform, streamsOptionNames.event);
     const counts = { ...newCounts(), written: 0, restored: 0, commits: 0, rejoins: 0 };
     this.#input = { plan: new Plan(graph, settings.applicationId), settings, platform, counts };
     this.#leaveClient = closeWithClient(options, 'streams', this);
@@ -89,8 +89,10 @@ export class Streams {
    * the application.
    */
   run(options?: AbortOptions): Promise<void> {
-    this.#isObserved = true;
-    return this.#closeAtAbort(options?.signal, () => (this.#running ??= this.#run()));
+    return this.#guard.run({ method: 'run', readsSignal: true }, options, () => {
+      this.#isObserved = true;
+      return this.#closeAtAbort(options?.signal, () => (this.#running ??= this.#run()));
+    });
   }
 
   /**
@@ -99,7 +101,9 @@ export class Streams {
    * The signal closes an application that is still starting.
    */
   start(options?: AbortOptions): Promise<void> {
-    return this.#closeAtAbort(options?.signal, () => this.#start());
+    return this.#guard.run({ method: 'start', readsSignal: true }, options, () =>
+      this.#closeAtAbort(options?.signal, () => this.#start()),
+    );
   }
 
   async #start(): Promise<void> {
@@ -130,19 +134,21 @@ export class Streams {
   }
 
   /** Finds the instance whose views have a key. */
-  async locate(store: string | { readonly name: string }, key: unknown, _options?: AbortOptions): Promise<KeyLocation> {
-    const { plan, settings } = this.#input;
-    const spec = specOf(plan.graph, store);
-    const instance = this.#started();
-    const partition = spec.global === undefined ? this.#partitionOf(spec, spec.key.pack(key)) : 0;
-    const isOwn = instance.member?.assigned.some(
-      (one) => one.partition === partition && one.stage.stores.includes(spec),
-    );
-    if (isOwn === true || spec.global !== undefined) return { partition, isLocal: true, address: settings.address };
-    const [group] = await instance.parts.admin.describeGroups([plan.applicationId], { lag: false });
-    const owner = group?.members.find(({ partitions }) => partitions.some((place) => place.partition === partition));
-    const address = owner?.clientId.split(addressMark)[1];
-    return { partition, isLocal: false, address: address === undefined ? undefined : decodeURI(address) };
+  locate(store: string | { readonly name: string }, key: unknown, options?: AbortOptions): Promise<KeyLocation> {
+    return this.#guard.run('locate', options, async () => {
+      const { plan, settings } = this.#input;
+      const spec = specOf(plan.graph, store);
+      const instance = this.#started();
+      const partition = spec.global === undefined ? this.#partitionOf(spec, spec.key.pack(key)) : 0;
+      const isOwn = instance.member?.assigned.some(
+        (one) => one.partition === partition && one.stage.stores.includes(spec),
+      );
+      if (isOwn === true || spec.global !== undefined) return { partition, isLocal: true, address: settings.address };
+      const [group] = await instance.parts.admin.describeGroups([plan.applicationId], { lag: false });
+      const owner = group?.members.find(({ partitions }) => partitions.some((place) => place.partition === partition));
+      const address = owner?.clientId.split(addressMark)[1];
+      return { partition, isLocal: false, address: address === undefined ? undefined : decodeURI(address) };
+    });
   }
 
   /**
@@ -150,26 +156,28 @@ export class Streams {
    * the result of `producer.send`. Without it: for all records that the inputs of streams and tables have now, and for the windows and
    * timers that their times make due, which can take `partitionIdleMs`.
    */
-  async waitFor(written?: PartitionPosition, { signal }: WaitOptions = {}): Promise<void> {
-    const { plan } = this.#input;
-    const instance = this.#started();
-    const layout = instance.layout as Layout;
-    const work = async (): Promise<void> => {
-      if (written === undefined) await instance.progress.settled(layout, signal);
-      else {
-        const { topic, partition } = written;
-        const offset = integerArgument('offset', written.offset, 0) + 1;
-        const isInput = plan.inputs('external').includes(topic);
-        if (!isInput && !plan.globals.some(({ name }) => name === topic))
-          throw new InvalidOptionError(`the application does not read topic ${topic}`);
-        await instance.globals.reached({ topic, partition }, offset);
-        if (isInput) await instance.progress.passed([{ topic, partition, offset }], layout, signal);
-      }
-      await instance.member?.committing;
-      if (!instance.isRestored) await this.#whenRunning(signal);
-      this.#started();
-    };
-    await abortable(signal, work);
+  waitFor(written?: PartitionPosition, options: WaitOptions = {}): Promise<void> {
+    return this.#guard.run('waitFor', options, async ({ signal }) => {
+      const { plan } = this.#input;
+      const instance = this.#started();
+      const layout = instance.layout as Layout;
+      const work = async (): Promise<void> => {
+        if (written === undefined) await instance.progress.settled(layout, signal);
+        else {
+          const { topic, partition } = written;
+          const offset = integerArgument('offset', written.offset, 0) + 1;
+          const isInput = plan.inputs('external').includes(topic);
+          if (!isInput && !plan.globals.some(({ name }) => name === topic))
+            throw new InvalidOptionError(`the application does not read topic ${topic}`);
+          await instance.globals.reached({ topic, partition }, offset);
+          if (isInput) await instance.progress.passed([{ topic, partition, offset }], layout, signal);
+        }
+        await instance.member?.committing;
+        if (!instance.isRestored) await this.#whenRunning(signal);
+        this.#started();
+      };
+      await abortable(signal, work);
+    });
   }
 
   /** Counters since the start, and the tasks with their progress. */
@@ -283,10 +291,3 @@ export class Streams {
     throw new ClosedError(`the application is closed; make a new one${reason}`, { cause });
   }
 }
-
-guardCalls(Streams, {
-  run: { at: 0, readsSignal: true },
-  start: { at: 0, readsSignal: true },
-  locate: { at: 2 },
-  waitFor: { at: 1 },
-});

@@ -1,11 +1,11 @@
 /** The part of the admin client about links to other clusters. */
 import {
   type AbortOptions,
+  type CallGuard,
   type Connection,
   type Duration,
   durationOption,
   flagOption,
-  guardCalls,
   InvalidOptionError,
   integerArgument,
   listArgument,
@@ -29,93 +29,132 @@ import { verifyMirror } from './verify-mirror.ts';
 /** `admin.mirrors`. A link copies topics from Kafka or another Ottla, at the same offsets. */
 export class MirrorAdmin {
   readonly #calls: LinkCalls;
+  readonly #guard: CallGuard;
 
   /** @internal */
-  constructor(connection: Connection) {
+  constructor(guard: CallGuard, connection: Connection) {
+    this.#guard = guard;
     this.#calls = new LinkCalls(connection);
   }
 
   /** Says what a link would copy and what it would not. Changes nothing. */
-  async check(options: MirrorOptions<Duration> & AbortOptions): Promise<MirrorPlan> {
-    const request = { options: wireOptions(options) };
-    return (await this.#calls.toCoordinator(mirrorsService.checkMirror, request, 'check the source'))
-      .plan as MirrorPlan;
+  check(options: MirrorOptions<Duration> & AbortOptions): Promise<MirrorPlan> {
+    return this.#guard.run({ method: 'check', names: linkOptionNames }, options, async () => {
+      const request = { options: wireOptions(options) };
+      return (await this.#calls.toCoordinator(mirrorsService.checkMirror, request, 'check the source'))
+        .plan as MirrorPlan;
+    });
   }
 
   /** Resolves when the mirror topics exist. Rejects, and creates nothing, if the check finds a topic or schema that cannot be copied. */
-  async create(
+  create(
     name: string,
     options: MirrorOptions<Duration> & AbortOptions,
   ): Promise<MirrorPlan & { readonly name: string }> {
-    const request = { name: nameOf(name), options: wireOptions(options) };
-    const { plan } = await this.#calls.toCoordinator(mirrorsService.createMirror, request, `create link ${name}`);
-    return { name, ...(plan as MirrorPlan) };
+    return this.#guard.run({ method: 'create', names: linkOptionNames }, options, async () => {
+      const request = { name: nameOf(name), options: wireOptions(options) };
+      const { plan } = await this.#calls.toCoordinator(mirrorsService.createMirror, request, `create link ${name}`);
+      return { name, ...(plan as MirrorPlan) };
+    });
   }
 
   /** Changes the given options. `source` replaces all properties but the two addresses, and only if the login with it works. */
-  async update(name: string, options: Partial<MirrorOptions<Duration>> & AbortOptions): Promise<MirrorStatus> {
-    return this.#update(name, { options: wireOptions(options) });
+  update(name: string, options: Partial<MirrorOptions<Duration>> & AbortOptions): Promise<MirrorStatus> {
+    return this.#guard.run({ method: 'update', names: linkOptionNames }, options, () =>
+      this.#update(name, { options: wireOptions(options) }),
+    );
   }
 
   /** The names of all links. Any broker knows them, also while the one that coordinates the links is away. */
-  names(_options?: AbortOptions): Promise<readonly string[]> {
-    return this.#calls.names();
+  names(options?: AbortOptions): Promise<readonly string[]> {
+    return this.#guard.run('names', options, () => this.#calls.names());
   }
 
   /** All links, by name. */
-  async list(_options?: AbortOptions): Promise<readonly MirrorStatus[]> {
-    return Promise.all((await this.#calls.names()).map((name) => this.#calls.status(name)));
+  list(options?: AbortOptions): Promise<readonly MirrorStatus[]> {
+    return this.#guard.run('list', options, async () =>
+      Promise.all((await this.#calls.names()).map((name) => this.#calls.status(name))),
+    );
   }
 
   /** The lag of each partition, and the things that are not copied. */
-  async status(name: string, _options?: AbortOptions): Promise<MirrorStatus> {
-    return this.#calls.status(nameOf(name));
+  status(name: string, options?: AbortOptions): Promise<MirrorStatus> {
+    return this.#guard.run('status', options, () => this.#calls.status(nameOf(name)));
   }
 
   /** Compares all copied batches with those of the source. It reads them again, at the rate of the link. */
-  async verify(name: string, options: VerifyMirrorOptions = {}): Promise<MirrorVerification> {
-    checkTopics(options);
-    return verifyMirror(this.#calls, await this.status(name), options);
+  verify(name: string, options: VerifyMirrorOptions = {}): Promise<MirrorVerification> {
+    return this.#guard.run(
+      { method: 'verify', names: { topics: true, onProgress: true } },
+      options,
+      async (options) => {
+        checkTopics(options);
+        return verifyMirror(this.#calls, await this.status(name), options);
+      },
+    );
   }
 
   /** Nothing is copied until `resume`. The topics stay readable. */
-  pause(name: string, _options?: AbortOptions): Promise<MirrorStatus> {
-    return this.#update(name, { paused: true });
+  pause(name: string, options?: AbortOptions): Promise<MirrorStatus> {
+    return this.#guard.run('pause', options, () => this.#update(name, { paused: true }));
   }
 
   /** Ends a pause, and tries stopped topics again. */
-  resume(name: string, _options?: AbortOptions): Promise<MirrorStatus> {
-    return this.#update(name, { paused: false });
+  resume(name: string, options?: AbortOptions): Promise<MirrorStatus> {
+    return this.#guard.run('resume', options, () => this.#update(name, { paused: false }));
   }
 
   /** Names the things that would stay behind or not work after this promotion. Promotes nothing. */
-  async previewPromotion(
+  previewPromotion(
     name: string,
     options: Pick<PromoteMirrorOptions, 'topics' | 'force'> & AbortOptions = {},
   ): Promise<MirrorStatus['notices']> {
-    checkTopics(options);
-    const promotion = { topics: options.topics ?? [], force: flagOption('force', options.force ?? false) };
-    return (await this.#calls.status(nameOf(name), promotion)).notices;
+    return this.#guard.run({ method: 'previewPromotion', names: { topics: true, force: true } }, options, async () => {
+      checkTopics(options);
+      const promotion = { topics: options.topics ?? [], force: flagOption('force', options.force ?? false) };
+      return (await this.#calls.status(nameOf(name), promotion)).notices;
+    });
   }
 
   /**
    * Waits for the last records, commits and schemas, ends the copy for good, and resolves when every partition takes writes. Rejects while
    * the source gets records. It can be repeated after any error.
    */
-  async promote(name: string, options: PromoteMirrorOptions<Duration> = {}): Promise<MirrorPromotion> {
-    checkTopics(options);
-    return promoteMirror(this.#calls, nameOf(name), options);
+  promote(name: string, options: PromoteMirrorOptions<Duration> = {}): Promise<MirrorPromotion> {
+    return this.#guard.run(
+      {
+        method: 'promote',
+        names: {
+          topics: true,
+          force: true,
+          ignoreMembers: true,
+          keepOffsets: true,
+          quietMs: true,
+          timeoutMs: true,
+          onProgress: true,
+        },
+        readsSignal: true,
+      },
+      options,
+      async (options) => {
+        checkTopics(options);
+        return promoteMirror(this.#calls, nameOf(name), options);
+      },
+    );
   }
 
   /** Promoted topics, ACLs and schemas stay. Rejects while the link has mirror topics, unless `deleteTopics` deletes them here. */
-  async delete(
-    name: string,
-    { deleteTopics = false }: { readonly deleteTopics?: boolean | undefined } & AbortOptions = {},
-  ): Promise<void> {
-    await this.#calls.toCoordinator(
-      mirrorsService.deleteMirror,
-      { name: nameOf(name), deleteTopics: flagOption('deleteTopics', deleteTopics) },
-      `delete link ${name}`,
+  delete(name: string, options: { readonly deleteTopics?: boolean | undefined } & AbortOptions = {}): Promise<void> {
+    return this.#guard.run(
+      { method: 'delete', names: { deleteTopics: true } },
+      options,
+      async ({ deleteTopics = false }) => {
+        await this.#calls.toCoordinator(
+          mirrorsService.deleteMirror,
+          { name: nameOf(name), deleteTopics: flagOption('deleteTopics', deleteTopics) },
+          `delete link ${name}`,
+        );
+      },
     );
   }
 
@@ -133,74 +172,18 @@ export class MirrorAdmin {
   }
 }
 
-guardCalls(MirrorAdmin, {
-  check: {
-    at: 0,
-    names: {
-      source: true,
-      topics: true,
-      excludeTopics: true,
-      groups: true,
-      excludeSubjects: true,
-      acls: true,
-      bytesPerSecond: true,
-      replicationFactor: true,
-      syncIntervalMs: true,
-      registryRequestsPerSecond: true,
-    },
-  },
-  create: {
-    at: 1,
-    names: {
-      source: true,
-      topics: true,
-      excludeTopics: true,
-      groups: true,
-      excludeSubjects: true,
-      acls: true,
-      bytesPerSecond: true,
-      replicationFactor: true,
-      syncIntervalMs: true,
-      registryRequestsPerSecond: true,
-    },
-  },
-  update: {
-    at: 1,
-    names: {
-      source: true,
-      topics: true,
-      excludeTopics: true,
-      groups: true,
-      excludeSubjects: true,
-      acls: true,
-      bytesPerSecond: true,
-      replicationFactor: true,
-      syncIntervalMs: true,
-      registryRequestsPerSecond: true,
-    },
-  },
-  names: { at: 0 },
-  list: { at: 0 },
-  status: { at: 1 },
-  verify: { at: 1, names: { topics: true, onProgress: true } },
-  pause: { at: 1 },
-  resume: { at: 1 },
-  previewPromotion: { at: 1, names: { topics: true, force: true } },
-  promote: {
-    at: 1,
-    names: {
-      topics: true,
-      force: true,
-      ignoreMembers: true,
-      keepOffsets: true,
-      quietMs: true,
-      timeoutMs: true,
-      onProgress: true,
-    },
-    readsSignal: true,
-  },
-  delete: { at: 1, names: { deleteTopics: true } },
-});
+const linkOptionNames = {
+  source: true,
+  topics: true,
+  excludeTopics: true,
+  groups: true,
+  excludeSubjects: true,
+  acls: true,
+  bytesPerSecond: true,
+  replicationFactor: true,
+  syncIntervalMs: true,
+  registryRequestsPerSecond: true,
+} as const;
 
 function nameOf(name: string): string {
   return textArgument('the name of a link', name);

@@ -2,7 +2,7 @@
 import {
   type AbortOptions,
   abortable,
-  guardCalls,
+  type CallGuard,
   integerArgument,
   integerOption,
   listArgument,
@@ -35,15 +35,17 @@ import { untilReached } from './until-reached.ts';
  */
 export class ReplicaMoves {
   readonly #parts: MoveParts;
+  readonly #guard: CallGuard;
 
   /** @internal */
-  constructor(parts: MoveParts) {
+  constructor(guard: CallGuard, parts: MoveParts) {
+    this.#guard = guard;
     this.#parts = parts;
   }
 
   /** The moves that `run` would begin. A partition that is being moved counts with its new replicas. Changes nothing. */
-  plan(aim: MoveAim, _options?: AbortOptions): Promise<readonly ProposedMove[]> {
-    return proposedMoves(this.#parts, [aim]);
+  plan(aim: MoveAim, options?: AbortOptions): Promise<readonly ProposedMove[]> {
+    return this.#guard.run('plan', options, () => proposedMoves(this.#parts, [aim]));
   }
 
   /**
@@ -51,85 +53,110 @@ export class ReplicaMoves {
    * the election of the preferred leaders. Rejects before any change if the aim is impossible, and with a
    * `MovesStalledError` if the remaining moves need nodes that stay out of service.
    */
-  async run(aim: MoveAim, options: MoveOptions = {}): Promise<MovesDone> {
-    checkOptions(options);
-    const moves = await abortable(options.signal, () => this.plan(aim));
-    const aims = aim.kind === 'decommission' ? await this.#cordon(aim, options) : [aim];
-    await runMoves(this.#parts, aims, options);
-    if (aim.kind === 'rebalance') await this.#parts.replicas.elect('preferred', 'all');
-    return { moved: moves.length };
+  run(aim: MoveAim, options: MoveOptions = {}): Promise<MovesDone> {
+    return this.#guard.run(
+      { method: 'run', names: { throttleBytesPerSecond: true, onEvent: true }, readsSignal: true },
+      options,
+      async (options) => {
+        checkOptions(options);
+        const moves = await abortable(options.signal, () => this.plan(aim));
+        const aims = aim.kind === 'decommission' ? await this.#cordon(aim, options) : [aim];
+        await runMoves(this.#parts, aims, options);
+        if (aim.kind === 'rebalance') await this.#parts.replicas.elect('preferred', 'all');
+        return { moved: moves.length };
+      },
+    );
   }
 
   /**
    * After `changeMembers`: copies the replicas of the removed nodes to the other brokers. Returns the removed nodes that had
    * replicas. The client must not be connected to a removed node, because that answers with old metadata.
    */
-  async replace(replacement: Replacement, options: MoveOptions = {}): Promise<readonly NodeReplicas[]> {
-    checkOptions(options);
-    for (const id of listArgument('added', replacement.added)) integerOption('the id of a node', id, 0);
-    const held = await abortable(options.signal, () => this.replicasOn(replacement.removed));
-    if (held.length > 0) await this.#untilExchanged(replacement, options);
-    const aims = held.map(({ nodeId }): MoveAim => ({ kind: 'decommission', nodeId }));
-    await runMoves(this.#parts, aims, options);
-    return held;
+  replace(replacement: Replacement, options: MoveOptions = {}): Promise<readonly NodeReplicas[]> {
+    return this.#guard.run(
+      { method: 'replace', names: { throttleBytesPerSecond: true, onEvent: true }, readsSignal: true },
+      options,
+      async (options) => {
+        checkOptions(options);
+        for (const id of listArgument('added', replacement.added)) integerOption('the id of a node', id, 0);
+        const held = await abortable(options.signal, () => this.replicasOn(replacement.removed));
+        if (held.length > 0) await this.#untilExchanged(replacement, options);
+        const aims = held.map(({ nodeId }): MoveAim => ({ kind: 'decommission', nodeId }));
+        await runMoves(this.#parts, aims, options);
+        return held;
+      },
+    );
   }
 
   /** The nodes on the host of this node, in the order of their ids: itself, the first one, and all registered brokers. */
-  async nodesOnHostOf(nodeId: number, _options?: AbortOptions): Promise<readonly number[]> {
-    integerArgument('nodeId', nodeId, 0);
-    const { brokers } = await this.#parts.quorum.describe();
-    const host = brokers.find(({ id }) => id === nodeId)?.hostId ?? nodeId;
-    return [host, ...brokers.flatMap(({ id, hostId }) => (hostId === host ? [id] : []))].sort(
-      (one, other) => one - other,
-    );
+  nodesOnHostOf(nodeId: number, options?: AbortOptions): Promise<readonly number[]> {
+    return this.#guard.run('nodesOnHostOf', options, async () => {
+      integerArgument('nodeId', nodeId, 0);
+      const { brokers } = await this.#parts.quorum.describe();
+      const host = brokers.find(({ id }) => id === nodeId)?.hostId ?? nodeId;
+      return [host, ...brokers.flatMap(({ id, hostId }) => (hostId === host ? [id] : []))].sort(
+        (one, other) => one - other,
+      );
+    });
   }
 
   /** Those of the nodes that have replicas. */
-  async replicasOn(nodeIds: readonly number[], _options?: AbortOptions): Promise<readonly NodeReplicas[]> {
-    for (const id of listArgument('nodes', nodeIds)) integerOption('the id of a node', id, 0);
-    const all = (await this.#parts.topics.describe([], false)).flatMap(({ partitions }) => partitions);
-    return nodeIds
-      .map((nodeId) => ({ nodeId, partitions: all.filter(({ replicaIds }) => replicaIds.includes(nodeId)).length }))
-      .filter(({ partitions }) => partitions > 0);
+  replicasOn(nodeIds: readonly number[], options?: AbortOptions): Promise<readonly NodeReplicas[]> {
+    return this.#guard.run('replicasOn', options, async () => {
+      for (const id of listArgument('nodes', nodeIds)) integerOption('the id of a node', id, 0);
+      const all = (await this.#parts.topics.describe([], false)).flatMap(({ partitions }) => partitions);
+      return nodeIds
+        .map((nodeId) => ({ nodeId, partitions: all.filter(({ replicaIds }) => replicaIds.includes(nodeId)).length }))
+        .filter(({ partitions }) => partitions > 0);
+    });
   }
 
   /** The active brokers that get no new replicas, for example after a decommission. */
-  async cordonedBrokers(_options?: AbortOptions): Promise<readonly number[]> {
-    const { brokers } = await this.#parts.quorum.describe();
-    return cordonedAmong(
-      this.#parts,
-      brokers.flatMap(({ id, fenced }) => (fenced ? [] : [id])),
-    );
+  cordonedBrokers(options?: AbortOptions): Promise<readonly number[]> {
+    return this.#guard.run('cordonedBrokers', options, async () => {
+      const { brokers } = await this.#parts.quorum.describe();
+      return cordonedAmong(
+        this.#parts,
+        brokers.flatMap(({ id, fenced }) => (fenced ? [] : [id])),
+      );
+    });
   }
 
   /** The present distribution of replicas and leaders, for example after a rebalance. */
-  async distribution(_options?: AbortOptions): Promise<Distribution> {
-    const cordoned = await this.cordonedBrokers();
-    const { brokers } = await this.#parts.quorum.describe();
-    const used = brokers.filter(({ id, fenced }) => !fenced && !cordoned.includes(id)).map(({ id }) => id);
-    const outOfService = brokers.filter(({ fenced }) => fenced).map(({ id }) => id);
-    return distributionOf(await this.#parts.topics.describe([], false), used, outOfService);
+  distribution(options?: AbortOptions): Promise<Distribution> {
+    return this.#guard.run('distribution', options, async () => {
+      const cordoned = await this.cordonedBrokers();
+      const { brokers } = await this.#parts.quorum.describe();
+      const used = brokers.filter(({ id, fenced }) => !fenced && !cordoned.includes(id)).map(({ id }) => id);
+      const outOfService = brokers.filter(({ fenced }) => fenced).map(({ id }) => id);
+      return distributionOf(await this.#parts.topics.describe([], false), used, outOfService);
+    });
   }
 
   /** The current moves of all clients, and whether they are throttled. */
-  async status(_options?: AbortOptions): Promise<MovesStatus> {
-    return { ongoing: await this.#parts.replicas.list(), throttled: await new MoveThrottle(this.#parts).isSet() };
+  status(options?: AbortOptions): Promise<MovesStatus> {
+    return this.#guard.run('status', options, async () => ({
+      ongoing: await this.#parts.replicas.list(),
+      throttled: await new MoveThrottle(this.#parts).isSet(),
+    }));
   }
 
   /**
    * Cancels the moves of these partitions, by default of all, and ends a throttle that no move needs. The partitions keep
    * their earlier replicas. A `run` that is not aborted begins its moves again.
    */
-  async cancel(partitions?: readonly TopicPartition[], _options?: AbortOptions): Promise<MovesCancelled> {
-    const cancelled = await this.#cancel(partitions);
-    const throttle = new MoveThrottle(this.#parts);
-    try {
-      const wasSet = await throttle.isSet();
-      await throttle.claim([]);
-      return { cancelled, throttleEnded: wasSet && !(await throttle.isSet()) };
-    } finally {
-      await throttle.close();
-    }
+  cancel(partitions?: readonly TopicPartition[], options?: AbortOptions): Promise<MovesCancelled> {
+    return this.#guard.run('cancel', options, async () => {
+      const cancelled = await this.#cancel(partitions);
+      const throttle = new MoveThrottle(this.#parts);
+      try {
+        const wasSet = await throttle.isSet();
+        await throttle.claim([]);
+        return { cancelled, throttleEnded: wasSet && !(await throttle.isSet()) };
+      } finally {
+        await throttle.close();
+      }
+    });
   }
 
   /** Returns an aim for each node. All are cordoned before the first move, so no replica moves from one of them to another. */
@@ -177,18 +204,6 @@ export class ReplicaMoves {
     return untilReached(platform, step, { signal });
   }
 }
-
-guardCalls(ReplicaMoves, {
-  plan: { at: 1 },
-  run: { at: 1, names: { throttleBytesPerSecond: true, onEvent: true }, readsSignal: true },
-  replace: { at: 1, names: { throttleBytesPerSecond: true, onEvent: true }, readsSignal: true },
-  nodesOnHostOf: { at: 1 },
-  replicasOn: { at: 1 },
-  cordonedBrokers: { at: 0 },
-  distribution: { at: 0 },
-  status: { at: 0 },
-  cancel: { at: 1 },
-});
 
 function checkOptions({ throttleBytesPerSecond }: MoveOptions): void {
   if (throttleBytesPerSecond !== undefined) integerArgument('throttleBytesPerSecond', throttleBytesPerSecond, 1);

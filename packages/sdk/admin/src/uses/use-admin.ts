@@ -3,7 +3,7 @@ import { RpcError } from '@ottla/base';
 import {
   type AbortOptions,
   abortable,
-  guardCalls,
+  type CallGuard,
   InvalidOptionError,
   listArgument,
   OttlaClientError,
@@ -22,16 +22,20 @@ const operationKinds: readonly string[] = ['delete', 'replace', 'deleteRecords',
 export class UseAdmin {
   readonly #call: Call;
   readonly #configs: ConfigAdmin;
+  readonly #guard: CallGuard;
 
-  constructor(call: Call, configs: ConfigAdmin) {
+  constructor(guard: CallGuard, call: Call, configs: ConfigAdmin) {
+    this.#guard = guard;
     this.#configs = configs;
     this.#call = call;
   }
 
   /** The uses of these topics, or of all that the user may describe. A declared use is listed even if its topic was deleted. */
-  async list(topics: readonly string[] = [], _options?: AbortOptions): Promise<TopicUses> {
-    const { uses, incompleteBecause } = await this.#list(topics);
-    return { uses, incompleteBecause };
+  list(topics: readonly string[] = [], options?: AbortOptions): Promise<TopicUses> {
+    return this.#guard.run('list', options, async () => {
+      const { uses, incompleteBecause } = await this.#list(topics);
+      return { uses, incompleteBecause };
+    });
   }
 
   async #list(topics: readonly string[]): Promise<TopicUses & { readonly featureLevel?: number }> {
@@ -89,29 +93,31 @@ export class UseAdmin {
    * @example
    * await admin.uses.declare({ kind: 'streams', name: 'totals', topics: [{ topic: 'orders', role: 'reads' }] });
    */
-  async declare(declaration: UseDeclaration, _options?: AbortOptions): Promise<boolean> {
-    const { kind, name, topics } = objectArgument('the declaration', declaration, 'an object');
-    const request = {
-      kind: textArgument('kind', kind),
-      name: textArgument('name', name),
-      topics: listArgument('topics', topics).map(({ topic, role }) => ({
-        topic: textArgument('topic', topic),
-        role: textArgument('role', role),
-      })),
-    };
-    try {
-      await this.#call(usesService.declareUses, request, `declare the topics of ${name}`);
-      return true;
-    } catch (error) {
-      const isDenied = error instanceof OttlaClientError && error.kafkaError === 'TOPIC_AUTHORIZATION_FAILED';
-      if (isDenied || isUnsupported(error)) return false;
-      throw error;
-    }
+  declare(declaration: UseDeclaration, options?: AbortOptions): Promise<boolean> {
+    return this.#guard.run('declare', options, async () => {
+      const { kind, name, topics } = objectArgument('the declaration', declaration, 'an object');
+      const request = {
+        kind: textArgument('kind', kind),
+        name: textArgument('name', name),
+        topics: listArgument('topics', topics).map(({ topic, role }) => ({
+          topic: textArgument('topic', topic),
+          role: textArgument('role', role),
+        })),
+      };
+      try {
+        await this.#call(usesService.declareUses, request, `declare the topics of ${name}`);
+        return true;
+      } catch (error) {
+        const isDenied = error instanceof OttlaClientError && error.kafkaError === 'TOPIC_AUTHORIZATION_FAILED';
+        if (isDenied || isUnsupported(error)) return false;
+        throw error;
+      }
+    });
   }
 
   /** Removes all uses of an application that is deleted or reset. Resolves as `declare` does. */
-  withdraw(application: Pick<UseDeclaration, 'kind' | 'name'>, _options?: AbortOptions): Promise<boolean> {
-    return this.declare({ ...application, topics: [] });
+  withdraw(application: Pick<UseDeclaration, 'kind' | 'name'>, options?: AbortOptions): Promise<boolean> {
+    return this.#guard.run('withdraw', options, () => this.declare({ ...application, topics: [] }));
   }
 
   async #withCurrentConfigs(name: string, operation: TopicOperation): Promise<TopicOperation> {
@@ -120,13 +126,6 @@ export class UseAdmin {
     return { current: Object.fromEntries(configs.map((config) => [config.name, config.value])), ...operation };
   }
 }
-
-guardCalls(UseAdmin, {
-  list: { at: 1 },
-  consequences: 'byHand',
-  declare: { at: 1 },
-  withdraw: { at: 1 },
-});
 
 function isUnsupported(error: unknown): boolean {
   if (!(error instanceof OttlaClientError)) return false;

@@ -1,10 +1,19 @@
 /** The three ways in which an application reads: `poll`, a loop and `run`. */
 
 import { onAbort } from '@ottla/base';
-import { type AbortOptions, checkCallOptions, checkSignal, type Duration, waitArgument } from '@ottla/client-core';
+import {
+  type AbortOptions,
+  checkCallOptions,
+  checkSignal,
+  type Duration,
+  integerArgument,
+  placesArgument,
+  waitArgument,
+} from '@ottla/client-core';
 import type { ConsumerParts } from '../consumer-parts.ts';
+import type { ConsumerGroup } from '../groups/consumer-group.ts';
 import { undefinedIfClosed } from '../reading/record-source.ts';
-import type { ConsumerRecord } from '../record.ts';
+import type { ConsumerRecord, OffsetToCommit } from '../record.ts';
 import { RecordRunner } from './record-runner.ts';
 import type { RunSettings } from './run-options.ts';
 
@@ -114,4 +123,19 @@ function settle<Key, Value>({ source, delivery, conditions, changed }: ConsumerP
   source.assertIdle();
   if (delivery.end()) changed();
   else conditions.check();
+}
+
+/** Without `offsets`, it finishes the returned records and commits the positions after them. */
+export async function commitOffsets<Key, Value>(
+  { delivery, conditions, tracing }: ConsumerParts<Key, Value>,
+  group: ConsumerGroup,
+  offsets: readonly OffsetToCommit[] | undefined,
+): Promise<void> {
+  for (const { offset } of placesArgument('offsets', offsets ?? [])) integerArgument('offset', offset, 0);
+  const isLost = offsets === undefined && delivery.isLost;
+  if (offsets === undefined) delivery.end('finished');
+  const committing = group.commits.commit(offsets, tracing?.active);
+  conditions.check();
+  await committing;
+  if (isLost) throw group.commits.lossError();
 }

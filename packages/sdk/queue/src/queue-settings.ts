@@ -1,0 +1,50 @@
+/** Checks the arguments of `new Queue`, and applies the defaults. */
+import {
+  type ClientOptions,
+  clientOptionNames,
+  integerOption,
+  objectArgument,
+  serdes,
+  textArgument,
+} from '@ottla/client-core';
+import { type Duration, msOf } from './duration.ts';
+import type { AnyTopic, QueueTopic } from './job-codec.ts';
+import { addMsDefault } from './limits.ts';
+import { chosenConfigs, type QueueOptions } from './options.ts';
+
+interface QueueSettings {
+  readonly topic: AnyTopic;
+  readonly group: string;
+  readonly partitions: number | undefined;
+  readonly addTimeoutMs: number;
+  readonly uniqueIds: boolean;
+  readonly chosen: ReturnType<typeof chosenConfigs>;
+  /** The options of the clients that the queue creates. */
+  readonly client: ClientOptions<Duration>;
+}
+
+/** Throws an `InvalidOptionError`. */
+export function resolveQueueSettings<Data, Key, Received, ReceivedKey>(
+  given: string | QueueTopic<Data, Key, Received, ReceivedKey>,
+  options: QueueOptions<Duration>,
+): QueueSettings {
+  // JavaScript can pass anything.
+  const isTyped = typeof given === 'object' && (given as unknown) !== null;
+  const topic = (isTyped ? given : { name: given, key: serdes.string, value: serdes.json }) as AnyTopic;
+  const name = textArgument('the name of the queue', topic.name);
+  const {
+    group = name,
+    partitions,
+    addTimeout = addMsDefault,
+    uniqueIds = false,
+  } = objectArgument('options', options, 'an object, for example { attempts: 3 }');
+  return {
+    topic,
+    group: textArgument('group', group),
+    addTimeoutMs: msOf('addTimeout', addTimeout, 100, 86_400_000),
+    partitions: partitions === undefined ? undefined : integerOption('partitions', partitions, 1),
+    uniqueIds,
+    chosen: chosenConfigs(options),
+    client: Object.fromEntries(Object.entries(options).filter(([option]) => option in clientOptionNames.names)),
+  };
+}
