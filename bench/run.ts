@@ -1,5 +1,6 @@
 /** The benchmarks: runs scenarios by name, prints the results, and writes JSON. See README.md. */
 import { writeFileSync } from 'node:fs';
+import { productionScenario } from './deployed/production.ts';
 import { isolationScenario } from './isolation/beside-idle.ts';
 import { kafkaIsolationScenario } from './isolation/beside-kafka.ts';
 import { cleanUpAtEnd } from './lib/cleanup.ts';
@@ -131,7 +132,9 @@ function offeredWith({ versus, versusCommit, nodes }: BenchOptions): readonly Sc
         ];
   if (versusCommit !== undefined) throw new Error('--vs and --vs-commit exclude each other: run one after the other');
   if (versus === 'kafka')
-    return nodes === 3 ? besideThreeNodes : [...besideOneNode, manyPartitionsScenario, kafkaIsolationScenario];
+    return nodes === 3
+      ? [productionScenario, ...besideThreeNodes]
+      : [...besideOneNode, manyPartitionsScenario, kafkaIsolationScenario];
   if (versus === 'etcd') return [etcdScenario];
   throw new Error(`--vs must be kafka or etcd, not ${versus}; --vs-commit compares with a commit`);
 }

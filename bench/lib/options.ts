@@ -112,7 +112,7 @@ export const usage = `npm run bench -- [options] [scenario …]
   --vs kafka         beside Apache Kafka, which is fetched from Maven Central; needs java, mvn and kcat; all of it, or the
                      named parts: throughput, reads, many-partitions, isolation, groups, start, tls, shares, transactions
   --nodes 3          with --vs kafka: three nodes of each, three replicas, acks=all; all of it, or the named parts:
-                     latency, stall
+                     production, latency, stall
   --vs-commit REV    beside another commit of Ottla, with default settings: 512 MB for each case, one node and three;
                      needs kcat, and takes about ten minutes; all of it, or the named parts: commit, replicated-writes,
                      steady-writes, sdk-calls

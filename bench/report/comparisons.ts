@@ -99,7 +99,48 @@ function copying(label: string, unit: string, row: string, peer: string): Compar
   };
 }
 
+function production(label: string, unit: string, cell: Omit<Cell, 'column'>, ratio: string): Comparison {
+  return {
+    label: `production cluster: ${label}`,
+    scenario: 'kafka-production',
+    unit,
+    ottla: { ...cell, column: 'Ottla' },
+    peer: { ...cell, column: 'Kafka' },
+    ratio: measure(ratio),
+  };
+}
+
+const productionRows: readonly Comparison[] = [
+  production(
+    'CPU per record',
+    'µs',
+    { table: 'At the same rate', row: 'CPU for a record, µs' },
+    'CPU for a record at the same rate',
+  ),
+  production(
+    'highest sustained rate',
+    'records/s',
+    { table: 'At the highest rate', row: 'records/s' },
+    'highest sustained rate',
+  ),
+  production(
+    'p99 from send to consumer',
+    'ms',
+    { table: 'At the same rate', row: 'p99, ms' },
+    'p99 from send to consumer at the same rate',
+  ),
+];
+
 export const comparisonGroups: readonly ComparisonGroup[] = [
+  {
+    heading: 'A production cluster',
+    text:
+      "Three nodes have TLS on every port, SCRAM and ACLs. Kafka's Java producer sends JSON events with zstd and idempotence to 12 partitions with three replicas, " +
+      'and a group of two consumers reads them. Only Ottla syncs. CPU is that of all three brokers; it and the p99 are taken at 20,000 records a second. ' +
+      'At the highest rate, the brokers and the clients compete for the same cores.',
+    peerName: 'Kafka',
+    rows: productionRows,
+  },
   {
     heading: 'Writing to one node',
     text:
@@ -232,6 +273,7 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
 
 /** The rows of the README, beside the worst load. */
 export const headlineLabels: readonly string[] = [
+  ...productionRows.map(({ label }) => label),
   'memory under load',
   'failover after a leader is killed',
   'kcat produces, 1 partition',

@@ -16,7 +16,7 @@ interface Row {
 }
 
 const method = [
-  '- Both servers run in turn on one machine, after a warm-up, and share its cores with the same clients. Records have 1 KiB.',
+  '- Both servers run in turn on one machine, after a warm-up, and share its cores with the same clients. Records have 1 KiB, except JSON events, which have about 250 bytes.',
   "- A figure is the median of its runs. A ratio is Ottla's figure divided by the other, for each pair of runs, and is given as median (minimum–maximum). " +
     'So it can differ from the quotient of the two medians. If its range includes 1, the runs do not show which server is faster.',
   '- The machine is virtual, and the speed of its processors and its disk varies. A ratio can leave its range in a later run, and a p99 or the highest ' +
@@ -31,19 +31,21 @@ export function summaryPage(sections: readonly Section[]): string {
   const used = [...new Set(allRows(sections).map(({ section }) => section))];
   return page([
     '# Performance',
-    `This page compares Ottla with ${distinct(used.map(({ peer }) => peer))}, on ${distinct(used.map(({ machine }) => machine))}. ` +
-      'The first number of the machine counts its cores. The [list of all sets](#all-sets) also leads to figures of the SDK, a standby, sizing and tiered storage.',
+    `This page compares Ottla with ${distinct(used.map(({ peer }) => peer))}, on ${distinct(used.map(({ machine }) => machine.replace(/, v[\d.]+$/, '')))}. ` +
+      'The first number of the machine counts its cores. The [list of all sets](#all-sets) has the Node version of each, and also leads to figures of the SDK, a standby, sizing and tiered storage.',
     '## Method',
     method,
     ...comparisonGroups.flatMap((group) => paragraphsOf(group, sections)),
     '## All sets',
     '`npm run bench -- --published` measures them all. [Benchmarks](../../bench/README.md) says what it needs, and has further scenarios.',
     markdownTable(
-      ['question', 'figures', 'commit', 'source changed since'],
+      ['question', 'figures', 'commit', 'Node', 'source changed since'],
       publishedSets.map(({ name, question }) => {
         const section = sections.find((stored) => stored.name === name);
         const origin =
-          section === undefined ? ['not measured', ''] : [section.commit, isOutdated(section) ? 'yes' : 'no'];
+          section === undefined
+            ? ['not measured', '', '']
+            : [section.commit, nodeVersionOf(section), isOutdated(section) ? 'yes' : 'no'];
         return [question, `[${name}](tables.md#${name})`, ...origin];
       }),
     ),
@@ -72,6 +74,11 @@ export function missingRows(section: Section): string[] {
     .flatMap(({ rows }) => rows)
     .filter((row) => row.scenario === section.name && rowOf(row, [section]) === undefined)
     .map(({ label }) => label);
+}
+
+/** The description of a machine ends with it. */
+function nodeVersionOf({ machine }: Section): string {
+  return /v([\d.]+)$/.exec(machine)?.[1] ?? 'unknown';
 }
 
 function allRows(sections: readonly Section[]): Row[] {

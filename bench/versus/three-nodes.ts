@@ -5,7 +5,12 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
-import { type KafkaMember, newClusterId, startKafkaProcess } from '../../test-e2e/lib/kafka-process.ts';
+import {
+  type KafkaMember,
+  type KafkaOptions,
+  newClusterId,
+  startKafkaProcess,
+} from '../../test-e2e/lib/kafka-process.ts';
 import { startNodeProcess } from '../../test-e2e/lib/node-process.ts';
 import { waitUntil } from '../../test-e2e/lib/processes.ts';
 import { withAdmin } from '../../test-e2e/lib/topics.ts';
@@ -15,7 +20,7 @@ import type { BenchContext } from '../scenarios/scenario.ts';
 import type { Candidate } from './candidate.ts';
 import type { Match } from './throughput.ts';
 
-const nodeIds = [1, 2, 3] as const;
+export const nodeIds = [1, 2, 3] as const;
 const readyTimeoutMs = 180_000;
 /** The heap of Kafka's scripts. */
 const heapMegabytes = 1_024;
@@ -123,7 +128,15 @@ const kafkaSettings = [
   'transaction.state.log.min.isr=2',
 ];
 
-async function kafkaCluster(classPath: string, folder: string): Promise<Cluster> {
+/** The options in which a node of Kafka differs from the usual ones. */
+export type MemberOptions = Pick<KafkaOptions, 'settings' | 'formatOptions'>;
+
+/** Three nodes, not started yet. */
+export async function kafkaCluster(
+  classPath: string,
+  folder: string,
+  optionsOf?: (member: KafkaMember) => Promise<MemberOptions>,
+): Promise<Cluster> {
   const controllerPorts = await portsOfNodes();
   const voters = nodeIds.map((id, index) => `${id}@127.0.0.1:${controllerPorts[index]}`).join(',');
   const clusterId = newClusterId();
@@ -133,17 +146,26 @@ async function kafkaCluster(classPath: string, folder: string): Promise<Cluster>
     const member: KafkaMember = { id, port, controllerPort: controllerPorts[index] ?? 0, voters, clusterId };
     const own = join(folder, String(id));
     mkdirSync(own, { recursive: true });
-    return new ClusterNode(id, port, () =>
-      startKafkaProcess({ classPath, folder: own, heapMegabytes, settings: kafkaSettings, member }),
-    );
+    return new ClusterNode(id, port, async () => {
+      const options = await optionsOf?.(member);
+      const settings = [...kafkaSettings, ...(options?.settings ?? [])];
+      return startKafkaProcess({ ...options, classPath, folder: own, heapMegabytes, settings, member });
+    });
   });
   return clusterOf('Kafka', nodes);
 }
 
-/** One node or three, not started yet. `program` names another build. */
+interface OttlaOptions {
+  readonly nodes: number;
+  /** The command of another build. */
+  readonly program?: string;
+  readonly flags?: readonly string[];
+}
+
+/** One node or three, not started yet. */
 export async function ottlaCluster(
   folder: string,
-  { nodes: count, program }: { readonly nodes: number; readonly program?: string },
+  { nodes: count, program, flags = [] }: OttlaOptions,
 ): Promise<Cluster> {
   const peerPorts = await portsOfNodes();
   const voters = nodeIds.map((id, index) => `${id}@127.0.0.1:${peerPorts[index]}`).join(',');
@@ -155,7 +177,7 @@ export async function ottlaCluster(
       startNodeProcess({
         dataDir: join(folder, String(id)),
         ports: { kafka: port, grpc: 0, peer: peerPorts[index] ?? 0, http: 0 },
-        flags: [...identity, '--log-level', 'error'],
+        flags: [...identity, '--log-level', 'error', ...flags],
         readyTimeoutMs,
         program,
       }),

@@ -21,6 +21,8 @@ export interface KafkaOptions {
   readonly isLight?: boolean;
   /** Lines of `server.properties` in addition to those that every server needs. */
   readonly settings?: readonly string[];
+  /** Additional arguments of the format step, such as `--add-scram`. */
+  readonly formatOptions?: readonly string[];
   /** Its part in a cluster of several nodes. Default: it is the only node of a new cluster. */
   readonly member?: KafkaMember;
 }
@@ -96,12 +98,13 @@ controller.listener.names=CONTROLLER`;
 
 /** Formats the directory if necessary and starts a server in it. It accepts requests some seconds later. */
 export async function startKafkaProcess(options: KafkaOptions): Promise<KafkaProcess> {
-  const { classPath, folder, heapMegabytes, settings = [] } = options;
+  const { classPath, folder, heapMegabytes, settings = [], formatOptions = [] } = options;
   const member = options.member ?? (await onlyMember());
   const file = join(folder, 'server.properties');
   writeFileSync(file, `${neededSettings(member, join(folder, 'data'))}${settings.join('\n')}\n`);
   const light = options.isLight === true ? lightJava.slice(1) : undefined;
-  if (member.usesZooKeeper !== true) await format([...(light ?? []), '-cp', classPath], file, member.clusterId);
+  if (member.usesZooKeeper !== true)
+    await format([...(light ?? []), '-cp', classPath], file, member.clusterId, formatOptions);
   const heap = [`-Xmx${heapMegabytes}m`, `-Xms${heapMegabytes}m`];
   const child = spawn('java', [...(light ?? javaFlags), ...heap, '-cp', classPath, 'kafka.Kafka', file], {
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -125,9 +128,14 @@ export async function startKafkaProcess(options: KafkaOptions): Promise<KafkaPro
   };
 }
 
-async function format(flags: readonly string[], file: string, clusterId: string): Promise<void> {
+async function format(
+  flags: readonly string[],
+  file: string,
+  clusterId: string,
+  additional: readonly string[],
+): Promise<void> {
   // An id may begin with a hyphen.
-  const options = [`--cluster-id=${clusterId}`, '--config', file, '--ignore-formatted'];
+  const options = [`--cluster-id=${clusterId}`, '--config', file, '--ignore-formatted', ...additional];
   const command = ['kafka.tools.StorageTool', 'format', ...options];
   const child = spawn('java', [...flags, ...command]);
   endWithUs(child);

@@ -1,5 +1,5 @@
 /** The CPU time and the resident memory of a process, from /proc. Zero if there is no /proc. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 /** Clock ticks per second in /proc; 100 on every Linux that Node runs on. */
 const ticksPerSecond = 100;
@@ -12,6 +12,14 @@ export const cpuSecondsOf = (pid: number): number => secondsOf(`/proc/${pid}`);
 
 /** The same for the first thread, which runs the event loop of Node. */
 export const eventLoopSecondsOf = (pid: number): number => secondsOf(`/proc/${pid}/task/${pid}`);
+
+/** The same for the threads in which a JVM compiles. Linux cuts their names to `C1 CompilerThre`. */
+export function compilerSecondsOf(pid: number): number {
+  const tasks = `/proc/${pid}/task`;
+  return (existsSync(tasks) ? readdirSync(tasks) : [])
+    .filter((id) => /^C\d Compiler/.test(readOrNothing(`${tasks}/${id}/comm`)))
+    .reduce((sum, id) => sum + secondsOf(`${tasks}/${id}`), 0);
+}
 
 function secondsOf(folder: string): number {
   const text = readOrNothing(`${folder}/stat`);
