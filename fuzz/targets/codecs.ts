@@ -14,8 +14,8 @@ const bombBytes = 8 * 1024 * 1024;
 const bombs = new Map<number, Uint8Array>();
 
 /**
- * Properties: the result is a typed error or within the size limit, and compressed data is decompressed to the
- * original.
+ * Properties: the result is a typed error or within the size limit, it is the same in borrowed memory, and compressed data is
+ * decompressed to the original.
  */
 export const codecs: Target = {
   name: 'codecs',
@@ -30,12 +30,15 @@ export const codecs: Target = {
     const codec = ids.find((id) => id === input[0]);
     if (codec === undefined) return 'no such codec';
     const bytes = Uint8Array.from(input.subarray(1));
+    const borrowed = borrowedOf(codec, bytes);
     let output: Uint8Array;
     try {
       output = compression.decompress(codec, bytes, { outputBytesMax, ratioMax });
     } catch (thrown) {
+      requireProperty(borrowed === undefined, () => `codec ${codec}: only the borrowed output exists`);
       return `${codec} ${refusalOf(thrown, CompressionError)}`;
     }
+    requireProperty(borrowed?.equals(output) === true, () => `codec ${codec}: the borrowed output differs`);
     const most = Math.min(outputBytesMax, Math.max(ratioFreeBytes, bytes.length * ratioMax));
     requireProperty(output.length <= most, () => `codec ${codec}: ${bytes.length} bytes became ${output.length}`);
     const again = compression.decompress(codec, compression.compress(codec, output), { outputBytesMax, ratioMax: 1e6 });
@@ -46,6 +49,16 @@ export const codecs: Target = {
     return `${codec} opened`;
   },
 };
+
+/** A copy; undefined if the bytes are rejected. */
+function borrowedOf(codec: CodecId, bytes: Uint8Array): Buffer | undefined {
+  try {
+    return Buffer.from(compression.decompress(codec, bytes, { outputBytesMax, ratioMax }, 'borrowed'));
+  } catch (thrown) {
+    refusalOf(thrown, CompressionError);
+    return undefined;
+  }
+}
 
 function plain(chance: SeededRandomness): Uint8Array {
   const size = chance.pick([0, 1, 10, 100, 1_000, 20_000]);

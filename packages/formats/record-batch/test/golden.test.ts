@@ -29,6 +29,11 @@ describe('the recorded batches of real clients', () => {
     }
   });
 
+  it.each(all)('of $name have the same records in borrowed memory', ({ golden: { bytes } }) => {
+    const owned = batch.openRecords(bytes, 0, { compression });
+    expect(batch.openRecords(bytes, 0, { compression, ownership: 'borrowed' })).toEqual(owned);
+  });
+
   it.each(uncompressed)('of $name are equal to those of our builder, byte for byte', ({ golden }) => {
     expect(Buffer.from(rebuild(golden.bytes)).toString('hex')).toBe(Buffer.from(golden.bytes).toString('hex'));
   });

@@ -13,6 +13,8 @@ export interface RecordReading {
   readonly limits?: DecompressionLimits;
   /** The decompressed records, if they already exist. Then nothing is decompressed. */
   readonly opened?: Uint8Array;
+  /** As in `Compression.decompress`: the records, and all keys and values in them, are then valid only until the next batch is opened. */
+  readonly ownership?: 'borrowed';
 }
 
 /**
@@ -27,7 +29,8 @@ export function openRecords(bytes: Uint8Array, at: number, reading: RecordReadin
   const codec = batchCodec(bytes, at);
   if (codec === CodecId.none || records.length === 0) return records;
   try {
-    const opened = reading.compression.decompress(codec, records, reading.limits ?? DECOMPRESSION_LIMITS);
+    const { compression, limits = DECOMPRESSION_LIMITS, ownership } = reading;
+    const opened = compression.decompress(codec, records, limits, ownership);
     return plainView(opened, 0, opened.length);
   } catch (thrown) {
     if (!(thrown instanceof CompressionError)) throw thrown;

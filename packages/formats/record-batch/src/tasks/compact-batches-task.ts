@@ -172,7 +172,8 @@ class RecordFilter {
 
   #open(batch: Uint8Array): Uint8Array {
     const { outputBytesMax, ratioMax } = this.#input;
-    return openRecords(batch, 0, { compression: this.#tools.compression, limits: { outputBytesMax, ratioMax } });
+    const { compression } = this.#tools;
+    return openRecords(batch, 0, { compression, limits: { outputBytesMax, ratioMax }, ownership: 'borrowed' });
   }
 
   #rebuilt(

@@ -31,7 +31,7 @@ export const findRecordTask: WorkerTask<FindRecordInput, FindRecordOutput> = {
   run({ batch, startOffset, endOffset, timestampMs, ...limits }, { compression }) {
     let found = { offset: -1, timestampMs: Number.NEGATIVE_INFINITY, isUnreadable: false };
     try {
-      for (const record of readRecords(batch, 0, { compression, limits })) {
+      for (const record of readRecords(batch, 0, { compression, limits, ownership: 'borrowed' })) {
         if (record.offset >= endOffset) break;
         if (record.offset < startOffset || record.timestampMs <= found.timestampMs) continue;
         if (timestampMs !== undefined && record.timestampMs < timestampMs) continue;

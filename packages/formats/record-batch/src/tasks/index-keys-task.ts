@@ -62,7 +62,7 @@ export const indexKeysTask: WorkerTask<IndexKeysInput, IndexKeysOutput> = {
     let used = 0;
     let endOffset = startOffset;
     const addBatch = (at: number): boolean => {
-      const cursor = new RecordCursor(batches, at, { compression, limits });
+      const cursor = new RecordCursor(batches, at, { compression, limits, ownership: 'borrowed' });
       const flag = Number(batchIsTransactional(batches, at));
       while (cursor.next()) {
         const key = cursor.offset < startOffset ? null : cursor.key();

@@ -52,7 +52,7 @@ export const listKeysTask: WorkerTask<ListKeysInput, ListKeysOutput> = {
     let hasRemovable = false;
     for (const position of positions) {
       try {
-        const cursor = new RecordCursor(batches, position, { compression, limits });
+        const cursor = new RecordCursor(batches, position, { compression, limits, ownership: 'borrowed' });
         while (cursor.next()) {
           if (!cursor.hasKey || !cursor.hasValue) hasRemovable = true;
           const key = cursor.key();

@@ -46,7 +46,8 @@ export const listSchemaIdsTask: WorkerTask<ListSchemaIdsInput, ListSchemaIdsOutp
     const fault = validateBatch(batch, 0, batch.length, clientBatchRules(crc32c, { batchBytesMax: batch.length }));
     if (fault !== undefined) return refusal(fault.code, fault.text);
     try {
-      return listIds(new RecordCursor(batch, 0, { compression, limits: { outputBytesMax, ratioMax } }), input);
+      const limits = { outputBytesMax, ratioMax };
+      return listIds(new RecordCursor(batch, 0, { compression, limits, ownership: 'borrowed' }), input);
     } catch (thrown) {
       if (!(thrown instanceof RecordBatchError)) throw thrown;
       return refusal(

@@ -69,7 +69,7 @@ function prepare(
   change: TaskTools | undefined,
 ): PrepareBatchOutput {
   const { batch, codec, keylessMax, outputBytesMax, ratioMax } = input;
-  const records = openRecords(batch, 0, { compression, limits: { outputBytesMax, ratioMax } });
+  const records = openRecords(batch, 0, { compression, limits: { outputBytesMax, ratioMax }, ownership: 'borrowed' });
   const times = timesOfRecords(records, {
     at: 0,
     endsAt: records.length,
@@ -77,8 +77,11 @@ function prepare(
     recordCount: batchRecordCount(batch, 0),
   });
   return {
-    ...noFault,
-    ...times,
+    faultCode: Code.NONE,
+    faultMessage: '',
+    isTooLargeToOpen: false,
+    earliestMs: times.earliestMs,
+    latestMs: times.latestMs,
     keyless:
       keylessMax === 0 ? [] : findKeyless(new RecordCursor(batch, 0, { compression, opened: records }), keylessMax),
     recompressed: change === undefined ? undefined : inCodec(batch, records, codec, change),

@@ -20,6 +20,9 @@ export interface Compression {
   /**
    * Returns the original bytes. Throws a `CompressionError` (`corrupt`, `tooLarge`, `unsupported`). With `none`, the
    * result may share memory with the input.
+   *
+   * A caller that only inspects the result asks for `borrowed`, which saves an allocation. The next `decompress` in this thread, of any
+   * instance, may overwrite such a result. So the caller must not keep a view of it, or use it after an `await`.
    */
-  decompress(codec: CodecId, bytes: Uint8Array, limits: DecompressionLimits): Uint8Array;
+  decompress(codec: CodecId, bytes: Uint8Array, limits: DecompressionLimits, ownership?: 'borrowed'): Uint8Array;
 }

@@ -6,6 +6,13 @@ import { RATIO_FREE_BYTES } from './limits.ts';
 export interface Codec {
   compress(bytes: Uint8Array): Uint8Array;
   decompress(bytes: Uint8Array, outputBytesMax: number): Uint8Array;
+  /**
+   * The fast path of `decompress`: the same bytes, as a view of the workspace. Undefined for anything unusual, such as damaged data or
+   * more than the workspace holds; `decompress` then decides. It may throw the errors of `decompress`.
+   */
+  borrow?(bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined;
+  /** Whether `borrow` and a copy are faster than `decompress`. */
+  readonly copiesBorrowed?: boolean;
 }
 
 /** The maximum output size for an input of this size. */
@@ -39,6 +46,13 @@ export function decoded(codec: string, decode: () => Uint8Array): Uint8Array {
   } catch (thrown) {
     throw corrupt(codec, thrown);
   }
+}
+
+/** A copy whose memory is not cleared first. Small ones share Node's slabs. */
+export function copyOf(bytes: Uint8Array): Uint8Array {
+  const copy = Buffer.allocUnsafe(bytes.length);
+  copy.set(bytes);
+  return copy;
 }
 
 /** The same memory as a Node `Buffer`, which the native codecs require. */

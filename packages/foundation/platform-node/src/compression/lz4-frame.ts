@@ -1,9 +1,12 @@
 /**
- * Computes the decompressed size of an lz4 frame without decoding it. Only the blocks are used for that, because the
- * content size in the header may be wrong.
+ * The frame format of lz4. The decompressed size of a frame is computed from its blocks, because the content size in the header may be
+ * wrong.
  */
 import { asBuffer, corrupt } from './codec.ts';
-import { LZ4_RATIO_MAX } from './limits.ts';
+import { LZ4_RATIO_MAX, WORKSPACE_OUTPUT_BYTES } from './limits.ts';
+import { decodeLz4Block } from './lz4-decoder.ts';
+import { inputAt, type Workspace, withInput } from './workspace.ts';
+import { xxhash32 } from './xxhash32.ts';
 
 const magic = 0x184d2204;
 /** Magic, flags, block size and header checksum. */
@@ -11,11 +14,15 @@ const headerBytesMin = 7;
 const flag = {
   version: 0xc0,
   version1: 0x40,
+  independentBlocks: 0x20,
   blockChecksum: 0x10,
   contentSize: 0x08,
   contentChecksum: 0x04,
+  reserved: 0x02,
   dictionary: 0x01,
 };
+/** In the byte after the flags, only the block size may be set. */
+const reservedSizeBits = 0x8f;
 /** Set in the length of a block that is not compressed. */
 const storedBit = 0x8000_0000;
 
@@ -34,6 +41,44 @@ export function lz4FrameOutput(bytes: Uint8Array, enough: number): number {
     block.stored ? block.bytes : Math.min(blockBytesMax, block.bytes * LZ4_RATIO_MAX);
   const upper = sum(blocks, bound);
   return upper <= enough ? upper : sum(blocks, (block) => blockOutput(view, block));
+}
+
+/** Decodes a frame in the workspace, and verifies all its checksums. Undefined if it is damaged or does not fit. May throw `corrupt`. */
+export function borrowLz4Frame(bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined {
+  const space = withInput(bytes);
+  if (space === undefined) return undefined;
+  const { blockBytesMax, blocks } = readFrame(asBuffer(bytes));
+  const flags = bytes[4] ?? 0;
+  let outputAt = 0;
+  for (const block of blocks) {
+    const at = inputAt + block.at;
+    const endsAt = at + block.bytes;
+    const outputEndMax = Math.min(outputAt + blockBytesMax, outputBytesMax, WORKSPACE_OUTPUT_BYTES);
+    if (block.bytes > blockBytesMax) return undefined;
+    if ((flags & flag.blockChecksum) !== 0 && xxhash32(space.view, at, endsAt) !== space.view.getInt32(endsAt, true))
+      return undefined;
+    const historyAt = (flags & flag.independentBlocks) === 0 ? 0 : outputAt;
+    const outputEndsAt = block.stored
+      ? outputAt + block.bytes
+      : decodeLz4Block(space, { at, endsAt, outputAt, outputEndMax, historyAt });
+    if (outputEndsAt <= outputAt || outputEndsAt > outputEndMax) return undefined;
+    if (block.stored) space.bytes.copyWithin(outputAt, at, endsAt);
+    outputAt = outputEndsAt;
+  }
+  return agreesWithFrame(space, bytes.length, outputAt) ? space.bytes.subarray(0, outputAt) : undefined;
+}
+
+/** Whether the header is intact, and the output has the size and the checksum that the frame states. */
+function agreesWithFrame({ view }: Workspace, frameBytes: number, outputBytes: number): boolean {
+  const flagsAt = inputAt + 4;
+  const flags = view.getUint8(flagsAt);
+  if ((flags & flag.reserved) !== 0 || (view.getUint8(flagsAt + 1) & reservedSizeBits) !== 0) return false;
+  const hasSize = (flags & flag.contentSize) !== 0;
+  const checksumAt = flagsAt + 2 + (hasSize ? 8 : 0);
+  if (((xxhash32(view, flagsAt, checksumAt) >> 8) & 0xff) !== view.getUint8(checksumAt)) return false;
+  if (hasSize && view.getBigUint64(flagsAt + 2, true) !== BigInt(outputBytes)) return false;
+  if ((flags & flag.contentChecksum) === 0) return true;
+  return xxhash32(view, 0, outputBytes) === view.getInt32(inputAt + frameBytes - 4, true);
 }
 
 function readFrame(view: Buffer): { readonly blockBytesMax: number; readonly blocks: readonly Lz4Block[] } {

@@ -1,6 +1,6 @@
 /** lz4 in its frame format, with independent blocks and without checksums, as Kafka's Java client uses it. */
 import { asBuffer, type Codec, decoded, tooLarge } from './codec.ts';
-import { lz4FrameOutput } from './lz4-frame.ts';
+import { borrowLz4Frame, lz4FrameOutput } from './lz4-frame.ts';
 import { lazily, requireNative } from './native-module.ts';
 
 interface Lz4Module {
@@ -17,4 +17,5 @@ export const lz4: Codec = {
     if (needed > outputBytesMax) throw tooLarge('lz4', outputBytesMax, needed);
     return decoded('lz4', () => native().decompressFrameSync(asBuffer(bytes)));
   },
+  borrow: borrowLz4Frame,
 };

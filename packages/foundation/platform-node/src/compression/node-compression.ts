@@ -3,7 +3,7 @@
  * module.
  */
 import { CodecId, type Compression, CompressionError } from '@ottla/base';
-import { type Codec, outputBound } from './codec.ts';
+import { type Codec, copyOf, outputBound } from './codec.ts';
 import { gzip } from './gzip.ts';
 import { lz4 } from './lz4.ts';
 import { snappy } from './snappy.ts';
@@ -25,9 +25,14 @@ export function createNodeCompression(options: NodeCompressionOptions = {}): Com
   ]);
   return {
     compress: (codec, bytes) => (codec === CodecId.none ? bytes : find(codecs, codec).compress(bytes)),
-    decompress(codec, bytes, limits) {
-      if (codec === CodecId.none) return bytes;
-      return find(codecs, codec).decompress(bytes, outputBound(limits, bytes.length));
+    decompress(id, bytes, limits, ownership) {
+      if (id === CodecId.none) return bytes;
+      const codec = find(codecs, id);
+      const bytesMax = outputBound(limits, bytes.length);
+      const isBorrowed = ownership === 'borrowed';
+      const borrowed = isBorrowed || codec.copiesBorrowed === true ? codec.borrow?.(bytes, bytesMax) : undefined;
+      if (borrowed === undefined) return codec.decompress(bytes, bytesMax);
+      return isBorrowed ? borrowed : copyOf(borrowed);
     },
   };
 }

@@ -4,8 +4,10 @@
  * before memory is allocated.
  */
 import { asBuffer, type Codec, corrupt, decoded, tooLarge } from './codec.ts';
-import { SNAPPY_RATIO_MAX } from './limits.ts';
+import { SNAPPY_RATIO_MAX, WORKSPACE_OUTPUT_BYTES } from './limits.ts';
 import { lazily, requireNative } from './native-module.ts';
+import { decodeSnappyBlock } from './snappy-decoder.ts';
+import { inputAt, withInput } from './workspace.ts';
 
 interface SnappyModule {
   compressSync(bytes: Uint8Array): Buffer;
@@ -15,6 +17,8 @@ interface SnappyModule {
 /** A block whose length was read, but which is not decoded yet. */
 interface Block {
   readonly bytes: Uint8Array;
+  /** The size of the length at the start of `bytes`. */
+  readonly lengthBytes: number;
   readonly outputBytes: number;
 }
 
@@ -31,13 +35,31 @@ const streamHeaderBytes = 16;
 export const snappy: Codec = {
   compress: (bytes) => native().compressSync(asBuffer(bytes)),
   decompress(bytes, outputBytesMax) {
-    const blocks = isStream(bytes) ? streamBlocks(bytes) : [measured(bytes)];
+    const blocks = blocksOf(bytes);
     const total = blocks.reduce((sum, block) => sum + block.outputBytes, 0);
     if (total > outputBytesMax) throw tooLarge('snappy', outputBytesMax, total);
     const [only] = blocks;
     return blocks.length === 1 && only !== undefined ? decodeBlock(only) : joined(blocks, total);
   },
+  borrow(bytes, outputBytesMax) {
+    const space = withInput(bytes);
+    if (space === undefined) return undefined;
+    let outputAt = 0;
+    for (const block of blocksOf(bytes)) {
+      const blockAt = inputAt + block.bytes.byteOffset - bytes.byteOffset;
+      const outputEndsAt = outputAt + block.outputBytes;
+      if (outputEndsAt > Math.min(outputBytesMax, WORKSPACE_OUTPUT_BYTES)) return undefined;
+      const job = { at: blockAt + block.lengthBytes, endsAt: blockAt + block.bytes.length, outputAt, outputEndsAt };
+      if (!decodeSnappyBlock(space, job)) return undefined;
+      outputAt = outputEndsAt;
+    }
+    return space.bytes.subarray(0, outputAt);
+  },
 };
+
+function blocksOf(bytes: Uint8Array): Block[] {
+  return isStream(bytes) ? streamBlocks(bytes) : [measured(bytes)];
+}
 
 function isStream(bytes: Uint8Array): boolean {
   return bytes.length >= streamHeaderBytes && streamMagic.every((byte, index) => bytes[index] === byte);
@@ -67,7 +89,7 @@ function measured(bytes: Uint8Array): Block {
     outputBytes += (byte & 0x7f) * 2 ** (7 * index);
     if (byte >= 0x80) continue;
     if (outputBytes > bytes.length * SNAPPY_RATIO_MAX) throw corrupt('snappy', 'the stated length is impossible');
-    return { bytes, outputBytes };
+    return { bytes, lengthBytes: index + 1, outputBytes };
   }
   throw corrupt('snappy', 'the length is too long');
 }

@@ -1,28 +1,44 @@
 /** zstd from Node's zlib, which supports it from Node 22.15 on and stops as soon as the output exceeds the limit. */
+import type { Transform } from 'node:stream';
 import * as zlib from 'node:zlib';
-import { type Codec, corrupt, tooLarge } from './codec.ts';
-import { isOverBound } from './gzip.ts';
+import type { Codec } from './codec.ts';
+import { createZlibCodec } from './zlib-codec.ts';
 import { readZstdFrames, zstdOutputMax } from './zstd-frame.ts';
 
 /** The functions that are missing in the types of the oldest supported Node. */
 interface ZstdFunctions {
-  readonly zstdCompressSync?: (bytes: Uint8Array) => Buffer;
-  readonly zstdDecompressSync?: (bytes: Uint8Array, options: { readonly maxOutputLength: number }) => Buffer;
+  readonly zstdCompressSync: (bytes: Uint8Array) => Buffer;
+  readonly zstdDecompressSync: (bytes: Uint8Array, options: { readonly maxOutputLength: number }) => Buffer;
+  readonly createZstdCompress: () => Transform;
+  readonly createZstdDecompress: () => Transform;
 }
+
+/** `ZSTD_e_end`. */
+const endOfFrame = 2;
 
 /** The codec; undefined if this Node does not have it. */
 export function zstdOfNode(): Codec | undefined {
-  const { zstdCompressSync, zstdDecompressSync } = zlib as ZstdFunctions;
-  if (zstdCompressSync === undefined || zstdDecompressSync === undefined) return undefined;
-  return {
-    compress: (bytes) => zstdCompressSync(bytes),
-    decompress(bytes, outputBytesMax) {
-      try {
-        return zstdDecompressSync(bytes, { maxOutputLength: Math.max(1, outputBytesMax) });
-      } catch (thrown) {
-        if (!isOverBound(thrown)) throw corrupt('zstd', thrown);
-        throw tooLarge('zstd', outputBytesMax, zstdOutputMax(readZstdFrames(bytes)));
-      }
-    },
-  };
+  if (!('zstdDecompressSync' in zlib)) return undefined;
+  const functions = zlib as unknown as ZstdFunctions;
+  return createZlibCodec({
+    name: 'zstd',
+    compress: (bytes) => functions.zstdCompressSync(bytes),
+    decompress: (bytes, maxOutputLength) => functions.zstdDecompressSync(bytes, { maxOutputLength }),
+    createEncoder: () => functions.createZstdCompress(),
+    createDecoder: () => functions.createZstdDecompress(),
+    flush: endOfFrame,
+    resets: false,
+    suitsKeptDecoder: isOneWholeFrame,
+    neededBytes: (bytes) => zstdOutputMax(readZstdFrames(bytes)),
+  });
+}
+
+/** Some versions of Node do not report a frame that is cut. A kept decoder would take the next batch for its rest. */
+function isOneWholeFrame(bytes: Uint8Array): boolean {
+  try {
+    const [frame] = readZstdFrames(bytes);
+    return frame?.at === 0 && frame.endsAt === bytes.length;
+  } catch {
+    return false; // the public function judges these bytes
+  }
 }

@@ -36,6 +36,7 @@ describe('decompression', () => {
       const bomb = make();
       const before = process.memoryUsage().arrayBuffers;
       expect(['tooLarge', 'corrupt']).toContain(codeOf(codec, bomb));
+      expect(['tooLarge', 'corrupt']).toContain(codeOf(codec, bomb, 'borrowed'));
       expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(bombBytes / 2);
     }
   });
@@ -69,9 +70,9 @@ describe('decompression', () => {
   });
 });
 
-function codeOf(codec: CodecId, bytes: Uint8Array): string {
+function codeOf(codec: CodecId, bytes: Uint8Array, ownership?: 'borrowed'): string {
   try {
-    compression.decompress(codec, bytes, limits);
+    compression.decompress(codec, bytes, limits, ownership);
     return 'none';
   } catch (thrown) {
     if (thrown instanceof CompressionError) return thrown.code;

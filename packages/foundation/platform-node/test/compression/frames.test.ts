@@ -4,7 +4,7 @@
  */
 import { CodecId, CompressionError } from '@ottla/base';
 import { describe, expect, it } from 'vitest';
-import { lz4FrameOutput } from '../../src/compression/lz4-frame.ts';
+import { borrowLz4Frame, lz4FrameOutput } from '../../src/compression/lz4-frame.ts';
 import { createNodeCompression } from '../../src/compression/node-compression.ts';
 import { zstdModule } from '../../src/compression/zstd-module.ts';
 
@@ -50,6 +50,13 @@ describe('a frame', () => {
     const bytes = Buffer.from(frame, 'base64');
     expect(Buffer.from(compression.decompress(CodecId[codec], bytes, limits)).equals(original)).toBe(true);
   });
+
+  it.each(frames.filter(([codec]) => codec === 'lz4'))(
+    'of %s %s is decoded in the workspace',
+    (_codec, _name, frame) => {
+      expect(Buffer.from(borrowLz4Frame(Buffer.from(frame, 'base64'), original.length) ?? [])).toEqual(original);
+    },
+  );
 
   it.each(frames.filter(([codec]) => codec === 'lz4'))(
     'of %s %s has exactly the computed size',

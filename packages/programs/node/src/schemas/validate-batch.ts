@@ -20,7 +20,7 @@ export async function validateBatch(
   for (const [id, schema] of Object.entries(schemas))
     codecs.set(id.includes('-') ? id : Number(id), await codecsOf(schema));
   const faults: RecordFault[] = [];
-  const cursor = new RecordCursor(batch, 0, { compression });
+  const cursor = new RecordCursor(batch, 0, { compression, ownership: 'borrowed' });
   for (let index = 0; faults.length < faultsMax && cursor.next(); index += 1) {
     for (const part of parts) {
       const bytes = cursor[part]();

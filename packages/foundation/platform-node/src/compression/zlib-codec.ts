@@ -1,0 +1,68 @@
+/** A codec of `node:zlib`: kept streams for ordinary batches, and the public one-shot functions for all others and for errors. */
+import type { Transform } from 'node:stream';
+import { isError } from '@ottla/base';
+import { type Codec, copyOf, corrupt, tooLarge } from './codec.ts';
+import { KeptResult, KeptStream } from './kept-stream.ts';
+import { KEPT_ENCODER_BYTES, WORKSPACE_OUTPUT_BYTES } from './limits.ts';
+import { lazily } from './native-module.ts';
+import { workspace } from './workspace.ts';
+
+export interface ZlibFormat {
+  readonly name: string;
+  readonly compress: (bytes: Uint8Array) => Buffer;
+  readonly decompress: (bytes: Uint8Array, maxOutputLength: number) => Buffer;
+  readonly createEncoder: () => Transform;
+  readonly createDecoder: () => Transform;
+  /** As in `KeptStreamOptions`. */
+  readonly flush: number;
+  readonly resets: boolean;
+  /** Whether a kept decoder may get these bytes. It must not be left inside a frame without noticing that. */
+  readonly suitsKeptDecoder: (bytes: Uint8Array) => boolean;
+  /** A sufficient limit for bytes that exceed `above`, if they state one. */
+  readonly neededBytes: (bytes: Uint8Array, above: number) => number | undefined;
+}
+
+/** Not the workspace, because the input of an encoder may lie there. */
+const encoded = lazily(() => new Uint8Array(KEPT_ENCODER_BYTES + 1));
+const sample = Buffer.from('a sample, and a sample again');
+
+export function createZlibCodec(format: ZlibFormat): Codec {
+  const { name, flush, resets } = format;
+  const encoder = new KeptStream({
+    create: format.createEncoder,
+    flush,
+    resets,
+    trial: (convert) => sample.equals(format.decompress(convert(sample), sample.length)),
+  });
+  const decoder = new KeptStream({
+    create: format.createDecoder,
+    flush,
+    resets,
+    trial: (convert) => sample.equals(convert(format.compress(sample))),
+  });
+  const borrow = (bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined => {
+    if (bytes.length > WORKSPACE_OUTPUT_BYTES || !format.suitsKeptDecoder(bytes)) return undefined;
+    const output = workspace().bytes;
+    const count = decoder.convert(bytes, output, Math.min(outputBytesMax, WORKSPACE_OUTPUT_BYTES));
+    if (count === KeptResult.tooLarge && outputBytesMax <= WORKSPACE_OUTPUT_BYTES)
+      throw tooLarge(name, outputBytesMax, format.neededBytes(bytes, outputBytesMax));
+    return count < 0 ? undefined : output.subarray(0, count);
+  };
+  return {
+    compress(bytes) {
+      const count = bytes.length > KEPT_ENCODER_BYTES ? -1 : encoder.convert(bytes, encoded(), KEPT_ENCODER_BYTES);
+      return count < 0 ? format.compress(bytes) : copyOf(encoded().subarray(0, count));
+    },
+    borrow,
+    copiesBorrowed: true,
+    decompress(bytes, outputBytesMax) {
+      try {
+        return format.decompress(bytes, Math.max(1, outputBytesMax));
+      } catch (thrown) {
+        const isOverBound = isError(thrown) && 'code' in thrown && thrown.code === 'ERR_BUFFER_TOO_LARGE';
+        if (!isOverBound) throw corrupt(name, thrown);
+        throw tooLarge(name, outputBytesMax, format.neededBytes(bytes, outputBytesMax));
+      }
+    },
+  };
+}

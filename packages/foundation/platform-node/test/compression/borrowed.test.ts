@@ -1,0 +1,126 @@
+/** The decoders that write into the workspace accept nothing that the libraries reject, and give the same bytes. */
+import { Transform } from 'node:stream';
+import { CodecId } from '@ottla/base';
+import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
+import { compressFrameSync } from 'lz4-napi';
+import { describe, expect, it } from 'vitest';
+import type { Codec } from '../../src/compression/codec.ts';
+import { gzip } from '../../src/compression/gzip.ts';
+import { KeptResult, KeptStream } from '../../src/compression/kept-stream.ts';
+import { WORKSPACE_OUTPUT_BYTES } from '../../src/compression/limits.ts';
+import { lz4 } from '../../src/compression/lz4.ts';
+import { createNodeCompression } from '../../src/compression/node-compression.ts';
+import { snappy } from '../../src/compression/snappy.ts';
+import { zstdOfNode } from '../../src/compression/zstd-node.ts';
+
+const bytesMax = 1_000_000;
+const zstd = zstdOfNode();
+const withChecksums = { contentChecksum: true, blockChecksums: true };
+const codecs: [string, Codec][] = [
+  ['gzip', gzip],
+  ['snappy', snappy],
+  ['lz4', lz4],
+  ['lz4 with checksums', { ...lz4, compress: (bytes) => compressFrameSync(Buffer.from(bytes), withChecksums) }],
+];
+if (zstd !== undefined) codecs.push(['zstd', zstd]);
+
+describe.each(codecs)('%s', (_name, codec) => {
+  it('decodes valid data in the workspace on this version of Node, up to exactly its limit', () => {
+    const chance = createSeededRandomness(1);
+    for (let round = 0; round < 60; round += 1) {
+      const original = sample(chance, chance.pick([1, 15, 16, 17, 300, 20_000, 150_000]));
+      const compressed = codec.compress(original);
+
+      expect(borrowed(codec, compressed, original.length - 1)).toBeUndefined();
+      expect(borrowed(codec, compressed, original.length)?.equals(original)).toBe(true);
+    }
+  });
+
+  it('accepts damaged data only if the library gives the same bytes, and decodes the next batch correctly', () => {
+    const chance = createSeededRandomness(2);
+    let rejected = 0;
+    for (let round = 0; round < 1500; round += 1) {
+      const original = sample(chance, chance.pick([20, 100, 700]));
+      const compressed = codec.compress(original);
+      const damaged = damage(compressed, chance);
+
+      const output = borrowed(codec, damaged, bytesMax);
+
+      if (output === undefined) rejected += 1;
+      else expect(output.equals(codec.decompress(damaged, bytesMax))).toBe(true);
+      expect(borrowed(codec, compressed, bytesMax)?.equals(original)).toBe(true);
+    }
+    expect(rejected).toBeGreaterThan(500);
+  });
+});
+
+it.each([CodecId.gzip, CodecId.snappy, CodecId.lz4, CodecId.zstd])(
+  'codec %i decodes more than the workspace holds',
+  (id) => {
+    const port = createNodeCompression();
+    const limits = { outputBytesMax: 2 * WORKSPACE_OUTPUT_BYTES, ratioMax: 1_000_000 };
+    for (const size of [WORKSPACE_OUTPUT_BYTES, WORKSPACE_OUTPUT_BYTES + 1]) {
+      const original = Buffer.alloc(size, 'abc');
+      expect(original.equals(port.decompress(id, port.compress(id, original), limits, 'borrowed'))).toBe(true);
+    }
+  },
+);
+
+it.each([CodecId.gzip, CodecId.snappy, CodecId.lz4, CodecId.zstd])('codec %i changes no owned result', (id) => {
+  const port = createNodeCompression();
+  const limits = { outputBytesMax: bytesMax, ratioMax: 1000 };
+  const first = port.compress(id, Buffer.from('the first batch'));
+  const second = port.compress(id, Buffer.from('another one, which is longer'));
+
+  const owned = port.decompress(id, first, limits);
+  const recompressed = port.compress(CodecId.gzip, port.decompress(id, second, limits, 'borrowed'));
+
+  expect(Buffer.from(owned).toString()).toBe('the first batch');
+  expect(Buffer.from(port.decompress(CodecId.gzip, recompressed, limits)).toString()).toBe(
+    'another one, which is longer',
+  );
+});
+
+it('a stream without the expected internals is not used', () => {
+  const stream = new KeptStream({
+    create: () => new Transform(),
+    flush: 0,
+    resets: true,
+    trial: (convert) => convert(Uint8Array.of(1)).length === 1,
+  });
+
+  expect(stream.convert(Uint8Array.of(1), new Uint8Array(10), 9)).toBe(KeptResult.failed);
+});
+
+/** A copy of the borrowed bytes; undefined if the fast path rejects them or leaves them to the library. */
+function borrowed(codec: Codec, bytes: Uint8Array, outputBytesMax: number): Buffer | undefined {
+  try {
+    const output = codec.borrow?.(bytes, outputBytesMax);
+    return output && Buffer.from(output);
+  } catch (thrown) {
+    expect(thrown).toMatchObject({ name: 'CompressionError' });
+    return undefined;
+  }
+}
+
+/** Noise, and repetitions at all distances, also those that overlap themselves. */
+function sample(chance: SeededRandomness, size: number): Buffer {
+  const bytes = Buffer.alloc(size);
+  for (let at = 0; at < size; ) {
+    const end = Math.min(size, at + 1 + chance.below(chance.pick([8, 70, 400])));
+    const distance = 1 + chance.below(Math.min(Math.max(at, 1), chance.pick([9, 3000, 70_000])));
+    const isNoise = at === 0 || chance.chance(0.3);
+    for (; at < end; at += 1) bytes[at] = isNoise ? chance.below(256) : bytes[at - distance]!;
+  }
+  return bytes;
+}
+
+function damage(bytes: Uint8Array, chance: SeededRandomness): Buffer {
+  const copy = Buffer.from(bytes);
+  const at = chance.below(copy.length);
+  const way = chance.below(5);
+  if (way === 0) return copy.subarray(0, at);
+  if (way === 1) return Buffer.concat([copy, chance.bytes(1 + chance.below(8))]);
+  copy[at] = way === 2 ? chance.below(256) : copy[at]! ^ (1 << chance.below(8));
+  return copy;
+}
