@@ -12,6 +12,11 @@ export type FrameWant = 'bytes' | 'memory' | 'refused';
 const nothing = new Uint8Array(0);
 /** The first buffer for a frame that arrives in pieces, in bytes. */
 const earlyBytesFirst = 512;
+/**
+ * When this much of a frame has arrived, its early buffer comes from the pool, in its final size. TLS delivers at most 16 KiB at a time, so
+ * each larger request would otherwise allocate up to three buffers.
+ */
+const pooledEarlyBytesMin = 8 * 1024;
 /** A smaller rest of a frame is read together with the frames behind it, in one call. */
 const lentBytesMin = 32 * 1024;
 
@@ -36,6 +41,7 @@ export class FrameReader {
   #granted = false;
   /** The bytes that arrived before the frame's memory was granted. The buffer grows by doubling. */
   #early: Uint8Array = nothing;
+  #earlyRef: BufferRef | undefined;
   #body: Uint8Array | undefined;
   #bodyRef: BufferRef | undefined;
   #frameRef: BufferRef | undefined;
@@ -136,7 +142,7 @@ export class FrameReader {
   drop(): void {
     if (!this.#isLent) this.#bodyRef?.release();
     this.#chunk = undefined;
-    this.#early = nothing;
+    this.#setEarly(nothing);
     this.#want = 'bytes';
     this.#begin();
   }
@@ -209,9 +215,17 @@ export class FrameReader {
 
   #growEarly(needed: number): void {
     const most = Math.min(this.#size, ungrantedFrameBytesMax);
-    const grown = Buffer.allocUnsafeSlow(Math.min(most, Math.max(needed, 2 * this.#early.length, earlyBytesFirst)));
+    const ref = needed < pooledEarlyBytesMin ? undefined : this.#buffers.take(most);
+    const grown =
+      ref?.bytes ?? Buffer.allocUnsafeSlow(Math.min(most, Math.max(needed, 2 * this.#early.length, earlyBytesFirst)));
     grown.set(this.#early.subarray(0, this.#filled));
-    this.#early = grown;
+    this.#setEarly(grown, ref);
+  }
+
+  #setEarly(bytes: Uint8Array, ref?: BufferRef): void {
+    this.#earlyRef?.release();
+    this.#earlyRef = ref;
+    this.#early = bytes;
   }
 
   #gather(chunk: Uint8Array | undefined, left: number): Uint8Array | undefined {
@@ -237,7 +251,7 @@ export class FrameReader {
   #openBody(): Uint8Array {
     const body = this.#frameMemory();
     if (this.#filled > 0) body.set(this.#early.subarray(0, this.#filled));
-    this.#early = nothing;
+    this.#setEarly(nothing);
     return body;
   }
 

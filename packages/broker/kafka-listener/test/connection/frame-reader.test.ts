@@ -60,6 +60,24 @@ test('the frames do not depend on the chunks of the stream, and each needs its m
   );
 });
 
+test('a frame that arrives in the records of TLS takes all its memory from the pool', () => {
+  const pool = new BufferPool({ poison: true });
+  const reader = new FrameReader(1 << 20, pool);
+  const bytes = stream([70_000]);
+  let frame: Uint8Array | undefined;
+
+  for (let at = 0; at < bytes.length; at += 16_384) {
+    reader.push(bytes.subarray(at, at + 16_384));
+    frame = reader.next();
+    if (reader.want !== 'memory' || frame !== undefined) continue;
+    reader.grant();
+    frame = reader.next();
+  }
+
+  expect(bytes.subarray(4).equals(frame!)).toBe(true);
+  expect(pool.keptBytes).toBe(ungrantedFrameBytesMax);
+});
+
 /** A reader with the first 70,000 bytes of a frame of 200,000. */
 function readerInFrame(pool: BufferPool): FrameReader {
   const reader = new FrameReader(1 << 20, pool);
