@@ -297,3 +297,18 @@ export const clockUncomparedMsMax = 30_000;
 
 /** How far the maximum timestamp in the header of a trusted batch may be ahead of the clock before the broker reads the records. */
 export const trustedTimeAheadMsMax = 3_600_000;
+
+/** Compressed bytes that one turn of the event loop opens itself. It gives the batches after these to worker threads, if they have room. */
+export const inPlaceBytesPerTurn: number = 16 * 1024;
+
+/** A smaller batch is opened faster than it is handed to a worker. */
+export const groupedBatchBytesMin: number = 2 * 1024;
+
+/** A group of batches goes to a worker when it has this size, or at the end of the turn. A batch of this size goes alone. */
+export const openingGroupBytesMax: number = 128 * 1024;
+
+/** Groups in flight for each worker thread: one runs, and one waits. With more, the event loop opens small batches itself. */
+export const openingGroupsPerThread = 2;
+
+/** Decompressed bytes of one batch in a group. A larger batch is opened again alone, so that it does not delay the others. */
+export const groupedOpenedBytesMax: number = 4 * 1024 * 1024;

@@ -20,6 +20,7 @@ export * from './tasks/list-schema-ids-task.ts';
 export * from './tasks/open-batch.ts';
 export * from './tasks/open-records-task.ts';
 export * from './tasks/prepare-batch-task.ts';
+export * from './tasks/read-times-task.ts';
 export * from './validate/batch-fault.ts';
 export * from './validate/batch-rules.ts';
 export * from './validate/validate-batch.ts';

@@ -8,6 +8,7 @@ import {
   listSchemaIdsTask,
   openRecordsTask,
   prepareBatchTask,
+  readTimesTask,
 } from '@ottla/record-batch';
 import { schemaTaskName } from './schemas/schema-task.ts';
 
@@ -20,6 +21,7 @@ serveTasks(
     listSchemaIdsTask,
     openRecordsTask,
     prepareBatchTask,
+    readTimesTask,
   ],
   [{ name: schemaTaskName, load: async () => (await import('./schemas/schema-jobs.ts')).loadSchemaJobs() }],
 );

@@ -1,7 +1,8 @@
 /** Everything that happens to the records of a produced batch before its turn to be appended. */
 import { ErrorCode } from '@ottla/base';
 import type { Partition } from '@ottla/partitions';
-import { isPreparable, type PreparedBatch, prepareBatch } from './batch-preparation.ts';
+import type { PreparedBatch } from './batch-opener.ts';
+import { isPreparable, type PreparationContext, prepareBatch } from './batch-preparation.ts';
 import { type SchemaFault, type ValidationContext, validateRecords } from './record-validation.ts';
 
 export interface CheckedBatch {
@@ -14,7 +15,7 @@ const asItIs: CheckedBatch = { prepared: undefined };
 
 /** Prepares the batch, and validates its records if the topic demands that. A promise never rejects. */
 export function checkBatch(
-  context: ValidationContext,
+  context: PreparationContext & ValidationContext,
   { log, mode }: Partition,
   batch: Uint8Array,
 ): CheckedBatch | Promise<CheckedBatch> {

@@ -29,7 +29,7 @@ import { type RightsLost, StreamRights } from '../stream-rights.ts';
 import { transactionRefusal } from '../transactions/transactions-service.ts';
 import type { WriteGate } from '../transactions/write-gate.ts';
 import { type CheckedBatch, checkBatch } from './batch-checks.ts';
-import type { PreparedBatch } from './batch-preparation.ts';
+import { BatchOpener, type OpenerContext, type PreparedBatch } from './batch-opener.ts';
 import { DelayedProduce } from './delayed-produce.ts';
 import type { ProducePartition, ProduceRequest, ProduceResult } from './produce-types.ts';
 import type { ValidationContext } from './record-validation.ts';
@@ -38,7 +38,7 @@ import { WideRequests } from './wide-requests.ts';
 type Answer = (results: readonly ProduceResult[]) => void;
 
 /** The collaborators of the service. */
-export interface ProduceContext extends ValidationContext {
+export interface ProduceContext extends OpenerContext, ValidationContext {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -58,11 +58,11 @@ export interface ProduceContext extends ValidationContext {
  * UNKNOWN_SERVER_ERROR, because Kafka's producers then send the batch again under a new producer id.
  */
 export class ProduceService {
-  readonly #context: ProduceContext;
+  readonly #context: ProduceContext & { readonly opener: BatchOpener };
   readonly #wide: WideRequests;
 
   constructor(context: ProduceContext) {
-    this.#context = context;
+    this.#context = { ...context, opener: new BatchOpener(context) };
     this.#wide = new WideRequests(context);
   }
 

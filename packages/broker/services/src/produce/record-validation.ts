@@ -2,7 +2,7 @@
  * Validates produced records against the schema registry, for topics that demand it. Each key or value must name a
  * schema of an allowed subject; with `full`, a worker also decodes it. Null keys and values are always valid.
  */
-import { CodecId, ErrorCode, type ProtocolOutcome, WorkerError } from '@ottla/base';
+import { CodecId, ErrorCode, type ProtocolOutcome, type TaskTools, WorkerError, type WorkerPool } from '@ottla/base';
 import { type MetadataAccess, type RegistryState, type StoredSchema, schemasWith, usesOf } from '@ottla/metadata-core';
 import type { SchemaRule } from '@ottla/partitions';
 import {
@@ -17,14 +17,14 @@ import {
 } from '@ottla/record-batch';
 import { type RecordFault, RegistryError, SchemaResolver, type SchemaWorkers, type ValidateJob } from '@ottla/registry';
 import { inPlaceScanBytesMax, recordFaultsMax, schemasPerBatchMax } from '../limits.ts';
-import type { PreparationContext } from './batch-preparation.ts';
 
 /** Why a batch is refused. */
 export interface SchemaFault extends ProtocolOutcome {
   readonly recordFaults: readonly RecordFault[];
 }
 
-export interface ValidationContext extends PreparationContext {
+export interface ValidationContext extends TaskTools {
+  readonly workerPool: WorkerPool;
   readonly metadata: MetadataAccess;
   readonly schemaWorkers?: SchemaWorkers | undefined;
 }

@@ -26,6 +26,8 @@ export interface WorkerTask<Input extends TaskData<Input>, Output extends TaskDa
 
 /** Runs tasks that would block the event loop for too long. Tasks start in the order of the calls. */
 export interface WorkerPool {
+  /** How many tasks can run beside the event loop. 0: tasks share its thread, so nothing is gained by moving short work to the pool. */
+  readonly threads: number;
   /**
    * Resolves with the output of `task`. Do not change the input until then. Rejects with a `WorkerError`; later tasks
    * are not affected.

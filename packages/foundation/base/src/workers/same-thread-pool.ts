@@ -20,6 +20,7 @@ export function createSameThreadPool({ timers, compression, crc32c }: SameThread
     if (next !== undefined) settle(next, tools);
   };
   return {
+    threads: 0,
     run: <Input extends TaskData<Input>, Output extends TaskData<Output>>(
       task: WorkerTask<Input, Output>,
       input: Input,

@@ -21,7 +21,7 @@ import { workersMax } from '../limits.ts';
 export interface NodeWorkerPoolOptions {
   /** The program of each worker: a module that calls `serveTasks` with the pool's tasks. */
   readonly entry: URL;
-  /** The number of workers. Default: one less than the number of cores, at least one and at most `workersMax`. */
+  /** The number of workers. Default: one for each core, because the event loop mostly waits while they are all busy; at most `workersMax`. */
   readonly workers?: number;
   /** A worker that exceeds one of these is ended. The time counts for tasks of `LazyTask`, when they are loaded. */
   readonly limits?: { readonly taskMsMax: number; readonly heapBytesMax: number };
@@ -46,8 +46,8 @@ export function createNodeWorkerPool(options: NodeWorkerPoolOptions): WorkerPool
 }
 
 class NodeWorkerPool implements WorkerPool {
+  readonly threads: number;
   readonly #entry: URL;
-  readonly #most: number;
   readonly #limits: NodeWorkerPoolOptions['limits'];
   readonly #queue = new TaskQueue();
   readonly #workers = new Set<BusyWorker>();
@@ -55,7 +55,7 @@ class NodeWorkerPool implements WorkerPool {
   constructor({ entry, workers, limits }: NodeWorkerPoolOptions) {
     this.#limits = limits;
     this.#entry = entry;
-    this.#most = workers ?? Math.min(Math.max(availableParallelism() - 1, 1), workersMax);
+    this.threads = workers ?? Math.min(availableParallelism(), workersMax);
   }
 
   run<Input extends TaskData<Input>, Output extends TaskData<Output>>(
@@ -84,7 +84,7 @@ class NodeWorkerPool implements WorkerPool {
   }
 
   #start(): BusyWorker | undefined {
-    if (this.#workers.size >= this.#most) return undefined;
+    if (this.#workers.size >= this.threads) return undefined;
     const started: BusyWorker = { worker: startWorker(this.#entry, this.#limits?.heapBytesMax), current: undefined };
     this.#workers.add(started);
     let reason = 'it ended by itself';

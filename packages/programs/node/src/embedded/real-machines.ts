@@ -163,7 +163,11 @@ class RealMachine implements Machine {
       keyValueStores: livingStores(platform.keyValueStores, life),
       bytes: livingBytes(platform.bytes, life),
       rpc: links.of(this.name, life, around(platform.rpc)),
-      workerPool: { run: (task, input) => life.guard(workerPool.run(task, input)), close: () => workerPool.close() },
+      workerPool: {
+        threads: workerPool.threads,
+        run: (task, input) => life.guard(workerPool.run(task, input)),
+        close: () => workerPool.close(),
+      },
     };
   }
 

@@ -1,0 +1,163 @@
+/**
+ * Decides where the records of a produced batch are opened. A quiet broker opens a small batch on the event loop, which adds no delay. A busy
+ * one collects the batches of a turn into groups for the worker threads. When these have enough to do, the event loop opens batches again.
+ *
+ *   large, or the turn is long and a worker is free ──▶ group ──▶ `readTimesTask` ──▶ any fault ──▶ `prepareBatchTask` alone
+ *   otherwise ──▶ in place ──▶ too large when opened ──▶ group
+ */
+import {
+  type BufferPool,
+  CodecId,
+  ErrorCode,
+  type TaskTools,
+  type Timers,
+  WorkerError,
+  type WorkerPool,
+} from '@ottla/base';
+import {
+  batchCodec,
+  DECOMPRESSION_LIMITS,
+  IN_PLACE_BATCH_BYTES_MAX,
+  IN_PLACE_OPENED_BYTES_MAX,
+  type PrepareBatchInput,
+  type PrepareBatchOutput,
+  prepareBatchTask,
+  type ReadTimesOutput,
+  readTimesTask,
+} from '@ottla/record-batch';
+import {
+  groupedBatchBytesMin,
+  groupedOpenedBytesMax,
+  inPlaceBytesPerTurn,
+  openingGroupBytesMax,
+  openingGroupsPerThread,
+} from '../limits.ts';
+
+/** A batch to append, or the reason why it is rejected. */
+export type PreparedBatch = Omit<PrepareBatchOutput, 'isTooLargeToOpen'>;
+
+export interface OpenerContext extends TaskTools {
+  readonly workerPool: WorkerPool;
+  readonly timers: Pick<Timers, 'soon'>;
+  readonly buffers: BufferPool;
+}
+
+/** What is needed to prepare a batch. Its bytes must not change until the result exists. */
+export type BatchToOpen = Omit<PrepareBatchInput, 'outputBytesMax' | 'ratioMax'>;
+
+interface Member {
+  readonly toOpen: BatchToOpen;
+  readonly resolve: (prepared: PreparedBatch | Promise<PreparedBatch>) => void;
+}
+
+export class BatchOpener {
+  readonly #context: OpenerContext;
+  /** The group that is being collected. It is sent at the end of the turn at the latest. */
+  #members: Member[] = [];
+  #memberBytes = 0;
+  #groupsInFlight = 0;
+  /** Compressed bytes that this turn has opened in place. */
+  #inPlaceBytes = 0;
+  #awaitsEndOfTurn = false;
+
+  constructor(context: OpenerContext) {
+    this.#context = context;
+  }
+
+  /** A promise never rejects. */
+  open(toOpen: BatchToOpen): PreparedBatch | Promise<PreparedBatch> {
+    const { batch } = toOpen;
+    const codec = batchCodec(batch, 0);
+    if (batch.length <= IN_PLACE_BATCH_BYTES_MAX && !this.#prefersWorker(batch)) {
+      const prepared = prepareBatchTask.run(inputOf(toOpen, IN_PLACE_OPENED_BYTES_MAX), this.#context);
+      if (!prepared.isTooLargeToOpen) return prepared;
+    }
+    return codec === toOpen.codec && batch.length < openingGroupBytesMax ? this.#join(toOpen) : this.#openAlone(toOpen);
+  }
+
+  /** With one thread, the pool would only take the event loop's core, or make the batch wait for a compaction. */
+  #prefersWorker(batch: Uint8Array): boolean {
+    const { threads } = this.#context.workerPool;
+    if (threads < 2 || batch.length < groupedBatchBytesMin || batchCodec(batch, 0) === CodecId.none) return false;
+    if (this.#inPlaceBytes >= inPlaceBytesPerTurn) return this.#groupsInFlight < openingGroupsPerThread * threads;
+    this.#inPlaceBytes += batch.length;
+    this.#watchTurn();
+    return false;
+  }
+
+  #join(toOpen: BatchToOpen): Promise<PreparedBatch> {
+    return new Promise((resolve) => {
+      this.#members.push({ toOpen, resolve });
+      this.#memberBytes += toOpen.batch.length;
+      if (this.#memberBytes >= openingGroupBytesMax) this.#sendGroup();
+      else this.#watchTurn();
+    });
+  }
+
+  #watchTurn(): void {
+    if (this.#awaitsEndOfTurn) return;
+    this.#awaitsEndOfTurn = true;
+    this.#context.timers.soon(() => {
+      this.#awaitsEndOfTurn = false;
+      this.#inPlaceBytes = 0;
+      if (this.#members.length > 0) this.#sendGroup();
+    });
+  }
+
+  #sendGroup(): void {
+    const members = this.#members;
+    const memory = this.#context.buffers.take(this.#memberBytes);
+    this.#members = [];
+    this.#memberBytes = 0;
+    let at = 0;
+    for (const { toOpen } of members) {
+      memory.bytes.set(toOpen.batch, at);
+      at += toOpen.batch.length;
+    }
+    const ended = (times: ReadTimesOutput | undefined): void => {
+      this.#groupsInFlight -= 1;
+      memory.release();
+      members.forEach(({ toOpen, resolve }, index) => {
+        const earliestMs = times?.earliestMs[index] ?? Number.NaN;
+        const latestMs = times?.latestMs[index] ?? Number.NaN;
+        resolve(Number.isNaN(latestMs) ? this.#openAlone(toOpen) : withTimes(earliestMs, latestMs));
+      });
+    };
+    this.#groupsInFlight += 1;
+    const needsKeys = members.map(({ toOpen }) => Math.min(toOpen.keylessMax, 1));
+    const { ratioMax } = DECOMPRESSION_LIMITS;
+    this.#context.workerPool
+      .run(readTimesTask, { batches: memory.bytes, needsKeys, outputBytesMax: groupedOpenedBytesMax, ratioMax })
+      .then(ended, () => ended(undefined));
+  }
+
+  #openAlone(toOpen: BatchToOpen): Promise<PreparedBatch> {
+    const input = inputOf(toOpen, DECOMPRESSION_LIMITS.outputBytesMax);
+    return this.#context.workerPool.run(prepareBatchTask, input).catch(unprepared);
+  }
+}
+
+const noKeyless: readonly number[] = [];
+
+/** The result for a valid batch that is stored unchanged. */
+export function withTimes(earliestMs: number, latestMs: number): PreparedBatch {
+  return {
+    faultCode: ErrorCode.NONE,
+    faultMessage: '',
+    earliestMs,
+    latestMs,
+    keyless: noKeyless,
+    recompressed: undefined,
+  };
+}
+
+function inputOf({ batch, codec, batchBytesMax, keylessMax }: BatchToOpen, outputBytesMax: number): PrepareBatchInput {
+  return { batch, codec, batchBytesMax, keylessMax, outputBytesMax, ratioMax: DECOMPRESSION_LIMITS.ratioMax };
+}
+
+/** The batch was not stored, so the client may send it again. */
+function unprepared(error: unknown): PreparedBatch {
+  if (!(error instanceof WorkerError)) throw error;
+  const faultCode = error.code === 'closed' ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.KAFKA_STORAGE_ERROR;
+  return { ...withTimes(-1, -1), faultCode, faultMessage: error.message };
+}

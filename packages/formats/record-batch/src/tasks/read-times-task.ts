@@ -1,0 +1,43 @@
+/**
+ * The usual part of `prepareBatchTask` for a group of produced batches: it opens each one, and reads its timestamps. A message to a worker
+ * costs about as much as opening a small batch, so the batches of a group share one.
+ */
+import type { WorkerTask } from '@ottla/base';
+import { ErrorCode } from '@ottla/base';
+import { batchCodec } from '../view/batch-view.ts';
+import { forEachBatch } from '../view/walk.ts';
+import { prepareBatchTask } from './prepare-batch-task.ts';
+
+export interface ReadTimesInput {
+  /** Complete successive batches. */
+  readonly batches: Uint8Array;
+  /** For each batch: 1 if all its records need a key, otherwise 0. */
+  readonly needsKeys: readonly number[];
+  /** The limits of decompression for each batch, as in `DecompressionLimits`. */
+  readonly outputBytesMax: number;
+  readonly ratioMax: number;
+}
+
+export interface ReadTimesOutput {
+  /** For each batch, as in `RecordTimes`. Both are NaN if it has any fault, which `prepareBatchTask` can then name. */
+  readonly earliestMs: readonly number[];
+  readonly latestMs: readonly number[];
+}
+
+export const readTimesTask: WorkerTask<ReadTimesInput, ReadTimesOutput> = {
+  name: 'record-batch.read-times',
+  run({ batches, needsKeys, outputBytesMax, ratioMax }, tools) {
+    const earliestMs: number[] = [];
+    const latestMs: number[] = [];
+    forEachBatch(batches, (at, size) => {
+      const batch = batches.subarray(at, at + size);
+      const keylessMax = needsKeys[earliestMs.length] ?? 0;
+      const input = { batch, codec: batchCodec(batch, 0), batchBytesMax: size, keylessMax, outputBytesMax, ratioMax };
+      const prepared = prepareBatchTask.run(input, tools);
+      const isValid = prepared.faultCode === ErrorCode.NONE && prepared.keyless.length === 0;
+      earliestMs.push(isValid ? prepared.earliestMs : Number.NaN);
+      latestMs.push(isValid ? prepared.latestMs : Number.NaN);
+    });
+    return { earliestMs, latestMs };
+  },
+};
