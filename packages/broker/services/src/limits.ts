@@ -301,6 +301,9 @@ export const trustedTimeAheadMsMax = 3_600_000;
 /** Compressed bytes that one turn of the event loop opens itself. It gives the batches after these to worker threads, if they have room. */
 export const inPlaceBytesPerTurn: number = 16 * 1024;
 
+/** With fewer cores, only large batches go to worker threads. */
+export const coresForSmallGroupsMin = 3;
+
 /** A smaller batch is opened faster than it is handed to a worker. */
 export const groupedBatchBytesMin: number = 2 * 1024;
 

@@ -5,15 +5,7 @@
  *   large, or the turn is long and a worker is free ──▶ group ──▶ `readTimesTask` ──▶ any fault ──▶ `prepareBatchTask` alone
  *   otherwise ──▶ in place ──▶ too large when opened ──▶ group
  */
-import {
-  type BufferPool,
-  CodecId,
-  ErrorCode,
-  type TaskTools,
-  type Timers,
-  WorkerError,
-  type WorkerPool,
-} from '@ottla/base';
+import { CodecId, ErrorCode, type TaskTools, type Timers, WorkerError, type WorkerPool } from '@ottla/base';
 import {
   batchCodec,
   DECOMPRESSION_LIMITS,
@@ -26,6 +18,7 @@ import {
   readTimesTask,
 } from '@ottla/record-batch';
 import {
+  coresForSmallGroupsMin,
   groupedBatchBytesMin,
   groupedOpenedBytesMax,
   inPlaceBytesPerTurn,
@@ -39,7 +32,6 @@ export type PreparedBatch = Omit<PrepareBatchOutput, 'isTooLargeToOpen'>;
 export interface OpenerContext extends TaskTools {
   readonly workerPool: WorkerPool;
   readonly timers: Pick<Timers, 'soon'>;
-  readonly buffers: BufferPool;
 }
 
 /** What is needed to prepare a batch. Its bytes must not change until the result exists. */
@@ -52,10 +44,12 @@ interface Member {
 
 export class BatchOpener {
   readonly #context: OpenerContext;
-  /** The group that is being collected. It is sent at the end of the turn at the latest. */
-  #members: Member[] = [];
+  /** The batches that wait for a group, the oldest first. Between two turns, they wait only if all groups are in flight. */
+  readonly #members: Member[] = [];
   #memberBytes = 0;
   #groupsInFlight = 0;
+  /** The memory of the groups that have ended. A new buffer for each group would cost the event loop more than all else. */
+  readonly #freeMemory: SharedArrayBuffer[] = [];
   /** Compressed bytes that this turn has opened in place. */
   #inPlaceBytes = 0;
   #awaitsEndOfTurn = false;
@@ -75,22 +69,31 @@ export class BatchOpener {
     return codec === toOpen.codec && batch.length < openingGroupBytesMax ? this.#join(toOpen) : this.#openAlone(toOpen);
   }
 
-  /** With one thread, the pool would only take the event loop's core, or make the batch wait for a compaction. */
+  /** On two cores, the workers only take time from the event loop and the writes, and the broker gets slower. */
   #prefersWorker(batch: Uint8Array): boolean {
     const { threads } = this.#context.workerPool;
-    if (threads < 2 || batch.length < groupedBatchBytesMin || batchCodec(batch, 0) === CodecId.none) return false;
-    if (this.#inPlaceBytes >= inPlaceBytesPerTurn) return this.#groupsInFlight < openingGroupsPerThread * threads;
+    if (
+      threads < coresForSmallGroupsMin ||
+      batch.length < groupedBatchBytesMin ||
+      batchCodec(batch, 0) === CodecId.none
+    )
+      return false;
+    if (this.#inPlaceBytes >= inPlaceBytesPerTurn) return this.#hasRoomForGroup;
     this.#inPlaceBytes += batch.length;
     this.#watchTurn();
     return false;
+  }
+
+  get #hasRoomForGroup(): boolean {
+    return this.#groupsInFlight < openingGroupsPerThread * Math.max(1, this.#context.workerPool.threads);
   }
 
   #join(toOpen: BatchToOpen): Promise<PreparedBatch> {
     return new Promise((resolve) => {
       this.#members.push({ toOpen, resolve });
       this.#memberBytes += toOpen.batch.length;
-      if (this.#memberBytes >= openingGroupBytesMax) this.#sendGroup();
-      else this.#watchTurn();
+      if (this.#memberBytes >= openingGroupBytesMax && this.#hasRoomForGroup) this.#sendGroup();
+      this.#watchTurn();
     });
   }
 
@@ -100,23 +103,33 @@ export class BatchOpener {
     this.#context.timers.soon(() => {
       this.#awaitsEndOfTurn = false;
       this.#inPlaceBytes = 0;
-      if (this.#members.length > 0) this.#sendGroup();
+      this.#sendGroups();
     });
   }
 
+  #sendGroups(): void {
+    while (this.#members.length > 0 && this.#hasRoomForGroup) this.#sendGroup();
+  }
+
   #sendGroup(): void {
-    const members = this.#members;
-    const memory = this.#context.buffers.take(this.#memberBytes);
-    this.#members = [];
-    this.#memberBytes = 0;
+    // The last batch may start just below the limit, and be nearly as large.
+    const memory = this.#freeMemory.pop() ?? new SharedArrayBuffer(2 * openingGroupBytesMax);
+    const bytes = Buffer.from(memory);
     let at = 0;
-    for (const { toOpen } of members) {
-      memory.bytes.set(toOpen.batch, at);
+    let count = 0;
+    for (const { toOpen } of this.#members) {
+      if (at >= openingGroupBytesMax) break;
+      // `set` would copy into shared memory byte by byte.
+      bytes.fill(toOpen.batch, at, at + toOpen.batch.length);
       at += toOpen.batch.length;
+      count += 1;
     }
+    const members = this.#members.splice(0, count);
+    this.#memberBytes -= at;
     const ended = (times: ReadTimesOutput | undefined): void => {
       this.#groupsInFlight -= 1;
-      memory.release();
+      this.#freeMemory.push(memory);
+      this.#sendGroups();
       members.forEach(({ toOpen, resolve }, index) => {
         const earliestMs = times?.earliestMs[index] ?? Number.NaN;
         const latestMs = times?.latestMs[index] ?? Number.NaN;
@@ -127,7 +140,12 @@ export class BatchOpener {
     const needsKeys = members.map(({ toOpen }) => Math.min(toOpen.keylessMax, 1));
     const { ratioMax } = DECOMPRESSION_LIMITS;
     this.#context.workerPool
-      .run(readTimesTask, { batches: memory.bytes, needsKeys, outputBytesMax: groupedOpenedBytesMax, ratioMax })
+      .run(readTimesTask, {
+        batches: bytes.subarray(0, at),
+        needsKeys,
+        outputBytesMax: groupedOpenedBytesMax,
+        ratioMax,
+      })
       .then(ended, () => ended(undefined));
   }
 

@@ -1,5 +1,5 @@
 /** A batch gets the same verdict wherever it is opened, and a busy event loop gives its batches to the workers in groups. */
-import { BufferPool, CodecId, createSameThreadPool, ErrorCode, type WorkerPool } from '@ottla/base';
+import { CodecId, createSameThreadPool, ErrorCode, type WorkerPool } from '@ottla/base';
 import { createNodeCompression, nodeCrc32c, nodeTimers } from '@ottla/platform-node';
 import { RecordBatchBuilder, setBatchCrc } from '@ottla/record-batch';
 import { createSeededRandomness } from '@ottla/testing';
@@ -16,14 +16,14 @@ const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
 const chance = createSeededRandomness(1);
 
 test('a quiet broker opens a small batch at once', () => {
-  const { opener, tasks } = openerWith(2);
+  const { opener, tasks } = openerWith(4);
 
   expect(opener.open(batchOf(1000))).toMatchObject({ faultCode: ErrorCode.NONE, earliestMs: 1000, latestMs: 1001 });
   expect(tasks).toEqual([]);
 });
 
 test('a long turn sends its later batches in one task, and the next turn opens its first batch itself', async () => {
-  const { opener, tasks } = openerWith(2);
+  const { opener, tasks } = openerWith(4);
   const times = Array.from({ length: 20 }, (_, index) => 1000 * (index + 1));
 
   const results = times.map((timeMs) => opener.open(batchOf(timeMs)));
@@ -35,18 +35,18 @@ test('a long turn sends its later batches in one task, and the next turn opens i
 });
 
 test('the event loop opens batches again while the workers have enough to do', async () => {
-  const { opener, tasks } = openerWith(2);
+  const { opener, tasks } = openerWith(4);
   const batch = batchOf(1000);
 
-  const results = Array.from({ length: (8 * openingGroupBytesMax) / 4096 }, () => opener.open(batch));
+  const results = Array.from({ length: (10 * openingGroupBytesMax) / 4096 }, () => opener.open(batch));
 
-  expect(tasks).toHaveLength(2 * openingGroupsPerThread);
+  expect(tasks).toHaveLength(4 * openingGroupsPerThread);
   expect(results.at(-1)).not.toBeInstanceOf(Promise);
   await settled(results);
 });
 
-test('with one core, only large batches go to the worker', async () => {
-  const { opener } = openerWith(1);
+test('with two cores, only large batches go to the worker', async () => {
+  const { opener } = openerWith(2);
 
   const results = [...Array.from({ length: 20 }, () => batchOf(1000)), batchOf(1000, 20_000)].map((one) =>
     opener.open(one),
@@ -57,7 +57,7 @@ test('with one core, only large batches go to the worker', async () => {
 });
 
 test('a fault in a group rejects only its own batch, with the exact reason', async () => {
-  const { opener } = openerWith(2);
+  const { opener } = openerWith(4);
   const damaged = batchOf(2000, 20_000);
   damaged.batch.fill(0xff, 100, 200);
   setBatchCrc(damaged.batch, 0, tools.crc32c);
@@ -75,7 +75,7 @@ test('a fault in a group rejects only its own batch, with the exact reason', asy
 });
 
 test('the batches of a group get a retriable error when the node stops', async () => {
-  const { opener, pool } = openerWith(2);
+  const { opener, pool } = openerWith(4);
 
   const result = opener.open(batchOf(1000, 20_000));
   await pool.close();
@@ -91,9 +91,8 @@ function openerWith(threads: number): { opener: BatchOpener; pool: WorkerPool; t
     tasks.push(task.name);
     return pool.run(task, input);
   };
-  const buffers = new BufferPool({ poison: true });
   return {
-    opener: new BatchOpener({ ...tools, timers: nodeTimers, buffers, workerPool: { ...pool, threads, run } }),
+    opener: new BatchOpener({ ...tools, timers: nodeTimers, workerPool: { ...pool, threads, run } }),
     pool,
     tasks,
   };

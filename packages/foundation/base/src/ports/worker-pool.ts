@@ -2,7 +2,8 @@ import type { Crc32c } from './checksum.ts';
 import type { Compression } from './compression.ts';
 
 /**
- * The input or output of a task: a flat object. Byte arrays are copied, so the task and its caller share no memory.
+ * The input or output of a task: a flat object. Byte arrays are copied, so the task and its caller share no memory. An input in a
+ * `SharedArrayBuffer` is the exception: it is passed as it is.
  */
 export type TaskData<Data> = { readonly [Name in keyof Data]: TaskValue };
 
@@ -15,8 +16,8 @@ export interface TaskTools {
 }
 
 /**
- * A pure, synchronous function. Other threads find it by its name. It may change the bytes of its input, which are
- * copies. Errors that the caller must distinguish belong into the output; a thrown error reaches the caller only as a
+ * A pure, synchronous function. Other threads find it by its name. It may change the bytes of its input, unless they
+ * are shared. Errors that the caller must distinguish belong into the output; a thrown error reaches the caller only as a
  * `WorkerError` with its message.
  */
 export interface WorkerTask<Input extends TaskData<Input>, Output extends TaskData<Output>> {

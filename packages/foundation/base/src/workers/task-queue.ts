@@ -69,11 +69,11 @@ function inputBytes(input: object): number {
   return bytes;
 }
 
-/** Copies data so that each byte array has a buffer of its own, which can be transferred to another thread. */
+/** Copies data so that each byte array has a buffer of its own, which can be transferred to another thread. Shared memory stays. */
 export function copyTaskData(data: object): { readonly copy: object; readonly buffers: ArrayBuffer[] } {
   const buffers: ArrayBuffer[] = [];
   const entries = Object.entries(data).map(([name, value]: [string, unknown]) => {
-    if (!(value instanceof Uint8Array)) return [name, value];
+    if (!(value instanceof Uint8Array) || value.buffer instanceof SharedArrayBuffer) return [name, value];
     // `slice` is not used, because it shares memory if the array is a Node `Buffer`.
     const copy = new Uint8Array(value);
     buffers.push(copy.buffer);

@@ -7,12 +7,10 @@ export interface Codec {
   compress(bytes: Uint8Array): Uint8Array;
   decompress(bytes: Uint8Array, outputBytesMax: number): Uint8Array;
   /**
-   * The fast path of `decompress`: the same bytes, as a view of the workspace. Undefined for anything unusual, such as damaged data or
-   * more than the workspace holds; `decompress` then decides. It may throw the errors of `decompress`.
+   * The fast path of `decompress`: the same bytes, as a view of memory that the codec keeps. Undefined for anything unusual, such as damaged data or
+   * more than that memory holds; `decompress` then decides. It may throw the errors of `decompress`.
    */
   borrow?(bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined;
-  /** Whether `borrow` and a copy are faster than `decompress`. */
-  readonly copiesBorrowed?: boolean;
 }
 
 /** The maximum output size for an input of this size. */

@@ -39,11 +39,11 @@ export const ZSTD_LEVEL = 3;
 /** Bytes by which the output buffer of gzip grows. */
 export const GZIP_CHUNK_BYTES: number = 64 * 1024;
 
-/** Decompressed bytes that the workspace of a thread holds. A larger batch gets a decoder and a buffer of its own. */
-export const WORKSPACE_OUTPUT_BYTES: number = 4 * 1024 * 1024;
+/** Decompressed bytes that a kept decoder can lend. A larger batch gets a decoder and a buffer of its own. Untouched pages cost no memory. */
+export const BORROWED_OUTPUT_BYTES: number = 4 * 1024 * 1024;
 
-/** Bytes of lz4 or snappy that are decoded in the workspace. For more, the native modules are faster although they allocate. */
-export const WORKSPACE_INPUT_BYTES: number = 256 * 1024;
+/** Compressed bytes that the kept decoders of lz4 and snappy take. A larger batch goes to the native module. */
+export const BORROWED_INPUT_BYTES: number = 1024 * 1024;
 
 /** Bytes that a kept encoder of gzip or zstd reads or writes. A larger batch gets an encoder of its own. */
 export const KEPT_ENCODER_BYTES: number = 1024 * 1024;

@@ -2,10 +2,10 @@
  * The frame format of lz4. The decompressed size of a frame is computed from its blocks, because the content size in the header may be
  * wrong.
  */
+
+import { inputAt, loadLz4Decoder } from './block-decoders.ts';
 import { asBuffer, corrupt } from './codec.ts';
-import { LZ4_RATIO_MAX, WORKSPACE_OUTPUT_BYTES } from './limits.ts';
-import { decodeLz4Block } from './lz4-decoder.ts';
-import { inputAt, type Workspace, withInput } from './workspace.ts';
+import { BORROWED_OUTPUT_BYTES, LZ4_RATIO_MAX } from './limits.ts';
 import { xxhash32 } from './xxhash32.ts';
 
 const magic = 0x184d2204;
@@ -43,33 +43,35 @@ export function lz4FrameOutput(bytes: Uint8Array, enough: number): number {
   return upper <= enough ? upper : sum(blocks, (block) => blockOutput(view, block));
 }
 
-/** Decodes a frame in the workspace, and verifies all its checksums. Undefined if it is damaged or does not fit. May throw `corrupt`. */
+/** Decodes a frame in the kept decoder, and verifies all its checksums. Undefined if it is damaged or does not fit. May throw `corrupt`. */
 export function borrowLz4Frame(bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined {
-  const space = withInput(bytes);
-  if (space === undefined) return undefined;
+  const decoder = loadLz4Decoder(bytes);
+  if (decoder === undefined) return undefined;
+  const { memory } = decoder;
+  const view = new DataView(memory.buffer);
   const { blockBytesMax, blocks } = readFrame(asBuffer(bytes));
   const flags = bytes[4] ?? 0;
   let outputAt = 0;
   for (const block of blocks) {
     const at = inputAt + block.at;
     const endsAt = at + block.bytes;
-    const outputEndMax = Math.min(outputAt + blockBytesMax, outputBytesMax, WORKSPACE_OUTPUT_BYTES);
+    const outputEndMax = Math.min(outputAt + blockBytesMax, outputBytesMax, BORROWED_OUTPUT_BYTES);
     if (block.bytes > blockBytesMax) return undefined;
-    if ((flags & flag.blockChecksum) !== 0 && xxhash32(space.view, at, endsAt) !== space.view.getInt32(endsAt, true))
+    if ((flags & flag.blockChecksum) !== 0 && xxhash32(view, at, endsAt) !== view.getInt32(endsAt, true))
       return undefined;
     const historyAt = (flags & flag.independentBlocks) === 0 ? 0 : outputAt;
     const outputEndsAt = block.stored
       ? outputAt + block.bytes
-      : decodeLz4Block(space, { at, endsAt, outputAt, outputEndMax, historyAt });
+      : decoder.run(at, endsAt, outputAt, outputEndMax, historyAt);
     if (outputEndsAt <= outputAt || outputEndsAt > outputEndMax) return undefined;
-    if (block.stored) space.bytes.copyWithin(outputAt, at, endsAt);
+    if (block.stored) memory.copyWithin(outputAt, at, endsAt);
     outputAt = outputEndsAt;
   }
-  return agreesWithFrame(space, bytes.length, outputAt) ? space.bytes.subarray(0, outputAt) : undefined;
+  return agreesWithFrame(view, bytes.length, outputAt) ? memory.subarray(0, outputAt) : undefined;
 }
 
 /** Whether the header is intact, and the output has the size and the checksum that the frame states. */
-function agreesWithFrame({ view }: Workspace, frameBytes: number, outputBytes: number): boolean {
+function agreesWithFrame(view: DataView, frameBytes: number, outputBytes: number): boolean {
   const flagsAt = inputAt + 4;
   const flags = view.getUint8(flagsAt);
   if ((flags & flag.reserved) !== 0 || (view.getUint8(flagsAt + 1) & reservedSizeBits) !== 0) return false;

@@ -29,10 +29,9 @@ export function createNodeCompression(options: NodeCompressionOptions = {}): Com
       if (id === CodecId.none) return bytes;
       const codec = find(codecs, id);
       const bytesMax = outputBound(limits, bytes.length);
-      const isBorrowed = ownership === 'borrowed';
-      const borrowed = isBorrowed || codec.copiesBorrowed === true ? codec.borrow?.(bytes, bytesMax) : undefined;
+      const borrowed = codec.borrow?.(bytes, bytesMax);
       if (borrowed === undefined) return codec.decompress(bytes, bytesMax);
-      return isBorrowed ? borrowed : copyOf(borrowed);
+      return ownership === 'borrowed' ? borrowed : copyOf(borrowed);
     },
   };
 }

@@ -3,11 +3,11 @@
  * can read (FORMAT.md of record-batch has the list). A raw block begins with its decompressed length, which is checked
  * before memory is allocated.
  */
+
+import { inputAt, loadSnappyDecoder } from './block-decoders.ts';
 import { asBuffer, type Codec, corrupt, decoded, tooLarge } from './codec.ts';
-import { SNAPPY_RATIO_MAX, WORKSPACE_OUTPUT_BYTES } from './limits.ts';
+import { BORROWED_OUTPUT_BYTES, SNAPPY_RATIO_MAX } from './limits.ts';
 import { lazily, requireNative } from './native-module.ts';
-import { decodeSnappyBlock } from './snappy-decoder.ts';
-import { inputAt, withInput } from './workspace.ts';
 
 interface SnappyModule {
   compressSync(bytes: Uint8Array): Buffer;
@@ -42,18 +42,19 @@ export const snappy: Codec = {
     return blocks.length === 1 && only !== undefined ? decodeBlock(only) : joined(blocks, total);
   },
   borrow(bytes, outputBytesMax) {
-    const space = withInput(bytes);
-    if (space === undefined) return undefined;
+    const decoder = loadSnappyDecoder(bytes);
+    if (decoder === undefined) return undefined;
     let outputAt = 0;
     for (const block of blocksOf(bytes)) {
       const blockAt = inputAt + block.bytes.byteOffset - bytes.byteOffset;
       const outputEndsAt = outputAt + block.outputBytes;
-      if (outputEndsAt > Math.min(outputBytesMax, WORKSPACE_OUTPUT_BYTES)) return undefined;
-      const job = { at: blockAt + block.lengthBytes, endsAt: blockAt + block.bytes.length, outputAt, outputEndsAt };
-      if (!decodeSnappyBlock(space, job)) return undefined;
+      if (outputEndsAt > Math.min(outputBytesMax, BORROWED_OUTPUT_BYTES)) return undefined;
+      const at = blockAt + block.lengthBytes;
+      const endsAt = blockAt + block.bytes.length;
+      if (at === endsAt || decoder.run(at, endsAt, outputAt, outputEndsAt, outputAt) !== outputEndsAt) return undefined;
       outputAt = outputEndsAt;
     }
-    return space.bytes.subarray(0, outputAt);
+    return decoder.memory.subarray(0, outputAt);
   },
 };
 

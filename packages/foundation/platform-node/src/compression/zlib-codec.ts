@@ -3,9 +3,8 @@ import type { Transform } from 'node:stream';
 import { isError } from '@ottla/base';
 import { type Codec, copyOf, corrupt, tooLarge } from './codec.ts';
 import { KeptResult, KeptStream } from './kept-stream.ts';
-import { KEPT_ENCODER_BYTES, WORKSPACE_OUTPUT_BYTES } from './limits.ts';
+import { BORROWED_OUTPUT_BYTES, KEPT_ENCODER_BYTES } from './limits.ts';
 import { lazily } from './native-module.ts';
-import { workspace } from './workspace.ts';
 
 export interface ZlibFormat {
   readonly name: string;
@@ -22,7 +21,8 @@ export interface ZlibFormat {
   readonly neededBytes: (bytes: Uint8Array, above: number) => number | undefined;
 }
 
-/** Not the workspace, because the input of an encoder may lie there. */
+const decoded = lazily(() => new Uint8Array(BORROWED_OUTPUT_BYTES + 1));
+/** Separate, because the input of an encoder may be borrowed. */
 const encoded = lazily(() => new Uint8Array(KEPT_ENCODER_BYTES + 1));
 const sample = Buffer.from('a sample, and a sample again');
 
@@ -41,10 +41,10 @@ export function createZlibCodec(format: ZlibFormat): Codec {
     trial: (convert) => sample.equals(convert(format.compress(sample))),
   });
   const borrow = (bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined => {
-    if (bytes.length > WORKSPACE_OUTPUT_BYTES || !format.suitsKeptDecoder(bytes)) return undefined;
-    const output = workspace().bytes;
-    const count = decoder.convert(bytes, output, Math.min(outputBytesMax, WORKSPACE_OUTPUT_BYTES));
-    if (count === KeptResult.tooLarge && outputBytesMax <= WORKSPACE_OUTPUT_BYTES)
+    if (bytes.length > BORROWED_OUTPUT_BYTES || !format.suitsKeptDecoder(bytes)) return undefined;
+    const output = decoded();
+    const count = decoder.convert(bytes, output, Math.min(outputBytesMax, BORROWED_OUTPUT_BYTES));
+    if (count === KeptResult.tooLarge && outputBytesMax <= BORROWED_OUTPUT_BYTES)
       throw tooLarge(name, outputBytesMax, format.neededBytes(bytes, outputBytesMax));
     return count < 0 ? undefined : output.subarray(0, count);
   };
@@ -54,7 +54,6 @@ export function createZlibCodec(format: ZlibFormat): Codec {
       return count < 0 ? format.compress(bytes) : copyOf(encoded().subarray(0, count));
     },
     borrow,
-    copiesBorrowed: true,
     decompress(bytes, outputBytesMax) {
       try {
         return format.decompress(bytes, Math.max(1, outputBytesMax));

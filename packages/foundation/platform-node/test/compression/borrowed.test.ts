@@ -1,4 +1,4 @@
-/** The decoders that write into the workspace accept nothing that the libraries reject, and give the same bytes. */
+/** The kept decoders accept nothing that the libraries reject, and give the same bytes. */
 import { Transform } from 'node:stream';
 import { CodecId } from '@ottla/base';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import type { Codec } from '../../src/compression/codec.ts';
 import { gzip } from '../../src/compression/gzip.ts';
 import { KeptResult, KeptStream } from '../../src/compression/kept-stream.ts';
-import { WORKSPACE_OUTPUT_BYTES } from '../../src/compression/limits.ts';
+import { BORROWED_OUTPUT_BYTES } from '../../src/compression/limits.ts';
 import { lz4 } from '../../src/compression/lz4.ts';
 import { createNodeCompression } from '../../src/compression/node-compression.ts';
 import { snappy } from '../../src/compression/snappy.ts';
@@ -25,7 +25,7 @@ const codecs: [string, Codec][] = [
 if (zstd !== undefined) codecs.push(['zstd', zstd]);
 
 describe.each(codecs)('%s', (_name, codec) => {
-  it('decodes valid data in the workspace on this version of Node, up to exactly its limit', () => {
+  it('decodes valid data in its kept memory on this version of Node, up to exactly its limit', () => {
     const chance = createSeededRandomness(1);
     for (let round = 0; round < 60; round += 1) {
       const original = sample(chance, chance.pick([1, 15, 16, 17, 300, 20_000, 150_000]));
@@ -55,11 +55,11 @@ describe.each(codecs)('%s', (_name, codec) => {
 });
 
 it.each([CodecId.gzip, CodecId.snappy, CodecId.lz4, CodecId.zstd])(
-  'codec %i decodes more than the workspace holds',
+  'codec %i decodes more than its kept memory holds',
   (id) => {
     const port = createNodeCompression();
-    const limits = { outputBytesMax: 2 * WORKSPACE_OUTPUT_BYTES, ratioMax: 1_000_000 };
-    for (const size of [WORKSPACE_OUTPUT_BYTES, WORKSPACE_OUTPUT_BYTES + 1]) {
+    const limits = { outputBytesMax: 2 * BORROWED_OUTPUT_BYTES, ratioMax: 1_000_000 };
+    for (const size of [BORROWED_OUTPUT_BYTES, BORROWED_OUTPUT_BYTES + 1]) {
       const original = Buffer.alloc(size, 'abc');
       expect(original.equals(port.decompress(id, port.compress(id, original), limits, 'borrowed'))).toBe(true);
     }

@@ -52,7 +52,7 @@ describe('a frame', () => {
   });
 
   it.each(frames.filter(([codec]) => codec === 'lz4'))(
-    'of %s %s is decoded in the workspace',
+    'of %s %s is decoded by the kept decoder',
     (_codec, _name, frame) => {
       expect(Buffer.from(borrowLz4Frame(Buffer.from(frame, 'base64'), original.length) ?? [])).toEqual(original);
     },
