@@ -21,6 +21,8 @@ export class RecordCursor {
   readonly decodedBytes: number;
 
   readonly #reader: VarintReader;
+  readonly #buffer: ArrayBufferLike;
+  readonly #byteOffset: number;
   readonly #baseOffset: number;
   readonly #baseTimestampMs: number;
   readonly #lastOffset: number;
@@ -37,6 +39,8 @@ export class RecordCursor {
     const records = openRecords(bytes, at, reading);
     this.decodedBytes = records.length;
     this.#reader = new VarintReader(records, 0, records.length);
+    this.#buffer = records.buffer;
+    this.#byteOffset = records.byteOffset;
     this.#baseOffset = view.batchBaseOffset(bytes, at);
     this.#lastOffset = view.batchLastOffset(bytes, at);
     this.#baseTimestampMs = view.batchBaseTimestamp(bytes, at);
@@ -78,12 +82,12 @@ export class RecordCursor {
 
   /** The key, as a view. */
   key(): Uint8Array | null {
-    return this.#keyBytes < 0 ? null : this.#reader.bytes.subarray(this.#keyAt, this.#keyAt + this.#keyBytes);
+    return this.#keyBytes < 0 ? null : this.#view(this.#keyAt, this.#keyBytes);
   }
 
   /** The value, as a view. */
   value(): Uint8Array | null {
-    return this.#valueBytes < 0 ? null : this.#reader.bytes.subarray(this.#valueAt, this.#valueAt + this.#valueBytes);
+    return this.#valueBytes < 0 ? null : this.#view(this.#valueAt, this.#valueBytes);
   }
 
   /** The headers. Their bytes are checked only by this call. Throws a `RecordBatchError`. */
@@ -95,6 +99,11 @@ export class RecordCursor {
     const headers = count === 0 ? noHeaders : Array.from({ length: count }, () => readHeader(reader));
     if (reader.at !== this.#endsAt) throw malformed('a record is longer than its fields');
     return headers;
+  }
+
+  /** `subarray` takes longer, because it looks up the buffer and the class each time. */
+  #view(at: number, length: number): Uint8Array {
+    return new Uint8Array(this.#buffer, this.#byteOffset + at, length);
   }
 
   #readPlace(timestampDelta: number, offsetDelta: number): void {

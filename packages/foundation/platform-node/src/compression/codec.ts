@@ -11,6 +11,8 @@ export interface Codec {
    * more than that memory holds; `decompress` then decides. It may throw the errors of `decompress`.
    */
   borrow?(bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined;
+  /** Like `borrow`, but into new memory of the size that the data states, which saves a copy. Undefined also if it states none. */
+  decodeStated?(bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined;
 }
 
 /** The maximum output size for an input of this size. */

@@ -14,11 +14,14 @@ export const gzip: Codec = createZlibCodec({
   resets: true,
   // With `Z_FINISH`, zlib itself reports data that is cut.
   suitsKeptDecoder: () => true,
-  neededBytes: statedBytes,
+  statedBytes,
+  neededBytes(bytes, above) {
+    const stated = statedBytes(bytes);
+    return stated !== undefined && stated > above ? stated : undefined;
+  },
 });
 
-/** The size at the end of the gzip data, modulo 2^32; undefined if it cannot be correct. */
-function statedBytes(bytes: Uint8Array, above: number): number | undefined {
-  const stated = asBuffer(bytes).readUInt32LE(bytes.length - 4);
-  return stated > above ? stated : undefined;
+/** The size of the last member, modulo 2^32. */
+function statedBytes(bytes: Uint8Array): number | undefined {
+  return bytes.length < 4 ? undefined : asBuffer(bytes).readUInt32LE(bytes.length - 4);
 }

@@ -29,6 +29,8 @@ export function createNodeCompression(options: NodeCompressionOptions = {}): Com
       if (id === CodecId.none) return bytes;
       const codec = find(codecs, id);
       const bytesMax = outputBound(limits, bytes.length);
+      const owned = ownership === 'borrowed' ? undefined : codec.decodeStated?.(bytes, bytesMax);
+      if (owned !== undefined) return owned;
       const borrowed = codec.borrow?.(bytes, bytesMax);
       if (borrowed === undefined) return codec.decompress(bytes, bytesMax);
       return ownership === 'borrowed' ? borrowed : copyOf(borrowed);

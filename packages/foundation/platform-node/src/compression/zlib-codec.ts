@@ -17,6 +17,8 @@ export interface ZlibFormat {
   readonly resets: boolean;
   /** Whether a kept decoder may get these bytes. It must not be left inside a frame without noticing that. */
   readonly suitsKeptDecoder: (bytes: Uint8Array) => boolean;
+  /** The decompressed size according to the data itself, which may be wrong. Only for bytes that suit a kept decoder. */
+  readonly statedBytes: (bytes: Uint8Array) => number | undefined;
   /** A sufficient limit for bytes that exceed `above`, if they state one. */
   readonly neededBytes: (bytes: Uint8Array, above: number) => number | undefined;
 }
@@ -54,6 +56,12 @@ export function createZlibCodec(format: ZlibFormat): Codec {
       return count < 0 ? format.compress(bytes) : copyOf(encoded().subarray(0, count));
     },
     borrow,
+    decodeStated(bytes, outputBytesMax) {
+      const stated = format.suitsKeptDecoder(bytes) ? format.statedBytes(bytes) : undefined;
+      if (stated === undefined || stated > Math.min(outputBytesMax, BORROWED_OUTPUT_BYTES)) return undefined;
+      const output = Buffer.allocUnsafe(stated + 1);
+      return decoder.convert(bytes, output, stated) === stated ? output.subarray(0, stated) : undefined;
+    },
     decompress(bytes, outputBytesMax) {
       try {
         return format.decompress(bytes, Math.max(1, outputBytesMax));

@@ -24,6 +24,8 @@ export interface ZstdFrame {
   readonly at: number;
   readonly endsAt: number;
   readonly windowBytes: number;
+  /** The decompressed size that the header states. Streaming encoders, such as Java's, state none. */
+  readonly contentBytes: number | undefined;
   readonly blocks: readonly ZstdBlock[];
 }
 
@@ -64,11 +66,12 @@ function readFrame(view: Buffer, at: number): ZstdFrame {
   const sizeAt = at + 5 + Number(!single);
   const blocksAt = sizeAt + sizeBytes;
   if (blocksAt > view.length) throw corrupt('zstd', 'a frame header is cut');
-  const windowBytes = single ? readContentSize(view, sizeAt, sizeBytes) : windowSize(view[at + 5] ?? 0);
+  const contentBytes = sizeBytes === 0 ? undefined : readContentSize(view, sizeAt, sizeBytes);
+  const windowBytes = single ? (contentBytes ?? 0) : windowSize(view[at + 5] ?? 0);
   const blocks = readBlocks(view, blocksAt, Math.min(windowBytes, ZSTD_BLOCK_BYTES_MAX));
   const endsAt = (blocks.at(-1)?.endsAt ?? blocksAt) + ((flags & descriptor.checksum) === 0 ? 0 : 4);
   if (endsAt > view.length) throw corrupt('zstd', 'a frame is cut');
-  return { at, endsAt, windowBytes, blocks };
+  return { at, endsAt, windowBytes, contentBytes, blocks };
 }
 
 function readContentSize(view: Buffer, at: number, bytes: number): number {

@@ -29,6 +29,7 @@ export function zstdOfNode(): Codec | undefined {
     flush: endOfFrame,
     resets: false,
     suitsKeptDecoder: isOneWholeFrame,
+    statedBytes: (bytes) => readZstdFrames(bytes)[0]?.contentBytes,
     neededBytes: (bytes) => zstdOutputMax(readZstdFrames(bytes)),
   });
 }

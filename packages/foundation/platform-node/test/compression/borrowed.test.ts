@@ -45,7 +45,9 @@ describe.each(codecs)('%s', (_name, codec) => {
       const damaged = damage(compressed, chance);
 
       const output = borrowed(codec, damaged, bytesMax);
+      const stated = codec.decodeStated?.(damaged, bytesMax);
 
+      if (stated !== undefined) expect(output?.equals(stated)).toBe(true);
       if (output === undefined) rejected += 1;
       else expect(output.equals(codec.decompress(damaged, bytesMax))).toBe(true);
       expect(borrowed(codec, compressed, bytesMax)?.equals(original)).toBe(true);
