@@ -37,10 +37,14 @@ export const itemsPerCommandMax = 10_000;
 /** Replicas of one partition. Above: INVALID_REPLICATION_FACTOR or INVALID_REPLICA_ASSIGNMENT. */
 export const replicasPerPartitionMax = 100;
 /**
- * Preferred leaders that are elected at once by the periodic balance, as in Kafka, so that clients do not have to find
- * too many new leaders at the same time. The next balance elects the others.
+ * Leaders that are elected at once by the periodic balance, as in Kafka, so that clients do not have to find
+ * too many new leaders at the same time. The next balance elects the others a few seconds later.
  */
 export const electionsPerBalanceMax = 1_000;
+/** Percent by which a broker may lead more than an even share of the partitions during an outage. Above: it passes some to other replicas. */
+export const leaderSurplusPercentMax = 10;
+/** Partitions that are compared for one move of a leader, so that its cost does not grow with the cluster. Later moves compare the others. */
+export const leaderChoicesComparedMax = 64;
 /**
  * Partitions whose leader or ISR one command changes after a broker has come or gone. It limits the time for which
  * planning blocks other requests, and the size of the log entry. The metadata leader then continues with the others.

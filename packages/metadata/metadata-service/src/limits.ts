@@ -58,6 +58,11 @@ export const brokerSilenceElectionMs = 1_000;
  * lose and regain its place in the ISR all the time. Then only its session timeout counts.
  */
 export const brokerSilencePauseMs = 60_000;
+/**
+ * Milliseconds from the loss of a broker to the balance of leaders, and between the batches of one balance. Meanwhile the other brokers of
+ * a failed rack are noticed too, and clients find their new leaders.
+ */
+export const leaderBalanceDelayMs = 5_000;
 /** Revisions that a node keeps for resumed watches. A watch that resumes at an older revision gets the complete state. */
 export const watchHistoryRevisionsMax = 20_000;
 /**

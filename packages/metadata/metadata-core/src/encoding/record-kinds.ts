@@ -236,6 +236,7 @@ function writePartition(fields: FieldWriter, state: PartitionState): void {
   fields.numbers(3, state.replicas).numbers(4, state.isr).numbers(5, state.eligibleLeaders).orNone(6, state.leader);
   fields.number(7, state.leaderEpoch).number(8, state.partitionEpoch).flag(9, state.recovering);
   fields.flag(12, state.placedByHand === true).flag(14, state.electsPreferred === true);
+  if (state.successor !== undefined) fields.numbers(22, [state.successor]);
   writeComparison(fields, state);
 }
 
@@ -244,6 +245,7 @@ function readPartition(fields: FieldReader): PartitionState {
   // sync, both fields use the same array.
   const replicas = fields.numbers(3).slice() as BrokerId[];
   const isr = fields.numbers(4).slice() as BrokerId[];
+  const [successor] = fields.numbers(22) as BrokerId[];
   const isWhole = isr.length === replicas.length && isr.every((id, index) => id === replicas[index]);
   return {
     replicas,
@@ -255,6 +257,7 @@ function readPartition(fields: FieldReader): PartitionState {
     recovering: fields.flag(9),
     ...(fields.flag(12) ? { placedByHand: true } : {}),
     ...(fields.flag(14) ? { electsPreferred: true } : {}),
+    ...(successor === undefined ? {} : { successor }),
     ...readComparison(fields),
   };
 }

@@ -60,6 +60,7 @@ const capabilities = {
   metadataChecksums: { level: 11, words: 'Comparisons of the metadata between nodes' },
   standby: { level: 11, words: 'Standby clusters' },
   trustedProducers: { level: 12, words: 'Topics that trust their producers' },
+  leaderSuccessors: { level: 12, words: 'Hand-overs that spread the leaders during an outage' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -17,8 +17,10 @@ import { completeReplicas, isSoleInSync, type PartitionState, replicaCountOf } f
 import { awaitedReplicas } from './comparison.ts';
 import type { ContinueElections, ContinueElectionsReply } from './election-commands.ts';
 import { type ElectionContext, ElectionRules } from './election-rules.ts';
+import { candidatesOf } from './leader-loads.ts';
 import { nextState } from './next-state.ts';
 import { changeRecords } from './partition-records.ts';
+import { chooseSuccessors, type SuccessorOf } from './successors.ts';
 
 const { minInsyncReplicas } = topicConfigDeclarations;
 
@@ -48,7 +50,12 @@ export function electionRecords(
   const soleRecords = hasCapability(image, 'soleElections') ? soleElectionRecords(reduced) : [];
   const resumed = replayAll(reduced, soleRecords);
   const rules = new ElectionRules(resumed, context);
-  const elected = changeRecords(resumed, (state, topic) => electLeader(state, topic, rules), electionsPerCommandMax);
+  const successorOf = lazySuccessors(resumed, rules.brokersInService());
+  const elected = changeRecords(
+    resumed,
+    (state, topic, index) => electLeader(state, { topic, successor: successorOf(state, topic, index) }, rules),
+    electionsPerCommandMax,
+  );
   return [...removals, ...soleRecords, ...elected];
 }
 
@@ -118,6 +125,9 @@ function removalRecords(
     comparesLogs
       ? nextState(state, { comparison: { awaitsAbsent, logs: state.comparison?.logs ?? [] } }, rules.of(topic))
       : state;
+  const others = rules.brokersInService();
+  others.delete(brokerId);
+  const successorOf = lazySuccessors(image, others);
   return changeRecords(image, (state, topic, index) => {
     const complete = completeReplicas(state);
     if (state.replicas.length === 1 || !complete.includes(brokerId)) return state;
@@ -127,8 +137,23 @@ function removalRecords(
     }
     if (complete.length === 1) return compared(state, topic, true);
     const isr = state.isr.filter((id) => id !== brokerId);
-    return nextState(state, { isr: isr.length > 0 ? isr : state.eligibleLeaders, lost: [brokerId] }, rules.of(topic));
+    const successor = successorOf(state, topic, index);
+    const wanted = { isr: isr.length > 0 ? isr : state.eligibleLeaders, lost: [brokerId], successor };
+    return nextState(state, wanted, rules.of(topic));
   });
+}
+
+/** Counts the leaders only if a partition has a choice. Most commands, such as those during a long silence, find none. */
+function lazySuccessors(
+  image: MetadataImage,
+  inService: ReadonlySet<BrokerId>,
+): (state: PartitionState, topic: string, index: number) => BrokerId | undefined {
+  let successorOf: SuccessorOf | undefined;
+  return (state, topic, index) => {
+    if (inService.has(state.leader) || candidatesOf(state, inService).length < 2) return undefined;
+    successorOf ??= chooseSuccessors(image, inService);
+    return successorOf(topic, index);
+  };
 }
 
 /**
@@ -150,24 +175,30 @@ function soleElectionRecords(image: MetadataImage): MetadataRecord[] {
   return [...changed.values()];
 }
 
+interface Failover {
+  readonly topic: string;
+  /** The replica that should lead if the leader is out of service. */
+  readonly successor: BrokerId | undefined;
+}
+
 /**
  * The partition with the leader and ISR that follow from the state of the brokers. Returns the same object if nothing
  * changes.
  */
-function electLeader(state: PartitionState, topic: string, rules: ElectionRules): PartitionState {
-  if (state.comparison !== undefined) return nextState(state, {}, rules.of(topic));
-  const next = withoutInactive(state, topic, rules);
-  return next.leader === noBroker ? next : withoutHoldUps(next, topic, rules);
+function electLeader(state: PartitionState, failover: Failover, rules: ElectionRules): PartitionState {
+  if (state.comparison !== undefined) return nextState(state, {}, rules.of(failover.topic));
+  const next = withoutInactive(state, failover, rules);
+  return next.leader === noBroker ? next : withoutHoldUps(next, failover, rules);
 }
 
-function withoutInactive(state: PartitionState, topic: string, rules: ElectionRules): PartitionState {
+function withoutInactive(state: PartitionState, { topic, successor }: Failover, rules: ElectionRules): PartitionState {
   const { isActive: active } = rules;
   const isSettled = state.leader === noBroker ? !state.replicas.some(active) : state.isr.every(active);
   if (isSettled) return state;
   const inSync = state.isr.filter(active);
   const hasCandidate = inSync.length > 0 || state.eligibleLeaders.some(active);
   const election = !hasCandidate && rules.allowsUnclean(topic) ? 'unclean' : 'online';
-  return nextState(state, { isr: inSync.length > 0 ? inSync : state.isr, election }, rules.of(topic));
+  return nextState(state, { isr: inSync.length > 0 ? inSync : state.isr, election, successor }, rules.of(topic));
 }
 
 /** Members that an ISR keeps when silent ones leave it. */
@@ -178,10 +209,10 @@ const inSyncMin = 2;
  * for them. They stay in the ISR if the others could not commit records. An ISR is reduced to one member only when a broker
  * is fenced, because a short silence is no proof that its replica is lost.
  */
-function withoutHoldUps(state: PartitionState, topic: string, rules: ElectionRules): PartitionState {
+function withoutHoldUps(state: PartitionState, { topic, successor }: Failover, rules: ElectionRules): PartitionState {
   const rest = state.isr.filter((id) => !rules.holdsUp(id, state));
   if (rest.length === state.isr.length) return state;
   const ofTopic = rules.of(topic);
   const wanted = Math.max(inSyncMin, Math.min(ofTopic.minInsyncReplicas, replicaCountOf(state)));
-  return nextState(state, { isr: rules.hostCountOf(rest) >= wanted ? rest : state.isr }, ofTopic);
+  return nextState(state, { isr: rules.hostCountOf(rest) >= wanted ? rest : state.isr, successor }, ofTopic);
 }

@@ -25,8 +25,8 @@ export interface ElectLeadersReply {
 }
 
 /**
- * Elects the preferred leaders of brokers that lead too few partitions, according to
- * `leader.imbalance.per.broker.percentage`. The metadata leader submits it periodically.
+ * Elects the preferred leaders if a broker leads too few partitions, according to `leader.imbalance.per.broker.percentage`, and
+ * relieves the brokers that stand in for a failed one. The metadata leader submits it periodically, and soon after a failure.
  */
 export interface BalanceLeaders {
   readonly kind: 'balanceLeaders';

@@ -45,6 +45,11 @@ export class ElectionRules {
   readonly holdsUp = (id: BrokerId, { leader }: PartitionState): boolean =>
     this.#context.leaving?.includes(id) === true || (id === leader && this.isSilent(id));
 
+  /** The brokers that are active and not silent. */
+  brokersInService(): Set<BrokerId> {
+    return new Set([...this.#image.brokers.keys()].filter((id) => this.isActive(id) && !this.isSilent(id)));
+  }
+
   of(topic: string): PartitionRules {
     if (this.#last?.topic !== topic) {
       const { isActive: active, isSilent } = this;

@@ -31,6 +31,8 @@ export interface PartitionChangeWanted {
   readonly recovering?: boolean;
   readonly placedByHand?: boolean;
   readonly election?: Election;
+  /** The replica that should lead, if it is in the ISR and in service. A leader that could continue hands over to it first. */
+  readonly successor?: BrokerId | undefined;
   /** See `ChangePartition.isHandedOver`. */
   readonly isHandedOver?: boolean | undefined;
   /** The leader has proposed this change, so its process runs. */
@@ -83,14 +85,26 @@ export function nextState(state: PartitionState, wanted: PartitionChangeWanted, 
   const eligibleLeaders = eligibleAfter(state, placed, { ...rules, lost: wanted.lost ?? none });
   const wantsPreferred = wanted.election === 'preferred' || state.electsPreferred === true;
   const election = wanted.election ?? (wantsPreferred ? 'preferred' : 'online');
+  // A preferred election or a new list of replicas cancels the hand-over to a successor.
+  const isOverruled = wantsPreferred || wanted.replicas !== undefined || reassignment !== undefined;
+  const chosen = wanted.successor ?? (isOverruled ? undefined : state.successor);
+  const successor = chosen !== undefined && chosen !== state.leader && canLead(chosen) ? chosen : undefined;
+  const favourite = keepsLeader ? leader : (successor ?? leader);
   const elected =
     comparison !== undefined
       ? electByLogs({ ...state, comparison }, { ...placed, eligibleLeaders }, waitOf(wanted, rules), rules)
-      : elect({ ...placed, eligibleLeaders, leader }, keepsLeader ? 'online' : election, rules);
+      : elect({ ...placed, eligibleLeaders, leader: favourite }, keepsLeader ? 'online' : election, rules);
   const [preferred = noBroker] = placed.replicas;
   const electsPreferred = keepsLeader && wantsPreferred && preferred !== state.leader && canLead(preferred);
   const recovering = elected.isUnclean || (wanted.recovering ?? state.recovering);
-  const next = numbered(state, { ...placed, ...elected, recovering, placedByHand, electsPreferred });
+  const next = numbered(state, {
+    ...placed,
+    ...elected,
+    recovering,
+    placedByHand,
+    electsPreferred,
+    successor: keepsLeader ? successor : undefined,
+  });
   return next !== state && rules.comparesLogs ? withHistory(state, next, elected.isUnclean) : next;
 }
 
@@ -147,6 +161,7 @@ interface Candidates {
   readonly replicas: readonly BrokerId[];
   readonly isr: readonly BrokerId[];
   readonly eligibleLeaders: readonly BrokerId[];
+  /** The current leader, or its successor. */
   readonly leader: BrokerId;
 }
 
@@ -215,6 +230,7 @@ function numbered(
   state: PartitionState,
   next: Placement &
     Omit<Elected, 'isUnclean'> &
+    Pick<PartitionChangeWanted, 'successor'> &
     Readonly<Record<'recovering' | 'placedByHand' | 'electsPreferred', boolean>>,
 ): PartitionState {
   const { replicas, isr, eligibleLeaders, leader, recovering, reassignment, placedByHand, electsPreferred } = next;
@@ -224,6 +240,7 @@ function numbered(
     recovering === state.recovering &&
     placedByHand === (state.placedByHand === true) &&
     electsPreferred === (state.electsPreferred === true) &&
+    next.successor === state.successor &&
     reassignment?.origin === state.reassignment?.origin &&
     isSameList(replicas, state.replicas) &&
     isSameList(isr, state.isr) &&
@@ -243,6 +260,7 @@ function numbered(
     ...(reassignment === undefined ? {} : { reassignment }),
     ...(placedByHand ? { placedByHand } : {}),
     ...(electsPreferred ? { electsPreferred } : {}),
+    ...(next.successor === undefined ? {} : { successor: next.successor }),
     ...(next.comparison === undefined ? {} : { comparison: next.comparison }),
   };
 }

@@ -14,7 +14,7 @@ export interface PlacementOptions {
   readonly count: number;
   /** The index of the first partition to place. */
   readonly firstPartition: number;
-  /** An integer >= 0. */
+  /** An integer >= 0. It selects the first leader, and which brokers follow each leader. */
   readonly start: number;
 }
 
@@ -25,7 +25,8 @@ export function placeReplicas(options: PlacementOptions): BrokerId[][] {
   for (let index = 0; index < options.count; index += 1) {
     const partition = options.firstPartition + index;
     const first = (options.start + partition) % ordered.length;
-    const shift = Math.floor(partition / ordered.length);
+    // Small topics never complete a round. Without `start`, broker 2 would be the first follower of broker 1 in all of them.
+    const shift = Math.floor(options.start / ordered.length) + Math.floor(partition / ordered.length);
     placed.push(pick(rotated(ordered, first, shift), options.replicationFactor));
   }
   return placed;

@@ -29,6 +29,8 @@ export interface PartitionState {
   readonly placedByHand?: true;
   /** The preferred leader is elected when the current one has handed over. Set only while it is another, active member of the ISR. */
   readonly electsPreferred?: true;
+  /** Like `electsPreferred`, for a replica that the balance of leaders has chosen during an outage. */
+  readonly successor?: BrokerId;
   /** Set while the replicas report their logs for an election. There is no leader meanwhile. */
   readonly comparison?: LogComparison;
   /** The replicas that were in the ISR or eligible, with the leader epoch in which that ended, in the order of their leaving. */
@@ -112,10 +114,10 @@ function isMoveComplete(
 
 /** Whether, with this ISR, an election or the end of a move waits only for the hand-over of the leader. */
 export function awaitsHandOver(
-  { replicas, leader, reassignment, electsPreferred }: PartitionState,
+  { replicas, leader, reassignment, electsPreferred, successor }: PartitionState,
   isr: readonly BrokerId[],
 ): boolean {
-  if (electsPreferred === true) return true;
+  if (electsPreferred === true || successor !== undefined) return true;
   return reassignment?.removing.includes(leader) === true && isMoveComplete(replicas, reassignment, isr);
 }
 

@@ -183,7 +183,7 @@ test('the deletion of a topic drops only its moves, also if its name is used aga
 test('preferred leaders are elected during moves, and never a replica that is being copied (FAULT-311)', () => {
   const world = new World(4);
   world.place('moved', [[3, 1, 2]]);
-  world.place('other', [[2, 1, 4]]);
+  world.place('other', [[2, 4, 1]]);
   world.fence(2);
   world.fence(2, false);
   world.catchUp();

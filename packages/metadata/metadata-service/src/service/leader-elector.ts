@@ -1,6 +1,6 @@
 /**
  * On the metadata leader, elects partition leaders: the preferred ones periodically, others instead of silent brokers, and
- * others if one command could not change all partitions of a broker that has come or gone.
+ * others if one command could not change all partitions of a broker that has come or gone. Soon after the loss of a broker, it balances the leaders.
  */
 import type { BrokerId, Clock, Logger, Timer, Timers } from '@ottla/base';
 import {
@@ -11,6 +11,7 @@ import {
   clusterConfigDeclarations,
   electionFeatures,
   electionsPerCommandMax,
+  isActive,
   lacksElections,
   type MetadataDelta,
   type MetadataImage,
@@ -18,6 +19,7 @@ import {
   type ReplyTo,
   type SubmitResult,
 } from '@ottla/metadata-core';
+import { leaderBalanceDelayMs } from '../limits.ts';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
 import { SilenceWatch } from '../sessions/silence-watch.ts';
 import { ComparisonWaits } from './comparison-waits.ts';
@@ -40,6 +42,8 @@ export class LeaderElector {
   readonly #silence: SilenceWatch;
   readonly #comparisons: ComparisonWaits;
   #timer: Timer | undefined;
+  /** Set while a balance is due before the periodic one. */
+  #earlyBalance: Timer | undefined;
   #isElecting = false;
   #hasWarned = false;
   /** Silent brokers that have to leave the ISRs. */
@@ -63,12 +67,14 @@ export class LeaderElector {
     this.#comparisons.begin();
     this.#warnOfOwnSettings();
     this.#continueIfNeeded();
+    this.#balanceAfterOutage();
   }
 
   /** Called when this node is no longer the leader, or stops. */
   end(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
+    this.#earlyBalance?.cancel();
     this.#leaving = [];
     this.#silence.end();
     this.#comparisons.end();
@@ -79,6 +85,7 @@ export class LeaderElector {
     if (brokers.length > 0 && partitions.length >= electionsPerCommandMax) this.#elect();
     if (this.#timer !== undefined) this.#comparisons.follow(partitions);
     if (brokers.length > 0) this.#warnOfOwnSettings();
+    if (brokers.length > 0) this.#balanceAfterOutage();
     const unclean = partitions.filter(
       ({ before, after }) => after?.recovering === true && before?.recovering === false,
     );
@@ -118,14 +125,34 @@ export class LeaderElector {
     this.#timer = platform.timers.after(seconds * 1000, () => {
       this.#arm();
       this.#continueIfNeeded();
-      if (brokerConfigValue(image(), node, autoLeaderRebalanceEnable)) void this.#balance();
+      void this.#balance();
     });
   }
 
+  /** A broker that restarts within the delay causes no balance. */
+  #balanceAfterOutage(): void {
+    const hasOutage = (): boolean =>
+      [...this.#options.image().brokers.values()].some((broker) => !isActive(broker) || this.isSilent(broker.id));
+    if (hasOutage()) this.#balanceSoon(hasOutage);
+  }
+
+  #balanceSoon(isNeeded: () => boolean): void {
+    if (this.#timer === undefined) return;
+    this.#earlyBalance?.cancel();
+    this.#earlyBalance = this.#options.platform.timers.after(leaderBalanceDelayMs, () => {
+      if (isNeeded()) void this.#balance();
+    });
+  }
+
+  /** Repeats until nothing is left to elect, because one command elects only a batch. */
   async #balance(): Promise<void> {
+    const { image, node, platform } = this.#options;
+    if (!brokerConfigValue(image(), node, autoLeaderRebalanceEnable)) return;
     const result = await this.#options.submit({ kind: 'balanceLeaders' });
     const elected = result.kind === 'committed' ? result.reply.elected : 0;
-    if (elected > 0) this.#options.platform.logger.info('partitions.leaders_balanced', { elected });
+    if (elected === 0) return;
+    platform.logger.info('partitions.leaders_balanced', { elected });
+    this.#balanceSoon(() => true);
   }
 
   /** An earlier leader may not have completed the elections, or a command was refused. */
@@ -135,6 +162,7 @@ export class LeaderElector {
 
   #elect(leaving: readonly BrokerId[] = []): void {
     this.#leaving = [...this.#leaving, ...leaving];
+    if (leaving.length > 0) this.#balanceAfterOutage();
     if (this.#timer !== undefined) void this.#continueElections();
   }
 

@@ -147,3 +147,52 @@ test('a broker that answers again before an election succeeds stays in the ISRs'
 
   expect(leaving).toEqual([[2], []]);
 });
+
+/** An elector whose broker 2 can be fenced. `elected` are the replies to the balances. */
+function outageRig(elected: number[], texts: readonly [string, string][] = []) {
+  const time = new VirtualTime();
+  const balancedAtMs: number[] = [];
+  let image = emptyImage;
+  const elector = new LeaderElector({
+    platform: { timers: time.timers, clock: time.clock, logger: silentLogger },
+    image: () => image,
+    node: { brokerId: 2 as BrokerId, texts: new Map(texts) },
+    log: { member: undefined },
+    submit: () => {
+      balancedAtMs.push(time.elapsedMs);
+      const reply = { elected: elected.shift() ?? 0 };
+      return Promise.resolve({ kind: 'committed', reply: reply as never, position: 1 as never });
+    },
+  });
+  const setFenced = (fenced: boolean): void => {
+    const broker = { id: 2, fenced, shuttingDown: false } as BrokerRegistration;
+    image = { ...image, brokers: image.brokers.set(broker.id, broker) };
+    elector.follow({ ...deltaBetween(emptyImage, emptyImage), brokers: [{ id: 2 } as never] });
+  };
+  elector.begin();
+  return { time, elector, setFenced, balancedAtMs };
+}
+
+test('FAULT-316: leaders are balanced soon after the loss of a broker, batch after batch', async () => {
+  const { time, setFenced, balancedAtMs } = outageRig([1_000, 300]);
+
+  setFenced(true);
+  await time.advance(60_000);
+
+  expect(balancedAtMs).toEqual([5_000, 10_000, 15_000]);
+});
+
+test('no early balance follows a quick restart, the end of the leadership, or a loss while the balance is off', async () => {
+  const restarted = outageRig([]);
+  const deposed = outageRig([]);
+  const off = outageRig([], [['auto.leader.rebalance.enable', 'false']]);
+
+  for (const { setFenced } of [restarted, deposed, off]) setFenced(true);
+  restarted.setFenced(false);
+  deposed.elector.end();
+
+  for (const { time, balancedAtMs } of [restarted, deposed, off]) {
+    await time.advance(60_000);
+    expect(balancedAtMs).toEqual([]);
+  }
+});

@@ -90,3 +90,25 @@ test('a stop names the partition if an eligible replica is down and lacks record
 
   expect(cluster.events('broker.stop.unreplicated')).toHaveLength(1);
 });
+
+test('a broker that stands in for a stopped one passes the partition on, and loses no acknowledged record', async () => {
+  const cluster = await startScripted();
+  const topicId = await cluster.createTopic('t', { replicas: [3, 1, 2] });
+  await cluster.produce('t', ['first']);
+  await cluster.stop(3);
+  await cluster.createTopic('other', { replicas: [1, 2] });
+  const standIn = cluster.state(topicId).leader;
+  const producer = cluster.producer({ acks: 1 });
+  const acknowledged = ['first'];
+
+  while (cluster.state(topicId).leader === 1 && acknowledged.length < 200) {
+    const value = String(acknowledged.length);
+    await cluster.settle(producer.send({ ...name, value }));
+    acknowledged.push(value);
+    await cluster.control.pass(100);
+  }
+  await cluster.settle(producer.close());
+
+  expect([standIn, cluster.state(topicId).leader]).toEqual([1, 2]);
+  expect(await cluster.consume('t', acknowledged.length)).toEqual(acknowledged);
+});
