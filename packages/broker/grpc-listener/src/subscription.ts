@@ -8,7 +8,6 @@
  */
 import {
   ErrorCode,
-  messageOf,
   RpcError,
   type RpcServerHandler,
   type RpcStream,
@@ -34,6 +33,7 @@ import { callerOf, type GrpcListenerParts } from './listener-parts.ts';
 import { failureOf } from './proto-values.ts';
 import { costOfRead, costOfRequest, costOfWork } from './quota-costs.ts';
 import { startPositions } from './start-positions.ts';
+import { rpcErrorOf, sentenceFor, unreadableBatchError } from './subscription-errors.ts';
 import { WaitingRequests } from './waiting-requests.ts';
 
 /** Serves the call. */
@@ -56,6 +56,8 @@ interface UnreadBatch {
 class Subscription implements RpcStreamHandler<SubscribeRequest> {
   readonly #parts: GrpcListenerParts;
   readonly #stream: RpcStream<SubscribeResponse>;
+  /** Ends the stream once the messages before the unreadable batch are sent. A client that skips the batch would otherwise lose them. */
+  #unreadable: RpcError | undefined;
   readonly #caller: Caller;
   #request: SubscribeRequest | undefined;
   /** With its id, because offsets are not valid in a recreated topic of the same name. */
@@ -140,7 +142,8 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
     if (!this.#writable || this.#busy) return;
     this.#ready = [];
     this.#sent = 0;
-    if (this.#unread.length > 0) this.#decode();
+    if (this.#unreadable !== undefined) this.#fail(this.#unreadable);
+    else if (this.#unread.length > 0) this.#decode();
     else if (this.#isAtEnd()) this.#end();
     else this.#read(this.#request);
   }
@@ -202,12 +205,19 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
       try {
         this.#decodeSome();
       } catch (error) {
-        this.#fail(rpcErrorOf(error));
+        this.#decodingFailed(error);
       }
     });
     const opening = this.#unread.at(-1)?.opening;
     if (opening === undefined) this.#advanceLater(workMs);
-    else void opening.then(() => this.#advanceLater(workMs)).catch((error: unknown) => this.#fail(rpcErrorOf(error)));
+    else void opening.catch((error: unknown) => this.#decodingFailed(error)).then(() => this.#advanceLater(workMs));
+  }
+
+  #decodingFailed(error: unknown): void {
+    const batch = this.#unread.at(-1);
+    if (error instanceof RecordBatchError && batch !== undefined)
+      this.#unreadable = unreadableBatchError(batch.partition, batch.bytes, error);
+    else this.#fail(rpcErrorOf(error));
   }
 
   #decodeSome(): void {
@@ -364,16 +374,4 @@ const messageOverheadBytes = 64;
 function inFlightOf(request: SubscribeRequest): number {
   if (request.maxInFlight <= 0) return messagesInFlightDefault;
   return Math.min(request.maxInFlight, messagesInFlightMax);
-}
-
-function sentenceFor(error: ErrorCode, partition: number): string {
-  if (error !== ErrorCode.OFFSET_OUT_OF_RANGE) return '';
-  return `the position in partition ${partition} is not in the log (any more); subscribe again from the earliest message`;
-}
-
-function rpcErrorOf(error: unknown): RpcError {
-  if (error instanceof RpcError) return error;
-  if (error instanceof RecordBatchError)
-    return new RpcError('dataLoss', error.message, { cause: error, kafkaCode: ErrorCode.CORRUPT_MESSAGE });
-  return new RpcError('internal', messageOf(error), { cause: error });
 }

@@ -4,12 +4,13 @@ import { writePartitionFile } from './checkpoints/checkpoint.ts';
 import { abortedBetween } from './checkpoints/transaction-index.ts';
 import { checkCopy } from './damage/check-copy.ts';
 import { DamageRecorder, damageOf, noteRepair, saveDamage } from './damage/damage-file.ts';
+import { reportFlaw } from './damage/flaws.ts';
 import { type LastCommitted, nothingCommitted } from './damage/last-committed.ts';
 import type { Advance, DeletionFacts, DeletionRequest, LogOwner } from './deletion/facts.ts';
 import { isNoSpace } from './files/file-shortage.ts';
 import { LogCore, type LogPlace, type LogShared } from './log-core.ts';
 import type { AppendOptions, AppendOutcome } from './outcomes/append-outcome.ts';
-import type { CopyVerdict, FoundDamage, LogDamage, OldFiles } from './outcomes/log-damage.ts';
+import type { CopyVerdict, FlawedBatch, FoundDamage, LogDamage, OldFiles } from './outcomes/log-damage.ts';
 import type {
   AbortedTransaction,
   EpochEnd,
@@ -85,6 +86,9 @@ export class DiskPartitionLog implements PartitionLog {
   get damage(): LogDamage | undefined {
     return damageOf(this.#core);
   }
+  get flawedBatches(): readonly FlawedBatch[] {
+    return this.#core.marks.flawed.all;
+  }
   get startOffset(): Offset {
     return this.#core.offsets.start as Offset;
   }
@@ -152,6 +156,10 @@ export class DiskPartitionLog implements PartitionLog {
 
   noteDamage(found: FoundDamage): void {
     this.#core.listener.onDamaged?.(found);
+  }
+
+  noteUnreadable(batch: Omit<FlawedBatch, 'flaw'>): void {
+    reportFlaw(this.#core, { ...batch, flaw: 'unreadable' });
   }
 
   configure(settings: LogSettings): void {

@@ -1,3 +1,4 @@
+export { reportUnindexed } from './damage/flaws.ts';
 export type { ScrubOptions } from './damage/scrubber.ts';
 export * from './deletion/decide-starts.ts';
 export type * from './deletion/facts.ts';

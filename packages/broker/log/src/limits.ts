@@ -378,3 +378,9 @@ export const TRIM_COPY_FACTOR_MAX = 8;
 export const TRIM_FREE_SHARE_MAX = 0.75;
 /** Keys of a partition for which it is remembered that their transactions have ended, while an older one is open. Others are read again. */
 export const DECIDED_KEYS_MAX = 256;
+
+/**
+ * The unreadable batches of a partition that a node logs and remembers for `ottla doctor`, and likewise those with a wrong maximum
+ * timestamp. Additional ones are only counted.
+ */
+export const FLAWED_BATCHES_MAX = 100;

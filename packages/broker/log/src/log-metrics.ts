@@ -15,6 +15,7 @@ export interface LogMetrics {
   readonly readsFromFiles: Count;
   readonly sendfileBytes: Count;
   readonly deletedOffsets: Counter;
+  readonly flawedBatches: Counter;
   readonly compaction: CompactionMetrics;
   readonly journalWriteBytes: Distribution;
   readonly journalFullSeconds: Count;
@@ -66,6 +67,11 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
       name: 'ottla_log_deleted_offsets_total',
       help: 'Offsets by which starts have advanced, by the reason. The start is that of the `log`, or of the local `files` of a tiered one.',
       labels: ['start', 'reason'],
+    }),
+    flawedBatches: metrics.counter({
+      name: 'ottla_log_flawed_batches_total',
+      help: 'Stored batches that were found to be `unreadable`, or to have a `wrong_time` as the maximum timestamp of their header. A restart may count a batch again.',
+      labels: ['flaw'],
     }),
     compaction: createCompactionMetrics(metrics),
     journalWriteBytes: histogram(

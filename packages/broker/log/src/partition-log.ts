@@ -1,7 +1,7 @@
 import type { LeaderEpoch, Offset, PartitionIndex, TopicId } from '@ottla/base';
 import type { Advance, DeletionFacts, DeletionRequest, LogOwner } from './deletion/facts.ts';
 import type { AppendOptions, AppendOutcome } from './outcomes/append-outcome.ts';
-import type { FoundDamage, LogDamage, LogRepair } from './outcomes/log-damage.ts';
+import type { FlawedBatch, FoundDamage, LogDamage, LogRepair } from './outcomes/log-damage.ts';
 import type {
   AbortedTransaction,
   EpochEnd,
@@ -102,6 +102,8 @@ export interface PartitionLog {
   readonly state: LogState;
   /** Damage that needs a copy from another replica. It survives restarts, and ends when the affected records are deleted. */
   readonly damage: LogDamage | undefined;
+  /** The flawed batches that were found since the log was opened, in the order of their offsets. Some may be deleted by now. */
+  readonly flawedBatches: readonly FlawedBatch[];
   /** Deleted bytes that a volume which is short of space gets back only when the records up to `endOffset` are deleted too. */
   readonly unfreed: { readonly bytes: number; readonly endOffset: number } | undefined;
   /** The first offset that can be read (Kafka's log start offset). */
@@ -158,6 +160,8 @@ export interface PartitionLog {
   listen(listener: LogListener): void;
   /** Records damage that the caller has found, and informs the listener. Reads and recovery record theirs by themselves. */
   noteDamage(found: FoundDamage): void;
+  /** Reports a batch with a valid checksum whose records the caller could not read. It may be in the bucket. */
+  noteUnreadable(batch: Omit<FlawedBatch, 'flaw'>): void;
   /** Applies new settings immediately. */
   configure(settings: LogSettings): void;
   /**

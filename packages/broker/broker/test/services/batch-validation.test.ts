@@ -2,7 +2,7 @@
 import { CodecId, ErrorCode } from '@ottla/base';
 import { topicNamed } from '@ottla/partitions';
 import { nodeCrc32c } from '@ottla/platform-node';
-import { batchMaxTimestamp, setBatchMaxTimestamp } from '@ottla/record-batch';
+import { BatchField, batchMaxTimestamp, setBatchCrc, setBatchMaxTimestamp } from '@ottla/record-batch';
 import type { ProduceResult } from '@ottla/services';
 import { afterEach, expect, it } from 'vitest';
 import { batchOf } from '../support/batches.ts';
@@ -93,6 +93,16 @@ it('a batch that retention would delete on arrival is opened', async () => {
   const result = await produce(unreadableBatch('damaged data', { values, timestampMs: nowMs - 2 * hourMs }));
 
   expect(result).toMatchObject({ error: ErrorCode.INVALID_RECORD });
+});
+
+it('a batch that claims more records than it has bytes is opened', async () => {
+  const timestampMs = await start(relaxed);
+  const batch = Buffer.from(batchOf({ values, timestampMs, codec: CodecId.gzip }));
+  batch.writeInt32BE(1e9, BatchField.recordCount);
+  batch.writeInt32BE(1e9 - 1, BatchField.lastOffsetDelta);
+  setBatchCrc(batch, 0, nodeCrc32c);
+
+  expect(await produce(batch)).toMatchObject({ error: ErrorCode.INVALID_RECORD });
 });
 
 it('the limits on timestamps apply to a relaxed topic', async () => {

@@ -12,6 +12,7 @@ import type { Segment } from '../segments/segment.ts';
 import type { LogPorts } from '../settings.ts';
 import { checkSegment, epochFault, faultOf } from './check-batches.ts';
 import { damageOf } from './damage-file.ts';
+import { SegmentInspection } from './segment-inspection.ts';
 
 export interface ScrubOptions {
   readonly bytesPerSecond: number;
@@ -87,7 +88,9 @@ export class Scrubber {
       damageOf(core) === undefined;
     if (!isWanted()) return;
     let [readBytes, costBytes] = [0, SCRUB_SEGMENT_BYTES_MIN];
+    const inspection = new SegmentInspection(core, segment);
     const pause = async (): Promise<boolean> => {
+      await inspection.flush();
       this.#readBytes.add(readBytes);
       const nowMs = this.#parts.ports.clock.monotonicMs();
       this.#pace.record(costBytes, this.#parts.bytesPerSecond, nowMs);
@@ -97,6 +100,7 @@ export class Scrubber {
     const visit: Parameters<typeof faultOf>[2] = (batch) => {
       readBytes += batch.sizeBytes;
       costBytes += Math.max(batch.sizeBytes, SCRUB_BATCH_BYTES_MIN);
+      inspection.add(batch);
       return epochFault(core, batch);
     };
     const fault = await faultOf(core, segment, visit, pause);

@@ -1,6 +1,7 @@
 /** Reads the next rows for a table: from the bucket if it has them, otherwise from the records. */
 import { type Offset, releaseAll } from '@ottla/base';
 import { indexRowBytes } from '@ottla/record-batch';
+import { reportUnindexed } from '../damage/flaws.ts';
 import { KEY_SCAN_BYTES } from '../limits.ts';
 import type { ReadBatches, ReadOutcome } from '../outcomes/read-outcome.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -44,15 +45,20 @@ export async function scanRows(
   // Compaction has left no batch in the range.
   if (read.bytes === 0) return { rows: new Uint8Array(0), endOffset: bounds.endOffset, scannedBytes: 0 };
   const listing = keyRowsOf(ports, read.chunks, { startOffset, rowsMax });
-  const found = await Promise.resolve(listing).finally(() => releaseAll(read.bufferRefs));
-  if (found.unreadable.length > 0)
-    ports.logger.warn('key_index.batches_skipped', {
-      topicId: log.topicId,
-      partition: log.partition,
-      offsets: found.unreadable.join(', '),
-      hint: 'a producer has sent records that cannot be decoded, so reads by key do not find them',
-    });
-  return { ...within(found, bounds), scannedBytes: read.bytes };
+  try {
+    const found = await listing;
+    reportUnindexed(log, read.chunks, found.unreadable);
+    if (found.unreadable.length > 0)
+      ports.logger.warn('key_index.batches_skipped', {
+        topicId: log.topicId,
+        partition: log.partition,
+        offsets: found.unreadable.join(', '),
+        hint: 'a producer has sent records that cannot be decoded, so reads by key do not find them',
+      });
+    return { ...within(found, bounds), scannedBytes: read.bytes };
+  } finally {
+    releaseAll(read.bufferRefs);
+  }
 }
 
 /** Throws a `KeyIndexError` unless the read has succeeded. */

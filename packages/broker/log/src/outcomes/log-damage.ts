@@ -39,3 +39,12 @@ export interface OldFiles {
  * were committed in the old files, as after an unclean election. `interrupted`: the log was closed or truncated meanwhile.
  */
 export type CopyVerdict = 'verified' | 'damaged' | 'differs' | 'interrupted';
+
+/** A batch that is stored as its producer has sent it, but whose records do not match its header. */
+export interface FlawedBatch {
+  /** `wrongTime`: the records can be read, but the header has another maximum timestamp. */
+  readonly flaw: 'unreadable' | 'wrongTime';
+  readonly offset: number;
+  readonly endOffset: number;
+  readonly reason: string;
+}

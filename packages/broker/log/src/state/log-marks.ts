@@ -1,5 +1,6 @@
 /** Offsets that tell which batches of a log are compacted, which may be committed, and which have headers that can be relied on. */
 import type { LogOwner } from '../deletion/facts.ts';
+import { FlawedBatches } from './flawed-batches.ts';
 
 /** The marks that the partition file contains. */
 export interface StoredMarks {
@@ -25,6 +26,8 @@ export class LogMarks implements StoredMarks {
   owner: LogOwner | undefined;
   /** See `PartitionLog.hadKeyIndex`. */
   hadKeyIndex = false;
+  /** See `PartitionLog.flawedBatches`. */
+  readonly flawed: FlawedBatches = new FlawedBatches();
 
   /**
    * From this offset on, each header contains the latest timestamp of its records. Before it, a header may contain the
@@ -92,6 +95,7 @@ export class LogMarks implements StoredMarks {
   /** All records of the log are being removed. */
   clear(): void {
     this.#recordTimesFrom = this.#compactedOffset = this.#compactionEndOffset = this.#removedTombstonesEnd = 0;
+    this.flawed.truncateAt(0);
   }
 
   /** The leader's log may contain batches of an earlier release, whose headers have the timestamps that producers stated. */
@@ -117,6 +121,7 @@ export class LogMarks implements StoredMarks {
   }
 
   truncateAt(end: number): void {
+    this.flawed.truncateAt(end);
     this.#compactedOffset = Math.min(this.#compactedOffset, end);
     this.#removedTombstonesEnd = Math.min(this.#removedTombstonesEnd, end);
   }

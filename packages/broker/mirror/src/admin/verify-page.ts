@@ -4,9 +4,11 @@ import { backgroundStep, ErrorCode, outcome } from '@ottla/base';
 import type { SourceClient } from '@ottla/kafka-source';
 import { schemasWith, topicByName, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
 import {
+  batchBaseOffset,
   batchEndOffset,
   batchIsControl,
   forEachBatch,
+  RecordBatchError,
   RecordCursor,
   schemaHeaderOf,
   schemaIdOf,
@@ -52,7 +54,7 @@ export async function verifyPage(
       ...nothing,
       startOffset: ownStart,
       endOffset: batchEndOffset(last, 0),
-      unknownSchemaIds: await unknownIds(context, name, batches),
+      unknownSchemaIds: await unknownIds(context, request, batches),
     };
   }
   const { source } = sync.connection;
@@ -97,7 +99,7 @@ async function compareRange(
     ...compareBatches(theirs, ours, { ...range, compression, isCompacted: policy.includes('compact') }),
     startOffset: range.startOffset,
     sizeBytes: theirs.reduce((sum, { length }) => sum + length, 0),
-    unknownSchemaIds: hasRegistry ? await unknownIds(context, range.topic, ours) : [],
+    unknownSchemaIds: hasRegistry ? await unknownIds(context, range, ours) : [],
   };
 }
 
@@ -181,16 +183,28 @@ function copiedBatches(pooled: Uint8Array): Uint8Array[] {
 
 /** A key that is a plain number also begins with the byte 0, so keys count only if the topic has a subject for them. */
 async function unknownIds(
-  { metadata, compression, clock, timers }: SyncContext,
-  topic: string,
+  { metadata, partitions, compression, clock, timers }: SyncContext,
+  { topic, partition }: VerifyMirrorRequest,
   batches: readonly Uint8Array[],
 ): Promise<string[]> {
   const { registry } = metadata.image();
   const parts = registry.subjects.has(`${topic}-key`) ? (['key', 'value'] as const) : (['value'] as const);
   const ids = new Set<number | string>();
   for (const batch of batches.filter((one) => !batchIsControl(one, 0))) {
-    for (const cursor = new RecordCursor(batch, 0, { compression }); cursor.next(); )
-      for (const part of parts) ids.add(schemaIdOf(cursor[part]() ?? new Uint8Array(), schemaHeaderOf(cursor, part)));
+    try {
+      for (const cursor = new RecordCursor(batch, 0, { compression }); cursor.next(); )
+        for (const part of parts) ids.add(schemaIdOf(cursor[part]() ?? new Uint8Array(), schemaHeaderOf(cursor, part)));
+    } catch (error) {
+      if (!(error instanceof RecordBatchError)) throw error;
+      // The copy has the same bytes as the source, and no consumer will look up a schema for them.
+      const topicId = metadata.image().topicIds.get(topic);
+      const log = topicId === undefined ? undefined : partitions.get(topicId, partition)?.log;
+      log?.noteUnreadable({
+        offset: batchBaseOffset(batch, 0),
+        endOffset: batchEndOffset(batch, 0),
+        reason: error.message,
+      });
+    }
     await backgroundStep({ clock, timers });
   }
   const isKnown = (id: number | string): boolean =>

@@ -4,6 +4,8 @@ import {
   type BatchRecord,
   batchBaseOffset,
   batchEndOffset,
+  batchRecordCount,
+  RecordBatchError,
   type RecordReading,
   readRecords,
 } from '@ottla/record-batch';
@@ -58,6 +60,12 @@ function comparePair(
     return 0;
   const theirs = recordsOf(source, range);
   const ours = recordsOf(copy, range);
+  if (theirs === undefined || ours === undefined) {
+    // Compaction keeps an unreadable batch, unless its transaction was aborted. Then it removes the batch, or leaves only the header.
+    const [unreadable, other] = theirs === undefined ? [source, ours] : [copy, theirs];
+    if (range.isCompacted && unreadable !== undefined && other?.size === 0) return batchRecordCount(unreadable, 0);
+    return `the batches that end with offset ${end - 1} differ, and the records of the ${theirs === undefined ? 'source' : 'copy'} cannot be read`;
+  }
   let compacted = 0;
   for (const offset of [...new Set([...theirs.keys(), ...ours.keys()])].sort((one, other) => one - other)) {
     const their = theirs.get(offset);
@@ -73,9 +81,17 @@ function comparePair(
   return range.isCompacted || isCut ? compacted : `the batches that end with offset ${end - 1} have different headers`;
 }
 
-function recordsOf(batch: Uint8Array | undefined, range: Range): Map<number, BatchRecord> {
-  const records = batch === undefined ? [] : [...readRecords(batch, 0, range)];
-  return new Map(records.filter(({ offset }) => offset >= range.startOffset).map((record) => [record.offset, record]));
+/** Undefined if the records cannot be read. */
+function recordsOf(batch: Uint8Array | undefined, range: Range): Map<number, BatchRecord> | undefined {
+  try {
+    const records = batch === undefined ? [] : [...readRecords(batch, 0, range)];
+    return new Map(
+      records.filter(({ offset }) => offset >= range.startOffset).map((record) => [record.offset, record]),
+    );
+  } catch (error) {
+    if (error instanceof RecordBatchError) return undefined;
+    throw error;
+  }
 }
 
 function isSameRecord(one: BatchRecord, other: BatchRecord): boolean {

@@ -15,6 +15,8 @@ interface TargetTopic {
   /** The configs of a topic without such values. */
   readonly inherited: ReadonlyMap<string, EffectiveConfig>;
   readonly replicas: number;
+  /** Why the feature level of this cluster does not allow `batch.validation`, if it does not. */
+  readonly trustProblem?: string | undefined;
 }
 
 interface ConfigsPlan {
@@ -35,7 +37,7 @@ export function planConfigs(source: readonly SourceTopicConfig[], target: Target
   for (const { name, value, configSource } of source) {
     if (value === null) continue;
     const inherited = target.inherited.get(name);
-    const reason = inherited === undefined ? 'Ottla has no such config' : whyNotCopied(name, value, target.replicas);
+    const reason = inherited === undefined ? 'Ottla has no such config' : whyNotCopied(name, value, target);
     if (reason !== undefined && configSource !== ConfigSource.default) plan.skipped.set(name, reason);
     if (reason !== undefined || inherited === undefined) continue;
     const own = target.own.get(name);
@@ -63,7 +65,8 @@ export function undoneConfigs(
   });
 }
 
-function whyNotCopied(name: string, value: string, replicas: number): string | undefined {
+function whyNotCopied(name: string, value: string, { replicas, trustProblem }: TargetTopic): string | undefined {
+  if (name === 'batch.validation' && trustProblem !== undefined) return trustProblem;
   if (ofOneCluster.test(name)) return 'it belongs to one cluster; set it here if you need it';
   if (name === 'min.insync.replicas' && Number(value) > replicas)
     return `it is ${value}, and the replication factor here is ${replicas}`;

@@ -6,6 +6,7 @@ import {
   configOf,
   type EffectiveConfig,
   effectiveConfigOf,
+  levelProblem,
   type MetadataImage,
   type MirrorLink,
   type NewTopic,
@@ -109,7 +110,13 @@ function planTopic(planning: Planning, source: SourceTopic): ReadonlyMap<string,
     plan.grow.push({ name, count: source.partitions, assignments: undefined });
   const resource = { type: ConfigResourceType.topic, name };
   const replicas = topic.partitions[0]?.replicas.length ?? 1;
-  const { changes, skipped } = planConfigs(configs, { own: configOf(image, resource), inherited, replicas });
+  const trustProblem = levelProblem(image, 'trustedProducers')?.message;
+  const { changes, skipped } = planConfigs(configs, {
+    own: configOf(image, resource),
+    inherited,
+    replicas,
+    trustProblem,
+  });
   if (changes.size > 0) plan.alter.push({ ...resource, changes: [...changes].map(operationOf) });
   return skipped;
 }
@@ -126,7 +133,8 @@ function planNewTopic(
   const { replicationFactor } = choiceOf(link);
   const topic: NewTopic = { name, partitions, replicationFactor, assignments: [], configs: new Map() };
   const replicas = withReplication(image, topic, { node }).replicationFactor;
-  const { changes, skipped } = planConfigs(sourceConfigs, { own: new Map(), inherited, replicas });
+  const trustProblem = levelProblem(image, 'trustedProducers')?.message;
+  const { changes, skipped } = planConfigs(sourceConfigs, { own: new Map(), inherited, replicas, trustProblem });
   const configs = new Map([...changes].map(([key, value]) => [key, value ?? null]));
   // With this cluster's default in place of such a config, records would be deleted that the source keeps.
   const lost = [...skipped].find(([key]) => /^(cleanup\.policy|retention\.(ms|bytes))$/.test(key));

@@ -46,6 +46,20 @@ test('in a compacted topic, records of one side are counted, and common ones mus
   expect(compareBatches(source, [batch(1, 'x')], compacted).difference).toMatch(/offset 1 differ/);
 });
 
+test('an unreadable batch is equal to its copy, differs from other bytes, and may be gone after compaction', () => {
+  const unreadable = batch(5, 'c').fill(0xff, -5);
+
+  expect(compareBatches([unreadable], [unreadable], range).difference).toBeUndefined();
+  expect(compareBatches([batch(5, 'c')], [unreadable], range).difference).toMatch(
+    /offset 5 .* the copy cannot be read/,
+  );
+  expect(compareBatches([batch(6, 'de')], [unreadable, batch(6, 'de')], { ...range, isCompacted: true })).toEqual({
+    endOffset: 8,
+    batches: 2,
+    compactedRecords: 1,
+  });
+});
+
 test('records below the start do not count', () => {
   expect(compareBatches(source, [batch(1, 'b')], { ...range, startOffset: 1 }).difference).toBeUndefined();
 });

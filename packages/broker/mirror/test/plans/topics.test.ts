@@ -53,6 +53,19 @@ test.each([['no right'], [[config('cleanup.policy', 'archive')]]])(
   },
 );
 
+test('below feature level 12, a topic is mirrored without batch.validation, and the config is named', () => {
+  const { image, link } = new Target();
+  const older = { ...image, cluster: { ...image.cluster, metadataLevel: 11 } };
+  const configs = [config('batch.validation', 'relaxed')];
+  const source = { name: 't', topicId: 'a'.repeat(32) as TopicId, partitions: 2, configs };
+
+  const { create, notices } = planTopics(older, link, [source], node);
+
+  expect(create.map((topic) => topic.configs.has('batch.validation'))).toEqual([false]);
+  expect(notices).toMatchObject([{ name: 'batch.validation', blocks: false }]);
+  expect(planTopics(image, link, [source], node).create[0]?.configs.get('batch.validation')).toBe('relaxed');
+});
+
 test('a config that is removed at the source is removed here, and one that cannot move is named', () => {
   const target = new Target({ replicationFactor: 1 });
   sync(target, { configs: [config('max.message.bytes', '5')] });

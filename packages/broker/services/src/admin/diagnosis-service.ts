@@ -16,6 +16,7 @@ import {
 import type { HungDisk } from '../disk/disk-watch.ts';
 import { damagedReplicasShownMax, diskExaminationMsMax, unfreedLogsShownMax } from '../limits.ts';
 import type { ClusterService } from './cluster-service.ts';
+import { flawFindings } from './flaw-findings.ts';
 import type { MayDescribe, NodeFinding } from './node-finding.ts';
 import { orphanFindings } from './orphan-findings.ts';
 
@@ -120,6 +121,7 @@ export class DiagnosisService {
         ...ofMetadata,
         ...this.#behindTheirLogs(),
         ...this.#unfreed(caller),
+        ...this.#flaws(caller),
         ...this.#openCluster(),
         ...orphanFindings(logManager.logs.values(), metadata.image(), logDirectory),
       ],
@@ -152,6 +154,16 @@ export class DiagnosisService {
     const found = `the metadata is older than the logs of partitions (${length}), which therefore refuse writes`;
     const remedy = `if it is from a copy, stop all voters, and start them with --cluster-generation ${metadata.image().generation.number + 1}`;
     return [{ level: 'problem', check: 'leader epochs', found, remedy }];
+  }
+
+  #flaws(caller: Caller): NodeFinding[] {
+    const { partitions, admission } = this.#context;
+    return flawFindings(
+      [...partitions].filter(
+        ({ log, topicName: name }) =>
+          log.flawedBatches.length > 0 && admission.permits(caller, 'describe', { kind: 'topic', name }),
+      ),
+    );
   }
 
   /** Rules for topics protect nothing while every user may delete them. */

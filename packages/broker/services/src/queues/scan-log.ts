@@ -174,6 +174,7 @@ async function runsOf(
     if (!(error instanceof RecordBatchError)) throw error;
     const startOffset = batchBaseOffset(batch, 0);
     warn('queue.batch.unreadable', startOffset, error.message);
+    partition.log.noteUnreadable({ offset: startOffset, endOffset: batchEndOffset(batch, 0), reason: error.message });
     return [{ startOffset, endOffset: startOffset + Math.min(batchRecordCount(batch, 0), batch.length) }];
   }
 }

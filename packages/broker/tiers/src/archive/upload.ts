@@ -7,6 +7,7 @@ import {
   keyRowsOf,
   largestTimestamp,
   type PartitionLog,
+  reportUnindexed,
 } from '@ottla/log';
 import { batchBaseOffset, batchEndOffset, batchIsControl, batchRecordCount, forEachBatch } from '@ottla/record-batch';
 import { chunkBytesMax, chunkKeyRowsMax, decodedStepBytes, segmentsPerCommitMax, stepBytes } from '../limits.ts';
@@ -155,7 +156,8 @@ class SegmentReader {
   /** With the rows, a new replica builds its index by key without a download of the records. */
   async #withKeys(chunk: ChunkEntry, batches: readonly Uint8Array[], found: Found): Promise<ChunkEntry> {
     const bounds = { startOffset: chunk.startOffset, rowsMax: chunkKeyRowsMax };
-    const { rows, endOffset } = await keyRowsOf(this.#upload, batches, bounds);
+    const { rows, endOffset, unreadable } = await keyRowsOf(this.#upload, batches, bounds);
+    reportUnindexed(this.#upload.log, batches, unreadable);
     if (endOffset < chunk.endOffset) return chunk;
     const keys = { position: found.keyBytes, length: rows.length, crc: this.#upload.crc32c(rows) };
     found.keyParts.push(rows);

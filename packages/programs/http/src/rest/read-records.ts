@@ -1,6 +1,6 @@
 /** Reads records: those that exist as one answer, or live as server-sent events. */
 import { messageOf } from '@ottla/base';
-import type { Consumer, MissedOffsets, TopicPartition } from '@ottla/consumer';
+import { type Consumer, CorruptBatchError, type MissedOffsets, type TopicPartition } from '@ottla/consumer';
 import { HttpError } from '@ottla/http-guards';
 import { eventsQuietMs, httpReadBytesMax, httpRecordsMax, httpRecordsMsMax } from '../limits.ts';
 import { routeRefusalOf } from '../refusal.ts';
@@ -85,7 +85,13 @@ async function readPage(
       throw new HttpError(504, `partition ${left[0]?.partition ?? 0} could not be read: ${reason}`);
     }
     reader.assign(left);
-    for (const record of await reader.poll(pollMs)) {
+    const polled = await reader.poll(pollMs).catch((error: unknown) => {
+      if (!(error instanceof CorruptBatchError)) throw error;
+      // The records before the batch are returned first, so that a client which skips the batch does not lose them.
+      if (records.length === 0) throw unreadableRefusal(error, { next, cursors });
+    });
+    if (polled === undefined) break;
+    for (const record of polled) {
       if (!isBeforeEnd(record.partition, record.offset)) continue;
       if (isFull()) return page();
       records.push(recordJson(record, input.encoding ?? 'text'));
@@ -98,6 +104,15 @@ async function readPage(
     }
   }
   return page();
+}
+
+/** Has a cursor that continues after the batch, and keeps the positions in the other partitions. */
+function unreadableRefusal(
+  error: CorruptBatchError,
+  { next, cursors }: Pick<Beginning, 'next' | 'cursors'>,
+): HttpError {
+  const cursor = cursors.textOf(new Map(next).set(error.partition, error.endOffset));
+  return new HttpError(422, `${error.message}. Over HTTP, skip it with the cursor in this error`, { more: { cursor } });
 }
 
 const followRecords: Operation<Reading> = {
@@ -175,7 +190,9 @@ async function* eventsOf(
       reader.assign(await placesOf(reader, param('topic'), input));
     }
   } catch (error) {
-    const failure = { error: messageOf(error), code: routeRefusalOf(error)?.code ?? 'INTERNAL_ERROR' };
+    const unreadable = error instanceof CorruptBatchError ? unreadableRefusal(error, { next, cursors }) : undefined;
+    const code = routeRefusalOf(error)?.code ?? 'INTERNAL_ERROR';
+    const failure = { error: messageOf(unreadable ?? error), code, ...unreadable?.details.more };
     yield Buffer.from(`event: failure\ndata: ${JSON.stringify(failure)}\n\n`);
   }
 }

@@ -1,13 +1,17 @@
 /** Reads a file of record batches without a node: records that a replica has set aside, or a segment. */
 import { open } from 'node:fs/promises';
+import type { Compression } from '@ottla/base';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import {
   type BatchRecord,
+  batchBaseOffset,
+  batchEndOffset,
   batchHeaderBytes,
   batchIsControl,
   batchIsTransactional,
   batchProducerId,
   batchSizeBytes,
+  RecordBatchError,
   readControlBatch,
   readRecords,
   storedBatchRules,
@@ -20,18 +24,38 @@ interface FileRecords {
   readonly transaction: 'none' | 'commit' | 'abort' | 'open';
 }
 
-/** Yields the records of each batch. At invalid bytes it throws, after all records before them. */
+/**
+ * Yields the records of each batch. At invalid bytes it throws, after all records before them. It continues after a batch whose records
+ * cannot be read, and throws at the end of the file.
+ */
 export async function* readLogFile(path: string): AsyncGenerator<FileRecords, void> {
   const compression = createNodeCompression();
   const markers = await markersOf(path);
+  const problems: string[] = [];
   for await (const batch of batchesOf(path)) {
-    if (typeof batch === 'string') throw Object.assign(new Error(batch), { code: 'invalidFile' });
+    if (typeof batch === 'string') {
+      problems.push(batch);
+      break;
+    }
     const ahead = markers.get(batchProducerId(batch, 0));
     if (batchIsControl(batch, 0)) ahead?.pop();
     else {
       const transaction = batchIsTransactional(batch, 0) ? (ahead?.at(-1) ?? 'open') : 'none';
-      yield { records: [...readRecords(batch, 0, { compression })], transaction };
+      const records = recordsOf(batch, compression);
+      if (typeof records === 'string') problems.push(records);
+      else yield { records, transaction };
     }
+  }
+  if (problems.length > 0) throw Object.assign(new Error(problems.join('\n')), { code: 'invalidFile' });
+}
+
+/** The records, or why they cannot be read. */
+function recordsOf(batch: Uint8Array, compression: Compression): BatchRecord[] | string {
+  try {
+    return [...readRecords(batch, 0, { compression })];
+  } catch (error) {
+    if (!(error instanceof RecordBatchError)) throw error;
+    return `skipped the batch at offsets ${batchBaseOffset(batch, 0)} to ${batchEndOffset(batch, 0) - 1}. ${error.message}`;
   }
 }
 

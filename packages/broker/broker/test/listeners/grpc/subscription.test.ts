@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { batchOf } from '../../support/batches.ts';
 import { type GrpcRig, openStream, startGrpcRig } from '../../support/grpc-rig.ts';
 import { testCaller } from '../../support/test-node.ts';
+import { flaws, unreadableBatch } from '../../support/unreadable-batches.ts';
 
 const defaultMessageBytesMax = 4 * 1024 * 1024;
 
@@ -40,6 +41,37 @@ test('2,000 gzip records of 10 KB arrive complete and in order, in messages belo
   const sizes = answers.map((answer) => messagesService.subscribe.response.encode(answer).length);
   expect(Math.max(...sizes)).toBeLessThan(defaultMessageBytesMax);
   await rig.node.stop();
+});
+
+test.each(flaws)('a batch with %s ends the stream after the earlier messages, and can be skipped', async (flaw) => {
+  const { node, channel } = await startGrpcRig();
+  await node.createTopic('t', 1, { 'batch.validation': 'relaxed' });
+  const client = await node.connect();
+  const unreadable = unreadableBatch(flaw, { values: ['a', 'b'], timestampMs: node.time.clock.wallMs() });
+  for (const batch of [batchOf(['before']), unreadable, batchOf(['after'])])
+    await node.settle(client.produce('t', batch));
+  const from = async (offset: number) => {
+    const offsets: number[] = [];
+    const outcomes: string[] = [];
+    const stream = channel.open(messagesService.subscribe, {
+      message: ({ messages }) => void offsets.push(...messages.map((message) => message.offset)),
+      drained: () => undefined,
+      ended: () => void outcomes.push('ended'),
+      failed: ({ code, message }) => void outcomes.push(`${code}: ${message}`),
+    });
+    const start = { at: { kind: 'offsets', value: { partitions: [{ partition: 0, offset }] } } } as const;
+    stream.write({ topic: 't', start, partitions: [], maxInFlight: 0, stopAtEnd: true, readCommitted: false });
+    stream.end();
+    await node.time.advance(5_000);
+    return { offsets, outcomes };
+  };
+
+  const { offsets, outcomes } = await from(0);
+
+  expect(offsets[0]).toBe(0);
+  expect(outcomes).toEqual([expect.stringMatching(/^dataLoss: .*subscribe again with offset 3 /)]);
+  expect(await from(3)).toEqual({ offsets: [3], outcomes: ['ended'] });
+  await node.stop();
 });
 
 test('partitions with a backlog are sent in turn', async () => {

@@ -58,15 +58,18 @@ export class SegmentCleaner {
   /** `lastEnd` is the position at which the group's last batch ends. */
   async #clean(segment: Segment, batches: Uint8Array, lastEnd: number): Promise<void> {
     const { core } = this.#run;
-    const actions: BatchAction[] = [];
+    const actionsByPosition = new Map<number, BatchAction>();
     const positions: number[] = [];
     forEachBatch(batches, (at, size) => {
       this.#checkOffset(segment, batches, at);
       const action = this.#actionFor(batches, at, at + size === lastEnd);
       if (action === BatchAction.filter || action === BatchAction.filterOrEmpty) positions.push(at);
-      actions.push(action);
+      actionsByPosition.set(at, action);
     });
     const keys = await this.#run.keysOf(batches, positions);
+    // Nobody knows which of their records are still needed, so unreadable batches stay as they are.
+    for (const at of keys.unreadable) actionsByPosition.set(at, BatchAction.keep);
+    const actions = [...actionsByPosition.values()];
     const superseded = await this.#supersededIn(keys, batchBaseOffset(batches, 0));
     const { compaction } = core.shared.metrics;
     compaction.readBytes.add(batches.length);

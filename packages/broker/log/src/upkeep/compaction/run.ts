@@ -1,6 +1,16 @@
 /** What the steps of one compaction run share, and how they read the log. */
 import { backgroundStep, expiryMs } from '@ottla/base';
-import { DECOMPRESSION_LIMITS, keyRowWords, listKeysTask } from '@ottla/record-batch';
+import {
+  batchBaseOffset,
+  batchRecordCount,
+  batchSizeBytes,
+  DECOMPRESSION_LIMITS,
+  indexKeysTask,
+  keyRowWords,
+  type ListKeysOutput,
+  listKeysTask,
+} from '@ottla/record-batch';
+import { reportUnreadable } from '../../damage/flaws.ts';
 import { isGone } from '../../files/file-pool.ts';
 import { COMPACTION_KEYS_PER_STEP } from '../../limits.ts';
 import type { LogCore } from '../../log-core.ts';
@@ -22,6 +32,8 @@ export interface ChunkKeys {
   /** See `ListKeysOutput.keys`. */
   readonly rows: Uint32Array;
   readonly hasRemovable: boolean;
+  /** The positions of the batches whose records cannot be read. They have no rows. */
+  readonly unreadable: readonly number[];
 }
 
 export class CompactionRun {
@@ -86,16 +98,33 @@ export class CompactionRun {
       throw new CompactionError(`${this.core.pathOf(segment)} has no complete batch at position ${scan.position}`);
   }
 
-  /** The keys of the batches at these positions. All batches are checked. */
+  /** The keys of the batches at these positions. All batches are checked, and unreadable ones are reported. */
   async keysOf(batches: Uint8Array, positions: readonly number[]): Promise<ChunkKeys> {
-    const { workerPool } = this.core.shared.ports;
-    const found = await workerPool.run(listKeysTask, { batches, positions, ...DECOMPRESSION_LIMITS });
-    if (found.fault !== '') throw new CompactionError(found.fault);
-    const { buffer, byteOffset, byteLength } = found.keys;
-    return {
-      rows: new Uint32Array(buffer, byteOffset, byteLength / Uint32Array.BYTES_PER_ELEMENT),
-      hasRemovable: found.hasRemovable,
-    };
+    // The task allocates a row for each record that a header claims, and a wrong header may claim two billion.
+    if (positions.every((at) => batchRecordCount(batches, at) <= batchSizeBytes(batches, at))) {
+      const found = await this.#listKeys(batches, positions);
+      if (found.fault === '') return chunkKeysOf(found, []);
+    }
+    const unreadable = await this.#unreadableAmong(batches, positions);
+    const readable = positions.filter((at) => !unreadable.includes(at));
+    return chunkKeysOf(await this.#listKeys(batches, readable), unreadable);
+  }
+
+  #listKeys(batches: Uint8Array, positions: readonly number[]): Promise<ListKeysOutput> {
+    return this.core.shared.ports.workerPool.run(listKeysTask, { batches, positions, ...DECOMPRESSION_LIMITS });
+  }
+
+  /** Throws if a checksum is wrong: that is damage, which another replica can repair. */
+  async #unreadableAmong(batches: Uint8Array, positions: readonly number[]): Promise<number[]> {
+    const { fault } = await this.#listKeys(batches, []);
+    if (fault !== '') throw new CompactionError(fault);
+    // With these bounds the task writes no row, and only lists the batches at which `listKeysTask` would fail.
+    const input = { batches, startOffset: Number.MAX_SAFE_INTEGER, rowsMax: 0, ...DECOMPRESSION_LIMITS };
+    const { unreadable: offsets } = await this.core.shared.ports.workerPool.run(indexKeysTask, input);
+    const unreadable = positions.filter((at) => offsets.includes(batchBaseOffset(batches, at)));
+    for (const at of unreadable)
+      await reportUnreadable(this.core, batches.subarray(at, at + batchSizeBytes(batches, at)));
+    return unreadable;
   }
 
   /**
@@ -112,4 +141,10 @@ export class CompactionRun {
       if (!visit(row + 1, firstOffset + (rows[row] as number))) return;
     }
   }
+}
+
+function chunkKeysOf({ keys, hasRemovable, fault }: ListKeysOutput, unreadable: readonly number[]): ChunkKeys {
+  if (fault !== '') throw new CompactionError(fault);
+  const rows = new Uint32Array(keys.buffer, keys.byteOffset, keys.byteLength / Uint32Array.BYTES_PER_ELEMENT);
+  return { rows, hasRemovable, unreadable };
 }
