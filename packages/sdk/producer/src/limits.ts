@@ -22,6 +22,8 @@ export const recordOverheadBytesMax = 128;
  * with each attempt, up to `requestTimeoutMs`.
  */
 export const coordinatorAnswerMsMax = 3_000;
+/** Milliseconds for which a stored commit waits until readers see it. Then it resolves with a warning. */
+export const commitVisibilityMsMax = 10_000;
 /** Milliseconds for which a refusal in the metadata of a topic fails its records. Above: the cluster is asked again first. */
 export const topicProblemAgeMsMax = 100;
 

@@ -24,6 +24,7 @@ export const producerOptionNames: KnownOptions<ProducerOptions<never, never>> = 
     allowAutoTopicCreation: true,
     transactionalId: true,
     transactionTimeoutMs: true,
+    awaitVisibility: true,
   },
   renamed: {
     ...clientOptionNames.renamed,

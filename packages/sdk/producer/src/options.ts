@@ -73,6 +73,11 @@ export interface ProducerOptions<Key, Value, Time extends Duration = number> ext
   readonly transactionalId?: string;
   /** The coordinator aborts a transaction this long after its first write. At most `transaction.max.timeout.ms`. Default: 60 000. */
   readonly transactionTimeoutMs?: Time;
+  /**
+   * A commit resolves when all its partitions have the outcome, so the next read sees it. With `false` it resolves when the outcome is
+   * stored, which is a moment earlier. A transaction with appends always waits. Default: true.
+   */
+  readonly awaitVisibility?: boolean;
 }
 
 /** All options with their effective values. */
@@ -91,6 +96,7 @@ export interface ProducerSettings extends ClientSettings {
   readonly allowAutoTopicCreation: boolean;
   readonly transactionalId: string | undefined;
   readonly transactionTimeoutMs: number;
+  readonly awaitVisibility: boolean;
 }
 
 /** Sets the defaults and checks all options. Throws an `InvalidOptionError`. */
@@ -119,6 +125,7 @@ export function resolveProducerOptions(options: ProducerOptions<never, never, Du
     allowAutoTopicCreation: flagOption('allowAutoTopicCreation', options.allowAutoTopicCreation ?? true),
     transactionalId: transactionalId === undefined ? undefined : textArgument('transactionalId', transactionalId),
     transactionTimeoutMs: durationOption('transactionTimeoutMs', options.transactionTimeoutMs ?? 60_000, 1),
+    awaitVisibility: flagOption('awaitVisibility', options.awaitVisibility ?? true),
   };
   checkIdempotence(settings);
   return settings;

@@ -178,8 +178,19 @@ export class TransactionCoordinator
   #complete(turn: Turn, entry: TransactionEntry | undefined): void {
     if (entry === undefined || !isEnding(entry.transaction)) return;
     const waiting = entry.waiting.splice(0);
-    this.#store(turn, completed(entry.transaction, turn.nowMs));
-    for (const { input, untilMs } of waiting) this.#request(turn, input, untilMs);
+    const decided = entry.transaction;
+    this.#store(turn, completed(decided, turn.nowMs));
+    for (const { input, untilMs } of waiting) {
+      if (!awaitsOutcome(decided, input, turn)) this.#request(turn, input, untilMs);
+      // The outcome was committed before its markers were sent, so the producer need not wait for the record of the completion too.
+      else
+        turn.effects.push({
+          kind: 'reply',
+          to: input.to,
+          when: 'now',
+          reply: { error: ErrorCode.NONE, ...nextIdentity(decided) },
+        });
+    }
   }
 
   /** The end of the oldest wait, the timeout of the open transaction, or the expiry of the id. */
@@ -200,6 +211,11 @@ export class TransactionCoordinator
   #turn({ monotonicMs, wallMs }: Moment): Turn {
     return { monotonicMs, nowMs: wallMs, newProducerId: this.#newProducerId, effects: [] };
   }
+}
+
+/** Whether the request has ended this transaction, and has only waited for its markers. */
+function awaitsOutcome(decided: Transaction, input: ProducerInput, context: RuleContext): boolean {
+  return input.kind === 'end' && decideEnd(decided, { ...input, awaitsMarkers: false }, context).kind === 'accept';
 }
 
 function reply(turn: Turn, to: RequestId, content: TransactionReply): void {

@@ -41,7 +41,13 @@ export class Positions {
   producerOf(task: number, options: ProducerOptions<Bytes, Bytes> = {}): Producer<Bytes, Bytes> {
     const { client, group } = this.#runtime;
     const transactionalId = `${group}-${this.#connector}-${task}`;
-    return new Producer({ ...client, ...options, transactionalId, allowAutoTopicCreation: false });
+    return new Producer({
+      ...client,
+      ...options,
+      transactionalId,
+      allowAutoTopicCreation: false,
+      awaitVisibility: false,
+    });
   }
 
   /** Ends the transactions of the first `taskCount` tasks. Their producers cannot commit afterwards. */

@@ -154,7 +154,7 @@ export interface EndTransaction {
   /** False aborts. */
   readonly commit: boolean;
   /**
-   * Respond only when all partitions have the outcome, so that a following read by key has the records. Repeat the call after
+   * Respond only when all partitions have the outcome, so that the next read has the records. Repeat the call after
    * CONCURRENT_TRANSACTIONS.
    */
   readonly awaitMarkers?: boolean | undefined;

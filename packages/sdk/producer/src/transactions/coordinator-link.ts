@@ -24,6 +24,8 @@ export interface LinkCall {
   readonly request: () => Request;
   /** An attempt has ended without a final response. It may have had its effect. */
   readonly unanswered?: () => void;
+  /** Returns true if the error has changed the request, so that it is sent again at once, also after the timeout. */
+  readonly fallsBack?: (error: OttlaClientError, isLastAttempt: boolean) => boolean;
 }
 
 export class CoordinatorLink {
@@ -43,7 +45,7 @@ export class CoordinatorLink {
   }
 
   /** Repeats the request while that can help, for at most the timeout. Rejects with a client error. */
-  async call({ about, request, unanswered }: LinkCall): Promise<TransactResponse> {
+  async call({ about, request, unanswered, fallsBack }: LinkCall): Promise<TransactResponse> {
     const { clock, timers } = this.#connection.platform;
     const endsAtMs = clock.monotonicMs() + this.#timeoutMs;
     for (let attempts = 1; ; attempts += 1) {
@@ -56,7 +58,9 @@ export class CoordinatorLink {
       unanswered?.();
       if (isRedirect && attempts <= 2) continue;
       const pauseMs = retryPauseMs(this.#connection, attempts);
-      if (clock.monotonicMs() + pauseMs > endsAtMs) throw error;
+      const isLastAttempt = clock.monotonicMs() + pauseMs > endsAtMs;
+      if (fallsBack?.(error, isLastAttempt) === true) continue;
+      if (isLastAttempt) throw error;
       await wait(timers, pauseMs);
     }
   }

@@ -18,7 +18,6 @@ import {
   TransactionFailedError,
   withTransactionalWriter,
 } from '@ottla/client-core';
-import type { TransactRequest } from '@ottla/rpc';
 import type { Accumulator } from '../batching/accumulator.ts';
 import { idRenewalMsMax } from '../limits.ts';
 import type { ProducerSettings } from '../options.ts';
@@ -27,14 +26,9 @@ import type { HeldIdentity } from '../sending/identity.ts';
 import { ConditionalWrites } from './conditional-writes.ts';
 import { ConsumerOffsets, commitRequestOf } from './consumer-offsets.ts';
 import { CoordinatorLink } from './coordinator-link.ts';
+import { DueCall } from './due-call.ts';
 import type { Transaction } from './transaction.ts';
-import {
-  type CoordinatorCall,
-  initialState,
-  stepTransaction,
-  type TransactionEvent,
-  type TransactionState,
-} from './transaction-state.ts';
+import { initialState, stepTransaction, type TransactionEvent, type TransactionState } from './transaction-state.ts';
 
 export interface TransactionParts<Key, Value> {
   readonly transactionalId: string;
@@ -328,10 +322,12 @@ export class Transactions<Key, Value> {
     let error: OttlaClientError | undefined;
     for (let { due } = this.#state; due !== undefined; due = this.#state.due) {
       const about = `${due} of transactionalId ${transactionalId}`;
-      const request = { transactionalId, ...this.#identity, call: this.#callOf(due) };
+      const call = new DueCall(this.#parts, due, this.#last?.appends?.hasWritten === true);
+      const request = () => ({ transactionalId, ...this.#identity, call: call.content });
       try {
         const unanswered = (): void => this.#step({ kind: 'unanswered' });
-        const response = await this.#coordinator.call({ about, request: () => request, unanswered });
+        const response = await this.#coordinator.call({ about, request, unanswered, fallsBack: call.fallsBack });
+        call.succeeded();
         this.#identity = { producerId: response.producerId as ProducerId, producerEpoch: response.producerEpoch };
         this.#renewalMs = Math.min(idRenewalMsMax, response.idExpirationMs / 4 || Infinity);
         this.#step({ kind: 'answered' });
@@ -342,14 +338,6 @@ export class Transactions<Key, Value> {
       }
     }
     return error;
-  }
-
-  #callOf(due: CoordinatorCall): TransactRequest['call'] {
-    if (due === 'init') return { kind: 'init', value: { timeoutMs: this.#parts.settings.transactionTimeoutMs } };
-    const commit = due === 'commit';
-    // Otherwise the next command could read its key without the events of this one.
-    const awaitMarkers = commit && this.#last?.appends?.hasWritten === true ? true : undefined;
-    return { kind: 'end', value: { commit, awaitMarkers } };
   }
 
   #assertUsable(): void {

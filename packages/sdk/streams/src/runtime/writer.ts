@@ -31,7 +31,7 @@ export class Writer {
       ...{ ...client, compressionType, maxRequestSize },
       // A commit flushes, so batches can wait for it.
       lingerMs: parts.settings.commitIntervalMs,
-      ...(this.#isTransactional ? { transactionalId, transactionTimeoutMs } : {}),
+      ...(this.#isTransactional ? { transactionalId, transactionTimeoutMs, awaitVisibility: false } : {}),
     });
   }
 
