@@ -1,6 +1,7 @@
 export { murmur2, partitionOfKey, wait } from '@ottla/base';
 export * from './address.ts';
 export * from './arguments.ts';
+export * from './blocked-loop.ts';
 export * from './call-guard.ts';
 export * from './callbacks.ts';
 export * from './cluster-view.ts';

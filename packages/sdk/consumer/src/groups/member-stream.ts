@@ -4,6 +4,7 @@
 import { doubledMs, ErrorCode, RpcError, type RpcStream, type Timer } from '@ottla/base';
 import {
   addressText,
+  blockedLoopAdvice,
   type Connection,
   errorOfItem,
   type OttlaClientError,
@@ -39,6 +40,9 @@ export class MemberStream {
   /** The node to which the stream was opened. */
   #at = '';
   #timer: Timer | undefined;
+  #timerDueMs = Infinity;
+  /** The longest delay of `#timer` since the last response. */
+  #lateMs = 0;
   #intervalMs: number;
   #lastId = 0;
   /** When the last answered request was sent. */
@@ -150,6 +154,7 @@ export class MemberStream {
     }
     this.#nameTakenSinceMs = undefined;
     this.#failures = 0;
+    this.#lateMs = 0;
     this.#confirmedAtMs = Math.max(this.#confirmedAtMs ?? 0, response.correlationId);
     this.#coordinator.ofMember = from;
     this.#waitsSinceMs = response.correlationId < this.#lastId ? this.#waitsSinceMs : undefined;
@@ -188,9 +193,11 @@ export class MemberStream {
   }
 
   #expire(reason = `no response within the session timeout of ${this.#sessionTimeoutMs} ms`): void {
+    const lateMs = Math.max(this.#lateMs, this.#nowMs() - this.#timerDueMs);
+    this.#lateMs = 0;
     this.#endSession();
     this.#drop();
-    this.#events.fenced(reason);
+    this.#events.fenced(reason + blockedLoopAdvice(lateMs, this.#sessionTimeoutMs, 'sessionTimeoutMs'));
   }
 
   #disconnected(reason: string, pauseMs?: number): void {
@@ -211,6 +218,7 @@ export class MemberStream {
     this.#stream = undefined;
     this.#waitsSinceMs = undefined;
     this.#timer?.cancel();
+    this.#timerDueMs = Infinity;
     stream?.abort(new RpcError('cancelled', 'the stream is no longer needed'));
   }
 
@@ -227,7 +235,9 @@ export class MemberStream {
 
   #sendAfter(delayMs: number): void {
     this.#timer?.cancel();
+    this.#timerDueMs = this.#nowMs() + delayMs;
     this.#timer = this.#connection.platform.timers.after(delayMs, () => {
+      this.#lateMs = Math.max(this.#lateMs, this.#nowMs() - this.#timerDueMs);
       if (this.#stream !== undefined && this.#at !== addressText(this.#coordinator.address)) {
         // A commit had no response. This coordinator may be cut off from the other nodes, and would still answer heartbeats.
         this.#disconnected('the coordinator may have moved', 0);

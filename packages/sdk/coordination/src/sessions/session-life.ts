@@ -11,7 +11,7 @@
  */
 
 import type { Timer } from '@ottla/base';
-import { asClientError, ClosedError, type OttlaClientError } from '@ottla/client-core';
+import { asClientError, blockedLoopAdvice, ClosedError, type OttlaClientError } from '@ottla/client-core';
 import type { Caller } from '../calls/caller.ts';
 import { abortController } from '../calls/many-listeners.ts';
 import { keepAlivesPerTimeout, sessionMarginShare } from '../limits.ts';
@@ -36,6 +36,10 @@ export class SessionLife {
   #deadline: Timer | undefined;
   /** Undefined while a keep-alive is in flight. */
   #nextKeepAlive: Timer | undefined;
+  /** When `#nextKeepAlive` is due, or was last. */
+  #keepAliveDueMs = 0;
+  /** By how much the last keep-alive was sent too late. */
+  #lateMs = 0;
   readonly #stopListening: () => void;
 
   constructor(caller: Caller, { id, timeoutMs, sentMs }: OpenedSession) {
@@ -70,9 +74,10 @@ export class SessionLife {
   /** The cluster reported that the session has ended. */
   lose(why: string, cause?: unknown): void {
     if (this.signal.aborted) return;
-    const error = new SessionLostError(`session ${this.id} is lost: ${why}; open another one and start again`, {
-      cause,
-    });
+    const overdueMs = this.#nowMs() - (this.#nextKeepAlive === undefined ? this.#deadlineMs : this.#keepAliveDueMs);
+    const advice = blockedLoopAdvice(Math.max(this.#lateMs, overdueMs), this.timeoutMs, 'timeoutMs');
+    const message = `session ${this.id} is lost: ${why}; open another one and start again${advice}`;
+    const error = new SessionLostError(message, { cause });
     this.#end(error);
     this.#reportLost(error);
   }
@@ -102,11 +107,13 @@ export class SessionLife {
 
   #scheduleKeepAlive(atMs: number): void {
     this.#nextKeepAlive?.cancel();
+    this.#keepAliveDueMs = Math.max(atMs, this.#nowMs());
     this.#nextKeepAlive = this.#timers.after(Math.max(0, atMs - this.#nowMs()), () => void this.#sendKeepAlive());
   }
 
   async #sendKeepAlive(): Promise<void> {
     this.#nextKeepAlive = undefined;
+    this.#lateMs = this.#nowMs() - this.#keepAliveDueMs;
     const about = `keep session ${this.id} alive`;
     const ask = { kind: 'keepAlive', value: { sessionId: this.id } } as const;
     const bounds = { attemptMs: this.#intervalMs, untilMs: this.#deadlineMs, signal: this.signal };
@@ -129,6 +136,7 @@ export class SessionLife {
       this.lose('no keep-alive was answered in time');
       return;
     }
+    this.#lateMs = 0;
     this.#deadlineMs = Math.max(this.#deadlineMs, this.#deadlineFor(sentMs));
     this.#watchDeadline();
     this.#scheduleKeepAlive(sentMs + this.#intervalMs);
