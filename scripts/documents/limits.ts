@@ -93,9 +93,9 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Queues and schedules': {
     'broker/services':
-      'queueHeapShare deliveryBytesMax delayMsMax deadLetterBytesMax queueStoreWaitMsMax queuesMeasuredMax schedulesMax scheduleRunsPerSecondMax schedulesOfTopicShare scheduleRecordBytesMax scheduleIntervalMsMin missedRunsCountedMax scheduleClockStepMsMax customIdBytesMax jobValueCharsMax',
+      'queueHeapShare deliveryBytesMax delayMsMax deadLetterBytesMax queueStoreWaitMsMax queuesMeasuredMax schedulesMax scheduleRunsPerSecondMax schedulesOfTopicShare scheduleRecordBytesMax scheduleIntervalMsMin missedRunsCountedMax scheduleClockStepMsMax customIdBytesMax jobValueCharsMax openTransactionWaitMs workerNameCharsMax',
     'broker/queue-core':
-      'unfinishedRecordsMin deadMemoryShare deadRecordsMin keysMax dyingRecordsMax reasonBytesMax reclaimMs readAheadMemoryShare endedIdsMax historyBytesMax historyMemoryShare keyWindowsMax',
+      'unfinishedRecordsMin deadMemoryShare deadRecordsMin keysMax dyingRecordsMax reasonBytesMax stackCharsMax failuresPerRecordMax earlierErrorCharsMax reclaimMs readAheadMemoryShare endedIdsMax historyBytesMax historyMemoryShare keyWindowsMax',
     'broker/coordinators': 'shareTopicsMax shareMemberCharsMax sharePagesShare',
     'broker/kafka-listener': 'shareSessionsMax sharePartitionsPerSessionMax',
     'sdk/admin': 'listedJobBytesMax',
@@ -138,7 +138,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'SDKs and tests': {
     'sdk/client': 'callsPerConnectionMax sharedCallsPerPartMax partsBeforeWarningMax closeStepMsMin',
     'sdk/client-core': 'spanLinksMax',
-    'sdk/producer': 'idempotentInFlightMax pooledTransactionsMax closeTimeoutMsDefault',
+    'sdk/producer': 'idempotentInFlightMax pooledTransactionsMax commitVisibilityMsMax closeTimeoutMsDefault',
     'sdk/streams':
       'eventTimeMsMax windowKeyBytesMax windowsPerRecordMax uncommittedEntriesMax deletionsKeptMs leadRecordsMax repartitionLagMax',
     'sdk/consumer': 'fetchBytesMax leaveTimeoutMsMax lastRecordsMax',

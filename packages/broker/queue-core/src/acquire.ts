@@ -2,11 +2,11 @@
 import { assert } from '@ottla/base';
 import type { QueueParts } from './changes.ts';
 import { dyingRecordsMax, recordsPerStepMax } from './limits.ts';
-import { newLock } from './locks.ts';
+import { lockMsOf, newLock } from './locks.ts';
 import type { Level } from './ready-records.ts';
 import { Phase } from './record-table.ts';
 import { causeOf, type Records } from './records.ts';
-import type { AcquiredRange, Holder, WaitReason } from './types.ts';
+import type { AcquiredRange, Holder, WaitReason, WorkerProfile } from './types.ts';
 
 /** The reason why no record at all is delivered now. */
 export function obstacleOf({ records, locks, intake }: QueueParts): WaitReason | undefined {
@@ -33,13 +33,19 @@ export function levelFor(parts: QueueParts, holder: Holder, mayBegin: boolean): 
  * All records have the same priority. A delivery is read in the order of the offsets and cut at a size, so older records
  * could otherwise push an urgent one out of it again and again.
  */
-export function acquire(parts: QueueParts, holder: Holder, recordsMax: number, mayBegin: boolean): AcquiredRange[] {
+export function acquire(
+  parts: QueueParts,
+  { holder, worker }: { readonly holder: Holder; readonly worker: WorkerProfile },
+  recordsMax: number,
+  mayBegin: boolean,
+): AcquiredRange[] {
   const level = levelFor(parts, holder, mayBegin);
   if (level === undefined || parts.records.limiter.rate.isReached) return [];
   const { records, locks } = parts;
   const { table, rules, ready, limiter } = records;
   if (limiter.rate.room <= 0) limiter.rate.want(recordsMax, ready.size);
-  const lock = newLock(holder, records.now.monotonicMs + rules.lockMs, takesSuspects(parts, level, holder));
+  const untilMs = records.now.monotonicMs + lockMsOf(rules, worker);
+  const lock = newLock(holder, worker.name, untilMs, takesSuspects(parts, level, holder));
   const room = Math.min(recordsMax, rules.locksMax - locks.size, limiter.rate.room);
   for (let sizeMax = room, skipped = 0; lock.size < sizeMax && skipped < dyingRecordsMax; ) {
     limiter.unparkWindowless();

@@ -2,11 +2,11 @@
 import { assert } from '@ottla/base';
 import type { Intake } from './intake.ts';
 import { pageOffsets } from './limits.ts';
-import { type Lock, type Locks, newLock } from './locks.ts';
+import { type Lock, type Locks, lockMsOf, newLock } from './locks.ts';
 import { decodePage, needsKeys } from './page-codec.ts';
 import { Flag, Phase, phaseMask, Trait } from './record-table.ts';
 import { causeOf, type Records } from './records.ts';
-import type { Acknowledgement, Holder, JobEvent, Moment, StoredPage } from './types.ts';
+import type { Acknowledgement, Holder, JobEvent, StoredPage, WorkerProfile } from './types.ts';
 import { decoder } from './utf8.ts';
 
 export interface QueueParts {
@@ -21,7 +21,7 @@ export function restorePage({ records, intake, locks }: QueueParts, page: Stored
   const runs = decodePage(page);
   if (runs === undefined) return false;
   const mayHaveKeys = needsKeys(page, rules);
-  for (const { startOffset, length, state, deliveries, traits, wallMs, cause } of runs) {
+  for (const { startOffset, length, state, deliveries, traits, wallMs, cause, isCancelled } of runs) {
     const phase = state & phaseMask;
     const isUnread = phase !== Phase.dead && (mayHaveKeys || (rules.readsDelays && deliveries === 0));
     const endOffset = Math.min(startOffset + length, intake.nextOffset);
@@ -29,6 +29,7 @@ export function restorePage({ records, intake, locks }: QueueParts, page: Stored
       table.setState(offset, state);
       table.setDeliveries(offset, deliveries);
       table.setTraits(offset, traits);
+      if (isCancelled) records.cancellations.add(offset);
       if (isUnread) intake.markUnread(offset, !mayHaveKeys);
       if (phase === Phase.dead) records.bury(offset, wallMs);
       else if (cause !== undefined) records.die(offset, cause);
@@ -56,25 +57,30 @@ export function holds({ records, locks }: QueueParts, holder: Holder, one: Ackno
 }
 
 /** The holder must hold the records. */
-export function apply(parts: QueueParts, holder: Holder, one: Acknowledgement, now: Moment): void {
-  const { startOffset, endOffset, verdict, reason, delayMs, value } = one;
+export function apply(parts: QueueParts, holder: Holder, worker: WorkerProfile, one: Acknowledgement): void {
+  const { startOffset, endOffset, verdict, reason, stack, delayMs, value } = one;
   const { records, locks } = parts;
-  const { rules } = records;
+  const { rules, now } = records;
   const cause = causeOf(verdict === 'reject' ? 'rejected' : 'failed', reason);
   const hasSuspects = locks.of(startOffset)?.hasSuspects;
-  const renewed = verdict === 'renew' ? newLock(holder, now.monotonicMs + rules.lockMs, hasSuspects) : undefined;
+  const untilMs = now.monotonicMs + lockMsOf(rules, worker);
+  const renewed = verdict === 'renew' ? newLock(holder, worker.name, untilMs, hasSuspects) : undefined;
   const event = eventOf(one, cause.reason);
-  if (verdict === 'accept') records.totals.accepted += endOffset - startOffset;
   for (let offset = startOffset; offset < endOffset; offset += 1) {
     locks.remove(offset);
+    if (renewed === undefined && records.cancellations.has(offset)) {
+      if (verdict === 'putBack') undoDelivery(parts, offset, one);
+      records.cancel(offset);
+      continue;
+    }
+    if (verdict === 'accept') records.totals.accepted += 1;
     if (event !== undefined) records.addEvent(offset, event);
     if (verdict === 'renew' && value !== undefined) records.history.note(offset, { progress: value });
     if (verdict === 'accept') records.finish(offset);
     else if (verdict === 'gap') records.lose(offset);
     else if (renewed !== undefined) locks.add(offset, renewed);
-    else if (verdict === 'reject') records.fail(offset, cause);
     else if (verdict === 'putBack' || verdict === 'postpone') undoDelivery(parts, offset, one);
-    else records.retry(offset, { cause, isSuspect: verdict === 'release', delayMs });
+    else records.retry(offset, { cause, isSuspect: verdict === 'release', delayMs, workerName: worker.name, stack });
   }
 }
 

@@ -1,3 +1,4 @@
+import { Failures } from './failures.ts';
 import { recordsPerStepMax } from './limits.ts';
 import { bytesOf, ListKind, StoredList } from './stored-list.ts';
 import type { JobEvent, StoredPage } from './types.ts';
@@ -36,11 +37,18 @@ export class History {
   /** The newest event is never deleted, so the sequence of a reader stays valid at the next leader. */
   readonly events: StoredList<JobEvent> = new StoredList<JobEvent>(ListKind.events, { sequence: 0, ...expiredEvent });
   readonly notes: StoredList<Note> = new StoredList(ListKind.notes, noNote);
+  /** Those of a finished record stay as long as the event of its end. */
+  readonly failures: Failures = new Failures();
+  readonly #isFinished: (offset: number) => boolean;
   /** Has exactly the entries of `notes`. */
   readonly #noteOf = new Map<number, Note>();
   /** The last end in `events` for each offset, and for each id without the duplicates. */
   readonly #endOf = new Map<number | string, JobEvent>();
   #completed = 0;
+
+  constructor(isFinished: (offset: number) => boolean) {
+    this.#isFinished = isFinished;
+  }
 
   /** The number of `completed` events. */
   get completed(): number {
@@ -48,7 +56,11 @@ export class History {
   }
 
   get bytes(): number {
-    return this.events.bytes + this.notes.bytes;
+    return this.events.bytes + this.notes.bytes + this.failures.list.bytes;
+  }
+
+  get largestListBytes(): number {
+    return Math.max(this.events.bytes, this.notes.bytes, this.failures.list.bytes);
   }
 
   /** Whether an event has not expired yet. */
@@ -64,6 +76,14 @@ export class History {
     return this.#endOf.get(offsetOrId);
   }
 
+  /** The completed records from this offset on whose outcome is kept, ascending. */
+  completedOffsets(fromOffset: number): Float64Array {
+    const offsets: number[] = [];
+    for (const [name, { kind, offset }] of this.#endOf)
+      if (name === offset && kind === 'completed' && offset >= fromOffset) offsets.push(offset);
+    return Float64Array.from(offsets).sort();
+  }
+
   /** The last finished or dead record with this id. */
   offsetOf(customId: string): number | undefined {
     let offset = this.#endOf.get(customId)?.offset;
@@ -74,11 +94,16 @@ export class History {
 
   note(offset: number, values: Partial<Pick<Note, 'customId' | 'error' | 'progress'>>): void {
     const before = this.#noteOf.get(offset);
-    this.dropNote(offset);
+    this.#dropNote(offset);
     this.#noteOf.set(offset, this.notes.append({ ...(before ?? noNote), ...values, offset }));
   }
 
-  dropNote(offset: number): void {
+  finished(offset: number): void {
+    this.#dropNote(offset);
+    if (this.failures.list.size > 0 && !this.#endOf.has(offset)) this.failures.drop(offset);
+  }
+
+  #dropNote(offset: number): void {
     const note = this.#noteOf.size === 0 ? undefined : this.#noteOf.get(offset);
     if (note === undefined) return;
     this.#noteOf.delete(offset);
@@ -112,14 +137,16 @@ export class History {
 
   /** Drops the events up to this wall time, and the oldest entries of a list above this size. */
   trim(expiredMs: number, bytesMax: number): void {
-    const { events, notes } = this;
+    const { events, notes, failures } = this;
+    failures.trim(bytesMax);
     for (let left = recordsPerStepMax; left > 0 && notes.bytes > bytesMax; left -= 1)
-      this.dropNote((notes.first as Note).offset);
+      this.#dropNote((notes.first as Note).offset);
     for (let left = recordsPerStepMax; left > 0; left -= 1) {
       const { first } = events;
       if (first === undefined || (first.atMs > expiredMs && events.bytes <= bytesMax)) return;
       if (events.size === 1 && first.kind === 'expired') return;
       for (const name of [first.offset, first.customId]) if (this.#endOf.get(name) === first) this.#endOf.delete(name);
+      if (failures.list.size > 0 && this.#isForgotten(first.offset)) failures.drop(first.offset);
       if (first.kind === 'completed') this.#completed -= 1;
       if (events.size > 1) events.delete(first);
       else events.update(first, expiredEvent);
@@ -137,14 +164,23 @@ export class History {
   }
 
   /** An interrupted write can leave two notes of one record, or the note of a finished one. */
-  restoreNotes(page: StoredPage, isKept: (offset: number) => boolean): boolean {
+  restoreNotes(page: StoredPage): boolean {
     const notes = this.notes.restore(page);
     for (const note of notes ?? []) {
-      this.dropNote(note.offset);
-      if (isKept(note.offset)) this.#noteOf.set(note.offset, note);
-      else this.notes.delete(note);
+      this.#dropNote(note.offset);
+      if (this.#isFinished(note.offset)) this.notes.delete(note);
+      else this.#noteOf.set(note.offset, note);
     }
     return notes !== undefined;
+  }
+
+  /** After the events. */
+  restoreFailures(page: StoredPage): boolean {
+    return this.failures.restore(page, (offset) => !this.#isForgotten(offset));
+  }
+
+  #isForgotten(offset: number): boolean {
+    return this.#isFinished(offset) && !this.#endOf.has(offset);
   }
 
   #index(event: JobEvent): void {

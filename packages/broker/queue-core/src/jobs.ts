@@ -3,7 +3,7 @@ import type { QueueParts } from './changes.ts';
 import type { EventPage } from './history.ts';
 import { recordsPerStepMax, searchedOffsetsMax } from './limits.ts';
 import { Flag, Phase, pageOf, phaseMask, Trait } from './record-table.ts';
-import type { JobOutcome, JobStatus, ListedState } from './types.ts';
+import type { Holder, JobOutcome, JobStatus, ListedState, RecordFailures } from './types.ts';
 
 const phaseOf: Readonly<Record<ListedState, number>> = {
   ready: Phase.available,
@@ -68,12 +68,16 @@ export class Jobs {
     return ids.offsetsOf(customId).at(-1) ?? history.offsetOf(customId);
   }
 
+  failuresOf(offset: number): RecordFailures | undefined {
+    return this.#parts.records.history.failures.of(offset);
+  }
+
   status(offset: number): JobStatus {
     const { table, history } = this.#parts.records;
     if (offset >= this.#parts.intake.nextOffset) return { offset, state: 'ready', waitsFor: 'read', attempts: 0 };
     if (table.phase(offset) !== Phase.finished) {
       const { error, progress } = history.noteOf(offset) ?? {};
-      const texts = { error: error || undefined, progress: progress || undefined };
+      const texts = { error: error || undefined, progress: progress || undefined, failures: this.failuresOf(offset) };
       return { offset, attempts: table.deliveries(offset), ...texts, ...this.#waitOf(offset) };
     }
     const end = history.endOf(offset);
@@ -84,6 +88,7 @@ export class Jobs {
       attempts: end.attempts,
       finishedMs: end.atMs,
       error: end.error || undefined,
+      failures: this.failuresOf(offset),
       result: end.value || undefined,
       duplicateOf: end.duplicateOf < 0 ? undefined : end.duplicateOf,
     };
@@ -91,11 +96,16 @@ export class Jobs {
 
   /** Some records in this state, ascending. A further call continues at `nextOffset`, which is Infinity at the end. */
   list(
-    state: ListedState,
+    state: ListedState | 'completed',
     fromOffset: number,
     countMax: number,
   ): { readonly jobs: JobStatus[]; readonly nextOffset: number } {
-    const { table } = this.#parts.records;
+    const { table, history } = this.#parts.records;
+    if (state === 'completed') {
+      const offsets = history.completedOffsets(fromOffset);
+      const completed = Array.from(offsets.subarray(0, countMax), (offset) => this.status(offset));
+      return { jobs: completed, nextOffset: offsets[countMax] ?? Infinity };
+    }
     const phase = phaseOf[state];
     const jobs: JobStatus[] = [];
     const untilOffset = table.first(fromOffset, () => true) + searchedOffsetsMax;
@@ -108,15 +118,27 @@ export class Jobs {
     return { jobs, nextOffset: table.first(Math.min(offset, untilOffset), () => true) };
   }
 
-  /** Ends a waiting or dead record. A held one cannot be cancelled, because its handler may have had its effect. */
+  /** Ends a waiting or dead record. A held one needs `cancelHeld`, because its handler may have had its effect. */
   cancel(offset: number): boolean {
     const { records } = this.#parts;
     const phase = records.table.phase(offset);
     if (!this.isRead(offset) || phase === Phase.finished || phase === Phase.held || phase === Phase.dying) return false;
-    records.totals.cancelled += 1;
-    records.addEvent(offset, { kind: 'cancelled' });
-    records.finish(offset);
+    records.cancel(offset);
     return true;
+  }
+
+  /** Makes a held record end as cancelled when its delivery ends. It needs feature level 12. */
+  cancelHeld(offset: number): boolean {
+    const { table, cancellations } = this.#parts.records;
+    if (!this.isRead(offset) || table.phase(offset) !== Phase.held) return false;
+    cancellations.add(offset);
+    table.markDirty(pageOf(offset));
+    return true;
+  }
+
+  /** The cancelled records that this holder has, each once. The shell tells its worker when that is stored. */
+  takeCancelled(holder: Holder): readonly number[] {
+    return this.#parts.records.cancellations.takeUntold(holder, this.#parts.locks);
   }
 
   /** Ends the delay or back-off of a record. It still waits for its key. */
@@ -181,10 +203,14 @@ export class Jobs {
   }
 
   #waitOf(offset: number): Pick<JobStatus, 'state' | 'waitsFor' | 'untilMs'> {
-    const { table } = this.#parts.records;
+    const { table, cancellations } = this.#parts.records;
     switch (table.phase(offset)) {
       case Phase.held:
-        return { state: 'active', untilMs: this.#wallMsOf(this.#parts.locks.of(offset)?.untilMs) };
+        return {
+          state: 'active',
+          waitsFor: cancellations.has(offset) ? 'cancellation' : undefined,
+          untilMs: this.#wallMsOf(this.#parts.locks.of(offset)?.untilMs),
+        };
       case Phase.dying:
         return { state: 'dying', waitsFor: 'deadLetters' };
       case Phase.dead:

@@ -36,6 +36,15 @@ export const rereadOffsets = { gap: 64, length: 16_384 } as const;
 /** The length of the reason that a worker gives for a failure. A longer one is cut. */
 export const reasonBytesMax = 1_000;
 
+/** Characters of the stack trace of a job's last failed attempt, with its causes. A longer one is cut. */
+export const stackCharsMax = 4_096;
+
+/** Failed attempts of a job whose time, worker and error are kept. Older ones are dropped. */
+export const failuresPerRecordMax = 10;
+
+/** Characters of the error of each of those attempts. A longer one is cut. */
+export const earlierErrorCharsMax = 200;
+
 /** The estimated memory of a page, of a column of numbers in a page, of a key, and of the other entries without their texts. */
 export const estimatedBytes = {
   page: 800,
@@ -56,13 +65,13 @@ export const readAheadMemoryShare = 0.5;
 /** Ids of finished jobs that are kept for duplicates which are not read yet. Above it, such a duplicate runs. */
 export const endedIdsMax = 100_000;
 
-/** The estimated memory of the events and results of a partition, and again of its last errors. Above it, the oldest ones are dropped early. */
+/** The estimated memory of the events and results of a partition, again of its last errors, and again of its stack traces and failed attempts. Above it, the oldest ones are dropped early. */
 export const historyBytesMax: number = 16 * 1024 * 1024;
 
-/** The share of the memory for queues that events, results and last errors may use. Above it, the oldest ones are dropped early. */
+/** The share of the memory for queues that events, results, last errors and stack traces may use. Above it, the oldest ones are dropped early. */
 export const historyMemoryShare = 0.125;
 
-/** The estimated memory that the events of a partition, and again its last errors, keep while memory is short. */
+/** The estimated memory that each of those three lists of a partition keeps while memory is short. */
 export const historyBytesMin: number = 256 * 1024;
 
 /** Keys of a partition that have had a job within the window of their rate limit. At this number, jobs of further keys wait until a window ends. */

@@ -1,12 +1,16 @@
 import { assert } from '@ottla/base';
-import type { Holder } from './types.ts';
+import type { Holder, QueueRules, WorkerProfile } from './types.ts';
 
 /** The holder of records whose connection or leader is gone. Only the number of their delivery can acknowledge them. */
 export const nobody: Holder = -1;
 
+export const unknownWorker: WorkerProfile = { name: '', hasGrace: false };
+
 /** The records of one acquisition or renewal. */
 export interface Lock {
   holder: Holder;
+  /** It stays when the holder is gone. */
+  readonly workerName: string;
   /** On the monotonic clock. */
   readonly untilMs: number;
   /** Whether the records are suspected of crashing their workers. */
@@ -101,6 +105,10 @@ export class Locks {
   }
 }
 
-export function newLock(holder: Holder, untilMs: number, hasSuspects = false): Lock {
-  return { holder, untilMs, hasSuspects, offsets: [], size: 0 };
+export function lockMsOf({ lockMs, lockGraceMs }: QueueRules, { hasGrace }: WorkerProfile): number {
+  return hasGrace ? lockMs + lockGraceMs : lockMs;
+}
+
+export function newLock(holder: Holder, workerName: string, untilMs: number, hasSuspects = false): Lock {
+  return { holder, workerName, untilMs, hasSuspects, offsets: [], size: 0 };
 }

@@ -1,13 +1,13 @@
 /**
  * The stored form of a page: a byte with its kind, then runs of equal records. All numbers are unsigned varints.
  *
- *   run: offsets skipped since the last run, length, phase | suspect, deliveries,
+ *   run: offsets skipped since the last run, length, phase | suspect | cancelled, deliveries,
  *        if the kind has `traits`: the traits
  *        waiting and dead: the wall time
  *        dying: the kind of the cause, the length of the reason, its bytes
  *
  * The kind is a set of bits. `keyless` says that no unfinished record of the page has a key, and `ids` that one may have an id.
- * `traits` and `ids` occur from feature level 10 on.
+ * `traits` and `ids` occur from feature level 10 on, and `cancelled`, which only a held record has, from level 12 on.
  *
  * A record that waits for its first delivery is stored as available, because its time is in the log. So a page of
  * delayed records has 6 bytes.
@@ -26,9 +26,12 @@ export interface StoredRun {
   readonly traits: number;
   readonly wallMs: number;
   readonly cause: Cause | undefined;
+  readonly isCancelled: boolean;
 }
 
 const Kind = { keyless: 1, traits: 2, ids: 4, all: 7 } as const;
+/** A bit of the stored state of a run. */
+const cancelledBit = 16;
 
 const mayHaveKey = (state: number): boolean => (state & Flag.linked) !== 0 || hasUnknownKey(state);
 
@@ -38,15 +41,17 @@ export function needsKeys({ bytes: [kind = 0] }: StoredPage, rules: QueueRules):
 }
 
 /** Without `hasRoom`, the reasons of dying records are left out. The next leader then writes a general one. */
-export function encodePage({ table, causes, rules }: Records, index: number, hasRoom: boolean): Uint8Array {
+export function encodePage(records: Records, index: number, hasRoom: boolean): Uint8Array {
+  const { table, rules } = records;
   const [pageStart, pageEnd] = [index * pageOffsets, (index + 1) * pageOffsets];
   if (table.first(pageStart, () => true, pageEnd) >= pageEnd) return new Uint8Array(0);
-  const runs = runsOf(table, causes, pageStart);
+  const runs = runsOf(records, pageStart);
   const kind = kindOf(table, rules, pageStart, runs);
   const bytes: number[] = runs.length === 0 ? [] : [kind];
   let endOffset = index * pageOffsets;
-  for (const { startOffset, length, state, deliveries, traits, wallMs, cause } of runs) {
-    for (const value of [startOffset - endOffset, length, state, deliveries]) writeNumber(bytes, value);
+  for (const { startOffset, length, state, deliveries, traits, wallMs, cause, isCancelled } of runs) {
+    const storedState = isCancelled ? state | cancelledBit : state;
+    for (const value of [startOffset - endOffset, length, storedState, deliveries]) writeNumber(bytes, value);
     if ((kind & Kind.traits) !== 0) writeNumber(bytes, traits);
     if (hasTime(state)) writeNumber(bytes, wallMs);
     if (cause !== undefined) {
@@ -90,7 +95,9 @@ export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefine
   };
   const runs: StoredRun[] = [];
   for (let endOffset = index * pageOffsets; at < bytes.length; ) {
-    const [startOffset, length, state, deliveries] = [endOffset + read(), read(), read(), read()];
+    const [startOffset, length, storedState, deliveries] = [endOffset + read(), read(), read(), read()];
+    const isCancelled = (storedState & ~Flag.suspect) === (Phase.held | cancelledBit);
+    const state = isCancelled ? storedState - cancelledBit : storedState;
     const traits = (pageKind & Kind.traits) === 0 ? 0 : read();
     const phase = state & ~Flag.suspect;
     const wallMs = hasTime(state) ? read() : 0;
@@ -105,7 +112,7 @@ export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefine
     const fits = endOffset <= (index + 1) * pageOffsets && deliveries <= 255 && wallMs >= 0 && traits < Trait.parked;
     if (!fits || phase < Phase.available || phase > Phase.dead) return undefined;
     if (phase === Phase.held && deliveries === 0) return undefined;
-    runs.push({ startOffset, length, state, deliveries, traits, wallMs, cause });
+    runs.push({ startOffset, length, state, deliveries, traits, wallMs, cause, isCancelled });
   }
   return runs;
 }
@@ -114,7 +121,7 @@ function hasTime(state: number): boolean {
   return (state & phaseMask) === Phase.waiting || (state & phaseMask) === Phase.dead;
 }
 
-function runsOf(table: RecordTable, causes: ReadonlyMap<number, Cause>, pageStart: number): StoredRun[] {
+function runsOf({ table, causes, cancellations }: Records, pageStart: number): StoredRun[] {
   const runs: StoredRun[] = [];
   let last: StoredRun | undefined;
   for (let offset = pageStart; offset < pageStart + pageOffsets; offset += 1) {
@@ -128,16 +135,18 @@ function runsOf(table: RecordTable, causes: ReadonlyMap<number, Cause>, pageStar
     if ((state & phaseMask) === Phase.waiting && !table.hasOwnTime(offset)) state = Phase.available;
     const wallMs = hasTime(state) ? table.time(offset) : 0;
     const cause = (state & phaseMask) === Phase.dying ? causes.get(offset) : undefined;
+    const isCancelled = cancellations.has(offset);
     if (
       last?.state === state &&
       last.deliveries === deliveries &&
       last.traits === traits &&
       last.wallMs === wallMs &&
-      last.cause === cause
+      last.cause === cause &&
+      last.isCancelled === isCancelled
     ) {
       last.length += 1;
     } else {
-      last = { startOffset: offset, length: 1, state, deliveries, traits, wallMs, cause };
+      last = { startOffset: offset, length: 1, state, deliveries, traits, wallMs, cause, isCancelled };
       runs.push(last);
     }
   }

@@ -26,7 +26,7 @@ import {
   recordsPerStepMax,
   unfinishedRecordsMin,
 } from './limits.ts';
-import { Locks, newLock, nobody } from './locks.ts';
+import { Locks, newLock, nobody, unknownWorker } from './locks.ts';
 import type { QueueRate } from './queue-rate.ts';
 import { Flag, Phase, phaseMask, Trait } from './record-table.ts';
 import { causeOf, Records } from './records.ts';
@@ -47,6 +47,7 @@ import type {
   QueueWrite,
   StoredQueue,
   WantedRead,
+  WorkerProfile,
 } from './types.ts';
 
 export interface QueueOptions {
@@ -59,7 +60,6 @@ export interface QueueOptions {
 }
 
 const unanswered = causeOf('unanswered');
-const lost = { cause: unanswered, isSuspect: true };
 const isUnfinished = (state: number): boolean => (state & phaseMask) > 0 && (state & phaseMask) < Phase.dead;
 const isDead = (state: number): boolean => (state & phaseMask) === Phase.dead;
 const isKept = (state: number): boolean => (state & phaseMask) > 0;
@@ -101,7 +101,8 @@ export class Queue {
     const { rules } = this;
     this.#records.now = now;
     // Workers of the last leader may still work on their records.
-    const lock = newLock(nobody, now.monotonicMs + Math.min(rules.lockMs, keepsLocks(rules) ? Infinity : reclaimMs));
+    const lockMs = keepsLocks(rules) ? rules.lockMs + rules.lockGraceMs : Math.min(rules.lockMs, reclaimMs);
+    const lock = newLock(nobody, unknownWorker.name, now.monotonicMs + lockMs);
     const isRead = pages.every((page) => this.#pages.restore(page, lock));
     this.#measure();
     return isRead;
@@ -214,9 +215,9 @@ export class Queue {
   }
 
   /** Locks up to `recordsMax` records of the highest priority for the holder, the lowest offsets first. */
-  acquire(holder: Holder, recordsMax: number, now: Moment): AcquiredRange[] {
+  acquire(holder: Holder, recordsMax: number, now: Moment, worker: WorkerProfile = unknownWorker): AcquiredRange[] {
     this.advance(now);
-    return acquire(this.#parts, holder, recordsMax, this.mayBegin);
+    return acquire(this.#parts, { holder, worker }, recordsMax, this.mayBegin);
   }
 
   receivePermits(grant: PermitGrant, now: Moment): void {
@@ -233,10 +234,15 @@ export class Queue {
   }
 
   /** Applies all acknowledgements, or none if the holder does not hold one of the records. They must not overlap. */
-  acknowledge(holder: Holder, acknowledgements: readonly Acknowledgement[], now: Moment): boolean {
+  acknowledge(
+    holder: Holder,
+    all: readonly Acknowledgement[],
+    now: Moment,
+    worker: WorkerProfile = unknownWorker,
+  ): boolean {
     this.advance(now);
-    if (!acknowledgements.every((one) => holds(this.#parts, holder, one))) return false;
-    for (const one of acknowledgements) apply(this.#parts, holder, one, now);
+    if (!all.every((one) => holds(this.#parts, holder, one))) return false;
+    for (const one of all) apply(this.#parts, holder, worker, one);
     return true;
   }
 
@@ -251,29 +257,24 @@ export class Queue {
       for (const lock of locks) this.#locks.orphan(lock);
       return;
     }
-    for (const offset of this.#locks.offsetsOf(locks)) {
-      this.#locks.remove(offset);
-      this.#records.retry(offset, { ...lost, delayMs: how === 'lost' ? undefined : 0 });
-    }
+    for (const offset of this.#locks.offsetsOf(locks)) this.#endUnanswered(offset, how === 'lost' ? undefined : 0);
   }
 
   /** Ends the locks and waits whose time is over. */
   advance(now: Moment): void {
     this.#records.now = now;
     for (const offset of this.#locks.expired(now.monotonicMs)) {
-      this.#locks.remove(offset);
       this.#records.totals.expired += 1;
-      this.#records.retry(offset, lost);
+      this.#endUnanswered(offset, undefined);
     }
     this.#records.advance();
     this.#mustPark = !parkLimited(this.#records);
     const { bytesMax, deadBytes, historyBytes } = this.#memory;
     const { history } = this.#records;
     const spareBytes = this.isStoreFull ? -Infinity : historyMemoryShare * bytesMax - historyBytes;
-    const listBytesMax = Math.max(history.events.bytes, history.notes.bytes) + spareBytes;
     history.trim(
       (now.expiryMs ?? now.wallMs) - this.rules.resultsMs,
-      Math.max(historyBytesMin, Math.min(historyBytesMax, listBytesMax)),
+      Math.max(historyBytesMin, Math.min(historyBytesMax, history.largestListBytes + spareBytes)),
     );
     const mustForget = this.isStoreFull || (this.#isShort && deadBytes > deadMemoryShare * bytesMax);
     const excess = this.#mayForget && mustForget ? this.#records.table.count(isDead) - deadRecordsMin : 0;
@@ -313,7 +314,8 @@ export class Queue {
     const intents: DeadLetterIntent[] = [];
     for (const [offset, cause] of this.#records.causes) {
       if (intents.length === countMax) break;
-      intents.push({ offset, cause, deliveries: this.#records.table.deliveries(offset) });
+      const deliveries = this.#records.table.deliveries(offset);
+      intents.push({ offset, cause, deliveries, failures: this.jobs.failuresOf(offset) });
     }
     return intents.sort((one, other) => one.offset - other.offset);
   }
@@ -368,6 +370,12 @@ export class Queue {
 
   get #isShort(): boolean {
     return this.#memory.usedBytes >= this.#memory.bytesMax || this.isStoreFull;
+  }
+
+  #endUnanswered(offset: number, delayMs: number | undefined): void {
+    const workerName = this.#locks.of(offset)?.workerName ?? '';
+    this.#locks.remove(offset);
+    this.#records.retry(offset, { cause: unanswered, isSuspect: true, workerName, delayMs });
   }
 
   #firstOffset(mayBegin: boolean): number {

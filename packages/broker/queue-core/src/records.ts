@@ -1,4 +1,5 @@
 import { assert, backoffMs } from '@ottla/base';
+import { Cancellations } from './cancellations.ts';
 import { CustomIds } from './custom-ids.ts';
 import { History } from './history.ts';
 import { KeyChains } from './key-chains.ts';
@@ -17,7 +18,8 @@ const isWaiting = (state: number): boolean => (state & phaseMask) === Phase.wait
 const generalErrors: Readonly<Record<Cause['kind'], string>> = {
   rejected: 'a worker has rejected the job',
   failed: 'the attempt has failed',
-  unanswered: 'the worker did not answer: its lock expired, or its connection ended',
+  unanswered:
+    'the worker did not answer: its lock expired, or its connection ended. It may have crashed, or blocked its event loop',
 };
 
 type EventDetails = Pick<JobEvent, 'kind'> & Partial<Pick<JobEvent, 'customId' | 'value' | 'error' | 'duplicateOf'>>;
@@ -26,6 +28,8 @@ type EventDetails = Pick<JobEvent, 'kind'> & Partial<Pick<JobEvent, 'customId' |
 export interface Failure {
   readonly cause: Cause;
   readonly isSuspect: boolean;
+  readonly workerName: string;
+  readonly stack?: string | undefined;
   /** Default: the back-off of the group. */
   readonly delayMs?: number | undefined;
 }
@@ -39,7 +43,8 @@ export class Records {
   readonly chains: KeyChains = new KeyChains(this.table);
   readonly ready: ReadyRecords = new ReadyRecords(this.table);
   readonly ids: CustomIds = new CustomIds();
-  readonly history: History = new History();
+  readonly history: History = new History((offset) => this.table.phase(offset) === Phase.finished);
+  readonly cancellations: Cancellations = new Cancellations();
   readonly limiter: Limiter;
   /** The causes of the dying records. */
   readonly causes: Map<number, Cause> = new Map();
@@ -176,8 +181,16 @@ export class Records {
   }
 
   finish(offset: number): void {
-    this.history.dropNote(offset);
+    this.history.finished(offset);
     this.#end(offset, Phase.finished);
+  }
+
+  /** The record must have no lock. */
+  cancel(offset: number): void {
+    this.cancellations.delete(offset);
+    this.totals.cancelled += 1;
+    this.addEvent(offset, { kind: 'cancelled' });
+    this.finish(offset);
   }
 
   /** The log does not have the record any more. */
@@ -187,12 +200,21 @@ export class Records {
     this.finish(offset);
   }
 
-  /** A delivery has failed. The record comes again, unless that was its last delivery. */
+  /** A delivery has failed. The record comes again, unless it was rejected or cancelled, or that was its last delivery. */
   retry(offset: number, how: Failure): void {
     const { table, rules } = this;
     assert(table.phase(offset) === Phase.held, 'only a delivery can fail');
     const deliveries = table.deliveries(offset);
-    if (deliveries >= this.deliveriesMax(offset)) {
+    if (this.cancellations.has(offset)) {
+      this.cancel(offset);
+      return;
+    }
+    if (rules.keepsFailures) {
+      const atMs = Math.floor(this.now.wallMs);
+      const attempt = { attempt: deliveries, atMs, worker: how.workerName, error: errorOf(how.cause) };
+      this.history.failures.add(offset, attempt, how.stack ?? '');
+    }
+    if (how.cause.kind === 'rejected' || deliveries >= this.deliveriesMax(offset)) {
       this.fail(offset, how.cause);
       return;
     }

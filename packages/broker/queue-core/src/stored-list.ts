@@ -9,7 +9,7 @@ import type { StoredPage } from './types.ts';
 import { decoder, encoder } from './utf8.ts';
 
 /** The numbers are stored. */
-export const ListKind = { events: 1, notes: 2, queueWindows: 3, keyWindows: 4 } as const;
+export const ListKind = { events: 1, notes: 2, queueWindows: 3, keyWindows: 4, failures: 5 } as const;
 
 const indexesPerList = 2 ** 45;
 
@@ -100,7 +100,7 @@ export class StoredList<Entry extends Sequenced> {
 
   /** Adds a stored page behind the earlier ones, and returns its entries. Undefined if it cannot be read. */
   restore({ index, bytes }: StoredPage): Entry[] | undefined {
-    const rows = parse(bytes);
+    const rows = parseJson(decoder.decode(bytes));
     if (!Array.isArray(rows)) return undefined;
     const entries: Entry[] = [];
     for (const row of rows as unknown[]) {
@@ -139,9 +139,10 @@ export function bytesOf(entry: object): number {
   return bytes;
 }
 
-function parse(bytes: Uint8Array): unknown {
+/** Undefined if the text is no JSON. */
+export function parseJson(text: string): unknown {
   try {
-    return JSON.parse(decoder.decode(bytes));
+    return JSON.parse(text);
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;

@@ -17,7 +17,13 @@ export class StoredPages {
   constructor(parts: QueueParts) {
     const { history, limiter } = parts.records;
     this.#parts = parts;
-    this.#lists = [history.events, history.notes, limiter.rate.windows.list, limiter.keyWindows.list];
+    this.#lists = [
+      history.events,
+      history.notes,
+      history.failures.list,
+      limiter.rate.windows.list,
+      limiter.keyWindows.list,
+    ];
     this.#storedOffset = parts.intake.nextOffset;
   }
 
@@ -30,14 +36,16 @@ export class StoredPages {
 
   /** Held records get this lock. False if the page cannot be read. */
   restore(page: StoredPage, lock: Lock): boolean {
-    const { history, limiter, table, now } = this.#parts.records;
+    const { history, limiter, now } = this.#parts.records;
     switch (listKindOf(page.index)) {
       case 0:
         return restorePage(this.#parts, page, lock);
       case ListKind.events:
         return history.restoreEvents(page, this.#parts.intake.nextOffset);
       case ListKind.notes:
-        return history.restoreNotes(page, (offset) => table.phase(offset) !== Phase.finished);
+        return history.restoreNotes(page);
+      case ListKind.failures:
+        return history.restoreFailures(page);
       case ListKind.queueWindows:
         return limiter.rate.windows.restore(page, now);
       case ListKind.keyWindows:
@@ -90,9 +98,10 @@ export class StoredPages {
 }
 
 /** A held record without a lock, or a dying one without a cause, would never end. Such a state must not be stored. */
-function assertCounts({ records: { table, causes }, locks }: QueueParts): void {
+function assertCounts({ records: { table, causes, cancellations }, locks }: QueueParts): void {
   const inPhase = (phase: number): number => table.count((state) => (state & phaseMask) === phase);
   assert(inPhase(Phase.held) === locks.size, 'exactly the held records have a lock');
   assert(inPhase(Phase.dying) === causes.size, 'exactly the dying records have a cause');
+  assert(cancellations.size <= locks.size, 'only held records wait for their cancellation');
   assert(table.parked <= inPhase(Phase.available), 'only available records are parked');
 }

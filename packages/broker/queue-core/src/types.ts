@@ -35,6 +35,8 @@ export interface PermitGrant {
 /** The configs of a group. Some are fixed for the life of a `Queue`; see `needsLoad`. */
 export interface QueueRules {
   readonly lockMs: number;
+  /** Added to the locks of workers that ask for it, and to those that a new leader finds. */
+  readonly lockGraceMs: number;
   /** From 1 to 255. */
   readonly deliveriesMax: number;
   /** The number of records that all workers together may hold. */
@@ -51,6 +53,8 @@ export interface QueueRules {
   readonly deadMs: number;
   /** Whether records may have `RecordOptions`. The log is then read to its end, and last errors are kept. */
   readonly readsOptions: boolean;
+  /** Whether the failed attempts of records are kept, with a stack trace. */
+  readonly keepsFailures: boolean;
   /** For all partitions of the topic together. */
   readonly rate: Rate;
   readonly keyRate: Rate;
@@ -72,6 +76,14 @@ export interface QueueMemory {
 
 /** A connection or stream that holds records. The shell assigns the number. */
 export type Holder = number;
+
+/** The worker behind a holder. */
+export interface WorkerProfile {
+  /** For the list of failed attempts. */
+  readonly name: string;
+  /** Whether its locks last `lockGraceMs` longer. */
+  readonly hasGrace: boolean;
+}
 
 /** Successive records that were acquired together. */
 export interface AcquiredRange {
@@ -100,6 +112,8 @@ export interface Acknowledgement {
   readonly deliveries?: number | undefined;
   /** For the dead letter, in UTF-8. */
   readonly reason?: Uint8Array | undefined;
+  /** The stack trace that belongs to `reason`. */
+  readonly stack?: string | undefined;
   /** With `retry` and `postpone`: the wait until the next delivery, in place of the group's back-off. */
   readonly delayMs?: number | undefined;
   /** With `accept` the result, and with `renew` the progress. An acceptance with a `reason` says why it has no result. */
@@ -114,11 +128,28 @@ export interface Cause {
   readonly reason: Uint8Array;
 }
 
+export interface FailedAttempt {
+  readonly attempt: number;
+  /** The wall time at which the leader learned of the failure. */
+  readonly atMs: number;
+  /** Empty if the lock is from an earlier leader, and nobody has renewed it. */
+  readonly worker: string;
+  readonly error: string;
+}
+
+export interface RecordFailures {
+  /** Of the last attempt; empty if its worker has sent none. */
+  readonly stack: string;
+  /** The oldest first. */
+  readonly attempts: readonly FailedAttempt[];
+}
+
 /** A record whose dead letter is not written yet. */
 export interface DeadLetterIntent {
   readonly offset: number;
   readonly deliveries: number;
   readonly cause: Cause;
+  readonly failures: RecordFailures | undefined;
 }
 
 /**
@@ -251,7 +282,8 @@ export type WaitReason =
   | 'deadLetters'
   | 'memory'
   | 'read'
-  | 'transaction';
+  | 'transaction'
+  | 'cancellation';
 
 export interface JobStatus {
   readonly offset: number;
@@ -262,6 +294,7 @@ export interface JobStatus {
   readonly untilMs?: number | undefined;
   readonly attempts: number;
   readonly error?: string | undefined;
+  readonly failures?: RecordFailures | undefined;
   readonly progress?: string | undefined;
   readonly result?: string | undefined;
   readonly finishedMs?: number | undefined;

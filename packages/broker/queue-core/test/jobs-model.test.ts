@@ -21,6 +21,11 @@ interface Job extends RecordOptions {
   windows: Window[];
   result?: string;
   error?: string | undefined;
+  /** The worker of its lock; empty after a failover. */
+  worker?: string;
+  isCancelled?: boolean;
+  failures: { attempt: number; atMs: number; worker: string }[];
+  stack?: string;
 }
 
 class Model {
@@ -68,7 +73,16 @@ class Model {
 
   /** Without a delay the job is rejected. */
   fail(job: Job, error: string | undefined, delayMs?: number): void {
+    if (job.isCancelled === true) {
+      job.state = 'cancelled';
+      return;
+    }
     job.error = error;
+    job.stack = error === undefined ? '' : `stack of ${error}`;
+    job.failures = [
+      ...job.failures,
+      { attempt: job.attempts, atMs: this.rig.now.wallMs, worker: job.worker ?? '' },
+    ].slice(-10);
     if (delayMs !== undefined && job.attempts < (job.deliveriesMax ?? this.rules.deliveriesMax))
       this.delay(job, delayMs);
     else job.state = this.rules.hasDeadLetters ? 'dying' : 'failed';
@@ -103,6 +117,7 @@ class Model {
     Object.assign(job, {
       state: 'active',
       holder,
+      worker: `worker ${holder}`,
       windows,
       attempts: job.attempts + 1,
       lockEndMs: monotonicMs + lockMs,
@@ -113,7 +128,7 @@ class Model {
     const { monotonicMs, expiryMs = 0 } = this.rig.now;
     this.jobs.sort((one, other) => Number(other.attempts > 0) - Number(one.attempts > 0) || one.offset - other.offset);
     for (const job of this.in('active'))
-      Object.assign(job, { holder: -1, windows: [], lockEndMs: monotonicMs + lockMs });
+      Object.assign(job, { holder: -1, worker: '', windows: [], lockEndMs: monotonicMs + lockMs });
     let keysEndMs = 0;
     for (const [key, window] of this.windows) {
       const endMs = monotonicMs + windowMs - Math.max(0, expiryMs - window.beganWallMs);
@@ -138,6 +153,7 @@ function play(seed: number): void {
     keepsLocks: true,
     hasDeadLetters: draw(3) > 0,
     readsOptions: true,
+    keepsFailures: true,
     resultsMs: 1e9,
     rate: { max: 3 * draw(3), windowMs },
     keyRate: { max: draw(3), windowMs },
@@ -170,6 +186,7 @@ function play(seed: number): void {
         lockEndMs: 0,
         holder: -1,
         windows: [],
+        failures: [],
       });
       rig.log.push({ ...record, options });
     }
@@ -179,7 +196,9 @@ function play(seed: number): void {
     const eligible = model.jobs.filter((job) => model.may(job));
     const highest = Math.max(...eligible.map(({ priority = 0 }) => priority));
     const best = eligible.filter(({ priority = 0 }) => priority === highest);
-    const taken = offsetsOf(rig.queue.acquire(holders, 1 + draw(3), rig.now));
+    const taken = offsetsOf(
+      rig.queue.acquire(holders, 1 + draw(3), rig.now, { name: `worker ${holders}`, hasGrace: false }),
+    );
     strictEqual(taken.length > 0, best.length > 0);
     // Suspects come apart from the others.
     if (best.length > 0 && best.every(({ attempts }) => attempts === 0))
@@ -196,16 +215,20 @@ function play(seed: number): void {
     if (job === undefined || (verdict === 'putBack' && job.holder < 0)) return;
     const text = `text ${draw(1_000)}`;
     const delayMs = 40 * draw(3);
-    const details = verdict === 'accept' ? { value: text } : { reason: Buffer.from(text), delayMs };
+    const details =
+      verdict === 'accept' ? { value: text } : { reason: Buffer.from(text), stack: `stack of ${text}`, delayMs };
     const one = { startOffset: job.offset, endOffset: job.offset + 1, deliveries: job.attempts, verdict, ...details };
-    ok(rig.queue.acknowledge(job.holder, [one], rig.now));
-    if (verdict === 'accept') Object.assign(job, { state: 'completed', result: text });
+    job.worker = `answerer ${job.holder}`;
+    ok(rig.queue.acknowledge(job.holder, [one], rig.now, { name: job.worker, hasGrace: false }));
+    if (job.isCancelled === true && verdict !== 'putBack') job.state = 'cancelled';
+    else if (verdict === 'accept') Object.assign(job, { state: 'completed', result: text });
     else if (verdict === 'retry' || verdict === 'reject')
       model.fail(job, text, verdict === 'retry' ? delayMs : undefined);
     else {
       job.attempts -= 1;
       model.delay(job, verdict === 'postpone' ? delayMs : 0);
       if (verdict === 'putBack') for (const window of job.windows) window.count -= 1;
+      if (job.isCancelled === true) job.state = 'cancelled';
     }
   };
   const dropConnection = (): void => {
@@ -239,6 +262,16 @@ function play(seed: number): void {
     const isAllowed = model.in('open', 'delayed', 'dead').includes(job);
     strictEqual(rig.queue.jobs.cancel(job.offset), isAllowed);
     if (isAllowed) job.state = 'cancelled';
+  };
+  const cancelActive = (): void => {
+    const job = pick(model.in('active', 'delayed'));
+    if (job === undefined) return;
+    strictEqual(rig.queue.jobs.cancelHeld(job.offset), job.state === 'active');
+    if (job.state !== 'active') return;
+    job.isCancelled = true;
+    deepStrictEqual(rig.queue.jobs.takeCancelled(holders + 1), []);
+    ok(rig.queue.jobs.takeCancelled(job.holder).includes(job.offset));
+    deepStrictEqual(rig.queue.jobs.takeCancelled(job.holder), []);
   };
   const promote = (): void => {
     const job = pick(model.in('delayed', 'active'));
@@ -288,22 +321,32 @@ function play(seed: number): void {
   const loseWrite = (): void => rig.queue.writeFailed(rig.queue.takeWrite());
   const compare = (): void => {
     for (const job of model.jobs) {
-      const { state, attempts, result, error } = rig.queue.jobs.status(job.offset);
+      const { state, attempts, result, error, failures, waitsFor } = rig.queue.jobs.status(job.offset);
       strictEqual(
         state === 'ready' || state === 'blocked' ? 'open' : state,
         job.state,
         `${state}: ${JSON.stringify(job)}`,
       );
       strictEqual(result, job.result);
+      strictEqual(waitsFor === 'cancellation', state === 'active' && job.isCancelled === true);
+      const failed = failures?.attempts.map(({ attempt, atMs, worker }) => ({ attempt, atMs, worker })) ?? [];
+      deepStrictEqual([failures?.stack, failed], state === 'finished' ? [undefined, []] : [job.stack, job.failures]);
       if (state !== 'finished') strictEqual(attempts, job.attempts);
       if (job.error !== undefined && ['ready', 'delayed', 'dead', 'failed'].includes(state))
         strictEqual(error, job.error);
     }
     const counts = { ...rig.queue.counts, active: rig.queue.counts.held };
     for (const state of listedStates) strictEqual(rig.queue.jobs.list(state, 0, 1_000).jobs.length, counts[state]);
+    deepStrictEqual(
+      rig.queue.jobs.list('completed', 0, 1_000).jobs.map(({ offset }) => offset),
+      model
+        .in('completed')
+        .map(({ offset }) => offset)
+        .sort((one, other) => one - other),
+    );
   };
   const often = [append, take, take, take, answer, answer, answer, wait];
-  const seldom = [dropConnection, failOver, cancel, promote, bury, redrive, jump, loseWrite, compare];
+  const seldom = [dropConnection, failOver, cancel, cancelActive, promote, bury, redrive, jump, loseWrite, compare];
   const steps = [...often, ...often, ...often, ...often, ...seldom, ...seldom, drain, retain];
   let highestWallMs = 0;
 

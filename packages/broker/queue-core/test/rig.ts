@@ -11,6 +11,7 @@ import {
 
 export const plainRules: QueueRules = {
   lockMs: 30_000,
+  lockGraceMs: 0,
   deliveriesMax: 5,
   locksMax: 2_000,
   backoff: { type: 'fixed', firstMs: 0, maxMs: 0, jitter: 0 },
@@ -21,6 +22,7 @@ export const plainRules: QueueRules = {
   hasDeadLetters: false,
   deadMs: 1_000_000,
   readsOptions: false,
+  keepsFailures: false,
   rate: { max: 0, windowMs: 1_000 },
   keyRate: { max: 0, windowMs: 1_000 },
   keyConcurrency: 0,

@@ -185,6 +185,12 @@ export const jobValueCharsMax = 65_536;
 export const listedJobs = { countMax: 200, valueBytesMax: 1_024 } as const;
 /** The estimated size at which a response takes no further job or event. The next call continues. */
 export const jobResponseBytesMax: number = 1024 * 1024;
+/** Milliseconds for which a lookup, listing, count or drain of jobs waits for open transactions. Then jobs behind them count as uncommitted. */
+export const openTransactionWaitMs = 500;
+/** The time that the locks of `ottla/queue` last beyond their duration: this share of it, plus these milliseconds. It covers the time since the last renewal. */
+export const lockGrace = { share: 0.1, ms: 1_000 } as const;
+/** Characters of a worker's name in the failed attempts of a job. A longer one is cut. */
+export const workerNameCharsMax = 100;
 /** Dead letters that a queue writes at once. */
 export const deadLettersAtOnceMax = 500;
 /** Bytes of a batch of dead letters, if the topic allows as many. A letter that is larger alone gets only the cause. */

@@ -26,15 +26,19 @@ export * from './group-types.ts';
 export type { History } from './history.ts';
 export type { JobAdmin } from './job-admin.ts';
 export {
+  type CancelJobOptions,
   type JobDescription,
   type JobEvent,
   type JobEventPage,
+  type JobFailure,
   type JobPage,
   type JobState,
   type JobStatus,
   jobWaitReasons,
+  type ListableJobState,
   type ListedJobState,
   type ListJobsOptions,
+  listableJobStates,
   listedJobStates,
 } from './job-types.ts';
 export type { MirrorAdmin } from './mirrors/mirror-admin.ts';

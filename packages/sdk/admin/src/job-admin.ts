@@ -11,6 +11,7 @@ import {
   leaderlessError,
   type MetadataView,
   objectArgument,
+  RequestFailedError,
   shown,
   type TopicView,
   textArgument,
@@ -18,14 +19,15 @@ import {
 } from '@ottla/client-core';
 import { type DrainJobsResponse, JobChange, type JobDetails, type JobPartition, jobsService } from '@ottla/rpc';
 import {
+  type CancelJobOptions,
   describedEvent,
   describedJob,
   type JobDescription,
   type JobEventPage,
   type JobPage,
-  type ListedJobState,
+  type ListableJobState,
   type ListJobsOptions,
-  listedJobStates,
+  listableJobStates,
 } from './job-types.ts';
 import { jobCallWaitMs, leadersTimeoutMsDefault, listedJobBytesMax, listedJobsMax } from './limits.ts';
 
@@ -96,14 +98,14 @@ export class JobAdmin {
   }
 
   /** A page of the jobs in one state, with why and until when they wait. */
-  list(state: ListedJobState, options: ListJobsOptions & AbortOptions = {}): Promise<JobPage> {
+  list(state: ListableJobState, options: ListJobsOptions & AbortOptions = {}): Promise<JobPage> {
     return this.#guard.run({ method: 'list', names: { cursor: true, limit: true } }, options, async () => {
       const { cursor = '0-0', limit = 100 } = objectArgument(
         'options',
         options,
         'an object, for example { limit: 10 }',
       );
-      wordArgument('state', state, listedJobStates);
+      wordArgument('state', state, listableJobStates);
       integerOption('limit', limit, 1, listedJobsMax);
       const start = parseJobId(cursor);
       if (start === undefined)
@@ -124,9 +126,11 @@ export class JobAdmin {
     });
   }
 
-  /** Ends a ready, delayed, blocked or dead job. False if it is in another state, or if there is none. */
-  cancel(id: string, options?: AbortOptions): Promise<boolean> {
-    return this.#guard.run('cancel', options, () => this.#change(id, 'cancel'));
+  /** Ends a ready, delayed, blocked or dead job, and with `active` also an active one. False if it is in another state, or if there is none. */
+  cancel(id: string, options?: CancelJobOptions & AbortOptions): Promise<boolean> {
+    return this.#guard.run({ method: 'cancel', names: { active: true } }, options, () =>
+      this.#change(id, 'cancel', flagOption('active', options?.active ?? false)),
+    );
   }
 
   /** Ends the delay or back-off of a job. False if it is not delayed. */
@@ -268,18 +272,25 @@ export class JobAdmin {
     return topic;
   }
 
-  async #change(id: string, change: 'cancel' | 'promote'): Promise<boolean> {
+  async #change(id: string, change: 'cancel' | 'promote', active = false): Promise<boolean> {
     const responses = await Promise.all(
       (await this.#namesOf(id)).map((name) =>
         this.#call(
           name.partition,
           jobsService.changeJob,
-          (life) => ({ ...nameIn(life, name), change: JobChange[change] }),
+          (life) => ({ ...nameIn(life, name), change: JobChange[change], active: active || undefined }),
           `${change} job ${id}`,
         ),
       ),
     );
-    return responses.some(({ changed }) => changed);
+    if (responses.some(({ changed }) => changed)) return true;
+    const isIgnored = active && responses.some(({ knowsActive }) => knowsActive !== true);
+    if (isIgnored && (await this.get(id, { record: false }))?.state === 'active')
+      throw new RequestFailedError(
+        `job ${id} is active, and its node is too old to cancel it; upgrade the nodes to 0.7.0, and run "ottla cluster upgrade --execute"`,
+        { outcome: 'definitelyFailed' },
+      );
+    return false;
   }
 
   /** A job with a `customId` is in the partition of its key, so all partitions are asked. */
@@ -337,7 +348,8 @@ function addedMsOf({ addedAt, finishedAt }: JobDescription): number {
 }
 
 /** A listing cuts the value of a job, but its key and headers can have a megabyte. */
-function bytesOf({ record, progress = '' }: JobDetails): number {
+function bytesOf({ record, progress = '', result = '', failures }: JobDetails): number {
+  const textChars = progress.length + result.length + (failures === undefined ? 0 : JSON.stringify(failures).length);
   const parts = record === undefined ? [] : [record, ...record.headers];
-  return parts.reduce((sum, { key, value }) => sum + 8 + (key?.length ?? 0) + (value?.length ?? 0), progress.length);
+  return parts.reduce((sum, { key, value }) => sum + 8 + (key?.length ?? 0) + (value?.length ?? 0), textChars);
 }

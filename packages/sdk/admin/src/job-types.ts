@@ -5,6 +5,10 @@ import type { JobDetails, JobEventDetails } from '@ottla/rpc';
 export const listedJobStates = ['ready', 'active', 'delayed', 'blocked', 'dying', 'dead'] as const;
 export type ListedJobState = (typeof listedJobStates)[number];
 
+/** What a listing can ask for. Completed jobs are listed while the queue keeps their results. */
+export const listableJobStates: readonly ListableJobState[] = [...listedJobStates, 'completed'];
+export type ListableJobState = ListedJobState | 'completed';
+
 /** `failed`: for good, and it cannot be redriven. `finished`: the job has ended, and the queue does not know how any more. */
 export type JobState = ListedJobState | 'completed' | 'failed' | 'cancelled' | 'duplicate' | 'finished';
 
@@ -25,7 +29,20 @@ export const jobWaitReasons = {
   memory: 'memory on the coordinator of its group',
   read: 'the leader to read it',
   transaction: 'the end of an open transaction',
+  cancellation: 'its handler to stop, because it is cancelled',
 } as const;
+
+/** An attempt that has failed, or whose worker did not respond. */
+export interface JobFailure {
+  /** From 1, and again from 1 after a redrive. */
+  readonly attempt: number;
+  /** When the cluster learned of the failure. */
+  readonly at: Date;
+  /** Its `clientId`, host and process id, such as "shop@web-1:4711". */
+  readonly worker: string | undefined;
+  /** At most 200 characters. */
+  readonly error: string;
+}
 
 /** A job as one group sees it. */
 export interface JobStatus {
@@ -49,6 +66,12 @@ export interface JobStatus {
   readonly attemptsMax: number;
   /** Of the last failed attempt. For a completed job: why its result is missing. */
   readonly error: string | undefined;
+  /** The stack trace of the last failed attempt, with its causes. At most 4,096 characters. */
+  readonly stack?: string | undefined;
+  /** The last ten failed attempts, the oldest first. */
+  readonly failures?: readonly JobFailure[] | undefined;
+  /** Why `stack` and `failures` are missing, although an attempt has failed. */
+  readonly failuresOmitted?: string | undefined;
   /** The last value of `job.progress`, until the job has ended. */
   readonly progress: unknown;
   /** What the handler has returned, if the queue keeps results. */
@@ -72,6 +95,11 @@ export interface JobDescription extends JobStatus {
         readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[];
       }
     | undefined;
+}
+
+export interface CancelJobOptions {
+  /** Also cancels an active job: its `signal` is aborted, and it ends as cancelled when its handler stops. Default: false. */
+  readonly active?: boolean | undefined;
 }
 
 export interface ListJobsOptions {
@@ -124,6 +152,7 @@ export function describedJob(idOf: (offset: number) => string, { record, ...job 
     attempts: job.attempts,
     attemptsMax: job.attemptsMax,
     error: job.error,
+    ...failuresOf(job),
     progress: valueOf(job.progress),
     result: valueOf(job.result),
     duplicateOf: job.duplicateOf === undefined ? undefined : idOf(job.duplicateOf),
@@ -150,6 +179,31 @@ export function describedEvent(idOf: (offset: number) => string, event: JobEvent
     progress: type === 'progress' ? valueOf(event.value) : undefined,
     result: type === 'completed' ? valueOf(event.value) : undefined,
     duplicateOf: event.duplicateOf < 0 ? undefined : idOf(event.duplicateOf),
+  };
+}
+
+function failuresOf({
+  state,
+  error,
+  failures,
+  keepsFailures,
+}: JobDetails): Pick<JobStatus, 'stack' | 'failures' | 'failuresOmitted'> {
+  if (failures !== undefined)
+    return {
+      stack: failures.stack || undefined,
+      failures: failures.attempts.map((one) => ({
+        attempt: one.attempt,
+        at: new Date(one.atMs),
+        worker: one.worker || undefined,
+        error: one.error,
+      })),
+    };
+  if (error === undefined || state === 'completed') return {};
+  return {
+    failuresOmitted:
+      keepsFailures === true
+        ? 'the node has dropped the stack trace and the failed attempts to make room for newer ones, or the job failed before feature level 12'
+        : 'stack traces and failed attempts are kept from feature level 12 on, which "ottla cluster upgrade --execute" sets, for groups with share.delay.enable=true',
   };
 }
 

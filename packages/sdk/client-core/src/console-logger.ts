@@ -8,8 +8,8 @@ import { warningsRememberedMax } from './limits.ts';
 /** Milliseconds until an event that repeats is printed again; the last one repeats. */
 const printIntervalsMs = [10_000, 60_000];
 
-/** Events that differ in one of these fields are different mistakes. The advice names the call. */
-const subjects = ['group', 'topic', 'topics', 'pattern', 'option', 'advice', 'in'];
+/** Events that differ in one of these fields are different mistakes. The advice names the call, and `thrownAt` the line of a handler. */
+const subjects = ['group', 'topic', 'topics', 'pattern', 'option', 'advice', 'in', 'queue', 'thrownAt'];
 
 export interface ConsoleLoggerOptions {
   readonly nowMs: () => number;
@@ -23,7 +23,15 @@ export function createConsoleLogger({ nowMs, print }: ConsoleLoggerOptions): Log
     if (repeated.size >= warningsRememberedMax && !repeated.has(key)) repeated.clear();
     const repeater = repeated.get(key) ?? new ThrottledRepeater(printIntervalsMs);
     repeated.set(key, repeater);
-    if (repeater.happened(nowMs()) !== undefined) print(`ottla: ${event} ${printableJson(JSON.stringify(fields))}`);
+    if (repeater.happened(nowMs()) !== undefined) print(textOf(event, fields));
   };
   return { ...silentLogger, warn: report, error: report };
+}
+
+/** A stack trace follows on lines of its own, where terminals and editors find its files. The indent keeps them from passing as events. */
+function textOf(event: string, fields: LogFields): string {
+  const { stack, thrownAt: _, ...others } = fields;
+  if (typeof stack !== 'string') return `ottla: ${event} ${printableJson(JSON.stringify(fields))}`;
+  const lines = stack.split(/\r?\n/).map((line) => `  ${printableJson(line.replace(/\p{Cc}/gu, ' '))}`);
+  return [textOf(event, others), ...lines].join('\n');
 }

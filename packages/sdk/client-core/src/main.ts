@@ -1,5 +1,6 @@
 /** Creates the default platform of clients. */
 
+import { hostname } from 'node:os';
 import { BufferPool } from '@ottla/base';
 import {
   createNodeCompression,
@@ -43,6 +44,16 @@ export function defaultClientPlatform(): ClientPlatform {
       print: (line) => console.warn(line),
     }),
     buffers: new BufferPool({ keptBytesMax: batchMemoryKeptBytesMax }),
+    processName,
   };
   return made;
+}
+
+function processName(): string {
+  try {
+    return `${hostname()}:${process.pid}`;
+  } catch {
+    // Deno needs a permission for the name of the host.
+    return `process ${process.pid}`;
+  }
 }

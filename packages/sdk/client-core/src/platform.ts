@@ -8,4 +8,6 @@ export type ClientPlatform = Pick<
 > & {
   /** The pool for the memory of batches. Without it, each batch gets new memory. */
   readonly buffers?: Platform['buffers'];
+  /** The host and the id of the process, such as "web-1:4711". It names a worker in the failed attempts of jobs. */
+  readonly processName?: () => string;
 };

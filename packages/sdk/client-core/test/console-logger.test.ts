@@ -32,3 +32,15 @@ test.each(['group', 'topic', 'topics', 'advice'])('a warning is printed for each
 
   expect(lines).toHaveLength(2);
 });
+
+test('a stack trace follows its event on indented lines, once for each place that throws', () => {
+  const lines: string[] = [];
+  const logger = createConsoleLogger({ nowMs: () => 0, print: (line) => lines.push(line) });
+
+  for (const thrownAt of ['a.js:1', 'b.js:2', 'a.js:1'])
+    logger.warn('queue.job.failed', { job: '0-1', thrownAt, stack: `Error: \u001b[2J\n    at ${thrownAt}` });
+
+  expect(lines).toEqual(
+    ['a.js:1', 'b.js:2'].map((place) => `ottla: queue.job.failed {"job":"0-1"}\n  Error:  [2J\n      at ${place}`),
+  );
+});

@@ -6,6 +6,7 @@ import type { HeldJob } from './held-job.ts';
 import { type AnyTopic, deserialize, loadSchemas } from './job-codec.ts';
 import { backoffMsOf, jobHeaders, numberIn } from './job-headers.ts';
 import { abortedHandlerMsMax, jobValueCharsMax, timeoutMsMax } from './limits.ts';
+import { stackOf } from './stack.ts';
 import { isRejection, postponementMsOf, reasonOf } from './thrown.ts';
 import type { OutcomeDetails } from './work-stream.ts';
 
@@ -34,6 +35,7 @@ export async function runAttempt(host: AttemptHost, job: HeldJob): Promise<void>
     const loading = loadSchemas(topic, record);
     if (loading !== undefined) await loading;
     if (job.lock.isOver) return;
+    if (job.lock.isCancelled === true) throw job.signal.reason;
     job.key = deserialize(topic, 'key', record);
     job.data = deserialize(topic, 'value', record);
     job.progress = (value) => reportProgress(host, job, value);
@@ -41,7 +43,9 @@ export async function runAttempt(host: AttemptHost, job: HeldJob): Promise<void>
     const isKept = job.lock.group.keepsResults || host.keepsResults();
     host.finish(job, WorkVerdict.accept, isKept ? detailsOfResult(host, job, result) : undefined);
   } catch (thrown) {
-    if (!job.lock.isOver) fail(host, job, thrown);
+    // A handler that follows its signal throws, and that is no failure.
+    if (job.lock.isCancelled === true) host.finish(job, WorkVerdict.release);
+    else if (!job.lock.isOver) fail(host, job, thrown);
   }
 }
 
@@ -84,7 +88,11 @@ function fail(host: AttemptHost, job: HeldJob, thrown: unknown): void {
   const delayMs =
     postponedMs ?? backoffMsOf(job.options, job.attempt, () => host.platform.randomness.uint32() / 2 ** 32);
   if (delayMs !== undefined && !isRejection(error) && !job.isLastAttempt) reportExpiry(host, job, delayMs);
-  host.finish(job, isRejection(error) ? WorkVerdict.reject : WorkVerdict.retry, { reason: reasonOf(error), delayMs });
+  host.finish(job, isRejection(error) ? WorkVerdict.reject : WorkVerdict.retry, {
+    reason: reasonOf(error),
+    stack: stackOf(error),
+    delayMs,
+  });
 }
 
 /** The job still waits, so it runs if the operator follows the advice in time. */

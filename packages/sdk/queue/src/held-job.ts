@@ -9,9 +9,10 @@ import {
   RecordCursor,
   recordAt,
 } from '@ottla/record-batch';
-import type { WorkDelivery, WorkResponse, WorkVerdict } from '@ottla/rpc';
+import type { JobFailedAttempt, WorkDelivery, WorkResponse, WorkVerdict } from '@ottla/rpc';
 import type { Job } from './job.ts';
 import { jobHeaders, numberIn, priorityRankOf } from './job-headers.ts';
+import { renewalAfter } from './limits.ts';
 
 const ignore = (): void => undefined;
 const decoder = new TextDecoder();
@@ -87,7 +88,7 @@ function textsOf(headers: BatchRecord['headers']): Record<string, string> {
 }
 
 /** What the worker knows about the lock of a job. */
-export interface JobLock {
+export interface JobLock extends LockTimes {
   /** Undefined if the offset has no record, or if its batch is unreadable. */
   readonly record: BatchRecord | undefined;
   /** Why its batch is unreadable. */
@@ -97,10 +98,10 @@ export interface JobLock {
   readonly group: Pick<WorkResponse, 'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs'>;
   /** The JSON of the last progress. Earlier ones are not sent any more. */
   progress?: string;
-  lockMs: number;
-  /** On the monotonic clock, and a little before the end of the lock on the node. */
-  untilMs: number;
-
+  /** The earlier attempts, if the node has sent them. */
+  failures?: readonly JobFailedAttempt[] | undefined;
+  /** The job ends as cancelled, whatever its outcome is. */
+  isCancelled?: boolean;
   renewal: 'none' | 'sent';
   /** The job has its outcome, or the lock is lost. */
   isOver: boolean;
@@ -110,28 +111,58 @@ export interface JobLock {
   outcomeSpan?: TracedSpan;
 }
 
-/** The end of a lock that the node has begun at this time or later. The margin is for late timers. */
-export function lockEndMs(fromMs: number, lockMs: number): number {
-  return fromMs + 0.9 * lockMs;
+/** The times are on the monotonic clock. */
+interface LockTimes {
+  lockMs: number;
+  renewAtMs: number;
+  /** A little before the end of the lock on the node. */
+  untilMs: number;
+}
+
+export type LockDuration = Pick<WorkResponse, 'lockMs' | 'lockGraceMs'>;
+
+/**
+ * For a lock that the node has begun at this time or later. A handler may block the event loop just before the next renewal, and
+ * the first half of the grace period covers the time until then. The second half is a margin for late timers; without a grace
+ * period, that is a tenth of the lock.
+ */
+export function lockTimesOf(fromMs: number, { lockMs, lockGraceMs = 0 }: LockDuration): LockTimes {
+  return {
+    lockMs,
+    renewAtMs: fromMs + Math.max(renewalAfter.msMin, renewalAfter.share * lockMs),
+    untilMs: fromMs + (lockGraceMs > 0 ? lockMs + lockGraceMs / 2 : 0.9 * lockMs),
+  };
 }
 
 /** One job for each acquired offset. */
 export function jobsOf(
-  { lockMs, attemptsMax, readsOptions, keepsResults, retentionMs }: WorkResponse,
+  response: WorkResponse,
   delivery: WorkDelivery & { readonly idOf: (offset: number) => string },
   lockedAtMs: number,
   platform: ClientPlatform,
 ): HeldJob[] {
-  const { partition, batches, ranges, idOf } = delivery;
+  const { attemptsMax, readsOptions, keepsResults, retentionMs } = response;
+  const { partition, batches, ranges, failures, idOf } = delivery;
   const receivedMs = platform.clock.monotonicMs();
-  const untilMs = lockEndMs(lockedAtMs, lockMs);
+  const { lockMs, renewAtMs, untilMs } = lockTimesOf(lockedAtMs, response);
   const group = { attemptsMax, readsOptions, keepsResults, retentionMs };
   const jobs: HeldJob[] = [];
   let place = 0;
   let next = ranges[0]?.startOffset ?? Infinity;
   const add = (record: BatchRecord | undefined, fault?: string): void => {
     const { attempt = 0, endOffset = 0 } = ranges[place] ?? {};
-    const lock: JobLock = { record, fault, receivedMs, group, lockMs, untilMs, renewal: 'none', isOver: false };
+    const lock: JobLock = {
+      record,
+      fault,
+      receivedMs,
+      group,
+      lockMs,
+      renewAtMs,
+      untilMs,
+      renewal: 'none',
+      isOver: false,
+    };
+    if (attempt > 1) lock.failures = failures.find(({ offset }) => offset === next)?.attempts;
     jobs.push(new HeldJob({ id: idOf(next), partition, offset: next, attempt }, lock));
     next = next + 1 < endOffset ? next + 1 : (ranges[++place]?.startOffset ?? Infinity);
   };

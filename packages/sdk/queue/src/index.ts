@@ -1,8 +1,11 @@
 export type {
+  CancelJobOptions,
   JobEvent,
+  JobFailure,
   JobPage,
   JobState,
   JobStatus,
+  ListableJobState,
   ListedJobState,
   ListJobsOptions,
   QueueDescription,

@@ -7,8 +7,8 @@ import {
   MetadataView,
   RequestFailedError,
 } from '@ottla/client-core';
-import { type WorkResponse, type WorkStart, WorkVerdict } from '@ottla/rpc';
-import { type HeldJob, jobsOf, lockEndMs } from './held-job.ts';
+import { type WorkCancellation, type WorkResponse, type WorkStart, WorkVerdict } from '@ottla/rpc';
+import { type HeldJob, jobsOf, type LockDuration, lockTimesOf } from './held-job.ts';
 import { confirmationMsMax, leaderCheckMs, lockCheckMs, messageCharsMax, outcomesPerMessageMax } from './limits.ts';
 import { type Outcome, type OutcomeDetails, WorkStream, type WorkStreamEvents } from './work-stream.ts';
 
@@ -18,6 +18,7 @@ export interface WorkerEvents {
   /** How many more jobs the worker can take. */
   credit(): number;
   delivered(jobs: readonly HeldJob[]): void;
+  cancelled(records: readonly WorkCancellation[]): void;
   /** A stream or a leader has changed. The jobs of these partitions must be renewed at once. */
   locksMayBeLost(isAffected: (partition: number) => boolean): void;
   /** The node has refused an outcome or a renewal, or has not confirmed it within the lock. */
@@ -82,7 +83,13 @@ export class LeaderStreams implements WorkStreamEvents {
     const follows =
       previous?.offset === job.offset - 1 && previous.partition === job.partition && previous.attempt === job.attempt;
     const isEqual = last?.verdict === verdict && last.reason === details?.reason && last.delayMs === details?.delayMs;
-    if (follows && isEqual && (last.value ?? details?.value) === undefined && last.isAlone !== true)
+    if (
+      follows &&
+      isEqual &&
+      last.stack === details?.stack &&
+      (last.value ?? details?.value) === undefined &&
+      last.isAlone !== true
+    )
       last.jobs.push(job);
     else this.#unsent.push({ ...details, jobs: [job], verdict });
     this.flushSoon();
@@ -126,19 +133,15 @@ export class LeaderStreams implements WorkStreamEvents {
       stream.received += jobs.length;
       this.#events.delivered(jobs);
     }
+    if (response.cancellations.length > 0) this.#events.cancelled(response.cancellations);
     this.flushSoon();
   }
 
-  outcomeSettled(
-    outcome: Outcome,
-    code: number | undefined,
-    { sentMs, lockMs }: { sentMs: number; lockMs: number },
-  ): void {
+  outcomeSettled(outcome: Outcome, code: number | undefined, timing: LockDuration & { readonly sentMs: number }): void {
     const { jobs, verdict } = outcome;
     if (code === ErrorCode.NONE) {
       for (const { lock } of jobs)
-        if (verdict === WorkVerdict.renew)
-          Object.assign(lock, { lockMs, untilMs: lockEndMs(sentMs, lockMs), renewal: 'none' });
+        if (verdict === WorkVerdict.renew) Object.assign(lock, lockTimesOf(timing.sentMs, timing), { renewal: 'none' });
         else lock.outcomeSpan?.end();
     } else if (code === ErrorCode.INVALID_RECORD_STATE) {
       // The node refuses a whole range if one of its locks has expired, so each job is sent again alone.
@@ -292,8 +295,10 @@ export class LeaderStreams implements WorkStreamEvents {
 
 function countInMessage(outcomes: readonly Outcome[]): number {
   let count = 0;
-  for (let chars = 0; count < Math.min(outcomes.length, outcomesPerMessageMax) && chars < messageCharsMax; count += 1)
-    chars += (outcomes[count]?.value?.length ?? 0) + (outcomes[count]?.reason?.length ?? 0);
+  for (let chars = 0; count < Math.min(outcomes.length, outcomesPerMessageMax) && chars < messageCharsMax; count += 1) {
+    const { value, reason, stack } = outcomes[count] as Outcome;
+    chars += (value?.length ?? 0) + (reason?.length ?? 0) + (stack?.length ?? 0);
+  }
   return count;
 }
 

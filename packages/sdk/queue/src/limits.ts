@@ -26,10 +26,14 @@ export const confirmationMsMax = 1_000;
 export const outcomesPerMessageMax = 2_000;
 /** Characters of an error that are sent for the dead letter. */
 export const reasonCharsMax = 1_000;
+/** Characters of the stack trace of a failed attempt, with its causes. Above, the long ones of them are cut. */
+export const stackCharsMax = 4_096;
+/** Errors in such a stack trace: the thrown one and its first causes. */
+export const stackErrorsMax = 5;
 /** Milliseconds that `close` waits: for handlers by default, for the last confirmations at most, and for these beyond its timeout. */
 export const closeMs = { handlers: 30_000, confirmations: 10_000, grace: 500 } as const;
-/** A lock is renewed when less than this share of it is left. */
-export const renewalShare = 0.6;
+/** A lock is renewed after this share of its duration, and at least these milliseconds. That is within the first half of its grace period. */
+export const renewalAfter = { share: 0.05, msMin: 250 } as const;
 /** Bytes of a job's `customId`. Above: `InvalidOptionError`. */
 export const customIdBytesMax = 256;
 /** Characters of the JSON of a result or progress. Above: the job completes without its result, and `progress` throws. */

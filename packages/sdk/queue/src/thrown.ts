@@ -36,7 +36,8 @@ function withoutMessage(thrown: object): string {
   return tryTo(() => JSON.stringify(thrown)) ?? `an object with ${Object.keys(thrown).join(', ')} was thrown`;
 }
 
-function tryTo<Result>(read: () => Result): Result | undefined {
+/** Undefined if `read` throws. */
+export function tryTo<Result>(read: () => Result): Result | undefined {
   try {
     return read();
   } catch {

@@ -8,10 +8,10 @@ import {
   type WorkStart,
   type WorkVerdict,
 } from '@ottla/rpc';
-import type { HeldJob } from './held-job.ts';
+import type { HeldJob, LockDuration } from './held-job.ts';
 
 /** What accompanies a verdict; see `WorkOutcome`. */
-export type OutcomeDetails = Partial<Pick<WorkOutcome, 'reason' | 'delayMs' | 'value'>>;
+export type OutcomeDetails = Partial<Pick<WorkOutcome, 'reason' | 'stack' | 'delayMs' | 'value'>>;
 
 /** The verdict of the worker on successive jobs. */
 export interface Outcome extends OutcomeDetails {
@@ -24,11 +24,7 @@ export interface Outcome extends OutcomeDetails {
 export interface WorkStreamEvents {
   received(stream: WorkStream, response: WorkResponse): void;
   /** A code of undefined: the stream has ended, and the outcome may be stored or not. */
-  outcomeSettled(
-    outcome: Outcome,
-    code: number | undefined,
-    timing: { readonly sentMs: number; readonly lockMs: number },
-  ): void;
+  outcomeSettled(outcome: Outcome, code: number | undefined, timing: LockDuration & { readonly sentMs: number }): void;
   ended(stream: WorkStream, error: RpcError | undefined): void;
 }
 
@@ -82,7 +78,7 @@ export class WorkStream {
     if (stops) this.#state = 'stopped';
     this.#recordsMax = recordsMax;
     if (needsConfirmation) this.#unconfirmed.push({ outcomes, sentMs: this.#nowMs() });
-    const wire = outcomes.map(({ jobs, verdict, reason = '', delayMs, value }) => {
+    const wire = outcomes.map(({ jobs, verdict, reason = '', stack, delayMs, value }) => {
       const { partition, offset, attempt } = jobs[0] as HeldJob;
       return {
         partition,
@@ -91,6 +87,7 @@ export class WorkStream {
         attempt,
         verdict,
         reason,
+        stack,
         delayMs,
         value,
       };
@@ -118,12 +115,12 @@ export class WorkStream {
 
   #receive(response: WorkResponse): void {
     if (this.#state === 'over') return;
-    const { confirmation, lockMs, nodeMs } = response;
+    const { confirmation, lockMs, lockGraceMs, nodeMs } = response;
     const { outcomes = [], sentMs = 0 } = (confirmation && this.#unconfirmed.shift()) ?? {};
     if (confirmation !== undefined) this.#clockOffsetMs = sentMs - nodeMs;
     else this.#clockOffsetMs ??= this.#openedMs - nodeMs;
     for (const [index, outcome] of outcomes.entries())
-      this.#events.outcomeSettled(outcome, confirmation?.codes[index], { sentMs, lockMs });
+      this.#events.outcomeSettled(outcome, confirmation?.codes[index], { sentMs, lockMs, lockGraceMs });
     this.#events.received(this, response);
   }
 

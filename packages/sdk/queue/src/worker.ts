@@ -2,6 +2,7 @@ import { jobIdOf, randomUuid, type Timer } from '@ottla/base';
 import {
   type AbortOptions,
   awaitUnlessAborted,
+  blockedLoopAdvice,
   type ClientOptions,
   type ClientPlatform,
   ClosedError,
@@ -12,27 +13,19 @@ import {
   resolveClientOptions,
   timeoutArgument,
 } from '@ottla/client-core';
-import { WorkVerdict } from '@ottla/rpc';
+import { type WorkCancellation, WorkVerdict } from '@ottla/rpc';
 import { type AttemptHost, runAttempt } from './attempt.ts';
 import type { Duration } from './duration.ts';
 import type { HeldJob } from './held-job.ts';
-import type { JobHandler } from './job.ts';
+import { JobFailedError, type JobHandler } from './job.ts';
 import type { AnyTopic } from './job-codec.ts';
 import { LeaderStreams } from './leader-streams.ts';
-import {
-  closeMs,
-  leaderCheckMs,
-  lockCheckMs,
-  prefetchedJobsMax,
-  prefetchMs,
-  renewalShare,
-  unbegunMsMax,
-} from './limits.ts';
+import { closeMs, leaderCheckMs, lockCheckMs, prefetchedJobsMax, prefetchMs, unbegunMsMax } from './limits.ts';
 import type { WorkOptions } from './options.ts';
 import { StartPacer } from './start-pacer.ts';
-import { reasonOf } from './thrown.ts';
 import { tracedHandler } from './traced-handler.ts';
 import type { OutcomeDetails } from './work-stream.ts';
+import { report } from './worker-report.ts';
 
 interface WorkerParts {
   readonly client: ClientOptions<Duration>;
@@ -61,6 +54,7 @@ export class Worker {
   readonly #platform: ClientPlatform;
   readonly #connection: Connection;
   readonly #pacer: StartPacer;
+  readonly #name: string;
   readonly #running = new Set<HeldJob>();
   /** Jobs that no handler has begun; those from `#next` on, by priority. */
   #waiting: HeldJob[] = [];
@@ -72,6 +66,10 @@ export class Worker {
   #handlerMs = 0;
   #prefetch = 0;
   #timer: Timer | undefined;
+  /** When the next check of the locks is due; Infinity if the worker holds no job. */
+  #checkDueMs = Infinity;
+  /** The longest delay of a recent check, and when that check has run. */
+  #block = { lateMs: 0, endMs: -Infinity };
   /** The checks of `pause` and `close`, which run after each change. */
   readonly #checks = new Set<() => void>();
   #concurrency: number;
@@ -85,6 +83,7 @@ export class Worker {
     this.#platform = platformOf(parts.client);
     this.#connection = new Connection(resolveClientOptions(parts.client), this.#platform);
     this.#connection.closeWithClient('reader', this);
+    this.#name = [this.#connection.settings.clientId, this.#platform.processName?.()].filter(Boolean).join('@');
     this.#pacer = new StartPacer(this.#platform, (hasBlocked) =>
       hasBlocked ? this.#checkLocks() : this.#startHandlers(),
     );
@@ -196,12 +195,15 @@ export class Worker {
         memberId: randomUuid(this.#platform.randomness),
         requiredConfigs,
         keepsLocks: true,
+        wantsGrace: true,
+        workerName: this.#name,
       };
       this.#timer = undefined;
       this.#streams = new LeaderStreams(this.#connection, start, {
         idOf: (life, partition, offset) => jobIdOf(life, partition, offset, this.#parts.hasUniqueIds),
         credit: () => (this.#isPaused ? 0 : Math.max(0, this.#concurrency + this.#prefetch - this.#heldCount)),
         delivered: (jobs) => this.#take(jobs),
+        cancelled: (records) => this.#cancel(records),
         locksMayBeLost: (isAffected) => this.#renewLocksOf(isAffected),
         lost: (job, verdict) => this.#reportLost(job, verdict),
         progressed: () => this.#startHandlers(),
@@ -223,20 +225,31 @@ export class Worker {
     this.#waiting = this.#waiting.slice(this.#next);
     this.#next = 0;
     for (const job of jobs) {
-      const { record, fault, untilMs, receivedMs, lockMs } = job.lock;
+      const { record, fault, receivedMs, renewAtMs } = job.lock;
       if (record === undefined)
         this.#finish(job, fault === undefined ? WorkVerdict.gap : WorkVerdict.retry, { reason: fault ?? '' });
-      else if (untilMs - receivedMs >= renewalShare * lockMs) this.#waiting.push(job);
+      else if (receivedMs < renewAtMs) this.#waiting.push(job);
       else {
-        // The delivery was long on its way, so another worker may have the job by now.
+        // The delivery was long on its way, so the handler would not have the whole lock.
         this.#awaitingRenewal.push(job);
         this.#renew(job);
       }
       if (fault !== undefined) this.#report(new InvalidStateError(fault), job);
     }
     this.#waiting.sort((one, other) => one.rank - other.rank);
-    this.#timer ??= this.#platform.timers.after(lockCheckMs, () => this.#checkLocks());
+    if (this.#timer === undefined) this.#checkLocksLater();
     this.#startHandlers();
+  }
+
+  /** A running job keeps its lock until its handler has stopped, so the next job of its key does not run beside it. */
+  #cancel(records: readonly WorkCancellation[]): void {
+    const positions = new Set(records.map(({ partition, offset }) => `${partition}-${offset}`));
+    for (const job of [...this.#running, ...this.#waiting.slice(this.#next), ...this.#awaitingRenewal]) {
+      if (job.lock.isOver || !positions.has(`${job.partition}-${job.offset}`)) continue;
+      job.lock.isCancelled = true;
+      if (this.#running.has(job)) job.abort(new JobFailedError('cancelled', `job ${job.id} was cancelled`));
+      else this.#finish(job, WorkVerdict.putBack);
+    }
   }
 
   #startHandlers(): void {
@@ -290,19 +303,31 @@ export class Worker {
 
   #checkLocks(): void {
     const nowMs = this.#platform.clock.monotonicMs();
+    this.#noteBlock(nowMs);
     this.#putBack(nowMs - unbegunMsMax);
     for (const job of [...this.#running, ...this.#awaitingRenewal]) {
-      const { untilMs, lockMs, renewal, isOver } = job.lock;
+      const { untilMs, renewAtMs, renewal, isOver } = job.lock;
       if (isOver) continue;
       if (nowMs >= untilMs) this.#reportLost(job, WorkVerdict.renew);
-      else if (renewal === 'none' && untilMs - nowMs < renewalShare * lockMs) this.#renew(job);
+      else if (renewal === 'none' && nowMs >= renewAtMs) this.#renew(job);
     }
     this.#startHandlers();
     this.#timer?.cancel();
-    this.#timer =
-      this.#heldCount === 0 || this.#connection.isClosed
-        ? undefined
-        : this.#platform.timers.after(lockCheckMs, () => this.#checkLocks());
+    this.#timer = undefined;
+    this.#checkDueMs = Infinity;
+    if (this.#heldCount > 0 && !this.#connection.isClosed) this.#checkLocksLater();
+  }
+
+  #checkLocksLater(): void {
+    this.#checkDueMs = this.#platform.clock.monotonicMs() + lockCheckMs;
+    this.#timer = this.#platform.timers.after(lockCheckMs, () => this.#checkLocks());
+  }
+
+  /** A block is replaced by a longer one, or by any other once as much time has passed as it took. */
+  #noteBlock(nowMs: number): void {
+    const lateMs = nowMs - this.#checkDueMs;
+    if (lateMs > lockCheckMs && lateMs >= this.#block.lateMs - (nowMs - this.#block.endMs))
+      this.#block = { lateMs, endMs: nowMs };
   }
 
   #renew(job: HeldJob): void {
@@ -326,25 +351,17 @@ export class Worker {
     job.lock.isOver = true;
     if (isRenewal && !this.#running.has(job)) return;
     const what = isRenewal ? 'its lock is lost' : 'its outcome was not confirmed while it was locked';
-    const error = new InvalidStateError(`job ${job.id} of ${this.#parts.topic.name} may run again: ${what}`);
+    this.#noteBlock(this.#platform.clock.monotonicMs());
+    const { lateMs, endMs } = this.#block;
+    const advice = endMs >= job.lock.renewAtMs ? blockedLoopAdvice(lateMs, job.lock.lockMs, 'lockDuration') : '';
+    const error = new InvalidStateError(`job ${job.id} of ${this.#parts.topic.name} may run again: ${what}${advice}`);
     job.lock.outcomeSpan?.fail(error);
     job.abort(error);
-    this.#report(error, job);
+    if (job.lock.isCancelled !== true) this.#report(error, job);
   }
 
   #report(error: unknown, job: HeldJob | undefined): void {
     const { onError, topic } = this.#parts;
-    const log = (event: string, logged: unknown): void =>
-      this.#platform.logger.warn(event, {
-        queue: topic.name,
-        ...(job && { job: job.id, attempt: job.attempt }),
-        reason: reasonOf(logged),
-      });
-    if (onError === undefined) log(job === undefined ? 'queue.worker.failed' : 'queue.job.failed', error);
-    // An async function that rejects would otherwise end the process.
-    else
-      new Promise((resolve) => resolve(onError(error, job))).catch((thrown: unknown) =>
-        log('queue.on_error.failed', thrown),
-      );
+    report({ logger: this.#platform.logger, queue: topic.name, workerName: this.#name, onError }, error, job);
   }
 }

@@ -156,7 +156,8 @@ test('the signal is aborted when the lock cannot be renewed', async () => {
   cluster.resume(0);
   await advance(15_000);
 
-  expect(ends[0]! - pausedMs).toBeLessThan(5_000);
+  // The last renewal was up to 350 ms before the pause, and its lock lasts 5,000 ms and a grace period of 1,500.
+  expect(ends[0]! - pausedMs).toBeLessThan(6_000);
   expect(seen).toEqual(['long#1', 'long#2']);
 });
 

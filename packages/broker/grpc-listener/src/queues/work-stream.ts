@@ -27,7 +27,7 @@ import {
   type Verdict,
 } from '@ottla/services';
 import { giveUpCall } from '../guarded.ts';
-import { workOutcomesMax, workProblemMs, workRetryMs } from '../limits.ts';
+import { workFailuresMax, workOutcomesMax, workProblemMs, workRetryMs } from '../limits.ts';
 import { callerOf, type GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf } from '../proto-values.ts';
 import { costOfFetched, costOfRequest, fetchableBytes } from '../quota-costs.ts';
@@ -80,6 +80,9 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   /** A delivery is on its way, or the stream pauses after an error or because of a quota. */
   #isTaking = false;
   #isOver = false;
+  readonly #tellCancelled = (partition: number, offsets: readonly number[]): void => {
+    if (!this.#isOver) this.#write({ cancellations: offsets.map((offset) => ({ partition, offset })) });
+  };
 
   constructor(parts: GrpcListenerParts, stream: RpcStream<WorkResponse>, caller: Caller) {
     this.#parts = parts;
@@ -141,6 +144,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     if (missing.length > 0) return unconfigured(groupId, missing);
     services.queues.keepDeadLettersOf(groupId);
     const session = services.queues.openSession(groupId);
+    session.identify(this.#caller, { name: start.workerName, hasGrace: start.wantsGrace });
     session.changed = () => this.#take();
     this.#started = {
       ...start,
@@ -198,7 +202,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   #confirm(outcomes: readonly WorkOutcome[]): void {
     const { session, topicId } = this.#started as Started;
     const codes = outcomes.map(
-      async ({ partition, startOffset, endOffset, attempt, verdict: number, reason, delayMs, value }) => {
+      async ({ partition, startOffset, endOffset, attempt, verdict: number, reason, stack, delayMs, value }) => {
         const verdict = verdicts[number];
         if (verdict === undefined || startOffset >= endOffset) return ErrorCode.INVALID_REQUEST;
         const one = {
@@ -208,6 +212,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
           deliveries: attempt,
           delayMs,
           value,
+          stack,
           reason: reason === '' ? undefined : encoder.encode(reason),
         };
         return (await session.acknowledge(this.#caller, { topicId, partition }, [one])).error;
@@ -222,6 +227,8 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   }
 
   #take(): void {
+    // A cancellation must not overtake the delivery of its record.
+    if (!this.#isTaking) this.#started?.session.takeCancelled(this.#tellCancelled);
     const recordsMax = this.#recordsMax - this.#sent;
     if (this.#isTaking || this.#isOver || !this.#isMember || recordsMax <= 0 || !this.#gate.isWritable) return;
     const { session } = this.#started as Started;
@@ -261,7 +268,11 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       return found.length > 0;
     }
     const bufferRefs = [...taken.bufferRefs];
-    const deliveries = found.map(({ partition, batches, ranges }) => {
+    let failuresLeft = workFailuresMax;
+    const deliveries = found.map((delivery) => {
+      const { partition, batches, ranges } = delivery;
+      const failures = session.failuresOf(delivery, failuresLeft);
+      failuresLeft -= failures.length;
       const { bytes, bufferRef } = joined(
         this.#parts.platform.buffers,
         batches,
@@ -272,6 +283,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       return {
         partition,
         batches: bytes,
+        failures,
         ranges: ranges.map(({ deliveries: attempt, ...range }) => ({ ...range, attempt })),
       };
     });
@@ -296,13 +308,15 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   }
 
   #write(response: Partial<WorkResponse>, released?: () => void): boolean {
-    const { lockMs, deliveriesMax, readsOptions, resultsMs } = this.#parts.services.queues.rulesOf(
+    const { lockMs, lockGraceMs, deliveriesMax, readsOptions, resultsMs } = this.#parts.services.queues.rulesOf(
       this.#started?.groupId ?? '',
     );
     this.#keepsResults = resultsMs > 0;
     const isWritable = this.#stream.write(
       {
         lockMs,
+        lockGraceMs: this.#started?.wantsGrace === true ? lockGraceMs : undefined,
+        cancellations: [],
         attemptsMax: deliveriesMax,
         readsOptions,
         keepsResults: this.#keepsResults,

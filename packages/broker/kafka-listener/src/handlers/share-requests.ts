@@ -38,6 +38,7 @@ export function sessionOf(call: KafkaCall, request: ShareRequest): ShareSession 
   const session =
     services.queues.groups.memberRefusal(call.caller, groupId) ??
     shareSessions.enter({ groupId, memberId, epoch, connection: call.connection });
+  if (epoch === 0 && typeof session === 'object' && 'worker' in session) session.worker.identify(call.caller);
   return typeof session === 'number' ? outcome(session, describeError(session).sentence) : session;
 }
 

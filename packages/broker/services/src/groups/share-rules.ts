@@ -12,6 +12,7 @@ import {
 } from '@ottla/metadata-core';
 import type { IsolationLevel } from '@ottla/partitions';
 import type { QueueRules } from '@ottla/queue-core';
+import { lockGrace } from '../limits.ts';
 
 /** The configs of a share group in effect. */
 export interface ShareRules extends QueueRules, ShareTimes {
@@ -36,7 +37,11 @@ export function shareRulesOf(
   let rules = known.get(own) ?? resolve((declaration) => effectiveGroupConfig(own, defaults, declaration).value);
   // Options of jobs change the stored pages, which a node of an earlier version could not read.
   const readsOptions = rules.readsDelays && hasCapability(metadata.image(), 'jobOptions');
-  if (readsOptions !== rules.readsOptions) rules = { ...rules, readsOptions };
+  const hasAttempts = hasCapability(metadata.image(), 'jobAttempts');
+  // A worker relies on its grace period at the next leader too, and one of an earlier version would grant none.
+  const lockGraceMs = hasAttempts ? Math.ceil(lockGrace.share * rules.lockMs) + lockGrace.ms : 0;
+  if (readsOptions !== rules.readsOptions || lockGraceMs !== rules.lockGraceMs)
+    rules = { ...rules, readsOptions, lockGraceMs, keepsFailures: readsOptions && hasAttempts };
   resolved.set(defaults, known.set(own, rules));
   return rules;
 }
@@ -59,6 +64,8 @@ function resolve(
     ordersByKey: value(configs.ordersByKey),
     readsDelays: value(configs.readsDelays),
     readsOptions: false,
+    keepsFailures: false,
+    lockGraceMs: 0,
     rate: { max: value(configs.rateMax), windowMs: value(configs.rateWindowMs) },
     keyRate: { max: value(configs.keyRateMax), windowMs: value(configs.keyRateWindowMs) },
     keyConcurrency: value(configs.keyConcurrency),

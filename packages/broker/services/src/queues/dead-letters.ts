@@ -3,7 +3,7 @@ import { nodeCaller } from '@ottla/admission';
 import { describeError, ErrorCode, jobIdOf, releaseAll, type TopicLife } from '@ottla/base';
 import { lifeOf, topicByName, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
 import { type Partition, topicNamed } from '@ottla/partitions';
-import type { DeadLetterIntent } from '@ottla/queue-core';
+import type { DeadLetterIntent, RecordFailures } from '@ottla/queue-core';
 import { type BatchRecord, type NewRecord, RecordBatchBuilder } from '@ottla/record-batch';
 import { peerSharesService } from '@ottla/rpc';
 import type { ShareRules } from '../groups/share-rules.ts';
@@ -21,11 +21,16 @@ interface LetterSource {
   readonly bytesPerOffset: number;
 }
 
+type LetterIntent = Omit<DeadLetterIntent, 'failures'> & {
+  readonly failures: RecordFailures | 'too-large' | undefined;
+};
+
 const encoder = new TextEncoder();
 const sentences = {
   rejected: 'A worker has rejected the record.',
   failed: 'The last delivery has failed.',
-  unanswered: 'The worker of the last delivery did not answer: its lock expired, or its connection ended.',
+  unanswered:
+    'The worker of the last delivery did not answer: its lock expired, or its connection ended. It may have crashed, or blocked its event loop.',
 } as const;
 
 /** Writes one batch with the first letters, and returns their offsets. Throws with the reason if it cannot. */
@@ -102,9 +107,17 @@ async function lettersOf(
       const original = originals.get(intent.offset);
       const omitted = original === undefined && source.rules.copiesDeadRecords ? 'unreadable' : undefined;
       if (!builder.tryAppend({ ...letterOf(source, intent, original, omitted), timestampMs })) break;
-      if (builder.estimatedSizeBytes > batchBytesMax) {
+      // Only the first letter of a batch can be too large. Its job matters more than its stack trace.
+      const withoutFailures = { ...intent, failures: intent.failures && ('too-large' as const) };
+      const smallerLetters = [
+        () => letterOf(source, withoutFailures, original, omitted),
+        () => letterOf(source, intent, undefined, 'too-large'),
+        () => letterOf(source, withoutFailures, undefined, 'too-large'),
+      ];
+      for (const smaller of smallerLetters) {
+        if (builder.estimatedSizeBytes <= batchBytesMax) break;
         builder = new RecordBatchBuilder({ batchBytesMax });
-        builder.tryAppend({ ...letterOf(source, intent, undefined, 'too-large'), timestampMs });
+        builder.tryAppend({ ...smaller(), timestampMs });
       }
       offsets.push(intent.offset);
     }
@@ -117,7 +130,7 @@ async function lettersOf(
 
 function letterOf(
   { groupId, partition, life }: LetterSource,
-  { offset, deliveries, cause }: DeadLetterIntent,
+  { offset, deliveries, cause, failures }: LetterIntent,
   original: BatchRecord | undefined,
   omitted: 'unreadable' | 'too-large' | undefined,
 ): Omit<NewRecord, 'timestampMs'> {
@@ -130,6 +143,7 @@ function letterOf(
     cause: cause.kind,
     ...(life.id === life.originId ? {} : { id: jobIdOf(life, partition.index, offset) }),
     ...(omitted === undefined ? {} : { omitted }),
+    ...factsOf(failures),
   };
   const headers = [
     ...(original?.headers ?? []),
@@ -143,4 +157,12 @@ function letterOf(
     },
   ];
   return { key: original?.key ?? null, value: original?.value ?? null, headers };
+}
+
+function factsOf(failures: LetterIntent['failures']): Record<string, string> {
+  if (failures === undefined) return {};
+  if (failures === 'too-large') return { 'failures.omitted': failures };
+  const { stack, attempts } = failures;
+  const rows = attempts.map(({ attempt, atMs, worker, error }) => ({ attempt, at: new Date(atMs), worker, error }));
+  return { stack, worker: attempts.at(-1)?.worker ?? '', failures: JSON.stringify(rows) };
 }

@@ -1,7 +1,8 @@
 /** Completes the state of jobs with their records from the log. */
-import { ErrorCode, releaseAll } from '@ottla/base';
+import { ErrorCode, type Offset, releaseAll } from '@ottla/base';
+import type { Partition } from '@ottla/partitions';
 import type { JobStatus } from '@ottla/queue-core';
-import type { BatchRecord } from '@ottla/record-batch';
+import { type BatchRecord, batchProducerId } from '@ottla/record-batch';
 import type { JobContent, JobDetails } from '@ottla/rpc';
 import { deliveryBytesMax, jobResponseBytesMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
@@ -39,7 +40,7 @@ export async function readDetails(
     for (const job of jobs) {
       if (details.length > 0 && (job.offset >= endOffset || textChars >= jobResponseBytesMax / 2)) break;
       details.push(detailsOf(queue, job, contents.get(job.offset)));
-      textChars += (job.progress?.length ?? 0) + (job.error?.length ?? 0);
+      textChars += charsOf(job);
     }
     return details;
   } finally {
@@ -52,7 +53,19 @@ export function detailsOf({ rules }: LedQueue, job: JobStatus, record: JobConten
   const options = rules.readsOptions ? optionsOf(headers, () => undefined) : undefined;
   const dueMs = job.waitsFor === 'time' ? dueMsOf(headers) : undefined;
   const untilMs = job.untilMs ?? (Number.isSafeInteger(dueMs) ? dueMs : undefined);
-  return { ...job, untilMs, attemptsMax: options?.deliveriesMax ?? rules.deliveriesMax, record };
+  const attemptsMax = options?.deliveriesMax ?? rules.deliveriesMax;
+  return { ...job, untilMs, attemptsMax, keepsFailures: rules.keepsFailures, record };
+}
+
+/** Whether the record belongs to a transaction that has no marker yet. */
+export async function isInOpenTransaction({ records, log }: Partition, offset: number): Promise<boolean> {
+  const range = { startOffset: offset as Offset, endOffsetMax: log.writtenEndOffset };
+  const read = await records.read({ ...range, bytesMax: 1, minOneBatch: true });
+  if (read.kind !== 'batches') return false;
+  const producerId = read.chunks[0] === undefined ? -1 : batchProducerId(read.chunks[0], 0);
+  releaseAll(read.bufferRefs);
+  const openFrom = log.producers.describeOne(producerId)?.transactionStartOffset ?? -1;
+  return openFrom >= 0 && openFrom <= offset;
 }
 
 /** Copies the bytes, because the buffers of the read are released. */
@@ -66,6 +79,11 @@ function contentOf({ key, value, headers, timestampMs }: BatchRecord, valueBytes
     headers: headers.map((header) => ({ key: header.key, value: copy(header.value) })),
     timestampMs,
   };
+}
+
+function charsOf({ progress = '', error = '', result = '', failures }: JobStatus): number {
+  const ofAttempts = failures?.attempts.flatMap((one) => [one.worker, one.error]) ?? [];
+  return [progress, error, result, failures?.stack ?? '', ...ofAttempts].reduce((sum, { length }) => sum + length, 0);
 }
 
 function sizeOf(content: JobContent | undefined): number {

@@ -21,7 +21,7 @@ import {
 } from '@ottla/rpc';
 import { jobResponseBytesMax, listedJobs, queueMeasureMsMax } from '../limits.ts';
 import { momentOf } from './context.ts';
-import { detailsOf, readDetails } from './job-details.ts';
+import { detailsOf, isInOpenTransaction, readDetails } from './job-details.ts';
 import type { LedQueue } from './led-queue.ts';
 import type { SessionHost } from './queue-session.ts';
 import { jobRetentionMs, lifeProblem } from './queue-topics.ts';
@@ -52,6 +52,12 @@ const openTransaction = refused(
   ErrorCode.UNSTABLE_OFFSET_COMMIT,
   'An open transaction holds back the newest jobs of the partition, and one of them may have this id. Try again after its end, or use the id that add has returned.',
 );
+const behindTransaction = refused(
+  ErrorCode.UNSTABLE_OFFSET_COMMIT,
+  'The job is behind an open transaction in its partition. Try again after its end; "ottla transaction list --blocking" shows it.',
+);
+const inTransaction = refused(ErrorCode.INVALID_REQUEST, 'The job is in an open transaction; try again after its end.');
+const listableStates = [...listedStates, 'completed'] as const;
 const unconfirmed = refused(
   ErrorCode.REQUEST_TIMED_OUT,
   'The change was not confirmed, and may be stored or not; look the jobs up.',
@@ -94,15 +100,18 @@ export class JobsService {
   }
 
   async list(caller: Caller, request: ListJobsRequest): Promise<Submitted<ListJobsResponse>> {
-    const state = listedStates.find((one) => one === request.state);
+    const state = listableStates.find((one) => one === request.state);
     if (state === undefined || request.jobsMax < 1)
       return refused(
         ErrorCode.INVALID_REQUEST,
-        `A listing needs a number of jobs, and one of the states ${listedStates.join(', ')}.`,
+        `A listing needs a number of jobs, and one of the states ${listableStates.join(', ')}.`,
       );
     const call = await this.#open(caller, request.queue, 'look');
     if ('ok' in call) return call;
     const { queue } = call;
+    const withoutResults = state === 'completed' ? await this.#resultsProblem(queue) : undefined;
+    if (withoutResults !== undefined) return withoutResults;
+    await queue.whenStable();
     await queue.waitUntil(() => queue.isCaughtUp, call.untilMs);
     const page = this.#advanced(queue)?.jobs.list(
       state,
@@ -124,15 +133,20 @@ export class JobsService {
     const found = await this.#find(call, request);
     if (!found.ok) return found;
     const { offset = -1, waitsFor } = found.reply ?? {};
+    // The SDK repeats the call after the second error. Inside the job's own transaction, that would wait for itself.
     if (waitsFor === 'transaction')
-      return refused(
-        ErrorCode.INVALID_REQUEST,
-        'The job is in or behind an open transaction; try again after its end.',
-      );
+      return (await isInOpenTransaction(queue.partition, offset)) ? inTransaction : behindTransaction;
     if (queue.core === undefined || (offset >= 0 && !queue.core.jobs.isRead(offset))) return unread(queue);
-    if (offset < 0 || !queue.core.jobs[action](offset)) return confirm(queue, { changed: false });
+    const { jobs } = queue.core;
+    const knowsActive = request.active;
+    const cancelsActive =
+      action === 'cancel' && request.active === true && offset >= 0 && jobs.status(offset).state === 'active';
+    const lowLevel = cancelsActive ? levelProblem(this.#host.metadata.image(), 'jobAttempts') : undefined;
+    if (lowLevel !== undefined) return refusedWith(lowLevel);
+    if (offset < 0 || !jobs[cancelsActive ? 'cancelHeld' : action](offset))
+      return confirm(queue, { changed: false, knowsActive });
     this.#audit(caller, `queue.job.${action}`, queue, { offset });
-    return confirm(queue, { changed: true }, unconfirmed);
+    return confirm(queue, { changed: true, knowsActive }, unconfirmed);
   }
 
   async drain(
@@ -143,6 +157,7 @@ export class JobsService {
     const call = await this.#open(caller, request.queue, 'change');
     if ('ok' in call) return call;
     const { queue, untilMs } = call;
+    if (request.endOffset === undefined && which === 'waiting') await queue.whenStable();
     const endOffset = Math.min(request.endOffset ?? Infinity, queue.readEnd);
     let startOffset = Math.min(Math.max(0, request.startOffset), endOffset);
     let jobs = 0;
@@ -171,13 +186,8 @@ export class JobsService {
     const call = await this.#open(caller, name, 'look');
     if ('ok' in call) return call;
     const { queue, untilMs } = call;
-    // The client may have set the config a moment ago, at another node.
-    if (queue.rules.resultsMs === 0 && !(await this.#host.metadata.caughtUp())) return loading;
-    if (queue.rules.resultsMs === 0)
-      return refused(
-        ErrorCode.INVALID_CONFIG,
-        `Group ${queue.address.groupId} keeps no results and events. Give new Queue the option keepResults, such as '1h', or set share.results.window.ms of the group.`,
-      );
+    const withoutResults = await this.#resultsProblem(queue);
+    if (withoutResults !== undefined) return withoutResults;
     await queue.waitUntil(({ jobs }) => jobs.nextSequence !== sequence, untilMs);
     const jobs = queue.core?.jobs;
     if (jobs === undefined) return loading;
@@ -185,6 +195,16 @@ export class JobsService {
     // The right may have been revoked during the wait.
     const refusal = this.#refusal(caller, queue.address.groupId, queue.partition.topicName, 'look');
     return refusal ?? (page.nextSequence === sequence ? { ok: true, reply: page } : confirm(queue, page));
+  }
+
+  async #resultsProblem(queue: LedQueue): Promise<Refused | undefined> {
+    // The client may have set the config a moment ago, at another node.
+    if (queue.rules.resultsMs === 0 && !(await this.#host.metadata.caughtUp())) return loading;
+    if (queue.rules.resultsMs > 0) return undefined;
+    return refused(
+      ErrorCode.INVALID_CONFIG,
+      `Group ${queue.address.groupId} keeps no results and events. Give new Queue the option keepResults, such as '1h', or set share.results.window.ms of the group.`,
+    );
   }
 
   #refusal(caller: Caller, groupId: string, topic: string, access: Access): Refused | undefined {
@@ -226,6 +246,7 @@ export class JobsService {
     if (customId !== undefined) return this.#findById(call, customId);
     const { queue, untilMs } = call;
     if (offset < 0 || offset >= queue.partition.highWatermark) return { ok: true, reply: undefined };
+    await queue.whenStable(offset + 1);
     if (offset >= queue.readEnd)
       return { ok: true, reply: { offset, state: 'blocked', waitsFor: 'transaction', attempts: 0 } };
     const hasReply = ({ jobs }: Queue): boolean => jobs.isRead(offset) || queue.isCaughtUp;

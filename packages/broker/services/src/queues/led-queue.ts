@@ -14,6 +14,7 @@ import type { ShareAddress } from '@ottla/rpc';
 import { type ShareRules, shareRulesOf } from '../groups/share-rules.ts';
 import {
   deadLettersAtOnceMax,
+  openTransactionWaitMs,
   queueIdleMsMax,
   queuePagesPerTurnMax,
   queueRetryMs,
@@ -132,6 +133,15 @@ export class LedQueue implements ReadWaiter {
       this.waiters.add(check);
       check();
     });
+  }
+
+  /**
+   * Waits a moment for the open transactions of other clients, which hide the jobs that the caller may have committed behind them.
+   * Transactions that begin later hide only later jobs.
+   */
+  whenStable(endOffset: number = this.partition.highWatermark): Promise<void> {
+    if (this.readEnd >= endOffset) return Promise.resolve();
+    return this.waitUntil(() => this.readEnd >= endOffset, this.#host.clock.monotonicMs() + openTransactionWaitMs);
   }
 
   /** The core has changed. Resolves with NONE when that is replicated (INV-QUEUE-1). */

@@ -101,6 +101,7 @@ async function currentQueue(host: SessionHost, address: ShareAddress): Promise<L
     const queue = host.queueOf(groupId, partition);
     // A write shows whether a reset has ended the ownership.
     if (queue.core !== undefined && queue.address.owner !== owner) await queue.stored();
+    await queue.whenStable();
     await queue.waitUntil(() => queue.isCaughtUp, untilMs);
     if (queue.core !== undefined) return queue;
     if (queue.closedWith !== ErrorCode.NONE || host.clock.monotonicMs() >= untilMs)

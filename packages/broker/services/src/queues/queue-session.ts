@@ -1,8 +1,8 @@
 import { type BufferRef, ErrorCode, releaseAll, type TopicId, wait } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { type CurrentLeader, findPermitted, type Partition, topicWithId } from '@ottla/partitions';
-import type { Acknowledgement, AcquiredRange, Holder, Verdict } from '@ottla/queue-core';
-import { delayMsMax, deliveryBytesMax, jobValueCharsMax, queueRetryMs } from '../limits.ts';
+import type { Acknowledgement, AcquiredRange, FailedAttempt, Holder, Verdict, WorkerProfile } from '@ottla/queue-core';
+import { delayMsMax, deliveryBytesMax, jobValueCharsMax, queueRetryMs, workerNameCharsMax } from '../limits.ts';
 import { momentOf, type QueuesContext } from './context.ts';
 import type { LedQueue } from './led-queue.ts';
 import { countOf, type RangeBatches, readRanges } from './read-ranges.ts';
@@ -60,6 +60,7 @@ export class QueueSession {
   changed: () => void = () => undefined;
   readonly #host: SessionHost;
   readonly #holder: Holder;
+  #worker: WorkerProfile = { name: '', hasGrace: false };
   readonly #queues = new Map<Partition, LedQueue>();
   readonly #waiter = (): void => this.changed();
   /** Acquisitions that have not left the node yet. */
@@ -77,6 +78,15 @@ export class QueueSession {
     return this.#isClosed;
   }
 
+  /** Says who works on the next records. A worker that gives itself no name is named by its client id and address. */
+  identify(
+    { clientId, host }: Caller,
+    own: { readonly name?: string | undefined; readonly hasGrace?: boolean | undefined } = {},
+  ): void {
+    const { name = clientId ? `${clientId}@${host}` : host, hasGrace = false } = own;
+    this.#worker = { name: name.slice(0, workerNameCharsMax), hasGrace };
+  }
+
   /** Applies all acknowledgements or none, at once. Resolves when they are replicated. */
   async acknowledge(caller: Caller, at: SessionPartition, all: readonly Acknowledgement[]): Promise<PartitionFailure> {
     const queue = this.#find(caller, at);
@@ -87,7 +97,7 @@ export class QueueSession {
     if (isLoading && all.every(({ deliveries }) => deliveries !== undefined))
       return { error: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS };
     const isAllowed = queue.rules.allowsRenewal || all.every(({ verdict }) => verdict !== 'renew');
-    if (!isAllowed || queue.core?.acknowledge(this.#holder, all, momentOf(this.#host)) !== true)
+    if (!isAllowed || queue.core?.acknowledge(this.#holder, all, momentOf(this.#host), this.#worker) !== true)
       return { error: ErrorCode.INVALID_RECORD_STATE };
     return failureOf(queue, await queue.stored());
   }
@@ -122,7 +132,7 @@ export class QueueSession {
       queue.dropDeletedRecords();
       const { core, waiters } = queue;
       const share = request.sharesWithIdle === true ? waiters.shareOf(this.#waiter, core?.readyCount ?? 0) : left;
-      const ranges = core?.acquire(this.#holder, Math.min(left, share), now) ?? [];
+      const ranges = core?.acquire(this.#holder, Math.min(left, share), now, this.#worker) ?? [];
       queue.requestPermits();
       waiters.served(this.#waiter, ranges.length > 0);
       if (ranges.length > 0) acquired.push({ queue, ranges, stored: queue.stored() });
@@ -133,6 +143,34 @@ export class QueueSession {
     return acquired.length + failures.length === 0
       ? undefined
       : this.#deliver(request, acquired, failures, now.monotonicMs);
+  }
+
+  /** The earlier attempts of the first of these records that have some. */
+  failuresOf(
+    { topicId, partition, ranges }: Delivery,
+    countMax: number,
+  ): { offset: number; attempts: readonly FailedAttempt[] }[] {
+    const repeated = ranges.filter(({ deliveries }) => deliveries > 1);
+    if (repeated.length === 0) return [];
+    const queue = [...this.#queues.values()].find(
+      ({ address }) => address.topicId === topicId && address.partition === partition,
+    );
+    const found = [];
+    for (const { startOffset, endOffset } of repeated)
+      for (let offset = startOffset; offset < endOffset && found.length < countMax; offset += 1) {
+        const attempts = queue?.core?.jobs.failuresOf(offset)?.attempts;
+        if (attempts !== undefined) found.push({ offset, attempts });
+      }
+    return found;
+  }
+
+  /** Calls `tell` once for each held record that was cancelled, when that is replicated. */
+  takeCancelled(tell: (partition: number, offsets: readonly number[]) => void): void {
+    for (const queue of this.#queues.values()) {
+      const offsets = queue.core?.jobs.takeCancelled(this.#holder) ?? [];
+      if (offsets.length > 0)
+        void storedOrClosed(queue).then((isStored) => isStored && tell(queue.partition.index, offsets));
+    }
   }
 
   /** Returns records that have not reached the worker. */
@@ -265,6 +303,12 @@ export class QueueSession {
     const all = ranges.map((range) => ({ ...range, verdict }));
     queue.core?.acknowledge(this.#holder, all, momentOf(this.#host));
   }
+}
+
+/** False if the queue was closed first. The worker then renews its locks at the next one, which tells it again. */
+async function storedOrClosed(queue: LedQueue): Promise<boolean> {
+  while (queue.closedWith === undefined) if ((await queue.stored()) === ErrorCode.NONE) return true;
+  return false;
 }
 
 /** Without `readsOptions`, nothing may be stored that a node of an earlier version cannot read. */

@@ -95,6 +95,7 @@ export interface JobDetails {
    * keyConcurrency, keyRate, rate, locks: a limit of the group. resume: the group is paused. deadLetters: they are not
    * written yet. memory: the coordinator has none. read: the leader has not read the job yet. transaction: an open one.
    * keyWindows: too many other keys are in a window of their rate limit.
+   * cancellation: the job is active and cancelled, and its handler has not stopped yet.
    */
   readonly waitsFor?: string | undefined;
   /** The end of that wait if it is known, of the lock of an active job, or of the time in which a dead one can be redriven. */
@@ -112,6 +113,10 @@ export interface JobDetails {
   readonly duplicateOf?: number | undefined;
   /** Absent if the topic does not have it any more, or if it cannot be read. */
   readonly record?: JobContent | undefined;
+  /** Absent if no attempt has failed, or if the leader has dropped them to save memory. */
+  readonly failures?: JobFailures | undefined;
+  /** The group keeps `failures`. That needs `share.delay.enable` and feature level 12. */
+  readonly keepsFailures?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link JobDetails}. */
@@ -122,6 +127,16 @@ export const JobDetails: MessageCodec<JobDetails> = {
 };
 
 export function writeJobDetails(writer: ProtoWriter, message: JobDetails): void {
+  if (message.keepsFailures !== undefined) {
+    writer.bool(message.keepsFailures);
+    writer.tag(112);
+  }
+  if (message.failures !== undefined) {
+    const mark13 = writer.written;
+    writeJobFailures(writer, message.failures);
+    writer.lengthSince(mark13);
+    writer.tag(106);
+  }
   if (message.record !== undefined) {
     const mark12 = writer.written;
     writeJobContent(writer, message.record);
@@ -193,6 +208,8 @@ export function readJobDetails(reader: ProtoReader): JobDetails {
   let finishedMs: number | undefined;
   let duplicateOf: number | undefined;
   let record: JobContent | undefined;
+  let failures: JobFailures | undefined;
+  let keepsFailures: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -235,11 +252,132 @@ export function readJobDetails(reader: ProtoReader): JobDetails {
         reader.leave(outer);
         break;
       }
+      case 106: {
+        const outer = reader.enter();
+        failures = readJobFailures(reader);
+        reader.leave(outer);
+        break;
+      }
+      case 112:
+        keepsFailures = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { offset, state, waitsFor, untilMs, attempts, attemptsMax, error, progress, result, finishedMs, duplicateOf, record };
+  return { offset, state, waitsFor, untilMs, attempts, attemptsMax, error, progress, result, finishedMs, duplicateOf, record, failures, keepsFailures };
+}
+
+/** The message JobFailures. */
+export interface JobFailures {
+  /** Of the last failed attempt, with its causes; at most 4,096 characters. Empty if its worker has sent none. */
+  readonly stack: string;
+  /** The last 10, the oldest first. */
+  readonly attempts: readonly JobFailedAttempt[];
+}
+
+/** Encodes and decodes {@link JobFailures}. */
+export const JobFailures: MessageCodec<JobFailures> = {
+  encode: (message) => encodeWith(message, writeJobFailures, 0),
+  decode: (bytes) => readJobFailures(new ProtoReader(bytes)),
+};
+
+export function writeJobFailures(writer: ProtoWriter, message: JobFailures): void {
+  for (let index = message.attempts.length - 1; index >= 0; index -= 1) {
+    const mark2 = writer.written;
+    writeJobFailedAttempt(writer, message.attempts[index] as JobFailedAttempt);
+    writer.lengthSince(mark2);
+    writer.tag(18);
+  }
+  if (message.stack !== '') {
+    writer.string(message.stack);
+    writer.tag(10);
+  }
+}
+
+export function readJobFailures(reader: ProtoReader): JobFailures {
+  let stack: string = '';
+  const attempts: JobFailedAttempt[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        stack = reader.string();
+        break;
+      case 18: {
+        const outer = reader.enter();
+        reader.element();
+        attempts.push(readJobFailedAttempt(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { stack, attempts };
+}
+
+/** The message JobFailedAttempt. */
+export interface JobFailedAttempt {
+  readonly attempt: number;
+  readonly atMs: number;
+  /** Empty: unknown. */
+  readonly worker: string;
+  /** At most 200 characters. */
+  readonly error: string;
+}
+
+/** Encodes and decodes {@link JobFailedAttempt}. */
+export const JobFailedAttempt: MessageCodec<JobFailedAttempt> = {
+  encode: (message) => encodeWith(message, writeJobFailedAttempt, 0),
+  decode: (bytes) => readJobFailedAttempt(new ProtoReader(bytes)),
+};
+
+export function writeJobFailedAttempt(writer: ProtoWriter, message: JobFailedAttempt): void {
+  if (message.error !== '') {
+    writer.string(message.error);
+    writer.tag(34);
+  }
+  if (message.worker !== '') {
+    writer.string(message.worker);
+    writer.tag(26);
+  }
+  if (message.atMs !== 0) {
+    writer.int64(message.atMs);
+    writer.tag(16);
+  }
+  if (message.attempt !== 0) {
+    writer.int32(message.attempt);
+    writer.tag(8);
+  }
+}
+
+export function readJobFailedAttempt(reader: ProtoReader): JobFailedAttempt {
+  let attempt: number = 0;
+  let atMs: number = 0;
+  let worker: string = '';
+  let error: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        attempt = reader.int32();
+        break;
+      case 16:
+        atMs = reader.int64();
+        break;
+      case 26:
+        worker = reader.string();
+        break;
+      case 34:
+        error = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { attempt, atMs, worker, error };
 }
 
 /** The message JobContent. */
@@ -510,7 +648,7 @@ export function readGetJobResponse(reader: ProtoReader): GetJobResponse {
 /** The message ListJobsRequest. */
 export interface ListJobsRequest {
   readonly queue?: JobPartition | undefined;
-  /** ready, active, delayed, blocked, dying or dead. */
+  /** ready, active, delayed, blocked, dying or dead; or completed, if the group keeps results. */
   readonly state: string;
   readonly startOffset: number;
   /** From 1. A response has at most 200. */
@@ -638,6 +776,11 @@ export interface ChangeJobRequest {
   /** As in `GetJobRequest`. */
   readonly customId?: string | undefined;
   readonly change: JobChange;
+  /**
+   * With CANCEL: also an active job, which needs feature level 12. Its worker is told, and it ends as cancelled when its
+   * attempt ends, whatever the outcome is.
+   */
+  readonly active?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link ChangeJobRequest}. */
@@ -647,6 +790,10 @@ export const ChangeJobRequest: MessageCodec<ChangeJobRequest> = {
 };
 
 export function writeChangeJobRequest(writer: ProtoWriter, message: ChangeJobRequest): void {
+  if (message.active !== undefined) {
+    writer.bool(message.active);
+    writer.tag(40);
+  }
   if (message.change !== 0) {
     writer.int32(message.change);
     writer.tag(32);
@@ -672,6 +819,7 @@ export function readChangeJobRequest(reader: ProtoReader): ChangeJobRequest {
   let offset: number = 0;
   let customId: string | undefined;
   let change: JobChange = 0;
+  let active: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -690,17 +838,22 @@ export function readChangeJobRequest(reader: ProtoReader): ChangeJobRequest {
       case 32:
         change = knownJobChange(reader.int32());
         break;
+      case 40:
+        active = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { queue, offset, customId, change };
+  return { queue, offset, customId, change, active };
 }
 
 /** The message ChangeJobResponse. */
 export interface ChangeJobResponse {
   /** False if there is no such job, or if it is in another state. */
   readonly changed: boolean;
+  /** Set if the request has `active`. Nodes before 0.7.0 ignore that field. */
+  readonly knowsActive?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link ChangeJobResponse}. */
@@ -710,6 +863,10 @@ export const ChangeJobResponse: MessageCodec<ChangeJobResponse> = {
 };
 
 export function writeChangeJobResponse(writer: ProtoWriter, message: ChangeJobResponse): void {
+  if (message.knowsActive !== undefined) {
+    writer.bool(message.knowsActive);
+    writer.tag(16);
+  }
   if (message.changed) {
     writer.bool(message.changed);
     writer.tag(8);
@@ -718,17 +875,21 @@ export function writeChangeJobResponse(writer: ProtoWriter, message: ChangeJobRe
 
 export function readChangeJobResponse(reader: ProtoReader): ChangeJobResponse {
   let changed: boolean = false;
+  let knowsActive: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
       case 8:
         changed = reader.bool();
         break;
+      case 16:
+        knowsActive = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { changed };
+  return { changed, knowsActive };
 }
 
 /** The message DrainJobsRequest. */

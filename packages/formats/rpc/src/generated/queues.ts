@@ -3,6 +3,7 @@ import type { MessageCodec, RpcMethod } from '@ottla/base';
 import { ProtoReader } from '../codec/proto-reader.ts';
 import { encodeWith, partsWith, type ProtoWriter } from '../codec/proto-writer.ts';
 import { readItemError, writeItemError, hintHeader, readHeader, writeHeader, type ItemError, type Header } from './common.ts';
+import { readJobFailedAttempt, writeJobFailedAttempt, type JobFailedAttempt } from './jobs.ts';
 
 const noBytes = new Uint8Array(0);
 
@@ -130,6 +131,10 @@ export interface WorkStart {
   readonly keepsLocks?: boolean | undefined;
   /** The id of the topic's life that the offsets belong to. With another one, the call fails with NOT_LEADER_OR_FOLLOWER. */
   readonly lifeId?: string | undefined;
+  /** Names the worker in the failed attempts of jobs; cut at 100 characters. Default: its client id and address. */
+  readonly workerName?: string | undefined;
+  /** Asks for locks that last `lock_grace_ms` longer. */
+  readonly wantsGrace?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link WorkStart}. */
@@ -139,6 +144,14 @@ export const WorkStart: MessageCodec<WorkStart> = {
 };
 
 export function writeWorkStart(writer: ProtoWriter, message: WorkStart): void {
+  if (message.wantsGrace !== undefined) {
+    writer.bool(message.wantsGrace);
+    writer.tag(64);
+  }
+  if (message.workerName !== undefined) {
+    writer.string(message.workerName);
+    writer.tag(58);
+  }
   if (message.lifeId !== undefined) {
     writer.string(message.lifeId);
     writer.tag(50);
@@ -172,6 +185,8 @@ export function readWorkStart(reader: ProtoReader): WorkStart {
   const requiredConfigs: string[] = [];
   let keepsLocks: boolean | undefined;
   let lifeId: string | undefined;
+  let workerName: string | undefined;
+  let wantsGrace: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -194,11 +209,17 @@ export function readWorkStart(reader: ProtoReader): WorkStart {
       case 50:
         lifeId = reader.string();
         break;
+      case 58:
+        workerName = reader.string();
+        break;
+      case 64:
+        wantsGrace = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, topic, memberId, requiredConfigs, keepsLocks, lifeId };
+  return { groupId, topic, memberId, requiredConfigs, keepsLocks, lifeId, workerName, wantsGrace };
 }
 
 /** The outcome of successive records. It is valid on any stream to the leader of the partition, also to a new leader. */
@@ -219,6 +240,8 @@ export interface WorkOutcome {
    * needs `reads_options`. An acceptance with a `reason` says why its result is missing.
    */
   readonly value?: string | undefined;
+  /** The stack trace that belongs to `reason`; cut at 4,096 characters. */
+  readonly stack?: string | undefined;
 }
 
 /** Encodes and decodes {@link WorkOutcome}. */
@@ -228,6 +251,10 @@ export const WorkOutcome: MessageCodec<WorkOutcome> = {
 };
 
 export function writeWorkOutcome(writer: ProtoWriter, message: WorkOutcome): void {
+  if (message.stack !== undefined) {
+    writer.string(message.stack);
+    writer.tag(74);
+  }
   if (message.value !== undefined) {
     writer.string(message.value);
     writer.tag(66);
@@ -271,6 +298,7 @@ export function readWorkOutcome(reader: ProtoReader): WorkOutcome {
   let reason: string = '';
   let delayMs: number | undefined;
   let value: string | undefined;
+  let stack: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -298,11 +326,14 @@ export function readWorkOutcome(reader: ProtoReader): WorkOutcome {
       case 66:
         value = reader.string();
         break;
+      case 74:
+        stack = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { partition, startOffset, endOffset, attempt, verdict, reason, delayMs, value };
+  return { partition, startOffset, endOffset, attempt, verdict, reason, delayMs, value, stack };
 }
 
 /** The message WorkResponse. */
@@ -331,6 +362,13 @@ export interface WorkResponse {
   readonly keepsResults: boolean;
   /** The age at which the topic deletes a record although it is unfinished. Absent: it does not. */
   readonly retentionMs?: number | undefined;
+  /**
+   * With `wants_grace`, from feature level 12 on: how long locks last beyond `lock_ms`. A worker that renews its locks within
+   * this time can be silent for the whole `lock_ms` at any moment.
+   */
+  readonly lockGraceMs?: number | undefined;
+  /** Records of this worker that were cancelled. It should stop their handlers, and then send any outcome. */
+  readonly cancellations: readonly WorkCancellation[];
 }
 
 /** Encodes and decodes {@link WorkResponse}. */
@@ -341,6 +379,16 @@ export const WorkResponse: MessageCodec<WorkResponse> = {
 };
 
 export function writeWorkResponse(writer: ProtoWriter, message: WorkResponse): void {
+  for (let index = message.cancellations.length - 1; index >= 0; index -= 1) {
+    const mark12 = writer.written;
+    writeWorkCancellation(writer, message.cancellations[index] as WorkCancellation);
+    writer.lengthSince(mark12);
+    writer.tag(98);
+  }
+  if (message.lockGraceMs !== undefined) {
+    writer.int32(message.lockGraceMs);
+    writer.tag(88);
+  }
   if (message.retentionMs !== undefined) {
     writer.int64(message.retentionMs);
     writer.tag(80);
@@ -406,6 +454,8 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
   let readsOptions: boolean = false;
   let keepsResults: boolean = false;
   let retentionMs: number | undefined;
+  let lockGraceMs: number | undefined;
+  const cancellations: WorkCancellation[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -450,11 +500,63 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
       case 80:
         retentionMs = reader.int64();
         break;
+      case 88:
+        lockGraceMs = reader.int32();
+        break;
+      case 98: {
+        const outer = reader.enter();
+        reader.element();
+        cancellations.push(readWorkCancellation(reader));
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults, retentionMs };
+  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults, retentionMs, lockGraceMs, cancellations };
+}
+
+/** The message WorkCancellation. */
+export interface WorkCancellation {
+  readonly partition: number;
+  readonly offset: number;
+}
+
+/** Encodes and decodes {@link WorkCancellation}. */
+export const WorkCancellation: MessageCodec<WorkCancellation> = {
+  encode: (message) => encodeWith(message, writeWorkCancellation, 0),
+  decode: (bytes) => readWorkCancellation(new ProtoReader(bytes)),
+};
+
+export function writeWorkCancellation(writer: ProtoWriter, message: WorkCancellation): void {
+  if (message.offset !== 0) {
+    writer.int64(message.offset);
+    writer.tag(16);
+  }
+  if (message.partition !== 0) {
+    writer.int32(message.partition);
+    writer.tag(8);
+  }
+}
+
+export function readWorkCancellation(reader: ProtoReader): WorkCancellation {
+  let partition: number = 0;
+  let offset: number = 0;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        partition = reader.int32();
+        break;
+      case 16:
+        offset = reader.int64();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { partition, offset };
 }
 
 /** The message WorkDelivery. */
@@ -464,6 +566,8 @@ export interface WorkDelivery {
   readonly batches: Uint8Array;
   /** Ascending. */
   readonly ranges: readonly WorkRange[];
+  /** For the worker's log. A response has those of up to 100 records. */
+  readonly failures: readonly WorkFailures[];
 }
 
 /** Encodes and decodes {@link WorkDelivery}. */
@@ -474,6 +578,12 @@ export const WorkDelivery: MessageCodec<WorkDelivery> = {
 };
 
 export function writeWorkDelivery(writer: ProtoWriter, message: WorkDelivery): void {
+  for (let index = message.failures.length - 1; index >= 0; index -= 1) {
+    const mark4 = writer.written;
+    writeWorkFailures(writer, message.failures[index] as WorkFailures);
+    writer.lengthSince(mark4);
+    writer.tag(34);
+  }
   for (let index = message.ranges.length - 1; index >= 0; index -= 1) {
     const mark3 = writer.written;
     writeWorkRange(writer, message.ranges[index] as WorkRange);
@@ -500,6 +610,7 @@ export function readWorkDelivery(reader: ProtoReader): WorkDelivery {
   let partition: number = 0;
   let batches: Uint8Array = noBytes;
   const ranges: WorkRange[] = [];
+  const failures: WorkFailures[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -516,11 +627,66 @@ export function readWorkDelivery(reader: ProtoReader): WorkDelivery {
         reader.leave(outer);
         break;
       }
+      case 34: {
+        const outer = reader.enter();
+        reader.element();
+        failures.push(readWorkFailures(reader));
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { partition, batches, ranges };
+  return { partition, batches, ranges, failures };
+}
+
+/** The earlier attempts of a record. */
+export interface WorkFailures {
+  readonly offset: number;
+  readonly attempts: readonly JobFailedAttempt[];
+}
+
+/** Encodes and decodes {@link WorkFailures}. */
+export const WorkFailures: MessageCodec<WorkFailures> = {
+  encode: (message) => encodeWith(message, writeWorkFailures, 0),
+  decode: (bytes) => readWorkFailures(new ProtoReader(bytes)),
+};
+
+export function writeWorkFailures(writer: ProtoWriter, message: WorkFailures): void {
+  for (let index = message.attempts.length - 1; index >= 0; index -= 1) {
+    const mark2 = writer.written;
+    writeJobFailedAttempt(writer, message.attempts[index] as JobFailedAttempt);
+    writer.lengthSince(mark2);
+    writer.tag(18);
+  }
+  if (message.offset !== 0) {
+    writer.int64(message.offset);
+    writer.tag(8);
+  }
+}
+
+export function readWorkFailures(reader: ProtoReader): WorkFailures {
+  let offset: number = 0;
+  const attempts: JobFailedAttempt[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        offset = reader.int64();
+        break;
+      case 18: {
+        const outer = reader.enter();
+        reader.element();
+        attempts.push(readJobFailedAttempt(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { offset, attempts };
 }
 
 /** The message WorkRange. */

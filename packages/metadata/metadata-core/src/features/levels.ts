@@ -61,6 +61,7 @@ const capabilities = {
   standby: { level: 11, words: 'Standby clusters' },
   trustedProducers: { level: 12, words: 'Topics that trust their producers' },
   leaderSuccessors: { level: 12, words: 'Hand-overs that spread the leaders during an outage' },
+  jobAttempts: { level: 12, words: 'Cancellations of active jobs, stored stack traces and grace periods of locks' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

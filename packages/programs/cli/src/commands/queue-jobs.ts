@@ -3,8 +3,8 @@ import {
   type JobAdmin,
   type JobDescription,
   jobWaitReasons,
-  type ListedJobState,
-  listedJobStates,
+  type ListableJobState,
+  listableJobStates,
   type QueueDescription,
 } from '@ottla/admin';
 import { type Command, Option } from 'commander';
@@ -18,9 +18,13 @@ interface JobFlags extends ClientFlags {
 }
 
 interface ListFlags extends JobFlags {
-  readonly state: ListedJobState;
+  readonly state: ListableJobState;
   readonly limit?: number;
   readonly cursor?: string;
+}
+
+interface ChangeFlags extends JobFlags {
+  readonly active?: boolean;
 }
 
 /** Adds the commands to `ottla queue`. */
@@ -31,14 +35,17 @@ export function addJobCommands(queue: Command): void {
       'needed if the group reads several topics',
     );
   command('jobs <group>', 'list the jobs in one state, with why and until when they wait')
-    .addOption(new Option('--state <state>', 'the state of the jobs').choices(listedJobStates).default('ready'))
+    .addOption(new Option('--state <state>', 'the state of the jobs').choices(listableJobStates).default('ready'))
     .option('--limit <count>', 'at most so many jobs, up to 1000; default: 100', wholeNumber(1))
     .option('--cursor <cursor>', 'continue an earlier listing')
     .action(list);
-  command('job <group> <id>', 'show one job; its id is such as 0-42, or its customId').action(show);
-  command('cancel <group> <id>', 'end a ready, delayed, blocked or dead job').action(
-    (group: string, id: string, flags: JobFlags) => change('cancel', group, id, flags),
-  );
+  command(
+    'job <group> <id>',
+    'show one job, with its failed attempts and stack trace; its id is such as 0-42, or its customId',
+  ).action(show);
+  command('cancel <group> <id>', 'end a ready, delayed, blocked or dead job')
+    .option('--active', 'also an active job: abort its signal, and end it when its handler stops')
+    .action((group: string, id: string, flags: ChangeFlags) => change('cancel', group, id, flags));
   command('promote <group> <id>', 'end the delay or back-off of a job').action(
     (group: string, id: string, flags: JobFlags) => change('promote', group, id, flags),
   );
@@ -65,6 +72,19 @@ function withJobs<Result>(
   });
 }
 
+type Columns = Readonly<Record<string, (job: JobDescription) => string>>;
+
+const waitColumns: Columns = {
+  'waits for': ({ waitsFor }) => (waitsFor === undefined ? '-' : jobWaitReasons[waitsFor]),
+  until: ({ until }) => until?.toISOString() ?? '-',
+  'last error': ({ error = '-' }) => oneLine(error),
+};
+
+const completedColumns: Columns = {
+  completed: ({ finishedAt }) => finishedAt?.toISOString() ?? '-',
+  result: ({ result, error = '-' }) => oneLine(result === undefined ? error : JSON.stringify(result)),
+};
+
 async function list(group: string, flags: ListFlags): Promise<void> {
   const { jobs, cursor } = await withJobs(group, flags, (admin) =>
     admin.list(flags.state, { cursor: flags.cursor, limit: flags.limit }),
@@ -80,28 +100,43 @@ async function list(group: string, flags: ListFlags): Promise<void> {
       name: ({ name = '-' }) => oneLine(name),
       key: ({ record }) => oneLine(textOf(record?.key) ?? '-'),
       attempts: ({ attempts, attemptsMax }) => `${attempts}/${attemptsMax}`,
-      'waits for': ({ waitsFor }) => (waitsFor === undefined ? '-' : jobWaitReasons[waitsFor]),
-      until: ({ until }) => until?.toISOString() ?? '-',
-      'last error': ({ error = '-' }) => oneLine(error),
+      ...(flags.state === 'completed' ? completedColumns : waitColumns),
     });
   if (cursor !== undefined) notice(`more may follow; continue with --cursor ${cursor}`);
 }
 
 async function show(group: string, id: string, flags: JobFlags): Promise<void> {
   const job = await withJobs(group, flags, (jobs) => existing(jobs, group, id));
-  const fields = Object.entries<unknown>({ ...jsonOf(job), waitsFor: job.waitsFor && jobWaitReasons[job.waitsFor] });
+  const { stack: _stack, failures: _failures, ...brief } = job;
+  const fields = Object.entries<unknown>({ ...jsonOf(brief), waitsFor: job.waitsFor && jobWaitReasons[job.waitsFor] });
   const lines = fields.flatMap(([name, value]) =>
     value === undefined || value === null ? [] : [`${name.padEnd(12)} ${lineOf(value)}`],
   );
-  say(flags, lines, jsonOf(job));
+  say(flags, [...lines, ...failureLines(job)], jsonOf(job));
 }
 
-async function change(action: 'cancel' | 'promote', group: string, id: string, flags: JobFlags): Promise<void> {
+function failureLines({ failures = [], stack }: JobDescription): string[] {
+  const attempts = failures.map(({ attempt, at, worker = 'an unknown worker', error }) =>
+    lineOf(`  ${attempt}  ${at.toISOString()}  on ${worker}: ${error}`),
+  );
+  return [
+    ...(attempts.length === 0 ? [] : ['', 'failed attempts', ...attempts]),
+    ...(stack === undefined ? [] : ['', 'stack trace', ...stack.split('\n').map((line) => lineOf(`  ${line}`))]),
+  ];
+}
+
+async function change(action: 'cancel' | 'promote', group: string, id: string, flags: ChangeFlags): Promise<void> {
   const [done, states] =
     action === 'cancel' ? ['cancelled', 'ready, delayed, blocked or dead'] : ['promoted', 'delayed'];
   await withJobs(group, flags, async (jobs) => {
-    if (await jobs[action](id)) return;
-    throw new Error(`job ${id} is ${(await existing(jobs, group, id)).state}; only a ${states} job can be ${done}`);
+    if (await (action === 'cancel' ? jobs.cancel(id, { active: flags.active }) : jobs.promote(id))) {
+      if (flags.active === true && (await jobs.get(id, { record: false }))?.state === 'active')
+        notice(`job ${id} stays active until its handler stops`);
+      return;
+    }
+    const { state } = await existing(jobs, group, id);
+    const advice = action === 'cancel' && state === 'active' ? '; add --active to abort its handler' : '';
+    throw new Error(`job ${id} is ${state}; only a ${states} job can be ${done}${advice}`);
   });
   say(flags, `${done} job ${id} of ${group}`, { group, id, [done]: true });
 }

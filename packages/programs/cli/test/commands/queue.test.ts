@@ -1,6 +1,8 @@
 /** `ottla queue` and `ottla schedule` against a node, as a user runs them. */
+import { once } from 'node:events';
+import { hostname } from 'node:os';
 import { type Node, startNode } from '@ottla/node';
-import { Queue, RejectJobError } from '@ottla/queue';
+import { type Job, Queue, RejectJobError } from '@ottla/queue';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Ended, ottla } from '../typed.ts';
 
@@ -92,4 +94,38 @@ test('jobs are listed in pages, shown, promoted, cancelled and drained', async (
   expect((await jobs('remove-dead', '--execute')).out).toBe('removed 0 dead jobs of letters\n');
   expect((await jobs('drain')).out).toContain('add --execute to cancel 1 job');
   expect((await jobs('drain', '--delayed', '--execute')).out).toBe('cancelled 2 jobs of letters\n');
+});
+
+test('a failed job shows its attempts and stack trace, an active one is cancelled, and completed ones are listed', async () => {
+  const options = { bootstrapServers: node.grpcBootstrap, clientId: 'shop', attempts: 1, keepResults: '1h' } as const;
+  await using queue = new Queue<string>('prints', options);
+  const jobs = (command: string, ...args: string[]): Promise<Ended> => run('queue', command, 'prints', ...args);
+  const rest = async (method: string, path: string): Promise<unknown> => {
+    const url = `http://127.0.0.1:${node.ports.http}/api/v1/queues/prints/topics/prints/jobs${path}`;
+    return (await fetch(url, { method, headers: { 'content-type': 'application/json' } })).json();
+  };
+  await queue.addMany(['bad', 'good', 'slow', 'slow'].map((data) => ({ data })));
+  async function print({ data, signal }: Job<string>): Promise<string> {
+    if (data === 'bad') throw new TypeError('no paper', { cause: new Error('the tray is empty') });
+    if (data === 'slow') await once(signal, 'abort');
+    return 'printed';
+  }
+  queue.work(print, { concurrency: 2, onError: () => undefined });
+  await expect.poll(() => queue.describe()).toMatchObject({ dead: 1, active: 2, completed: 1 });
+
+  const worker = `shop@${hostname()}:${process.pid}`;
+  const { out } = await jobs('job', '0-0');
+  expect(out).toContain(`Z  on ${worker}: no paper: the tray is empty\n`);
+  expect(out).toMatch(/^ {2}TypeError: no paper\n +at .*print[^]*^ {2}Caused by: Error: the tray is empty$/m);
+  expect(await rest('GET', '/0-0')).toMatchObject({
+    stack: expect.stringContaining('Caused by: Error: the tray is empty'),
+    failures: [{ attempt: 1, atMs: expect.any(Number), worker }],
+  });
+  expect((await jobs('jobs', '--state', 'completed')).out).toMatch(/^0-1 +- +- +1\/1 +\d{4}-\S+Z +"printed"$/m);
+  expect(await rest('GET', '?state=completed')).toMatchObject({ jobs: [{ id: '0-1', result: 'printed' }] });
+  expect((await jobs('cancel', '0-2')).err).toContain('add --active');
+  expect((await jobs('cancel', '0-2', '--active')).out).toBe('cancelled job 0-2 of prints\n');
+  expect(await rest('POST', '/0-3/cancel')).toEqual({ cancelled: false });
+  expect(await rest('POST', '/0-3/cancel?active=true')).toEqual({ cancelled: true });
+  for (const id of ['0-2', '0-3']) await expect(queue.result(id)).rejects.toMatchObject({ state: 'cancelled' });
 });

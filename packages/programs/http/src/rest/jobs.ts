@@ -4,8 +4,9 @@ import {
   type JobAdmin,
   type JobDescription,
   jobWaitReasons,
-  type ListedJobState,
+  type ListableJobState,
   type ListJobsOptions,
+  listableJobStates,
   listedJobStates,
 } from '@ottla/admin';
 import { HttpError } from '@ottla/http-guards';
@@ -28,6 +29,17 @@ const job = members({
   attempts: integer('So far, with an active one.'),
   attemptsMax: integer(),
   'error?': text('Of the last failed attempt. For a completed job: why its result is missing.'),
+  'stack?': text('The stack trace of the last failed attempt, with its causes. At most 4,096 characters.'),
+  'failures?': list(
+    members({
+      attempt: integer(),
+      atMs: integer('Milliseconds since 1970.'),
+      'worker?': text(),
+      error: text('At most 200 characters.'),
+    }),
+    'The last ten failed attempts, the oldest first.',
+  ),
+  'failuresOmitted?': text('Why `stack` and `failures` are missing, although an attempt has failed.'),
   'progress?': { description: 'Any JSON: the last progress of an unfinished job.' },
   'result?': { description: 'Any JSON: what the handler has returned, if the queue keeps results.' },
   'duplicateOf?': text('The job that runs in place of a duplicate.'),
@@ -43,13 +55,13 @@ const job = members({
   }),
 });
 
-const listJobs: Operation<ListJobsOptions & { readonly state: ListedJobState }> = {
+const listJobs: Operation<ListJobsOptions & { readonly state: ListableJobState }> = {
   id: 'listJobs',
   method: 'get',
   path: `${queuePath}/jobs`,
   summary: 'Lists the jobs in one state by partition and offset, with why and until when they wait.',
   query: {
-    state: choice(listedJobStates),
+    state: choice(listableJobStates, '`completed` needs a queue that keeps results.'),
     'limit?': integer('Default: 100.', 1, 1_000),
     'cursor?': text('That of the previous page.'),
   },
@@ -79,13 +91,16 @@ const getJob: Operation = {
   },
 };
 
-const cancelJob: Operation = {
+const cancelJob: Operation<{ readonly active?: boolean }> = {
   id: 'cancelJob',
   method: 'post',
   path: `${queuePath}/jobs/{job}/cancel`,
   summary: 'Ends a ready, delayed, blocked or dead job. Its record stays in the topic.',
+  query: {
+    'active?': flag('Also an active job: its signal is aborted, and it ends as cancelled when its handler stops.'),
+  },
   answer: members({ cancelled: flag('False if the job is in another state, or if there is none.') }),
-  run: async (call) => ({ cancelled: await jobsOf(call).cancel(call.param('job')) }),
+  run: async (call) => ({ cancelled: await jobsOf(call).cancel(call.param('job'), { active: call.input.active }) }),
 };
 
 const promoteJob: Operation = {
@@ -113,10 +128,11 @@ function jobsOf({ c, param }: Call<unknown>): JobAdmin {
   return c.var.clients.admin.queues.jobs(param('queue'), param('topic'));
 }
 
-function jobJson({ until, addedAt, finishedAt, record, ...status }: JobDescription): object {
+function jobJson({ until, addedAt, finishedAt, failures, record, ...status }: JobDescription): object {
   return {
     ...status,
     waitsForText: status.waitsFor && jobWaitReasons[status.waitsFor],
+    failures: failures?.map(({ at, ...failure }) => ({ ...failure, atMs: at.getTime() })),
     untilMs: until?.getTime(),
     addedMs: addedAt?.getTime(),
     finishedMs: finishedAt?.getTime(),

@@ -1,4 +1,5 @@
 /** A cluster of an earlier version has lower feature levels. After the upgrade, one call makes the new functions available. */
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -139,4 +140,35 @@ test('options of jobs are refused at level 9, and apply to a running queue after
   await addTwice();
 
   expect((await queue.listJobs('delayed')).jobs).toMatchObject([{ data: 'a' }]);
+});
+
+test('below level 12 a failed job says why it has no stack trace, and an active one cannot be cancelled', async () => {
+  const dataDir = join(root, 'level-11-jobs');
+  await restoreOld(dataDir, 11);
+  await using node = await startNode({ dataDir, settings: { 'offsets.topic.num.partitions': 1 } });
+  await using admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  await using queue = new Queue<string>('jobs', {
+    bootstrapServers: node.grpcBootstrap,
+    attempts: 1,
+    keepResults: '1h',
+  });
+  const jobs = admin.queues.jobs('jobs', 'jobs');
+  const fail = async () => {
+    const id = await queue.add('bad');
+    await expect(queue.result(id)).rejects.toThrow('broken');
+    return queue.getJob(id);
+  };
+  const slow = await queue.add('slow');
+  queue.work(({ data, signal }) => (data === 'slow' ? once(signal, 'abort') : Promise.reject(new Error('broken'))), {
+    concurrency: 2,
+    onError: () => undefined,
+  });
+
+  expect((await fail())?.failuresOmitted).toContain('ottla cluster upgrade --execute');
+  await expect(jobs.cancel(slow, { active: true })).rejects.toThrow('need level 12');
+  await admin.raiseFeatureLevels();
+
+  await expect.poll(async () => (await fail())?.stack).toContain('Error: broken');
+  expect(await jobs.cancel(slow, { active: true })).toBe(true);
+  await expect(queue.result(slow)).rejects.toMatchObject({ state: 'cancelled' });
 });

@@ -1,0 +1,36 @@
+import type { Locks } from './locks.ts';
+import type { Holder } from './types.ts';
+
+/**
+ * The held records that were cancelled. Each stays held until its delivery ends, so the next record of its key never runs beside
+ * its handler. Then it ends as cancelled, whatever the verdict is.
+ */
+export class Cancellations {
+  /** The holder that was told last. After a reconnect the record has another one, which is told again. */
+  readonly #toldHolders = new Map<number, Holder | undefined>();
+
+  get size(): number {
+    return this.#toldHolders.size;
+  }
+
+  has(offset: number): boolean {
+    return this.#toldHolders.size > 0 && this.#toldHolders.has(offset);
+  }
+
+  add(offset: number): void {
+    this.#toldHolders.set(offset, undefined);
+  }
+
+  delete(offset: number): void {
+    this.#toldHolders.delete(offset);
+  }
+
+  /** The cancelled records of this holder that no earlier call has returned for it. */
+  takeUntold(holder: Holder, locks: Locks): number[] {
+    const offsets: number[] = [];
+    for (const [offset, told] of this.#toldHolders)
+      if (told !== holder && locks.of(offset)?.holder === holder) offsets.push(offset);
+    for (const offset of offsets) this.#toldHolders.set(offset, holder);
+    return offsets;
+  }
+}
