@@ -39,6 +39,9 @@ export async function until(what: string, read: () => Promise<unknown>, expected
   }
 }
 
+/** Only the list of records scrolls sideways on a phone, because its rows have a fixed height. */
+const hasHiddenColumns = `[...document.querySelectorAll('.scroller:has(table:not(.records))')].some((one) => one.scrollWidth > one.clientWidth)`;
+
 export class Visitor {
   readonly page: Page;
   readonly url: string;
@@ -145,10 +148,12 @@ export class Visitor {
     for (const { id, impact, nodes } of found.violations)
       if (impact === 'serious' || impact === 'critical')
         this.problems.push(`${name}: axe finds ${id} at ${nodes[0]?.html ?? ''}`);
-    for (const width of [800, 1440]) {
+    for (const width of [390, 800, 1440]) {
       await page.setViewportSize({ width, height: 900 });
       if (await page.evaluate('document.documentElement.scrollWidth > innerWidth'))
         this.problems.push(`${name} is wider than ${width} pixels`);
+      if (width === 390 && (await page.evaluate(hasHiddenColumns)))
+        this.problems.push(`a table of ${name} has columns outside of ${width} pixels`);
       await this.picture(`${name}-${width}`);
     }
   }

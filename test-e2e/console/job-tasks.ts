@@ -17,6 +17,7 @@ export const jobTasks: Tasks = {
     try {
       await listEachState(scene, queue);
       await changeJobs(scene, queue);
+      await cancelActiveJob(scene, queue);
     } finally {
       await queue.close(0);
     }
@@ -75,6 +76,9 @@ async function listEachState({ visitor, inspect }: Scene, queue: Queue<string>):
   await visitor.seesRows('jobs', [0, 1, 4], [`0-5 "next"key ${markup} an earlier job with its key`]);
   await visitor.press('Dead');
   await visitor.seesRows('jobs', [0, 3], [`0-1 ${markup}`]);
+  await visitor.press('Completed');
+  await visitor.seesRows('jobs', [0, 2, 3], ['0-0 1 of 5 "<i>rendered</i>"']);
+  await inspect('completed jobs');
   await visitor.press('Delayed');
   await visitor.seesRows(
     'jobs',
@@ -86,6 +90,7 @@ async function listEachState({ visitor, inspect }: Scene, queue: Queue<string>):
   await inspect('delayed jobs');
   for (const [id, text] of Object.entries({
     '0-0': '<i>rendered</i>',
+    '0-2': 'job-tasks.ts:',
     '..': 'has no job ..',
     [customId]: 'Custom id',
   })) {
@@ -93,7 +98,8 @@ async function listEachState({ visitor, inspect }: Scene, queue: Queue<string>):
     await visitor.press('Find');
     await visitor.sees(text);
     assert.equal(await visitor.page.locator(':is(main, dialog) :is(img, b, i)').count(), 0);
-    if (id === customId) await inspect('job');
+    if (id === '0-2') await visitor.seesRows('attempts', [0, 3], ['1 the printer does not answer']);
+    if (id === '0-2' || id === customId) await inspect(id === customId ? 'job' : 'failed job');
     await visitor.press('Close');
   }
 }
@@ -127,4 +133,11 @@ async function changeJobs({ visitor, admin }: Scene, queue: Queue<string>): Prom
   await visitor.page.getByRole('link', { name: 'Record in the topic' }).click();
   await visitor.sees('Record in renders');
   await visitor.press('Close');
+}
+
+async function cancelActiveJob({ visitor }: Scene, queue: Queue<string>): Promise<void> {
+  await visitor.open('queues/renders?topic=renders&state=active');
+  await visitor.submit('Cancel job 0-4', {}, 'Job 0-4 was cancelled.');
+  await visitor.sees('No active jobs');
+  assert.equal((await queue.getJob('0-4'))?.state, 'cancelled');
 }

@@ -19,6 +19,7 @@ const states = {
   blocked: { title: 'Blocked', meaning: 'wait for an earlier job with their key or id, or for a limit of their key' },
   dying: { title: 'Dying', meaning: 'have failed for good, and their dead letters are not written yet' },
   dead: { title: 'Dead', meaning: 'have failed for good, and can be redriven' },
+  completed: { title: 'Completed', meaning: 'stay here as long as the queue keeps their results' },
 };
 type State = keyof typeof states;
 const stateNames = Object.keys(states) as State[];
@@ -28,7 +29,11 @@ interface JobPage {
   readonly cursor?: string;
 }
 
-export function JobList({ queue }: { readonly queue: QueueName & { readonly dying: number } }): ReactNode {
+export function JobList({
+  queue,
+}: {
+  readonly queue: QueueName & { readonly dying: number; readonly completed?: number };
+}): ReactNode {
   const { query } = useAddress();
   const state = stateNames.find((name) => name === query.get('state')) ?? 'ready';
   const cursor = query.get('cursor') ?? undefined;
@@ -36,7 +41,11 @@ export function JobList({ queue }: { readonly queue: QueueName & { readonly dyin
   const page = useApi<JobPage>(`${queueTarget(queue)}/jobs${queryOf({ state, cursor, limit: pageRows })}`);
   const next = page.data?.cursor;
   // A job is dying only for a moment, unless dead letters cannot be written.
-  const offered = stateNames.filter((name) => name !== 'dying' || name === state || queue.dying > 0);
+  const isHidden: Partial<Record<State, boolean>> = {
+    dying: queue.dying === 0,
+    completed: queue.completed === undefined,
+  };
+  const offered = stateNames.filter((name) => name === state || isHidden[name] !== true);
   return (
     <>
       <form
@@ -101,10 +110,19 @@ export function JobList({ queue }: { readonly queue: QueueName & { readonly dyin
 function columnsOf(queue: QueueName, state: State): Column<Job>[] {
   const progressColumn: Column<Job> = ['Progress', ({ progress }) => shortened(JSON.stringify(progress)), 'wide'];
   const waitColumn: Column<Job> = ['Waits for', ({ waitsForText = unknown }) => waitsForText, 'wide'];
-  return [
+  const first: Column<Job>[] = [
     ['Job', (job) => <JobName job={job} />, 'wide'],
     ['Data', (job) => <JobData job={job} />, 'wide'],
     ['Attempts', ({ attempts, attemptsMax }) => `${attempts} of ${attemptsMax}`, 'number'],
+  ];
+  if (state === 'completed')
+    return [
+      ...first,
+      ['Result', ({ result, error }) => shortened(error ?? JSON.stringify(result)), 'wide'],
+      ['Ended (UTC)', ({ finishedMs = -1 }) => second(finishedMs), 'number'],
+    ];
+  return [
+    ...first,
     ['Last error', ({ error }) => shortened(error), 'wide'],
     ...(state === 'dead' ? [] : [state === 'active' ? progressColumn : waitColumn]),
     [untilTitle(state), ({ untilMs = -1 }) => second(untilMs), 'number'],
@@ -112,7 +130,7 @@ function columnsOf(queue: QueueName, state: State): Column<Job>[] {
   ];
 }
 
-function JobName({ job: { id, name, customId, priority } }: { readonly job: Job }): ReactNode {
+function JobName({ job: { id, name, customId, priority, waitsFor } }: { readonly job: Job }): ReactNode {
   return (
     <>
       <div>
@@ -120,6 +138,7 @@ function JobName({ job: { id, name, customId, priority } }: { readonly job: Job 
           {id}
         </a>{' '}
         {priority !== 'normal' && <Badge>{shortened(priority)}</Badge>}
+        {waitsFor === 'cancellation' && <Badge tone="warning">cancelling</Badge>}
       </div>
       <small>{shortened([name, customId].filter(Boolean).join(' · '))}</small>
     </>

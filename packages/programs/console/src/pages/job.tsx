@@ -5,11 +5,12 @@ import { path, send, useApi } from '../api.ts';
 import { keyOf, type ShownRecord } from '../records/record.ts';
 import { Headers } from '../records/record-table.tsx';
 import { visible } from '../text/bytes.ts';
-import { second } from '../text/format.ts';
-import { DataView } from '../ui/code.tsx';
+import { second, sentence, unknown } from '../text/format.ts';
+import { Code, DataView } from '../ui/code.tsx';
 import { Action, Dialog, QuickAction } from '../ui/dialog.tsx';
 import { Facts } from '../ui/page.tsx';
 import { Loaded, Notice } from '../ui/states.tsx';
+import { Table } from '../ui/table.tsx';
 
 export interface QueueName {
   readonly group: string;
@@ -22,11 +23,20 @@ export interface Job {
   readonly name?: string;
   readonly priority: string;
   readonly state: string;
+  readonly waitsFor?: string;
   readonly waitsForText?: string;
   readonly untilMs?: number;
   readonly attempts: number;
   readonly attemptsMax: number;
   readonly error?: string;
+  readonly stack?: string;
+  readonly failures?: readonly {
+    readonly attempt: number;
+    readonly atMs: number;
+    readonly worker?: string;
+    readonly error: string;
+  }[];
+  readonly failuresOmitted?: string;
   readonly progress?: unknown;
   readonly result?: unknown;
   readonly duplicateOf?: string;
@@ -88,6 +98,7 @@ function JobDetails({ queue, job }: JobProps): ReactNode {
           <JobActions queue={queue} job={job} />
         </span>
       </div>
+      <Failures job={job} />
       {job.progress !== undefined && <DataView title="Progress" data={{ value: JSON.stringify(job.progress) }} />}
       {job.result !== undefined && <DataView title="Result" data={{ value: JSON.stringify(job.result) }} />}
       {record === undefined ? (
@@ -103,8 +114,42 @@ function JobDetails({ queue, job }: JobProps): ReactNode {
   );
 }
 
+function Failures({ job: { stack, failures, failuresOmitted } }: { readonly job: Job }): ReactNode {
+  return (
+    <>
+      {failuresOmitted !== undefined && <Notice>{sentence(failuresOmitted)}</Notice>}
+      {stack !== undefined && (
+        <section className="data" aria-label="Stack trace">
+          <header>
+            <h3>Stack trace</h3>
+          </header>
+          <Code text={stack} />
+        </section>
+      )}
+      {failures !== undefined && (
+        <section className="data" aria-label="Failed attempts">
+          <header>
+            <h3>Failed attempts</h3>
+          </header>
+          <Table
+            label="attempts"
+            rows={[...failures.entries()]}
+            keyOf={([index]) => index}
+            columns={[
+              ['Attempt', ([, { attempt }]) => attempt, 'number'],
+              ['Time (UTC)', ([, { atMs }]) => second(atMs), 'number'],
+              ['Worker', ([, { worker = unknown }]) => visible(worker), 'wide'],
+              ['Error', ([, { error }]) => visible(error), 'wide'],
+            ]}
+          />
+        </section>
+      )}
+    </>
+  );
+}
+
 /** The actions that the state of the job allows. That state may have changed since it was read. */
-export function JobActions({ queue, job: { id, state } }: JobProps): ReactNode {
+export function JobActions({ queue, job: { id, state, waitsFor } }: JobProps): ReactNode {
   const target = jobTarget(queue, id);
   const change =
     (done: 'promoted' | 'redriven' | 'cancelled', route: string, body?: object) => async (): Promise<string> => {
@@ -130,6 +175,18 @@ export function JobActions({ queue, job: { id, state } }: JobProps): ReactNode {
           dismiss="Keep the job"
           loss={`No worker of ${queue.group} gets this job, and it cannot be redriven. Its record stays in the topic.`}
           run={change('cancelled', `${target}/cancel`)}
+        />
+      )}
+      {state === 'active' && waitsFor !== 'cancellation' && (
+        <Action
+          label="Cancel"
+          about={about}
+          look="quiet danger"
+          title={`Cancel job ${id}`}
+          submit="Cancel the job"
+          dismiss="Keep the job"
+          loss="This aborts the signal of its handler, and the job ends as cancelled when the handler stops. What it has done so far is not undone."
+          run={change('cancelled', `${target}/cancel?active=true`)}
         />
       )}
     </>

@@ -25,6 +25,8 @@ interface Queue extends Counts {
   readonly workers: number;
   readonly paused: boolean;
   readonly full: boolean;
+  /** Absent if the queue keeps no results. */
+  readonly completed?: number;
   readonly deadLetterTopic?: string;
   readonly partitions: readonly (Counts & {
     readonly partition: number;
@@ -157,6 +159,8 @@ function Jobs({ queue }: { readonly queue: Queue }): ReactNode {
   const sums = Object.entries(figures).map(
     ([title, of]) => [title, error === undefined ? of(queue) : unknown] as const,
   );
+  const completed =
+    queue.completed === undefined ? {} : { Completed: error === undefined ? count(queue.completed) : unknown };
   return (
     <>
       {error !== undefined && <Notice tone="bad">The numbers of a partition are unknown. {sentence(error)}</Notice>}
@@ -172,7 +176,7 @@ function Jobs({ queue }: { readonly queue: Queue }): ReactNode {
       {uncommitted > 0 && (
         <Notice>An open transaction holds back up to {counted(uncommitted, 'job')}. The lists leave them out.</Notice>
       )}
-      <Facts of={{ Workers: count(queue.workers), ...Object.fromEntries(sums) }} />
+      <Facts of={{ Workers: count(queue.workers), ...Object.fromEntries(sums), ...completed }} />
       <Card title={`Jobs in ${topic}`} actions={actions}>
         <JobList queue={queue} />
       </Card>

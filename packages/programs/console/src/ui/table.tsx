@@ -18,7 +18,7 @@ interface TableProps<Row> {
 export function Table<Row>({ label, rows, keyOf, columns }: TableProps<Row>): ReactNode {
   return (
     <Scroller label={label}>
-      <table>
+      <table className="stacks">
         <thead>
           <tr>
             {columns.map(([title, , style]) => (
@@ -32,7 +32,7 @@ export function Table<Row>({ label, rows, keyOf, columns }: TableProps<Row>): Re
           {rows.map((row) => (
             <tr key={keyOf(row)}>
               {columns.map(([title, cell, style]) => (
-                <td key={title} className={style}>
+                <td key={title} className={style} data-title={title}>
                   {cell(row)}
                 </td>
               ))}
