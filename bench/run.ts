@@ -1,6 +1,9 @@
 /** The benchmarks: runs scenarios by name, prints the results, and writes JSON. See README.md. */
 import { writeFileSync } from 'node:fs';
+import { deployedCommitScenario } from './deployed/beside-commit.ts';
+import { deployedScenario } from './deployed/beside-kafka.ts';
 import { productionScenario } from './deployed/production.ts';
+import { sdkZstdTlsScenario } from './deployed/sdk-beside-commit.ts';
 import { isolationScenario } from './isolation/beside-idle.ts';
 import { kafkaIsolationScenario } from './isolation/beside-kafka.ts';
 import { cleanUpAtEnd } from './lib/cleanup.ts';
@@ -129,12 +132,14 @@ function offeredWith({ versus, versusCommit, nodes }: BenchOptions): readonly Sc
           replicatedWritesScenario(versusCommit),
           steadyWritesScenario(versusCommit),
           commitSdkScenario(versusCommit),
+          deployedCommitScenario(versusCommit),
+          sdkZstdTlsScenario(versusCommit),
         ];
   if (versusCommit !== undefined) throw new Error('--vs and --vs-commit exclude each other: run one after the other');
   if (versus === 'kafka')
     return nodes === 3
       ? [productionScenario, ...besideThreeNodes]
-      : [...besideOneNode, manyPartitionsScenario, kafkaIsolationScenario];
+      : [...besideOneNode, deployedScenario, manyPartitionsScenario, kafkaIsolationScenario];
   if (versus === 'etcd') return [etcdScenario];
   throw new Error(`--vs must be kafka or etcd, not ${versus}; --vs-commit compares with a commit`);
 }

@@ -40,7 +40,7 @@ async function writeAndDelete(round: Round): Promise<void> {
   const { server } = probe;
   const topic = `wide-${index}`;
   const directories = newDirectories(round);
-  await makeTopic(server, topic, {}, 1000 * scale);
+  await probe.during('creation of 1,000 partitions', () => makeTopic(server, topic, {}, 1000 * scale));
   const frame = produceFrame(topic, numbersBelow(1000 * scale), -1, prepareBatch(1, 100).bytes);
   await probe.during(firstWrites, () => sendRepeatedly(server, [frame], 20, 100));
   await withAdmin(server.bootstrap, (admin) =>

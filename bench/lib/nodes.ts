@@ -28,15 +28,22 @@ export interface BenchNode {
 const quiet = ['--log-level', 'error'];
 const settleMs = 300;
 
-/** Runs a function with a new node. */
+/** Runs a function with a new node. `program` is the command of another build. */
 export async function withNode<Result>(
   use: (node: BenchNode) => Promise<Result>,
   flags: readonly string[] = [],
   nodeFlags: readonly string[] = [],
+  program?: string,
 ): Promise<Result> {
   const dataDir = makeFolder('node');
   try {
-    const running = await startNodeProcess({ dataDir, flags: [...quiet, ...flags], nodeFlags, readyTimeoutMs: 60_000 });
+    const running = await startNodeProcess({
+      dataDir,
+      flags: [...quiet, ...flags],
+      nodeFlags,
+      program,
+      readyTimeoutMs: 60_000,
+    });
     const admin = new Admin({ bootstrapServers: `127.0.0.1:${running.ports.grpc}` });
     try {
       return await use(benchNode(running, dataDir, admin));

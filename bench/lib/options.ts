@@ -110,12 +110,13 @@ export const usage = `npm run bench -- [options] [scenario …]
   --only TEXT        only cases whose line of progress contains this text
   --json FILE        writes everything that was measured
   --vs kafka         beside Apache Kafka, which is fetched from Maven Central; needs java, mvn and kcat; all of it, or the
-                     named parts: throughput, reads, many-partitions, isolation, groups, start, tls, shares, transactions
+                     named parts: throughput, deployed, reads, many-partitions, isolation, groups, start, tls, shares,
+                     transactions
   --nodes 3          with --vs kafka: three nodes of each, three replicas, acks=all; all of it, or the named parts:
                      production, latency, stall
   --vs-commit REV    beside another commit of Ottla, with default settings: 512 MB for each case, one node and three;
-                     needs kcat, and takes about ten minutes; all of it, or the named parts: commit, replicated-writes,
-                     steady-writes, sdk-calls
+                     needs kcat, and takes about a quarter of an hour; all of it, or the named parts: commit, replicated-writes,
+                     steady-writes, sdk-calls, deployed, sdk-zstd-tls
   --vs etcd          the metadata quorum beside etcd (Debian package etcd-server; its own client where there is Go)
   --help             this text
 

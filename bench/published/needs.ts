@@ -4,6 +4,7 @@ import { findRdKafka } from '../../test-e2e/lib/node-rdkafka.ts';
 import { hasProgram } from '../../test-e2e/lib/processes.ts';
 import { type Found, findKcat } from '../../test-e2e/lib/requirements.ts';
 import { findSeaweedFs } from '../../test-e2e/lib/seaweedfs.ts';
+import { findReplayer } from '../deployed/replayer.ts';
 import { asError } from '../lib/as-error.ts';
 import { findNats } from '../peers/nats-stream.ts';
 import type { Need } from '../report/sets.ts';
@@ -14,6 +15,7 @@ const finders: Readonly<Record<Need, () => Promise<Found<string>>>> = {
   kafka: () => findKafka(console.log),
   kcat: findKcat,
   javaTools: () => findJavaClient('PerformanceTools'),
+  replayer: findReplayer,
   openLoop: findOpenLoop,
   redis: () =>
     Promise.resolve(

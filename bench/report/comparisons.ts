@@ -30,6 +30,7 @@ function throughput(label: string, scenario: string, row: string): Comparison {
 }
 
 const smallBatches = (label: string, row: string): Comparison => throughput(label, 'kafka-many-partitions', row);
+const deployed = (row: string): Comparison => throughput(`${row}, neither syncs`, 'kafka-deployed', row);
 const kcatWrites = 'produce 1024 B, acks=all, Ottla synced';
 
 function memory(label: string, row: string, ratio: string): Comparison {
@@ -157,10 +158,31 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
     ],
   },
   {
+    heading: 'Writing with compression and TLS',
+    text:
+      "The generator repeats a batch that Kafka's Java producer has made from JSON events. Neither server syncs, and MB are those of the compressed batches. " +
+      'By default, both servers decompress and check each batch. In the relaxed rows, Ottla skips that because the topic has `batch.validation=relaxed`, while Kafka still does it.',
+    peerName: 'Kafka',
+    rows: [
+      'uncompressed',
+      'lz4',
+      'snappy',
+      'zstd',
+      'gzip',
+      'zstd, batch.size 2,000',
+      'zstd, batch.size 256 KiB',
+      'uncompressed over TLS',
+      'zstd over TLS',
+      'zstd, relaxed',
+      'zstd over TLS, relaxed',
+    ].map(deployed),
+  },
+  {
     heading: 'Small writes during other work',
     text: 'One client awaits writes of 200 bytes, which both servers sync. The figure is their p99 while another client causes this work. Lower is better.',
     peerName: 'Kafka',
     rows: [
+      'creation of 1,000 partitions',
       'first writes to 1,000 partitions',
       'deletion of 1,000 partitions',
       'compaction',

@@ -2,7 +2,7 @@
 
 /** A program that a set needs. `published/needs.ts` finds or installs it. */
 export type Need =
-  'kafka' | 'kcat' | 'javaTools' | 'openLoop' | 'redis' | 'nats' | 'rdKafka' | 'mirrorMaker' | 'seaweedFs';
+  'kafka' | 'kcat' | 'javaTools' | 'replayer' | 'openLoop' | 'redis' | 'nats' | 'rdKafka' | 'mirrorMaker' | 'seaweedFs';
 
 export interface PublishedSet {
   /** The name of its scenario, of its file in `bench/figures`, and of its section in `tables.md`. */
@@ -54,6 +54,14 @@ export const publishedSets: readonly PublishedSet[] = [
     sizes: [],
     needs: ['kafka', 'openLoop'],
     seconds: 173,
+  },
+  {
+    name: 'kafka-deployed',
+    question: 'How fast are compressed and encrypted batches written, and what do the codecs and TLS cost?',
+    scenario: [...oneNode, 'deployed'],
+    sizes: ['--seconds', '0.8'],
+    needs: ['kafka', 'javaTools', 'replayer'],
+    seconds: 300,
   },
   {
     name: 'kafka-reads',

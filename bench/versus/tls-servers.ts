@@ -1,64 +1,116 @@
-/** A node of Apache Kafka and one of Ottla with the same certificate. kcat uses TLS; topics are managed on a second, plain listener. */
+/** Nodes of Apache Kafka and of Ottla whose `bootstrap` address has TLS. Topics are managed on `port`, a second listener in plain text. */
 import { join } from 'node:path';
 import { initSecurity } from '@ottla/node';
 import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { newClusterId } from '../../test-e2e/lib/kafka-process.ts';
 import { makeFolder, removeFolder } from '../lib/cleanup.ts';
-import { withNode } from '../lib/nodes.ts';
+import { type BenchNode, withNode } from '../lib/nodes.ts';
 import { isChosen } from '../lib/options.ts';
 import type { BenchContext } from '../scenarios/scenario.ts';
 import { type Candidate, oneNode } from './candidate.ts';
 import { startKafka } from './kafka-server.ts';
 import type { Match } from './throughput.ts';
+import { promptDeletion } from './two-servers.ts';
 
-/** Runs a function with both servers. */
-export async function withTlsServers<Result>(
+/** PEM files. */
+interface Certificates {
+  readonly caFile: string;
+  readonly keystore: string;
+}
+
+export interface TlsServer extends Candidate, Certificates {}
+
+export interface TlsNode extends TlsServer {
+  readonly node: BenchNode;
+  /** Its gRPC listener with TLS. */
+  readonly grpcBootstrap: string;
+}
+
+/** Runs a function with both servers. They have the same certificate. */
+export function withTlsServers<Result>(
   classPath: string,
   { options, progress }: BenchContext,
-  use: (match: Match) => Promise<Result>,
+  use: (match: Match & { readonly kafka: TlsServer; readonly ottla: TlsNode }) => Promise<Result>,
 ): Promise<Result> {
-  const folder = makeFolder('kafka');
-  try {
-    await initSecurity(folder, { nodes: new Map([[1, []]]) });
-    const keystore = ['ssl.keystore.type=PEM', `ssl.keystore.location=${join(folder, 'node-1.pem')}`];
-    const [theirs, ours, controllerPort] = [await listeners(), await listeners(), await freePort()];
+  return withTlsNode({}, async (ottla) => {
+    const folder = makeFolder('kafka');
+    const own = await listeners();
+    const controllerPort = await freePort();
     const member = {
       id: 1,
-      port: theirs.plain,
+      port: own.plain,
       controllerPort,
       voters: `1@127.0.0.1:${controllerPort}`,
       clusterId: newClusterId(),
     };
     const settings = [
-      `listeners=${theirs.text},CONTROLLER://127.0.0.1:${controllerPort}`,
-      `advertised.listeners=${theirs.text}`,
+      `listeners=${own.text},CONTROLLER://127.0.0.1:${controllerPort}`,
+      `advertised.listeners=${own.text}`,
       'listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL',
-      ...keystore,
+      ...keystoreSettings(ottla),
+      ...promptDeletion,
     ];
-    const candidate = (name: Candidate['name'], { plain, tls }: Listeners, pid: number): Candidate => ({
-      ...oneNode(name, plain, pid),
-      bootstrap: `127.0.0.1:${tls}`,
-      kcatSettings: ['security.protocol=SSL', `ssl.ca.location=${join(folder, 'ca.pem')}`],
-    });
     const kafka = await startKafka(classPath, folder, { member, settings });
     try {
-      return await withNode(
-        ({ process: { pid } }) =>
-          use({
-            kafka: candidate('Kafka', theirs, kafka.pid),
-            ottla: candidate('Ottla', ours, pid),
-            pairs: options.pairs,
-            progress,
-            isChosen: (label) => isChosen(options, label),
-          }),
-        [`listeners=${ours.text}`, ...keystore].flatMap((setting) => ['--set', setting]),
-      );
+      return await use({
+        kafka: serverOf('Kafka', own, kafka.pid, ottla),
+        ottla,
+        pairs: options.pairs,
+        progress,
+        isChosen: (label) => isChosen(options, label),
+      });
     } finally {
       await kafka.stop();
+      removeFolder(folder);
     }
+  });
+}
+
+/** Runs a function with a node of Ottla. `program` is the command of another build. */
+export async function withTlsNode<Result>(
+  { program }: { readonly program?: string },
+  use: (server: TlsNode) => Promise<Result>,
+): Promise<Result> {
+  const folder = makeFolder('certificates');
+  try {
+    await initSecurity(folder, { nodes: new Map([[1, []]]) });
+    const certificates = { caFile: join(folder, 'ca.pem'), keystore: join(folder, 'node-1.pem') };
+    const kafka = await listeners();
+    const grpc = await listeners();
+    const settings = [`listeners=${kafka.text}`, `grpc.listeners=${grpc.text}`, ...keystoreSettings(certificates)];
+    return await withNode(
+      (node) =>
+        use({
+          ...serverOf('Ottla', kafka, node.process.pid, certificates),
+          node,
+          grpcBootstrap: `127.0.0.1:${grpc.tls}`,
+        }),
+      settings.flatMap((setting) => ['--set', setting]),
+      [],
+      program,
+    );
   } finally {
     removeFolder(folder);
   }
+}
+
+function keystoreSettings({ keystore }: Certificates): string[] {
+  return ['ssl.keystore.type=PEM', `ssl.keystore.location=${keystore}`];
+}
+
+function serverOf(
+  name: Candidate['name'],
+  { plain, tls }: Listeners,
+  pid: number,
+  { caFile, keystore }: Certificates,
+): TlsServer {
+  return {
+    ...oneNode(name, plain, pid),
+    bootstrap: `127.0.0.1:${tls}`,
+    kcatSettings: ['security.protocol=SSL', `ssl.ca.location=${caFile}`],
+    caFile,
+    keystore,
+  };
 }
 
 interface Listeners {

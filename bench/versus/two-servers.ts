@@ -8,7 +8,7 @@ import { startKafka } from './kafka-server.ts';
 import type { Match } from './throughput.ts';
 
 /** By default Kafka removes the files of a deleted topic after a minute, which would be during a later measurement. */
-const settings = ['log.segment.delete.delay.ms=500', 'log.initial.task.delay.ms=500'];
+export const promptDeletion: readonly string[] = ['log.segment.delete.delay.ms=500', 'log.initial.task.delay.ms=500'];
 
 /** Runs a function with both servers. */
 export async function withServers<Result>(
@@ -18,7 +18,7 @@ export async function withServers<Result>(
 ): Promise<Result> {
   const folder = makeFolder('kafka');
   try {
-    const kafka = await startKafka(classPath, folder, { settings });
+    const kafka = await startKafka(classPath, folder, { settings: promptDeletion });
     try {
       return await withNode(({ process: { pid, ports } }) =>
         use({

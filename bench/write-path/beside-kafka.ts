@@ -76,9 +76,11 @@ export const manyPartitionsScenario: Scenario = besideKafka(
 
 async function compare(match: Match, options: BenchOptions, cases: readonly Case[]): Promise<ScenarioResult> {
   const rows: Row[] = [];
-  for (const each of cases.filter(({ label }) => match.isChosen(label))) {
-    match.progress(each.label);
-    rows.push(...(await measureCase(match, options, each)));
+  for (const each of cases) {
+    const compared = each.compared.filter((mode) => match.isChosen(`${each.label}, ${mode}`));
+    if (compared.length === 0) continue;
+    match.progress(compared.map((mode) => `${each.label}, ${mode}`).join('; '));
+    rows.push(...(await measureCase(match, options, { ...each, compared })));
   }
   return report(rows, secondsOf(options));
 }

@@ -1,0 +1,3 @@
+module ottla.dev/bench/replayer
+
+go 1.22
