@@ -206,6 +206,7 @@ function heldAt(pool: WorkerPool, nth: number): WorkerPool & { release(): void }
   });
   let calls = 0;
   return {
+    threads: pool.threads,
     run: async (task, input) => {
       calls += 1;
       if (calls === nth) await released;

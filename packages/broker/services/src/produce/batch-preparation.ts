@@ -15,7 +15,7 @@ import {
 } from '@ottla/record-batch';
 import { recordFaultsMax } from '../limits.ts';
 import { type BatchOpener, type PreparedBatch, withTimes } from './batch-opener.ts';
-import { hasPlausibleTimes } from './trusted-batch.ts';
+import { hasPlausibleHeader } from './trusted-batch.ts';
 
 export interface PreparationContext {
   readonly clock: Clock;
@@ -37,7 +37,7 @@ export function prepareBatch(
   if (codec === ownCodec && !isIndexed && !settings.compacted) {
     if (!isTimed) return undefined;
     // A trusted batch is not opened. The log still checks its CRC and its header.
-    if (settings.trustsProducers === true && hasPlausibleTimes(batch, settings, context.clock.wallMs()))
+    if (settings.trustsProducers === true && hasPlausibleHeader(batch, settings, context.clock.wallMs()))
       return withTimes(batchBaseTimestamp(batch, 0), batchMaxTimestamp(batch, 0));
   }
   const keylessMax = settings.compacted ? recordFaultsMax : 0;

@@ -10,7 +10,7 @@ import { trustedTimeAheadMsMax } from '../limits.ts';
  * Old versions of sarama leave the maximum at -1. A maximum in seconds would make retention delete the
  * batch at once, and one in microseconds would keep it for ever.
  */
-export function hasPlausibleTimes(batch: Uint8Array, settings: LogSettings, nowMs: number): boolean {
+export function hasPlausibleHeader(batch: Uint8Array, settings: LogSettings, nowMs: number): boolean {
   // A queue would try to deliver each of two billion records that 100 bytes claim to have.
   if (batchRecordCount(batch, 0) > batch.length) return false;
   const baseMs = batchBaseTimestamp(batch, 0);
