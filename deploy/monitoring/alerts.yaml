@@ -285,6 +285,20 @@ groups:
         annotations:
           summary: A record of {{ $labels.topic }} has waited {{ $value | humanizeDuration }} for a worker of {{ $labels.group }}.
           runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaOutboxStuck
+        expr: max by (outbox, id) (ottla_outbox_relay_up) == 0 or max by (outbox, id) (ottla_outbox_oldest_row_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The relay of the outbox {{ $labels.outbox }} is missing, fails or is behind.
+          runbook: docs/operations/runbook.md#alerts
+      - alert: OttlaOutboxRejected
+        expr: max by (outbox, state) (ottla_outbox_rows{state=~"rejected|abandoned"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The outbox {{ $labels.outbox }} has {{ $value }} {{ $labels.state }} rows.
+          runbook: docs/operations/runbook.md#alerts
       - alert: OttlaExpiryPaused
         expr: max without (broker) (ottla_clock_expiry_paused == 1)
         for: 20m

@@ -1,6 +1,7 @@
 /** The metrics of sessions, keys, elections and watches on this node, read at each scrape. */
 import type { Metrics } from '@ottla/base';
 import type { MetadataImage } from '@ottla/metadata-core';
+import { declareOutboxMetrics } from './outbox-metrics.ts';
 
 /** The source of the metrics. */
 export interface MeasuredCoordination {
@@ -26,4 +27,5 @@ export function declareCoordinationMetrics(metrics: Metrics, measured: MeasuredC
     () => state().candidates.size,
   );
   single('watches', 'Watches of keys and elections that are open on this node.', () => measured.watches);
+  declareOutboxMetrics(metrics, state);
 }

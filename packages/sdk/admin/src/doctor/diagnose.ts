@@ -19,6 +19,7 @@ import { checkLeaders } from './check-leaders.ts';
 import { checkMembers } from './check-members.ts';
 import { checkMirrors } from './check-mirrors.ts';
 import { checkNode, type TryAddress } from './check-node.ts';
+import { checkOutboxes } from './check-outboxes.ts';
 import { checkPeers } from './check-peers.ts';
 import { checkQueues } from './check-queues.ts';
 import { type BrokerConfigs, checkReplication } from './check-replication.ts';
@@ -78,6 +79,7 @@ export async function diagnose(
   const mirrors = await checkMirrors(admin.mirrors);
   // Keys cannot be read without a metadata leader, or without the right.
   const connectors = health.quorum === undefined ? [] : await checkConnectors(coordination).catch(() => []);
+  const outboxes = health.quorum === undefined ? [] : await checkOutboxes(coordination).catch(() => []);
   // Last, because its metadata refresh closes the connections to nodes that are no brokers.
   // The other checks report a cluster that does not answer.
   const transactions = await admin.transactions.listBlocking().then(checkTransactions, () => []);
@@ -97,6 +99,7 @@ export async function diagnose(
     ...(site === undefined ? [] : checkStandby(site)),
     ...checkUses(topics, uses),
     ...connectors,
+    ...outboxes,
     ...users,
     ...perNode.flat(),
   ];
