@@ -24,6 +24,7 @@ export * from './metadata/leader-calls.ts';
 export * from './metadata/metadata-view.ts';
 export type { SpanAttributes, SpanIds, TraceContext } from './open-telemetry.ts';
 export * from './options.ts';
+export * from './outbox.ts';
 export * from './platform.ts';
 export * from './profile.ts';
 export * from './retry/retry-plan.ts';

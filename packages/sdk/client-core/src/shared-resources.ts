@@ -4,6 +4,7 @@ import type { RpcChannel, RpcChannelOptions } from '@ottla/base';
 import type { GetMetadataRequest, GetMetadataResponse } from '@ottla/rpc';
 import type { ServerAddress } from './address.ts';
 import { type ClusterView } from './cluster-view.ts';
+import type { OutboxWriter } from './outbox.ts';
 
 /** The `Client` of `ottla/client`. */
 export interface SharingClient {
@@ -26,6 +27,8 @@ export interface PartChannel extends RpcChannel {
 export type ViewOwner = (change: (view: ClusterView) => ClusterView) => void;
 
 export interface SharedResources {
+  /** Set once `client.outbox` has resolved. */
+  readonly outbox?: OutboxWriter | undefined;
   /** The owners get the newer leaders of each published view. `join` returns the function that ends this. */
   readonly leaders: { join(owner: ViewOwner): () => void; publish(before: ClusterView, after: ClusterView): void };
   /** A channel with the TLS and the login of the client. Closing it does not affect other parts. */

@@ -8,6 +8,7 @@ import type { Duration } from './duration.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import { warnedOptionsMax } from './limits.ts';
 import { bootstrapServerDefault, type ClientOptions } from './options.ts';
+import { isDatabaseHandle } from './outbox.ts';
 import { optionalWriterOf } from './transactional-writer.ts';
 
 /** The options of a constructor or call. */
@@ -100,6 +101,9 @@ export function checkCallOptions(logger: Logger, options: object, known: KnownOp
     const value = (options as Record<string, unknown>)[option];
     if (value === undefined) continue;
     if ((optionalWriterOf(options) ?? optionalWriterOf(value)) !== undefined) throw misplacedTransaction(known);
+    // Other calls may get an application's context, with its signal and its database.
+    const canJoin = 'db' in known.names || 'transaction' in known.names;
+    if (canJoin && (isDatabaseHandle(options) || isDatabaseHandle(value))) throw misplacedDatabase(known);
     const meant = nearestName(option, Object.keys(known.names));
     // `validateOnly: false` asks for nothing, but `expected: null` asks for a new key.
     const isOff = value === false || (value === null && (meant ?? option) !== 'expected');
@@ -116,6 +120,15 @@ function misplacedTransaction({ of, names, advice }: KnownOptions): InvalidOptio
   const remedy =
     'transaction' in names ? 'pass it as { transaction }' : (advice?.['transaction'] ?? 'this call takes none');
   return new InvalidOptionError(`${of} cannot honour the transaction, and has done nothing; ${remedy}`);
+}
+
+/** As in `send(record, tx)`, or with pg-boss's `{ db }` on a call that has no such option. */
+function misplacedDatabase({ of, names }: KnownOptions): InvalidOptionError {
+  const remedy =
+    'db' in names
+      ? 'pass it in the options of the call, as { db }'
+      : 'only add, addMany and the sends of a producer take one';
+  return new InvalidOptionError(`${of} cannot honour the transaction of a database, and has done nothing; ${remedy}`);
 }
 
 const warned = new WeakMap<Logger, Set<string>>();

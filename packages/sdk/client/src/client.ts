@@ -8,6 +8,8 @@ import {
   clientOptionNames,
   type Duration,
   InvalidOptionError,
+  InvalidStateError,
+  type OutboxWriter,
   objectArgument,
   registerClient,
   type SharingClient,
@@ -23,6 +25,8 @@ import { type KeyToken, type KeyTokenOptions, KeyTokens } from './key-tokens.ts'
 import { closeMsDefault } from './limits.ts';
 import { load } from './modules.ts';
 import { type NewClientOptions, newClientOptionNames, type PartOptions } from './options.ts';
+import type { OutboxOptions } from './outbox/options.ts';
+import type { Outbox } from './outbox/outbox.ts';
 import { Resources } from './resources.ts';
 
 /**
@@ -36,6 +40,8 @@ export class Client implements SharingClient {
   readonly #tokens: KeyTokens;
   readonly #transactionOptions: NonNullable<NewClientOptions['transactions']>;
   #transactions: Promise<TransactionPool> | undefined;
+  /** From the call of `outbox` until it fails, or its result has closed. */
+  #hasOutbox = false;
   #closing: Promise<void> | undefined;
 
   /** Unlike `connect`, this reads no variable or profile, and contacts no node. Throws an `InvalidOptionError`. */
@@ -119,6 +125,32 @@ export class Client implements SharingClient {
   async coordination(options: PartOptions<ClientOptions<Duration>> = {}): Promise<Coordination> {
     const { Coordination } = await load.coordination();
     return new Coordination(this.#forPart(options));
+  }
+
+  /**
+   * Lets the queues and producers of this client join a transaction of PostgreSQL, with the option `db`. It creates a table for
+   * their rows, and starts the relay that publishes them. A client has one outbox.
+   *
+   * @example
+   * await client.outbox({ pool });
+   * const emails = await client.queue<string>('emails');
+   * await db.transaction((tx) => emails.add('ada@example.com', { db: tx }));
+   */
+  async outbox(options: OutboxOptions): Promise<Outbox> {
+    this.#resources.parts.checkOpen();
+    if (this.#hasOutbox)
+      throw new InvalidStateError(
+        'this client has an outbox already; call outbox once, and make a second client for a second database',
+      );
+    this.#hasOutbox = true;
+    const closed = (): void => void (this.#hasOutbox = false);
+    const opened = (writer: OutboxWriter): void => void (this.#resources.outbox = writer);
+    try {
+      return await (await load.outbox()).Outbox.open(options, { client: this, opened, closed });
+    } catch (error) {
+      closed();
+      throw error;
+    }
   }
 
   /**

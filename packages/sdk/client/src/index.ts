@@ -9,6 +9,7 @@ export {
   DeserializationError,
   type Duration,
   type FailureOutcome,
+  type InDatabase,
   InvalidOptionError,
   InvalidStateError,
   OffsetOutOfRangeError,
@@ -28,3 +29,5 @@ export { Client } from './client.ts';
 export type { KeyToken, KeyTokenOptions } from './key-tokens.ts';
 export { connect } from './main.ts';
 export type { ConnectOptions, NewClientOptions, PartOptions } from './options.ts';
+export type { OutboxOptions, OutboxPool } from './outbox/options.ts';
+export type { Outbox } from './outbox/outbox.ts';

@@ -5,6 +5,7 @@ import type * as coordination from '@ottla/coordination';
 import type * as keys from '@ottla/keys';
 import type * as producer from '@ottla/producer';
 import type * as queue from '@ottla/queue';
+import type * as outbox from './outbox/outbox.ts';
 
 interface Modules {
   readonly producer: () => Promise<typeof producer>;
@@ -13,6 +14,7 @@ interface Modules {
   readonly keys: () => Promise<typeof keys>;
   readonly admin: () => Promise<typeof admin>;
   readonly coordination: () => Promise<typeof coordination>;
+  readonly outbox: () => Promise<typeof outbox>;
 }
 
 export const load: Modules = {
@@ -22,6 +24,7 @@ export const load: Modules = {
   keys: once(() => import('@ottla/keys')),
   admin: once(() => import('@ottla/admin')),
   coordination: once(() => import('@ottla/coordination')),
+  outbox: once(() => import('./outbox/outbox.ts')),
 };
 
 /** For virtual time, which would run on by an amount that differs each time while a file is read. */

@@ -8,6 +8,7 @@ import {
   type ClosablePart,
   Connection,
   emptyView,
+  type OutboxWriter,
   type PartChannel,
   type PartKind,
   platformOf,
@@ -32,6 +33,7 @@ export class Resources implements SharedResources {
   readonly parts: OpenParts;
   readonly metadata: JointMetadata = new JointMetadata((topics) => this.#readTopics(topics));
   readonly leaders: SharedLeaders = new SharedLeaders();
+  outbox: OutboxWriter | undefined;
   readonly #httpUrls: readonly string[] | undefined;
   readonly #pool: ChannelPool;
   /** Sends the joint requests for metadata. */

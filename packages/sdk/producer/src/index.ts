@@ -23,6 +23,7 @@ export {
   type UnreachablePartition,
 } from '@ottla/client-core';
 export * from './options.ts';
+export type { SendOptions } from './outbox-sends.ts';
 export * from './partitioner.ts';
 export * from './producer.ts';
 export * from './record.ts';

@@ -23,10 +23,11 @@ import {
 import { Admission, type Obstacle } from './admission.ts';
 import { blockedTooLong, noSuchPartition } from './admission-errors.ts';
 import { Accumulator } from './batching/accumulator.ts';
-import { GroupOwner, type RecordOwner, SingleOwner } from './batching/waiters.ts';
+import { allStored, GroupOwner, type RecordOwner, SingleOwner } from './batching/waiters.ts';
 import { closeTimeoutMsDefault, topicProblemAgeMsMax } from './limits.ts';
 import { producerOptionNames } from './option-names.ts';
 import { type ProducerOptions, type ProducerSettings, resolveProducerOptions } from './options.ts';
+import { OutboxSends, type SendOptions } from './outbox-sends.ts';
 import { DefaultPartitioner, type Partitioner } from './partitioner.ts';
 import { type PreparedRecord, type Preparing, packingSerializer, plainSerializer, prepare } from './prepare.ts';
 import type { ProducerRecord, RecordMetadata, SentMany, SentRange } from './record.ts';
@@ -55,6 +56,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   readonly #admission: Admission;
   readonly #checks: SendChecks;
   readonly #partitioner: Partitioner;
+  readonly #outbox: OutboxSends;
   readonly #preparing: Preparing<Key, Value>;
   /** Undefined unless a serializer loads something. */
   readonly #loads: SerializerLoads | undefined;
@@ -96,6 +98,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       expired: (topic) => blockedTooLong(topic, settings, parts),
     });
     this.#partitioner = options.partitioner ?? new DefaultPartitioner(platform.randomness);
+    this.#outbox = new OutboxSends(settings, options.partitioner !== undefined);
     // A partitioner of the user sees the bytes, and may expect that they fill their `buffer`.
     const plain = options.partitioner === undefined ? packingSerializer() : plainSerializer;
     this.#preparing = {
@@ -125,12 +128,12 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
 
   /**
    * Sends one record. Resolves when the record has the durability that `acks` demands. Rejects with an
-   * `OttlaClientError`.
+   * `OttlaClientError`. With `db`, it resolves when the record is in the outbox, and its offset is -1.
    *
    * @example
    * await producer.send({ topic: 'orders', key: 'ada', value: '2 apples' }, { signal: AbortSignal.timeout(5_000) });
    */
-  send(record: ProducerRecord<Key, Value>, options?: AbortOptions): Promise<RecordMetadata> {
+  send(record: ProducerRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata> {
     const sent =
       options?.signal === undefined
         ? this.#send(record, options)
@@ -143,13 +146,14 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     return sendTraced(this.#tracing, record, (traced) => this.#offer(traced, options));
   }
 
-  #offer(record: ProducerRecord<Key, Value>, options?: AbortOptions): Promise<RecordMetadata> {
+  #offer(record: ProducerRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata> {
     return new Promise((resolve, reject) => {
       const nowMs = this.#beginWrite(options);
       this.#checks.record(record);
       const offer = (one: ProducerRecord<Key, Value>): void => {
         const prepared = prepare(one, nowMs, this.#preparing, options?.signal);
-        this.#admission.offer(prepared, new SingleOwner(prepared.record.timestampMs, resolve, reject));
+        if (options?.db !== undefined) resolve(this.#outbox.send(prepared, options));
+        else this.#admission.offer(prepared, new SingleOwner(prepared.record.timestampMs, resolve, reject));
       };
       if (this.#loads?.mustWait([record]) === true) this.#loads.hold([record], (held) => held.forEach(offer), reject);
       else offer(record);
@@ -160,9 +164,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
    * Sends many records with a single promise, which is much cheaper than one promise for each. Resolves when all are
    * stored. If a record fails, it waits for the results of all and then rejects with the first error; other records may
    * have been stored, and `settleMany` tells which. If a record cannot be serialized, the call fails before anything is
-   * sent.
+   * sent. With `db`, the records have no offsets yet, and the result is empty.
    */
-  sendMany(records: readonly ProducerRecord<Key, Value>[], options?: AbortOptions): Promise<SentRange[]> {
+  sendMany(records: readonly ProducerRecord<Key, Value>[], options?: SendOptions): Promise<SentRange[]> {
     const sent = this.#sendMany(records, options).then(allStored);
     return this.#transactions?.track(sent) ?? sent;
   }
@@ -220,7 +224,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     );
   }
 
-  #offerMany(records: readonly ProducerRecord<Key, Value>[], options?: AbortOptions): Promise<SentMany> {
+  #offerMany(records: readonly ProducerRecord<Key, Value>[], options?: SendOptions): Promise<SentMany> {
     return new Promise((resolve, reject) => {
       if (listArgument('records', records).length === 0) {
         resolve({ stored: [], error: undefined });
@@ -231,7 +235,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       const offer = (all: typeof records): void => {
         const prepared = all.map((record) => prepare(record, nowMs, this.#preparing, options?.signal));
         const owner = new GroupOwner(prepared.length, resolve);
-        for (const record of prepared) this.#admission.offer(record, owner);
+        if (options?.db !== undefined) resolve(this.#outbox.sendMany(prepared, options));
+        else for (const record of prepared) this.#admission.offer(record, owner);
       };
       if (this.#loads?.mustWait(records) === true) this.#loads.hold(records, offer, reject);
       else offer(records);
@@ -388,9 +393,4 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     this.#settled = [];
     for (const resolve of settled) resolve();
   }
-}
-
-function allStored({ stored, error }: SentMany): SentRange[] {
-  if (error !== undefined) throw error;
-  return stored;
 }

@@ -37,8 +37,9 @@ export interface Receipt {
 /** The position of a record in the log. */
 export interface RecordMetadata {
   readonly topic: string;
+  /** -1 with `db`, unless the record has its own. */
   readonly partition: number;
-  /** -1 with `acks: 0`, and for a duplicate batch whose offset the broker does not remember. */
+  /** -1 with `acks: 0` or `db`, and for a duplicate batch whose offset the broker does not remember. */
   readonly offset: number;
   /**
    * Milliseconds since 1970: the append time if the topic is configured for that, otherwise the record's timestamp.

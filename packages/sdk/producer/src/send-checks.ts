@@ -1,6 +1,12 @@
 /** Names the options of a send, and the fields of its records, that the producer does not know. */
 import type { Logger } from '@ottla/base';
-import { type AbortOptions, checkCallOptions, type KnownOptions, warnOfUnknownOptions } from '@ottla/client-core';
+import {
+  type AbortOptions,
+  checkCallOptions,
+  isDatabaseHandle,
+  type KnownOptions,
+  warnOfUnknownOptions,
+} from '@ottla/client-core';
 import { unknownFieldsMax } from './limits.ts';
 import { producerOptionNames } from './option-names.ts';
 
@@ -11,6 +17,8 @@ const optionNames: KnownOptions<AbortOptions> = {
   outer: producerOptionNames,
   advice: { transaction: 'use transaction.send(record)', expected: 'use append of a KeyedTopic' },
 };
+
+const sendNames: KnownOptions = { ...optionNames, names: { signal: true, db: true } };
 
 const recordNames: KnownOptions = {
   ...optionNames,
@@ -29,7 +37,7 @@ export class SendChecks {
 
   /** Throws an `InvalidOptionError` for an option that promises safety. */
   options(options: AbortOptions | undefined): void {
-    if (typeof options === 'object') checkCallOptions(this.#logger, options, optionNames);
+    if (typeof options === 'object') checkCallOptions(this.#logger, options, sendNames);
   }
 
   /** The same for another call. */
@@ -50,6 +58,7 @@ export class SendChecks {
   #otherField(field: string, value: unknown): void {
     const isTransaction = field === 'transaction' && typeof (value as { send?: unknown } | null)?.send === 'function';
     const isCondition = field === 'expected' && (value === null || Number.isInteger(value));
+    if (field === 'db' && isDatabaseHandle(value)) checkCallOptions(this.#logger, { record: value }, sendNames);
     if (isTransaction || isCondition) checkCallOptions(this.#logger, { [field]: value }, recordNames);
     if (value === undefined || this.#named.has(field) || this.#named.size >= unknownFieldsMax) return;
     this.#named.add(field);

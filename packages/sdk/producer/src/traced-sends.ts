@@ -22,7 +22,10 @@ export function sendTraced<Key, Value>(
   const given = inspect(tracing, [record]);
   if (given === undefined) return send(record);
   const { span, records } = begin(tracing, given, contentAttributes(record));
-  return span.endWith(send(records[0] ?? record), (stored) => span.set(placeAttributes(stored)));
+  return span.endWith(send(records[0] ?? record), (stored) => {
+    // A record in the outbox has no partition yet.
+    if (stored.partition >= 0) span.set(placeAttributes(stored));
+  });
 }
 
 export function sendManyTraced<Key, Value>(

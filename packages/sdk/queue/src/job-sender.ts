@@ -7,6 +7,7 @@ import {
   type Duration,
   errorOfLoad,
   InvalidOptionError,
+  isDatabaseHandle,
   OttlaClientError,
   optionalWriterOf,
   RequestFailedError,
@@ -78,6 +79,8 @@ export class JobSender {
     { signal, transaction }: AddManyOptions,
     write: (records: readonly JobRecord[]) => Promise<Result>,
   ): Promise<Result> {
+    if (transaction !== undefined && isDatabaseHandle(transaction))
+      throw new InvalidOptionError('transaction is that of a database, so nothing was added; pass it as { db }');
     const writer = transaction && optionalWriterOf(transaction);
     if (!writer) return this.#sendUnlessAborted(jobs, signal, write);
     return writer.trackJobs<Result>((admit) =>

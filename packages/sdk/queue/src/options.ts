@@ -5,6 +5,7 @@ import {
   type ClientOptions,
   clientOptionNames,
   flagOption,
+  type InDatabase,
   InvalidOptionError,
   integerOption,
   type KnownOptions,
@@ -168,12 +169,12 @@ export const workOptionNames: KnownOptions<WorkOptions> = {
 };
 
 /** The options of `addMany`. */
-export type AddManyOptions = Pick<AddOptions, 'transaction'> & AbortOptions;
+export type AddManyOptions = Pick<AddOptions, 'transaction'> & Partial<InDatabase> & AbortOptions;
 
 export const addManyNames: KnownOptions<AddManyOptions & { ids: true }> = {
   event,
   of: 'addMany',
-  names: { transaction: true, ids: true, signal: true },
+  names: { transaction: true, db: true, ids: true, signal: true },
 };
 
 export const jobOptionNames: readonly string[] = ['name', 'priority', 'attempts', 'backoff', 'timeout'];
@@ -190,6 +191,9 @@ const addOptionNames = [
 ];
 
 const jobAdvice: Readonly<Record<string, string>> = {
+  db: 'give it to addMany, beside the list',
+  tx: 'the transaction of a database is the option db',
+  trx: 'the transaction of a database is the option db',
   id: 'use customId',
   jobId: 'use customId',
   deduplication: 'use customId and keepOneMore',

@@ -16,6 +16,7 @@ import {
   type ClientPlatform,
   checkCallOptions,
   closeWithClient,
+  type InDatabase,
   InvalidOptionError,
   integerOption,
   objectArgument,
@@ -48,6 +49,7 @@ import {
   type WorkOptions,
   workOptionNames,
 } from './options.ts';
+import { OutboxJobs } from './outbox-jobs.ts';
 import { resolveQueueSettings } from './queue-settings.ts';
 import { SetUp } from './set-up.ts';
 import { Worker } from './worker.ts';
@@ -74,6 +76,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   readonly #setUp: SetUp;
   readonly #workers = new Set<Worker>();
   readonly #sender: JobSender;
+  readonly #outbox: OutboxJobs;
   readonly #jobs: JobAdmin;
   readonly #checkDataFirst: (data: unknown, options: AddOptions<Key>) => void;
   readonly #feed: EventFeed;
@@ -110,13 +113,9 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       isClosed,
       timeoutMs,
     });
-    this.#sender = new JobSender({
-      client: this.#client,
-      platform: this.#platform,
-      topic: this.#topic,
-      setUp: this.#setUp,
-      timeoutMs,
-    });
+    const adding = { platform: this.#platform, topic: this.#topic, setUp: this.#setUp };
+    this.#sender = new JobSender({ ...adding, client: this.#client, timeoutMs });
+    this.#outbox = new OutboxJobs(this, { ...adding, sender: this.#sender, options });
     this.#jobs = this.#admin.queues.jobs(this.group, this.name, { uniqueIds });
     this.#hasUniqueIds = uniqueIds;
     this.#feed = new EventFeed(this.#jobs, this.#platform, this.name);
@@ -125,17 +124,24 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     this.#leaveClient = closeWithClient(options, 'queue', this);
   }
 
+  /** Adds the job if this transaction of PostgreSQL commits. It has no id before that, so the result is its `customId`, if it has one. */
+  add(
+    data: Data,
+    options: Omit<AddOptions<Key>, 'transaction'> & InDatabase & AbortOptions,
+  ): Promise<string | undefined>;
   /**
    * Adds a job. Resolves with its id when it is replicated and on disk.
    *
    * @example
    * const id = await queue.add({ to: 'ada@example.com' }, { name: 'welcome', delay: '5m' });
    */
-  async add(data: Data, options: AddOptions<Key> & AbortOptions = {}): Promise<string> {
+  add(data: Data, options?: AddOptions<Key> & AbortOptions): Promise<string>;
+  async add(data: Data, options: AddOptions<Key> & AddManyOptions = {}): Promise<unknown> {
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
     checkNoSurplus(arguments.length - 2, 'add has no third argument; the call is add(data, { name, delay, … })');
     objectArgument('options', options, "an object, for example { delay: '5m' }");
     this.#checkDataFirst(data, options);
+    if (options.db !== undefined) return this.#outbox.add(data, options);
     const receipt: Receipt = {};
     const job = options.signal === undefined ? { ...options, data } : { ...options, data, signal: undefined };
     const sending = options.signal && { signal: options.signal };
@@ -152,7 +158,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     options: Omit<AddOptions<Key>, 'transaction'> & AbortOptions & { readonly customId: string },
   ): Promise<AddedJob> {
     textArgument('customId', objectArgument('options', options, 'an object with a customId').customId);
-    if ((options as AddOptions<Key>).transaction !== undefined)
+    if (((options as AddManyOptions).transaction ?? (options as AddManyOptions).db) !== undefined)
       throw new InvalidOptionError(
         'duplicates are found after the commit; use add in a transaction, and getJob after it',
       );
@@ -172,6 +178,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   ): Promise<unknown> {
     checkNewJobs(jobs);
     checkCallOptions(this.#platform.logger, options, addManyNames);
+    if (options.db !== undefined) return this.#outbox.addMany(jobs, options);
     const receipts = options.ids === true ? jobs.map((): Receipt => ({})) : undefined;
     await this.#sender.send(jobs, options, (records) =>
       (options.transaction ?? this.#sender.producer).sendMany(

@@ -16,6 +16,7 @@ import {
   type ProducerOptions,
   type ProducerRecord,
   type RecordMetadata,
+  type SendOptions,
   type SentMany,
   type SentRange,
 } from '@ottla/producer';
@@ -116,11 +117,11 @@ export class TopicProducer<Key, Value> extends Producer<Key, Value> {
     this.#topic = topic;
   }
 
-  override send(record: TopicRecord<Key, Value>, options?: AbortOptions): Promise<RecordMetadata> {
+  override send(record: TopicRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata> {
     return super.send({ topic: this.#topic, ...record }, options);
   }
 
-  override sendMany(records: readonly TopicRecord<Key, Value>[], options?: AbortOptions): Promise<SentRange[]> {
+  override sendMany(records: readonly TopicRecord<Key, Value>[], options?: SendOptions): Promise<SentRange[]> {
     return super.sendMany(this.#addressed(records), options);
   }
 

@@ -117,3 +117,9 @@ class GroupRange implements BatchWaiter {
     this.group.settled(this.count, undefined, error);
   }
 }
+
+/** Throws the first error of the records. */
+export function allStored({ stored, error }: SentMany): SentRange[] {
+  if (error !== undefined) throw error;
+  return stored;
+}

@@ -1,0 +1,37 @@
+import { connect } from 'ottla/client';
+import pg from 'pg';
+
+const pool = new pg.Pool();
+await pool.query('create table if not exists orders (id serial primary key, item text)');
+
+const client = await connect();
+await client.outbox({ pool });
+const receipts = await client.queue<{ item: string }>('receipts');
+
+async function order(item: string): Promise<void> {
+  const db = await pool.connect();
+  try {
+    await db.query('begin');
+    await db.query('insert into orders (item) values ($1)', [item]);
+    await receipts.add({ item }, { db });
+    if (item === 'unicorn') throw new Error('sold out');
+    await db.query('commit');
+  } catch (error) {
+    await db.query('rollback');
+    console.log(`no ${item}: ${String(error)}`);
+  } finally {
+    db.release();
+  }
+}
+
+await order('unicorn');
+await order('teapot');
+
+await new Promise<void>((done) => {
+  receipts.work(({ data }) => {
+    console.log(`receipt for the ${data.item}`);
+    done();
+  });
+});
+await client.close();
+await pool.end();

@@ -1,0 +1,70 @@
+/** What producers and queues need from the outbox of their client. Its code is in `@ottla/client`, which loads it at its first use. */
+import { InvalidStateError } from './errors/errors.ts';
+
+/** The option of the calls that can join a transaction of PostgreSQL. */
+export interface InDatabase {
+  /** An open transaction of `pg`, Drizzle, Kysely or Prisma. The write takes effect only if that commits. Needs `client.outbox`. */
+  readonly db: object;
+}
+
+/** A serialized record. */
+export interface OutboxRecord {
+  readonly topic: string;
+  readonly partition: number | undefined;
+  readonly record: {
+    readonly key: Uint8Array | null;
+    readonly value: Uint8Array | null;
+    readonly timestampMs: number;
+    readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | null }[] | undefined;
+  };
+}
+
+/** How the relay prepares the topic of a record. */
+export interface OutboxDestination {
+  /** For a job: the options with which its queue is set up. */
+  readonly queue?: object | undefined;
+  /** For another record: the producer's `allowAutoTopicCreation`. */
+  readonly createsTopic?: boolean | undefined;
+}
+
+export interface OutboxWriter {
+  insert(db: unknown, records: readonly OutboxRecord[], destination: OutboxDestination): Promise<void>;
+}
+
+/** A job as the table has it. */
+export interface OutboxJob {
+  readonly key: Uint8Array | null;
+  readonly headers: readonly (readonly [string, Uint8Array | null])[];
+}
+
+/** The option with which a queue passes `OutboxDestination.queue` to its producer. */
+export const outboxQueueKey: unique symbol = Symbol.for('ottla.outbox.queue');
+
+const placeKey = Symbol.for('ottla.outbox.place');
+type Place = (job: OutboxJob) => Promise<number | undefined>;
+
+/** Lets `partitionOfJob` work with this queue. Its public API does not show that. */
+export function offerJobPlacement(queue: object, place: Place): void {
+  Object.defineProperty(queue, placeKey, { value: place });
+}
+
+/** Sets the queue up, and checks the job against its topic. Resolves with undefined if the producer may choose the partition. */
+export function partitionOfJob(queue: object, job: OutboxJob): Promise<number | undefined> {
+  return (queue as { [placeKey]: Place })[placeKey](job);
+}
+
+/** Throws an `InvalidStateError` if there is no client, or it has no outbox. */
+export function outboxOf(shared: { readonly outbox?: OutboxWriter | undefined } | undefined): OutboxWriter {
+  if (shared?.outbox !== undefined) return shared.outbox;
+  throw new InvalidStateError(
+    'the option db needs an outbox, so nothing was added; await client.outbox({ pool }) first, and get this queue or producer from that client',
+  );
+}
+
+/** Whether the value looks like a connection or a transaction of a database library. */
+export function isDatabaseHandle(value: unknown): boolean {
+  const methods = value as Readonly<Record<string, unknown>> | null | undefined;
+  return ['query', 'execute', 'executeQuery', '$executeRawUnsafe'].some(
+    (name) => typeof methods?.[name] === 'function',
+  );
+}

@@ -1,0 +1,43 @@
+/** The bounds of the outbox, each with its effect. */
+
+/** Rows that the relay publishes in one transaction. The others follow at once in the next one. */
+export const batchRowsMax = 1_000;
+
+/** Bytes of the rows of one batch. The row that exceeds them is its last one. */
+export const batchBytesMax: number = 8 * 1024 * 1024;
+
+/** Milliseconds between two batches that are not full. Shorter pauses make smaller batches, which cost more for each row. */
+export const busyPollMs = 20;
+
+/** Milliseconds after the last row for which the relay polls at `busyPollMs`. Then it polls at `pollInterval`. */
+export const busyMs = 1_000;
+
+/** Milliseconds for one statement of the relay, or one of its requests to the cluster. Then it gives up its lock and starts again. */
+export const stepMsMax = 15_000;
+
+/** The pauses of a relay after failures. */
+export const restartPauses = { firstMs: 100, maxMs: 5_000 };
+
+/** The pause before a rejected row is tried again is the age of the row, within these bounds. */
+export const retrySeconds = { least: 5, most: 300 };
+
+/** Milliseconds between two checks of the table for `ottla doctor` and the metrics. */
+export const checkMs = 5_000;
+
+/** Seconds from which a row counts as waiting. Reporting younger ones would change the metadata at each check. */
+export const lateSeconds = 5;
+
+/** Seconds from which a waiting row causes a warning in each process, and a row of another cluster counts as abandoned. */
+export const stuckSeconds = 30;
+
+/** Milliseconds that `client.outbox` waits for the cluster. Then it resolves anyway, because rows can be added without it. */
+export const firstContactMsMax = 3_000;
+
+/** Milliseconds that `close` waits for the committed rows. The others stay in the table for the next relay. */
+export const drainMsMax = 5_000;
+
+/** Queues, and other topics, that a relay keeps prepared. Above: it prepares them again. */
+export const destinationsMax = 200;
+
+/** Characters of an error that are stored in a row or a report. The rest is cut off. */
+export const errorLengthMax = 1_000;

@@ -1,0 +1,223 @@
+/** The table through which `add` and `send` join a transaction of PostgreSQL, and its relay. */
+import { counted, messageOf } from '@ottla/base';
+import {
+  type AbortOptions,
+  abortable,
+  type ClientOptions,
+  type ClientPlatform,
+  ClosedError,
+  Connection,
+  checkCallOptions,
+  closeWithClient,
+  type Duration,
+  durationOption,
+  OttlaClientError,
+  type OutboxWriter,
+  platformOf,
+  RequestFailedError,
+  resolveClientOptions,
+  TimedOutError,
+  timeoutArgument,
+  wait,
+  warnOfUnknownOptions,
+  within,
+} from '@ottla/client-core';
+import { Coordination, textOf } from '@ottla/coordination';
+import { busyPollMs, drainMsMax, firstContactMsMax } from './limits.ts';
+import { Monitor } from './monitor.ts';
+import {
+  clusterName,
+  type OutboxOptions,
+  type OutboxSettings,
+  outboxOptionNames,
+  resolveOutboxOptions,
+} from './options.ts';
+import { Relay } from './relay.ts';
+import { withRightsAdvice } from './rights.ts';
+import { rowOf } from './row.ts';
+import { type Backlog, OutboxTable, type TableIdentity } from './table.ts';
+
+/** The client of an outbox. */
+interface OutboxHolder {
+  readonly client: ClientOptions['client'];
+  /** The parts of the client use this writer from now on. */
+  readonly opened: (writer: OutboxWriter) => void;
+  readonly closed: () => void;
+}
+
+interface OutboxParts {
+  readonly settings: OutboxSettings;
+  readonly clientOptions: ClientOptions;
+  readonly holder: OutboxHolder;
+  readonly table: OutboxTable;
+  readonly identity: TableIdentity;
+}
+
+const flushNames = { event: outboxOptionNames.event, of: 'flush', names: { timeout: true, signal: true } } as const;
+
+/** The result of `client.outbox`. open → closing → closed. */
+export class Outbox {
+  readonly #parts: OutboxParts;
+  readonly #platform: ClientPlatform;
+  readonly #coordination: Coordination;
+  readonly #monitor: Monitor;
+  readonly #relay: Relay | undefined;
+  readonly #stopRelay = new AbortController();
+  readonly #stopMonitor = new AbortController();
+  readonly #leaveClient: () => void;
+  #relaying: Promise<void> | undefined;
+  #monitoring: Promise<void> | undefined;
+  /** The cluster for which this process adds rows. Undefined until it has responded; any relay takes the rows from that time. */
+  #cluster: string | undefined;
+  #hasAdded = false;
+  #closing: Promise<void> | undefined;
+
+  private constructor(parts: OutboxParts) {
+    const { settings, clientOptions, table, identity } = parts;
+    this.#parts = parts;
+    this.#platform = platformOf(clientOptions);
+    // Handlers have finished by then, and the parts that the relay uses are still open.
+    this.#leaveClient = closeWithClient(clientOptions, 'transactions', this);
+    this.#coordination = new Coordination(clientOptions);
+    const cluster = (): Promise<string> => this.#readCluster();
+    const shared = { table, coordination: this.#coordination, platform: this.#platform, cluster };
+    this.#monitor = new Monitor({ ...shared, schema: settings.schema }, identity);
+    if (settings.relay) this.#relay = new Relay({ ...shared, settings, clientOptions, monitor: this.#monitor });
+  }
+
+  /** @internal */
+  static async open(options: OutboxOptions, holder: OutboxHolder): Promise<Outbox> {
+    const settings = resolveOutboxOptions(options);
+    // The rows have the trace headers of their `add` or `send`, and a poll is not worth a span.
+    const clientOptions = { client: holder.client, openTelemetry: undefined };
+    const { logger, timers } = platformOf(clientOptions);
+    warnOfUnknownOptions(logger, options, outboxOptionNames);
+    const table = new OutboxTable(settings, timers);
+    const outbox = new Outbox({ settings, clientOptions, holder, table, identity: await table.open() });
+    await outbox.#start();
+    return outbox;
+  }
+
+  /**
+   * Resolves when the relay, in any process, has published all rows that were committed before this call. Rejects if the cluster has
+   * rejected one of them, or after `timeout` (30 seconds).
+   *
+   * @example
+   * await outbox.flush();
+   * const job = await emails.getJob('welcome-ada');
+   */
+  async flush(options: AbortOptions & { readonly timeout?: Duration } = {}): Promise<void> {
+    checkCallOptions(this.#platform.logger, options, flushNames);
+    const timeoutMs = durationOption('timeout', options.timeout ?? 30_000, 0);
+    if (this.#closing !== undefined) throw closedError();
+    const { waiting, rejected, rejection } = await abortable(options.signal, () =>
+      this.#drain(timeoutMs, options.signal),
+    );
+    const { name } = this.#parts.identity;
+    if (waiting > 0)
+      throw new TimedOutError(
+        `outbox ${name} still has ${counted(waiting, 'row')} after ${timeoutMs} ms, which a relay will publish later; "ottla doctor" shows whether one runs`,
+      );
+    if (rejected > 0)
+      throw new RequestFailedError(
+        `the cluster has rejected ${counted(rejected, 'row')} of outbox ${name}: ${rejection}`,
+      );
+  }
+
+  /**
+   * Rejects new rows, waits up to five seconds for the committed ones, and hands the relay to another process. It does not end the
+   * pool. `client.close` calls it.
+   */
+  async close(timeout: Duration = drainMsMax): Promise<void> {
+    this.#closing ??= this.#close(Math.min(timeoutArgument('timeout', timeout), drainMsMax));
+    return this.#closing;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
+  async #start(): Promise<void> {
+    const { holder, table } = this.#parts;
+    try {
+      await within<unknown>(this.#platform.timers, firstContactMsMax, this.#readCluster(), () => undefined);
+    } catch (error) {
+      if (!(error instanceof OttlaClientError && error.retriable)) {
+        await this.close(0);
+        throw withRightsAdvice(error);
+      }
+    }
+    if (this.#closing !== undefined) throw closedError();
+    holder.opened({
+      insert: async (db, records, destination) => {
+        if (this.#closing !== undefined) throw closedError();
+        const rows = records.map((record) => rowOf(record, destination));
+        await table.insert(db, rows, this.#cluster);
+        this.#hasAdded = true;
+        this.#relay?.expectRows();
+      },
+    });
+    this.#relaying = this.#relay?.run(this.#stopRelay.signal);
+    this.#monitoring = this.#monitor.run(this.#stopMonitor.signal);
+  }
+
+  /** The id is kept in a key, because a standby has the keys of its primary, and must publish the rows that were added for it. */
+  async #readCluster(): Promise<string> {
+    const path = `/${clusterName}/cluster`;
+    for (;;) {
+      const key = await this.#coordination.get(path);
+      if (key !== undefined) return (this.#cluster = textOf(key));
+      const connection = new Connection(resolveClientOptions(this.#parts.clientOptions), this.#platform);
+      const { clusterId } = await connection
+        .readMetadata({ topics: [], allTopics: false, allowAutoCreate: false })
+        .finally(() => connection.close());
+      await this.#coordination.compareAndSet(path, undefined, clusterId);
+    }
+  }
+
+  /** Resolves with the rest of the rows that are committed now, when none of them waits or the time is over. */
+  async #drain(timeoutMs: number, signal?: AbortSignal): Promise<Backlog> {
+    const { table } = this.#parts;
+    const { clock, timers } = this.#platform;
+    const untilMs = clock.monotonicMs() + timeoutMs;
+    const lastSeq = await table.lastSeq();
+    for (let pauseMs = busyPollMs; ; pauseMs = Math.min(1.5 * pauseMs, 1_000)) {
+      this.#relay?.expectRows();
+      const backlog = await table.backlog(this.#cluster, lastSeq);
+      const leftMs = untilMs - clock.monotonicMs();
+      if (backlog.waiting === 0 || leftMs <= 0 || signal?.aborted === true) return backlog;
+      if (this.#stopRelay.signal.aborted) throw closedError();
+      await wait(timers, Math.ceil(Math.min(pauseMs, leftMs)), signal);
+    }
+  }
+
+  async #close(timeoutMs: number): Promise<void> {
+    const { clock, timers, logger } = this.#platform;
+    const untilMs = clock.monotonicMs() + timeoutMs;
+    const inTime = <Result>(work: Promise<Result>): Promise<Result | undefined> =>
+      within<Result | undefined>(timers, Math.max(0, Math.ceil(untilMs - clock.monotonicMs())), work, () => undefined);
+    if (this.#hasAdded || this.#monitor.isRelay) {
+      const left = await inTime(this.#drain(timeoutMs)).catch((error: unknown) => messageOf(error));
+      if (typeof left !== 'object' || left.waiting > 0)
+        logger.warn('outbox.rows.left', {
+          outbox: this.#parts.identity.name,
+          reason: typeof left === 'string' ? left : `no relay has published them within ${timeoutMs} ms`,
+          advice: 'committed rows stay in the table until a relay runs; end the pool only after client.close()',
+        });
+    }
+    this.#stopMonitor.abort();
+    const finish = this.#monitor.isRelay ? () => this.#monitor.finish() : undefined;
+    // The report is only for operators, and the next relay replaces it.
+    await inTime(Promise.resolve(this.#monitoring).then(finish)).catch(() => undefined);
+    this.#stopRelay.abort();
+    await inTime(Promise.resolve(this.#relaying));
+    await this.#relay?.abandon();
+    await this.#coordination.close();
+    this.#leaveClient();
+    this.#parts.holder.closed();
+  }
+}
+
+function closedError(): ClosedError {
+  return new ClosedError('the outbox is closed; close the client after the last transaction');
+}

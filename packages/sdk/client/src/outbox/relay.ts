@@ -1,0 +1,134 @@
+/**
+ * Moves committed rows from the table to their topics, while this process holds the lock of the outbox. After any failure it releases
+ * the lock, so that a process with a working connection can take over, and queues up again.
+ */
+import { backoffMs, chanceOf, messageOf } from '@ottla/base';
+import { type ClientOptions, type ClientPlatform, wait } from '@ottla/client-core';
+import type { Coordination, Lock } from '@ottla/coordination';
+import { Alarm } from './alarm.ts';
+import { type BatchSteps, publishBatch } from './batch.ts';
+import { batchRowsMax, busyMs, busyPollMs, restartPauses } from './limits.ts';
+import { type Monitor, relayKeyOf } from './monitor.ts';
+import { clusterName, type OutboxSettings } from './options.ts';
+import { Publisher } from './publisher.ts';
+import { withRightsAdvice } from './rights.ts';
+import type { OutboxTable, TableIdentity } from './table.ts';
+
+interface RelayParts {
+  readonly settings: OutboxSettings;
+  readonly clientOptions: ClientOptions;
+  readonly platform: ClientPlatform;
+  readonly table: OutboxTable;
+  readonly coordination: Coordination;
+  readonly monitor: Monitor;
+  readonly cluster: () => Promise<string>;
+}
+
+/** Milliseconds for the abort of a failed transaction. Otherwise the next relay aborts it. */
+const abortMs = 1_000;
+
+export class Relay {
+  readonly #parts: RelayParts;
+  readonly #alarm: Alarm;
+  #publisher: Publisher | undefined;
+  #busyUntilMs = -Infinity;
+  /** Since the last batch that was handled. */
+  #failures = 0;
+
+  constructor(parts: RelayParts) {
+    this.#parts = parts;
+    this.#alarm = new Alarm(parts.platform.timers);
+  }
+
+  /** This process has added a row, which is probably committed in a moment. */
+  expectRows(): void {
+    const nowMs = this.#parts.platform.clock.monotonicMs();
+    if (nowMs >= this.#busyUntilMs) this.#alarm.ring();
+    this.#busyUntilMs = nowMs + busyMs;
+  }
+
+  /** Resolves after `stop`, when the batch in flight has ended. Never rejects. */
+  async run(stop: AbortSignal): Promise<void> {
+    const { platform, monitor, settings } = this.#parts;
+    while (!stop.aborted) {
+      try {
+        await this.#serveTerm(stop);
+      } catch (thrown) {
+        if (stop.aborted as boolean) return;
+        const error = messageOf(withRightsAdvice(thrown));
+        this.#failures += 1;
+        platform.logger.warn('outbox.relay.failed', { schema: settings.schema, error });
+        monitor.failed(error);
+        await wait(platform.timers, backoffMs(restartPauses, this.#failures, chanceOf(platform.randomness)), stop);
+      }
+    }
+  }
+
+  /** Fails the batch in flight. */
+  async abandon(): Promise<void> {
+    await this.#publisher?.close(0);
+  }
+
+  async #serveTerm(stop: AbortSignal): Promise<void> {
+    const { table, coordination, monitor, settings, clientOptions, platform } = this.#parts;
+    const identity = await table.open();
+    const session = await coordination.openSession({ timeoutMs: settings.lockMs, signal: stop });
+    try {
+      const lock = await session.lock(`${clusterName}-${identity.id}`, { signal: stop });
+      await coordination.put(relayKeyOf(identity), '', { session, signal: stop });
+      monitor.elected(identity);
+      platform.logger.info('outbox.relay.started', { outbox: identity.name });
+      const publisher = new Publisher(clientOptions, identity.id);
+      this.#publisher = publisher;
+      await table.delete(await publisher.takeOver());
+      await this.#relayRows({ identity, lock, publisher }, stop);
+    } finally {
+      monitor.resigned();
+      await this.#publisher?.close(abortMs);
+      this.#publisher = undefined;
+      // Without a response, the session ends at its timeout.
+      await session.close().catch(() => undefined);
+    }
+  }
+
+  async #relayRows(
+    { identity, lock, publisher }: { identity: TableIdentity; lock: Lock; publisher: Publisher },
+    stop: AbortSignal,
+  ): Promise<void> {
+    const { table, monitor, platform, settings } = this.#parts;
+    const cluster = await this.#parts.cluster();
+    const steps = this.#stepsOf(publisher, identity);
+    while (!stop.aborted && lock.isHeld) {
+      const rows = await table.next(identity, cluster);
+      await publishBatch(rows, steps);
+      this.#failures = 0;
+      monitor.worked();
+      if (rows.length >= batchRowsMax) continue;
+      const nowMs = platform.clock.monotonicMs();
+      if (rows.length > 0) this.#busyUntilMs = nowMs + busyMs;
+      await this.#alarm.sleep(
+        nowMs < this.#busyUntilMs ? Math.min(busyPollMs, settings.pollMs) : settings.pollMs,
+        stop,
+      );
+    }
+  }
+
+  #stepsOf(publisher: Publisher, { name }: TableIdentity): BatchSteps {
+    const { table, monitor, platform } = this.#parts;
+    return {
+      publish: async (rows) => {
+        const rejection = await publisher.publish(rows);
+        if (rejection === undefined) await table.delete(rows);
+        return rejection;
+      },
+      setAside: async (rows, error) => {
+        await table.reject(rows, error);
+        monitor.checkSoon();
+        const fresh = rows.filter((row) => row.error !== error);
+        if (fresh[0] === undefined) return;
+        const { topic, seq } = fresh[0];
+        platform.logger.error('outbox.rows.rejected', { outbox: name, topic, rows: fresh.length, seq, error });
+      },
+    };
+  }
+}

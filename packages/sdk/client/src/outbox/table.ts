@@ -1,0 +1,253 @@
+/**
+ * All SQL of the outbox. No statement leaves state in its session, so they work behind a pooler in transaction mode. All results are
+ * text, because the application may have replaced the type parsers of its pool.
+ */
+import { messageOf, type Timers } from '@ottla/base';
+import { InvalidStateError, RequestFailedError, TimedOutError, within } from '@ottla/client-core';
+import { runInTransaction } from './database-transaction.ts';
+import { batchBytesMax, batchRowsMax, errorLengthMax, retrySeconds, stepMsMax, stuckSeconds } from './limits.ts';
+import type { OutboxSettings } from './options.ts';
+import type { NewRow, Row, RowId } from './row.ts';
+
+export interface TableIdentity {
+  /** Differs between databases, also if one is the template of the other, and after the tables were created again. */
+  readonly id: string;
+  /** The database and the schema, for people. */
+  readonly name: string;
+}
+
+/** The rows in the table. */
+export interface Backlog {
+  /** Rows that a relay can publish, and the age of the oldest one. */
+  readonly waiting: number;
+  readonly oldestSeconds: number;
+  readonly rejected: number;
+  /** The error of one of the rejected rows. */
+  readonly rejection: string | undefined;
+  /** Rows behind a rejected one with their key. */
+  readonly blocked: number;
+  /** Rows that were added for another cluster, whose relay does not take them. */
+  readonly abandoned: number;
+}
+
+/** Creates the tables if they are missing. */
+function tablesSql(schema: string): string {
+  return `create table if not exists "${schema}".outbox (
+  seq bigint generated always as identity primary key,
+  id uuid not null default gen_random_uuid(),
+  added_at timestamptz not null default clock_timestamp(),
+  cluster text,
+  topic text not null,
+  key bytea,
+  value bytea,
+  options text not null,
+  error text,
+  retry_at timestamptz
+) with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000, vacuum_truncate = false);
+create index if not exists outbox_rejected on "${schema}".outbox (md5(key)) where error is not null;
+create table if not exists "${schema}".outbox_identity (
+  single boolean primary key default true check (single),
+  id uuid not null default gen_random_uuid()
+);`;
+}
+
+const identityId = 'left(md5(i.id::text || current_database()), 16)';
+/** `$1` is the cluster. A process that has not reached its cluster yet adds rows without one. */
+const isOurs = '(o.cluster = $1 or o.cluster is null)';
+const hasIds = 'seq = any($1::bigint[]) and id = any($2::uuid[])';
+
+export class OutboxTable {
+  readonly #settings: OutboxSettings;
+  readonly #timers: Timers;
+  readonly #rows: string;
+  readonly #identity: string;
+  /** A condition on the row `o`. */
+  readonly #isBlocked: string;
+
+  constructor(settings: OutboxSettings, timers: Timers) {
+    this.#settings = settings;
+    this.#timers = timers;
+    this.#rows = `"${settings.schema}".outbox`;
+    this.#identity = `"${settings.schema}".outbox_identity`;
+    this.#isBlocked = `exists (select from ${this.#rows} r where r.error is not null and md5(r.key) = md5(o.key)
+      and r.key = o.key and r.topic = o.topic and r.cluster = o.cluster and r.seq < o.seq)`;
+  }
+
+  /** Creates what is missing, and checks the privileges of the pool's user. */
+  async open(): Promise<TableIdentity> {
+    const { schema, relay } = this.#settings;
+    const [found] = await this.#query<{ tables: string; schemas: string }>(
+      `select (select count(*) from pg_tables where schemaname = $1 and tablename in ('outbox', 'outbox_identity'))::text as tables,
+        (select count(*) from pg_namespace where nspname = $1)::text as schemas`,
+      [schema],
+    );
+    if (found?.tables !== '2') await this.#create(found?.schemas === '1');
+    if (relay)
+      await this.#query(
+        `with d as (delete from ${this.#rows} where false) update ${this.#rows} set error = null where false`,
+      );
+    await this.#query(`insert into ${this.#identity} default values on conflict do nothing`);
+    const [identity] = await this.#query<TableIdentity>(
+      `select ${identityId} as id, current_database() || '.${schema}' as name from ${this.#identity} i`,
+    );
+    if (identity === undefined) throw this.#hiddenRows();
+    return identity;
+  }
+
+  /** Adds the rows in the caller's transaction. The statement is queued before this call returns, and so before a later commit. */
+  async insert(db: unknown, rows: readonly NewRow[], cluster: string | undefined): Promise<void> {
+    const text = `insert into ${this.#rows} (cluster, topic, key, value, options)
+      select cluster, topic, decode(key, 'base64'), decode(value, 'base64'), options
+      from json_to_recordset($1::text::json) as given (cluster text, topic text, key text, value text, options text)`;
+    const parameter = JSON.stringify(rows.map((row) => ({ ...row, cluster })));
+    try {
+      await runInTransaction(db, { text, parameter, table: this.#rows });
+    } catch (error) {
+      // Other errors stay as they are, because applications retry a transaction after codes such as 40001.
+      throw this.#explained(error) ?? error;
+    }
+  }
+
+  /** The next rows to publish, in their order. There is no cursor, because a row with a low number may commit late. */
+  async next(identity: TableIdentity, cluster: string): Promise<Row[]> {
+    const found = await this.#query<Row & { outbox: string; cluster: string | null }>(
+      `select ${identityId} as outbox, b.seq::text, b.id::text, b.cluster, b.topic, b.options, b.error,
+        encode(b.key, 'base64') as key, encode(b.value, 'base64') as value
+      from ${this.#identity} i left join (
+        select *, sum(bytes) over (order by seq) - bytes as bytes_before from (
+          select *, coalesce(length(key), 0) + coalesce(length(value), 0) + octet_length(options) as bytes
+          from ${this.#rows} o
+          where ${isOurs} and (retry_at is null or retry_at <= now()) and not ${this.#isBlocked}
+          order by seq limit ${batchRowsMax}
+        ) first
+      ) b on b.bytes_before < ${batchBytesMax}
+      order by b.seq`,
+      [cluster],
+    );
+    // A process that has started since then has another lock, and would publish the same rows.
+    if (found[0]?.outbox !== identity.id)
+      throw new InvalidStateError(`the tables of outbox ${identity.name} were emptied or created again`);
+    const rows = found.filter(({ seq }) => (seq as string | null) !== null);
+    if (rows.every((row) => row.cluster !== null)) return rows;
+    // The relays of two clusters must not both take such a row.
+    await this.#query(`update ${this.#rows} set cluster = $1 where cluster is null`, [cluster]);
+    return this.next(identity, cluster);
+  }
+
+  /** Resolves when the rows are gone for good. With `synchronous_commit=off`, a crash of the database would bring them back. */
+  async delete(rows: readonly RowId[]): Promise<void> {
+    if (rows.length === 0) return;
+    const [result] = await this.#query<{ deleted: string }>(
+      `with d as (delete from ${this.#rows} where ${hasIds} returning 1)
+      select count(*)::text as deleted,
+        case when current_setting('synchronous_commit') = 'off' then set_config('synchronous_commit', 'on', true) end
+      from d`,
+      idsOf(rows),
+    );
+    if (Number(result?.deleted) === rows.length) return;
+    const left = await this.#query(`select from ${this.#rows} where ${hasIds}`, idsOf(rows));
+    if (left.length > 0) throw this.#hiddenRows();
+  }
+
+  /** Sets the rows aside until their next attempt. */
+  async reject(rows: readonly RowId[], error: string): Promise<void> {
+    await this.#query(
+      `update ${this.#rows} set error = $3, retry_at = now() +
+        least(greatest(now() - added_at, interval '${retrySeconds.least} s'), interval '${retrySeconds.most} s')
+      where ${hasIds}`,
+      [...idsOf(rows), error.slice(0, errorLengthMax).replaceAll('\0', '')],
+    );
+  }
+
+  /** The number of the last committed row, or 0. */
+  async lastSeq(): Promise<string> {
+    const [row] = await this.#query<{ seq: string }>(`select coalesce(max(seq), 0)::text as seq from ${this.#rows}`);
+    return row?.seq ?? '0';
+  }
+
+  /** Counts all rows, or those up to a number. */
+  async backlog(cluster: string | undefined, lastSeq?: string): Promise<Backlog> {
+    const states = await this.#query<{ state: string; count: string; seconds: string; error: string | null }>(
+      `select state, count(*)::text, extract(epoch from now() - min(added_at))::text as seconds, min(error) as error
+      from (
+        select added_at, error, case
+          when o.cluster <> $1 then case when added_at < now() - interval '${stuckSeconds} s' then 'abandoned' end
+          when error is not null then 'rejected'
+          when ${this.#isBlocked} then 'blocked'
+          else 'waiting' end as state
+        from ${this.#rows} o where $2::bigint is null or seq <= $2
+      ) states group by state`,
+      [cluster ?? null, lastSeq ?? null],
+    );
+    const of = (name: string) => states.find(({ state }) => state === name);
+    const count = (name: string): number => Number(of(name)?.count ?? 0);
+    return {
+      waiting: count('waiting'),
+      oldestSeconds: Math.max(0, Math.floor(Number(of('waiting')?.seconds ?? 0))),
+      rejected: count('rejected'),
+      rejection: of('rejected')?.error ?? undefined,
+      blocked: count('blocked'),
+      abandoned: count('abandoned'),
+    };
+  }
+
+  async #create(hasSchema: boolean): Promise<void> {
+    const { schema, createTables } = this.#settings;
+    // Even with "if not exists", this statement needs a privilege on the whole database.
+    const sql = (hasSchema ? '' : `create schema if not exists "${schema}";\n`) + tablesSql(schema);
+    const missing = (reason: string, cause?: unknown): Error =>
+      new RequestFailedError(`the table ${schema}.outbox is missing, and ${reason}; run this in a migration:\n${sql}`, {
+        cause,
+      });
+    if (!createTables) throw missing('createTables is false');
+    // One query is one transaction. Without the lock, processes that start together fail on a unique index of the catalog.
+    await this.#query(`select pg_advisory_xact_lock(hashtext('ottla-outbox')); ${sql}`).catch((error: unknown) => {
+      const { cause } = error as Error;
+      throw missing(`it cannot be created (${messageOf(cause ?? error)})`, cause);
+    });
+  }
+
+  async #query<Result>(text: string, values?: unknown[]): Promise<Result[]> {
+    const { pool, schema } = this.#settings;
+    const running = pool.query(text, values).catch((cause: unknown) => {
+      // A refused connection to a host with several addresses is an AggregateError without a message.
+      const reason = messageOf(cause) || String((cause as { code?: unknown }).code);
+      throw (
+        this.#explained(cause) ?? new RequestFailedError(`a query of ${schema}.outbox failed: ${reason}`, { cause })
+      );
+    });
+    const { rows } = await within(this.#timers, stepMsMax, running, () => {
+      throw new TimedOutError(
+        `a query of ${schema}.outbox had no result within ${stepMsMax} ms; check the database, and that the pool has a free connection`,
+      );
+    });
+    return rows as Result[];
+  }
+
+  /** Drizzle has the error of PostgreSQL in `cause`, and Prisma has its code in the message. */
+  #explained(error: unknown): Error | undefined {
+    const { schema } = this.#settings;
+    const cause = (error as { cause?: unknown } | undefined)?.cause ?? error;
+    const code = /Code: `(\w{5})`/.exec(messageOf(cause))?.[1] ?? (cause as { code?: unknown } | undefined)?.code;
+    if (code === '42P01' || code === '3F000')
+      return new RequestFailedError(
+        `the table ${schema}.outbox does not exist in this database; give client.outbox a pool for the database of the transaction, and do not drop its tables`,
+        { cause: error },
+      );
+    if (code !== '42501') return undefined;
+    return new RequestFailedError(
+      `the database user may not use ${schema}.outbox (${messageOf(cause).trim()}); run: grant usage on schema "${schema}" to THE_USER; grant select, insert, update, delete on ${this.#rows}, ${this.#identity} to THE_USER`,
+      { cause: error },
+    );
+  }
+
+  #hiddenRows(): Error {
+    return new InvalidStateError(
+      `rows in schema ${this.#settings.schema} cannot be read or deleted; remove row-level security and triggers from the tables of the outbox`,
+    );
+  }
+}
+
+function idsOf(rows: readonly RowId[]): [string[], string[]] {
+  return [rows.map(({ seq }) => seq), rows.map(({ id }) => id)];
+}

@@ -1,0 +1,114 @@
+/** Jobs with the option `db`. `add` only writes them to the outbox, and the relay later does the steps that need the cluster. */
+import {
+  type ClientPlatform,
+  errorOfLoad,
+  InvalidOptionError,
+  OttlaClientError,
+  type OutboxJob,
+  offerJobPlacement,
+  outboxQueueKey,
+} from '@ottla/client-core';
+import { type AnyTopic, encodeJob } from './job-codec.ts';
+import { headersOf, jobHeaders } from './job-headers.ts';
+import type { JobSender } from './job-sender.ts';
+import { type AddManyOptions, type AddOptions, dueMsOf, type NewJob } from './options.ts';
+import type { SetUp } from './set-up.ts';
+
+interface OutboxJobsParts {
+  readonly topic: AnyTopic;
+  readonly sender: JobSender;
+  readonly setUp: SetUp;
+  readonly platform: ClientPlatform;
+  /** The options of the queue. */
+  readonly options: object;
+}
+
+/** The options that the first `add` stores in the cluster. */
+const setUpOptions: readonly string[] = [
+  'group',
+  'partitions',
+  'attempts',
+  'backoff',
+  'lockDuration',
+  'orderByKey',
+  'deadLetterTopic',
+  'rateLimit',
+  'keyRateLimit',
+  'keyConcurrency',
+  'keepResults',
+];
+
+export class OutboxJobs {
+  readonly #parts: OutboxJobsParts;
+  readonly #setUpOptions: object;
+  /** False until serializers have loaded their schemas. */
+  #canSerialize: boolean;
+
+  constructor(queue: object, parts: OutboxJobsParts) {
+    const { key, value } = parts.topic;
+    this.#parts = parts;
+    this.#setUpOptions = Object.fromEntries(
+      Object.entries(parts.options).filter(([name]) => setUpOptions.includes(name)),
+    );
+    this.#canSerialize = key.loadToSerialize === undefined && value.loadToSerialize === undefined;
+    offerJobPlacement(queue, (job) => this.#place(job));
+  }
+
+  async add(
+    data: unknown,
+    { db, signal, transaction, ...job }: AddOptions<unknown> & AddManyOptions,
+  ): Promise<string | undefined> {
+    await this.addMany([{ ...job, data }], { db: db as object, signal, transaction });
+    return job.customId;
+  }
+
+  /** Unless a schema must be loaded, nothing is awaited before the insert. So it also precedes the commit of a caller that does not wait. */
+  async addMany(
+    jobs: readonly NewJob<unknown, unknown>[],
+    options: AddManyOptions & { readonly ids?: true },
+  ): Promise<void> {
+    const { topic, sender, setUp, platform } = this.#parts;
+    setUp.checkOpen();
+    if (options.transaction !== undefined)
+      throw new InvalidOptionError('a job belongs either to db or to transaction; leave one of them out');
+    if (options.ids === true)
+      throw new InvalidOptionError('a job with db gets its id after the commit; leave out ids, and give it a customId');
+    const nowMs = platform.clock.wallMs();
+    const checked = jobs.map((job) => ({ job, headers: headersOf(job, dueMsOf(job, nowMs)) }));
+    if (!this.#canSerialize) await this.#loadSchemas();
+    const records = checked.map(({ job, headers }) => encodeJob(topic, job, headers, nowMs));
+    const sending = { db: options.db as object, signal: options.signal, [outboxQueueKey]: this.#setUpOptions };
+    await sender.producer.sendMany(records, sending);
+  }
+
+  async #loadSchemas(): Promise<void> {
+    const { name, key, value } = this.#parts.topic;
+    try {
+      await Promise.all([key.loadToSerialize?.(name, 'key'), value.loadToSerialize?.(name, 'value')]);
+    } catch (thrown) {
+      throw thrown instanceof OttlaClientError ? thrown : errorOfLoad(thrown, name);
+    }
+    this.#canSerialize = true;
+  }
+
+  /** Takes a job without data through the steps of `add`, up to the write. The queue of a relay has bytes as keys. */
+  #place({ key, headers }: OutboxJob): Promise<number | undefined> {
+    const textOf = (header: string): string | undefined => {
+      const bytes = headers.findLast(([name]) => name === header)?.[1] ?? undefined;
+      return bytes && Buffer.from(bytes).toString();
+    };
+    const dueMs = Number(textOf(jobHeaders.dueMs));
+    const hasOptions = [jobHeaders.priority, jobHeaders.attempts, jobHeaders.backoff].some(
+      (header) => textOf(header) !== undefined,
+    );
+    const job: NewJob<unknown, unknown> = {
+      data: null,
+      key,
+      customId: textOf(jobHeaders.customId),
+      at: dueMs > this.#parts.platform.clock.wallMs() ? dueMs : undefined,
+      // Any of these options makes the sender check that the cluster supports them.
+      priority: hasOptions ? 'normal' : undefined,
+    };
+    return this.#parts.sender.send([job], {}, ([record]) => Promise.resolve(record?.partition));
+  }
+}
