@@ -104,6 +104,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
   replication: async () => (await import('./suites/replication.ts')).runReplication(),
   transactions: async () => (await import('./suites/transactions.ts')).runTransactions(),
   'postgres-offsets': async () => onNode((await import('./suites/postgres-offsets.ts')).runPostgresOffsets),
+  outbox: async () => (await import('./suites/outbox.ts')).runOutbox(),
   'sql-connectors': async () => (await import('./suites/sql-connectors.ts')).runSqlConnectors(),
   'sql-crashes': async () => (await import('./suites/sql-crashes.ts')).runSqlCrashes(),
   'beside-debezium': async () => (await import('./suites/beside-debezium.ts')).runBesideDebezium(),
