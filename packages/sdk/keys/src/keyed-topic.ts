@@ -118,11 +118,7 @@ export class KeyedTopic<Value = unknown> {
   history(key: Key, options: HistoryOptions = {}): AsyncGenerator<KeyRecord<Value>, void> {
     const bytes = bytesOfKey(key);
     this.#checkNames(options, historyNames);
-    return this.#history(bytes, options);
-  }
-
-  #history(bytes: Uint8Array, options: HistoryOptions, held?: () => void): AsyncGenerator<KeyRecord<Value>, void> {
-    const records = this.#decoded(bytes, historyPages(this.#reader, bytes, options, held));
+    const records = this.#decoded(bytes, historyPages(this.#reader, bytes, options));
     return options.signal === undefined ? records : untilAborted(records, options.signal);
   }
 
@@ -153,7 +149,8 @@ export class KeyedTopic<Value = unknown> {
 
   /**
    * Calls `decide` with the whole history of a key, and appends the records that it returns. After a conflict it reads the new records and
-   * decides again, for up to `timeoutMs`. Resolves with undefined if `decide` returns no record, and rejects with what `decide` throws.
+   * decides again, for up to `timeoutMs`. Each call of `decide` gets new objects, which it may change.
+   * Resolves with undefined if `decide` returns no record, and rejects with what `decide` throws.
    *
    * @example
    * ```ts
@@ -180,7 +177,8 @@ export class KeyedTopic<Value = unknown> {
             link: this.#link,
             key: bytes,
             turn,
-            history: (range, held) => this.#history(bytes, range, held),
+            serde: this.#serde,
+            pages: (range, held) => historyPages(this.#reader, bytes, range, held),
             append: (records, condition) => this.#append(bytes, records, condition, { deduplicateMs, turn }),
           },
           decide,

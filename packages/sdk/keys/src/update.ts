@@ -1,10 +1,12 @@
 /** Reads a key, lets the application decide, appends, and repeats that after a conflict. */
 
 import { backoffMs, chanceOf } from '@ottla/base';
-import { InvalidOptionError, shown, textArgument, wait } from '@ottla/client-core';
-import { aboutKey } from './encoding.ts';
+import { InvalidOptionError, type Serde, shown, textArgument, wait } from '@ottla/client-core';
+import type { KeyedRecord } from '@ottla/rpc';
+import { aboutKey, decodeRecord } from './encoding.ts';
 import { ConflictError, IdReusedError, KeyHeldError } from './errors.ts';
 import type { KeyTurn } from './key-turn.ts';
+import type { Page } from './pages.ts';
 import type { TopicLink } from './topic-link.ts';
 import type {
   Appended,
@@ -22,8 +24,17 @@ interface UpdatedKey<Value> {
   readonly key: Uint8Array;
   /** Set in a transaction. */
   readonly turn: KeyTurn | undefined;
-  readonly history: (options: HistoryOptions, held: () => void) => AsyncIterable<KeyRecord<Value>>;
+  readonly serde: Serde<Value>;
+  readonly pages: (options: HistoryOptions, held: () => void) => AsyncIterable<Page>;
   readonly append: (records: readonly NewKeyRecord<Value>[], options: AppendOptions) => Promise<Appended>;
+}
+
+/** A record as it is stored. The application never gets this object or its bytes. */
+interface StoredRecord {
+  readonly partition: number;
+  readonly record: KeyedRecord;
+  readonly position: number;
+  readonly lifeId: string;
 }
 
 /** Of the writers that have read the same position, one wins. The pauses spread the others. */
@@ -43,7 +54,7 @@ export async function updateKey<Value>(
   const { clock, timers, randomness } = target.link.connection.platform;
   const id = options.id === undefined ? undefined : Buffer.from(textArgument('id', options.id));
   const { untilMs } = target.link.newAttempts();
-  const history: KeyRecord<Value>[] = [];
+  const history: StoredRecord[] = [];
   for (let attempts = 1; ; attempts += 1) {
     await readToEnd(target, history, options, untilMs);
     const earlier = id && history.findLast((record) => headerOf(record, 'ottla-append-id')?.equals(id));
@@ -51,11 +62,11 @@ export async function updateKey<Value>(
       // A repeated withdrawal of 70 from 100 must not be refused because 30 are left. So it is decided on the history before it.
       const count = Number(headerOf(earlier, 'ottla-append-stamp')?.toString().split(':')[1] ?? 1);
       const before = history.filter(({ position }) => position <= earlier.position - count);
-      const repeated = await decided(decide, before);
+      const repeated = await decided(target, decide, before);
       if (repeated.length !== count) throw new IdReusedError(aboutKey(target.link.name, target.key), earlier.position);
       return target.append(repeated, following(before, options));
     }
-    const records = await decided(decide, history);
+    const records = await decided(target, decide, history);
     if (records.length === 0) return undefined;
     try {
       return await target.append(records, following(history, options));
@@ -74,8 +85,8 @@ export async function updateKey<Value>(
  * may have its job before the event can be read. If `decide` then threw or returned nothing, no conflict would correct that.
  */
 async function readToEnd<Value>(
-  { link, key, turn, history: read }: UpdatedKey<Value>,
-  history: KeyRecord<Value>[],
+  { link, key, turn, pages }: UpdatedKey<Value>,
+  history: StoredRecord[],
   { partition, skipDeleted, onDeleted, transaction, signal }: UpdateOptions,
   untilMs: number,
 ): Promise<void> {
@@ -84,7 +95,12 @@ async function readToEnd<Value>(
     const { position: after, lifeId } = history.at(-1) ?? {};
     const range = { after, lifeId, partition, skipDeleted, onDeleted, transaction, signal };
     let isHeld = false as boolean;
-    for await (const record of read(range, () => (isHeld = true))) history.push(record);
+    for await (const page of pages(range, () => (isHeld = true))) {
+      signal?.throwIfAborted();
+      for (const record of page.records)
+        history.push({ partition: page.partition, record, position: record.position, lifeId: page.lifeId });
+    }
+    signal?.throwIfAborted();
     if (!isHeld) return;
     if (clock.monotonicMs() >= untilMs || (await turn?.pause()) === false)
       throw new KeyHeldError(aboutKey(link.name, key), history.at(-1)?.position ?? null);
@@ -97,20 +113,40 @@ async function readToEnd<Value>(
   }
 }
 
-/** The function gets a copy, because it may sort or reverse its argument. */
+/**
+ * Each attempt decodes the history anew, because the function may change what it gets. If it folds its state into the first event, a
+ * second attempt with the same objects would count all other events twice.
+ */
 async function decided<Value>(
+  { link, key, serde }: UpdatedKey<Value>,
   decide: Decide<Value>,
-  history: readonly KeyRecord<Value>[],
+  history: readonly StoredRecord[],
 ): Promise<readonly NewKeyRecord<Value>[]> {
-  const records: unknown = await decide([...history]);
+  const decoded: KeyRecord<Value>[] = [];
+  for (const { partition, record, lifeId } of history)
+    decoded.push(await decodeRecord(serde, { topic: link.name, partition, key, lifeId }, copyOf(record)));
+  const records: unknown = await decide(decoded);
   if (Array.isArray(records)) return records as NewKeyRecord<Value>[];
   throw new InvalidOptionError(
     `decide has returned ${shown(records)}; it must return a list such as [{ value }], or [] to store nothing`,
   );
 }
 
+/** Headers, and the values of a serde such as `serdes.bytes`, are the bytes themselves. */
+function copyOf({ position, timestampMs, value, headers }: KeyedRecord): KeyedRecord {
+  // The method `slice` of a `Buffer` makes no copy.
+  const copied = (bytes: Uint8Array | undefined): Uint8Array | undefined =>
+    bytes && Uint8Array.prototype.slice.call(bytes);
+  return {
+    position,
+    timestampMs,
+    value: copied(value),
+    headers: headers.map((header) => ({ key: header.key, value: copied(header.value) })),
+  };
+}
+
 function following(
-  history: readonly KeyRecord<unknown>[],
+  history: readonly StoredRecord[],
   { id, transaction, signal, partition }: UpdateOptions,
 ): AppendOptions {
   const last = history.at(-1);
@@ -118,7 +154,7 @@ function following(
 }
 
 /** `keys.proto` describes the headers that the broker adds. They come after those of the application. */
-function headerOf({ headers }: KeyRecord<unknown>, name: string): Buffer | undefined {
+function headerOf({ record: { headers } }: StoredRecord, name: string): Buffer | undefined {
   const value = headers.findLast(({ key }) => key === name)?.value;
   return value ? Buffer.from(value.buffer, value.byteOffset, value.length) : undefined;
 }
