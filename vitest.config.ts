@@ -95,7 +95,7 @@ const slow = [
   'packages/broker/queue-core/test/queue.test.ts',
   'packages/sdk/client/test/{arguments,callbacks,contract,jobs-in-transactions,stopping,unreachable}.test.ts',
   'packages/sdk/queue/test/queue.test.ts',
-  'packages/sdk/client/test/{bundles,client,connect,shared-leaders,sockets}.test.ts',
+  'packages/sdk/client/test/{advised-options,bundled-copies,bundles,client,connect,fake-timers,shared-leaders,sockets}.test.ts',
   'packages/sdk/streams/test/{changed-topics,cluster,surprises}.test.ts',
   'packages/programs/node/test/restored-positions.test.ts',
   'packages/programs/cli/test/{lost-node,mirror,moves,readmitted-node,standby,commands/schema,commands/topic-uses}.test.ts',

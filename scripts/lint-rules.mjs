@@ -35,9 +35,53 @@ const guardedCalls = {
   }),
 };
 
+const isInClients = isIn(/\/packages\/sdk\/(?!connect\/|http-guards\/|nestjs\/)[\w-]+\/src\//);
+/** These files are the mechanism, run in a browser, or only settle the promise of one call. */
+const isUncontained = isIn(
+  /\/sdk\/(client-core\/src\/(faults|waiting|callbacks|send-http)|admin\/src\/main|keys\/src\/browser)\.ts$/,
+);
+
+/** The ways to start work whose exception nobody catches. A handler that only settles a promise or does nothing cannot throw. */
+const uncontainedWork = [
+  "UnaryExpression[operator='void'] > CallExpression:not([callee.property.name=/^(add|delete|push|set)$/])",
+  "ExpressionStatement > CallExpression[callee.property.name=/^(then|catch|finally)$/]:not([arguments.0.body.type='Identifier']):not([arguments.0.name='resolve'][arguments.1.name='reject'])",
+  'CallExpression[callee.property.name=/^(addEventListener|addListener|on)$/]',
+  "CallExpression[callee.property.name='once'][arguments.0.type='Literal']",
+  'CallExpression[callee.name=/^(onAbort|queueMicrotask)$/]',
+].join(', ');
+
+/** A class of errors that an application can see states its name, which a minifier changes. See `PortableError`. */
+const portableErrors = {
+  create: (context) => ({
+    ClassDeclaration({ id, superClass, body }) {
+      if (
+        !isInClients(context) &&
+        !/\/(base\/src\/errors|sdk\/connect\/src)\//.test(context.filename.replaceAll('\\', '/'))
+      )
+        return;
+      if (!superClass?.name?.endsWith('Error') || ['PortableError', 'FollowKeyError'].includes(id.name)) return;
+      if (
+        superClass.name !== 'Error' &&
+        body.body.some(({ key, value }) => key?.name === 'ottlaName' && value?.value === id.name)
+      )
+        return;
+      context.report({
+        node: id,
+        message: `Extend PortableError, and declare: static override readonly ottlaName: string = '${id.name}';`,
+      });
+    },
+  }),
+};
+
 export default {
   meta: { name: 'ottla' },
   rules: {
+    'contained-callbacks': forbid(
+      uncontainedWork,
+      'An exception here would end the process. Use detach or whenAborted of @ottla/client-core.',
+      (context) => isInClients(context) && !isUncontained(context),
+    ),
+    'portable-errors': portableErrors,
     'guarded-calls': guardedCalls,
     'no-new-date': forbid("NewExpression[callee.name='Date'][arguments.length=0]", 'Read time from the Clock port.'),
     'no-own-turns': forbid(

@@ -11,7 +11,7 @@ const contract = [
   ],
   [
     'background work',
-    'A failure reaches the promise of a call, `onError` or the `logger`. It does not end the process.',
+    'A failure reaches the promise of a call, `onError` or the `logger`. It does not end the process. An unexpected exception is logged as `client.background.failed`, and rejects the waiting calls with an `InvalidStateError`. A `Consumer`, `Coordination` or `Streams` must then be replaced.',
   ],
   ['closing', 'Each client has `close(timeout)`, and works with `await using`.'],
   [

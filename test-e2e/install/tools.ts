@@ -43,10 +43,24 @@ async function withTypeScript(project: string): Promise<void> {
   expectPrinted(await run(project, [process.execPath, 'main.js']), served);
 }
 
+/** Jest also fakes `process.nextTick`. The fakes are installed before the import. */
+const withFakeTimers = `
+jest.useFakeTimers();
+const { startCluster } = require('ottla');
+test('virtual time works', async () => {
+  const cluster = await startCluster({ brokers: 1, clock: 'virtual' });
+  const queue = await (await cluster.connect()).queue('emails', { partitions: 1 });
+  expect(await cluster.clock.settle(queue.add(1))).toBe('0-0');
+  await cluster.stop();
+}, 120_000);
+test('real time names the fakes', () => expect(startCluster({ brokers: 1 })).rejects.toThrow('fake timers'), 120_000);
+`;
+
 /** Without a configuration. */
 async function withJest(project: string): Promise<void> {
   const check = `expect(await require('./service.js').serve()).toEqual(${JSON.stringify(served)})`;
   writeFileSync(join(project, 'service.test.js'), `test('serves', async () => { ${check} }, 120_000);`);
+  writeFileSync(join(project, 'fake-timers.test.js'), withFakeTimers);
   await run(project, ['npx', 'jest']);
 }
 

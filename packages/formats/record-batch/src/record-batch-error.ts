@@ -5,4 +5,6 @@ import { OttlaError } from '@ottla/base';
  * damaged. `tooLarge`: the decompressed size exceeds the limits. `unsupported`: the codec is not available. If the
  * batch header is valid, a reader can continue with the next batch.
  */
-export class RecordBatchError extends OttlaError<'malformed' | 'corrupt' | 'tooLarge' | 'unsupported'> {}
+export class RecordBatchError extends OttlaError<'malformed' | 'corrupt' | 'tooLarge' | 'unsupported'> {
+  static override readonly ottlaName: string = 'RecordBatchError';
+}

@@ -5,7 +5,9 @@ import { sentenceLengthMax } from './limits.ts';
 export type SchemaErrorCode = 'SCHEMA_INVALID' | 'SCHEMA_TOO_COMPLEX';
 
 /** A refused schema. The message names the position: a line and column, or a path. */
-export class SchemaError extends OttlaError<SchemaErrorCode> {}
+export class SchemaError extends OttlaError<SchemaErrorCode> {
+  static override readonly ottlaName: string = 'SchemaError';
+}
 
 /** Throws `SCHEMA_INVALID`. */
 export function refuse(position: string, problem: string): never {

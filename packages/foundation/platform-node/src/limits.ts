@@ -138,3 +138,6 @@ export const busyFileWaitsMs: readonly number[] = [1, 10, 50, 100, 250, 500, 100
 
 /** A larger block size of a volume may be only its preferred size of a transfer, so the system is asked for the real one. */
 export const plausibleBlockBytesMax: number = 64 * 1024;
+
+/** Fake timers that do not fire within this real time count as stopped, and the calls that wait for them reject. Tests time out after 5 s. */
+export const fakeTimersWaitMsMax = 1_500;

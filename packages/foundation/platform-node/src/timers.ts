@@ -1,12 +1,15 @@
 /** Timers for Node. */
+
 import { assert, type Timer, type Timers } from '@ottla/base';
 import { timerStretchMsMax } from './limits.ts';
+import { checkForStall } from './timer-stall.ts';
 
 /** They never keep the process alive, and never fire early according to the monotonic clock. */
 export const nodeTimers: Timers = {
   after: (delayMs, fire) => new NodeTimer(delayMs, fire),
   soon: (task) => void setImmediate(task),
   next: (task) => process.nextTick(task),
+  checkForStall,
 };
 
 /** These keep the process alive. A program that waits for a record to be sent, or for a retry, must not end before. */

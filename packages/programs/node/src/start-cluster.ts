@@ -2,6 +2,7 @@
  * `startCluster`: several real nodes in the caller's process, which form one cluster. It selects their machines, ports
  * and directories, and starts them.
  */
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatSetting, hostAndPort, type SettingSource, silentLogger } from '@ottla/base';
@@ -16,6 +17,7 @@ import { createRealMachines } from './embedded/real-machines.ts';
 import { type NodeIdentity, randomId } from './node/identity.ts';
 import type { NodePorts } from './node/ports-file.ts';
 import { NodeError } from './node-error.ts';
+import { checkRealTimers } from './real-timers.ts';
 import { withTestSecurity } from './security/test-security.ts';
 import { nodeSettings } from './settings/node-settings.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
@@ -42,6 +44,7 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<C
 
 async function startNodes(options: StartClusterOptions, size: ClusterSize): Promise<Cluster> {
   if (options.clock === 'virtual') return await startVirtual(options, size);
+  await checkRealTimers();
   if (options.security !== true) return await startReal(options, size, []);
   return await withTestSecurity({ ...options, nodeIds: idsOf(size) }, (defaults) => startReal(options, size, defaults));
 }

@@ -2,6 +2,7 @@
  * `startNode`: a real node in the caller's process. It selects the real platform (or memory instead of a disk) and
  * opens the HTTP listener, which exists only on the real platform.
  */
+
 import { resolve } from 'node:path';
 import {
   formatSetting,
@@ -41,6 +42,7 @@ import { type NodePorts, writePortsFile } from './node/ports-file.ts';
 import { makeRoomForStart } from './node/reserve-file.ts';
 import { StartWatch } from './node/start-watch.ts';
 import { NodeError } from './node-error.ts';
+import { checkRealTimers } from './real-timers.ts';
 import { createSchemaThreads } from './schemas/schema-workers.ts';
 import { sendingSecret } from './security/host-secret.ts';
 import { type NodeTls, openNodeTls } from './security/node-tls.ts';
@@ -110,6 +112,7 @@ export interface Node {
  */
 export async function startNode(options: StartNodeOptions): Promise<Node> {
   checkOptions(options);
+  await checkRealTimers();
   const start = (defaults: readonly SettingSource[]): Promise<Node> =>
     startNodeWith(resolveNodeSettings([sourceOf(options), ...defaults]), {
       memory: options.memory === true,

@@ -52,6 +52,7 @@ export interface OffsetResetPlan {
 
 /** A reset is not possible, and nothing was changed. */
 export class OffsetResetError extends InvalidStateError {
+  static override readonly ottlaName: string = 'OffsetResetError';
   /** `noGroup`, `noOffsets`: the topics must be named. `notCommitted`: a distance needs a committed offset. */
   readonly reason: 'noGroup' | 'noOffsets' | 'hasMembers' | 'noPartition' | 'notCommitted';
   /** The partition of `notCommitted`. */

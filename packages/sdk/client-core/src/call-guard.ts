@@ -3,13 +3,16 @@
  * - takes a `signal` in its options,
  * - reports the options that it does not know,
  * - rejects instead of throwing, and with a client error,
+ * - rejects at a fault of the client's background work,
  * - counts as in flight, so that `close(timeout)` can wait for it.
  *
  * The lint rule `guarded-calls` finds a method that skips the guard.
  */
+
 import { isError, messageOf } from '@ottla/base';
 import { onRejection } from './callbacks.ts';
 import { markAsClientError, OttlaClientError } from './errors/client-error.ts';
+import { unlessFault } from './faults.ts';
 import type { ClientPlatform } from './platform.ts';
 import { checkCallOptions } from './unknown-options.ts';
 import { type AbortOptions, abortable, checkSignal, within } from './waiting.ts';
@@ -117,7 +120,7 @@ export class CallGuard {
     const ended = new Promise<void>((resolve) => (end = resolve));
     this.#inFlight.add(ended);
     try {
-      return await call();
+      return await unlessFault(this.#platform.timers, call());
     } catch (thrown) {
       const isAbort = thrown === options?.signal?.reason;
       if (isError(thrown) && !isAbort && !(thrown instanceof OttlaClientError)) markAsClientError(thrown, 'unknown');

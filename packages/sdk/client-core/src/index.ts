@@ -1,4 +1,4 @@
-export { murmur2, partitionOfKey, wait } from '@ottla/base';
+export { murmur2, partitionOfKey, wait, weakMapOfAllCopies } from '@ottla/base';
 export * from './address.ts';
 export * from './arguments.ts';
 export * from './blocked-loop.ts';
@@ -13,6 +13,7 @@ export * from './errors/client-error.ts';
 export * from './errors/errors.ts';
 export * from './errors/from-server.ts';
 export * from './errors/transaction-errors.ts';
+export * from './faults.ts';
 export * from './first-response.ts';
 export { topicsPerRequestMax } from './limits.ts';
 export * from './login/client-login.ts';

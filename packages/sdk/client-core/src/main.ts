@@ -14,6 +14,7 @@ import { grpcChannels } from '@ottla/rpc';
 import { safeLogger } from './callbacks.ts';
 import { createConsoleLogger } from './console-logger.ts';
 import type { Duration } from './duration.ts';
+import { withContainedTimers } from './faults.ts';
 import { batchMemoryKeptBytesMax } from './limits.ts';
 import { type ClientOptions, withClientDefaults } from './options.ts';
 import type { ClientPlatform } from './platform.ts';
@@ -22,7 +23,7 @@ import type { ClientPlatform } from './platform.ts';
 export function platformOf(options: ClientOptions<Duration>): ClientPlatform {
   const { platform, logger } = withClientDefaults(options);
   const base = platform ?? defaultClientPlatform();
-  return { ...base, logger: logger ? safeLogger(logger, base.logger) : base.logger };
+  return withContainedTimers({ ...base, logger: logger ? safeLogger(logger, base.logger) : base.logger });
 }
 
 let made: ClientPlatform | undefined;

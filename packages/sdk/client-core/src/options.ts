@@ -1,6 +1,6 @@
 /** The common options of all clients, and their validation. */
 
-import type { Logger, TlsClient } from '@ottla/base';
+import { type Logger, ottlaVersion, type TlsClient, weakMapOfAllCopies } from '@ottla/base';
 import { parseAddress, type ServerAddress } from './address.ts';
 import { objectArgument, objectOption, shown, textArgument } from './arguments.ts';
 import { type Duration, durationOption } from './duration.ts';
@@ -48,6 +48,25 @@ export interface ClientOptions<Time extends Duration = number> {
   readonly platform?: ClientPlatform;
 }
 
+/** The limits that the errors of a write advise to raise. Those of `connect` are defaults for all parts that write. */
+export interface WriteLimits {
+  /** The maximum size of a record or job, and of a request, in bytes. The topic's `max.message.bytes` applies too. Default: 1 048 576. */
+  readonly maxRequestSize?: number | undefined;
+  /** The maximum size of the records or jobs of one part that wait or are in flight, in bytes. Default: 33 554 432. */
+  readonly bufferMemory?: number | undefined;
+}
+
+export const writeLimitNames: Readonly<Record<keyof WriteLimits, true>> = { maxRequestSize: true, bufferMemory: true };
+
+/** The limits of a part, or else those of its client, or else the defaults. Throws an `InvalidOptionError`. */
+export function resolveWriteLimits(options: ClientOptions<Duration> & WriteLimits): Record<keyof WriteLimits, number> {
+  const { maxRequestSize, bufferMemory } = withClientDefaults(options) as WriteLimits;
+  return {
+    maxRequestSize: integerOption('maxRequestSize', maxRequestSize ?? 1_048_576, 1, 33_554_432),
+    bufferMemory: integerOption('bufferMemory', bufferMemory ?? 33_554_432, 1),
+  };
+}
+
 /** All options with their effective values. */
 export interface ClientSettings {
   /** Set with the option `client`. */
@@ -92,16 +111,20 @@ export function resolveClientOptions(given: ClientOptions<Duration>): ClientSett
   };
 }
 
-const clients = new WeakMap<
+const clients = weakMapOfAllCopies<
   SharingClient,
   { readonly options: ClientOptions<Duration>; readonly shared: SharedResources }
->();
+>('clients');
 
 /** The options that belong to the connections, so that a part cannot have other ones than its client. */
 export const connectionOptionNames = ['bootstrapServers', 'tls', 'sasl', 'platform'] as const;
 
 /** Makes an object valid as the option `client`. */
-export function registerClient(client: SharingClient, options: ClientOptions<Duration>, shared: SharedResources): void {
+export function registerClient(
+  client: SharingClient,
+  options: ClientOptions<Duration> & WriteLimits,
+  shared: SharedResources,
+): void {
   clients.set(client, { options, shared });
 }
 
@@ -116,7 +139,7 @@ export function withClientDefaults(options: ClientOptions<Duration>): ClientOpti
   const defaults = clients.get(options.client)?.options;
   if (defaults === undefined)
     throw new InvalidOptionError(
-      'client must be the result of await connect(), from the same package as this class: ottla or ottla-client',
+      `client must be the result of await connect(), from the same version of ottla or ottla-client as this class (${ottlaVersion})`,
     );
   const fixed = connectionOptionNames.find((name) => options[name] !== undefined);
   if (fixed !== undefined)

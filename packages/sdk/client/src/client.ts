@@ -12,6 +12,7 @@ import {
   type OutboxWriter,
   objectArgument,
   registerClient,
+  resolveWriteLimits,
   type SharingClient,
   timeoutArgument,
   warnOfUnknownOptions,
@@ -53,7 +54,7 @@ export class Client implements SharingClient {
     this.#tokens = new KeyTokens(this.#resources, options.tls);
     this.#transactionOptions = objectArgument('transactions', options.transactions ?? {}, 'an object');
     const defaults = Object.entries(options).filter(([name]) => Object.hasOwn(clientOptionNames.names, name));
-    registerClient(this, Object.fromEntries(defaults), this.#resources);
+    registerClient(this, { ...Object.fromEntries(defaults), ...resolveWriteLimits(options) }, this.#resources);
   }
 
   /**

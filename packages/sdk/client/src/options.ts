@@ -8,14 +8,16 @@ import {
   InvalidOptionError,
   type KnownOptions,
   textArgument,
+  type WriteLimits,
+  writeLimitNames,
 } from '@ottla/client-core';
 import type { TransactionPoolOptions } from '@ottla/producer';
 
 /** The options of a part, without those that all parts share. */
 export type PartOptions<Options> = Omit<Options, 'client' | 'bootstrapServers' | 'tls' | 'sasl' | 'platform'>;
 
-/** The common options in it are defaults for all parts. */
-export interface NewClientOptions extends Omit<ClientOptions<Duration>, 'client'> {
+/** The common options and the limits in it are defaults for all parts. */
+export interface NewClientOptions extends Omit<ClientOptions<Duration>, 'client'>, WriteLimits {
   /**
    * The HTTP addresses of some nodes, for `keyToken` and the schema registry: a list, or one string with commas. Default: port 9095 of
    * the bootstrap servers that have port 9093.
@@ -37,14 +39,22 @@ export interface ConnectOptions extends NewClientOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+const ofProducers = 'give it to client.producer, or to client.transaction with the option transactions of connect';
+
 const { client: _client, ...commonNames } = clientOptionNames.names;
 
 export const newClientOptionNames: KnownOptions<NewClientOptions> = {
   event: 'client.option.unknown',
   of: 'new Client',
-  names: { ...commonNames, httpUrl: true, transactions: true },
+  names: { ...commonNames, ...writeLimitNames, httpUrl: true, transactions: true },
   renamed: { ...clientOptionNames.renamed, servers: 'bootstrapServers', url: 'bootstrapServers' },
-  advice: { profile: 'only connect reads a profile', groupId: 'give it to client.consumer' },
+  advice: {
+    profile: 'only connect reads a profile',
+    groupId: 'give it to client.consumer',
+    maxBlockMs: ofProducers,
+    deliveryTimeoutMs: ofProducers,
+    compressionType: ofProducers,
+  },
 };
 
 export const connectOptionNames: KnownOptions<ConnectOptions> = {

@@ -6,6 +6,7 @@ import { isError, OttlaError } from '@ottla/base';
 
 /** The same call may succeed later. The worker repeats `poll`, `put`, `flush` or a conversion without a restart. */
 export class RetriableError extends OttlaError<'CONNECT_RETRIABLE'> {
+  static override readonly ottlaName: string = 'RetriableError';
   /** The least pause before the next attempt. */
   readonly retryAfterMs: number | undefined;
 
@@ -17,6 +18,8 @@ export class RetriableError extends OttlaError<'CONNECT_RETRIABLE'> {
 
 /** A record cannot be converted, transformed or stored, and another attempt would not help. */
 export class DataError extends OttlaError<'CONNECT_DATA'> {
+  static override readonly ottlaName: string = 'DataError';
+
   constructor(message: string, options?: { readonly cause?: unknown }) {
     super('CONNECT_DATA', message, options);
   }
@@ -24,6 +27,8 @@ export class DataError extends OttlaError<'CONNECT_DATA'> {
 
 /** A person must change a setting of the connector or of the other system. `ottla connect run` ends with the message. */
 export class ConnectConfigError extends OttlaError<'CONNECT_CONFIG'> {
+  static override readonly ottlaName: string = 'ConnectConfigError';
+
   constructor(message: string, options?: { readonly cause?: unknown }) {
     super('CONNECT_CONFIG', message, options);
   }

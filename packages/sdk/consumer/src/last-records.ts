@@ -58,6 +58,7 @@ export class LastRecords {
       });
       this.#assign();
       this.#consumer.seek(range, fromOffset);
+      // oxlint-disable-next-line ottla/contained-callbacks -- it rejects the searches with its error
       if (!this.#isPolling) void this.#poll();
     });
   }

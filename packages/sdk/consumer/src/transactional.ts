@@ -1,13 +1,13 @@
 /** The side of a consumer that a transactional producer uses. */
-import { InvalidStateError, integerArgument, type TransactionalReader } from '@ottla/client-core';
+import { detach, InvalidStateError, integerArgument, type TransactionalReader } from '@ottla/client-core';
 import type { ConsumerParts } from './consumer-parts.ts';
 import type { ConsumerGroup } from './groups/consumer-group.ts';
 
-type Parts = Pick<ConsumerParts<unknown, unknown>, 'assignment' | 'settings' | 'changed'>;
+type Parts = Pick<ConsumerParts<unknown, unknown>, 'connection' | 'assignment' | 'settings' | 'changed'>;
 
 /** Throws an `InvalidStateError` if the consumer commits by itself. */
 export function transactionalReader(
-  { assignment, settings, changed }: Parts,
+  { connection, assignment, settings, changed }: Parts,
   group: ConsumerGroup,
 ): TransactionalReader {
   if (settings.group?.enableAutoCommit === true)
@@ -52,7 +52,7 @@ export function transactionalReader(
       };
     },
     rewind: () => {
-      void group.handover.restore(assignment.restore());
+      detach(connection.platform.timers, group.handover.restore(assignment.restore()));
       changed();
     },
   };

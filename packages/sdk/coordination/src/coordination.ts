@@ -6,20 +6,22 @@
 
 import {
   type AbortOptions,
-  asClientError,
   CallGuard,
   type ClientOptions,
   Connection,
   clientOptionNames,
   closeTimeoutOf,
   type Duration,
+  detach,
   durationOption,
   integerOption,
   listArgument,
+  onFault,
   platformOf,
   resolveClientOptions,
   textArgument,
   warnOfUnknownOptions,
+  whenAborted,
   within,
 } from '@ottla/client-core';
 import { clusterService } from '@ottla/rpc';
@@ -36,6 +38,7 @@ import {
   type TransactionResult,
   unchanged,
   wireTransaction,
+  written,
 } from './keys/transaction.ts';
 import {
   closeGraceMs,
@@ -48,6 +51,7 @@ import {
 import { listKeys, readPage } from './listing/list-keys.ts';
 import {
   type CandidateInfo,
+  type ClusterNode,
   type ElectionInfo,
   type ElectionListOptions,
   findSession,
@@ -62,14 +66,6 @@ import { SessionLife } from './sessions/session-life.ts';
 import { type FollowOptions, follow, type WatchUpdate } from './watching/follow.ts';
 import { Stop } from './watching/stop.ts';
 import { type Leader, leaderFrom, leaders, type WatchEvent, type WatchOptions, watchEvents } from './watching/watch.ts';
-
-/** A node of the cluster. */
-export interface ClusterNode {
-  readonly id: number;
-  readonly host: string;
-  readonly port: number;
-  readonly rack: string | undefined;
-}
 
 /**
  * A client for coordination.
@@ -94,8 +90,11 @@ export class Coordination {
     const known = { ...clientOptionNames, event: 'coordination.option.unknown', of: 'new Coordination' };
     warnOfUnknownOptions(this.#connection.platform.logger, options, known);
     this.#guard = new CallGuard(this.#connection.platform, known.event);
+    const { timers } = this.#connection.platform;
     this.#servers = new Servers(this.#connection);
     this.#caller = new Caller(this.#connection, this.#servers);
+    // A rejected campaign must not leave its candidacy behind.
+    onFault(timers, () => detach(timers, this.close()));
   }
 
   /** The key with this path; undefined if there is none. */
@@ -237,7 +236,7 @@ export class Coordination {
         const guard = new CallGuard(this.#connection.platform, 'coordination.option.unknown');
         const session = new Session(guard, { caller: this.#caller, life, follow: (wanted) => this.#follow(wanted) });
         this.#sessions.add(session);
-        life.signal.addEventListener('abort', () => this.#sessions.delete(session), { once: true });
+        whenAborted(this.#connection.platform.timers, life.signal, () => this.#sessions.delete(session));
         return session;
       },
     );
@@ -390,9 +389,4 @@ export class Coordination {
       stop.release();
     }
   }
-}
-
-function written(key: Key | undefined, path: string): Key {
-  if (key !== undefined) return key;
-  throw asClientError(new Error('the node did not return the key that it wrote'), `put key ${path}`);
 }

@@ -30,6 +30,7 @@ export {
 } from './keys/transaction.ts';
 export type {
   CandidateInfo,
+  ClusterNode,
   ElectionInfo,
   ElectionListOptions,
   KnownAge,

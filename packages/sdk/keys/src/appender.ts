@@ -1,5 +1,5 @@
 /** Sends conditional appends. Those of one turn for one partition share a request, and each is repeated by itself. */
-import { ErrorCode, randomHex } from '@ottla/base';
+import { ErrorCode, nextTurn, randomHex } from '@ottla/base';
 import {
   asClientError,
   ClosedError,
@@ -8,6 +8,7 @@ import {
   RequestFailedError,
   SerializationError,
   TimedOutError,
+  unlessFault,
 } from '@ottla/client-core';
 import {
   type AppendTerms,
@@ -132,7 +133,8 @@ export class Appender {
     appends: ConditionalAppend[],
     lifeId: string,
   ): Promise<readonly ConditionalAppendResult[]> {
-    await new Promise<void>((resolve) => this.#link.connection.platform.timers.soon(resolve));
+    const { timers } = this.#link.connection.platform;
+    await unlessFault(timers, nextTurn(timers));
     if (this.#open.get(partition)?.appends === appends) this.#open.delete(partition);
     // The positions were checked against the life that the topic had in the turn before.
     if (this.#link.life.id !== lifeId)

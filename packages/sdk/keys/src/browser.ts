@@ -67,7 +67,14 @@ export class FollowKeyError extends Error {
   constructor(message: string, code: string) {
     super(message);
     this.code = code;
-    Object.assign(this, clientError);
+    Object.assign(this, clientError, { [Symbol.for('ottla.followKeyError')]: true });
+  }
+
+  /** A bundle may contain several copies of this class. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    // biome-ignore lint/complexity/noThisInStatic: a subclass is compared as usual
+    if (this !== FollowKeyError) return Function.prototype[Symbol.hasInstance].call(this, value);
+    return Symbol.for('ottla.followKeyError') in Object(value);
   }
 }
 

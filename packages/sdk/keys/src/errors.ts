@@ -5,6 +5,7 @@ import { type FailureOutcome, OffsetOutOfRangeError, OttlaClientError } from '@o
  * `unknown` only if an earlier attempt may have been stored, and compaction or retention may have removed its records since.
  */
 export class ConflictError extends OttlaClientError<'conflict'> {
+  static override readonly ottlaName: string = 'ConflictError';
   /** The current position of the key; null if it has no record. */
   readonly position: number | null;
 
@@ -23,6 +24,7 @@ export class ConflictError extends OttlaClientError<'conflict'> {
 
 /** Another open transaction holds the key. This transaction has failed, so that two never wait for each other. A pool runs it again. */
 export class KeyHeldError extends ConflictError {
+  static override readonly ottlaName: string = 'KeyHeldError';
   override readonly retriable: boolean = true;
 
   constructor(about: string, position: number | null) {
@@ -33,6 +35,7 @@ export class KeyHeldError extends ConflictError {
 
 /** An earlier append of the key has this id and other records. Nothing was stored. */
 export class IdReusedError extends OttlaClientError<'idReused'> {
+  static override readonly ottlaName: string = 'IdReusedError';
   /** The position of the last record of the earlier append. */
   readonly position: number;
 
@@ -47,6 +50,7 @@ export class IdReusedError extends OttlaClientError<'idReused'> {
 
 /** Several partitions have records of the key, so these have no common order. */
 export class SplitKeyError extends OttlaClientError<'splitKey'> {
+  static override readonly ottlaName: string = 'SplitKeyError';
   readonly partitions: readonly number[];
 
   constructor(about: string, partitions: readonly number[]) {
@@ -62,4 +66,6 @@ export class SplitKeyError extends OttlaClientError<'splitKey'> {
  * The topic was restored or created again, so a position may name another record than it did. Discard what you have read of the key, and
  * read it from its beginning. The client stays usable.
  */
-export class StalePositionError extends OffsetOutOfRangeError {}
+export class StalePositionError extends OffsetOutOfRangeError {
+  static override readonly ottlaName: string = 'StalePositionError';
+}

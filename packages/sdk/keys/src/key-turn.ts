@@ -7,13 +7,13 @@
  * The turns only save work: the broker decides who holds a key.
  */
 import { backoffMs, chanceOf } from '@ottla/base';
-import { type TransactionalWriter, wait } from '@ottla/client-core';
+import { type TransactionalWriter, wait, weakMapOfAllCopies } from '@ottla/client-core';
 import { nameOfKey } from './encoding.ts';
 import { furtherWaitersMsMax, heldKeyWaitMsMax } from './limits.ts';
 import type { TopicLink } from './topic-link.ts';
 
 /** The highest topic and key that each transaction holds. */
-const highestKeys = new WeakMap<TransactionalWriter, string>();
+const highestKeys = weakMapOfAllCopies<TransactionalWriter, string>('highestKeys');
 /** The calls that want each key. No line is empty, and its first call has the turn. */
 const linesOf = new WeakMap<TopicLink, Map<string, KeyTurn[]>>();
 /** Most transactions take a few rounds of replication. */

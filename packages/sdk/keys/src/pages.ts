@@ -1,5 +1,5 @@
 /** The successive pages of `history` and `follow`. The position is kept here, so a change of the leader repeats and skips nothing. */
-import { flagOption, integerArgument, TimedOutError } from '@ottla/client-core';
+import { flagOption, integerArgument, TimedOutError, whenAborted } from '@ottla/client-core';
 import type { KeyedRecord } from '@ottla/rpc';
 import { Cursor } from './cursor.ts';
 import { aboutKey } from './encoding.ts';
@@ -53,9 +53,10 @@ export async function* followedPages(reader: KeyReader, key: Uint8Array, options
   const { signal } = options;
   reader.link.ensureOpen();
   for (let hasBegun = false; signal?.aborted !== true; hasBegun = true) {
-    let stop = (): void => undefined;
-    const stopped = new Promise<undefined>((resolve) => (stop = () => resolve(undefined)));
-    signal?.addEventListener('abort', stop);
+    let forget: (() => void) | undefined;
+    const stopped = new Promise<undefined>((resolve) => {
+      forget = signal && whenAborted(connection.platform.timers, signal, () => resolve(undefined));
+    });
     try {
       const page = await Promise.race([follower.next(), stopped]);
       if (page !== undefined) yield page;
@@ -64,7 +65,7 @@ export async function* followedPages(reader: KeyReader, key: Uint8Array, options
       if (!hasBegun || !(error instanceof TimedOutError)) throw error;
       connection.platform.logger.warn('keys.follow.waiting', { topic, reason: error.message });
     } finally {
-      signal?.removeEventListener('abort', stop);
+      forget?.();
     }
   }
 }

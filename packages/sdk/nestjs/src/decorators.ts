@@ -1,7 +1,7 @@
 /** The decorators. They store their arguments by prototype, so subclasses inherit them and other decorators may replace a method. */
 import { Inject, Injectable, type ScopeOptions } from '@nestjs/common';
 import { REQUEST } from '@nestjs/core';
-import { InvalidOptionError, textArgument, wordArgument } from '@ottla/client-core';
+import { InvalidOptionError, textArgument, weakMapOfAllCopies, wordArgument } from '@ottla/client-core';
 import type { QueueEvent, WorkOptions } from '@ottla/queue';
 
 const workerEvents = ['active', 'completed', 'failed', 'error'] as const;
@@ -23,7 +23,7 @@ export interface Declarations {
   readonly queueEvents?: readonly EventMethod[];
 }
 
-const declared = new WeakMap<object, Declarations>();
+const declared = weakMapOfAllCopies<object, Declarations>('nestDeclarations');
 
 /** `@Inject(JOB_REF)` gives the job to a request-scoped provider. */
 export const JOB_REF: string = REQUEST;

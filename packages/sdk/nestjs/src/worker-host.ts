@@ -1,8 +1,8 @@
-import { InvalidStateError } from '@ottla/client-core';
+import { InvalidStateError, weakMapOfAllCopies } from '@ottla/client-core';
 import type { Job, Worker } from '@ottla/queue';
 
 /** The worker of each instance of a processor. */
-export const workerOf: WeakMap<object, Worker> = new WeakMap();
+export const workerOf: WeakMap<object, Worker> = weakMapOfAllCopies('nestWorkers');
 
 /** The base class of a `@Processor`. */
 export abstract class WorkerHost {

@@ -155,7 +155,7 @@ function checkSize({ key, value, headers }: NewRecord, topic: string, bytesMax: 
   for (const header of headers ?? []) bytes += header.key.length * 3 + (header.value?.length ?? 0);
   if (bytes <= bytesMax) return;
   throw new SerializationError(
-    `a record for ${topic} has about ${bytes} bytes, more than maxRequestSize (${bytesMax}); send smaller ones or raise it`,
+    `a record for ${topic} has about ${bytes} bytes, more than maxRequestSize (${bytesMax}); send smaller ones, or raise that option of the producer or queue. In client.transaction, the option of connect applies`,
     { kafkaError: 'MESSAGE_TOO_LARGE' },
   );
 }

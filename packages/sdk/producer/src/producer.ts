@@ -87,7 +87,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     const parts = { connection: this.#connection, metadata: this.#metadata, accumulator: this.#accumulator };
     this.#sender = new Sender(parts, settings, {
       progressed: () => this.#progressed(),
-      loginRefused: (error) => {
+      cannotAdmit: (error) => {
         if (this.#accumulator.hasRoom) this.#admission.close(error);
       },
     });

@@ -6,6 +6,7 @@ import type { Timer } from '@ottla/base';
 import {
   backoff,
   type ClientPlatform,
+  detach,
   errorOfLoad,
   isBytes,
   type OttlaClientError,
@@ -102,9 +103,12 @@ export class SerializerLoads {
     const ofValue = loadOf(this.#values, topic, 'value');
     if (ofKey === undefined && ofValue === undefined) return false;
     this.#loads.set(topic, load);
-    Promise.all([ofKey, ofValue]).then(
-      () => this.#loaded(topic, load),
-      (thrown: unknown) => this.#failed(topic, load, errorOfLoad(thrown, topic)),
+    detach(
+      this.#platform.timers,
+      Promise.all([ofKey, ofValue]).then(
+        () => this.#loaded(topic, load),
+        (thrown: unknown) => this.#failed(topic, load, errorOfLoad(thrown, topic)),
+      ),
     );
     return true;
   }

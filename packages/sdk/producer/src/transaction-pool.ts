@@ -1,5 +1,5 @@
 /** Runs many transactions at once. A producer has one at a time, so the pool keeps several, and gives each a random transactional id. */
-import { Budget, backoffMs, chanceOf, onAbort, randomHex } from '@ottla/base';
+import { Budget, backoffMs, chanceOf, randomHex } from '@ottla/base';
 import {
   type AbortOptions,
   abortable,
@@ -25,6 +25,7 @@ import {
   timeoutArgument,
   wait,
   warnOfUnknownOptions,
+  whenAborted,
   within,
 } from '@ottla/client-core';
 import { closeTimeoutMsDefault, pooledTransactionsMax } from './limits.ts';
@@ -161,7 +162,7 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
   async #takeTurn(timeoutMs: number, signal: AbortSignal | undefined): Promise<() => void> {
     const late = new AbortController();
     const timer = this.#platform.timers.after(Math.max(0, timeoutMs), () => late.abort());
-    const forget = signal && onAbort(signal, () => late.abort());
+    const forget = signal && whenAborted(this.#platform.timers, signal, () => late.abort());
     try {
       return await this.#turns.take(1, late.signal);
     } catch {

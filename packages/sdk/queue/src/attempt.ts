@@ -1,5 +1,12 @@
 /** One attempt at a job, from its bytes to its verdict. */
-import { type ClientPlatform, InvalidStateError, SerializationError, TimedOutError, within } from '@ottla/client-core';
+import {
+  type ClientPlatform,
+  detach,
+  InvalidStateError,
+  SerializationError,
+  TimedOutError,
+  within,
+} from '@ottla/client-core';
 import type { BatchRecord } from '@ottla/record-batch';
 import { WorkVerdict } from '@ottla/rpc';
 import type { HeldJob } from './held-job.ts';
@@ -63,13 +70,16 @@ function callHandler(host: AttemptHost, job: HeldJob): unknown {
 
 /** A handler that ignores its signal runs beside the next attempt, and beside the next job of its key. */
 function warnUnlessEnded({ platform, topic }: AttemptHost, job: HeldJob, handling: Promise<unknown>): void {
-  void within<unknown>(platform.timers, abortedHandlerMsMax, Promise.allSettled([handling]), () =>
-    platform.logger.warn('queue.handler.abandoned', {
-      queue: topic.name,
-      job: job.id,
-      attempt: job.attempt,
-      advice: `the handler still runs ${abortedHandlerMsMax} ms after its timeout, so it may run beside the next attempt; pass job.signal to fetch and similar calls`,
-    }),
+  detach(
+    platform.timers,
+    within<unknown>(platform.timers, abortedHandlerMsMax, Promise.allSettled([handling]), () =>
+      platform.logger.warn('queue.handler.abandoned', {
+        queue: topic.name,
+        job: job.id,
+        attempt: job.attempt,
+        advice: `the handler still runs ${abortedHandlerMsMax} ms after its timeout, so it may run beside the next attempt; pass job.signal to fetch and similar calls`,
+      }),
+    ),
   );
 }
 

@@ -1,6 +1,6 @@
 import type { JobAdmin, JobEvent } from '@ottla/admin';
 import type { Timer } from '@ottla/base';
-import type { ClientPlatform } from '@ottla/client-core';
+import { type ClientPlatform, detach } from '@ottla/client-core';
 import { leaderCheckMs, partitionCountAgeMsMax } from './limits.ts';
 import { reasonOf } from './thrown.ts';
 
@@ -62,7 +62,8 @@ export class EventFeed {
       const pages = await Promise.all(
         Array.from({ length: reading.partitions }, (_, partition) => this.#jobs.events(partition)),
       );
-      for (const [partition, page] of pages.entries()) void this.#follow(reading, partition, page);
+      for (const [partition, page] of pages.entries())
+        detach(this.#platform.timers, this.#follow(reading, partition, page));
       this.#checkLater(reading);
     } catch (error) {
       this.stop();
@@ -74,7 +75,7 @@ export class EventFeed {
     if (this.#reading !== reading) return;
     reading.timer = this.#platform.timers.after(partitionCountAgeMsMax, () => {
       if (this.#listeners.size === 0) this.stop();
-      else void this.#followNewPartitions(reading);
+      else detach(this.#platform.timers, this.#followNewPartitions(reading));
     });
   }
 
@@ -82,7 +83,7 @@ export class EventFeed {
     // The loops of the known partitions report a cluster that does not answer.
     const count = await this.#jobs.partitionCount().catch(() => 0);
     for (; reading.partitions < count; reading.partitions += 1)
-      void this.#follow(reading, reading.partitions, { sequence: 0 });
+      detach(this.#platform.timers, this.#follow(reading, reading.partitions, { sequence: 0 }));
     this.#checkLater(reading);
   }
 
@@ -105,7 +106,7 @@ export class EventFeed {
       this.#warn('queue.events.failed', error);
       const timer = this.#platform.timers.after(leaderCheckMs.usual, () => {
         this.#pauses.delete(timer);
-        void this.#follow(reading, partition, { sequence, lifeId });
+        detach(this.#platform.timers, this.#follow(reading, partition, { sequence, lifeId }));
       });
       this.#pauses.add(timer);
     }
@@ -113,12 +114,23 @@ export class EventFeed {
 
   #emit(event: QueueEvent): void {
     for (const listener of this.#listeners)
-      new Promise((resolve) => resolve(listener(event))).catch((thrown: unknown) =>
-        this.#warn('queue.listener.failed', thrown),
+      detach(
+        this.#platform.timers,
+        new Promise((resolve) => resolve(listener(copyOfEvent(event)))).catch((thrown: unknown) =>
+          this.#warn('queue.listener.failed', thrown),
+        ),
       );
   }
 
   #warn(event: string, thrown: unknown): void {
     this.#platform.logger.warn(event, { queue: this.#queue, reason: reasonOf(thrown) });
   }
+}
+
+/** Each listener, and each caller of `result`, may change the value that it gets. Results and progress are JSON. */
+export function copyOfEvent<Event extends object>(event: Event): Event {
+  const copy = { ...event } as Record<string, unknown>;
+  for (const name of ['result', 'progress'])
+    if (typeof copy[name] === 'object') copy[name] = JSON.parse(JSON.stringify(copy[name]));
+  return copy as Event;
 }

@@ -1,7 +1,7 @@
 import type { JobAdmin, JobStatus } from '@ottla/admin';
 import type { Timers } from '@ottla/base';
-import { ClosedError, OttlaClientError, TimedOutError, within } from '@ottla/client-core';
-import type { EventFeed, QueueEvent } from './event-feed.ts';
+import { ClosedError, OttlaClientError, TimedOutError, unlessFault, whenAborted, within } from '@ottla/client-core';
+import { copyOfEvent, type EventFeed, type QueueEvent } from './event-feed.ts';
 import { JobFailedError } from './job.ts';
 import { resultCheckMs } from './limits.ts';
 
@@ -37,7 +37,7 @@ export class JobResults {
     // The topic may be another one, whose next events have the ids of the awaited jobs.
     if (event.type === 'missed') for (const { wake } of this.#waits) wake?.();
     if (event.type === 'missed' || event.type === 'progress') return;
-    for (const waiter of this.#waiters.get(event.id) ?? []) waiter({ ...event, state: event.type });
+    for (const waiter of this.#waiters.get(event.id) ?? []) waiter({ ...copyOfEvent(event), state: event.type });
   };
 
   constructor(parts: ResultParts) {
@@ -47,21 +47,20 @@ export class JobResults {
   async wait(id: string, timeoutMs: number, signal: AbortSignal | undefined): Promise<unknown> {
     signal?.throwIfAborted();
     const wait: Wait = { isOver: false, wake: undefined, reject: () => undefined };
-    const abort = (): void => wait.reject(signal?.reason);
     this.#waits.add(wait);
-    signal?.addEventListener('abort', abort);
+    const forget = signal && whenAborted(this.#parts.timers, signal, () => wait.reject(signal.reason));
     const result = new Promise((resolve, reject) => {
       wait.reject = reject;
       this.#follow(id, wait).then(resolve, reject);
     });
     try {
-      return await within(this.#parts.timers, timeoutMs, result, () => {
+      return await within(this.#parts.timers, timeoutMs, unlessFault(this.#parts.timers, result), () => {
         throw new TimedOutError(`job ${id} has no outcome after ${timeoutMs} ms; it may still run`);
       });
     } finally {
       wait.isOver = true;
       wait.wake?.();
-      signal?.removeEventListener('abort', abort);
+      forget?.();
       this.#waits.delete(wait);
       if (this.#waits.size === 0) this.#parts.feed.delete(this.#listener);
     }

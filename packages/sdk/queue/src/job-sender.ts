@@ -5,6 +5,7 @@ import {
   type ClientPlatform,
   ClosedError,
   type Duration,
+  detach,
   errorOfLoad,
   InvalidOptionError,
   isDatabaseHandle,
@@ -136,6 +137,7 @@ export class JobSender {
       // The topic may be deleted or changed, so the next call reads it again.
       if (this.#prepared === prepared) this.#prepared = undefined;
       const isReplaced = producer !== undefined && producer !== this.#producer;
+      if (this.#producer !== undefined) nameOwnTimeout(error, this.#parts.timeoutMs);
       throw isReplaced && error instanceof ClosedError ? topicDeleted(topic.name) : error;
     } finally {
       this.#pending -= 1;
@@ -191,7 +193,9 @@ export class JobSender {
 
   #watchForStall(): void {
     this.#stallTimer?.cancel();
-    this.#stallTimer = this.#parts.platform.timers.after(stalledAddMs, () => void this.#checkTopic());
+    this.#stallTimer = this.#parts.platform.timers.after(stalledAddMs, () =>
+      detach(this.#parts.platform.timers, this.#checkTopic()),
+    );
   }
 
   /** A producer retries the batches of a deleted topic for its whole timeout. Closing it rejects them. */
@@ -210,6 +214,13 @@ export class JobSender {
     }
     if (this.#pending > 0) this.#watchForStall();
   }
+}
+
+/** The producer's errors name its two timeouts, which a queue sets from `addTimeout`. */
+function nameOwnTimeout(error: unknown, timeoutMs: number): void {
+  if (!(error instanceof OttlaClientError)) return;
+  for (const option of ['maxBlockMs', 'deliveryTimeoutMs'])
+    error.message = error.message.replace(`${option} (${timeoutMs} ms)`, `addTimeout (${timeoutMs} ms)`);
 }
 
 function topicDeleted(topic: string): Error {

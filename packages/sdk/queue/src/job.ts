@@ -1,3 +1,4 @@
+import { PortableError } from '@ottla/base';
 import { OttlaClientError } from '@ottla/client-core';
 import { type Duration, msOf } from './duration.ts';
 import { delayMsMax } from './limits.ts';
@@ -36,12 +37,14 @@ export interface Job<Data = unknown, Key = string | null> {
 export type JobHandler<Data = unknown, Key = string | null> = (job: Job<Data, Key>) => unknown;
 
 /** Thrown by a handler if another attempt would not help. The message goes into the dead letter. */
-export class RejectJobError extends Error {
+export class RejectJobError extends PortableError {
+  static override readonly ottlaName: string = 'RejectJobError';
   override readonly name: string = 'RejectJobError';
 }
 
 /** Thrown by a handler to get the job again after a delay. That uses no attempt, and is no error for `onError`. */
-export class RetryLaterError extends Error {
+export class RetryLaterError extends PortableError {
+  static override readonly ottlaName: string = 'RetryLaterError';
   override readonly name: string = 'RetryLaterError';
   readonly delayMs: number;
 
@@ -53,6 +56,7 @@ export class RetryLaterError extends Error {
 
 /** `result` has no value for the job. */
 export class JobFailedError extends OttlaClientError<'jobFailed'> {
+  static override readonly ottlaName: string = 'JobFailedError';
   override readonly name: string = 'JobFailedError';
   /** `completed`: the result was too large, or no JSON. `finished`: the queue does not know the outcome. `missing`: there is no such job. */
   readonly state: 'failed' | 'cancelled' | 'completed' | 'finished' | 'missing';

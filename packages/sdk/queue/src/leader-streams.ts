@@ -1,6 +1,7 @@
 import { ErrorCode, errorByCode, type RpcError, type Timer, type TopicLife } from '@ottla/base';
 import {
   type Connection,
+  detach,
   errorOfItem,
   errorOfRpc,
   leaderOf,
@@ -209,7 +210,8 @@ export class LeaderStreams implements WorkStreamEvents {
     const nowMs = this.#nowMs;
     const isSilent = [...this.#streams.values()].some(({ waitsSinceMs }) => nowMs - waitsSinceMs > confirmationMsMax);
     const pauseMs = this.#needsRefresh || isSilent ? leaderCheckMs.failing : leaderCheckMs.usual;
-    if (nowMs - this.#refreshedMs >= pauseMs && !this.#isRefreshing) void this.#refreshLeaders();
+    if (nowMs - this.#refreshedMs >= pauseMs && !this.#isRefreshing)
+      detach(this.#connection.platform.timers, this.#refreshLeaders());
     if (this.#toRetry.length > 0) {
       this.#unsent = [...this.#toRetry.splice(0), ...this.#unsent];
       this.flushSoon();

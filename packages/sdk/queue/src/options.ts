@@ -12,7 +12,9 @@ import {
   objectArgument,
   shown,
   textArgument,
+  type WriteLimits,
   wordArgument,
+  writeLimitNames,
 } from '@ottla/client-core';
 import type { Transaction } from '@ottla/producer';
 import { type Duration, msOf } from './duration.ts';
@@ -44,7 +46,7 @@ export interface Backoff {
 }
 
 /** The options from `attempts` on are configs of the group. A worker stores those that it names, for all workers. */
-export interface QueueOptions<Time extends Duration = number> extends ClientOptions<Time> {
+export interface QueueOptions<Time extends Duration = number> extends ClientOptions<Time>, WriteLimits {
   /** The share group. Each group gets every job. Default: the name of the topic. */
   readonly group?: string;
   /** For a topic that the queue creates. Any number of workers can share one partition. Default: that of the cluster. */
@@ -140,6 +142,7 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
   of: 'new Queue',
   names: {
     ...clientOptionNames.names,
+    ...writeLimitNames,
     group: true,
     partitions: true,
     addTimeout: true,
@@ -154,7 +157,14 @@ export const queueOptionNames: KnownOptions<QueueOptions> = {
     keyConcurrency: true,
     keepResults: true,
   },
-  renamed: { ...clientOptionNames.renamed, connection: 'bootstrapServers', groupId: 'group', limiter: 'rateLimit' },
+  renamed: {
+    ...clientOptionNames.renamed,
+    maxBlockMs: 'addTimeout',
+    deliveryTimeoutMs: 'addTimeout',
+    connection: 'bootstrapServers',
+    groupId: 'group',
+    limiter: 'rateLimit',
+  },
   advice: {
     concurrency: 'the call is work(handler, { concurrency })',
     defaultJobOptions: 'give attempts and backoff to the queue itself, and the other options to add',

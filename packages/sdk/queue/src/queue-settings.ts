@@ -4,6 +4,7 @@ import {
   clientOptionNames,
   integerOption,
   objectArgument,
+  resolveWriteLimits,
   serdes,
   textArgument,
 } from '@ottla/client-core';
@@ -21,6 +22,7 @@ interface QueueSettings {
   readonly chosen: ReturnType<typeof chosenConfigs>;
   /** The options of the clients that the queue creates. */
   readonly client: ClientOptions<Duration>;
+  readonly limits: ReturnType<typeof resolveWriteLimits>;
 }
 
 /** Throws an `InvalidOptionError`. */
@@ -44,6 +46,7 @@ export function resolveQueueSettings<Data, Key, Received, ReceivedKey>(
     addTimeoutMs: msOf('addTimeout', addTimeout, 100, 86_400_000),
     partitions: partitions === undefined ? undefined : integerOption('partitions', partitions, 1),
     uniqueIds,
+    limits: resolveWriteLimits(options),
     chosen: chosenConfigs(options),
     client: Object.fromEntries(Object.entries(options).filter(([option]) => option in clientOptionNames.names)),
   };

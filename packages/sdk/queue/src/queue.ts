@@ -114,7 +114,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       timeoutMs,
     });
     const adding = { platform: this.#platform, topic: this.#topic, setUp: this.#setUp };
-    this.#sender = new JobSender({ ...adding, client: this.#client, timeoutMs });
+    this.#sender = new JobSender({ ...adding, client: { ...this.#client, ...settings.limits }, timeoutMs });
     this.#outbox = new OutboxJobs(this, { ...adding, sender: this.#sender, options });
     this.#jobs = this.#admin.queues.jobs(this.group, this.name, { uniqueIds });
     this.#hasUniqueIds = uniqueIds;

@@ -1,4 +1,5 @@
-import { type Logger } from '@ottla/base';
+import type { Logger, Timers } from '@ottla/base';
+import { detach } from '@ottla/client-core';
 import type { HeldJob } from './held-job.ts';
 import type { WorkOptions } from './options.ts';
 import { originOf, stackOf } from './stack.ts';
@@ -6,6 +7,7 @@ import { reasonOf } from './thrown.ts';
 
 interface ReportParts {
   readonly logger: Logger;
+  readonly timers: Timers;
   readonly queue: string;
   readonly workerName: string;
   readonly onError: WorkOptions<unknown, unknown>['onError'];
@@ -13,14 +15,17 @@ interface ReportParts {
 
 /** Passes a failed attempt, or a problem without a job, to `onError` or to the log. */
 export function report(parts: ReportParts, error: unknown, job: HeldJob | undefined): void {
-  const { onError, logger, queue, workerName } = parts;
+  const { onError, logger, timers, queue, workerName } = parts;
   const log = (event: string, logged: unknown): void =>
     logger.warn(event, { queue, reason: reasonOf(logged), ...(job && detailsOf(job, workerName, logged)) });
   if (onError === undefined) log(job === undefined ? 'queue.worker.failed' : 'queue.job.failed', error);
   // An async function that rejects would otherwise end the process.
   else
-    new Promise((resolve) => resolve(onError(error, job))).catch((thrown: unknown) =>
-      log('queue.on_error.failed', thrown),
+    detach(
+      timers,
+      new Promise((resolve) => resolve(onError(error, job))).catch((thrown: unknown) =>
+        log('queue.on_error.failed', thrown),
+      ),
     );
 }
 

@@ -7,8 +7,10 @@ import {
   type ClientPlatform,
   ClosedError,
   Connection,
+  detach,
   InvalidStateError,
   integerOption,
+  onFault,
   platformOf,
   resolveClientOptions,
   timeoutArgument,
@@ -83,6 +85,7 @@ export class Worker {
     this.#platform = platformOf(parts.client);
     this.#connection = new Connection(resolveClientOptions(parts.client), this.#platform);
     this.#connection.closeWithClient('reader', this);
+    onFault(this.#platform.timers, (error) => this.#report(error, undefined));
     this.#name = [this.#connection.settings.clientId, this.#platform.processName?.()].filter(Boolean).join('@');
     this.#pacer = new StartPacer(this.#platform, (hasBlocked) =>
       hasBlocked ? this.#checkLocks() : this.#startHandlers(),
@@ -210,11 +213,14 @@ export class Worker {
         problem: (error) => this.#report(error, undefined),
       });
     };
-    setUp().then(connect, (error: unknown) => {
-      if (this.#closing !== undefined) return;
-      this.#report(error, undefined);
-      this.#timer = this.#platform.timers.after(leaderCheckMs.usual, () => this.#start());
-    });
+    detach(
+      this.#platform.timers,
+      setUp().then(connect, (error: unknown) => {
+        if (this.#closing !== undefined) return;
+        this.#report(error, undefined);
+        this.#timer = this.#platform.timers.after(leaderCheckMs.usual, () => this.#start());
+      }),
+    );
   }
 
   get #heldCount(): number {
@@ -264,7 +270,7 @@ export class Worker {
       const job = this.#waiting[this.#next++] as HeldJob;
       // A handler that blocks the event loop also stops the checks of the locks.
       if (nowMs - job.lock.receivedMs > unbegunMsMax + 2 * lockCheckMs) this.#finish(job, WorkVerdict.putBack);
-      else if (!job.lock.isOver) void this.#run(job, nowMs);
+      else if (!job.lock.isOver) detach(this.#platform.timers, this.#run(job, nowMs));
     }
     for (const check of this.#checks) check();
   }
@@ -362,6 +368,7 @@ export class Worker {
 
   #report(error: unknown, job: HeldJob | undefined): void {
     const { onError, topic } = this.#parts;
-    report({ logger: this.#platform.logger, queue: topic.name, workerName: this.#name, onError }, error, job);
+    const { logger, timers } = this.#platform;
+    report({ logger, timers, queue: topic.name, workerName: this.#name, onError }, error, job);
   }
 }

@@ -178,22 +178,8 @@ export class SchemaRegistry {
   }
 
   /** Parses a schema with all that it references. Rejects with a `SchemaError` if it is invalid. */
-  parse({ type, schema, references = [] }: Schema, options?: AbortOptions): Promise<ParsedSchema> {
-    return this.#guard.run('parse', options, async () => {
-      const found = new Map<string, ReferencedSchema>();
-      const pending = [...references];
-      for (const { name, subject, version } of pending) {
-        // `parseSchema` refuses the surplus.
-        if (found.has(name) || found.size > referencesMax) continue;
-        const referenced = await this.version(subject, version, { deleted: true });
-        found.set(name, { name, text: referenced.schema });
-        pending.push(...(referenced.references ?? []));
-      }
-      const source = { type, text: schema, references: [...found.values()] };
-      const parsed = await parseSchema(source);
-      // Message indexes count in our stored form. The text of another registry can have `map<>` before a nested message.
-      return type === 'PROTOBUF' && parsed.text !== schema ? parseSchema({ ...source, text: parsed.text }) : parsed;
-    });
+  parse(schema: Schema, options?: AbortOptions): Promise<ParsedSchema> {
+    return this.#guard.run('parse', options, () => parseWith(this, schema));
   }
 
   /** Waits up to `timeout` for the calls in flight. Default: 0. No request is sent after that, also not by serializers that use this client. */
@@ -204,6 +190,29 @@ export class SchemaRegistry {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
+}
+
+/**
+ * See `SchemaRegistry.parse`. Serializers call this function, because their registry may come from another copy of this package, and
+ * the codecs of this copy would not recognize the numbers in a schema that the other one has parsed.
+ */
+export async function parseWith(
+  registry: SchemaRegistry,
+  { type, schema, references = [] }: Schema,
+): Promise<ParsedSchema> {
+  const found = new Map<string, ReferencedSchema>();
+  const pending = [...references];
+  for (const { name, subject, version } of pending) {
+    // `parseSchema` refuses the surplus.
+    if (found.has(name) || found.size > referencesMax) continue;
+    const referenced = await registry.version(subject, version, { deleted: true });
+    found.set(name, { name, text: referenced.schema });
+    pending.push(...(referenced.references ?? []));
+  }
+  const source = { type, text: schema, references: [...found.values()] };
+  const parsed = await parseSchema(source);
+  // Message indexes count in our stored form. The text of another registry can have `map<>` before a nested message.
+  return type === 'PROTOBUF' && parsed.text !== schema ? parseSchema({ ...source, text: parsed.text }) : parsed;
 }
 
 /** For `catch`: the result if the registry does not have the subject, version or setting. */

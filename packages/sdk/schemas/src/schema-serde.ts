@@ -23,7 +23,7 @@ import {
 } from '@ottla/schema-formats';
 import { unknownSchemaKeptMs } from './limits.ts';
 import { Loaded } from './loaded.ts';
-import { SchemaRegistry } from './schema-registry.ts';
+import { parseWith, SchemaRegistry } from './schema-registry.ts';
 import { type OwnSchemaOptions, type RegisteredSchemaOptions, subjectOf } from './serde-options.ts';
 import { RegistryError, type Schema } from './types.ts';
 
@@ -139,14 +139,14 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     try {
       if (this.#schema === undefined) {
         const found = await registry.version(subjectOf(this.#options, topic, part, message), version);
-        return framed(await codecOf(await registry.parse(found)), schemaIdIn === 'header' ? found.guid : found.id);
+        return framed(await codecOf(await parseWith(registry, found)), schemaIdIn === 'header' ? found.guid : found.id);
       }
       const codec = await codecOf(await this.#parse('', () => this.#schema as Schema));
       const subject = subjectOf(this.#options, topic, part, codec.name);
       const found = await registry[autoRegister ? 'register' : 'lookUp'](subject, this.#schema, { normalize });
       // The stored text may order nested messages and the entries of maps differently, and readers count in that one.
       const isNested = (codec.indexes?.length ?? 0) > 1;
-      const stored = isNested ? await codecOf(await registry.parse(await registry.schema(found.id))) : codec;
+      const stored = isNested ? await codecOf(await parseWith(registry, await registry.schema(found.id))) : codec;
       return framed(stored, schemaIdIn === 'header' ? found.guid : found.id);
     } catch (cause) {
       if (!isOfSchema(cause)) throw cause;
@@ -158,7 +158,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   async #reading(id: number | string, topic: string, part: RecordPart): Promise<Reading> {
     const reader = await this.#reader(topic, part);
     try {
-      const writer = await this.#registry.parse(await this.#registry.schema(id));
+      const writer = await parseWith(this.#registry, await this.#registry.schema(id));
       return { codecs: await loadCodecs(writer, { reader, allowsBacktracking: true }) };
     } catch (thrown) {
       if (isOfSchema(thrown)) return { problem: `schema ${id}: ${messageOf(thrown)}`, untilMs: Infinity };
@@ -180,7 +180,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     for (;;) {
       const parsed = this.#parsed.get(key);
       if (parsed !== undefined) return parsed;
-      await this.#parsed.load(key, async () => this.#registry.parse(await find()));
+      await this.#parsed.load(key, async () => parseWith(this.#registry, await find()));
     }
   }
 }

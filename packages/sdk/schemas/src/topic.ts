@@ -21,7 +21,7 @@ import {
   type SentRange,
 } from '@ottla/producer';
 import type { SchemaRegistry } from './schema-registry.ts';
-import { SchemaSerde } from './schema-serde.ts';
+import type { SchemaSerde } from './schema-serde.ts';
 import { type StandardSchema, standardSerde } from './standard-schema.ts';
 
 /** Describes keys or values: a serializer such as `avro(…)` or `serdes.string`, or a Standard Schema. */
@@ -94,9 +94,11 @@ export function defineTopic<Value extends PartDefinition, Key extends PartDefini
 }
 
 function serdeOf(part: string, given: unknown, registry: SchemaRegistry | string | undefined): unknown {
-  if (given instanceof SchemaSerde) return registry === undefined ? given : given.withRegistry(registry);
   // The schemas of ArkType are functions.
   const members = Object(given) as object;
+  // `instanceof` would miss the serializer of another copy of this package.
+  if ('withRegistry' in members && registry !== undefined)
+    return (given as SchemaSerde<unknown>).withRegistry(registry);
   if ('~standard' in members) return standardSerde(members as StandardSchema, registry);
   if ('serialize' in members && 'deserialize' in members) return given;
   throw new InvalidOptionError(

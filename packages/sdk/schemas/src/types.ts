@@ -32,6 +32,7 @@ export interface SubjectVersion extends Schema, SchemaId {
 
 /** The registry has refused a request. */
 export class RegistryError extends OttlaClientError<'requestFailed'> {
+  static override readonly ottlaName: string = 'RegistryError';
   /** The status of the HTTP response: 409 for an incompatible schema. */
   readonly status: number;
   /** Confluent's code, such as 40401 for an unknown subject. */

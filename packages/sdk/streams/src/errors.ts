@@ -13,7 +13,9 @@ export type StreamsErrorCode =
   'invalidTopology' | 'incompatibleTopology' | 'recordFailed' | 'inputMissed' | 'notHere' | 'stateInUse';
 
 /** A topology, a record or a query has failed. `code` is a `StreamsErrorCode`. */
-export class StreamsError extends OttlaClientError<StreamsErrorCode> {}
+export class StreamsError extends OttlaClientError<StreamsErrorCode> {
+  static override readonly ottlaName: string = 'StreamsError';
+}
 
 /**
  * Whether the error comes from the instance's own producer, consumer or admin. A `recordFailed` does not, even if its cause is the

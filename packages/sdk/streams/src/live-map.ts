@@ -1,5 +1,5 @@
 /** A compacted topic as a map that stays current. */
-import type { ClientOptions, Duration } from '@ottla/client-core';
+import { type ClientOptions, type Duration } from '@ottla/client-core';
 import type { PartitionPosition } from '@ottla/consumer';
 import type { InputTopic } from './dsl/options.ts';
 import { Topology } from './dsl/topology.ts';
@@ -40,6 +40,7 @@ export async function liveMap<Key = string, Value = string>(
   const table = topology.globalTable(topic);
   const streams = new Streams(topology, { ...options, applicationId: `map-${table.name}`.slice(0, 100) });
   let failure: Error | undefined;
+  // oxlint-disable-next-line ottla/contained-callbacks -- it only stores the error
   streams.run().catch((thrown: unknown) => {
     failure = thrown as Error;
   });

@@ -8,6 +8,7 @@ import {
   integerOption,
   type KnownOptions,
   resolveClientOptions,
+  resolveWriteLimits,
   shown,
   Tracing,
   textArgument,
@@ -68,17 +69,22 @@ export interface StreamsOptions<Time extends Duration = number> extends ClientOp
   readonly compressionType?: CompressionType;
   /** The maximum size of a written record or an entry of a store, in bytes. Default: 1 048 576. */
   readonly maxRequestSize?: number;
+  /** The maximum size of a read batch after decompression, in bytes. Default: that of a `Consumer`. */
+  readonly maxDecompressedBatchBytes?: number;
 }
 
 /** Each option has a value, and each duration is a number. */
 type Resolved<Options> = { readonly [Name in keyof Options]-?: Name extends `${string}Ms` ? number : Options[Name] };
 type Defaulted = Resolved<Omit<StreamsOptions<Duration>, keyof ClientOptions | OptionalNames>>;
-type OptionalNames = 'stateDirectory' | 'address' | 'groupInstanceId' | 'replicationFactor';
+type OptionalNames =
+  'stateDirectory' | 'address' | 'groupInstanceId' | 'replicationFactor' | 'maxDecompressedBatchBytes';
 
 /** All options with their effective values. */
 export interface StreamsSettings extends Defaulted, Pick<StreamsOptions<Duration>, OptionalNames> {
   /** For each client of the instance. They make no spans, because the tasks do. */
   readonly client: ClientOptions<Duration>;
+  /** The same for the consumers of inputs and state. */
+  readonly reader: ClientOptions<Duration> & { readonly maxDecompressedBatchBytes?: number };
   readonly tracing: Tracing | undefined;
   /** Replaces `commitIntervalMs` while the instance catches up. */
   readonly backlogCommitIntervalMs: number;
@@ -92,7 +98,7 @@ export const streamsOptionNames: KnownOptions<StreamsOptions> = {
     ...{ applicationId: true, guarantee: true, stateDirectory: true, cacheBytes: true, commitIntervalMs: true },
     ...{ onError: true, standbys: true, address: true, retired: true, acceptedTopicIds: true, groupInstanceId: true },
     ...{ sessionTimeoutMs: true, transactionTimeoutMs: true, replicationFactor: true, compressionType: true },
-    ...{ maxRequestSize: true, stateCleanupDelayMs: true, onMissedInput: true },
+    ...{ maxRequestSize: true, maxDecompressedBatchBytes: true, stateCleanupDelayMs: true, onMissedInput: true },
     ...{ partitionIdleMs: true, maxAheadMs: true, onAhead: true },
   },
   renamed: {
@@ -118,9 +124,15 @@ export function resolveStreamsOptions(options: StreamsOptions<Duration>): Stream
     if (options[name] !== undefined) textArgument(name, options[name]);
   if (options.replicationFactor !== undefined) integerOption('replicationFactor', options.replicationFactor, 1);
   const transactionTimeoutMs = durationOption('transactionTimeoutMs', options.transactionTimeoutMs ?? 10_000, 2);
+  const client = { ...clientOptionsOf(options), openTelemetry: undefined };
+  const { maxDecompressedBatchBytes: batchBytes } = options;
   return {
     ...options,
-    client: { ...clientOptionsOf(options), openTelemetry: undefined },
+    client,
+    reader:
+      batchBytes === undefined
+        ? client
+        : { ...client, maxDecompressedBatchBytes: integerOption('maxDecompressedBatchBytes', batchBytes, 1) },
     tracing: Tracing.of(options, applicationId),
     guarantee: wordArgument('guarantee', options.guarantee ?? 'exactlyOnce', ['exactlyOnce', 'atLeastOnce']),
     stateCleanupDelayMs: durationOption('stateCleanupDelayMs', options.stateCleanupDelayMs ?? 600_000, 0),
@@ -144,7 +156,7 @@ export function resolveStreamsOptions(options: StreamsOptions<Duration>): Stream
     sessionTimeoutMs: durationOption('sessionTimeoutMs', options.sessionTimeoutMs ?? 10_000, 1),
     transactionTimeoutMs,
     compressionType: options.compressionType ?? 'none',
-    maxRequestSize: integerOption('maxRequestSize', options.maxRequestSize ?? 1_048_576, 1_024, 33_554_432),
+    maxRequestSize: integerOption('maxRequestSize', resolveWriteLimits(options).maxRequestSize, 1_024, 33_554_432),
   };
 }
 

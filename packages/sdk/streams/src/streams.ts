@@ -9,10 +9,12 @@ import {
   closeTimeoutOf,
   closeWithClient,
   type Duration,
+  detach,
   InvalidOptionError,
   integerArgument,
   markAsClientError,
   OttlaClientError,
+  onFault,
   partitionOfKey,
   platformOf,
   wait,
@@ -81,6 +83,10 @@ export class Streams {
     const counts = { ...newCounts(), written: 0, restored: 0, commits: 0, rejoins: 0 };
     this.#input = { plan: new Plan(graph, settings.applicationId), settings, platform, counts };
     this.#leaveClient = closeWithClient(options, 'streams', this);
+    onFault(platform.timers, (error) => {
+      this.#failure ??= error;
+      detach(platform.timers, this.close(0));
+    });
   }
 
   /**
@@ -113,12 +119,15 @@ export class Streams {
       await running;
       throw new ClosedError('the application was closed before it had started');
     }
-    void running.catch((thrown: unknown) => {
-      if (this.#isObserved) return;
-      const { platform, plan } = this.#input;
-      platform.logger.error('streams.failed', { group: plan.applicationId, reason: messageOf(thrown) });
-      setFailureExitCode();
-    });
+    detach(
+      this.#input.platform.timers,
+      running.catch((thrown: unknown) => {
+        if (this.#isObserved) return;
+        const { platform, plan } = this.#input;
+        platform.logger.error('streams.failed', { group: plan.applicationId, reason: messageOf(thrown) });
+        setFailureExitCode();
+      }),
+    );
   }
 
   #closeAtAbort(signal: AbortSignal | undefined, work: () => Promise<void>): Promise<void> {

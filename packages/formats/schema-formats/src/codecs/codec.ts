@@ -1,4 +1,5 @@
 /** What the codecs of all formats offer, and their error. */
+import { PortableError } from '@ottla/base';
 
 /** Converts the values of one schema. Each method throws a `CodecError`. */
 export interface Codec {
@@ -15,8 +16,8 @@ export interface Codec {
 }
 
 /** A value does not fit its schema, or bytes are not a value. The message begins with the path of the field. */
-export class CodecError extends Error {
-  override readonly name = 'CodecError';
+export class CodecError extends PortableError {
+  static override readonly ottlaName: string = 'CodecError';
   /** For example `items[2].price`; empty for the whole value. */
   path = '';
   readonly reason: string;

@@ -5,6 +5,7 @@ import { OttlaError } from './ottla-error.ts';
  * `unsupported`.
  */
 export class CompressionError extends OttlaError<'corrupt' | 'tooLarge' | 'unsupported'> {
+  static override readonly ottlaName: string = 'CompressionError';
   /**
    * With `tooLarge`: an output limit that would be sufficient, according to the data; undefined if the data does not
    * contain it.

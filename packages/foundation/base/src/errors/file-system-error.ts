@@ -13,6 +13,7 @@ export type FileSystemErrorCode =
 
 /** A file operation failed. `path` is the file; the message names the operation and what to do. */
 export class FileSystemError extends OttlaError<FileSystemErrorCode> {
+  static override readonly ottlaName: string = 'FileSystemError';
   readonly path: string;
   /** For `locked`: the process that holds the lock, if it is known. */
   readonly holder: string | undefined;

@@ -7,10 +7,14 @@ import { OttlaError } from './ottla-error.ts';
 export type ObjectStoreErrorCode = 'notFound' | 'alreadyExists' | 'refused' | 'unavailable' | 'damaged' | 'archived';
 
 /** A request to an object store failed. The message names the object and what to do. */
-export class ObjectStoreError extends OttlaError<ObjectStoreErrorCode> {}
+export class ObjectStoreError extends OttlaError<ObjectStoreErrorCode> {
+  static override readonly ottlaName: string = 'ObjectStoreError';
+}
 
 /** The store works, and asks for fewer requests. */
 export class StoreThrottledError extends ObjectStoreError {
+  static override readonly ottlaName: string = 'StoreThrottledError';
+
   constructor(message: string, options?: { readonly cause?: unknown }) {
     super('unavailable', message, options);
   }

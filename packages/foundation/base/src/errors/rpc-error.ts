@@ -23,6 +23,7 @@ export type RpcStatusName = keyof typeof RpcStatus;
 
 /** A call failed. `kafkaCode` is the protocol error code, if the server sent one (metadata `ottla-error-code`). */
 export class RpcError extends OttlaError<RpcStatusName> {
+  static override readonly ottlaName: string = 'RpcError';
   readonly kafkaCode: number | undefined;
   /**
    * The call certainly never began at the server: no connection could be established, or the server refused the stream

@@ -5,4 +5,6 @@ import { OttlaError } from './ottla-error.ts';
  * needed more time or memory than the pool allows (`exceeded`), or its worker ended during the task (`crashed`). The
  * `cause` of `exceeded` is `'time'` or `'memory'`.
  */
-export class WorkerError extends OttlaError<'closed' | 'overloaded' | 'failed' | 'exceeded' | 'crashed'> {}
+export class WorkerError extends OttlaError<'closed' | 'overloaded' | 'failed' | 'exceeded' | 'crashed'> {
+  static override readonly ottlaName: string = 'WorkerError';
+}

@@ -1,13 +1,15 @@
 /** A running cluster in the caller's process, with the faults that a test can cause. */
+
 import { type ErrorName, hostAndPort } from '@ottla/base';
 import type { Client, ConnectOptions } from '@ottla/client';
 import { clusterClientsCloseMs } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
+import { unlessTimersStall } from '../real-timers.ts';
 import type { TestSecurity } from '../security/test-security.ts';
 import { isWildcard } from '../settings/client-listeners.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { Node } from '../start-node.ts';
-import type { ClusterClock } from './cluster-clock.ts';
+import { type ClusterClock, realClusterClock } from './cluster-clock.ts';
 import type { ClusterClientPlatform, Machine, Machines } from './machine.ts';
 import type { FailingApi, PlannedErrors } from './planned-errors.ts';
 
@@ -184,7 +186,7 @@ class RunningCluster implements Cluster {
 
   stop(): Promise<void> {
     this.#stopping ??= this.#stop().finally(this.#parts.releasePorts);
-    return this.#stopping;
+    return this.clock === realClusterClock ? unlessTimersStall(this.#stopping) : this.#stopping;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -14,6 +14,7 @@ export interface StalledMoves {
 
 /** All remaining moves need nodes that are out of service. They continue when the nodes are back. */
 export class MovesStalledError extends InvalidStateError {
+  static override readonly ottlaName: string = 'MovesStalledError';
   readonly stalled: StalledMoves;
 
   constructor(stalled: StalledMoves) {

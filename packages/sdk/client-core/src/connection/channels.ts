@@ -1,7 +1,8 @@
 /** The channels to the servers that were used so far, by address. */
 
-import type { RpcChannel, RpcMethod } from '@ottla/base';
+import type { RpcChannel, RpcMethod, Timers } from '@ottla/base';
 import { addressText, type ServerAddress } from '../address.ts';
+import { withContainedHandlers } from '../faults.ts';
 import { messageBytesMax } from '../limits.ts';
 import type { ClientPlatform } from '../platform.ts';
 import type { PartChannel, SharedResources } from '../shared-resources.ts';
@@ -12,11 +13,13 @@ import { verifiedChannel } from './verified-channel.ts';
 export class Channels {
   readonly #rpc: Pick<SharedResources, 'channel'>;
   readonly #silenceMsMax: number | undefined;
+  readonly #timers: Timers;
   readonly #firstContact: FirstContact;
   readonly #byAddress = new Map<string, PartChannel>();
 
   constructor(rpc: Pick<SharedResources, 'channel'>, silenceMsMax: number | undefined, platform: ClientPlatform) {
     this.#firstContact = new FirstContact(platform);
+    this.#timers = platform.timers;
     this.#rpc = rpc;
     this.#silenceMsMax = silenceMsMax;
   }
@@ -24,7 +27,7 @@ export class Channels {
   /** The channel to an address. It connects at its first use. If the address has a node id, calls fail at any other node. */
   to(address: ServerAddress): RpcChannel {
     const channel = this.#channelTo(address);
-    const watched = this.#firstContact.watch(channel, addressText(address));
+    const watched = this.#firstContact.watch(withContainedHandlers(this.#timers, channel), addressText(address));
     if (address.nodeId === undefined) return watched;
     return verifiedChannel(watched, address, () => {
       if (this.#byAddress.get(addressText(address)) === channel) this.reconnect(address);

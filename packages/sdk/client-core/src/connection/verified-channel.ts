@@ -5,6 +5,8 @@ import { addressText, type ServerAddress } from '../address.ts';
 
 /** The address leads to another node. The call has not begun there. */
 export class WrongNodeError extends RpcError {
+  static override readonly ottlaName: string = 'WrongNodeError';
+
   constructor(address: ServerAddress, cause: RpcError) {
     const advice = 'if this lasts, check the name in DNS and the advertised listeners';
     const message = `${addressText(address)} leads to another node (${cause.message}); ${advice}`;

@@ -50,6 +50,7 @@ const clientErrorMark = Symbol.for('ottla.clientError');
 
 /** `code` is a literal for programs. `message` is for people: what happened, to what, and what to do. */
 export abstract class OttlaClientError<Code extends ClientErrorCode = ClientErrorCode> extends OttlaError<Code> {
+  static override readonly ottlaName: string = 'OttlaClientError';
   readonly kafkaError: string | undefined;
   readonly retriable: boolean;
   readonly outcome: FailureOutcome;
@@ -62,8 +63,8 @@ export abstract class OttlaClientError<Code extends ClientErrorCode = ClientErro
   }
 
   static override [Symbol.hasInstance](value: unknown): boolean {
-    // biome-ignore lint/complexity/noThisInStatic: it is the subclass on the right of instanceof
-    if (Function.prototype[Symbol.hasInstance].call(this, value)) return true;
+    // biome-ignore lint/complexity/noThisInStatic: it passes on the subclass on the right of instanceof
+    if (super[Symbol.hasInstance](value)) return true;
     // biome-ignore lint/complexity/noThisInStatic: subclasses inherit this method, and the mark counts only for the base class
     return this === OttlaClientError && isMarkedError(value);
   }

@@ -3,6 +3,8 @@ import { type ClientErrorDetails, OttlaClientError } from './client-error.ts';
 
 /** The server refused the request; `kafkaError` contains the reason. */
 export class RequestFailedError extends OttlaClientError<'requestFailed'> {
+  static override readonly ottlaName: string = 'RequestFailedError';
+
   constructor(message: string, details?: ClientErrorDetails) {
     super('requestFailed', message, details);
   }
@@ -10,6 +12,8 @@ export class RequestFailedError extends OttlaClientError<'requestFailed'> {
 
 /** No node could be reached, or the connection was lost before the response. */
 export class ConnectionFailedError extends OttlaClientError<'connectionFailed'> {
+  static override readonly ottlaName: string = 'ConnectionFailedError';
+
   constructor(message: string, details?: ClientErrorDetails) {
     super('connectionFailed', message, { retriable: true, ...details });
   }
@@ -17,6 +21,8 @@ export class ConnectionFailedError extends OttlaClientError<'connectionFailed'> 
 
 /** The timeout has expired. */
 export class TimedOutError extends OttlaClientError<'timedOut'> {
+  static override readonly ottlaName: string = 'TimedOutError';
+
   constructor(message: string, details?: ClientErrorDetails) {
     super('timedOut', message, { retriable: true, ...details });
   }
@@ -24,6 +30,8 @@ export class TimedOutError extends OttlaClientError<'timedOut'> {
 
 /** `bufferMemory` had no room for a record within `maxBlockMs`. */
 export class BufferFullError extends OttlaClientError<'bufferFull'> {
+  static override readonly ottlaName: string = 'BufferFullError';
+
   constructor(message: string) {
     super('bufferFull', message, { retriable: true });
   }
@@ -31,6 +39,8 @@ export class BufferFullError extends OttlaClientError<'bufferFull'> {
 
 /** The client was closed. */
 export class ClosedError extends OttlaClientError<'closed'> {
+  static override readonly ottlaName: string = 'ClosedError';
+
   constructor(message: string, details?: ClientErrorDetails) {
     super('closed', message, details);
   }
@@ -38,6 +48,8 @@ export class ClosedError extends OttlaClientError<'closed'> {
 
 /** `wakeup()` ended a waiting poll. */
 export class WakeupError extends OttlaClientError<'wakeup'> {
+  static override readonly ottlaName: string = 'WakeupError';
+
   constructor() {
     super('wakeup', 'The poll was ended by wakeup(); poll again to go on.', { retriable: true });
   }
@@ -45,6 +57,8 @@ export class WakeupError extends OttlaClientError<'wakeup'> {
 
 /** A key or value could not be serialized. */
 export class SerializationError extends OttlaClientError<'serialization'> {
+  static override readonly ottlaName: string = 'SerializationError';
+
   constructor(message: string, details?: ClientErrorDetails) {
     super('serialization', message, details);
   }
@@ -59,6 +73,7 @@ export interface RecordPlace {
 
 /** A key or value could not be deserialized. To continue, call `skip()` or seek behind `offset`. */
 export class DeserializationError extends OttlaClientError<'deserialization'> {
+  static override readonly ottlaName: string = 'DeserializationError';
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
@@ -90,6 +105,7 @@ export class DeserializationError extends OttlaClientError<'deserialization'> {
  * last record.
  */
 export class CorruptBatchError extends OttlaClientError<'corruptBatch'> {
+  static override readonly ottlaName: string = 'CorruptBatchError';
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
@@ -106,6 +122,7 @@ export class CorruptBatchError extends OttlaClientError<'corruptBatch'> {
 
 /** The log does not contain the offset (any more), and `autoOffsetReset` is `none`. */
 export class OffsetOutOfRangeError extends OttlaClientError<'offsetOutOfRange'> {
+  static override readonly ottlaName: string = 'OffsetOutOfRangeError';
   readonly topic: string;
   readonly partition: number;
   readonly offset: number | undefined;
@@ -123,6 +140,8 @@ export class OffsetOutOfRangeError extends OttlaClientError<'offsetOutOfRange'> 
 
 /** An option has an invalid value. */
 export class InvalidOptionError extends OttlaClientError<'invalidOption'> {
+  static override readonly ottlaName: string = 'InvalidOptionError';
+
   constructor(message: string) {
     super('invalidOption', message);
   }
@@ -130,7 +149,9 @@ export class InvalidOptionError extends OttlaClientError<'invalidOption'> {
 
 /** The call is not allowed in the client's current state. */
 export class InvalidStateError extends OttlaClientError<'invalidState'> {
-  constructor(message: string) {
-    super('invalidState', message);
+  static override readonly ottlaName: string = 'InvalidStateError';
+
+  constructor(message: string, details?: ClientErrorDetails) {
+    super('invalidState', message, details);
   }
 }

@@ -21,6 +21,8 @@ const ofOneTransaction: ReadonlySet<string | undefined> = new Set([
  * error is `retriable`, run the transaction again. A consumer is rewound, so poll again and drop the records that you hold.
  */
 export class TransactionFailedError extends OttlaClientError<'transactionFailed'> {
+  static override readonly ottlaName: string = 'TransactionFailedError';
+
   constructor(reason: string, cause?: OttlaClientError) {
     const retriable = cause === undefined || cause.retriable || ofOneTransaction.has(cause.kafkaError);
     const advice = retriable
@@ -33,6 +35,8 @@ export class TransactionFailedError extends OttlaClientError<'transactionFailed'
 
 /** Another producer has the `transactionalId`, or it has expired. Close this one. `outcome` is `unknown` if its last commit may have succeeded. */
 export class ProducerFencedError extends OttlaClientError<'producerFenced'> {
+  static override readonly ottlaName: string = 'ProducerFencedError';
+
   constructor(transactionalId: string, outcome: FailureOutcome) {
     const message = `another producer has taken the transactionalId ${transactionalId}, or the id has expired (transactional.id.expiration.ms); close this one, and give producers that run at the same time different ids`;
     super('producerFenced', message, { kafkaError: 'PRODUCER_FENCED', outcome });
@@ -44,6 +48,8 @@ export class ProducerFencedError extends OttlaClientError<'producerFenced'> {
  * `commit` again to learn the outcome. With `sendOffsets`, just poll again: the consumer continues according to the outcome.
  */
 export class CommitUnknownError extends OttlaClientError<'commitUnknown'> {
+  static override readonly ottlaName: string = 'CommitUnknownError';
+
   constructor(cause: OttlaClientError | undefined) {
     const message = `it is unknown whether the transaction is committed (${cause?.message ?? 'no response'}); do not send its records again, but repeat the commit, or poll again if it contains the offsets of a consumer`;
     super('commitUnknown', message, { cause, kafkaError: cause?.kafkaError, outcome: 'unknown' });
@@ -52,6 +58,8 @@ export class CommitUnknownError extends OttlaClientError<'commitUnknown'> {
 
 /** The command of a transaction was stored before. This transaction was aborted, because it would store its other writes a second time. */
 export class RepeatedCommandError extends OttlaClientError<'repeatedCommand'> {
+  static override readonly ottlaName: string = 'RepeatedCommandError';
+
   constructor(id: string) {
     super(
       'repeatedCommand',

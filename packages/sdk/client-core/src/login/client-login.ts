@@ -1,5 +1,7 @@
 /** The Authorization header of a client's calls. A token of a provider is replaced before it expires. */
+
 import { messageOf, RpcError } from '@ottla/base';
+import { detach } from '../faults.ts';
 import { tokenRenewalPauseMs, tokenRenewalShare } from '../limits.ts';
 import type { ClientPlatform } from '../platform.ts';
 import { bearerHeader, type Credentials, type TokenProvider } from './sasl-options.ts';
@@ -36,11 +38,14 @@ export class ClientLogin {
     const nowMs = this.#platform.clock.wallMs();
     if (token === undefined || nowMs >= token.expiresAtMs) return this.#fetch(this.#credentials.token);
     if (nowMs >= token.renewAtMs && this.#fetching === undefined)
-      this.#fetch(this.#credentials.token).catch((error: unknown) => {
-        token.renewAtMs = this.#platform.clock.wallMs() + tokenRenewalPauseMs;
-        if (error instanceof RpcError && error.code === 'cancelled') return;
-        this.#platform.logger.warn('client.token.not_renewed', { reason: messageOf(error) });
-      });
+      detach(
+        this.#platform.timers,
+        this.#fetch(this.#credentials.token).catch((error: unknown) => {
+          token.renewAtMs = this.#platform.clock.wallMs() + tokenRenewalPauseMs;
+          if (error instanceof RpcError && error.code === 'cancelled') return;
+          this.#platform.logger.warn('client.token.not_renewed', { reason: messageOf(error) });
+        }),
+      );
     return token.header;
   }
 
@@ -86,13 +91,16 @@ export class ClientLogin {
         fail('unavailable', `the function sasl.token gave no token within ${this.#timeoutMs} ms`),
       );
       this.#cancel = () => fail('cancelled', 'the client is closed');
-      Promise.resolve()
-        .then(provider)
-        .then((token) => {
-          timer.cancel();
-          resolve(bearerHeader('its result', token));
-        })
-        .catch((error: unknown) => fail('unavailable', `the function sasl.token failed: ${messageOf(error)}`, error));
+      detach(
+        this.#platform.timers,
+        Promise.resolve()
+          .then(provider)
+          .then((token) => {
+            timer.cancel();
+            resolve(bearerHeader('its result', token));
+          })
+          .catch((error: unknown) => fail('unavailable', `the function sasl.token failed: ${messageOf(error)}`, error)),
+      );
     });
   }
 }

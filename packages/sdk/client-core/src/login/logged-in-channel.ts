@@ -30,6 +30,7 @@ function loggedInChannel(channel: RpcChannel, login: ClientLogin): RpcChannel {
       const header = login.header();
       if (typeof header === 'string') return begin(header, false);
       const waiting = new WaitingStream(method.request);
+      // oxlint-disable-next-line ottla/contained-callbacks -- the handler is contained, and `abort` only sets a field
       header
         .then((later) => {
           if (!waiting.isAborted && waiting.attach(begin(later, true))) handler.drained();

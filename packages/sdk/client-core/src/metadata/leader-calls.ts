@@ -10,6 +10,7 @@ import type { Connection } from '../connection/connection.ts';
 import type { OttlaClientError } from '../errors/client-error.ts';
 import { ClosedError, TimedOutError } from '../errors/errors.ts';
 import { asClientError } from '../errors/from-server.ts';
+import { detach } from '../faults.ts';
 import { retryPauseMs } from '../retry/retry-plan.ts';
 import type { MetadataView } from './metadata-view.ts';
 
@@ -71,7 +72,7 @@ export class LeaderCalls {
         }),
     );
     this.#metadata.want(questions.map(({ topic }) => topic));
-    void run.attempt(open, 1);
+    detach(this.#connection.platform.timers, run.attempt(open, 1));
     return promises;
   }
 
@@ -125,7 +126,8 @@ class Run<Question extends AboutPartition, Answer> {
       }
     }
     this.#failed(leaderless, attempts);
-    for (const group of byLeader.values()) void this.#ask(group.address, group.open, attempts);
+    for (const group of byLeader.values())
+      detach(this.#connection.platform.timers, this.#ask(group.address, group.open, attempts));
   }
 
   async #ask(leader: ServerAddress, open: readonly Open<Question, Answer>[], attempts: number): Promise<void> {
@@ -154,7 +156,11 @@ class Run<Question extends AboutPartition, Answer> {
       else if (isLate) one.reject(late(aboutOne(one.question), timeoutMs, one.error));
       else again.push(one);
     }
-    if (again.length > 0) void wait(platform.timers, pauseMs).then(() => this.attempt(again, attempts + 1));
+    if (again.length > 0)
+      detach(
+        platform.timers,
+        wait(platform.timers, pauseMs).then(() => this.attempt(again, attempts + 1)),
+      );
   }
 
   #withoutLeader({ topic, partition }: Question): OttlaClientError {

@@ -1,4 +1,5 @@
-import { onAbort, type Timers } from '@ottla/base';
+import { type Timers } from '@ottla/base';
+import { whenAborted } from '@ottla/client-core';
 
 /** The pause of one loop, which another part can cut short. A ring between two pauses ends the next one, so none is missed. */
 export class Alarm {
@@ -24,7 +25,7 @@ export class Alarm {
           resolve();
         };
         const timer = this.#timers.after(delayMs, wake);
-        const forget = onAbort(stop, wake);
+        const forget = whenAborted(this.#timers, stop, wake);
         this.#wake = wake;
       });
     this.#wake = undefined;

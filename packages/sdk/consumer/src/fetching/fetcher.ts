@@ -5,6 +5,7 @@
 import { ErrorCode, type Timer } from '@ottla/base';
 import {
   type Connection,
+  detach,
   errorOfRpc,
   isLoginRefused,
   LateAnswers,
@@ -316,21 +317,24 @@ export class Fetcher {
   #refresh(): void {
     if (this.#refreshing || this.#closed) return;
     this.#refreshing = true;
-    void this.#parts.metadata
-      .refresh()
-      .then(() => this.#late.refreshed())
-      .catch((error: unknown) => {
-        if (!this.#closed)
-          this.#parts.connection.platform.logger.warn('consumer.metadata.failed', { reason: String(error) });
-      })
-      .then(() => {
-        // Waits before the next metadata request, to avoid a fast loop.
-        this.#parts.connection.platform.timers.after(this.#settings.retryBackoffMs, () => {
-          this.#refreshing = false;
+    detach(
+      this.#parts.connection.platform.timers,
+      this.#parts.metadata
+        .refresh()
+        .then(() => this.#late.refreshed())
+        .catch((error: unknown) => {
+          if (!this.#closed)
+            this.#parts.connection.platform.logger.warn('consumer.metadata.failed', { reason: String(error) });
+        })
+        .then(() => {
+          // Waits before the next metadata request, to avoid a fast loop.
+          this.#parts.connection.platform.timers.after(this.#settings.retryBackoffMs, () => {
+            this.#refreshing = false;
+            this.wake();
+          });
           this.wake();
-        });
-        this.wake();
-      });
+        }),
+    );
   }
 
   /** Asks a leader for the start of partitions without a position. */
@@ -340,12 +344,15 @@ export class Fetcher {
       const { topic, partition } = state;
       return { topic, partition, at: { kind: this.#startOf(state) ?? 'latest' } };
     });
-    void this.#parts.offsets.once(address, questions).then((answers) => {
-      if (this.#closed) return;
-      for (const [index, one] of requested.entries()) if (settle(one)) this.#resolved(one, answers[index]);
-      this.#parts.arrived();
-      this.wake();
-    });
+    detach(
+      this.#parts.connection.platform.timers,
+      this.#parts.offsets.once(address, questions).then((answers) => {
+        if (this.#closed) return;
+        for (const [index, one] of requested.entries()) if (settle(one)) this.#resolved(one, answers[index]);
+        this.#parts.arrived();
+        this.wake();
+      }),
+    );
   }
 
   #resolved({ state, topicId }: Requested, said: LeaderAnswer<ListOffsetsPartitionResult> | undefined): void {

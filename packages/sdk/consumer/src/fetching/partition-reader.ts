@@ -5,8 +5,8 @@
  * INV-READ-1: the returned offsets never decrease between two calls of `seek`; control batches and aborted records are skipped.
  */
 import type { Compression, Crc32c } from '@ottla/base';
-import { CompressionError, messageOf } from '@ottla/base';
-import { CorruptBatchError } from '@ottla/client-core';
+import { CompressionError, isError, messageOf } from '@ottla/base';
+import { CorruptBatchError, InvalidStateError } from '@ottla/client-core';
 import {
   BatchField,
   batchBaseOffset,
@@ -225,6 +225,10 @@ export class PartitionReader {
       this.#cursorEpoch = batchLeaderEpoch(bytes, at);
       this.#isAtPosition = false;
     } catch (thrown) {
+      // The batch is not damaged, so neither `skip` nor a policy for unreadable records may drop it.
+      const missing = missingCodecOf(thrown);
+      if (missing !== undefined)
+        throw new InvalidStateError(`a batch cannot be opened: ${missing.message}`, { cause: missing });
       throw this.#corrupt(this.#reasonOf(thrown), batchBaseOffset(bytes, at), batchEndOffset(bytes, at), thrown);
     }
   }
@@ -284,4 +288,10 @@ export class PartitionReader {
     );
     return this.#broken;
   }
+}
+
+/** The error of a codec whose native module cannot be loaded. An unknown codec id, which is damage, has no cause. */
+function missingCodecOf(thrown: unknown): CompressionError | undefined {
+  if (thrown instanceof CompressionError && thrown.code === 'unsupported' && thrown.cause !== undefined) return thrown;
+  return isError(thrown) ? missingCodecOf(thrown.cause) : undefined;
 }

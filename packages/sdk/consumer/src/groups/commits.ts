@@ -3,6 +3,7 @@ import { ErrorCode, messageOf, type Timer } from '@ottla/base';
 import {
   type Connection,
   commonTopicOf,
+  detach,
   errorOfItem,
   OttlaClientError,
   type TraceContext,
@@ -125,7 +126,7 @@ export class Commits {
   }
 
   #inBackground(): void {
-    if (this.#parts.member().mayCommit) void this.finished();
+    if (this.#parts.member().mayCommit) detach(this.#parts.connection.platform.timers, this.finished());
   }
 
   #next(): void {
@@ -134,12 +135,15 @@ export class Commits {
     if (commit === undefined) return;
     const callers = this.#callers.get(commit) ?? [];
     this.#callers.delete(commit);
-    void this.#send(commit, callers.find(({ context }) => context !== undefined)?.context)
-      .then(
-        () => callers.map(({ resolve }) => resolve()),
-        (thrown: unknown) => callers.map(({ reject }) => reject(thrown)),
-      )
-      .then(() => this.#next());
+    detach(
+      this.#parts.connection.platform.timers,
+      this.#send(commit, callers.find(({ context }) => context !== undefined)?.context)
+        .then(
+          () => callers.map(({ resolve }) => resolve()),
+          (thrown: unknown) => callers.map(({ reject }) => reject(thrown)),
+        )
+        .then(() => this.#next()),
+    );
   }
 
   async #send(commit: Commit, context: TraceContext | undefined): Promise<void> {

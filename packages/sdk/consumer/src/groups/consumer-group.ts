@@ -1,5 +1,5 @@
 /** The part of a consumer that belongs to its group: membership, positions and commits. */
-import { within } from '@ottla/client-core';
+import { detach, within } from '@ottla/client-core';
 import { closeGraceMs, leaveTimeoutMsMax } from '../limits.ts';
 import type { GroupSettings } from '../options.ts';
 import type { Ownership } from '../ownership/ownership.ts';
@@ -68,11 +68,14 @@ export class ConsumerGroup {
   /** The application has assigned partitions itself, and has given up others. */
   assigned(added: readonly Ownership[], released: readonly Ownership[]): void {
     if (added.length > 0) this.commits.start();
-    if (released.length > 0) void this.handover.release(released);
-    void this.handover.restore(added).then(() => {
-      // The next consumer would find another end of the log.
-      if (added.length > 0 && this.#parts.settings.autoOffsetReset === 'latest') this.commits.soon();
-    });
+    if (released.length > 0) detach(this.#parts.connection.platform.timers, this.handover.release(released));
+    detach(
+      this.#parts.connection.platform.timers,
+      this.handover.restore(added).then(() => {
+        // The next consumer would find another end of the log.
+        if (added.length > 0 && this.#parts.settings.autoOffsetReset === 'latest') this.commits.soon();
+      }),
+    );
   }
 
   /** Finishes the current records, commits and leaves. */

@@ -1,6 +1,6 @@
 /** Takes, releases and loses partitions: waits for the coordinator, the handlers and the rebalance listener. */
 import { messageOf } from '@ottla/base';
-import { asClientError, type Connection, type OttlaClientError, wait } from '@ottla/client-core';
+import { asClientError, type Connection, detach, type OttlaClientError, wait } from '@ottla/client-core';
 import type { Conditions } from '../conditions.ts';
 import type { OffsetFinder } from '../fetching/offset-finder.ts';
 import type { ConsumerSettings, GroupSettings } from '../options.ts';
@@ -176,10 +176,13 @@ export class Handover {
     const { connection } = this.#parts;
     const subscription = this.#subscription;
     const finding = knownTopics(connection, subscription);
-    finding.then(
-      (known) => warnOfMissingTopics(connection.platform.logger, this.#settings.groupId, subscription, known),
-      // A failure is handled when the first partitions are assigned.
-      () => undefined,
+    detach(
+      this.#parts.connection.platform.timers,
+      finding.then(
+        (known) => warnOfMissingTopics(connection.platform.logger, this.#settings.groupId, subscription, known),
+        // A failure is handled when the first partitions are assigned.
+        () => undefined,
+      ),
     );
     return finding;
   }

@@ -1,6 +1,6 @@
 /** A consumer's membership in its group: performs what the state machine in `member-core.ts` decides. */
 import { randomUuid } from '@ottla/base';
-import type { Connection, OttlaClientError } from '@ottla/client-core';
+import { type Connection, detach, type OttlaClientError } from '@ottla/client-core';
 import type { JoinRequest, MemberTopic } from '@ottla/rpc';
 import type { GroupSettings } from '../options.ts';
 import type { Assignment } from '../ownership/assignment.ts';
@@ -164,7 +164,7 @@ export class Membership {
     } else if (effect.kind === 'stop') {
       this.#parts.handover.stop();
     } else {
-      void this.#work(effect);
+      detach(this.#parts.connection.platform.timers, this.#work(effect));
     }
   }
 

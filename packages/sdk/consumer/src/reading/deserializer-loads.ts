@@ -1,6 +1,6 @@
 /** Makes a partition wait while a deserializer loads something for its next record, such as a schema. */
 import type { Timer } from '@ottla/base';
-import { backoff, type ClientPlatform, type ClientSettings, errorOfLoad } from '@ottla/client-core';
+import { backoff, type ClientPlatform, type ClientSettings, detach, errorOfLoad } from '@ottla/client-core';
 import type { PartitionState } from '../fetching/partition-state.ts';
 
 export class DeserializerLoads {
@@ -24,17 +24,20 @@ export class DeserializerLoads {
       if (state.loading === loading) state.loading = undefined;
       this.#changed();
     };
-    loading.then(
-      () => {
-        if (state.loading !== loading) return;
-        state.loadFault = undefined;
-        state.loadedCount = state.loadedOffset === offset ? state.loadedCount + 1 : 1;
-        state.loadedOffset = offset;
-        resume();
-      },
-      (thrown: unknown) => {
-        if (state.loading === loading && !this.#isClosed) this.#failed(state, thrown, resume);
-      },
+    detach(
+      this.#platform.timers,
+      loading.then(
+        () => {
+          if (state.loading !== loading) return;
+          state.loadFault = undefined;
+          state.loadedCount = state.loadedOffset === offset ? state.loadedCount + 1 : 1;
+          state.loadedOffset = offset;
+          resume();
+        },
+        (thrown: unknown) => {
+          if (state.loading === loading && !this.#isClosed) this.#failed(state, thrown, resume);
+        },
+      ),
     );
   }
 

@@ -9,6 +9,7 @@ import {
   errorOfLoad,
   InvalidStateError,
   type OttlaClientError,
+  onFault,
   WakeupError,
 } from '@ottla/client-core';
 import type { RecordCursor } from '@ottla/record-batch';
@@ -53,6 +54,8 @@ export class RecordSource<Key, Value> {
   /** The partition at which the last take failed. */
   #unreadable: Ownership | undefined;
   #failure: OttlaClientError | undefined;
+  /** After a fault a partition may never be fetched again, so every later take fails. */
+  #fault: OttlaClientError | undefined;
   #isClosed = false;
 
   constructor(parts: RecordSourceParts<Key, Value>) {
@@ -60,6 +63,10 @@ export class RecordSource<Key, Value> {
     this.#usesContext = [parts.keys, parts.values].some(
       (one) => one.deserializeWith !== undefined || one.loadToDeserialize !== undefined,
     );
+    onFault(parts.platform.timers, ({ message, cause }) => {
+      this.#fault ??= new InvalidStateError(`${message}. Close this consumer, and make a new one`, { cause });
+      this.#wake?.();
+    });
   }
 
   get isClosed(): boolean {
@@ -213,7 +220,7 @@ export class RecordSource<Key, Value> {
       this.#isWoken = false;
       throw new WakeupError();
     }
-    const failure = this.#failure;
+    const failure = this.#fault ?? this.#failure;
     this.#failure = undefined;
     if (failure !== undefined) throw failure;
     this.#parts.beforeTake();

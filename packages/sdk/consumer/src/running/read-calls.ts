@@ -1,6 +1,5 @@
 /** The three ways in which an application reads: `poll`, a loop and `run`. */
 
-import { onAbort } from '@ottla/base';
 import {
   type AbortOptions,
   checkCallOptions,
@@ -9,6 +8,7 @@ import {
   integerArgument,
   placesArgument,
   waitArgument,
+  whenAborted,
 } from '@ottla/client-core';
 import type { ConsumerParts } from '../consumer-parts.ts';
 import type { ConsumerGroup } from '../groups/consumer-group.ts';
@@ -44,7 +44,7 @@ export async function pollRecords<Key, Value>(
     for (const taken of all) for (const record of taken.records) records.push(record);
     return records;
   };
-  const forget = signal && onAbort(signal, () => source.arrived());
+  const forget = signal && whenAborted(parts.connection.platform.timers, signal, () => source.arrived());
   try {
     return (await source.waitFor(take, timeoutMs)) ?? [];
   } finally {
@@ -103,7 +103,7 @@ export async function runHandlers<Key, Value>(
   );
   assignment.isParallel = settings.concurrency > 1 || settings.byKey;
   const { signal } = settings;
-  const forget = signal && onAbort(signal, () => runner.fail(signal.reason));
+  const forget = signal && whenAborted(parts.connection.platform.timers, signal, () => runner.fail(signal.reason));
   try {
     await source.use(() => runner.run());
   } finally {

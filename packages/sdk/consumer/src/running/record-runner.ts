@@ -203,10 +203,15 @@ export class RecordRunner<Key, Value> {
       return;
     }
     const next = (failure?: { readonly thrown: unknown }): void => {
-      this.#done(lane, work, failure);
-      this.#start();
+      try {
+        this.#done(lane, work, failure);
+        this.#start();
+      } catch (thrown) {
+        this.fail(thrown);
+      }
       if (this.#running === 0) this.#parts.source.arrived();
     };
+    // oxlint-disable-next-line ottla/contained-callbacks -- `next` catches, which saves a promise for each record
     Promise.resolve(result).then(
       () => next(),
       (thrown: unknown) => next({ thrown }),

@@ -3,11 +3,12 @@
  * repeatable requests are retried until the timeout. A change is sent again only if no earlier attempt can have taken
  * effect, so it is never silently executed twice.
  */
-import { ErrorCode, errorByCode, onAbort, RpcError } from '@ottla/base';
+import { ErrorCode, errorByCode, RpcError } from '@ottla/base';
 import {
   ClosedError,
   type Connection,
   ConnectionFailedError,
+  detach,
   errorOfItem,
   errorOfRpc,
   type Failure,
@@ -17,6 +18,7 @@ import {
   RequestFailedError,
   TimedOutError,
   wait,
+  whenAborted,
 } from '@ottla/client-core';
 import type { CallRequest, CallResponse } from '@ottla/rpc';
 import { attemptsPerRequest, leaderlessMsMax } from '../limits.ts';
@@ -184,21 +186,24 @@ export class Caller {
       const aborted = (): void => fail(new RpcError('cancelled', 'it was cancelled'));
       const late = (): void => fail(new RpcError('deadlineExceeded', 'no response in time'));
       const timer = this.connection.platform.timers.after(Math.max(0, endMs - beganMs), late);
-      const forget = signal && onAbort(signal, aborted);
+      const forget = signal && whenAborted(this.connection.platform.timers, signal, aborted);
       if (endMs <= beganMs) {
         late();
         return;
       }
-      void this.lanes.ready().then((ready) => {
-        if (isOver) return;
-        if (!(ready instanceof Lane)) {
-          fail(ready);
-          return;
-        }
-        lane = ready;
-        sentMs = this.#nowMs();
-        lane.send({ requestId, ask }, Math.max(1, endMs - sentMs), settle);
-      });
+      detach(
+        this.connection.platform.timers,
+        this.lanes.ready().then((ready) => {
+          if (isOver) return;
+          if (!(ready instanceof Lane)) {
+            fail(ready);
+            return;
+          }
+          lane = ready;
+          sentMs = this.#nowMs();
+          lane.send({ requestId, ask }, Math.max(1, endMs - sentMs), settle);
+        }),
+      );
     });
   }
 

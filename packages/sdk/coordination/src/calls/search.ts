@@ -3,7 +3,9 @@
  * has failed or has not responded for a moment, and the first response wins. So a silent node costs only a moment, and
  * a slow one can still be selected.
  */
+
 import { RpcError, type Timer, type Timers } from '@ottla/base';
+import { detach } from '@ottla/client-core';
 import type { DescribeClusterResponse } from '@ottla/rpc';
 import { nextProbeMs } from '../limits.ts';
 import type { Lane } from './lane.ts';
@@ -44,13 +46,16 @@ export function search(opens: readonly (() => Lane)[], { timers, isWanted }: Sea
       if (isOver || open === undefined) return;
       const lane = open();
       requested.push(lane);
-      void lane.probed.then((answer) => {
-        if (isOver) return;
-        if (answer instanceof RpcError && answer.code === 'unauthenticated') refusal = answer;
-        if (!(answer instanceof RpcError)) end({ lane, cluster: answer });
-        else if (++failures === opens.length) end(refusal ?? answer);
-        else probeNext();
-      });
+      detach(
+        timers,
+        lane.probed.then((answer) => {
+          if (isOver) return;
+          if (answer instanceof RpcError && answer.code === 'unauthenticated') refusal = answer;
+          if (!(answer instanceof RpcError)) end({ lane, cluster: answer });
+          else if (++failures === opens.length) end(refusal ?? answer);
+          else probeNext();
+        }),
+      );
       next = timers.after(nextProbeMs, probeNext);
     };
     probeNext();

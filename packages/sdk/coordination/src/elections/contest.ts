@@ -12,6 +12,7 @@ import type { Timer } from '@ottla/base';
 import {
   asClientError,
   ClosedError,
+  detach,
   type OttlaClientError,
   RequestFailedError,
   TimedOutError,
@@ -148,9 +149,12 @@ export class Contest {
       this.#over();
       return;
     }
-    this.#overAfter(this.#leave(life.signal, Infinity)).catch(() => {
-      // The candidacy could not be removed and the session lives. So the next contest of this session is refused.
-    });
+    detach(
+      this.#parts.caller.connection.platform.timers,
+      this.#overAfter(this.#leave(life.signal, Infinity)).catch(() => {
+        // The candidacy could not be removed and the session lives. So the next contest of this session is refused.
+      }),
+    );
   }
 
   /** Removes the candidacy from the cluster. */

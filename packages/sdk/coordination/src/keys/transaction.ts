@@ -1,5 +1,5 @@
 /** Transactions: their conditions, operations and results. */
-import { integerArgument, listArgument, textArgument, wordArgument } from '@ottla/client-core';
+import { asClientError, integerArgument, listArgument, textArgument, wordArgument } from '@ottla/client-core';
 import {
   KeyComparison,
   type KeyCondition as WireCondition,
@@ -133,4 +133,10 @@ function wireOperation(operation: Operation): WireOperation {
   const { value, session, sequential = false } = operation;
   const put = { path, value: bytesOf(value), sessionId: sessionIdOf(session), sequential };
   return { operation: { kind: 'put', value: put } };
+}
+
+/** The key in the result of a put. */
+export function written(key: Key | undefined, path: string): Key {
+  if (key !== undefined) return key;
+  throw asClientError(new Error('the node did not return the key that it wrote'), `put key ${path}`);
 }

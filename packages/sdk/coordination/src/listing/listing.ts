@@ -161,3 +161,11 @@ function sessionInfo({ sessionId, age, remainingMs, ...rest }: SessionDetails): 
 function knownAge(age: Age | undefined): KnownAge {
   return age === undefined ? { ms: 0, atLeast: true } : { ms: age.ms, atLeast: age.atLeast };
 }
+
+/** A node of the cluster. */
+export interface ClusterNode {
+  readonly id: number;
+  readonly host: string;
+  readonly port: number;
+  readonly rack: string | undefined;
+}

@@ -11,7 +11,7 @@
  */
 
 import type { Timer } from '@ottla/base';
-import { asClientError, blockedLoopAdvice, ClosedError, type OttlaClientError } from '@ottla/client-core';
+import { asClientError, blockedLoopAdvice, ClosedError, detach, type OttlaClientError } from '@ottla/client-core';
 import type { Caller } from '../calls/caller.ts';
 import { abortController } from '../calls/many-listeners.ts';
 import { keepAlivesPerTimeout, sessionMarginShare } from '../limits.ts';
@@ -108,7 +108,9 @@ export class SessionLife {
   #scheduleKeepAlive(atMs: number): void {
     this.#nextKeepAlive?.cancel();
     this.#keepAliveDueMs = Math.max(atMs, this.#nowMs());
-    this.#nextKeepAlive = this.#timers.after(Math.max(0, atMs - this.#nowMs()), () => void this.#sendKeepAlive());
+    this.#nextKeepAlive = this.#timers.after(Math.max(0, atMs - this.#nowMs()), () =>
+      detach(this.#timers, this.#sendKeepAlive()),
+    );
   }
 
   async #sendKeepAlive(): Promise<void> {

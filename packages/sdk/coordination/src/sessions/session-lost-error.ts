@@ -6,6 +6,8 @@ import { OttlaClientError } from '@ottla/client-core';
  * again.
  */
 export class SessionLostError extends OttlaClientError<'sessionLost'> {
+  static override readonly ottlaName: string = 'SessionLostError';
+
   constructor(message: string, details?: { readonly cause?: unknown }) {
     super('sessionLost', message, { retriable: true, ...details });
   }

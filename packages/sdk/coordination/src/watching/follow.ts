@@ -6,8 +6,8 @@
  * INV-SDK-WATCH: the revisions that are passed on increase; a revision may be missing only before `restarted`, which
  * contains the whole state.
  */
-import { RpcError, type RpcStream, type Timer } from '@ottla/base';
-import { type Connection, errorOfRpc, planRetry, type ServerAddress, wait } from '@ottla/client-core';
+import { RpcError, type RpcStream, type Timer, type Timers } from '@ottla/base';
+import { type Connection, errorOfRpc, planRetry, type ServerAddress, wait, whenAborted } from '@ottla/client-core';
 import {
   coordinationService,
   type ElectionName,
@@ -59,7 +59,7 @@ export async function* follow(
   let full = 0;
   const isOver = (): boolean => signal.aborted;
   while (!isOver()) {
-    const lane = await unlessAborted(lanes.ready(), signal);
+    const lane = await unlessAborted(connection.platform.timers, lanes.ready(), signal);
     if (lane === undefined) return;
     const watch = new OneWatch(connection, [signal, lanes.left]);
     try {
@@ -89,14 +89,15 @@ export async function* follow(
 }
 
 /** The result of the promise; undefined as soon as the signal is aborted. */
-function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
-  return new Promise((resolve) => {
-    const aborted = (): void => resolve(undefined);
-    signal.addEventListener('abort', aborted, { once: true });
-    void promise.then((value) => {
-      signal.removeEventListener('abort', aborted);
-      resolve(signal.aborted ? undefined : value);
-    });
+function unlessAborted<T>(timers: Timers, promise: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+  return new Promise((resolve, reject) => {
+    const forget = whenAborted(timers, signal, () => resolve(undefined));
+    promise
+      .then((value) => {
+        forget();
+        return signal.aborted ? undefined : value;
+      })
+      .then(resolve, reject);
   });
 }
 
@@ -126,10 +127,7 @@ class OneWatch {
   readonly #inbox = new Inbox<WatchResponse>();
   readonly #connection: Connection;
   readonly #signals: readonly AbortSignal[];
-  readonly #aborted = ({ target }: Event): void => {
-    const reason: unknown = (target as AbortSignal).reason;
-    this.#inbox.failed(reason instanceof RpcError ? reason : new RpcError('cancelled', 'the watch was ended'));
-  };
+  #forgetSignals: (() => void)[] = [];
   #stream: RpcStream<WatchRequest> | undefined;
   #first: Timer | undefined;
   /** The part of the whole state that has arrived. */
@@ -144,7 +142,9 @@ class OneWatch {
   open(server: ServerAddress, request: WatchRequest): void {
     const { channels, settings, platform } = this.#connection;
     const metadata = new Map([['ottla-client-id', settings.clientId]]);
-    for (const signal of this.#signals) signal.addEventListener('abort', this.#aborted, { once: true });
+    this.#forgetSignals = this.#signals.map((signal) =>
+      whenAborted(platform.timers, signal, () => this.#aborted(signal.reason)),
+    );
     const stream = channels.to(server).open(coordinationService.watch, this.#inbox, { metadata });
     this.#stream = stream;
     this.#inbox.attach(stream);
@@ -170,9 +170,13 @@ class OneWatch {
     }
   }
 
+  #aborted(reason: unknown): void {
+    this.#inbox.failed(reason instanceof RpcError ? reason : new RpcError('cancelled', 'the watch was ended'));
+  }
+
   close(): void {
     this.#first?.cancel();
-    for (const signal of this.#signals) signal.removeEventListener('abort', this.#aborted);
+    for (const forget of this.#forgetSignals) forget();
     this.#stream?.abort(new RpcError('cancelled', 'the watch was ended'));
   }
 }

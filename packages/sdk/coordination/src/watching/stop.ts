@@ -10,6 +10,7 @@ export class Stop {
     this.#sources = sources.filter((source) => source !== undefined);
     for (const source of this.#sources) {
       if (source.aborted) this.abort(source.reason);
+      // oxlint-disable-next-line ottla/contained-callbacks -- `abort` does not throw the errors of its listeners
       else source.addEventListener('abort', this.#follow, { once: true });
     }
   }

@@ -5,6 +5,7 @@ import {
   errorOfItem,
   errorOfRpc,
   type Failure,
+  InvalidStateError,
   leaderlessError,
   leaderOf,
   type OttlaClientError,
@@ -67,6 +68,12 @@ export function lostPartitionError(batch: PendingBatch, view: ClusterView): Ottl
     `records for ${batch.topic}-${batch.partition}: the topic was created again or restored, and has only the partitions 0 to ${count - 1}; send the records again, so that they get one of these`,
     { kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION', retriable: true, outcome: outcomeOf(batch) },
   );
+}
+
+/** A batch that was never encoded was never sent. */
+export function faultError({ message, cause }: OttlaClientError, batch: PendingBatch): OttlaClientError {
+  const outcome = batch.bytes === undefined ? outcomeOf(batch) : 'unknown';
+  return new InvalidStateError(`records for ${batch.topic}-${batch.partition}: ${message}`, { cause, outcome });
 }
 
 function outcomeOf(batch: PendingBatch): 'unknown' | 'definitelyFailed' {

@@ -1,9 +1,12 @@
-/** Selects the batches for the next requests. It removes them from their queues and sends nothing. */
-import { type ClusterView, type ServerAddress, type TopicView } from '@ottla/client-core';
+/** Selects and encodes the batches for the next requests. It removes them from their queues and sends nothing. */
+
+import { type ClientPlatform, type ClusterView, type ServerAddress, type TopicView } from '@ottla/client-core';
+import { setBatchProducer } from '@ottla/record-batch';
 import type { PartitionQueue } from '../batching/partition-queue.ts';
 import type { PendingBatch } from '../batching/pending-batch.ts';
 import { recordOverheadBytesMax } from '../limits.ts';
 import type { ProducerSettings } from '../options.ts';
+import type { HeldIdentity } from './identity.ts';
 import type { ProduceStream } from './node-lane.ts';
 
 /** A request to send. */
@@ -41,6 +44,25 @@ export function collect(active: Iterable<PartitionQueue>, view: ClusterView, opt
   const round = new Round(view, options);
   for (const queue of active) round.drain(queue);
   return round;
+}
+
+/** Assigns sequence numbers to a batch and encodes it, when it is first sent with this epoch. */
+export function finishBatch(
+  queue: PartitionQueue,
+  batch: PendingBatch,
+  held: HeldIdentity | undefined,
+  { compression, crc32c }: ClientPlatform,
+): void {
+  if (held !== undefined && batch.producer === undefined) {
+    batch.producer = { ...held, baseSequence: queue.nextSequence(batch.recordCount) };
+    if (batch.bytes === undefined) batch.builder.setProducer(batch.producer);
+    else {
+      // A request of an earlier attempt may still read the bytes: they never change after they were sent.
+      batch.bytes = batch.bytes.slice();
+      setBatchProducer(batch.bytes, 0, batch.producer, crc32c);
+    }
+  }
+  batch.bytes ??= batch.builder.build(compression, crc32c);
 }
 
 class Round implements Collecting {

@@ -6,7 +6,7 @@
  * A transactional producer requests nothing here: each transaction assigns its identity, and revokes it when it fails.
  */
 import type { ProducerId } from '@ottla/base';
-import { asClientError, type Connection, type OttlaClientError, retryPauseMs } from '@ottla/client-core';
+import { asClientError, type Connection, detach, type OttlaClientError, retryPauseMs } from '@ottla/client-core';
 import { type InitProducerIdResponse, logService } from '@ottla/rpc';
 
 export interface HeldIdentity {
@@ -61,9 +61,12 @@ export class Identity {
     if (this.#asking || this.#held !== undefined) return;
     this.#asking = true;
     this.#problem = undefined;
-    void this.#request().then(
-      (answer) => this.#received(answer),
-      (thrown: unknown) => this.#failed(asClientError(thrown, 'the id of the producer')),
+    detach(
+      this.#connection.platform.timers,
+      this.#request().then(
+        (answer) => this.#received(answer),
+        (thrown: unknown) => this.#failed(asClientError(thrown, 'the id of the producer')),
+      ),
     );
   }
 

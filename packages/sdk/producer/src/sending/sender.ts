@@ -6,22 +6,23 @@
 import { messageOf, type RpcError, type Timer } from '@ottla/base';
 import {
   type Connection,
+  detach,
   type Failure,
   isLoginRefused,
   LateAnswers,
   type MetadataView,
   nodesOf,
   type OttlaClientError,
+  onFault,
 } from '@ottla/client-core';
-import { setBatchProducer } from '@ottla/record-batch';
 import type { ProducePartitionResult, ProduceResponse } from '@ottla/rpc';
 import type { Accumulator } from '../batching/accumulator.ts';
 import type { PartitionQueue } from '../batching/partition-queue.ts';
 import type { PendingBatch, RecordErrors } from '../batching/pending-batch.ts';
 import type { ProducerSettings } from '../options.ts';
 import { planAnswer } from './answer-plan.ts';
-import { expiryError, failureError, lostAnswer, lostPartitionError, place } from './batch-failure.ts';
-import { type Collected, collect } from './collect.ts';
+import { expiryError, failureError, faultError, lostAnswer, lostPartitionError, place } from './batch-failure.ts';
+import { type Collected, collect, finishBatch } from './collect.ts';
 import { type HeldIdentity, Identity } from './identity.ts';
 import { NodeLanes } from './node-lane.ts';
 
@@ -29,8 +30,8 @@ import { NodeLanes } from './node-lane.ts';
 export interface SenderEvents {
   /** Memory was freed, metadata arrived, or a batch is complete. */
   progressed(): void;
-  /** A metadata request has failed, and will fail again. */
-  loginRefused(error: OttlaClientError): void;
+  /** The records that wait for metadata cannot get it, for example because the login is refused. */
+  cannotAdmit(error: OttlaClientError): void;
 }
 
 type Sent = Collected['batches'][number];
@@ -65,6 +66,7 @@ export class Sender {
     this.#identity = new Identity(parts.connection, () => this.wake());
     this.#lanes = new NodeLanes(parts.connection, () => this.wake());
     this.#late = new LateAnswers(parts.connection, parts.metadata, () => this.refresh());
+    onFault(parts.connection.platform.timers, (error) => this.#startOver(error));
   }
 
   /** Something has changed: runs `#turn` after the current turn. */
@@ -91,9 +93,12 @@ export class Sender {
     const pauseMs = Math.max(0, this.#refreshAtMs + this.#settings.retryBackoffMs - nowMs);
     this.#connection.platform.timers.after(pauseMs, () => {
       this.#refreshAtMs = this.#nowMs();
-      void this.#metadata.refresh().then(
-        () => this.#refreshed(undefined),
-        (error: unknown) => this.#refreshed(error),
+      detach(
+        this.#connection.platform.timers,
+        this.#metadata.refresh().then(
+          () => this.#refreshed(undefined),
+          (error: unknown) => this.#refreshed(error),
+        ),
       );
     });
   }
@@ -121,12 +126,25 @@ export class Sender {
       for (const batch of [...queue.waiting, ...queue.underWay]) this.#fail(queue, batch, error);
   }
 
+  /** A turn has thrown, for example in a codec, and its batches may be anywhere. So all are rejected, and later records get a new epoch. */
+  #startOver(fault: OttlaClientError): void {
+    this.#lanes.close();
+    this.#underWay = 0;
+    this.#scheduled = false;
+    this.#refreshing = false;
+    this.#timer?.cancel();
+    for (const queue of [...this.#accumulator.active])
+      for (const batch of [...queue.waiting, ...queue.underWay]) this.#fail(queue, batch, faultError(fault, batch));
+    this.#loseEpoch();
+    this.#events.cannotAdmit(fault);
+  }
+
   #refreshed(error: unknown): void {
     this.#refreshing = false;
     if (error === undefined) this.#late.refreshed();
     else if (!this.#connection.isClosed)
       this.#connection.platform.logger.warn('producer.metadata.failed', { reason: messageOf(error) });
-    if (isLoginRefused(error)) this.#events.loginRefused(error);
+    if (isLoginRefused(error)) this.#events.cannotAdmit(error);
     this.#events.progressed();
     this.wake();
   }
@@ -199,7 +217,7 @@ export class Sender {
 
   #send(collected: Collected, nowMs: number): void {
     const { nodeId, stream, batches } = collected;
-    for (const { queue, batch } of batches) this.#finish(queue, batch);
+    for (const { queue, batch } of batches) finishBatch(queue, batch, this.#identity.held, this.#connection.platform);
     const partitions = batches.map(({ batch, topic: { topicId } }) => ({
       topic: batch.topic,
       topicId,
@@ -223,22 +241,6 @@ export class Sender {
         this.#callFailed(batches, error, sent);
       },
     });
-  }
-
-  /** Assigns sequence numbers to a batch and encodes it, when it is first sent with this epoch. */
-  #finish(queue: PartitionQueue, batch: PendingBatch): void {
-    const { compression, crc32c } = this.#connection.platform;
-    const { held } = this.#identity;
-    if (held !== undefined && batch.producer === undefined) {
-      batch.producer = { ...held, baseSequence: queue.nextSequence(batch.recordCount) };
-      if (batch.bytes === undefined) batch.builder.setProducer(batch.producer);
-      else {
-        // A request of an earlier attempt may still read the bytes: they never change after they were sent.
-        batch.bytes = batch.bytes.slice();
-        setBatchProducer(batch.bytes, 0, batch.producer, crc32c);
-      }
-    }
-    batch.bytes ??= batch.builder.build(compression, crc32c);
   }
 
   #answered(batches: readonly Sent[], response: ProduceResponse): void {

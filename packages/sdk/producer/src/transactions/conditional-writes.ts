@@ -2,8 +2,10 @@
  * The conditional appends of one transaction. Their leader builds the batch, and stores it only if the condition holds. So each append
  * borrows the next sequence number of its partition, and the producer's own batches wait for the result.
  */
+import { type Timers } from '@ottla/base';
 import {
   asClientError,
+  detach,
   InvalidStateError,
   type LentSequence,
   OttlaClientError,
@@ -17,6 +19,7 @@ interface WritesContext {
   readonly accumulator: Accumulator;
   readonly flush: () => Promise<void>;
   readonly transaction: { readonly failure?: OttlaClientError; readonly ending?: Promise<void> };
+  readonly timers: Timers;
   /** Makes the commit wait for a write. The result rejects with the failure of the transaction. */
   readonly track: <Result>(write: Promise<Result>) => Promise<Result>;
   /** A request may reach a broker. */
@@ -86,7 +89,8 @@ export class ConditionalWrites implements TransactionalWriter {
       if (transaction.ending !== undefined) throw thrown;
       this.#jobFailure ??= asClientError(thrown, 'a job');
     };
-    void track(adding.catch(noteFailure));
+    // The commit reports the failure.
+    track(adding.catch(noteFailure)).catch(() => undefined);
     return adding;
   }
 
@@ -98,7 +102,7 @@ export class ConditionalWrites implements TransactionalWriter {
       return send();
     } finally {
       this.#isAdmitting = false;
-      if (this.#context.transaction.ending !== undefined) void this.#context.flush();
+      if (this.#context.transaction.ending !== undefined) detach(this.#context.timers, this.#context.flush());
     }
   }
 
@@ -162,7 +166,7 @@ export class ConditionalWrites implements TransactionalWriter {
         return await send(loan);
       } finally {
         loan.giveBack();
-        if (hasRecords()) void flush();
+        if (hasRecords()) detach(this.#context.timers, flush());
       }
     });
     this.#last = written.catch(() => undefined);

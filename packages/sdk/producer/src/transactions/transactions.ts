@@ -10,6 +10,7 @@ import {
   ClosedError,
   CommitUnknownError,
   type Connection,
+  detach,
   InvalidStateError,
   type MetadataView,
   type OttlaClientError,
@@ -176,6 +177,7 @@ export class Transactions<Key, Value> {
   #handleOf(begun: Begun): Transaction<Key, Value> {
     const { producer, transactionalId, accumulator } = this.#parts;
     begun.appends = new ConditionalWrites({
+      timers: this.#parts.connection.platform.timers,
       identity: { transactionalId, ...begun.identity },
       accumulator,
       transaction: begun,
@@ -312,7 +314,7 @@ export class Transactions<Key, Value> {
     this.#renewal = this.#parts.connection.platform.timers.after(this.#renewalMs, () => {
       if (this.#isClosing) return;
       this.#step({ kind: 'renewing' });
-      if (this.#state.due === 'abort') void this.#callCoordinator();
+      if (this.#state.due === 'abort') detach(this.#parts.connection.platform.timers, this.#callCoordinator());
       else this.#renewLater();
     });
   }

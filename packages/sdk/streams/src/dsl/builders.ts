@@ -1,5 +1,5 @@
 /** The objects behind the interfaces of types.ts. They check arguments and call the operators, which know no types. */
-import { type Duration, shown } from '@ottla/client-core';
+import { type Duration, shown, weakMapOfAllCopies } from '@ottla/client-core';
 import { invalidTopology } from '../errors.ts';
 import { checkedName, checkedNumber, type Flow } from '../graph/graph.ts';
 import { coalescing } from '../operators/coalescing.ts';
@@ -35,7 +35,7 @@ import type { GroupedStream, GroupedTable, Stream, Table, WindowedStream } from 
 /** Has all members of the interface, without their types. */
 type Untyped<Interface> = Record<keyof Interface, unknown>;
 
-const flows = new WeakMap<object, Flow>();
+const flows = weakMapOfAllCopies<object, Flow>('flows');
 
 export function streamOf(flow: Flow): Untyped<Stream<unknown, unknown>> {
   const stepOf = (name: Parameters<typeof step>[1]) => (given: unknown) => streamOf(step(flow, name, given));

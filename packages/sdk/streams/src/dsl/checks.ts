@@ -66,7 +66,11 @@ export function latenessOf(
   return {
     graceMs: optionalNumber(options, 'graceMs', 0) ?? 0,
     idleTimeoutMs: optionalNumber(options, 'idleTimeoutMs', 1),
-    late: late && ((flow) => void late(wrap(flow))),
+    late:
+      late &&
+      ((flow) => {
+        late(wrap(flow));
+      }),
   };
 }
 

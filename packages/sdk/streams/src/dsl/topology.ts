@@ -1,5 +1,5 @@
 /** The start of the DSL. */
-import { type Duration, type Serde, serdes, shown } from '@ottla/client-core';
+import { type Duration, type Serde, serdes, shown, weakMapOfAllCopies } from '@ottla/client-core';
 import { anyValue } from '../encoding/codec.ts';
 import { invalidTopology } from '../errors.ts';
 import { describeGraph } from '../graph/describe.ts';
@@ -11,7 +11,7 @@ import { functionOf, type Options, optionalCodec, optionalNumber, optionsOf, sto
 import type { ExpiringStoreOptions, GroupOptions, InputTopic, SourceOptions, TableOptions } from './options.ts';
 import type { GlobalTable, StoredTable, Stream } from './types.ts';
 
-const graphs = new WeakMap<object, Graph>();
+const graphs = weakMapOfAllCopies<object, Graph>('graphs');
 
 type Text = string | null;
 

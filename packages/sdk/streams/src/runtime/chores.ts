@@ -1,5 +1,7 @@
 /** The work of a member beside its loop: event time, idle timeouts, standbys, progress reports, and the deletion of processed internal records. */
+
 import { messageOf, type Timer } from '@ottla/base';
+import { detach } from '@ottla/client-core';
 import {
   activityCheckMsMax,
   pollMsMax,
@@ -30,7 +32,7 @@ export function repeat(
       const report = (thrown: unknown): void => {
         if (!isStopped && !isClosing()) platform.logger.warn('streams.chore.failed', { reason: messageOf(thrown) });
       };
-      void chore().catch(report).then(next);
+      detach(platform.timers, chore().catch(report).then(next));
     });
   };
   next();

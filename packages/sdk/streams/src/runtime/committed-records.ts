@@ -9,7 +9,7 @@ export async function countCommitted(
   ends: readonly (PartitionPosition & { readonly startOffset?: number })[],
   enough: number,
 ): Promise<number> {
-  const consumer = new Consumer({ ...settings.client, isolationLevel: 'read_committed', autoOffsetReset: 'earliest' });
+  const consumer = new Consumer({ ...settings.reader, isolationLevel: 'read_committed', autoOffsetReset: 'earliest' });
   try {
     consumer.assign(ends.map(({ topic, partition }) => ({ topic, partition })));
     for (const { topic, partition, startOffset = -1 } of ends)

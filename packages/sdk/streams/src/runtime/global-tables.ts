@@ -17,7 +17,7 @@ export class GlobalTables {
     const codecs = parts.plan.globals.flatMap(({ key, global }) => (global === undefined ? [] : [{ key, ...global }]));
     this.#follower = new Follower({
       ...parts,
-      client: parts.settings.client,
+      client: parts.settings.reader,
       load: decodingLoader(parts, codecs),
       failed,
     });

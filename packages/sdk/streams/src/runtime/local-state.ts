@@ -29,7 +29,7 @@ export class LocalState {
 
   constructor(parts: InstanceParts, failed: (error: unknown) => void) {
     this.#parts = parts;
-    this.#follower = new Follower({ ...parts, client: parts.settings.client, failed });
+    this.#follower = new Follower({ ...parts, client: parts.settings.reader, failed });
   }
 
   /** The changelog partitions that are followed for no task of this instance. */

@@ -3,7 +3,7 @@
  * for it. After any failure the membership ends with all uncommitted work, and the instance makes a new one.
  */
 import { counted } from '@ottla/base';
-import { InvalidStateError, RequestFailedError, withClientDefaults } from '@ottla/client-core';
+import { detach, InvalidStateError, RequestFailedError, withClientDefaults } from '@ottla/client-core';
 import { Consumer, type MissedOffsets, partitionKey, type TopicPartition, WakeupError } from '@ottla/consumer';
 import { StreamsError } from '../errors.ts';
 import {
@@ -56,7 +56,7 @@ export class Member {
 
   constructor(parts: InstanceParts, state: LocalState, layout: Layout) {
     const { plan, settings } = parts;
-    const { client, applicationId, address, groupInstanceId, sessionTimeoutMs } = settings;
+    const { reader: client, applicationId, address, groupInstanceId, sessionTimeoutMs } = settings;
     this.#parts = parts;
     this.#state = state;
     this.layout = layout;
@@ -115,7 +115,7 @@ export class Member {
   /** Makes a commit that waits for the cluster or for calls fail. */
   abandon(): void {
     this.#calls.abandon();
-    void this.#writer.close(0);
+    detach(this.#parts.platform.timers, this.#writer.close(0));
     // `run` awaits the same promise, and reports its failure.
     this.consumer.close(0).catch(() => undefined);
   }
@@ -175,18 +175,21 @@ export class Member {
       this.request(() => {
         if (this.assigned.includes(assigned) && !this.#parts.isClosing()) work();
       });
-    this.#restore(assigned).then(
-      () =>
-        ifAssigned(() => {
-          this.#checkOwned();
-          assigned.start(this.#parts, this.layout);
-          this.#tasks = this.assigned.flatMap(({ task }) => task ?? []);
-        }),
-      (thrown: unknown) =>
-        ifAssigned(() => {
-          this.#checkOwned();
-          throw thrown;
-        }),
+    detach(
+      this.#parts.platform.timers,
+      this.#restore(assigned).then(
+        () =>
+          ifAssigned(() => {
+            this.#checkOwned();
+            assigned.start(this.#parts, this.layout);
+            this.#tasks = this.assigned.flatMap(({ task }) => task ?? []);
+          }),
+        (thrown: unknown) =>
+          ifAssigned(() => {
+            this.#checkOwned();
+            throw thrown;
+          }),
+      ),
     );
   }
 

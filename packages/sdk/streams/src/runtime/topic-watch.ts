@@ -1,7 +1,7 @@
 /** Notices that a topic is deleted or replaced under a running instance, and tells the cluster which topics the application uses. */
 import type { Admin, TopicDescription } from '@ottla/admin';
 import { messageOf } from '@ottla/base';
-import { OttlaClientError, RequestFailedError } from '@ottla/client-core';
+import { detach, OttlaClientError, RequestFailedError } from '@ottla/client-core';
 import { lastDeclarationMsMax } from '../limits.ts';
 import { lostOutputText } from './changed-topics.ts';
 import { manifestTopicOf } from './manifest.ts';
@@ -58,9 +58,12 @@ export class OutputWatch {
     if (this.#isDeclared && [...plan.outputs()].every((name) => this.#topicIds.has(name))) return;
     await new Promise<void>((resolve) => {
       const timer = platform.timers.after(lastDeclarationMsMax, resolve);
-      void this.check()
-        .then(() => timer.cancel())
-        .then(resolve);
+      detach(
+        platform.timers,
+        this.check()
+          .then(() => timer.cancel())
+          .then(resolve),
+      );
     });
   }
 

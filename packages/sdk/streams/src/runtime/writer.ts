@@ -48,7 +48,8 @@ export class Writer {
       task.outputs = [];
       this.#parts.counts.written += outputs.length;
       await this.#begin();
-      void this.#send(outputs);
+      // The commit reports a failure.
+      this.#send(outputs).catch(() => undefined);
     }
   }
 

@@ -77,6 +77,7 @@ export class CallRunner {
       this.#hasEnded = true;
       this.#wake?.();
     };
+    // oxlint-disable-next-line ottla/contained-callbacks -- `end` only stores the outcome
     new Promise((resolve) => resolve(call.start())).then(
       (result) => end({ result }),
       (thrown: unknown) => end({ thrown }),
