@@ -1,7 +1,7 @@
 /** `ottla cluster status | members | transfer-leader | decommission | rebalance | moves | balancer | remove | upgrade | snapshot`. */
 
-import type { Admin, BrokerHealth, ClusterDescription, ClusterHealth } from '@ottla/admin';
-import { hostAndPort, nodesText, placesText } from '@ottla/base';
+import type { BrokerHealth, ClusterDescription, ClusterHealth } from '@ottla/admin';
+import { hostAndPort, nodesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { distributionText } from '../output/distribution-text.ts';
@@ -13,7 +13,7 @@ import { addUpgradeCommand } from './cluster-upgrade.ts';
 import { addThrottle, type HostFlags, type MoveFlags, planOrMove, showMoves, uncordonCommand } from './moves.ts';
 import { queryServers } from './query-servers.ts';
 import { addRemoveCommand } from './remove-node.ts';
-import { unregisteredWith } from './whole-host.ts';
+import { unregister } from './unregister.ts';
 
 /** Adds the commands. */
 export function addClusterCommands(program: Command): void {
@@ -112,35 +112,6 @@ function stateOf({ fenced, shuttingDown }: BrokerHealth): string {
 async function transferLeader(id: number, flags: ClientFlags): Promise<void> {
   await withAdmin(flags, (admin) => admin.transferLeader(id));
   say(flags, `node ${id} is now the metadata leader`, { leaderId: id });
-}
-
-async function unregister(id: number, flags: ClientFlags): Promise<void> {
-  const ids = await withAdmin(flags, async (admin) => {
-    const leaving = unregisteredWith(await admin.describeQuorum(), id);
-    for (const one of leaving) await admin.unregisterBroker(one);
-    // The user may lack the right to see topics, and the brokers are unregistered all the same.
-    await warnOfOnlyReplicas(admin, leaving).catch(() => undefined);
-    return leaving;
-  });
-  const further = ids.filter((one) => one !== id);
-  const rest = further.length === 0 ? '' : `, and of ${nodesText(further)} on its host`;
-  say(flags, `removed the registration of broker ${id}${rest}`, {
-    id,
-    unregistered: true,
-    ...(further.length > 0 && { further }),
-  });
-}
-
-async function warnOfOnlyReplicas(admin: Admin, ids: readonly number[]): Promise<void> {
-  const places = (await admin.describeTopics([], { sizes: false })).flatMap(({ name, partitions }) =>
-    partitions
-      .filter(({ replicaIds }) => replicaIds.every((id) => ids.includes(id)))
-      .map(({ partition }) => ({ topic: name, partition })),
-  );
-  if (places.length > 0)
-    notice(
-      `no other broker has the records of ${placesText(places)}; they are lost unless you restore the files of ${nodesText(ids)} or a backup`,
-    );
 }
 
 async function decommission(nodeId: number, flags: HostFlags): Promise<void> {
