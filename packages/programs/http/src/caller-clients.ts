@@ -83,8 +83,8 @@ export class CallerClients {
     });
   }
 
-  /** A consumer for one request. It adds the deleted offsets that it skips to `missed`. End it with `closeReader`. */
-  openReader(isolationLevel: 'read_committed' | 'read_uncommitted', missed: MissedOffsets[] = []): Consumer {
+  /** A consumer for one request. It passes the deleted offsets that it skips to `onMissed`. End it with `closeReader`. */
+  openReader(isolationLevel: 'read_committed' | 'read_uncommitted', onMissed: (gap: MissedOffsets) => void): Consumer {
     if ([...this.#readers.values()].filter((owner) => owner === this.#owner).length >= httpReadersPerCallerMax)
       throw new HttpError(
         429,
@@ -96,7 +96,7 @@ export class CallerClients {
       ...this.#options,
       isolationLevel,
       autoOffsetReset: 'earliest',
-      onMissed: (gap) => void missed.push(gap),
+      onMissed,
       fetchMaxBytes: readerPrefetchBytes,
       prefetchBytes: readerPrefetchBytes,
       maxDecompressedBatchBytes: httpBatchBytesMax,

@@ -2,7 +2,7 @@
  * Pages of records for people: in either direction, merged by time, decoded and filtered. A cursor has a position in each partition, and a
  * page has exactly the records between two cursors. So each record is on one page, whatever its timestamp.
  */
-import type { Consumer } from '@ottla/consumer';
+import type { Consumer, MissedOffsets } from '@ottla/consumer';
 import {
   browseDecodedCharsMax,
   browseHeldBytes,
@@ -13,6 +13,7 @@ import {
   searchMsMax,
 } from '../limits.ts';
 import { type DecodedRecord, decoded, type Format, format } from './decoding.ts';
+import { Gaps, missedShape } from './gaps.ts';
 import { jsonBytes } from './json-text.ts';
 import { type Call, choice, flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
 import { type Lane, recordAt, type StepOptions, step } from './partition-scan.ts';
@@ -69,18 +70,20 @@ export const browseRecords: Operation<Browsing> = {
       problem: text(),
     }),
     opposite: integer('Offsets in the other direction.'),
+    'missed?': missedShape,
   }),
   run: async (call) => {
     const { clients, node, pages } = call.c.var;
     const { filter = '', keyFormat: key = 'schema', valueFormat: value = 'schema' } = call.input;
     const matches = isSearch(call.input) ? parseFilter(filter) : undefined;
-    const reader = clients.openReader('read_committed');
+    const gaps = new Gaps();
+    const reader = clients.openReader('read_committed', gaps.add);
     try {
       const places = await placesOf(reader, call.param('topic'), call.input);
       const internal = [key, value].includes('auto') ? await internalRecords(call.c, call.param('topic')) : undefined;
       const search = new Search(call.c, matches, { key, value, internal });
       const fallback = call.input.direction === 'forward' ? 'earliest' : 'latest';
-      const beginning = await begin(reader, places, { ...call.input, fallback }, node);
+      const beginning = await begin(reader, places, { ...call.input, fallback, gaps }, node);
       return await pages.with(2, async () => jsonBytes(await browse(reader, beginning, call, search)));
     } finally {
       await clients.closeReader(reader);
@@ -102,7 +105,7 @@ interface Queue extends Lane {
 
 async function browse(reader: Consumer, beginning: Beginning, call: Call<Browsing>, search: Search): Promise<object> {
   const { input } = call;
-  const { places, next, ends, cursors } = beginning;
+  const { places, next, ends, cursors, gaps } = beginning;
   const isBackward = input.direction !== 'forward';
   const firsts = await reader.beginningOffsets(places, httpRecordsMsMax);
   const until = input.until === undefined ? undefined : cursors.offsetsOf(input.until);
@@ -116,6 +119,8 @@ async function browse(reader: Consumer, beginning: Beginning, call: Call<Browsin
     const position = within(next.get(place.partition) ?? 0);
     const stop = within(until === undefined ? (isBackward ? first : end) : (until.get(place.partition) ?? 0));
     from.set(place.partition, position);
+    // Records may have been deleted since `begin` has looked.
+    gaps.add({ ...place, offset: next.get(place.partition) ?? 0, continuesAt: position });
     opposite += Math.max(0, isBackward ? end - position : position - first);
     const goal = isBackward ? Math.min(stop, position) : Math.max(stop, position);
     return { place, position, goal, window, held: [] };
@@ -128,6 +133,11 @@ async function browse(reader: Consumer, beginning: Beginning, call: Call<Browsin
   const sum = (of: (queue: Queue) => number): number => queues.reduce((total, one) => total + Math.abs(of(one)), 0);
   const rest = queues.map((queue) => ({ ...queue, position: to(queue) }));
   const stops: Offsets = new Map(rest.map(({ place, position }) => [place.partition, position]));
+  const remaining = sum((queue) => queue.goal - to(queue));
+  // A scan backward has ended at the start of the log, and not at `until`.
+  for (const { place, goal } of isBackward && remaining === 0 ? queues : [])
+    gaps.add({ ...place, offset: until === undefined ? goal : (until.get(place.partition) ?? 0), continuesAt: goal });
+  const missed = gaps.take((gap) => isOnPage(gap, from, stops));
   // The next page reads the records behind the cursor again.
   const undecoded = search.undecoded
     .splice(0)
@@ -140,11 +150,18 @@ async function browse(reader: Consumer, beginning: Beginning, call: Call<Browsin
     from: cursors.textOf(from),
     to: cursors.textOf(stops),
     scanned: sum((queue) => to(queue) - (from.get(queue.place.partition) ?? 0)),
-    remaining: sum((queue) => queue.goal - to(queue)),
+    remaining,
     remainingRecords,
     undecoded: example && { count, ...example },
     opposite,
+    missed: missed.length === 0 ? undefined : missed,
   };
+}
+
+/** The scan reads ahead of the page. A later page reports the gaps that it has found there. */
+function isOnPage({ partition, offset, continuesAt }: MissedOffsets, from: Offsets, to: Offsets): boolean {
+  const bounds = [from.get(partition) ?? 0, to.get(partition) ?? 0];
+  return offset < Math.max(...bounds) && continuesAt >= Math.min(...bounds);
 }
 
 /** Decoded values can be far larger than their bytes. The records that do not fit return to their queues, for the next page. */

@@ -4,8 +4,9 @@ import { type Consumer, CorruptBatchError, type MissedOffsets, type TopicPartiti
 import { HttpError } from '@ottla/http-guards';
 import { eventsQuietMs, httpReadBytesMax, httpRecordsMax, httpRecordsMsMax } from '../limits.ts';
 import { routeRefusalOf } from '../refusal.ts';
+import { Gaps, missedShape } from './gaps.ts';
 import { jsonBytes } from './json-text.ts';
-import { type Call, choice, flag, integer, list, members, type Operation, partitionNumber, text } from './operation.ts';
+import { type Call, choice, flag, integer, list, members, type Operation, text } from './operation.ts';
 import { bytesOf, type Encoding, recordJson, shownRecord } from './record-shape.ts';
 import { type Beginning, begin, placesOf, type Start, startQuery } from './start-offsets.ts';
 
@@ -24,13 +25,6 @@ const query = {
 /** Markers and aborted records move a position without ending a poll, so the end is checked this often. */
 export const pollMs = 50;
 
-const missedOffsets = members({
-  topic: text(),
-  partition: partitionNumber,
-  offset: integer('The first deleted offset.', 0),
-  continuesAt: integer('The offset after the last deleted one.', 0),
-});
-
 const readRecords: Operation<Reading> = {
   id: 'readRecords',
   method: 'get',
@@ -41,18 +35,19 @@ const readRecords: Operation<Reading> = {
     records: list(shownRecord),
     cursor: text('Continues behind these records.'),
     isAtEnd: flag('Whether no further record existed when the request began.'),
-    'missed?': list(missedOffsets, 'The offsets that were deleted before they could be read, as by retention.'),
+    'missed?': missedShape,
   }),
   run: async (call) => {
     const { clients, node, pages } = call.c.var;
-    const missed: MissedOffsets[] = [];
-    const reader = clients.openReader(call.input.isolation ?? 'read_committed', missed);
+    const gaps = new Gaps();
+    const reader = clients.openReader(call.input.isolation ?? 'read_committed', gaps.add);
     try {
       const places = await placesOf(reader, call.param('topic'), call.input);
-      const beginning = await begin(reader, places, { ...call.input, fallback: 'earliest' }, node);
-      missed.push(...beginning.deleted);
+      const beginning = await begin(reader, places, { ...call.input, fallback: 'earliest', gaps }, node);
       return await pages.with(1, async () => {
         const page = await readPage(reader, beginning, call);
+        // The consumer reads ahead. The next page reports a gap that the cursor has not passed.
+        const missed = gaps.take(({ partition, offset }) => offset < (beginning.next.get(partition) ?? 0));
         return jsonBytes(missed.length === 0 ? page : { ...page, missed });
       });
     } finally {
@@ -126,15 +121,15 @@ const followRecords: Operation<Reading> = {
   isStream: true,
   run: async (call) => {
     const { c, param, input } = call;
-    const missed: MissedOffsets[] = [];
-    const reader = c.var.clients.openReader(input.isolation ?? 'read_committed', missed);
+    const gaps = new Gaps();
+    const reader = c.var.clients.openReader(input.isolation ?? 'read_committed', gaps.add);
     const close = (): void => void c.var.clients.closeReader(reader);
     c.env.incoming.ended.addEventListener('abort', close);
     if (c.env.incoming.ended.aborted) close();
     const cursor = c.req.header('last-event-id') ?? input.cursor;
     const places = await placesOf(reader, param('topic'), input);
-    const start = { ...input, ...(cursor === undefined ? {} : { cursor }), fallback: 'latest' } as const;
-    const events = eventsOf(reader, await begin(reader, places, start, c.var.node), missed, call);
+    const start = { ...input, ...(cursor === undefined ? {} : { cursor }), fallback: 'latest', gaps } as const;
+    const events = eventsOf(reader, await begin(reader, places, start, c.var.node), call);
     const body = new ReadableStream<Uint8Array>({
       pull: async (controller) => {
         const { value } = await events.next();
@@ -151,8 +146,7 @@ const chunkCharsMax = 64 * 1024;
 
 async function* eventsOf(
   reader: Consumer,
-  { next, cursors, deleted }: Beginning,
-  missed: MissedOffsets[],
+  { next, cursors, gaps }: Beginning,
   call: Call<Reading>,
 ): AsyncGenerator<Uint8Array, undefined> {
   const { c, param, input } = call;
@@ -166,28 +160,35 @@ async function* eventsOf(
     return bytes;
   };
   const missedEvent = (gap: MissedOffsets): string => {
-    // Records from before the gap may still follow in this poll, so only a gap at the position moves it.
-    if (next.get(gap.partition) === gap.offset) next.set(gap.partition, gap.continuesAt);
+    next.set(gap.partition, gap.continuesAt);
     return `event: missed\nid: ${cursors.textOf(next)}\ndata: ${JSON.stringify(gap)}\n\n`;
   };
   // A client that reconnects with the id of `start` must be told of the gaps again.
-  for (const { partition, offset } of deleted) next.set(partition, offset);
-  yield Buffer.from(`event: start\nid: ${cursors.textOf(next)}\ndata: {}\n\n${deleted.map(missedEvent).join('')}`);
+  for (const { partition, offset } of gaps.all) next.set(partition, offset);
+  yield Buffer.from(`event: start\nid: ${cursors.textOf(next)}\ndata: {}\n\n${gaps.take().map(missedEvent).join('')}`);
   try {
     while (true) {
       const records = await reader.poll(eventsQuietMs);
       await cursors.checkTopic();
-      chunk += missed.splice(0).map(missedEvent).join('');
       for (const record of records) {
+        // The consumer may have met the gap before or after these records.
+        for (const gap of gaps.take((one) => one.partition === record.partition && one.offset < record.offset))
+          chunk += missedEvent(gap);
         next.set(record.partition, record.offset + 1);
         chunk += `id: ${cursors.textOf(next)}\ndata: ${JSON.stringify(recordJson(record, input.encoding ?? 'text'))}\n\n`;
         if (chunk.length >= chunkCharsMax) yield taken();
       }
+      chunk += gaps.take().map(missedEvent).join('');
       yield taken();
       if (clock.monotonicMs() - checkedMs < eventsQuietMs) continue;
       checkedMs = clock.monotonicMs();
-      // New partitions begin with their first record.
-      reader.assign(await placesOf(reader, param('topic'), input));
+      const places = await placesOf(reader, param('topic'), input);
+      reader.assign(places);
+      // A new partition starts at offset 0, so that records which it has lost already are a gap.
+      for (const place of places.filter(({ partition }) => !next.has(partition))) {
+        next.set(place.partition, 0);
+        reader.seek(place, 0);
+      }
     }
   } catch (error) {
     const unreadable = error instanceof CorruptBatchError ? unreadableRefusal(error, { next, cursors }) : undefined;

@@ -1,15 +1,10 @@
 /** Where a request begins to read. */
 import { isValidPosition, parseTime, type TopicLife } from '@ottla/base';
-import {
-  type Consumer,
-  LastRecords,
-  type MissedOffsets,
-  type PartitionRange,
-  type TopicPartition,
-} from '@ottla/consumer';
+import { type Consumer, LastRecords, type PartitionRange, type TopicPartition } from '@ottla/consumer';
 import { HttpError } from '@ottla/http-guards';
 import { httpPartitionsMax, httpRecordsMsMax } from '../limits.ts';
 import type { NodeAccess, TopicAccess } from '../node-access.ts';
+import type { Gaps } from './gaps.ts';
 import { list, partitionNumber, type Shape, text } from './operation.ts';
 
 export interface Start {
@@ -95,15 +90,14 @@ export interface Beginning {
   readonly next: Offsets;
   readonly ends: Offsets;
   readonly cursors: Cursors;
-  /** The offsets after the cursor that have been deleted. */
-  readonly deleted: readonly MissedOffsets[];
+  readonly gaps: Gaps;
 }
 
-/** Assigns the partitions, and sets their positions. */
+/** Assigns the partitions, and sets their positions. If the request asks for offsets that are deleted, it adds them to `gaps`. */
 export async function begin(
   reader: Consumer,
   places: readonly TopicPartition[],
-  start: Start & { readonly fallback: 'earliest' | 'latest' },
+  start: Start & { readonly fallback: 'earliest' | 'latest'; readonly gaps: Gaps },
   node: NodeAccess,
 ): Promise<Beginning> {
   if (start.offset !== undefined && start.time !== undefined) throw new HttpError(400, 'give offset or time, not both');
@@ -126,21 +120,23 @@ export async function begin(
   const tails = offset < 0 && cursor === undefined ? await startsOfLast(reader, ranges, -offset, node) : [];
   const next: Offsets = new Map();
   const ends: Offsets = new Map();
-  const deleted: MissedOffsets[] = [];
+  const { gaps } = start;
+  // `earliest`, `-10` and a time mean whatever is left.
+  const namesOffsets = cursor !== undefined || /^\d/.test(start.offset ?? '');
   reader.assign(places);
   for (const [index, place] of places.entries()) {
     const end = lasts[index] ?? 0;
     const first = firsts[index] ?? end;
     const asked = at === 'earliest' ? Math.min(tails[index] ?? offset, end) : first;
     // A partition that the cursor does not know was added later.
-    const from = Math.max(first, cursor === undefined ? asked : (cursor.get(place.partition) ?? 0));
-    const atCursor = cursor?.get(place.partition) ?? from;
-    if (atCursor < from) deleted.push({ ...place, offset: atCursor, continuesAt: from });
+    const wanted = cursor === undefined ? asked : (cursor.get(place.partition) ?? 0);
+    const from = Math.max(first, wanted);
+    if (namesOffsets) gaps.add({ ...place, offset: wanted, continuesAt: from });
     reader.seek(place, from);
     next.set(place.partition, from);
     ends.set(place.partition, end);
   }
-  return { places, next, ends, cursors, deleted };
+  return { places, next, ends, cursors, gaps };
 }
 
 function startsOfLast(

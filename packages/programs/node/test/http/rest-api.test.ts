@@ -176,6 +176,65 @@ describe('records over HTTP', () => {
     expect(JSON.parse(events[1]?.['data'] ?? '')).toEqual(gap);
   });
 
+  it('names deleted offsets for a start offset, for a partition that the cursor omits, and in both directions of a search', async () => {
+    await using admin = new Admin({ bootstrapServers: cluster.grpcBootstrap });
+    await ok('POST', '/topics', { name: 'trimmed', partitions: 2 });
+    await ok(
+      'POST',
+      '/topics/trimmed/records',
+      ['a', 'b', 'c', 'd', 'e'].map((value) => ({ partition: 1, value })),
+    );
+    await admin.deleteRecords({ topic: 'trimmed', partition: 1 }, 3);
+    const gapFrom = (offset: number) => [{ topic: 'trimmed', partition: 1, offset, continuesAt: 3 }];
+    const expected = {
+      'records?offset=1': gapFrom(1),
+      'records?offset=0': gapFrom(0),
+      'records?cursor=0:0': gapFrom(0),
+      'browse?direction=forward&offset=2': gapFrom(2),
+      'browse?direction=forward&cursor=0:0,1:1': gapFrom(1),
+      'browse?cursor=0:0,1:1': gapFrom(1),
+      'browse?until=0:0,1:2': gapFrom(2),
+      'browse?until=0:0,1:2&limit=1': undefined,
+      'browse?direction=forward': undefined,
+      browse: undefined,
+      'records?offset=earliest': undefined,
+      'records?offset=-10': undefined,
+      'records?offset=3': undefined,
+    };
+
+    const missed: Record<string, unknown> = {};
+    for (const read of Object.keys(expected)) missed[read] = (await ok('GET', `/topics/trimmed/${read}`))['missed'];
+    const events: Record<string, string>[] = [];
+    for await (const event of follow(portOf(1), '/topics/trimmed/events?offset=1')) if (events.push(event) === 2) break;
+
+    expect(missed).toEqual(expected);
+    expect(JSON.parse(events[1]?.['data'] ?? '')).toEqual(gapFrom(1)[0]);
+  });
+
+  it('sends a gap that opens during a stream between the records before and after it', async () => {
+    await using admin = new Admin({ bootstrapServers: cluster.grpcBootstrap });
+    await using producer = new Producer({ bootstrapServers: cluster.grpcBootstrap });
+    await ok('POST', '/topics', { name: 'overtaken', partitions: 1, replicationFactor: 1 });
+    // More than the buffers of the stream and the socket hold while the client reads nothing.
+    const count = 120;
+    const value = 'x'.repeat(250_000);
+    await Promise.all(Array.from({ length: count }, () => producer.send({ topic: 'overtaken', value })));
+    const events = follow(portOf(0), '/topics/overtaken/events?offset=0');
+    await events.next();
+
+    await admin.deleteRecords({ topic: 'overtaken', partition: 0 }, count - 1);
+    const steps: { from: number; to: number; id: string | undefined }[] = [];
+    for await (const { data = '', id } of events) {
+      const { offset, continuesAt = offset + 1 } = JSON.parse(data) as { offset: number; continuesAt?: number };
+      steps.push({ from: offset, to: continuesAt, id: id?.split('.')[1] });
+      if (continuesAt === count) break;
+    }
+
+    expect(steps.filter(({ from, to }) => to > from + 1)).toHaveLength(1);
+    expect(steps.map(({ from }) => from)).toEqual([0, ...steps.slice(0, -1).map(({ to }) => to)]);
+    expect(steps.map(({ id }) => id)).toEqual(steps.map(({ to }) => `0:${to}`));
+  });
+
   it('refuses the cursor of a topic that was created again', async () => {
     await ok('POST', '/topics/again/records', { value: 'old' });
     const { cursor } = await ok('GET', '/topics/again/records?time=1h');
