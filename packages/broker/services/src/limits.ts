@@ -309,6 +309,7 @@ export const inPlaceBytesPerTurn: number = 16 * 1024;
 
 /** With fewer cores, only large batches go to worker threads. */
 export const coresForSmallGroupsMin = 3;
+export const coresForSmallGzipGroupsMin = 2;
 
 /** A smaller batch is opened faster than it is handed to a worker. */
 export const groupedBatchBytesMin: number = 2 * 1024;

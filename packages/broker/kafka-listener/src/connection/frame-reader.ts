@@ -249,6 +249,14 @@ export class FrameReader {
   }
 
   #openBody(): Uint8Array {
+    const earlyRef = this.#earlyRef;
+    // The early buffer of a frame of up to 64 KiB already has the frame's size.
+    if (earlyRef?.bytes.length === this.#size) {
+      this.#bodyRef = earlyRef;
+      this.#earlyRef = undefined;
+      this.#early = nothing;
+      return earlyRef.bytes;
+    }
     const body = this.#frameMemory();
     if (this.#filled > 0) body.set(this.#early.subarray(0, this.#filled));
     this.#setEarly(nothing);

@@ -60,10 +60,13 @@ test('the frames do not depend on the chunks of the stream, and each needs its m
   );
 });
 
-test('a frame that arrives in the records of TLS takes all its memory from the pool', () => {
+test.each([
+  [60_000, 0],
+  [70_000, ungrantedFrameBytesMax],
+])('a frame of %i bytes that arrives in the records of TLS returns %i early bytes to the pool', (size, returned) => {
   const pool = new BufferPool({ poison: true });
   const reader = new FrameReader(1 << 20, pool);
-  const bytes = stream([70_000]);
+  const bytes = stream([size]);
   let frame: Uint8Array | undefined;
 
   for (let at = 0; at < bytes.length; at += 16_384) {
@@ -75,7 +78,9 @@ test('a frame that arrives in the records of TLS takes all its memory from the p
   }
 
   expect(bytes.subarray(4).equals(frame!)).toBe(true);
-  expect(pool.keptBytes).toBe(ungrantedFrameBytesMax);
+  expect(pool.keptBytes).toBe(returned);
+  reader.frameRef?.release();
+  expect(pool.keptBytes).toBeGreaterThanOrEqual(returned + size);
 });
 
 /** A reader with the first 70,000 bytes of a frame of 200,000. */

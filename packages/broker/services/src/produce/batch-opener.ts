@@ -19,6 +19,7 @@ import {
 } from '@ottla/record-batch';
 import {
   coresForSmallGroupsMin,
+  coresForSmallGzipGroupsMin,
   groupedBatchBytesMin,
   groupedOpenedBytesMax,
   inPlaceBytesPerTurn,
@@ -69,14 +70,11 @@ export class BatchOpener {
     return codec === toOpen.codec && batch.length < openingGroupBytesMax ? this.#join(toOpen) : this.#openAlone(toOpen);
   }
 
-  /** On two cores, the workers only take time from the event loop and the writes, and the broker gets slower. */
+  /** On two cores, the workers only take time from the event loop and the writes. Only gzip is slow enough to gain. */
   #prefersWorker(batch: Uint8Array): boolean {
-    const { threads } = this.#context.workerPool;
-    if (
-      threads < coresForSmallGroupsMin ||
-      batch.length < groupedBatchBytesMin ||
-      batchCodec(batch, 0) === CodecId.none
-    )
+    const codec = batchCodec(batch, 0);
+    const coresMin = codec === CodecId.gzip ? coresForSmallGzipGroupsMin : coresForSmallGroupsMin;
+    if (codec === CodecId.none || batch.length < groupedBatchBytesMin || this.#context.workerPool.threads < coresMin)
       return false;
     if (this.#inPlaceBytes >= inPlaceBytesPerTurn) return this.#hasRoomForGroup;
     this.#inPlaceBytes += batch.length;

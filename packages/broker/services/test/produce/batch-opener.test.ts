@@ -45,8 +45,8 @@ test('the event loop opens batches again while the workers have enough to do', a
   await settled(results);
 });
 
-test('with two cores, only large batches go to the worker', async () => {
-  const { opener } = openerWith(2);
+test('with one core, only large batches go to the worker', async () => {
+  const { opener } = openerWith(1);
 
   const results = [...Array.from({ length: 20 }, () => batchOf(1000)), batchOf(1000, 20_000)].map((one) =>
     opener.open(one),
