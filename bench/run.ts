@@ -24,6 +24,7 @@ import { groupsScenario } from './scenarios/groups.ts';
 import { keysScenario } from './scenarios/keys.ts';
 import { memoryScenario } from './scenarios/memory.ts';
 import { metadataScenario } from './scenarios/metadata.ts';
+import { outboxScenario } from './scenarios/outbox.ts';
 import { partitionsScenario } from './scenarios/partitions.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 import { schemasScenario } from './scenarios/schemas.ts';
@@ -78,6 +79,7 @@ const scenarios: readonly Scenario[] = [
   mirrorScenario,
   standbyScenario,
   queuesScenario,
+  outboxScenario,
   tiersScenario,
   soakScenario,
   soakPartsScenario,
