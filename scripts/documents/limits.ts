@@ -101,6 +101,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'sdk/admin': 'listedJobBytesMax',
     'sdk/queue': 'prefetchedJobsMax unbegunMsMax activeJobsMax addMsDefault',
   },
+  Outbox: { 'sdk/client': 'batchRowsMax batchBytesMax stepMsMax retrySeconds firstContactMsMax drainMsMax' },
   'Consumer groups': {
     'broker/coordinators':
       'groupIdCharsMax groupMembersMax groupBytesMax subscribedCharsMax expressionCharsMax expressionWorkMax groupGrowthFactorMax groupLoadFactorMax',

@@ -1,27 +1,42 @@
 /** What an application sees: options, order, traces, shutdown, and the sample of the guide. */
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import * as openTelemetry from '@opentelemetry/api';
 import { NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
 import { partitionOfKey } from '@ottla/base';
+import { build } from 'esbuild';
 import { compiled } from '../../packages/foundation/testing/test/support/compiled.ts';
 import { root, runToEnd } from '../lib/processes.ts';
-import { type Cases, textOf, waitMsMax } from './stage.ts';
+import { type Cases, type Trial, textOf, waitMsMax } from './stage.ts';
+
+const sampleFile = `${root}examples/guides/outbox.ts`;
 
 export const behaviourCases: Cases = {
   'the sample of the guide runs twice': async (trial) => {
-    const guide = readFileSync(`${root}docs/guides/outbox.md`, 'utf8');
-    const sample = compiled(pathToFileURL(`${root}examples/guides/outbox.ts`));
-    const env = {
-      ...trial.stage.postgres.env,
-      PGDATABASE: trial.name,
-      OTTLA_BOOTSTRAP_SERVER: trial.stage.bootstrapServers,
-    };
-    for (const _ of [1, 2]) {
-      const { code, stdout, stderr } = await runToEnd([process.execPath, sample], { env, timeoutMs: waitMsMax });
-      deepEqual({ code, stdout, stderr }, { code: 0, stdout: /^```text\n(.*?)^```/ms.exec(guide)?.[1], stderr: '' });
-    }
+    const program = compiled(pathToFileURL(sampleFile));
+    await runSample(trial, program);
+    await runSample(trial, program);
+  },
+
+  'the package ottla-client has the outbox, also in a minified bundle': async (trial) => {
+    // Below the repository, whose node_modules has the dependencies of the package.
+    mkdirSync(`${root}test-e2e/dist`, { recursive: true });
+    const folder = mkdtempSync(`${root}test-e2e/dist/outbox-`);
+    trial.atEnd(() => rmSync(folder, { recursive: true }));
+    const home = `${folder}/node_modules/ottla-client`;
+    mkdirSync(home, { recursive: true });
+    const packed = await runToEnd([process.execPath, `${root}scripts/pack-client.mjs`, folder]);
+    equal(packed.code, 0, packed.stderr);
+    const tarball = packed.stdout.trim().split('\n').at(-1) ?? '';
+    equal((await runToEnd(['tar', '-xzf', tarball, '-C', home, '--strip-components=1'])).code, 0);
+    const contents = readFileSync(sampleFile, 'utf8').replace('ottla/client', 'ottla-client');
+    const outfile = `${folder}/bundle.mjs`;
+    const stdin = { contents, loader: 'ts', resolveDir: folder } as const;
+
+    await build({ stdin, outfile, bundle: true, minify: true, platform: 'node', format: 'esm', external: ['pg'] });
+
+    await runSample(trial, outfile);
   },
 
   'a job and a record are the same as without db': async (trial) => {
@@ -245,3 +260,10 @@ export const behaviourCases: Cases = {
     deepEqual(await trial.values(), [1]);
   },
 };
+
+async function runSample({ stage, name }: Trial, program: string): Promise<void> {
+  const guide = readFileSync(`${root}docs/guides/outbox.md`, 'utf8');
+  const env = { ...stage.postgres.env, PGDATABASE: name, OTTLA_BOOTSTRAP_SERVER: stage.bootstrapServers };
+  const { code, stdout, stderr } = await runToEnd([process.execPath, program], { env, timeoutMs: waitMsMax });
+  deepEqual({ code, stdout, stderr }, { code: 0, stdout: /^```text\n(.*?)^```/ms.exec(guide)?.[1], stderr: '' });
+}

@@ -264,6 +264,29 @@ export const mistakeCases: Cases = {
     );
   },
 
+  'a relay follows a new identity of its table, and the report of a lost database can be deleted': async (trial) => {
+    const client = await trial.connect();
+    const outbox = await client.outbox({ pool: trial.pool });
+    const queue = await client.queue(trial.name, { partitions: 1 });
+    await trial.finding(/has a relay/);
+
+    await trial.pool.query('update ottla.outbox_identity set id = default');
+    await trial.until('the relay has noticed', () => trial.logged.join().includes('were emptied or created again'));
+    await trial.pool.query('truncate ottla.outbox_identity');
+    await trial.commit((db) => queue.add(1, { db }));
+    await outbox.flush();
+    deepEqual(await trial.values(), [1]);
+
+    await trial.stage.postgres.query(`drop database ${trial.name} with (force)`);
+    await trial.finding(/fails.*does not exist/);
+    await outbox.close();
+    const { remedy } = await trial.finding(/fails/);
+    const env = { OTTLA_BOOTSTRAP_SERVER: trial.stage.bootstrapServers };
+    const words = /"ottla (key delete .*)"/.exec(remedy ?? '')?.[1]?.split(' ') ?? [];
+    equal((await runToEnd([process.execPath, program, ...words], { env })).code, 0);
+    ok(Number.isNaN(await trial.metric('ottla_outbox_relay_up')), 'a report is left');
+  },
+
   'a database and its copy each have a relay': async (trial) => {
     const { postgres } = trial.stage;
     const [template, copy] = [`${trial.name}_template`, `${trial.name}_copy`];
