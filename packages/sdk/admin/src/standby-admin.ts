@@ -3,9 +3,11 @@ import {
   type AbortOptions,
   type CallGuard,
   type Connection,
+  InvalidOptionError,
   OttlaClientError,
   RequestFailedError,
   wait,
+  weakMapOfAllCopies,
 } from '@ottla/client-core';
 import { type PairSiteRequest, standbyService } from '@ottla/rpc';
 import { standbyWaits } from './limits.ts';
@@ -27,6 +29,9 @@ const actionWords = {
 };
 type Action = keyof typeof actionWords;
 
+/** The argument of `pair` may come from another copy of this package, whose private members this copy cannot read. */
+const connections = weakMapOfAllCopies<object, Connection>('standbyConnections');
+
 /** A second site that follows a whole cluster. Except for `status` and `unpair`, call these on the standby. */
 export class StandbyAdmin {
   readonly #connection: Connection;
@@ -36,6 +41,7 @@ export class StandbyAdmin {
   constructor(guard: CallGuard, connection: Connection) {
     this.#guard = guard;
     this.#connection = connection;
+    connections.set(this, connection);
   }
 
   /** The phase of this site, and the age of the standby's newest point. */
@@ -63,13 +69,17 @@ export class StandbyAdmin {
     addresses: { readonly primary: SiteAddress; readonly standby: SiteAddress } & AbortOptions,
   ): Promise<StandbyStatus> {
     return this.#guard.run({ method: 'pair', names: { primary: true, standby: true } }, addresses, async () => {
+      const connection = connections.get(primary);
+      if (connection === undefined)
+        throw new InvalidOptionError('primary must be the member standby of an Admin of this version');
+      const other = new StandbyAdmin(this.#guard, connection);
       const [first, second] = await Promise.all([primary.status(), this.status()]);
       const problem = pairProblem(first, second);
       if (problem !== undefined) throw failure(problem);
       const { randomness } = this.#connection.platform;
       const shared = { era: first.era, secret: randomHex(randomness) + randomHex(randomness) };
       for (const validateOnly of [true, false]) {
-        await primary.#pair({
+        await other.#pair({
           ...shared,
           validateOnly,
           isStandby: false,
@@ -92,7 +102,7 @@ export class StandbyAdmin {
         // The first point has replaced the login of this client.
         if ((await primary.status()).pointAgeMs === undefined) throw error;
       });
-      return primary.#until(isInContact, options, unreached);
+      return other.#until(isInContact, options, unreached);
     });
   }
 

@@ -1,4 +1,5 @@
 /** Two minified bundles of the built package share their objects, as a page and a route of Next.js do. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -6,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as admin from '@ottla/admin';
 import type * as keys from '@ottla/keys';
+import { startCluster } from '@ottla/node';
 import type * as producer from '@ottla/producer';
 import type * as queue from '@ottla/queue';
 import type * as schemas from '@ottla/schemas';
@@ -168,4 +170,18 @@ test('a serializer of one copy gets the registry of a topic of the other', async
 
   expect(error).toBeInstanceOf(page.schemas.RegistryError);
   expect(error).toMatchObject({ status: 403 });
+});
+
+test('the admin of one copy pairs its site with that of the other', async () => {
+  await using empty = await startCluster({ brokers: 1 });
+  await using first = await startCluster({ brokers: 1 });
+  await using primary = new page.admin.Admin({ bootstrapServers: first.grpcBootstrap });
+  await using standby = new route.admin.Admin({ bootstrapServers: empty.grpcBootstrap });
+
+  const status = await standby.standby.pair(primary.standby, {
+    primary: { servers: first.grpcBootstrap },
+    standby: { servers: empty.grpcBootstrap },
+  });
+
+  expect(status.phase).toBe('primary');
 });
