@@ -140,4 +140,4 @@ export const busyFileWaitsMs: readonly number[] = [1, 10, 50, 100, 250, 500, 100
 export const plausibleBlockBytesMax: number = 64 * 1024;
 
 /** Fake timers that do not fire within this real time count as stopped, and the calls that wait for them reject. Tests time out after 5 s. */
-export const fakeTimersWaitMsMax = 1_500;
+export const fakeTimersWaitMsMax = 1_000;

@@ -21,7 +21,7 @@ export interface Timers {
   next(task: () => void): void;
   /**
    * Only real timers have it. Undefined as a rule. If a test may have replaced the timers of the process with fakes, the promise tells
-   * within two seconds whether they stand still.
+   * within a second whether they stand still.
    */
   readonly checkForStall?: (() => Promise<boolean> | undefined) | undefined;
 }
