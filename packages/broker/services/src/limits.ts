@@ -320,5 +320,11 @@ export const openingGroupBytesMax: number = 128 * 1024;
 /** Groups in flight for each worker thread: one runs, and one waits. With more, the event loop opens small batches itself. */
 export const openingGroupsPerThread = 2;
 
+/**
+ * Bytes of the batches that wait for a group. Later ones go to the worker pool alone, which rejects them when it is full. Admission does not
+ * bound them, because a batch still waits after its client has disconnected.
+ */
+export const awaitingGroupBytesMax: number = 32 * 1024 * 1024;
+
 /** Decompressed bytes of one batch in a group. A larger batch is opened again alone, so that it does not delay the others. */
 export const groupedOpenedBytesMax: number = 4 * 1024 * 1024;

@@ -18,6 +18,7 @@ import {
   readTimesTask,
 } from '@ottla/record-batch';
 import {
+  awaitingGroupBytesMax,
   coresForSmallGroupsMin,
   coresForSmallGzipGroupsMin,
   groupedBatchBytesMin,
@@ -67,7 +68,8 @@ export class BatchOpener {
       const prepared = prepareBatchTask.run(inputOf(toOpen, IN_PLACE_OPENED_BYTES_MAX), this.#context);
       if (!prepared.isTooLargeToOpen) return prepared;
     }
-    return codec === toOpen.codec && batch.length < openingGroupBytesMax ? this.#join(toOpen) : this.#openAlone(toOpen);
+    const suitsGroup = codec === toOpen.codec && batch.length < openingGroupBytesMax;
+    return suitsGroup && this.#memberBytes < awaitingGroupBytesMax ? this.#join(toOpen) : this.#openAlone(toOpen);
   }
 
   /** On two cores, the workers only take time from the event loop and the writes. Only gzip is slow enough to gain. */

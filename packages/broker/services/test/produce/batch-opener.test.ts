@@ -5,6 +5,7 @@ import { RecordBatchBuilder, setBatchCrc } from '@ottla/record-batch';
 import { createSeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import {
+  awaitingGroupBytesMax,
   groupedOpenedBytesMax,
   inPlaceBytesPerTurn,
   openingGroupBytesMax,
@@ -72,6 +73,20 @@ test('a fault in a group rejects only its own batch, with the exact reason', asy
     { faultCode: ErrorCode.NONE, keyless: [1] },
     { faultCode: ErrorCode.NONE, latestMs: 4001 },
   ]);
+});
+
+test('the batches that wait for a group are bounded, and the pool decides about the others', async () => {
+  const { opener, pool, tasks } = openerWith(4);
+  const batch = batchOf(1000, 100_000);
+  const count = Math.ceil((2 * awaitingGroupBytesMax) / batch.batch.length);
+
+  const results = Array.from({ length: count }, () => opener.open(batch));
+  const alone = tasks.filter((name) => name === 'record-batch.prepare-batch').length;
+  await pool.close();
+
+  expect(alone).toBeGreaterThan(count / 3);
+  expect(await results.at(-1)).toMatchObject({ faultCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
+  await settled(results);
 });
 
 test('the batches of a group get a retriable error when the node stops', async () => {
