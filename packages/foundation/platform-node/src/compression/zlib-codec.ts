@@ -52,7 +52,9 @@ export function createZlibCodec(format: ZlibFormat): Codec {
   };
   return {
     compress(bytes) {
-      const count = bytes.length > KEPT_ENCODER_BYTES ? -1 : encoder.convert(bytes, encoded(), KEPT_ENCODER_BYTES);
+      // After a frame, the zstd stream of Node 26 writes nothing for an empty input.
+      const suits = bytes.length > 0 && bytes.length <= KEPT_ENCODER_BYTES;
+      const count = suits ? encoder.convert(bytes, encoded(), KEPT_ENCODER_BYTES) : KeptResult.failed;
       return count < 0 ? format.compress(bytes) : copyOf(encoded().subarray(0, count));
     },
     borrow,

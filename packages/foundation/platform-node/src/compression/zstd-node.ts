@@ -2,6 +2,7 @@
 import type { Transform } from 'node:stream';
 import * as zlib from 'node:zlib';
 import type { Codec } from './codec.ts';
+import { ZSTD_WINDOW_BYTES_MAX } from './limits.ts';
 import { createZlibCodec } from './zlib-codec.ts';
 import { readZstdFrames, zstdOutputMax } from './zstd-frame.ts';
 
@@ -28,17 +29,20 @@ export function zstdOfNode(): Codec | undefined {
     createDecoder: () => functions.createZstdDecompress(),
     flush: endOfFrame,
     resets: false,
-    suitsKeptDecoder: isOneWholeFrame,
+    suitsKeptDecoder: isOneUsualFrame,
     statedBytes: (bytes) => readZstdFrames(bytes)[0]?.contentBytes,
     neededBytes: (bytes) => zstdOutputMax(readZstdFrames(bytes)),
   });
 }
 
-/** Some versions of Node do not report a frame that is cut. A kept decoder would take the next batch for its rest. */
-function isOneWholeFrame(bytes: Uint8Array): boolean {
+/**
+ * Some versions of Node do not report a frame that is cut. A kept decoder would take the next batch for its rest. And zstd skips its check of
+ * the window if the output has room for the stated size, so a kept decoder would accept a frame that the streams of consumers reject.
+ */
+function isOneUsualFrame(bytes: Uint8Array): boolean {
   try {
     const [frame] = readZstdFrames(bytes);
-    return frame?.at === 0 && frame.endsAt === bytes.length;
+    return frame?.at === 0 && frame.endsAt === bytes.length && frame.windowBytes <= ZSTD_WINDOW_BYTES_MAX;
   } catch {
     return false; // the public function judges these bytes
   }

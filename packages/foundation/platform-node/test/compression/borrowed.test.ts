@@ -1,6 +1,6 @@
 /** The kept decoders accept nothing that the libraries reject, and give the same bytes. */
 import { Transform } from 'node:stream';
-import { CodecId } from '@ottla/base';
+import { CodecId, CompressionError } from '@ottla/base';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { compressFrameSync } from 'lz4-napi';
 import { describe, expect, it } from 'vitest';
@@ -11,6 +11,7 @@ import { BORROWED_OUTPUT_BYTES } from '../../src/compression/limits.ts';
 import { lz4 } from '../../src/compression/lz4.ts';
 import { createNodeCompression } from '../../src/compression/node-compression.ts';
 import { snappy } from '../../src/compression/snappy.ts';
+import { readZstdFrames } from '../../src/compression/zstd-frame.ts';
 import { zstdOfNode } from '../../src/compression/zstd-node.ts';
 
 const bytesMax = 1_000_000;
@@ -82,6 +83,31 @@ it.each([CodecId.gzip, CodecId.snappy, CodecId.lz4, CodecId.zstd])('codec %i cha
     'another one, which is longer',
   );
 });
+
+it.each([CodecId.gzip, CodecId.zstd])('codec %i compresses an empty input after another one', (id) => {
+  const port = createNodeCompression();
+  port.compress(id, Buffer.from('the first batch'));
+
+  const empty = port.compress(id, new Uint8Array(0));
+
+  expect(port.decompress(id, empty, { outputBytesMax: bytesMax, ratioMax: 1000 })).toHaveLength(0);
+});
+
+it.each(['borrowed', undefined] as const)(
+  'a zstd frame with a window of 2 GiB is rejected (ownership: %s)',
+  (ownership) => {
+    const port = createNodeCompression();
+    const frame = port.compress(CodecId.zstd, Buffer.alloc(100_000, 'abc'));
+    const blocks = frame.subarray(readZstdFrames(frame)[0]?.blocks[0]?.at);
+    // The header of a frame that states its size in four bytes, and has a window of its own.
+    const wide = Buffer.concat([frame.subarray(0, 4), Uint8Array.of(0x80, 21 << 3, 0xa0, 0x86, 1, 0), blocks]);
+    const limits = { outputBytesMax: bytesMax, ratioMax: 1_000_000 };
+
+    expect(() => port.decompress(CodecId.zstd, wide, limits, ownership)).toThrow(CompressionError);
+    wide[5] = 10 << 3;
+    expect(port.decompress(CodecId.zstd, wide, limits, ownership)).toHaveLength(100_000);
+  },
+);
 
 it('a stream without the expected internals is not used', () => {
   const stream = new KeptStream({
