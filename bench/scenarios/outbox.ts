@@ -74,7 +74,7 @@ async function compareRates(
   theirs: Candidate,
   { options, progress }: BenchContext,
 ): Promise<Measure[]> {
-  const [rounds, durationMs] = options.quick ? [1, 300] : [5, 2_000];
+  const [rounds, durationMs] = options.quick ? [1, 300] : [3, 3_000];
   const committed = new Map([ours, theirs].map((candidate) => [candidate, 0]));
   const rateOf = async (candidate: Candidate, writers: number): Promise<number> => {
     const [startMs, firstId] = [performance.now(), lastOrderId];

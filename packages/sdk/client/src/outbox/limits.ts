@@ -6,8 +6,11 @@ export const batchRowsMax = 1_000;
 /** Bytes of the rows of one batch. The row that exceeds them is its last one. */
 export const batchBytesMax: number = 8 * 1024 * 1024;
 
-/** Milliseconds between two batches that are not full. Shorter pauses make smaller batches, which cost more for each row. */
+/** Milliseconds between two polls while rows are expected. A row waits half as long on average. */
 export const busyPollMs = 20;
+
+/** After a batch of so many rows, the relay pauses this long. Most of its work is for each batch, and it shares the application's thread. */
+export const steadyLoad = { rows: 8, pollMs: 60 };
 
 /** Milliseconds after the last row for which the relay polls at `busyPollMs`. Then it polls at `pollInterval`. */
 export const busyMs = 1_000;

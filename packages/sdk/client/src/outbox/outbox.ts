@@ -180,9 +180,9 @@ export class Outbox {
     const { table } = this.#parts;
     const { clock, timers } = this.#platform;
     const untilMs = clock.monotonicMs() + timeoutMs;
+    this.#relay?.pollNow();
     const lastSeq = await table.lastSeq();
     for (let pauseMs = busyPollMs; ; pauseMs = Math.min(1.5 * pauseMs, 1_000)) {
-      this.#relay?.expectRows();
       const backlog = await table.backlog(this.#cluster, lastSeq);
       const leftMs = untilMs - clock.monotonicMs();
       if (backlog.waiting === 0 || leftMs <= 0 || signal?.aborted === true) return backlog;

@@ -7,7 +7,7 @@ import { type ClientOptions, type ClientPlatform, wait } from '@ottla/client-cor
 import type { Coordination, Lock } from '@ottla/coordination';
 import { Alarm } from './alarm.ts';
 import { type BatchSteps, publishBatch } from './batch.ts';
-import { batchRowsMax, busyMs, busyPollMs, restartPauses } from './limits.ts';
+import { batchRowsMax, busyMs, busyPollMs, restartPauses, steadyLoad } from './limits.ts';
 import { type Monitor, relayKeyOf } from './monitor.ts';
 import { clusterName, type OutboxSettings } from './options.ts';
 import { Publisher } from './publisher.ts';
@@ -45,6 +45,11 @@ export class Relay {
     const nowMs = this.#parts.platform.clock.monotonicMs();
     if (nowMs >= this.#busyUntilMs) this.#alarm.ring();
     this.#busyUntilMs = nowMs + busyMs;
+  }
+
+  /** Somebody waits for the rows that are committed now. */
+  pollNow(): void {
+    this.#alarm.ring();
   }
 
   /** Resolves after `stop`, when the batch in flight has ended. Never rejects. */
@@ -95,7 +100,7 @@ export class Relay {
     { identity, lock, publisher }: { identity: TableIdentity; lock: Lock; publisher: Publisher },
     stop: AbortSignal,
   ): Promise<void> {
-    const { table, monitor, platform, settings } = this.#parts;
+    const { table, monitor } = this.#parts;
     const cluster = await this.#parts.cluster();
     const steps = this.#stepsOf(publisher, identity);
     while (!stop.aborted && lock.isHeld) {
@@ -104,13 +109,16 @@ export class Relay {
       this.#failures = 0;
       monitor.worked();
       if (rows.length >= batchRowsMax) continue;
-      const nowMs = platform.clock.monotonicMs();
-      if (rows.length > 0) this.#busyUntilMs = nowMs + busyMs;
-      await this.#alarm.sleep(
-        nowMs < this.#busyUntilMs ? Math.min(busyPollMs, settings.pollMs) : settings.pollMs,
-        stop,
-      );
+      await this.#alarm.sleep(this.#pauseMsAfter(rows.length), stop);
     }
+  }
+
+  #pauseMsAfter(rowCount: number): number {
+    const { platform, settings } = this.#parts;
+    const nowMs = platform.clock.monotonicMs();
+    if (rowCount > 0) this.#busyUntilMs = nowMs + busyMs;
+    if (nowMs >= this.#busyUntilMs) return settings.pollMs;
+    return Math.min(settings.pollMs, rowCount >= steadyLoad.rows ? steadyLoad.pollMs : busyPollMs);
   }
 
   #stepsOf(publisher: Publisher, { name }: TableIdentity): BatchSteps {
