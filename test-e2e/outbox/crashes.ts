@@ -13,7 +13,7 @@ type Victim = 'application' | 'relay' | 'node' | 'database' | 'frozen relay';
 const allSteps = [...applicationSteps, ...relaySteps];
 
 export const crashCases: Cases = {
-  'kill -9 of the application': (trial) => crash(trial, 'application', isSmall ? ['add'] : allSteps),
+  'kill -9 of the application': (trial) => crash(trial, 'application', allSteps),
   'kill -9 of the relay': (trial) => crash(trial, 'relay', isSmall ? ['send', 'publish'] : allSteps),
   'kill -9 of the node': (trial) => crash(trial, 'node', allSteps),
   'a crash of the database': (trial) => crash(trial, 'database', relaySteps),

@@ -10,7 +10,7 @@ import { mistakeCases } from '../outbox/mistake-cases.ts';
 import { Stage, Trial } from '../outbox/stage.ts';
 
 /** These install nothing, and wait for no periodic check. */
-const smallCases = /^pg:|sample|same as without|only after its commit|misplaced|kill -9 of the (application|relay)/;
+const smallCases = /^pg:|sample|only after its commit|misplaced|kill -9 of the relay/;
 
 /** The problems that were found. */
 export async function runOutbox(): Promise<string[]> {
