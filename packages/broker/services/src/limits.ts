@@ -309,6 +309,7 @@ export const inPlaceBytesPerTurn: number = 16 * 1024;
 
 /** With fewer cores, only large batches go to worker threads. */
 export const coresForSmallGroupsMin = 3;
+/** The same for gzip, which takes longest to decode. */
 export const coresForSmallGzipGroupsMin = 2;
 
 /** A smaller batch is opened faster than it is handed to a worker. */
