@@ -1,5 +1,5 @@
 import { type Duration, InvalidOptionError, millisecondsOf, shown } from '@ottla/client-core';
-import { delayMsMax } from './limits.ts';
+import { delayMsMax, timeoutMsMax } from './limits.ts';
 
 export type { Duration };
 
@@ -10,4 +10,9 @@ export function msOf(name: string, duration: Duration, least: number, most: numb
   throw new InvalidOptionError(
     `${name} is ${shown(duration)}; it must be from ${least} to ${most} milliseconds${most === delayMsMax ? ' (366 days)' : ''}, as a number or as text such as '15m'`,
   );
+}
+
+/** The `timeout` option of `work` and `result`; Infinity without one. */
+export function timeLimitMsOf(timeout: Duration | undefined): number {
+  return timeout === undefined ? Infinity : msOf('timeout', timeout, 1, timeoutMsMax);
 }

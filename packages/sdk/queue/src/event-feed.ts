@@ -5,8 +5,9 @@ import { leaderCheckMs, partitionCountAgeMsMax } from './limits.ts';
 import { reasonOf } from './thrown.ts';
 
 /** `missed`: the queue has dropped events before this process has read them, or its topic was restored. */
-export type QueueEvent = JobEvent | { readonly type: 'missed' };
-export type QueueListener = (event: QueueEvent) => unknown;
+export type QueueEvent<Result = unknown> =
+  (JobEvent & { readonly result: Result | undefined }) | { readonly type: 'missed' };
+export type QueueListener<Result = unknown> = (event: QueueEvent<Result>) => unknown;
 
 /** The reads of all partitions, from a first listener until none is left. */
 interface Reading {

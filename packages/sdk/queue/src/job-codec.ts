@@ -1,5 +1,5 @@
 /** The key and the data of a job as the bytes of a record, and back. */
-import type { JobDescription, JobStatus } from '@ottla/admin';
+import type { JobAdmin, JobDescription, JobStatus } from '@ottla/admin';
 import { type Deserializer, InvalidOptionError, SerializationError, type Serializer } from '@ottla/client-core';
 import { type ProducerRecord, type Receipt, receiptKey } from '@ottla/producer';
 import type { BatchRecord } from '@ottla/record-batch';
@@ -14,7 +14,9 @@ export interface QueueTopic<Data, Key, Received, ReceivedKey> {
 }
 
 /** A job with its state. */
-export interface JobInfo<Data = unknown, Key = string | null> extends JobStatus {
+export interface JobInfo<Data = unknown, Key = string | null, Result = unknown> extends JobStatus {
+  /** What the handler has returned, if the queue keeps results. */
+  readonly result: Result | undefined;
   /** Undefined if the topic does not have the record any more, or if it cannot be deserialized. */
   readonly data: Data | undefined;
   /** Undefined in the same cases. */
@@ -95,6 +97,20 @@ export async function decodeJob(
     // Such a job is dead for that reason, and must not keep the dead ones from being listed.
     return { ...status, error: status.error ?? reasonOf(error), key: undefined, data: undefined };
   }
+}
+
+/** A listing has only the start of a long value, so such a job is read again. */
+export async function decodeListed(
+  topic: AnyTopic,
+  listed: readonly JobDescription[],
+  admin: JobAdmin,
+): Promise<JobInfo<unknown, unknown>[]> {
+  const jobs: JobInfo<unknown, unknown>[] = [];
+  for (const job of listed) {
+    const isCut = (job.record?.value?.length ?? 0) < (job.record?.valueBytes ?? 0);
+    jobs.push(await decodeJob(topic, isCut ? { ...job, record: (await admin.get(job.id))?.record } : job));
+  }
+  return jobs;
 }
 
 /** The producer will write the position of the record into the receipt. */

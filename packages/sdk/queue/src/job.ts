@@ -19,7 +19,7 @@ export interface Job<Data = unknown, Key = string | null> {
   readonly attempt: number;
   /** If this attempt fails, the job fails for good. */
   readonly isLastAttempt: boolean;
-  /** Aborted when the job may be given to another worker: its lock is lost, its time limit is over, or `close` has stopped waiting. */
+  /** Aborted when the job is cancelled, or may be given to another worker: its lock is lost, its time limit is over, or `close` has stopped waiting. */
   readonly signal: AbortSignal;
   /** The last value of each header, as text. */
   readonly headers: Readonly<Record<string, string>>;
@@ -34,7 +34,9 @@ export interface Job<Data = unknown, Key = string | null> {
 }
 
 /** Returning completes the job, with the value as its result. Throwing fails the attempt; a `RejectJobError` fails the job for good. */
-export type JobHandler<Data = unknown, Key = string | null> = (job: Job<Data, Key>) => unknown;
+export type JobHandler<Data = unknown, Key = string | null, Result = unknown> = (
+  job: Job<Data, Key>,
+) => Result | PromiseLike<Result>;
 
 /** Thrown by a handler if another attempt would not help. The message goes into the dead letter. */
 export class RejectJobError extends PortableError {

@@ -59,7 +59,7 @@ export interface QueueOptions<Time extends Duration = number> extends ClientOpti
   readonly attempts?: number;
   /** Default: exponential, from 1 s. */
   readonly backoff?: Backoff;
-  /** How long the job of a silent worker stays locked. Locks of running handlers are renewed. Default: 30 s. */
+  /** How long the job of a silent worker stays locked. Locks of running handlers are renewed, and a handler may block the event loop for this long. Default: 30 s. */
   readonly lockDuration?: Duration;
   /** Whether a job with a key waits until the previous one with that key is accepted or dead. Default: true. */
   readonly orderByKey?: boolean;

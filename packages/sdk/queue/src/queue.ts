@@ -1,8 +1,9 @@
 import {
   Admin,
+  type CancelJobOptions,
   type JobAdmin,
   type JobPage,
-  type ListedJobState,
+  type ListableJobState,
   type ListJobsOptions,
   type QueueDescription,
   type ScheduleDescription,
@@ -27,15 +28,22 @@ import {
 } from '@ottla/client-core';
 import type { Receipt } from '@ottla/producer';
 import { type AddedJob, addedJob } from './added-job.ts';
-import { checkNewJobs, checkScheduleTimes, dataFirstCheck } from './call-checks.ts';
-import { type Duration, msOf } from './duration.ts';
+import { checkNewJobs, dataFirstCheck } from './call-checks.ts';
+import { type Duration, timeLimitMsOf } from './duration.ts';
 import { EventFeed, type QueueListener } from './event-feed.ts';
 import type { JobHandler } from './job.ts';
-import { type AnyTopic, decodeJob, type JobInfo, type JobRecord, type QueueTopic, withReceipt } from './job-codec.ts';
-import { headersOf } from './job-headers.ts';
+import {
+  type AnyTopic,
+  decodeJob,
+  decodeListed,
+  type JobInfo,
+  type JobRecord,
+  type QueueTopic,
+  withReceipt,
+} from './job-codec.ts';
 import { JobResults } from './job-results.ts';
 import { JobSender } from './job-sender.ts';
-import { closeMs, timeoutMsMax } from './limits.ts';
+import { closeMs } from './limits.ts';
 import {
   type AddManyOptions,
   type AddOptions,
@@ -50,6 +58,7 @@ import {
   workOptionNames,
 } from './options.ts';
 import { OutboxJobs } from './outbox-jobs.ts';
+import { putSchedule } from './put-schedule.ts';
 import { resolveQueueSettings } from './queue-settings.ts';
 import { SetUp } from './set-up.ts';
 import { Worker } from './worker.ts';
@@ -62,7 +71,7 @@ import { Worker } from './worker.ts';
  * await emails.add({ to: 'ada@example.com' }, { delay: '5m' });
  * emails.work((job) => console.log(job.data.to), { concurrency: 10 });
  */
-export class Queue<Data = unknown, Key = string | null, Received = Data, ReceivedKey = Key> {
+export class Queue<Data = unknown, Key = string | null, Received = Data, ReceivedKey = Key, Result = unknown> {
   /** The name of the topic. */
   readonly name: string;
   /** The name of the share group. */
@@ -192,8 +201,13 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     });
   }
 
+  /** Returns this queue with the type of its results, which are JSON. Nothing is checked at run time. */
+  withResult<Declared>(): Queue<Data, Key, Received, ReceivedKey, Declared> {
+    return this as unknown as Queue<Data, Key, Received, ReceivedKey, Declared>;
+  }
+
   /** Runs the handler for each job that this worker gets, until `close`. It reconnects by itself, and reports problems to `onError`. */
-  work(handler: JobHandler<Received, ReceivedKey>, options: WorkOptions<Received, ReceivedKey> = {}): Worker {
+  work(handler: JobHandler<Received, ReceivedKey, Result>, options: WorkOptions<Received, ReceivedKey> = {}): Worker {
     this.#setUp.checkOpen();
     if (typeof handler !== 'function') throw new InvalidOptionError('work needs a function that takes a job');
     const {
@@ -208,7 +222,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       group: this.group,
       hasUniqueIds: this.#hasUniqueIds,
       concurrency: integerOption('concurrency', concurrency, 1),
-      timeoutMs: timeout === undefined ? Infinity : msOf('timeout', timeout, 1, timeoutMsMax),
+      timeoutMs: timeLimitMsOf(timeout),
       checkConcurrency: (count) => this.#setUp.checkConcurrency(count),
       handler: handler as JobHandler<unknown, unknown>,
       onError: onError as WorkOptions<unknown, unknown>['onError'],
@@ -219,35 +233,31 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return worker;
   }
 
-  /** The job with this id or `customId`: its state, attempts and last error, and why it waits. Undefined if there is none. */
-  getJob(id: string, options?: AbortOptions): Promise<JobInfo<Received, ReceivedKey> | undefined> {
+  /** The job with this id or `customId`: its state, failed attempts and stack trace, and why it waits. Undefined if there is none. */
+  getJob(id: string, options?: AbortOptions): Promise<JobInfo<Received, ReceivedKey, Result> | undefined> {
     return this.#guard.run('getJob', options, async () => {
       const job = await this.#withJobs((jobs) => jobs.get(id));
-      return job && ((await decodeJob(this.#topic, job)) as JobInfo<Received, ReceivedKey>);
+      return job && ((await decodeJob(this.#topic, job)) as JobInfo<Received, ReceivedKey, Result>);
     });
   }
 
   /** A page of the jobs in one state. */
   listJobs(
-    state: ListedJobState,
+    state: ListableJobState,
     options: ListJobsOptions & AbortOptions = {},
-  ): Promise<JobPage<JobInfo<Received, ReceivedKey>>> {
+  ): Promise<JobPage<JobInfo<Received, ReceivedKey, Result>>> {
     return this.#guard.run({ method: 'listJobs', names: { cursor: true, limit: true } }, options, async () => {
       const page = await this.#withJobs((admin) => admin.list(state, options));
-      const jobs: JobInfo<unknown, unknown>[] = [];
-      for (const job of page.jobs) {
-        const isCut = (job.record?.value?.length ?? 0) < (job.record?.valueBytes ?? 0);
-        jobs.push(
-          await decodeJob(this.#topic, isCut ? { ...job, record: (await this.#jobs.get(job.id))?.record } : job),
-        );
-      }
-      return { jobs: jobs as JobInfo<Received, ReceivedKey>[], cursor: page.cursor };
+      const jobs = await decodeListed(this.#topic, page.jobs, this.#jobs);
+      return { jobs: jobs as JobInfo<Received, ReceivedKey, Result>[], cursor: page.cursor };
     });
   }
 
-  /** Ends a ready, delayed, blocked or dead job. Resolves with false if it is active or has ended, or if there is none. */
-  cancel(id: string, options?: AbortOptions): Promise<boolean> {
-    return this.#guard.run('cancel', options, () => this.#withJobs((jobs) => jobs.cancel(id, options)));
+  /** Ends a ready, delayed, blocked or dead job, and with `active: true` also a running one. Otherwise resolves with false. */
+  cancel(id: string, options?: CancelJobOptions & AbortOptions): Promise<boolean> {
+    return this.#guard.run({ method: 'cancel', names: { active: true } }, options, () =>
+      this.#withJobs((jobs) => jobs.cancel(id, options)),
+    );
   }
 
   /** Ends the delay or back-off of a job. It still waits for its key. Resolves with false if it is not delayed. */
@@ -272,19 +282,20 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   async result(
     id: string,
     options: { readonly timeout?: Duration; readonly signal?: AbortSignal } = {},
-  ): Promise<unknown> {
+  ): Promise<Result> {
     const { timeout, signal } = objectArgument('options', options, "an object, for example { timeout: '30s' }");
     checkNames(options, ['timeout', 'signal'], 'result');
-    return this.#results.wait(id, timeout === undefined ? Infinity : msOf('timeout', timeout, 1, timeoutMsMax), signal);
+    return this.#results.wait(id, timeLimitMsOf(timeout), signal) as Promise<Result>;
   }
 
   /** Calls the listener for the ends and the progress of jobs on all workers. Resolves, once it listens, with the function that ends that. Needs `keepResults`. */
-  listen(listener: QueueListener, options?: AbortOptions): Promise<() => void> {
+  listen(listener: QueueListener<Result>, options?: AbortOptions): Promise<() => void> {
     return this.#guard.run('listen', options, async () => {
       if (typeof listener !== 'function') throw new InvalidOptionError('listen needs a function that takes an event');
-      await this.#withJobs(() => this.#feed.add(listener));
-      if (options?.signal?.aborted === true) this.#feed.delete(listener);
-      return () => this.#feed.delete(listener);
+      const untyped = listener as QueueListener;
+      await this.#withJobs(() => this.#feed.add(untyped));
+      if (options?.signal?.aborted === true) this.#feed.delete(untyped);
+      return () => this.#feed.delete(untyped);
     });
   }
 
@@ -298,18 +309,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       arguments.length - 3,
       'schedule has no fourth argument; give the options of its jobs beside cron or every',
     );
-    checkScheduleTimes(times);
-    const { cron, timeZone, every, key, skipIfUnfinished } = times;
-    const headers = Object.fromEntries(headersOf(times, undefined));
-    const everyMs = every === undefined ? undefined : msOf('every', every, 1_000, 2 ** 40);
-    return this.#sender.send([{ data, key }], { signal: times.signal }, ([record]) => {
-      if ((record as JobRecord).headers.length > 0)
-        throw new InvalidOptionError('a schedule cannot store the headers that the serializer adds');
-      const content = { key: record?.key ?? undefined, value: record?.value ?? undefined, headers, skipIfUnfinished };
-      return this.#setUp.retry(() =>
-        this.#admin.schedules.put({ topic: this.name, name, cron, timeZone, everyMs, ...content }),
-      );
-    });
+    const parts = { topic: this.name, admin: this.#admin, sender: this.#sender, setUp: this.#setUp };
+    return putSchedule(parts, name, times, data);
   }
 
   /** Deletes a schedule. Resolves with whether it existed. */

@@ -108,6 +108,7 @@ export class JobOperator extends JobClient {
     const known = [...this.setting.history.jobs.values()].filter(({ id }) => id !== undefined);
     await this.pause(100);
     if (!this.isWorking() || known.length === 0) return;
+    if (random.chance(0.2)) await this.#cancelRunning();
     const job = random.pick(known.slice(-12));
     const id = job.id as string;
     const { state } = (await queue.getJob(id)) ?? {};
@@ -122,6 +123,15 @@ export class JobOperator extends JobClient {
       job.requested.add('promote');
       await queue.promote(id);
     } else job.awaited = await queue.result(id, { timeout: 300 });
+  }
+
+  async #cancelRunning(): Promise<void> {
+    const job = this.setting.history.attempts.findLast(({ endedMs }) => endedMs === Infinity)?.job;
+    if (job?.id === undefined) return;
+    job.requested.add('cancel');
+    if (!(await this.queue.cancel(job.id, { active: true }))) return;
+    job.abortedMs ??= this.context.clock.monotonicMs();
+    this.context.history.tally.add('running job cancelled');
   }
 
   /** The job is unfinished, so the one before it with its id must have ended. */

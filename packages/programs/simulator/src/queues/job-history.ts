@@ -17,6 +17,8 @@ export interface TrackedJob {
   readonly requested: Set<'cancel' | 'promote' | 'redrive'>;
   /** When `cancel` has confirmed. */
   cancelledMs?: number;
+  /** The same with `active`. The attempt whose delivery was on its way may still begin, but no further one. */
+  abortedMs?: number;
   /** What `result` has returned during the faults. */
   awaited?: unknown;
   /** From each final read. */
@@ -76,7 +78,13 @@ export class JobHistory {
     const endsMax = 1 + Number(job.requested.has('redrive')) + Number(job.requested.has('cancel'));
     if (events.at(-1)?.type !== type || events.length > endsMax)
       violate('job-events', job, `is ${end?.state}, and had the events ${events.map((event) => event.type).join()}`);
-    if (job.cancelledMs !== undefined && type !== 'cancelled') violate('cancelled-job', job, `is ${type}`);
+    if ((job.cancelledMs ?? job.abortedMs) !== undefined && type !== 'cancelled')
+      violate('cancelled-job', job, `is ${type}`);
+    if (job.attempts.filter(({ beganMs }) => beganMs > (job.abortedMs ?? Infinity)).length > 1)
+      violate('cancelled-job', job, 'has run again');
+    const lastFailure = end?.failures?.at(-1);
+    if (end?.state === 'dead' && (lastFailure?.attempt !== end.attempts || lastFailure.error !== end.error))
+      violate('job-failures', job, `is dead with "${end.error}", and has the failures ${JSON.stringify(end.failures)}`);
     if (end?.state === 'completed') {
       const seen = [job.attempts.at(-1)?.result, job.awaited ?? end.result, events.at(-1)?.result];
       if (end.result === undefined || seen.some((result) => result !== end.result))

@@ -1,0 +1,35 @@
+import type { Admin } from '@ottla/admin';
+import { type AbortOptions, InvalidOptionError } from '@ottla/client-core';
+import { checkScheduleTimes } from './call-checks.ts';
+import { msOf } from './duration.ts';
+import type { JobRecord } from './job-codec.ts';
+import { headersOf } from './job-headers.ts';
+import type { JobSender } from './job-sender.ts';
+import type { ScheduleTimes } from './options.ts';
+import type { SetUp } from './set-up.ts';
+
+interface ScheduleParts {
+  readonly topic: string;
+  readonly admin: Admin;
+  readonly sender: JobSender;
+  readonly setUp: SetUp;
+}
+
+/** Serializes the job like any other, and stores it as a schedule. Resolves with the time of the next run. */
+export function putSchedule(
+  { topic, admin, sender, setUp }: ScheduleParts,
+  name: string,
+  times: ScheduleTimes<unknown> & AbortOptions,
+  data: unknown,
+): Promise<Date> {
+  checkScheduleTimes(times);
+  const { cron, timeZone, every, key, skipIfUnfinished } = times;
+  const headers = Object.fromEntries(headersOf(times, undefined));
+  const everyMs = every === undefined ? undefined : msOf('every', every, 1_000, 2 ** 40);
+  return sender.send([{ data, key }], { signal: times.signal }, ([record]) => {
+    if ((record as JobRecord).headers.length > 0)
+      throw new InvalidOptionError('a schedule cannot store the headers that the serializer adds');
+    const content = { key: record?.key ?? undefined, value: record?.value ?? undefined, headers, skipIfUnfinished };
+    return setUp.retry(() => admin.schedules.put({ topic, name, cron, timeZone, everyMs, ...content }));
+  });
+}
