@@ -93,6 +93,20 @@ async function commitAndRollBack(trial: Trial, open: Open, url: string): Promise
     transaction((db) => write(db, 'rolled back').then(() => Promise.reject(new Error('no')))),
     /^Error: no$/,
   );
+  // The rollback starts while the call is in flight. An insert behind it would commit by itself.
+  const overtaken: Promise<unknown>[] = [];
+  for (const add of [
+    (db: object) => queue.add('overtaken', { db }),
+    (db: object) => producer.send({ topic, value: '"overtaken"' }, { db }),
+  ])
+    await rejects(
+      transaction((db) => {
+        overtaken.push(Promise.allSettled([add(db)]));
+        return Promise.reject(new Error('no'));
+      }),
+      /^Error: no$/,
+    );
+  await Promise.all(overtaken);
   let finished: object = {};
   await transaction((db) => write((finished = db), 'committed'));
   await rejects(queue.add('outside', { db: outside }), /not an open transaction, so nothing was added; pass/);

@@ -5,7 +5,7 @@
 import { InvalidOptionError, shown } from '@ottla/client-core';
 
 interface PgClient {
-  query(text: string, values?: unknown[]): Promise<unknown>;
+  query(text: string, values?: unknown[]): Promise<{ readonly rowCount: number | null }>;
   /** `I` outside of a transaction. Older versions of `pg` do not have it. */
   getTransactionStatus?(): string | null;
   /** Only a pool has it. */
@@ -31,10 +31,11 @@ interface PrismaClient {
 }
 
 export interface Statement {
+  /** An `insert … select` to which a `where` clause can be appended. */
   readonly text: string;
   readonly parameter: string;
-  /** The table that it writes. */
-  readonly table: string;
+  /** The number of rows that it inserts. */
+  readonly rowCount: number;
 }
 
 /** Throws an `InvalidOptionError` unless `db` is an open transaction. The statement would otherwise commit by itself. */
@@ -49,16 +50,21 @@ export function runInTransaction(db: unknown, statement: Statement): PromiseLike
   );
 }
 
-async function inPg(client: PgClient, { text, parameter, table }: Statement): Promise<unknown> {
+async function inPg(client: PgClient, { text, parameter, rowCount }: Statement): Promise<unknown> {
   const advice = "pass the client from pool.connect(), after await client.query('begin')";
   if (client.totalCount !== undefined) throw noTransaction('a pool', advice);
-  // PostgreSQL rejects this lock outside of a transaction. The insert takes the same one.
-  if (client.getTransactionStatus === undefined)
-    await client.query(`lock table ${table} in row exclusive mode`).catch((error: unknown) => {
-      throw (error as { code?: unknown }).code === '25P01' ? noTransaction('an idle connection', advice) : error;
-    });
-  else if ((client.getTransactionStatus() ?? 'I') === 'I') throw noTransaction('an idle connection', advice);
-  return client.query(text, [parameter]);
+  if (client.getTransactionStatus !== undefined) {
+    if ((client.getTransactionStatus() ?? 'I') === 'I') throw noTransaction('an idle connection', advice);
+    return client.query(text, [parameter]);
+  }
+  // A local setting reaches the next statement only in a transaction. Both are queued at once, because the insert would commit by
+  // itself if the caller's rollback came between them.
+  const [, inserted] = await Promise.all([
+    client.query("select set_config('ottla.in_transaction', 'on', true)"),
+    client.query(`${text} where current_setting('ottla.in_transaction', true) = 'on'`, [parameter]),
+  ]);
+  if (rowCount > 0 && inserted.rowCount === 0) throw noTransaction('an idle connection', advice);
+  return inserted;
 }
 
 function inDrizzle(db: DrizzleDatabase, { text, parameter }: Statement): PromiseLike<unknown> {

@@ -101,7 +101,7 @@ export class OutboxTable {
       from json_to_recordset($1::text::json) as given (cluster text, topic text, key text, value text, options text)`;
     const parameter = JSON.stringify(rows.map((row) => ({ ...row, cluster })));
     try {
-      await runInTransaction(db, { text, parameter, table: this.#rows });
+      await runInTransaction(db, { text, parameter, rowCount: rows.length });
     } catch (error) {
       // Other errors stay as they are, because applications retry a transaction after codes such as 40001.
       throw this.#explained(error) ?? error;
