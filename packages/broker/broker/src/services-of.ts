@@ -151,7 +151,7 @@ export function servicesOf(
     replicas: new ReplicasService({ ...context, timers: platform.timers }),
     balancer: new BalancerService(context),
     mirrors: new MirrorsService({ ...context, mirroring: () => mirroring.load() }),
-    standby: new StandbyService({ ...context, logger: platform.logger, peers, server }),
+    standby: new StandbyService({ ...context, files: platform.files, logger: platform.logger, peers, server }),
     configs: new ConfigsService({ ...context, mirroring: () => mirroring.load() }),
     quotas: new QuotasService(context),
     users: new UsersService(context),

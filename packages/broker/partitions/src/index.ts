@@ -32,6 +32,7 @@ export { type DamagedReplica, damagedReplicas } from './replication/damaged-repl
 export { ReplicaRepairs } from './replication/replica-repairs.ts';
 export { Replication } from './replication/replication.ts';
 export { ReplicationServer } from './replication/replication-server.ts';
+export { batchesOfRange, writeWhole } from './replication/set-aside-file.ts';
 export type { SetAsideRecords } from './replication/set-aside-records.ts';
 export {
   type Acks,

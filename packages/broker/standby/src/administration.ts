@@ -1,19 +1,22 @@
 /** The requests of an operator. Each only begins its phase, so it can be repeated, and the work goes on without its client. */
-import { counted, messageOf } from '@ottla/base';
-import { linkCoordinator, type StandbyState, wrongPhase } from '@ottla/metadata-core';
+import { counted, messageOf, RpcError } from '@ottla/base';
+import { joinEncodedRecords, type StandbyState, wrongPhase } from '@ottla/metadata-core';
 import {
   type ChangeSiteRequest,
-  type DescribeOwnRoundResponse,
   type DescribeStandbyResponse,
-  peerStandbyService,
   type SiteLack,
   type SiteReport,
   sitesService,
 } from '@ottla/rpc';
-import { type Contact, isPrimary } from './contact.ts';
-import { changeSite, currentSite, enterPhase, refusal, type StandbyContext } from './context.ts';
+import type { Contact } from './contact.ts';
+import { changeSite, currentSite, describeRound, enterPhase, refusal, type StandbyContext } from './context.ts';
+import { markedForRewind } from './coordinator/rewind.ts';
+import { isRewindPending } from './core/judge-point.ts';
+import { isPrimary, whyEraIsLost } from './core/roles.ts';
 import { setAsideListedMax, switchAgeMsMax } from './limits.ts';
 import type { SiteClient } from './site-client.ts';
+
+const silentCoordinator = 'The broker that coordinates this site does not respond; see "ottla doctor".';
 
 export class Administration {
   readonly #context: StandbyContext;
@@ -27,16 +30,20 @@ export class Administration {
   }
 
   async describe(): Promise<Partial<DescribeStandbyResponse>> {
+    const before = await currentSite(this.#context);
     const [other, round] = await Promise.all([
-      this.#contact.exchange(await currentSite(this.#context)).catch(messageOf),
-      this.#ownRound(),
+      this.#contact.exchange(before, isPrimary(before)).catch(messageOf),
+      describeRound(this.#context),
     ]);
     const site = await currentSite(this.#context);
     const setAside = [...site.setAside.values()].sort((one, next) => next.records - one.records);
     const pointAgeMs = this.#contact.pointAgeMs(site);
+    const ofOther = typeof other === 'string' ? '' : (whyEraIsLost(before, other) ?? other.stopReason);
+    const stopReason = ofOther || (round?.stopReason ?? '');
     const problems = [
+      stopReason,
       ...(typeof other === 'string' ? [other] : this.#differences(other)),
-      round?.problem ?? 'The broker that coordinates this site does not respond; see "ottla doctor".',
+      round?.problem ?? silentCoordinator,
       lackText(round?.lacking),
     ];
     return {
@@ -49,6 +56,7 @@ export class Administration {
       ...(site.point && { pointTakenAtMs: site.point.takenAtMs, incomplete: site.point.incomplete }),
       remainingOffsets: round?.remainingOffsets ?? 0,
       problems: [...new Set(problems)].filter((problem) => problem !== ''),
+      isStopped: stopReason !== '',
       setAsideRecords: setAside.reduce((sum, { records }) => sum + records, 0),
       setAside: setAside.slice(0, setAsideListedMax),
     };
@@ -63,6 +71,8 @@ export class Administration {
       case 'promote':
         if (site.phase === 'following' && !force) await this.#mustBeAlone(site);
         return enterPhase(context, -1, 'promoting', { acceptsIncomplete: acceptIncomplete });
+      case 'rewind':
+        return this.#beginRewind(site);
       case 'startDrill':
         return site.phase === 'drill' ? undefined : enterPhase(context, -1, 'drillStarting');
       case 'endDrill':
@@ -70,14 +80,22 @@ export class Administration {
       case 'unpair':
         return changeSite(context, -1, { kind: 'unpair', force, nowMs: Math.floor(context.clock.wallMs()) });
       default:
-        throw refusal('The action is one of switch, promote, startDrill, endDrill and unpair.');
+        throw refusal('The action is one of switch, promote, rewind, startDrill, endDrill and unpair.');
     }
   }
 
-  async #ownRound(): Promise<DescribeOwnRoundResponse | undefined> {
-    const { metadata, peers } = this.#context;
-    const coordinator = linkCoordinator(metadata.image());
-    return coordinator === undefined ? undefined : peers.call(coordinator, peerStandbyService.describeOwnRound, {});
+  async #beginRewind(site: StandbyState): Promise<void> {
+    if (site.phase !== 'following') throw refusal(wrongPhase(site.phase));
+    if (isRewindPending(site)) return;
+    const round = await describeRound(this.#context);
+    if (round === undefined) throw new RpcError('unavailable', silentCoordinator);
+    if (round.stopReason === '' || site.point === undefined)
+      throw refusal('This standby has not stopped, so there is nothing to rewind; see "ottla standby status".');
+    await changeSite(this.#context, site.version, {
+      kind: 'copy',
+      records: joinEncodedRecords([]),
+      point: markedForRewind(site.point),
+    });
   }
 
   async #beginSwitch(site: StandbyState, acceptsIncomplete: boolean): Promise<void> {
@@ -90,11 +108,13 @@ export class Administration {
     if (other.phase === 'closing' || other.phase === 'replaced') return;
     const [difference] = this.#differences(other);
     if (difference !== undefined) throw refusal(difference);
+    const round = await describeRound(this.#context);
+    if (round !== undefined && round.stopReason !== '') throw refusal(round.stopReason);
     if ((this.#contact.pointAgeMs(site) ?? Infinity) > switchAgeMsMax)
       throw refusal(
         `The standby has no complete point of the last ${switchAgeMsMax / 1000} s, so a switch would stop the writes for long; see "ottla standby status".`,
       );
-    const lack = acceptsIncomplete ? '' : lackText((await this.#ownRound())?.lacking);
+    const lack = acceptsIncomplete ? '' : lackText(round?.lacking);
     if (lack !== '') throw refusal(lack);
     await this.#client.call(sitesService.closeSite, { era: site.era });
   }

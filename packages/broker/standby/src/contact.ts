@@ -2,11 +2,8 @@
 import type { Site } from '@ottla/metadata-core';
 import type { SiteReport } from '@ottla/rpc';
 import { enterPhase, type StandbyContext } from './context.ts';
-import type { SiteClient } from './site-client.ts';
-
-export function isPrimary({ phase }: { readonly phase: string }): boolean {
-  return phase === 'primary' || phase === 'closing';
-}
+import { isPrimary, phaseAfterReport } from './core/roles.ts';
+import type { OtherReport, SiteClient } from './site-client.ts';
 
 export class Contact {
   readonly #context: StandbyContext;
@@ -41,21 +38,18 @@ export class Contact {
     };
   }
 
-  async exchange(site: Site): Promise<SiteReport> {
-    const other = await this.#client.exchange(this.reportOf(site));
+  async exchange(site: Site, withStopReason = false): Promise<OtherReport> {
+    const other = await this.#client.exchange(this.reportOf(site), withStopReason);
     await this.learn(other);
     return other;
   }
 
-  /** A report may be old. Both rules rest on facts that stay true: an era has begun, or its primary was replaced. */
   async learn(other: SiteReport): Promise<void> {
     const { metadata, clock } = this.#context;
     const site = metadata.image().standby;
     if (site?.other.clusterId !== other.clusterId) return;
     this.#otherPointMs = other.pointAgeMs === undefined ? undefined : clock.monotonicMs() - other.pointAgeMs;
-    if (isPrimary(site) && other.era > site.era) await enterPhase(this.#context, site.version, 'replaced');
-    const isHandedOver = other.phase === 'replaced' && other.era === site.era && site.point?.isFinal === true;
-    if (site.phase === 'following' && isHandedOver)
-      await enterPhase(this.#context, site.version, 'promoting', { isPlanned: true });
+    const phase = phaseAfterReport(site, other);
+    if (phase !== undefined) await enterPhase(this.#context, site.version, phase, { isPlanned: phase === 'promoting' });
   }
 }

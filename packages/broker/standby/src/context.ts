@@ -1,11 +1,20 @@
 import { ErrorCode, errorByCode, type Platform, RpcError, succeeded } from '@ottla/base';
 import type { SourceSecurity } from '@ottla/kafka-source';
-import type { EnterPhase, SitePhase, StandbyChange, StandbyState } from '@ottla/metadata-core';
+import {
+  type EnterPhase,
+  linkCoordinator,
+  type SitePhase,
+  type StandbyChange,
+  type StandbyState,
+} from '@ottla/metadata-core';
+import { type DescribeOwnRoundResponse, peerStandbyService } from '@ottla/rpc';
 import type { StandbyParts } from '@ottla/services';
+import type { StandbyRules } from './core/judge-point.ts';
 
 /** The ports and the parts of the broker that the whole package shares. */
 export interface StandbyContext extends StandbyParts, Omit<Platform, 'clock'> {
   readonly security: SourceSecurity;
+  readonly rules: StandbyRules;
 }
 
 /** An error that a repetition would not change. */
@@ -13,12 +22,24 @@ export function refusal(message: string): RpcError {
   return new RpcError('failedPrecondition', message);
 }
 
+/** The primary lacks records that this site has copied. The message completes the sentence "The primary has gone backwards:". */
+export class DivergenceError extends Error {}
+
 /** The site with all changes that any node has acknowledged. */
 export async function currentSite({ metadata }: StandbyContext): Promise<StandbyState> {
   if (!(await metadata.caughtUp())) throw new RpcError('unavailable', 'The metadata has no leader.');
   const { standby } = metadata.image();
   if (standby === undefined) throw refusal('This cluster is not paired; see "ottla standby pair --help".');
   return standby;
+}
+
+/** Undefined if the broker that coordinates this site does not respond. */
+export async function describeRound({
+  metadata,
+  peers,
+}: StandbyContext): Promise<DescribeOwnRoundResponse | undefined> {
+  const coordinator = linkCoordinator(metadata.image());
+  return coordinator === undefined ? undefined : peers.call(coordinator, peerStandbyService.describeOwnRound, {});
 }
 
 /** Rejects with an `RpcError` unless the change is committed. */
@@ -52,8 +73,9 @@ export function grouped<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) =>
   return groups;
 }
 
-/** Like `Promise.all`, but it rejects only when no task runs any more. */
+/** Like `Promise.all`, but it rejects only when no task runs any more. A divergence needs the operator, so no passing error hides it. */
 export async function allEnded<Result>(tasks: readonly Promise<Result>[]): Promise<Result[]> {
-  await Promise.allSettled(tasks);
+  for (const result of await Promise.allSettled(tasks))
+    if (result.status === 'rejected' && result.reason instanceof DivergenceError) throw result.reason;
   return Promise.all(tasks);
 }

@@ -1,2 +1,3 @@
+export type { StandbyRules } from './core/judge-point.ts';
 export { declareStandbyMetrics } from './metrics.ts';
 export { NodeStandby } from './node-standby.ts';

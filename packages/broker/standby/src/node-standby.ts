@@ -8,9 +8,11 @@ import {
 } from '@ottla/rpc';
 import type { PairedNode } from '@ottla/services';
 import { Administration } from './administration.ts';
-import { Contact, isPrimary } from './contact.ts';
+import { Contact } from './contact.ts';
 import { changeSite, type StandbyContext } from './context.ts';
 import { Coordinator } from './coordinator/coordinator.ts';
+import { type StandbyRules, standbyRules } from './core/judge-point.ts';
+import { isPrimary } from './core/roles.ts';
 import { LeaderWork } from './leader/leader-work.ts';
 import { declareStandbyMetrics } from './metrics.ts';
 import { Holds } from './primary/holds.ts';
@@ -30,8 +32,8 @@ export class NodeStandby implements PairedNode {
   #coordinator: Coordinator | undefined;
   #unsubscribe: (() => void) | undefined;
 
-  constructor(ports: StandbyContext) {
-    const context = { ...ports, randomness: ports.randomness.stream('standby') };
+  constructor(ports: Omit<StandbyContext, 'rules'>, rules: StandbyRules = standbyRules) {
+    const context = { ...ports, rules, randomness: ports.randomness.stream('standby') };
     this.#context = context;
     this.#client = new SiteClient(context);
     this.#contact = new Contact(context, this.#client);
@@ -44,9 +46,12 @@ export class NodeStandby implements PairedNode {
   async start(): Promise<void> {
     const { server, metadata, metrics, clock } = this.#context;
     server.handle(peerStandbyService.holdForStandby, (request) => this.#holds.serve(request));
-    server.handle(peerStandbyService.reachCuts, (request) => this.#work.serve(request));
+    server.handle(peerStandbyService.reachCuts, (request) => this.#work.serve(request, 'reach'));
+    server.handle(peerStandbyService.rewindToCuts, (request) => this.#work.serve(request, 'rewind'));
     server.handle(peerStandbyService.describeOwnRound, () =>
-      Promise.resolve(this.#coordinator?.describe() ?? { problem: '', remainingOffsets: 0, lacking: [] }),
+      Promise.resolve(
+        this.#coordinator?.describe() ?? { problem: '', remainingOffsets: 0, lacking: [], stopReason: '' },
+      ),
     );
     declareStandbyMetrics(metrics, () => {
       const site = metadata.image().standby;

@@ -1,34 +1,43 @@
-/** The files with what only this site had. They are outside of the directories of topics, so only an operator deletes them. */
+/** The files with what only this site had. `SiteVolumes` reports them until an operator removes them. */
+import { emptyImage, type MetadataImage, type Site } from '@ottla/metadata-core';
+import { writeWhole } from '@ottla/partitions';
 import type { StandbyContext } from './context.ts';
+import { changesBetween } from './followed-metadata.ts';
+
+/** An era may have several rewinds with the same offsets. The serial keeps their files apart, and stays the same if one is repeated. */
+export function rewindPrefix({ era, seen, point }: Site): string {
+  return `era-${era}.rewind-${seen?.serial ?? point?.takenAtMs ?? 0}`;
+}
 
 /** Resolves with the path when the file is durable. A repetition replaces it. */
 export async function writeSetAside(
-  { files, logDirectory }: StandbyContext,
+  { files, logDirectory, volumes }: StandbyContext,
   name: string,
-  parts: AsyncIterable<readonly Uint8Array[]> | Iterable<readonly Uint8Array[]>,
+  parts: Parameters<typeof writeWhole>[2],
 ): Promise<string> {
-  const directory = `${logDirectory}/set-aside`;
+  const directory = volumes.setAsideDirectory;
   const path = `${directory}/${name}`;
-  const temporary = `${path}.tmp`;
   await files.makeDirectory(directory);
   await files.syncDirectory(logDirectory);
-  if ((await files.stat(temporary)) !== undefined) await files.remove(temporary);
-  const file = await files.open(temporary, 'create');
-  const fill = async (): Promise<void> => {
-    let position = 0;
-    for await (const chunks of parts) {
-      await file.write(chunks, position);
-      for (const { length } of chunks) position += length;
-    }
-    await file.sync();
-  };
-  try {
-    await fill().finally(() => file.close());
-  } catch (error) {
-    await files.remove(temporary);
-    throw error;
-  }
-  await files.rename(temporary, path);
+  await writeWhole(files, path, parts);
   await files.syncDirectory(directory);
   return path;
+}
+
+/** The next point replaces the keys, schemas and configs of this image. */
+export async function setMetadataAside(context: StandbyContext, prefix: string, image: MetadataImage): Promise<void> {
+  const path = await writeSetAside(context, `${prefix}.metadata.jsonl`, linesOf(image));
+  context.logger.warn('standby.metadata_set_aside', { path });
+}
+
+/** Passwords are left out. */
+function* linesOf(image: MetadataImage): Generator<Uint8Array[]> {
+  for (const record of changesBetween(emptyImage, image)) {
+    if (record.kind === 'credentialSet') continue;
+    const shown =
+      record.kind === 'keySet'
+        ? { ...record, key: { ...record.key, value: Buffer.from(record.key.value).toString('base64') } }
+        : record;
+    yield [Buffer.from(`${JSON.stringify(shown)}\n`)];
+  }
 }

@@ -22,6 +22,9 @@ const secretHeader = 'ottla-pair-secret';
 const linkName = '(standby)';
 const secretSetting = 'bearer.auth.token';
 
+/** `stopReason` is empty unless it was requested, and the other site is a standby that has stopped. */
+export type OtherReport = SiteReport & { readonly stopReason: string };
+
 interface Connection {
   readonly stored: string;
   readonly secret: string;
@@ -69,15 +72,15 @@ export class SiteClient {
   }
 
   /** Asks all known addresses, so that a dead node costs no time. */
-  async exchange(site: SiteReport): Promise<SiteReport> {
+  async exchange(site: SiteReport, withStopReason: boolean): Promise<OtherReport> {
     const attempts = this.#current().addresses.map(async (address) => {
-      const response = await this.#unary(address, sitesService.exchangeSites, { site }, exchangeMsMax);
+      const response = await this.#unary(address, sitesService.exchangeSites, { site, withStopReason }, exchangeMsMax);
       if (response.site === undefined || response.site.clusterId === site.clusterId)
         throw refusal(
           `${hostAndPort(address.host, address.port)} leads to this site. Give each site addresses of its own.`,
         );
       this.#preferred ??= address;
-      return response.site;
+      return { ...response.site, stopReason: response.stopReason };
     });
     return Promise.any(attempts).catch((error: unknown) => {
       throw (error as AggregateError).errors[0];

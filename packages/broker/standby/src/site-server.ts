@@ -1,9 +1,10 @@
 /** Serves the calls of the other site. The listener has checked its secret. */
-import type { RpcCallInfo, RpcMethod, RpcStream } from '@ottla/base';
+import { type RpcCallInfo, type RpcMethod, type RpcStream, wait } from '@ottla/base';
 import { sitesService } from '@ottla/rpc';
 import type { Contact } from './contact.ts';
-import { currentSite, enterPhase, refusal, type StandbyContext } from './context.ts';
+import { currentSite, describeRound, enterPhase, refusal, type StandbyContext } from './context.ts';
 import { cutOf } from './cuts.ts';
+import { exchangeMsMax } from './limits.ts';
 import { Points } from './primary/points.ts';
 import { sendBatches } from './primary/read-batches.ts';
 
@@ -17,9 +18,13 @@ type Handler<Request = never, Response = unknown> = (
 export function siteHandlers(context: StandbyContext, contact: Contact): ReadonlyMap<string, Handler> {
   const points = new Points(context);
   return new Map([
-    handler(sitesService.exchangeSites, async ({ site }) => {
+    handler(sitesService.exchangeSites, async ({ site, withStopReason }) => {
       if (site !== undefined) await contact.learn(site);
-      return { site: contact.reportOf(await currentSite(context)) };
+      // A coordinator that does not respond must not make the whole site look unreachable.
+      const round = withStopReason
+        ? await Promise.race([describeRound(context), wait(context.timers, exchangeMsMax / 4).then(() => undefined)])
+        : undefined;
+      return { site: contact.reportOf(await currentSite(context)), stopReason: round?.stopReason ?? '' };
     }),
     handler(sitesService.takeSitePoint, (request, call) => points.take(request, call)),
     handler(sitesService.readSitePage, (request) => ({ page: points.page(request) })),
@@ -39,12 +44,19 @@ export function siteHandlers(context: StandbyContext, contact: Contact): Readonl
       return {};
     }),
     handler(sitesService.describeEra, async () => {
-      const { era, point, ranges } = await currentSite(context);
+      const { era, point, ranges, seen } = await currentSite(context);
       if (point === undefined) throw refusal('it has no point');
       const cuts = [...ranges].flatMap(([topicId, own]) =>
         own.endOffsets.map((_, index) => cutOf(topicId, index, own)),
       );
-      return { era, takenAtMs: point.takenAtMs, isFinal: point.isFinal, cuts };
+      const { takenAtMs, isFinal } = point;
+      return {
+        era,
+        takenAtMs,
+        isFinal,
+        cuts,
+        ...(seen && { seenSerial: seen.serial, seenGeneration: seen.generation }),
+      };
     }),
   ]);
 }

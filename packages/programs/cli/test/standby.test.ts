@@ -1,5 +1,5 @@
 /** `ottla standby` between real clusters, with the commands of the guide. */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin, type StandbyStatus } from '@ottla/admin';
@@ -166,7 +166,55 @@ test('the file of a returned site is dumped with its topic and partition', { tim
   const status = JSON.parse(await east.ok('standby status --json')) as StandbyStatus;
   const { out } = await ottla('record', 'dump', status.setAside[0]?.path ?? '', '--format', '%t %p %s');
   expect(out).toMatch(/^[0-9a-f]{32} 2 lost/);
-  expect(await east.ok('standby status')).toContain('files of earlier disasters are not listed');
+  expect(await east.ok('standby status')).toContain(status.setAside[0]?.path);
+  expect((await east.run('standby status --fail-on warning')).code).toBe(1);
+  expect((await east.run('doctor')).out).toContain('has set aside data');
+
+  for (const { path } of status.setAsideFiles) await rm(path);
+
+  await east.ok('standby status --fail-on warning');
+  expect((await east.run('doctor')).out).not.toContain('has set aside data');
+});
+
+test('a standby stops for a reverted primary, and keeps the newer topic in a file after a rewind', {
+  timeout,
+}, async () => {
+  const root = await mkdtemp(join(tmpdir(), 'ottla-site-'));
+  onTestFinished(() => rm(root, { recursive: true, force: true }));
+  const dataDir = join(root, 'east');
+  const snapshot = join(root, 'snapshot');
+  const [east, west] = await Promise.all([site({ dataDir }), site({ dataDir: join(root, 'west') })]);
+  await west.ok(`standby pair --primary ${east.address}`);
+  await west.nextPoint();
+  expect(await west.refusal('standby rewind')).toContain('has not stopped');
+  await east.cluster.kill(0);
+  await cp(dataDir, snapshot, { recursive: true });
+  await east.cluster.restart(0);
+  await east.ok('topic create newer --partitions 1');
+  const producer = new Producer({ bootstrapServers: east.address });
+  await producer.send({ topic: 'newer', value: 'only copy' }).finally(() => producer.close());
+  await west.nextPoint();
+
+  await east.cluster.kill(0);
+  await rm(dataDir, { recursive: true });
+  await cp(snapshot, dataDir, { recursive: true });
+  await east.cluster.restart(0);
+
+  const advice = /gone backwards.*"ottla standby promote --force".*"ottla standby rewind"/;
+  for (const one of [west, east])
+    await vi.waitFor(async () => expect(await one.ok('standby status')).toMatch(advice), {
+      timeout: 60_000,
+      interval: 200,
+    });
+  expect((await west.run('standby status --fail-on problem')).code).toBe(1);
+  expect((await west.run('doctor')).out).toContain('gone backwards');
+  expect(await west.refusal('standby switch')).toContain('gone backwards');
+
+  const { setAside } = JSON.parse(await west.ok('standby rewind --json')) as StandbyStatus;
+
+  expect((await ottla('record', 'dump', setAside[0]?.path ?? '')).out).toContain('only copy');
+  await west.ok('standby status --fail-on problem');
+  expect((await west.run('standby status --fail-on warning')).code).toBe(1);
 });
 
 test('a Kafka group continues after a switch at its offset, without waiting for its former member', {

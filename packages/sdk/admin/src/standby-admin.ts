@@ -23,6 +23,7 @@ import type {
 const actionWords = {
   switch: 'switch the sites',
   promote: 'promote the standby',
+  rewind: 'rewind the standby',
   startDrill: 'start the drill',
   endDrill: 'end the drill',
   unpair: 'unpair the site',
@@ -133,6 +134,17 @@ export class StandbyAdmin {
       options,
       async (options) => acceptable(await this.#change('promote', 'primary', options), options),
     );
+  }
+
+  /**
+   * Makes a stopped standby follow a primary that has gone backwards. The records that only the standby has are set aside. Resolves when
+   * it has a complete point again.
+   */
+  rewind(options: StandbyWaitOptions = {}): Promise<StandbyStatus> {
+    return this.#guard.run({ method: 'rewind', names: { onProgress: true } }, options, async (options) => {
+      await this.#begin('rewind', options);
+      return this.#until(({ incomplete }) => incomplete.length === 0, options);
+    });
   }
 
   /** Opens this site for a test. It copies nothing until `endDrill`. */

@@ -31,12 +31,16 @@ export interface StandbyStatus {
   readonly pointAgeMs?: number | undefined;
   /** The time of this site's point. On a primary, that is the point of its promotion. */
   readonly pointTakenAtMs?: number | undefined;
-  /** The topics, or `(metadata)`, that do not fit this site's point. */
+  /** The topics, or `(metadata)`, that do not fit this site's point. It has `(rewind)` during a rewind. */
   readonly incomplete: readonly string[];
   /** The offsets that the next point still lacks. */
   readonly remainingOffsets: number;
   /** Sentences about what keeps the sites from their work. */
   readonly problems: readonly string[];
+  /** Whether the standby has stopped following because its primary has gone backwards. Call `promote` with `force`, or `rewind`. */
+  readonly isStopped: boolean;
+  /** The files in `logs/set-aside` of the brokers, of all eras. They are a finding of `doctor` until they are moved or deleted. */
+  readonly setAsideFiles: readonly { readonly nodeId: number; readonly path: string }[];
   /** The records that this site has removed from its logs in this era, also those of internal topics. */
   readonly setAsideRecords: number;
   /** Their files, the 1,000 largest ones. */

@@ -131,8 +131,9 @@ export class LinkFetcher {
   #unroute(copier: PartitionCopier): void {
     this.#routes.get(copier)?.remove(copier);
     this.#routes.set(copier, undefined);
-    // Without topic ids, only its batches show that a topic was created again meanwhile.
-    if (copier.sourceTopicId === noTopicId) copier.forgetPosition();
+    // Only its batches show that the source was reverted meanwhile, because it then uses a leader epoch a second time. The same goes for a
+    // topic that was created again in a source without topic ids.
+    copier.forgetPosition();
   }
 }
 

@@ -32,7 +32,7 @@ import { Lag } from '../core/lag.ts';
 import { type Append, type Decision, type Position, positionAtStart } from '../core/position.ts';
 import type { MirrorRules } from '../core/rules.ts';
 import { producerReset } from '../core/sealing.ts';
-import { type CopiedPlace, stopReason } from '../core/stop-reasons.ts';
+import { type CopiedPlace, shorterReason, stopReason } from '../core/stop-reasons.ts';
 import { retryMsMax, retryMsMin, uncommittedBytesMax } from '../limits.ts';
 import { appendAbort, appendCopied, readLastHeader } from './mirror-log.ts';
 
@@ -351,10 +351,9 @@ export class PartitionCopier {
   }
 
   #failAsShorter(): void {
-    const { endOffset } = this.partition.log;
-    this.fail(
-      `The source ends before offset ${endOffset}, where the copy ends. If that lasts, the source has lost records.`,
-    );
+    // The source may grow beyond the copy with other records, and only the last batch shows that.
+    this.forgetPosition();
+    this.fail(shorterReason(this.place, this.partition.log.endOffset));
   }
 
   #isCurrent(cursor: Cursor): boolean {

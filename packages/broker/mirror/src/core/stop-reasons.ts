@@ -12,12 +12,21 @@ export function forcedPromotionOf({ link, topic }: CopiedPlace): string {
   return `"ottla mirror promote ${link} ${topic} --force"`;
 }
 
+function bothWaysOut(place: CopiedPlace): string {
+  return `Delete the mirror topic to copy it anew, or keep its records with ${forcedPromotionOf(place)}.`;
+}
+
+/** It does not stop the topic, because a new leader of the source may only be catching up with its high watermark. */
+export function shorterReason(place: CopiedPlace, endOffset: number): string {
+  return `The source ends before offset ${endOffset}, where the copy ends. If that lasts, the source has lost records or was reverted. ${bothWaysOut(place)}`;
+}
+
 export function stopReason(cause: StopCause | 'markerMissed' | 'recreated', place: CopiedPlace, offset = 0): string {
   const { link, partition } = place;
-  const advice = `Delete the mirror topic to copy it anew, or keep its records with ${forcedPromotionOf(place)}.`;
+  const advice = bothWaysOut(place);
   return {
     recreated: `The source topic was deleted and created again. ${advice}`,
-    diverged: `The source no longer has the copied records of partition ${partition} at offset ${offset}, as after an unclean election. ${advice}`,
+    diverged: `The source no longer has the copied records of partition ${partition} at offset ${offset}, as after an unclean election or a reverted snapshot. ${advice}`,
     oldFormat: `Partition ${partition} has a message in the format before Kafka 0.11 at offset ${offset}, which Ottla cannot store. Delete those records on the source, and run "ottla mirror resume ${link}".`,
     tombstones: `Partition ${partition} may lag by more than delete.retention.ms, so the source may have removed tombstones or transaction markers after offset ${offset}. Delete the mirror topic to copy it anew, or accept that with "ottla mirror resume ${link}".`,
     markerMissed: `The source has ended the transaction at offset ${offset} of partition ${partition}, and removed its marker before it was copied. ${advice}`,

@@ -5,7 +5,6 @@
  * INV-REPAIR-2: a follower removes committed records that its leader lacks only after their file is durable. Only an operator deletes that file.
  */
 import {
-  type FileHandle,
   type FileSystem,
   FileSystemError,
   type Logger,
@@ -17,9 +16,10 @@ import {
 } from '@ottla/base';
 import type { LogManager, PartitionLog } from '@ottla/log';
 import type { RemovedRecords } from '@ottla/replication';
-import { setAsideCheckMs, setAsideFilesMax, setAsideReadBytes, unconfirmedKeptMs } from '../limits.ts';
+import { setAsideCheckMs, setAsideFilesMax, unconfirmedKeptMs } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { ReplicationTimers } from './replication-types.ts';
+import { batchesOfRange, writeWhole } from './set-aside-file.ts';
 
 interface SetAsideOptions {
   readonly files: FileSystem;
@@ -112,14 +112,10 @@ export class SetAsideRecords {
     // The file exists if the truncation after it was interrupted.
     if ((await files.stat(path)) === undefined) {
       await this.#makeRoom(log, records);
-      if (log.writtenEndOffset < endOffset) await log.sync();
-      try {
-        const file = await files.open(`${path}.tmp`, 'create');
-        await this.#copy(log, records, file).finally(() => file.close());
-        await files.rename(`${path}.tmp`, path);
-      } finally {
-        await this.#remove(`${path}.tmp`);
-      }
+      const batches = batchesOfRange(log, records, () => {
+        if (this.#isClosed) throw new Error('the broker stops');
+      });
+      await writeWhole(files, path, batches);
     }
     await files.syncDirectory(directory);
     await this.#add({ topicId: log.topicId, partition: log.partition, path, ...records });
@@ -140,22 +136,6 @@ export class SetAsideRecords {
     const usedBytes = all.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     const lackingBytes = Math.ceil(usedBytes + 2 * log.sizeFrom(startOffset) - this.#options.spareBytes());
     if (lackingBytes > 0) throw new Error(`the volume needs ${lackingBytes} more free bytes`);
-  }
-
-  async #copy(log: PartitionLog, { startOffset, endOffset }: RemovedRecords, file: FileHandle): Promise<void> {
-    const request = { endOffsetMax: endOffset, bytesMax: setAsideReadBytes, minOneBatch: true, readAhead: false };
-    let position = 0;
-    for (let offset = startOffset; offset < endOffset; ) {
-      if (this.#isClosed) throw new Error('the broker stops');
-      const read = await log.read({ ...request, startOffset: offset });
-      if (read.kind === 'damaged') throw new Error(read.message);
-      if (read.kind !== 'batches' || read.nextOffset <= offset) throw new Error(`offset ${offset} cannot be read`);
-      await file.write(read.chunks, position);
-      for (const buffer of read.bufferRefs) buffer.release();
-      position += read.bytes;
-      offset = read.nextOffset;
-    }
-    await file.sync();
   }
 
   async #find(topicId: TopicId): Promise<void> {

@@ -4,7 +4,6 @@ import {
   type BrokerId,
   type Clock,
   ErrorCode,
-  type Logger,
   messageOf,
   outcome,
   type RpcCallInfo,
@@ -24,6 +23,7 @@ import type { PartitionTable, Submitted } from '@ottla/partitions';
 import { type ChangeSiteRequest, type DescribeStandbyResponse, type PairSiteRequest, sitesService } from '@ottla/rpc';
 import type { PeerCallServer } from '../peers/peer-call-server.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
+import { SiteVolumes, type SiteVolumesContext } from './site-volumes.ts';
 
 /** The parts of a broker that the package uses. */
 export interface StandbyParts {
@@ -31,6 +31,7 @@ export interface StandbyParts {
   readonly nodeId: BrokerId;
   readonly metadata: MetadataAccess;
   readonly partitions: PartitionTable;
+  readonly volumes: Pick<SiteVolumes, 'setAsideDirectory' | 'fullNodes'>;
   readonly logDirectory: string;
   readonly peers: Pick<PeerCalls, 'call'>;
   readonly server: Pick<PeerCallServer, 'handle'>;
@@ -52,10 +53,9 @@ export interface PairedNode {
   serve(path: string, request: unknown, call: RpcCallInfo, stream: RpcStream<unknown>): Promise<unknown>;
 }
 
-interface StandbyContext extends Omit<StandbyParts, 'sharedSettings'> {
+interface StandbyContext extends Omit<StandbyParts, 'sharedSettings' | 'volumes'>, SiteVolumesContext {
   readonly admission: Admission;
   readonly defaults: NodeDefaults;
-  readonly logger: Logger;
   readonly standby?: ((parts: StandbyParts) => Promise<PairedNode>) | undefined;
 }
 
@@ -68,12 +68,14 @@ const auditedCalls = new Map([
 
 export class StandbyService {
   readonly #context: StandbyContext;
+  readonly #volumes: SiteVolumes;
   #loading: Promise<PairedNode> | undefined;
   #running: PairedNode | undefined;
   #isClosed = false;
 
   constructor(context: StandbyContext) {
     this.#context = context;
+    this.#volumes = new SiteVolumes(context);
   }
 
   /** Checks the secret of a call from the other site. Returns its handler, or undefined if it is refused. */
@@ -118,12 +120,17 @@ export class StandbyService {
       const image = metadata.image();
       const isTiered = (name: string): boolean =>
         topicConfigValue(image, name, defaults, topicConfigDeclarations.remoteStorageEnable);
+      const [site, files] = await Promise.all([
+        image.standby && this.#load().then((node) => node.describe()),
+        this.#volumes.setAsideFiles(),
+      ]);
       return {
         ...unpaired,
         clusterId: image.cluster.clusterId,
         settings: this.#sharedSettings(),
         tieredTopics: [...image.topicIds.keys()].filter(isTiered).length,
-        ...(image.standby && (await (await this.#load()).describe())),
+        setAsideFiles: files,
+        ...site,
       };
     });
   }
@@ -190,6 +197,7 @@ export class StandbyService {
       nodeId,
       metadata,
       partitions,
+      volumes: this.#volumes,
       logDirectory,
       peers,
       server,
@@ -213,4 +221,5 @@ const unpaired = {
   problems: [],
   setAsideRecords: 0,
   setAside: [],
+  isStopped: false,
 };

@@ -38,8 +38,10 @@ export class Coordinator {
   }
 
   describe(): DescribeOwnRoundResponse {
+    const { stopReason, unprotected } = this.#following;
     return {
-      problem: this.#failures > quietFailuresMax ? this.#problem : this.#following.unprotected,
+      stopReason,
+      problem: this.#failures > quietFailuresMax ? this.#problem : stopReason || unprotected,
       remainingOffsets: this.#round?.remainingOffsets ?? 0,
       lacking: this.#following.lacking,
     };

@@ -1,20 +1,30 @@
 /**
  * Brings a standby from one point to the next.
  *
- * 1. The primary takes a point.
- * 2. Its new topics and partitions are created. They belong to no point yet.
+ * 1. The primary takes a point. `judgePoint` decides whether the standby follows it.
+ * 2. Its serial is stored, and its new topics and partitions are created. They belong to no point yet.
  * 3. The leaders copy their logs up to its cuts.
  * 4. One commit applies its metadata and stores its cuts.
  *
  * INV-STANDBY-4: until step 4, the site has all of the previous point, except for the parts that it has marked as incomplete before.
  */
 import { counted, type TopicId } from '@ottla/base';
-import { emptyImage, type MetadataImage, type MetadataRecord, type StagedTopic } from '@ottla/metadata-core';
+import {
+  emptyImage,
+  hasCapability,
+  type MetadataImage,
+  type MetadataRecord,
+  type StagedTopic,
+  withIncomplete,
+} from '@ottla/metadata-core';
 import { type SiteLack, sitesService, type TakeSitePointResponse } from '@ottla/rpc';
+import { DivergenceError } from '../context.ts';
+import type { Verdict } from '../core/judge-point.ts';
 import { cutsByTopic, rangeChanges } from '../cuts.ts';
 import { changesBetween, withPage } from '../followed-metadata.ts';
 import { stagedPartitionsMax } from '../limits.ts';
 import type { SiteClient } from '../site-client.ts';
+import { rewind } from './rewind.ts';
 import type { Round } from './round.ts';
 
 export class Following {
@@ -25,6 +35,9 @@ export class Following {
   #own: { readonly version: number; readonly image?: MetadataImage } | undefined;
   #lacking: readonly SiteLack[] = [];
   #unprotected = '';
+  #stopReason = '';
+  /** Whether the last copy has failed while a volume of this site was full. */
+  #isFull = false;
 
   constructor(client: SiteClient) {
     this.#client = client;
@@ -40,6 +53,11 @@ export class Following {
     return this.#unprotected;
   }
 
+  /** Empty unless the primary has gone backwards. It stays until a point is copied or a rewind starts. */
+  get stopReason(): string {
+    return this.#stopReason;
+  }
+
   /** Resolves with whether the primary has handed over. */
   async advance(round: Round): Promise<boolean> {
     const { site, context } = round;
@@ -50,10 +68,16 @@ export class Following {
     }
     const takenAtMs = Math.floor(context.clock.wallMs());
     const taken = await this.#take(round);
-    const { cuts, nodes, generation, closedVersion, incomplete } = taken;
+    const { cuts, generation, closedVersion, incomplete } = taken;
     const { image } = this.#taken;
-    await stage(round, taken, image);
-    await round.reach(cuts, nodes);
+    const judged = context.rules.judgePoint(site, context.metadata.image().topics, taken);
+    const verdict = judged.kind === 'follow' ? await this.#copy(round, taken) : judged;
+    this.#stopReason = verdict.kind === 'stop' ? verdict.message : '';
+    if (verdict.kind === 'stop') throw new Error(verdict.message);
+    if (verdict.kind === 'rewind') {
+      await rewind(round, taken);
+      return false;
+    }
     this.#lacking = round.lacking;
     this.#unprotected = unprotectedText(taken, image);
     const from = this.#own.image ?? context.metadata.image();
@@ -61,7 +85,9 @@ export class Following {
       yield* changesBetween(from, image);
       yield* rangeChanges(site, cuts);
     }
-    await round.apply(changes(), { takenAtMs, generation, isFinal: closedVersion !== undefined, incomplete });
+    await round.apply(changes(), {
+      point: { takenAtMs, generation, isFinal: closedVersion !== undefined, incomplete },
+    });
     this.#own = { version: round.version, image };
     if (closedVersion === undefined) return false;
     await this.#client.call(sitesService.replaceSite, { closedVersion });
@@ -69,25 +95,49 @@ export class Following {
   }
 
   async #take({ site, context }: Round): Promise<TakeSitePointResponse> {
-    const { metadataLevel } = context.metadata.image().cluster;
+    const { cluster, topics } = context.metadata.image();
     const taken = await this.#client.call(sitesService.takeSitePoint, {
       era: site.era,
-      metadataLevel,
+      metadataLevel: cluster.metadataLevel,
       baseId: this.#taken.id,
+      seenSerial: site.seen?.serial ?? 0,
+      topicIds: [...topics.keys()],
     });
     const { id, hasBase, firstPage, pageCount } = taken;
-    const generation = site.point?.generation ?? -1;
-    // Its metadata may be older than ours, and what is absent there is no reason to delete.
-    if (generation !== -1 && generation !== taken.generation)
-      throw new Error(
-        'The primary was restored or recovered, so this standby may have more than it. Keep that with "ottla standby promote --force", or follow the primary with "ottla standby pair".',
-      );
     let image = withPage(hasBase ? this.#taken.image : emptyImage, firstPage);
     for (let index = 1; index < pageCount; index += 1)
       image = withPage(image, (await this.#client.call(sitesService.readSitePage, { id, index })).page);
     this.#taken = { id, image };
     return taken;
   }
+
+  /** Steps 2 and 3. The verdict changes if a leader finds that the primary lacks records. */
+  async #copy(round: Round, taken: TakeSitePointResponse): Promise<Verdict> {
+    const { site, context } = round;
+    const { cuts, nodes, serial, generation } = taken;
+    const { image } = this.#taken;
+    const freesSpace = this.#isFull;
+    this.#isFull = false;
+    try {
+      const isNew = serial !== site.seen?.serial || generation !== site.seen.generation;
+      if (isNew && hasCapability(context.metadata.image(), 'pointSerials'))
+        await round.apply([], { seen: { serial, generation } });
+      if (freesSpace) await deleteTopicsEarly(round, image);
+      await stage(round, taken, image);
+      await round.reach(cuts, { nodes, freesSpace });
+      return { kind: 'follow' };
+    } catch (error) {
+      if (error instanceof DivergenceError) return context.rules.judgeLoss(site, taken, error.message);
+      const fullNodes = await context.volumes.fullNodes();
+      this.#isFull = fullNodes.length > 0;
+      throw this.#isFull ? new Error(fullText(fullNodes), { cause: error }) : error;
+    }
+  }
+}
+
+/** The standby rejects deletions by clients, so the usual advice for a full volume would not work there. */
+function fullText(nodeIds: readonly number[]): string {
+  return `No point completes, because the standby's volume is full on ${nodeIds.length === 1 ? 'node' : 'nodes'} ${nodeIds.join(', ')}. Enlarge it, or delete topics or records on the primary, or shorten their retention there; the standby then deletes them too.`;
 }
 
 function unprotectedText({ cuts }: TakeSitePointResponse, { topics }: MetadataImage): string {
@@ -97,6 +147,19 @@ function unprotectedText({ cuts }: TakeSitePointResponse, { topics }: MetadataIm
   const offsets = short.reduce((sum, { uncommittedOffsets }) => sum + uncommittedOffsets, 0);
   const name = `${topics.get(first.topicId as TopicId)?.name}-${first.partition}`;
   return `The point lacks the last ${counted(offsets, 'offset')} of ${counted(short.length, 'partition')} with too few in-sync replicas, such as ${name}; run "ottla doctor" on the primary.`;
+}
+
+/** Step 4 would delete these topics too, but a full volume keeps the round from reaching it. */
+async function deleteTopicsEarly(round: Round, primary: MetadataImage): Promise<void> {
+  const { topics, standby } = round.context.metadata.image();
+  const deleted = [...topics.values()].filter(({ id }) => !primary.topics.has(id));
+  if (deleted.length === 0) return;
+  let point = standby?.point;
+  for (const { id, name } of deleted) if (round.site.ranges.has(id)) point = withIncomplete(point, name);
+  await round.apply(
+    deleted.map(({ id }): MetadataRecord => ({ kind: 'topicDeleted', topicId: id })),
+    { point },
+  );
 }
 
 async function stage(

@@ -1,10 +1,19 @@
 /** One attempt of the coordinator. Each change is based on the one before, so a round fails if anybody else has changed the site. */
 import { type BrokerId, randomHex, type TopicId } from '@ottla/base';
-import type { MetadataRecord, SitePhase, StandbyChange, StandbyPoint, StandbyState } from '@ottla/metadata-core';
+import type { MetadataRecord, SitePhase, StandbyChange, StandbyState } from '@ottla/metadata-core';
 import { wholeMetadata } from '@ottla/metadata-core';
 import { peerStandbyService, type SiteCut, type SiteLack, type SiteNode } from '@ottla/rpc';
-import { allEnded, changeSite, enterPhase, grouped, type StandbyContext } from '../context.ts';
+import { allEnded, changeSite, DivergenceError, enterPhase, grouped, type StandbyContext } from '../context.ts';
 import { pagesOf } from '../followed-metadata.ts';
+
+interface ReachOptions {
+  /** The brokers of the primary. */
+  readonly nodes?: readonly SiteNode[];
+  /** See `ReachCutsRequest`. */
+  readonly freesSpace?: boolean;
+  /** See `RewindToCuts`. */
+  readonly rewinds?: boolean;
+}
 
 export class Round {
   readonly context: StandbyContext;
@@ -40,17 +49,23 @@ export class Round {
     return enterPhase(this.context, this.#version, phase);
   }
 
-  /** Commits records, with `point` in the last commit. Between several commits, the metadata belongs to no point. */
-  async apply(changes: Iterable<MetadataRecord>, point?: StandbyPoint): Promise<void> {
+  /** Commits records, with `point` and `seen` in the last commit. Between several commits, the metadata belongs to no point. */
+  async apply(
+    changes: Iterable<MetadataRecord>,
+    last: Pick<Extract<StandbyChange, { kind: 'copy' }>, 'point' | 'seen'> = {},
+  ): Promise<void> {
     const pages = await pagesOf(changes, this.context);
-    if (point !== undefined && pages.length > 1)
+    if (last.point !== undefined && pages.length > 1)
       await changeSite(this.context, this.#version, { kind: 'markIncomplete', name: wholeMetadata });
-    for (const records of pages)
-      await this.change({ kind: 'copy', records, point: records === pages.at(-1) ? point : undefined });
+    for (const records of pages) await this.change({ kind: 'copy', records, ...(records === pages.at(-1) && last) });
   }
 
-  /** Resolves when all in-sync replicas of this site have their logs at these cuts. */
-  async reach(all: readonly SiteCut[], nodes: readonly SiteNode[] = []): Promise<void> {
+  /** Resolves when all in-sync replicas of this site have their logs at these cuts. A `DivergenceError` comes before other errors. */
+  async reach(
+    all: readonly SiteCut[],
+    { nodes = [], freesSpace = false, rewinds = false }: ReachOptions = {},
+  ): Promise<void> {
+    const method = rewinds ? peerStandbyService.rewindToCuts : peerStandbyService.reachCuts;
     const { metadata, peers, randomness } = this.context;
     const { topics } = metadata.image();
     const attempt = randomHex(randomness);
@@ -67,12 +82,14 @@ export class Round {
     await allEnded(
       [...byLeader].map(async ([id, cuts]) => {
         while (this.#isWanted()) {
-          const response = await peers.call(id, peerStandbyService.reachCuts, {
+          const response = await peers.call(id, method, {
             attempt,
             version: this.#version,
             cuts,
             nodes,
+            freesSpace,
           });
+          if (response?.hasDiverged === true) throw new DivergenceError(response.problem);
           if (response?.problem !== '')
             throw new Error(`Node ${id} of this site: ${response?.problem ?? 'no response'}`);
           this.#remaining.set(id, response.remainingOffsets);

@@ -1,9 +1,10 @@
 /** The work of the phases that lead to another one. Another coordinator can repeat each from its beginning. */
-import { emptyImage, type MetadataImage, type MetadataRecord, wholeMetadata } from '@ottla/metadata-core';
+import { emptyImage, type MetadataRecord, pendingRewind, wholeMetadata } from '@ottla/metadata-core';
 import { sitesService } from '@ottla/rpc';
+import { isOlderCopy } from '../core/judge-point.ts';
 import { cutOf, rangeChanges } from '../cuts.ts';
 import { changesBetween, pagesOf, withPage } from '../followed-metadata.ts';
-import { writeSetAside } from '../set-aside-files.ts';
+import { setMetadataAside } from '../set-aside-files.ts';
 import type { SiteClient } from '../site-client.ts';
 import type { Round } from './round.ts';
 
@@ -27,25 +28,19 @@ export async function endDrill(round: Round): Promise<void> {
   await round.enter('following');
 }
 
-/** A replaced primary takes the point of the promotion as its own. Up to there, both sites have the same records. */
+/** A replaced primary takes the point of the promotion as its own. Up to there, both sites have the same records, unless this one is an older copy. */
 export async function learnPoint(round: Round, client: SiteClient): Promise<void> {
   const { site, context } = round;
-  const { era, takenAtMs, isFinal, cuts } = await client.call(sitesService.describeEra, {});
+  const successor = await client.call(sitesService.describeEra, {});
+  const { era, takenAtMs, isFinal, cuts } = successor;
   if (era <= site.era) throw new Error('The other site has not taken over yet.');
   if (era > site.era + 1)
     throw new Error(
       `This site is an old copy from era ${site.era}, and the primary is in era ${era}. Pair an empty cluster instead.`,
     );
-  if (!isFinal) {
-    const path = await writeSetAside(context, `era-${era}.metadata.jsonl`, linesOf(context.metadata.image()));
-    context.logger.warn('standby.metadata_set_aside', { path });
-  }
-  await round.apply(rangeChanges(site, cuts), {
-    takenAtMs,
-    isFinal: false,
-    generation: -1,
-    incomplete: isFinal ? [] : [wholeMetadata],
-  });
+  if (!isFinal) await setMetadataAside(context, `era-${era}`, context.metadata.image());
+  const incomplete = [...(isFinal ? [] : [wholeMetadata]), ...(isOlderCopy(site, successor) ? [pendingRewind] : [])];
+  await round.apply(rangeChanges(site, cuts), { point: { takenAtMs, isFinal: false, generation: -1, incomplete } });
   await round.enter('returning');
 }
 
@@ -59,16 +54,4 @@ function cutAllBack(round: Round): Promise<void> {
   return round.reach(
     topics.flatMap(({ id, partitions }) => partitions.map((_, index) => cutOf(id, index, round.site.ranges.get(id)))),
   );
-}
-
-/** The next point replaces the keys, schemas and configs that were changed after the last one. Passwords are left out. */
-function* linesOf(image: MetadataImage): Generator<Uint8Array[]> {
-  for (const record of changesBetween(emptyImage, image)) {
-    if (record.kind === 'credentialSet') continue;
-    const shown =
-      record.kind === 'keySet'
-        ? { ...record, key: { ...record.key, value: Buffer.from(record.key.value).toString('base64') } }
-        : record;
-    yield [Buffer.from(`${JSON.stringify(shown)}\n`)];
-  }
 }

@@ -9,12 +9,12 @@ import {
   wait,
 } from '@ottla/base';
 import { type PartitionLog, resetProducerId } from '@ottla/log';
-import { wholeMetadata } from '@ottla/metadata-core';
 import { batchBaseOffset, batchLeaderEpoch, buildEndTransactionBatch, setBatchLeaderEpoch } from '@ottla/record-batch';
 import { type Divergence, missedTombstones, replicaEndOf, truncationOffset } from '@ottla/replication';
 import { type SiteBatches, type SiteRead, sitesService } from '@ottla/rpc';
-import { changeSite, type StandbyContext } from '../context.ts';
-import { copiedAgainBytesMax, pollMs, readPartitionsMax, replicaWaitMsMax } from '../limits.ts';
+import { DivergenceError, type StandbyContext } from '../context.ts';
+import { endsAtCut, isCopiedAgain, rangeOf } from '../core/log-rules.ts';
+import { pollMs, readPartitionsMax, replicaWaitMsMax } from '../limits.ts';
 import type { SiteClient } from '../site-client.ts';
 import type { LedLog } from './led-log.ts';
 
@@ -32,10 +32,8 @@ export class Copier {
   /** If one log fails, the others are still copied, so the next round has less to do. */
   async copy(address: NetworkAddress, logs: readonly LedLog[]): Promise<void> {
     const { clock, timers } = this.#context;
-    for (const led of logs)
-      if (isCopiedAgain(led))
-        await rewind(led, { leaderEpoch: missedTombstones, endOffset: led.cut.startOffset as Offset });
-    const open = new Set(logs.filter((led) => !endsAtCut(led)));
+    for (const led of logs) if (isCopiedAgain(led.job.site, led.cut, led.facts)) await copyAgain(led);
+    const open = new Set(logs.filter(({ cut, facts }) => !endsAtCut(cut, facts)));
     const errors = new Map<LedLog, unknown>();
     const writes: Promise<void>[] = [];
     for (let progressMs = clock.monotonicMs(); open.size > 0; ) {
@@ -56,7 +54,7 @@ export class Copier {
             // A full volume rolls appends back, and these batches would leave a gap.
             if (log.endOffset !== ends[result.read]) throw led.error('its disk has not taken the records');
             if (result.divergence === undefined) writes.push(...take(led, result, bufferRef));
-            else await rewind(led, result.divergence as Divergence);
+            else await takeDivergence(led, result.divergence as Divergence);
             ends[result.read] = log.endOffset;
             if (result.divergence !== undefined || log.endOffset < led.cut.endOffset) open.add(led);
           } catch (error) {
@@ -70,7 +68,8 @@ export class Copier {
         throw waiting.error('the primary does not commit the records of the point');
       else await wait(timers, pollMs);
     }
-    if (errors.size > 0) throw [...errors.values()][0];
+    const all = [...errors.values()];
+    if (all.length > 0) throw all.find((error) => error instanceof DivergenceError) ?? all[0];
   }
 
   /** A tombstone stays for `delete.retention.ms` after its older records are removed, so a copy that began later has none of those. */
@@ -80,21 +79,6 @@ export class Copier {
     const isRecent = nowMs - (this.#emptyAtMs.get(log) ?? -Infinity) < cut.deleteRetentionMs;
     return { cut, ...replicaEndOf(log), ...(isRecent && { removedTombstonesEnd: Number.MAX_SAFE_INTEGER }) };
   }
-}
-
-/**
- * A former primary may have deleted records after the point that the new one still has. A log cannot grow at its start, so only a whole
- * copy brings them back. That costs no protection while the site has no complete point.
- */
-function isCopiedAgain({ cut, job, partition: { log, records, tiers } }: LedLog): boolean {
-  if (records.startOffset <= cut.startOffset) return false;
-  if (records.startOffset === log.endOffset) return true;
-  const hasJustReturned = job.site.point?.incomplete.includes(wholeMetadata) === true;
-  return hasJustReturned && log.sizeBytes <= copiedAgainBytesMax && tiers?.uploadedEndOffset === undefined;
-}
-
-function endsAtCut({ cut, partition: { log } }: LedLog): boolean {
-  return log.endOffset === cut.endOffset && (cut.startOffset === cut.endOffset || log.lastEpoch === cut.lastEpoch);
 }
 
 function take(
@@ -138,17 +122,21 @@ function skipTo(led: LedLog, offset: number, nextEpoch: number): Promise<void>[]
   return [led.append(marker, 'standby')];
 }
 
-/** The primary has lost records in an unclean election, or has removed tombstones that this log never had. */
-async function rewind(led: LedLog, divergence: Divergence): Promise<void> {
-  const { log, topicName: name, topicId, index } = led.partition;
-  const { context, site } = led.job;
-  const beginsAgain = divergence.leaderEpoch < 0;
-  const keptEnd = beginsAgain ? 0 : truncationOffset(log, divergence);
+/** Only the coordinator decides about records that the primary has lost, for example in an unclean election. */
+async function takeDivergence(led: LedLog, divergence: Divergence): Promise<void> {
+  if (divergence.leaderEpoch === missedTombstones) return copyAgain(led);
+  const { log, topicName, index } = led.partition;
+  // An empty log has nothing to lose.
+  if (led.facts.startOffset === log.endOffset) return copyAgain(led);
+  const offset = divergence.leaderEpoch < 0 ? led.facts.startOffset : truncationOffset(log, divergence);
+  throw new DivergenceError(`it has lost the records of ${topicName}-${index} from offset ${offset} on`);
+}
+
+/** Empties a log whose records the primary has, except for those that it has deleted or compacted. */
+async function copyAgain(led: LedLog): Promise<void> {
   led.mustLead();
-  led.mustNotBeUploaded(keptEnd);
-  if (keptEnd < (site.ranges.get(topicId)?.endOffsets[index] ?? 0))
-    await changeSite(context, site.version, { kind: 'markIncomplete', name });
-  if (divergence.leaderEpoch !== missedTombstones) await led.setAside(keptEnd);
-  await (beginsAgain ? led.rewind('startAt', led.cut.startOffset) : led.rewind('truncateTo', keptEnd));
+  led.mustNotBeUploaded(0);
+  if ((rangeOf(led.job.site, led.cut)?.endOffset ?? 0) > 0) await led.markIncomplete();
+  await led.rewind('startAt', led.cut.startOffset);
   await led.replicated();
 }

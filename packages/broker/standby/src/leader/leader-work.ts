@@ -1,23 +1,27 @@
 /** The share of one broker in a round: it brings the logs that it leads to their cuts. One job runs at a time. */
-import { Budget, messageOf, SerialQueue, type TopicId, wait } from '@ottla/base';
+import { Budget, messageOf, type NetworkAddress, SerialQueue, type TopicId, wait } from '@ottla/base';
 import type { Partition } from '@ottla/partitions';
 import type { ReachCutsRequest, ReachCutsResponse, SiteCut, SiteLack } from '@ottla/rpc';
-import { allEnded, currentSite, grouped, type StandbyContext } from '../context.ts';
+import { allEnded, currentSite, DivergenceError, grouped, type StandbyContext } from '../context.ts';
 import { concurrentCutsMax, progressMs } from '../limits.ts';
 import type { SiteClient } from '../site-client.ts';
 import { Copier } from './copier.ts';
 import { cutBack } from './cut-back.ts';
 import { type Job, LedLog, waitFor } from './led-log.ts';
+import { rewindLog } from './rewind-log.ts';
 
 interface Running {
   readonly request: ReachCutsRequest;
+  readonly task: 'reach' | 'rewind';
   readonly ended: AbortController;
   /** Undefined until the end, and empty after a success. */
   problem?: string;
+  hasDiverged?: boolean;
 }
 
 export class LeaderWork {
   readonly #context: StandbyContext;
+  readonly #client: SiteClient;
   readonly #copier: Copier;
   readonly #jobs = new SerialQueue();
   #newest: Running | undefined;
@@ -25,11 +29,12 @@ export class LeaderWork {
 
   constructor(context: StandbyContext, client: SiteClient) {
     this.#context = context;
+    this.#client = client;
     this.#copier = new Copier(context, client);
   }
 
-  async serve(request: ReachCutsRequest): Promise<ReachCutsResponse> {
-    const running = this.#newest?.request.attempt === request.attempt ? this.#newest : this.#begin(request);
+  async serve(request: ReachCutsRequest, task: Running['task']): Promise<ReachCutsResponse> {
+    const running = this.#newest?.request.attempt === request.attempt ? this.#newest : this.#begin(request, task);
     await wait(this.#context.timers, progressMs, running.ended.signal);
     let remainingOffsets = 0;
     for (const cut of request.cuts)
@@ -40,6 +45,7 @@ export class LeaderWork {
     return {
       hasEnded: running.problem !== undefined,
       problem: running.problem ?? '',
+      hasDiverged: running.hasDiverged === true,
       remainingOffsets,
       lacking: request.cuts.flatMap((cut) => this.#lackOf(cut)),
     };
@@ -60,11 +66,17 @@ export class LeaderWork {
     return [{ topic: own.topicName, partition, startOffset, endOffset: own.records.startOffset }];
   }
 
-  #begin(request: ReachCutsRequest): Running {
-    const running: Running = { request, ended: new AbortController() };
+  #begin(request: ReachCutsRequest, task: Running['task']): Running {
+    const running: Running = { request, task, ended: new AbortController() };
     this.#newest = running;
     void this.#jobs.run(async () => {
-      running.problem = await this.#run(running).then(() => '', messageOf);
+      try {
+        await this.#run(running);
+        running.problem = '';
+      } catch (error) {
+        running.problem = messageOf(error);
+        running.hasDiverged = error instanceof DivergenceError;
+      }
       running.ended.abort();
     });
     return running;
@@ -72,7 +84,7 @@ export class LeaderWork {
 
   async #run(running: Running): Promise<void> {
     const context = this.#context;
-    const { version, cuts, nodes } = running.request;
+    const { version, cuts, nodes, freesSpace } = running.request;
     const isWanted = (): boolean =>
       !this.#isClosed && this.#newest === running && context.metadata.image().standby?.version === version;
     const job: Job = { context, site: await currentSite(context), isWanted };
@@ -80,15 +92,24 @@ export class LeaderWork {
     const logs: LedLog[] = [];
     for (const cut of cuts) logs.push(await this.#ledLog(job, cut));
     const turns = new Budget(concurrentCutsMax);
+    const addressOf = (leaderId: number): NetworkAddress => {
+      const address = nodes.find(({ id }) => id === leaderId);
+      if (address === undefined)
+        throw new Error(`node ${leaderId} of the primary lacks the gRPC listener that the pair uses`);
+      return address;
+    };
+    if (running.task === 'rewind') {
+      const rewind = (led: LedLog): Promise<void> =>
+        rewindLog(led, this.#client, led.cut.leaderId < 0 ? undefined : addressOf(led.cut.leaderId));
+      await allEnded(logs.map((led) => turns.use(1, () => rewind(led))));
+      return;
+    }
     if (job.site.phase === 'following') {
       // A full volume gets space only from these deletions.
-      await allEnded(logs.map((led) => turns.use(1, () => led.followStart())));
+      await allEnded(logs.map((led) => turns.use(1, () => led.followStart(freesSpace))));
       await allEnded(
         [...grouped(logs, ({ cut }) => cut.leaderId)].map(async ([leaderId, group]) => {
-          const address = nodes.find(({ id }) => id === leaderId);
-          if (address === undefined)
-            throw new Error(`node ${leaderId} of the primary lacks the gRPC listener that the pair uses`);
-          await this.#copier.copy(address, group);
+          await this.#copier.copy(addressOf(leaderId), group);
         }),
       );
     } else await allEnded(logs.map((led) => turns.use(1, () => cutBack(led))));

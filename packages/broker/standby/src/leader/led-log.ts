@@ -1,11 +1,12 @@
 /** The changes that a leader of the standby makes to its log. Its followers repeat them by ordinary replication. */
-import { type BufferRef, type Offset, releaseAll, wait } from '@ottla/base';
+import { type BufferRef, type Offset, wait } from '@ottla/base';
 import type { StandbyState } from '@ottla/metadata-core';
-import type { Partition } from '@ottla/partitions';
+import { batchesOfRange, type Partition } from '@ottla/partitions';
 import { batchIsControl, batchRecordCount, forEachBatch } from '@ottla/record-batch';
 import type { SiteCut } from '@ottla/rpc';
 import { changeSite, type StandbyContext } from '../context.ts';
-import { pollMs, readBytesMax, replicaWaitMsMax } from '../limits.ts';
+import { decideStart, type LogFacts } from '../core/log-rules.ts';
+import { pollMs, replicaWaitMsMax } from '../limits.ts';
 import { writeSetAside } from '../set-aside-files.ts';
 
 /** The work of one broker in one round. */
@@ -41,6 +42,19 @@ export class LedLog {
     this.#leaderEpoch = partition.leaderEpoch;
   }
 
+  get facts(): LogFacts {
+    const { log, records, highWatermark, tiers } = this.partition;
+    return {
+      startOffset: records.startOffset,
+      localStartOffset: log.startOffset,
+      highWatermark,
+      endOffset: log.endOffset,
+      lastEpoch: log.lastEpoch,
+      sizeBytes: log.sizeBytes,
+      uploadedEndOffset: tiers?.uploadedEndOffset,
+    };
+  }
+
   error(problem: string): Error {
     return new Error(`${this.partition.topicName}-${this.partition.index}: ${problem}`);
   }
@@ -71,6 +85,15 @@ export class LedLog {
     );
   }
 
+  mustHaveAllReplicas(): void {
+    const { replicas, isr } = this.partition.state;
+    const missing = replicas.find((id) => !isr.includes(id));
+    if (missing !== undefined)
+      throw this.error(
+        `a rewind needs all replicas, and the one on node ${missing} is not in sync; see "ottla doctor"`,
+      );
+  }
+
   replicated(): Promise<void> {
     return waitFor(
       this.job,
@@ -96,28 +119,32 @@ export class LedLog {
     return written;
   }
 
-  /** Deletes what the primary had deleted at the newest complete point. A later start would take records of that point. */
-  async followStart(): Promise<void> {
+  /** Deletes what the primary has deleted, as far as `decideStart` allows. */
+  async followStart(freesSpace = false): Promise<void> {
     const { partition } = this;
-    const start = this.job.site.ranges.get(partition.topicId)?.startOffsets[partition.index] ?? 0;
-    const offset = Math.min(start, partition.highWatermark) as Offset;
-    if (offset <= partition.records.startOffset) return;
-    await partition.tiers?.prepareDeletion(offset);
+    const start = decideStart(this.job.site, this.cut, this.facts, freesSpace);
+    if (start === undefined) return;
+    if (start.breaksPoint) await this.markIncomplete();
+    await partition.tiers?.prepareDeletion(start.offset as Offset);
     this.mustLead();
-    await partition.deleteRecordsBefore(offset);
+    await partition.deleteRecordsBefore(start.offset as Offset);
+  }
+
+  markIncomplete(): Promise<void> {
+    const { context, site } = this.job;
+    return changeSite(context, site.version, { kind: 'markIncomplete', name: this.partition.topicName });
   }
 
   /** Stores the records from `offset` on in a file, and counts them in the metadata. */
-  async setAside(offset: number): Promise<void> {
+  async setAside(offset: number, prefix = `era-${this.job.site.era}`): Promise<void> {
     const { context, site } = this.job;
     const { log, topicId, topicName: topic, index: partition } = this.partition;
     const startOffset = Math.max(offset, log.startOffset);
     const { endOffset } = log;
     if (startOffset >= endOffset) return;
-    await log.sync();
     const count = { records: 0 };
-    const name = `era-${site.era}.${topic.slice(0, 100)}-${partition}.${startOffset}-${endOffset}-${log.lastEpoch}.${topicId}.log`;
-    const path = await writeSetAside(context, name, this.#batches(startOffset as Offset, count));
+    const name = `${prefix}.${topic.slice(0, 100)}-${partition}.${startOffset}-${endOffset}-${log.lastEpoch}.${topicId}.log`;
+    const path = await writeSetAside(context, name, this.#batches({ startOffset, endOffset }, count));
     const range = { topic, partition, startOffset, endOffset, records: count.records, nodeId: context.nodeId, path };
     await changeSite(context, site.version, { kind: 'setAside', range });
     context.logger.warn('standby.records_set_aside', range);
@@ -141,25 +168,17 @@ export class LedLog {
       );
   }
 
-  async *#batches(from: Offset, count: { records: number }): AsyncGenerator<readonly Uint8Array[]> {
-    const { log } = this.partition;
-    for (let startOffset = from; startOffset < log.endOffset; ) {
-      const read = await log.read({
-        startOffset,
-        endOffsetMax: log.endOffset,
-        bytesMax: readBytesMax,
-        minOneBatch: true,
-        readAhead: false,
-      });
-      if (read.kind !== 'batches' || read.bytes === 0) throw this.error(`offset ${startOffset} cannot be read`);
-      for (const chunk of read.chunks)
+  async *#batches(
+    range: Parameters<typeof batchesOfRange>[1],
+    count: { records: number },
+  ): AsyncGenerator<readonly Uint8Array[]> {
+    for await (const chunks of batchesOfRange(this.partition.log, range, () => this.mustLead())) {
+      for (const chunk of chunks)
         forEachBatch(chunk, (at) => {
           if (!batchIsControl(chunk, at)) count.records += batchRecordCount(chunk, at);
         });
-      yield read.chunks;
-      releaseAll(read.bufferRefs);
-      this.mustLead();
-      startOffset = read.nextOffset;
+      yield chunks;
     }
+    this.mustLead();
   }
 }

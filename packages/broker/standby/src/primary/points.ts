@@ -2,14 +2,17 @@
  * Takes points for the standby. As for a backup, all leaders hold their acknowledgements while the metadata is read, so nothing in a point is
  * the effect of something outside of it. The hold ends before the response is sent, and no record is kept for the standby.
  */
-import { type BrokerId, type RpcCallInfo, randomHex } from '@ottla/base';
+import { type BrokerId, type RpcCallInfo, randomHex, type TopicId } from '@ottla/base';
 import {
   emptyImage,
+  hasCapability,
   highestLeaderEpoch,
   isRestoring,
   type MetadataImage,
   type MetadataRecord,
   replayAll,
+  type Site,
+  wasDeleted,
 } from '@ottla/metadata-core';
 import { endpointFor } from '@ottla/partitions';
 import {
@@ -19,8 +22,8 @@ import {
   type TakeSitePointRequest,
   type TakeSitePointResponse,
 } from '@ottla/rpc';
-import { isPrimary } from '../contact.ts';
-import { currentSite, refusal, type StandbyContext } from '../context.ts';
+import { changeSite, currentSite, refusal, type StandbyContext } from '../context.ts';
+import { isPrimary } from '../core/roles.ts';
 import { changesBetween, pagesOf } from '../followed-metadata.ts';
 
 export class Points {
@@ -31,7 +34,8 @@ export class Points {
     this.#context = context;
   }
 
-  async take({ era, metadataLevel, baseId }: TakeSitePointRequest, call: RpcCallInfo): Promise<TakeSitePointResponse> {
+  async take(request: TakeSitePointRequest, call: RpcCallInfo): Promise<TakeSitePointResponse> {
+    const { era, metadataLevel, baseId, seenSerial, topicIds } = request;
     const { metadata, randomness } = this.#context;
     const site = await currentSite(this.#context);
     if (!isPrimary(site) || site.era !== era)
@@ -43,6 +47,7 @@ export class Points {
     const id = randomHex(randomness);
     const isFinal = site.phase === 'closing';
     const { image, cuts, incomplete } = await this.#chooseMoment(id, isFinal);
+    const serial = await this.#count(site, seenSerial);
     const base = this.#last?.id === baseId ? this.#last.image : undefined;
     const pages = await pagesOf(changesBetween(base ?? emptyImage, image), this.#context);
     this.#last = { id, image, pages };
@@ -60,6 +65,10 @@ export class Points {
       highestLeaderEpoch: highestLeaderEpoch(image),
       generation: site.generation,
       incomplete,
+      serial,
+      unknownTopicIds: (topicIds as TopicId[]).filter(
+        (id) => !image.topics.has(id) && !wasDeleted(image.deletedTopics, id),
+      ),
       ...(isFinal && { closedVersion: site.version }),
     };
   }
@@ -68,6 +77,15 @@ export class Points {
     const page = this.#last?.id === id ? this.#last.pages[index] : undefined;
     if (page === undefined) throw refusal('it has taken another point meanwhile');
     return page;
+  }
+
+  /** It follows the hold, so every snapshot with this serial has all of the point. */
+  async #count({ version, pointSerial = 0 }: Site, seenSerial: number): Promise<number> {
+    const { metadata, clock } = this.#context;
+    // INV-STANDBY-5
+    if (pointSerial < seenSerial || !hasCapability(metadata.image(), 'pointSerials')) return pointSerial;
+    await changeSite(this.#context, version, { kind: 'countPoint', nowMs: Math.floor(clock.wallMs()) });
+    return metadata.image().standby?.pointSerial ?? 0;
   }
 
   async #chooseMoment(

@@ -256,6 +256,8 @@ export function readSiteNode(reader: ProtoReader): SiteNode {
 /** The message ExchangeSitesRequest. */
 export interface ExchangeSitesRequest {
   readonly site?: SiteReport | undefined;
+  /** For an operator's status. The response then costs a call between the brokers of the other site. */
+  readonly withStopReason: boolean;
 }
 
 /** Encodes and decodes {@link ExchangeSitesRequest}. */
@@ -265,6 +267,10 @@ export const ExchangeSitesRequest: MessageCodec<ExchangeSitesRequest> = {
 };
 
 export function writeExchangeSitesRequest(writer: ProtoWriter, message: ExchangeSitesRequest): void {
+  if (message.withStopReason) {
+    writer.bool(message.withStopReason);
+    writer.tag(16);
+  }
   if (message.site !== undefined) {
     const mark1 = writer.written;
     writeSiteReport(writer, message.site);
@@ -275,6 +281,7 @@ export function writeExchangeSitesRequest(writer: ProtoWriter, message: Exchange
 
 export function readExchangeSitesRequest(reader: ProtoReader): ExchangeSitesRequest {
   let site: SiteReport | undefined;
+  let withStopReason: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -284,16 +291,21 @@ export function readExchangeSitesRequest(reader: ProtoReader): ExchangeSitesRequ
         reader.leave(outer);
         break;
       }
+      case 16:
+        withStopReason = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { site };
+  return { site, withStopReason };
 }
 
 /** The message ExchangeSitesResponse. */
 export interface ExchangeSitesResponse {
   readonly site?: SiteReport | undefined;
+  /** See `DescribeOwnRoundResponse`. */
+  readonly stopReason: string;
 }
 
 /** Encodes and decodes {@link ExchangeSitesResponse}. */
@@ -303,6 +315,10 @@ export const ExchangeSitesResponse: MessageCodec<ExchangeSitesResponse> = {
 };
 
 export function writeExchangeSitesResponse(writer: ProtoWriter, message: ExchangeSitesResponse): void {
+  if (message.stopReason !== '') {
+    writer.string(message.stopReason);
+    writer.tag(18);
+  }
   if (message.site !== undefined) {
     const mark1 = writer.written;
     writeSiteReport(writer, message.site);
@@ -313,6 +329,7 @@ export function writeExchangeSitesResponse(writer: ProtoWriter, message: Exchang
 
 export function readExchangeSitesResponse(reader: ProtoReader): ExchangeSitesResponse {
   let site: SiteReport | undefined;
+  let stopReason: string = '';
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -322,11 +339,14 @@ export function readExchangeSitesResponse(reader: ProtoReader): ExchangeSitesRes
         reader.leave(outer);
         break;
       }
+      case 18:
+        stopReason = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { site };
+  return { site, stopReason };
 }
 
 /** The message TakeSitePointRequest. */
@@ -335,6 +355,10 @@ export interface TakeSitePointRequest {
   readonly metadataLevel: number;
   /** The last point whose metadata the caller has. */
   readonly baseId: string;
+  /** The highest serial that the standby has seen, or 0. A primary with a lower one does not raise it. */
+  readonly seenSerial: number;
+  /** The topics that the standby has. */
+  readonly topicIds: readonly string[];
 }
 
 /** Encodes and decodes {@link TakeSitePointRequest}. */
@@ -344,6 +368,14 @@ export const TakeSitePointRequest: MessageCodec<TakeSitePointRequest> = {
 };
 
 export function writeTakeSitePointRequest(writer: ProtoWriter, message: TakeSitePointRequest): void {
+  for (let index = message.topicIds.length - 1; index >= 0; index -= 1) {
+    writer.string(message.topicIds[index] as string);
+    writer.tag(42);
+  }
+  if (message.seenSerial !== 0) {
+    writer.int64(message.seenSerial);
+    writer.tag(32);
+  }
   if (message.baseId !== '') {
     writer.string(message.baseId);
     writer.tag(26);
@@ -362,6 +394,8 @@ export function readTakeSitePointRequest(reader: ProtoReader): TakeSitePointRequ
   let era: number = 0;
   let metadataLevel: number = 0;
   let baseId: string = '';
+  let seenSerial: number = 0;
+  const topicIds: string[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -374,11 +408,18 @@ export function readTakeSitePointRequest(reader: ProtoReader): TakeSitePointRequ
       case 26:
         baseId = reader.string();
         break;
+      case 32:
+        seenSerial = reader.int64();
+        break;
+      case 42:
+        reader.element();
+        topicIds.push(reader.string());
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { era, metadataLevel, baseId };
+  return { era, metadataLevel, baseId, seenSerial, topicIds };
 }
 
 /** The message TakeSitePointResponse. */
@@ -397,6 +438,10 @@ export interface TakeSitePointResponse {
   readonly closedVersion?: number | undefined;
   /** Topics that the point lacks. */
   readonly incomplete: readonly string[];
+  /** 0 below the feature level with serials. */
+  readonly serial: number;
+  /** The topics of the request that the primary neither has nor has deleted. */
+  readonly unknownTopicIds: readonly string[];
 }
 
 /** Encodes and decodes {@link TakeSitePointResponse}. */
@@ -407,6 +452,14 @@ export const TakeSitePointResponse: MessageCodec<TakeSitePointResponse> = {
 };
 
 export function writeTakeSitePointResponse(writer: ProtoWriter, message: TakeSitePointResponse): void {
+  for (let index = message.unknownTopicIds.length - 1; index >= 0; index -= 1) {
+    writer.string(message.unknownTopicIds[index] as string);
+    writer.tag(98);
+  }
+  if (message.serial !== 0) {
+    writer.int64(message.serial);
+    writer.tag(88);
+  }
   for (let index = message.incomplete.length - 1; index >= 0; index -= 1) {
     writer.string(message.incomplete[index] as string);
     writer.tag(82);
@@ -470,6 +523,8 @@ export function readTakeSitePointResponse(reader: ProtoReader): TakeSitePointRes
   let generation: number = 0;
   let closedVersion: number | undefined;
   const incomplete: string[] = [];
+  let serial: number = 0;
+  const unknownTopicIds: string[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -512,11 +567,18 @@ export function readTakeSitePointResponse(reader: ProtoReader): TakeSitePointRes
         reader.element();
         incomplete.push(reader.string());
         break;
+      case 88:
+        serial = reader.int64();
+        break;
+      case 98:
+        reader.element();
+        unknownTopicIds.push(reader.string());
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { id, hasBase, firstPage, pageCount, cuts, nodes, highestLeaderEpoch, generation, closedVersion, incomplete };
+  return { id, hasBase, firstPage, pageCount, cuts, nodes, highestLeaderEpoch, generation, closedVersion, incomplete, serial, unknownTopicIds };
 }
 
 /** The message ReadSitePageRequest. */
@@ -1013,6 +1075,9 @@ export interface DescribeEraResponse {
   readonly isFinal: boolean;
   /** Only with their offsets. */
   readonly cuts: readonly SiteCut[];
+  /** The newest state of the former primary that the site had seen. Both are missing if it has stored none. */
+  readonly seenSerial?: number | undefined;
+  readonly seenGeneration?: number | undefined;
 }
 
 /** Encodes and decodes {@link DescribeEraResponse}. */
@@ -1022,6 +1087,14 @@ export const DescribeEraResponse: MessageCodec<DescribeEraResponse> = {
 };
 
 export function writeDescribeEraResponse(writer: ProtoWriter, message: DescribeEraResponse): void {
+  if (message.seenGeneration !== undefined) {
+    writer.int64(message.seenGeneration);
+    writer.tag(48);
+  }
+  if (message.seenSerial !== undefined) {
+    writer.int64(message.seenSerial);
+    writer.tag(40);
+  }
   for (let index = message.cuts.length - 1; index >= 0; index -= 1) {
     const mark4 = writer.written;
     writeSiteCut(writer, message.cuts[index] as SiteCut);
@@ -1047,6 +1120,8 @@ export function readDescribeEraResponse(reader: ProtoReader): DescribeEraRespons
   let takenAtMs: number = 0;
   let isFinal: boolean = false;
   const cuts: SiteCut[] = [];
+  let seenSerial: number | undefined;
+  let seenGeneration: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1066,11 +1141,17 @@ export function readDescribeEraResponse(reader: ProtoReader): DescribeEraRespons
         reader.leave(outer);
         break;
       }
+      case 40:
+        seenSerial = reader.int64();
+        break;
+      case 48:
+        seenGeneration = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { era, takenAtMs, isFinal, cuts };
+  return { era, takenAtMs, isFinal, cuts, seenSerial, seenGeneration };
 }
 
 /** The message HoldForStandbyRequest. */
@@ -1181,6 +1262,8 @@ export interface ReachCutsRequest {
   readonly version: number;
   readonly cuts: readonly SiteCut[];
   readonly nodes: readonly SiteNode[];
+  /** A volume is full, so the leader deletes the records below the starts of these cuts before their point is complete. */
+  readonly freesSpace: boolean;
 }
 
 /** Encodes and decodes {@link ReachCutsRequest}. */
@@ -1190,6 +1273,10 @@ export const ReachCutsRequest: MessageCodec<ReachCutsRequest> = {
 };
 
 export function writeReachCutsRequest(writer: ProtoWriter, message: ReachCutsRequest): void {
+  if (message.freesSpace) {
+    writer.bool(message.freesSpace);
+    writer.tag(40);
+  }
   for (let index = message.nodes.length - 1; index >= 0; index -= 1) {
     const mark4 = writer.written;
     writeSiteNode(writer, message.nodes[index] as SiteNode);
@@ -1217,6 +1304,7 @@ export function readReachCutsRequest(reader: ProtoReader): ReachCutsRequest {
   let version: number = 0;
   const cuts: SiteCut[] = [];
   const nodes: SiteNode[] = [];
+  let freesSpace: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1240,11 +1328,14 @@ export function readReachCutsRequest(reader: ProtoReader): ReachCutsRequest {
         reader.leave(outer);
         break;
       }
+      case 40:
+        freesSpace = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { attempt, version, cuts, nodes };
+  return { attempt, version, cuts, nodes, freesSpace };
 }
 
 /** The message ReachCutsResponse. */
@@ -1253,6 +1344,8 @@ export interface ReachCutsResponse {
   readonly problem: string;
   readonly remainingOffsets: number;
   readonly lacking: readonly SiteLack[];
+  /** Whether the problem is that the primary lacks records of this site. */
+  readonly hasDiverged: boolean;
 }
 
 /** Encodes and decodes {@link ReachCutsResponse}. */
@@ -1262,6 +1355,10 @@ export const ReachCutsResponse: MessageCodec<ReachCutsResponse> = {
 };
 
 export function writeReachCutsResponse(writer: ProtoWriter, message: ReachCutsResponse): void {
+  if (message.hasDiverged) {
+    writer.bool(message.hasDiverged);
+    writer.tag(40);
+  }
   for (let index = message.lacking.length - 1; index >= 0; index -= 1) {
     const mark4 = writer.written;
     writeSiteLack(writer, message.lacking[index] as SiteLack);
@@ -1287,6 +1384,7 @@ export function readReachCutsResponse(reader: ProtoReader): ReachCutsResponse {
   let problem: string = '';
   let remainingOffsets: number = 0;
   const lacking: SiteLack[] = [];
+  let hasDiverged: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1306,11 +1404,14 @@ export function readReachCutsResponse(reader: ProtoReader): ReachCutsResponse {
         reader.leave(outer);
         break;
       }
+      case 40:
+        hasDiverged = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { hasEnded, problem, remainingOffsets, lacking };
+  return { hasEnded, problem, remainingOffsets, lacking, hasDiverged };
 }
 
 /** The oldest records of a partition, which the primary has and the standby has deleted. */
@@ -1400,6 +1501,8 @@ export interface DescribeOwnRoundResponse {
   readonly remainingOffsets: number;
   /** Those of the newest point. */
   readonly lacking: readonly SiteLack[];
+  /** Set while the standby does not follow because its primary has gone backwards. It includes the advice. */
+  readonly stopReason: string;
 }
 
 /** Encodes and decodes {@link DescribeOwnRoundResponse}. */
@@ -1409,6 +1512,10 @@ export const DescribeOwnRoundResponse: MessageCodec<DescribeOwnRoundResponse> = 
 };
 
 export function writeDescribeOwnRoundResponse(writer: ProtoWriter, message: DescribeOwnRoundResponse): void {
+  if (message.stopReason !== '') {
+    writer.string(message.stopReason);
+    writer.tag(34);
+  }
   for (let index = message.lacking.length - 1; index >= 0; index -= 1) {
     const mark3 = writer.written;
     writeSiteLack(writer, message.lacking[index] as SiteLack);
@@ -1429,6 +1536,7 @@ export function readDescribeOwnRoundResponse(reader: ProtoReader): DescribeOwnRo
   let problem: string = '';
   let remainingOffsets: number = 0;
   const lacking: SiteLack[] = [];
+  let stopReason: string = '';
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1445,11 +1553,80 @@ export function readDescribeOwnRoundResponse(reader: ProtoReader): DescribeOwnRo
         reader.leave(outer);
         break;
       }
+      case 34:
+        stopReason = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { problem, remainingOffsets, lacking };
+  return { problem, remainingOffsets, lacking, stopReason };
+}
+
+/** The message DescribeOwnVolumeRequest. */
+export interface DescribeOwnVolumeRequest {
+}
+
+/** Encodes and decodes {@link DescribeOwnVolumeRequest}. */
+export const DescribeOwnVolumeRequest: MessageCodec<DescribeOwnVolumeRequest> = {
+  encode: (message) => encodeWith(message, writeDescribeOwnVolumeRequest, 0),
+  decode: (bytes) => readDescribeOwnVolumeRequest(new ProtoReader(bytes)),
+};
+
+export function writeDescribeOwnVolumeRequest(_writer: ProtoWriter, _message: DescribeOwnVolumeRequest): void {
+}
+
+export function readDescribeOwnVolumeRequest(reader: ProtoReader): DescribeOwnVolumeRequest {
+  while (reader.more()) {
+    const tag = reader.tag();
+    reader.skip(tag);
+  }
+  return {};
+}
+
+/** The message DescribeOwnVolumeResponse. */
+export interface DescribeOwnVolumeResponse {
+  /** The paths of the files in `logs/set-aside`. */
+  readonly setAsidePaths: readonly string[];
+  /** Whether the volume has less than `log.min.free.bytes`. */
+  readonly isFull: boolean;
+}
+
+/** Encodes and decodes {@link DescribeOwnVolumeResponse}. */
+export const DescribeOwnVolumeResponse: MessageCodec<DescribeOwnVolumeResponse> = {
+  encode: (message) => encodeWith(message, writeDescribeOwnVolumeResponse, 0),
+  decode: (bytes) => readDescribeOwnVolumeResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeDescribeOwnVolumeResponse(writer: ProtoWriter, message: DescribeOwnVolumeResponse): void {
+  if (message.isFull) {
+    writer.bool(message.isFull);
+    writer.tag(16);
+  }
+  for (let index = message.setAsidePaths.length - 1; index >= 0; index -= 1) {
+    writer.string(message.setAsidePaths[index] as string);
+    writer.tag(10);
+  }
+}
+
+export function readDescribeOwnVolumeResponse(reader: ProtoReader): DescribeOwnVolumeResponse {
+  const setAsidePaths: string[] = [];
+  let isFull: boolean = false;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        reader.element();
+        setAsidePaths.push(reader.string());
+        break;
+      case 16:
+        isFull = reader.bool();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { setAsidePaths, isFull };
 }
 
 /** Served on the gRPC port. Each call has the secret of the pair in the header `ottla-pair-secret`, and no login. */
@@ -1515,7 +1692,11 @@ export const peerStandbyService: {
   readonly holdForStandby: RpcMethod<HoldForStandbyRequest, HoldForStandbyResponse>;
   /** Begins the work of a leader, or reports on it. It waits a moment for its end. */
   readonly reachCuts: RpcMethod<ReachCutsRequest, ReachCutsResponse>;
+  /** Like `ReachCuts`, but the leader sets aside the records that the primary does not have, and copies nothing. */
+  readonly rewindToCuts: RpcMethod<ReachCutsRequest, ReachCutsResponse>;
   readonly describeOwnRound: RpcMethod<DescribeOwnRoundRequest, DescribeOwnRoundResponse>;
+  /** Every broker serves it, also if its cluster is not paired. */
+  readonly describeOwnVolume: RpcMethod<DescribeOwnVolumeRequest, DescribeOwnVolumeResponse>;
 } = {
   holdForStandby: {
     path: '/ottla.peer.v1.PeerStandby/HoldForStandby',
@@ -1529,10 +1710,22 @@ export const peerStandbyService: {
     request: ReachCutsRequest,
     response: ReachCutsResponse,
   },
+  rewindToCuts: {
+    path: '/ottla.peer.v1.PeerStandby/RewindToCuts',
+    kind: 'unary',
+    request: ReachCutsRequest,
+    response: ReachCutsResponse,
+  },
   describeOwnRound: {
     path: '/ottla.peer.v1.PeerStandby/DescribeOwnRound',
     kind: 'unary',
     request: DescribeOwnRoundRequest,
     response: DescribeOwnRoundResponse,
+  },
+  describeOwnVolume: {
+    path: '/ottla.peer.v1.PeerStandby/DescribeOwnVolume',
+    kind: 'unary',
+    request: DescribeOwnVolumeRequest,
+    response: DescribeOwnVolumeResponse,
   },
 };

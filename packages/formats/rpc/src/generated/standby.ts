@@ -49,6 +49,10 @@ export interface DescribeStandbyResponse {
   /** The settings of this node that must be equal on both sites, each as `name=value`. */
   readonly settings: readonly string[];
   readonly tieredTopics: number;
+  /** Whether the standby has stopped following because its primary has gone backwards. `problems` has the reason. */
+  readonly isStopped: boolean;
+  /** The files in `logs/set-aside` that nobody has removed yet, of all eras. */
+  readonly setAsideFiles: readonly SiteFile[];
 }
 
 /** Encodes and decodes {@link DescribeStandbyResponse}. */
@@ -58,6 +62,16 @@ export const DescribeStandbyResponse: MessageCodec<DescribeStandbyResponse> = {
 };
 
 export function writeDescribeStandbyResponse(writer: ProtoWriter, message: DescribeStandbyResponse): void {
+  for (let index = message.setAsideFiles.length - 1; index >= 0; index -= 1) {
+    const mark17 = writer.written;
+    writeSiteFile(writer, message.setAsideFiles[index] as SiteFile);
+    writer.lengthSince(mark17);
+    writer.tag(138);
+  }
+  if (message.isStopped) {
+    writer.bool(message.isStopped);
+    writer.tag(128);
+  }
   if (message.tieredTopics !== 0) {
     writer.int32(message.tieredTopics);
     writer.tag(120);
@@ -138,6 +152,8 @@ export function readDescribeStandbyResponse(reader: ProtoReader): DescribeStandb
   const setAside: SiteSetAside[] = [];
   const settings: string[] = [];
   let tieredTopics: number = 0;
+  let isStopped: boolean = false;
+  const setAsideFiles: SiteFile[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -193,11 +209,63 @@ export function readDescribeStandbyResponse(reader: ProtoReader): DescribeStandb
       case 120:
         tieredTopics = reader.int32();
         break;
+      case 128:
+        isStopped = reader.bool();
+        break;
+      case 138: {
+        const outer = reader.enter();
+        reader.element();
+        setAsideFiles.push(readSiteFile(reader));
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, phase, era, otherClusterId, otherAddresses, otherPhase, pointAgeMs, pointTakenAtMs, incomplete, remainingOffsets, problems, setAsideRecords, setAside, settings, tieredTopics };
+  return { clusterId, phase, era, otherClusterId, otherAddresses, otherPhase, pointAgeMs, pointTakenAtMs, incomplete, remainingOffsets, problems, setAsideRecords, setAside, settings, tieredTopics, isStopped, setAsideFiles };
+}
+
+/** The message SiteFile. */
+export interface SiteFile {
+  readonly nodeId: number;
+  readonly path: string;
+}
+
+/** Encodes and decodes {@link SiteFile}. */
+export const SiteFile: MessageCodec<SiteFile> = {
+  encode: (message) => encodeWith(message, writeSiteFile, 0),
+  decode: (bytes) => readSiteFile(new ProtoReader(bytes)),
+};
+
+export function writeSiteFile(writer: ProtoWriter, message: SiteFile): void {
+  if (message.path !== '') {
+    writer.string(message.path);
+    writer.tag(18);
+  }
+  if (message.nodeId !== 0) {
+    writer.int32(message.nodeId);
+    writer.tag(8);
+  }
+}
+
+export function readSiteFile(reader: ProtoReader): SiteFile {
+  let nodeId: number = 0;
+  let path: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        nodeId = reader.int32();
+        break;
+      case 18:
+        path = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { nodeId, path };
 }
 
 /** The message SiteSetAside. */
@@ -437,7 +505,7 @@ export function readPairSiteResponse(reader: ProtoReader): PairSiteResponse {
 
 /** The message ChangeSiteRequest. */
 export interface ChangeSiteRequest {
-  /** switch, promote, startDrill, endDrill or unpair. */
+  /** switch, promote, rewind, startDrill, endDrill or unpair. */
   readonly action: string;
   readonly force: boolean;
   readonly acceptIncomplete: boolean;

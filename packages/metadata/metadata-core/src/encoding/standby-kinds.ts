@@ -66,9 +66,12 @@ export const standbyFormats: RecordFormats<StandbyRecord['kind']> = {
   },
 };
 
-function writeSite({ version, phase, era, leaderEpoch, generation, other, point }: Site, fields: FieldWriter): void {
+function writeSite(site: Site, fields: FieldWriter): void {
+  const { version, phase, era, leaderEpoch, generation, other, point, pointSerial = 0, seen } = site;
   fields.flag(1, true).number(2, version).number(3, sitePhases.indexOf(phase)).number(4, era).number(5, leaderEpoch);
   fields.text(6, other.clusterId).text(7, other.addresses).text(8, other.connection).number(14, generation);
+  fields.number(15, pointSerial);
+  if (seen !== undefined) fields.flag(16, true).number(17, seen.serial).number(18, seen.generation);
   if (point === undefined) return;
   fields.flag(9, true).number(10, point.takenAtMs).flag(11, point.isFinal).orNone(12, point.generation);
   for (const name of point.incomplete) fields.nested(13, new FieldWriter().text(1, name));
@@ -91,5 +94,7 @@ function readSite(fields: FieldReader): Site {
     generation: fields.number(14),
     other: { clusterId: fields.text(6), addresses: fields.text(7), connection: fields.text(8) },
     point: fields.flag(9) ? point : undefined,
+    pointSerial: fields.number(15) || undefined,
+    seen: fields.flag(16) ? { serial: fields.number(17), generation: fields.number(18) } : undefined,
   };
 }

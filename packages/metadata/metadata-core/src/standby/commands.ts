@@ -1,5 +1,5 @@
 import type { ProtocolOutcome, TopicId } from '@ottla/base';
-import type { OtherSite, SetAsideRange, SitePhase, StandbyPoint } from '../state/standby.ts';
+import type { OtherSite, SeenPrimary, SetAsideRange, SitePhase, StandbyPoint } from '../state/standby.ts';
 
 export interface ChangeStandby {
   readonly kind: 'changeStandby';
@@ -20,8 +20,15 @@ export type StandbyChange =
   | { readonly kind: 'unpair'; readonly force: boolean; readonly nowMs: number }
   /** Creates the topics and partitions of the next point. `leaderEpoch` is the highest one of the primary. */
   | { readonly kind: 'stage'; readonly topics: readonly StagedTopic[]; readonly leaderEpoch: number }
-  /** Applies encoded records, and makes `point` the newest one in the same commit. */
-  | { readonly kind: 'copy'; readonly records: Uint8Array; readonly point?: StandbyPoint | undefined }
+  /** Applies encoded records, and stores `point` and `seen` in the same commit. */
+  | {
+      readonly kind: 'copy';
+      readonly records: Uint8Array;
+      readonly point?: StandbyPoint | undefined;
+      readonly seen?: SeenPrimary | undefined;
+    }
+  /** Raises `Site.pointSerial`. It keeps the version, which a closed primary has given its standby for the switch. */
+  | { readonly kind: 'countPoint'; readonly nowMs: number }
   | EnterPhase
   /** These two precede a truncation. They keep the version, because the leaders of one round send them. */
   | { readonly kind: 'markIncomplete'; readonly name: string }

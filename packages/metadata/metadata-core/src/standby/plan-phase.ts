@@ -67,7 +67,7 @@ export function planPhase(
       ]);
     }
     case 'returning':
-      return planned([siteRecord(site, { phase, era: site.era + 1 })]);
+      return planned([siteRecord(site, { phase, era: site.era + 1, seen: undefined })]);
     case 'promoting':
     case 'drillStarting':
       return planCutBack(image, site, change);

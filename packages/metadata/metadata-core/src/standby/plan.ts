@@ -1,7 +1,7 @@
 /** Plans the changes of a site, except those of its phase. */
 import { counted, ErrorCode, type LeaderEpoch } from '@ottla/base';
 import { decodeRecords } from '../encoding/encode-records.ts';
-import { levelProblem } from '../features/levels.ts';
+import { hasCapability, levelProblem } from '../features/levels.ts';
 import { type MetadataImage, topicByName } from '../image.ts';
 import { leaderEpochsAheadOfPrimary } from '../limits.ts';
 import { type Assigned, assignByPlacement } from '../partitions/assign.ts';
@@ -35,12 +35,15 @@ export function planChangeStandby(
     return refused('The state of the site has changed meanwhile.', ErrorCode.INVALID_UPDATE_VERSION);
   if (change.kind === 'unpair') return planUnpair(image, site, change);
   if (change.kind === 'enter') return planPhase(image, site, change, context);
+  if (change.kind === 'countPoint') return planCountPoint(image, site, change);
   if (whySiteIsClosed(site) === undefined) return refused('A site that is open to clients takes no copies.');
   switch (change.kind) {
     case 'stage':
       return planStage(image, site, change, context);
-    case 'copy':
-      return planned([...decodeRecords(change.records), siteRecord(site, { point: change.point ?? site.point })]);
+    case 'copy': {
+      const seen = hasCapability(image, 'pointSerials') ? (change.seen ?? site.seen) : undefined;
+      return planned([...decodeRecords(change.records), siteRecord(site, { point: change.point ?? site.point, seen })]);
+    }
     case 'markIncomplete':
       return planned([siteRecord(site, { version: site.version, point: withIncomplete(site.point, change.name) })]);
     case 'setAside': {
@@ -49,6 +52,17 @@ export function planChangeStandby(
       return planned(known > change.range.endOffset ? [] : [{ kind: 'recordsSetAside', range: change.range }]);
     }
   }
+}
+
+/**
+ * A plain counter would repeat: a primary that is reverted from 9 to 5 and followed again counts 6 a second time, and a later revert to the
+ * first 8 would pass. The time keeps such histories apart. With a wrong clock, the serial still rises by one.
+ */
+function planCountPoint(image: MetadataImage, site: StandbyState, { nowMs }: Change<'countPoint'>): SitePlan {
+  const problem = levelProblem(image, 'pointSerials');
+  if (problem !== undefined) return refused(problem.message, problem.code);
+  const pointSerial = Math.max((site.pointSerial ?? 0) + 1, nowMs);
+  return planned([siteRecord(site, { version: site.version, pointSerial })]);
 }
 
 function planPair(image: MetadataImage, { other, isStandby, era, validateOnly }: Change<'pair'>): SitePlan {

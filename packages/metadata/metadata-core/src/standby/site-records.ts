@@ -19,12 +19,12 @@ export function refused(message: string, code: ErrorCode = ErrorCode.POLICY_VIOL
 
 /** The next version of the site. */
 export function siteRecord(
-  { version, phase, era, leaderEpoch, generation, other, point }: Site,
+  { version, phase, era, leaderEpoch, generation, other, point, pointSerial, seen }: Site,
   change: Partial<Site>,
 ): MetadataRecord {
   return {
     kind: 'siteSet',
-    site: { version: version + 1, phase, era, leaderEpoch, generation, other, point, ...change },
+    site: { version: version + 1, phase, era, leaderEpoch, generation, other, point, pointSerial, seen, ...change },
   };
 }
 

@@ -48,6 +48,16 @@ export interface StandbyPoint {
 
 /** No topic can have this name. */
 export const wholeMetadata = '(metadata)';
+/** Among the incomplete parts, from the decision to follow a primary backwards until the newer records are set aside. */
+export const pendingRewind = '(rewind)';
+
+/** The newest state of its primary that a standby has acted on. It is stored before any record of that state is copied. */
+export interface SeenPrimary {
+  /** `Site.pointSerial` of the primary; 0 if its feature level has none. */
+  readonly serial: number;
+  /** `Site.generation` of the primary. */
+  readonly generation: number;
+}
 
 export interface Site {
   /** Each change names the version on which it is based, so a replaced coordinator changes nothing. */
@@ -62,6 +72,15 @@ export interface Site {
   readonly other: OtherSite;
   /** On a primary: the point at which its era began. */
   readonly point: StandbyPoint | undefined;
+  /**
+   * The serial of the last point that this site has taken as the primary.
+   *
+   * INV-STANDBY-5: it rises only for a standby that has seen no higher one. So a reverted primary stays below the serial that its standby
+   * has seen, however many records and metadata changes it commits afterwards.
+   */
+  readonly pointSerial?: number | undefined;
+  /** A promoted site keeps it, so that the former primary learns on its return whether it is an older copy. */
+  readonly seen?: SeenPrimary | undefined;
 }
 
 /** The records of a topic in a point, by partition. */
@@ -111,11 +130,22 @@ export function whySiteIsClosed(
   };
 }
 
+/** A primary and a returning site have compacted their logs without regard to a point. */
+const keepsPoint: Readonly<Record<SitePhase, boolean>> = {
+  primary: false,
+  closing: false,
+  replaced: false,
+  returning: false,
+  following: true,
+  promoting: true,
+  drillStarting: true,
+  drill: true,
+  drillEnding: true,
+};
+
 /** The ends to which the logs of a topic may be cut back, and which therefore bound their compaction and their uploads. */
 export function pointEndsOf(state: StandbyState | undefined, topicId: TopicId): readonly number[] | undefined {
-  // The logs of a former primary were compacted without regard to a point.
-  if (state === undefined || sitePhases.indexOf(state.phase) < sitePhases.indexOf('following')) return undefined;
-  return state.ranges.get(topicId)?.endOffsets;
+  return state !== undefined && keepsPoint[state.phase] ? state.ranges.get(topicId)?.endOffsets : undefined;
 }
 
 /** The logs of a standby are ahead of its metadata, or have the writes of a drill. Undefined if the site takes backup points. */

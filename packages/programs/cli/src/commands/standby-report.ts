@@ -18,10 +18,9 @@ export const phaseWords: Readonly<Record<StandbyPhase, string>> = {
 };
 
 export function printStandby(status: StandbyStatus): void {
-  const { clusterId, phase, otherClusterId, otherAddresses, otherPhase, incomplete, remainingOffsets, setAside } =
-    status;
+  const { clusterId, phase, otherClusterId, otherAddresses, otherPhase, incomplete, remainingOffsets } = status;
   printLines(`this site, cluster ${clusterId}, ${phaseWords[phase]}`);
-  if (phase === 'unpaired') return;
+  if (phase === 'unpaired') return printSetAside(status);
   printLines(
     `the other site, cluster ${otherClusterId} (${otherAddresses}), ${otherPhase === undefined ? 'does not respond' : phaseWords[otherPhase]}`,
     protection(status),
@@ -34,40 +33,35 @@ export function printStandby(status: StandbyStatus): void {
   for (const problem of status.problems) printLines(`problem: ${problem}`);
   if (phase === 'following' && otherPhase === undefined && status.pointTakenAtMs !== undefined)
     printLines('if the primary is lost, "ottla standby promote" opens this site');
-  if (setAside.length === 0) return;
-  const internal = setAside
-    .filter(({ topic }) => topic.startsWith('__'))
-    .reduce((sum, { records }) => sum + records, 0);
+  printSetAside(status);
+}
+
+/** The metadata counts the records of this era. The files of earlier eras and those with metadata have only a path. */
+function printSetAside({ setAside, setAsideFiles }: StandbyStatus): void {
+  if (setAsideFiles.length === 0) return;
+  const ranges = new Map(setAside.map((range) => [`${range.nodeId} ${range.path}`, range]));
   printLines(
     '',
-    `this site has set aside ${counted(status.setAsideRecords, 'record')}; "ottla record dump FILE --json" reads them on their node`,
-    ...(internal > 0
-      ? [`${internal} of them are offsets and states in internal topics, which nobody needs to write again`]
-      : []),
+    `warning: this site has set data aside in ${counted(setAsideFiles.length, 'file')}. Recover what you need, and then move or delete them`,
   );
   printTable(
     ['TOPIC', 'PARTITION', 'OFFSETS', 'RECORDS', 'NODE', 'FILE'],
-    setAside.map((one) => [
-      one.topic,
-      one.partition,
-      `${one.startOffset}-${one.endOffset - 1}`,
-      one.records,
-      one.nodeId,
-      one.path,
-    ]),
+    setAsideFiles.map(({ nodeId, path }) => {
+      const range = ranges.get(`${nodeId} ${path}`);
+      if (range === undefined) return ['-', '-', '-', '-', nodeId, path];
+      return [range.topic, range.partition, `${range.startOffset}-${range.endOffset - 1}`, range.records, nodeId, path];
+    }),
   );
   printLines(
-    'deleted files stay in this list; files of earlier disasters are not listed, and stay in the same directories',
+    '"ottla record dump FILE --json" reads a .log file on its node; a .jsonl file has the former keys, schemas, configs and ACLs',
   );
-  if (phase === 'following')
-    printLines(
-      'after a disaster, logs/set-aside/era-N.metadata.jsonl on the broker with the lowest id has the former keys, schemas and configs',
-    );
+  if (setAside.some(({ topic }) => topic.startsWith('__')))
+    printLines('topics that start with __ have offsets and states, which nobody needs to write again');
 }
 
 function protection({ pointAgeMs, phase, otherPhase }: StandbyStatus): string {
   if (otherPhase === 'replaced' || otherPhase === 'returning')
-    return 'new writes are protected when the other site has become the standby, which it does by itself';
+    return 'new writes are unprotected until the other site has become the standby; "ottla standby status" there shows its progress, or what stops it';
   if (pointAgeMs === undefined) return 'no complete point of the standby is known, so count nothing as protected';
   const age = `the newest complete point is ${durationText(pointAgeMs)} old`;
   return phase === 'drill' || otherPhase === 'drill'

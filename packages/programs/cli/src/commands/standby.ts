@@ -1,4 +1,4 @@
-/** `ottla standby pair | status | switch | promote | drill start | drill end | unpair`. */
+/** `ottla standby pair | status | switch | promote | rewind | drill start | drill end | unpair`. */
 import {
   checkStandby,
   type SiteAddress,
@@ -45,7 +45,7 @@ export function addStandbyCommands(program: Command): void {
     .addOption(
       new Option(
         '--fail-on <level>',
-        'exit with 1 from this level on; a drill or a missing point is a warning, a missing pair a problem',
+        'exit with 1 from this level on; a drill, a missing point or a set-aside file is a warning, a missing pair a problem',
       ).choices(['problem', 'warning']),
     )
     .action(showStatus);
@@ -61,6 +61,9 @@ export function addStandbyCommands(program: Command): void {
     .option('--force', 'promote although the primary responds')
     .option('--accept-incomplete', 'promote although parts are being copied again, and lack records')
     .action(changing('promote', promotionText));
+  command('rewind', 'follow a primary that has gone backwards, and set aside what only this standby has').action(
+    changing('rewind', () => 'this standby follows its primary again'),
+  );
   const drill = standby.command('drill').description('run applications on the standby, and discard their writes');
   command('start', 'open this standby for a test; it copies nothing meanwhile', drill).action(
     changing(
@@ -135,7 +138,7 @@ function addressOf(flags: ClientFlags, servers = flags.bootstrapServer): SiteAdd
 }
 
 function changing(
-  method: keyof Pick<StandbyAdmin, 'switchOver' | 'promote' | 'startDrill' | 'endDrill'>,
+  method: keyof Pick<StandbyAdmin, 'switchOver' | 'promote' | 'rewind' | 'startDrill' | 'endDrill'>,
   resultText: (status: StandbyStatus) => string,
 ): (flags: ChangeFlags) => Promise<void> {
   return async (flags) => {

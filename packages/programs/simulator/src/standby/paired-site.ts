@@ -10,8 +10,8 @@ import { Life, type SeededRandomness } from '@ottla/testing';
 import { Cluster, type Link } from '../cluster/cluster.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
 import type { RunControl } from '../run-control.ts';
-import type { BucketOfProcess } from '../world/machine.ts';
-import type { PointPlant } from './plants.ts';
+import type { BucketOfProcess, Machine } from '../world/machine.ts';
+import type { StandbyPlant } from './plants.ts';
 
 interface PairedSiteOptions {
   readonly name: string;
@@ -20,7 +20,7 @@ interface PairedSiteOptions {
   readonly swarm: ClusterSwarm;
   readonly beside?: PairedSite;
   readonly bucket?: BucketOfProcess;
-  readonly plant?: PointPlant | undefined;
+  readonly plant?: StandbyPlant | undefined;
 }
 
 export type SiteClient = NonNullable<ConstructorParameters<typeof Admin>[0]>;
@@ -67,13 +67,14 @@ export class PairedSite {
       bucket: options.bucket,
       plant: undefined,
       standby: (platform, life) => (parts) => {
-        const node = new NodeStandby({ ...platform, ...parts, security });
+        const node = new NodeStandby({ ...platform, ...parts, security }, plant?.rules);
         const serve = node.serve.bind(node);
-        if (plant !== undefined)
+        const changePoint = plant?.point;
+        if (changePoint !== undefined)
           node.serve = async (path, ...rest) => {
             const response = await serve(path, ...rest);
             return path === sitesService.takeSitePoint.path
-              ? plant(response as TakeSitePointResponse, parts.metadata.image(), control.time.elapsedMs)
+              ? changePoint(response as TakeSitePointResponse, parts.metadata.image(), control.time.elapsedMs)
               : response;
           };
         this.#processes.set(parts.nodeId, { life, partitions: parts.partitions });
@@ -145,6 +146,19 @@ export class PairedSite {
 
   leader(topic: string, index = 0): Partition | undefined {
     return this.replicas(topic, index).find(({ isLeader }) => isLeader);
+  }
+
+  /** Kills all nodes, and copies their data. Returns a function that kills them again, and puts the copies back. */
+  snapshot(machines: readonly Machine[] = this.cluster.members.map(({ machine }) => machine)): () => void {
+    const kill = (): void => {
+      for (const machine of machines) machine.kill();
+    };
+    kill();
+    const copies = machines.map((machine) => machine.copyData());
+    return () => {
+      kill();
+      for (const putBack of copies) putBack();
+    };
   }
 
   losePower(): void {

@@ -14,7 +14,7 @@ import { RunControl, type RunOptions } from '../run-control.ts';
 import { Applications, Confirmed, drillPrefix } from './applications.ts';
 import { valuesOf, whyDifferent, whyNotExact } from './checks.ts';
 import { PairedSite } from './paired-site.ts';
-import { type PointPlant, plantSettings } from './plants.ts';
+import { plantSettings, type StandbyPlant } from './plants.ts';
 
 const faultsMs = 2500;
 /** It covers the locks of a killed worker, and the timeout of a transaction. */
@@ -25,7 +25,7 @@ const compacted = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0
 
 export function simulateStandby(
   options: RunOptions,
-  plant: (() => PointPlant) | undefined,
+  plant: (() => StandbyPlant) | undefined,
 ): Promise<ClusterSimulationResult> {
   return new StandbySimulation(options, plant).run();
 }
@@ -42,7 +42,7 @@ class StandbySimulation {
   #applications: Applications | undefined;
   #ids = 0;
 
-  constructor(options: RunOptions, plant: (() => PointPlant) | undefined) {
+  constructor(options: RunOptions, plant: (() => StandbyPlant) | undefined) {
     const control = new RunControl(options);
     const chance = createSeededRandomness(options.seed).stream('standby');
     const drawn = drawClusterSwarm(chance.stream('swarm'));

@@ -593,3 +593,42 @@ test('a consumer with a leader epoch of the source finds no truncation after the
     { error: ErrorCode.NONE, leaderEpoch, endOffset: 2 },
   ]);
 });
+
+test.each([
+  ['when it has as many records', ['x']],
+  ['when it has more records', ['x', 'y', 'z']],
+])('a source that starts twice from one snapshot stops the mirror %s', async (_, later) => {
+  const machines = source.cluster.members.map(({ machine }) => machine);
+  const restart = async (meanwhile: () => void): Promise<void> => {
+    for (const machine of machines) machine.kill();
+    meanwhile();
+    await settle(source.cluster.up());
+    await until(() => source.leader('t')?.knowsCommitted === true);
+  };
+  // With one replica, both starts lead to the same leader epoch.
+  const assignments = [{ partition: 0 as PartitionIndex, replicas: [1 as BrokerId] }];
+  const layout = { partitions: -1, replicationFactor: -1, assignments };
+  await create(target, {}, { sourceTopicId: await create(source, { 'min.insync.replicas': '1' }, layout) });
+  await write(['a']);
+  let copies: (() => void)[] = [];
+  await restart(() => void (copies = machines.map((machine) => machine.copyData())));
+  await write(['b']);
+  await copied();
+  const { leaderEpoch } = leader(source);
+  const resume = source.cluster.stall(
+    source.cluster.hosts.flatMap((host) => target.cluster.hosts.map((own) => [own, host] as const)),
+  );
+
+  await restart(() => copies.forEach((putBack) => putBack()));
+  for (const value of later) await write([value]);
+  resume();
+  await stopped();
+
+  expect(leader(source).leaderEpoch).toBe(leaderEpoch);
+  expect(target.topic('t')?.mirror?.reason).toMatch(
+    /reverted snapshot.*Delete the mirror topic.*promote other t --force/,
+  );
+  expect([...(await contents(target)).values.values()]).toEqual(['a', 'b']);
+  await promote();
+  expect([...(await contents(target)).values.values()].slice(0, 2)).toEqual(['a', 'b']);
+});

@@ -1,10 +1,29 @@
-/** A standby that protects less than it should. */
+/** A standby that protects less than it should, and data that a site has set aside. */
+import { counted } from '@ottla/base';
 import { standbyAgeWarningMs } from '../limits.ts';
 import type { StandbyStatus } from '../standby-types.ts';
 import { type Finding, fine } from './finding.ts';
 
-/** The findings of `ottla doctor` for the status of a site. A site that is not paired has none. */
-export function checkStandby({ phase, otherPhase, otherClusterId, pointAgeMs, problems }: StandbyStatus): Finding[] {
+/** The findings of `ottla doctor` for the status of a site. One that is not paired has findings only for the files of an earlier pair. */
+export function checkStandby(status: StandbyStatus): Finding[] {
+  return [...checkProtection(status), ...checkSetAside(status)];
+}
+
+function checkSetAside({ setAsideFiles }: StandbyStatus): Finding[] {
+  const [first] = setAsideFiles;
+  if (first === undefined) return [];
+  return [
+    {
+      level: 'warning',
+      check: 'standby',
+      node: undefined,
+      found: `this site has set aside data that its topics and metadata do not have, in ${counted(setAsideFiles.length, 'file')} such as ${first.path} on node ${first.nodeId}`,
+      remedy: '"ottla standby status" lists the files; recover what you need, and then move or delete them',
+    },
+  ];
+}
+
+function checkProtection({ phase, otherPhase, otherClusterId, pointAgeMs, problems }: StandbyStatus): Finding[] {
   const finding = (
     level: Finding['level'],
     found: string,

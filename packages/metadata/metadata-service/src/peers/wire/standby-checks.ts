@@ -2,6 +2,7 @@
 import {
   type ChangeStandby,
   type OtherSite,
+  type SeenPrimary,
   type SetAsideRange,
   type StagedTopic,
   type StandbyChange,
@@ -15,6 +16,7 @@ type Change<Kind> = Extract<StandbyChange, { readonly kind: Kind }>;
 const other = fields<OtherSite>({ clusterId: text, addresses: text, connection: text });
 const topic = fields<StagedTopic>({ topicId: named, name: text, partitions: integer, replicationFactor: integer });
 const point = fields<StandbyPoint>({ takenAtMs: integer, isFinal: flag, generation: integer, incomplete: list(text) });
+const seen = fields<SeenPrimary>({ serial: integer, generation: integer });
 const range = fields<SetAsideRange>({
   topic: text,
   partition: integer,
@@ -32,7 +34,8 @@ export const changeStandby: Check<ChangeStandby> = fields<ChangeStandby>({
     pair: fields<Change<'pair'>>({ kind: one('pair'), other, isStandby: flag, era: integer, validateOnly: flag }),
     unpair: fields<Change<'unpair'>>({ kind: one('unpair'), force: flag, nowMs: integer }),
     stage: fields<Change<'stage'>>({ kind: one('stage'), topics: list(topic), leaderEpoch: integer }),
-    copy: fields<Change<'copy'>>({ kind: one('copy'), records: bytes, point: maybe(point) }),
+    copy: fields<Change<'copy'>>({ kind: one('copy'), records: bytes, point: maybe(point), seen: maybe(seen) }),
+    countPoint: fields<Change<'countPoint'>>({ kind: one('countPoint'), nowMs: integer }),
     enter: fields<Change<'enter'>>({
       kind: one('enter'),
       phase: one(...sitePhases),

@@ -1,0 +1,44 @@
+/**
+ * Makes a standby follow a primary that has gone backwards. Another coordinator can repeat it from its start.
+ *
+ * 1. The point is marked, because the next step takes records from it.
+ * 2. The leaders set aside all records that the primary does not have, and the coordinator sets the metadata aside.
+ * 3. One commit removes the topics and partitions that the primary does not have, and accepts its serial. Ordinary rounds do the rest.
+ */
+import type { TopicId } from '@ottla/base';
+import { type MetadataRecord, pendingRewind, type StandbyPoint, wholeMetadata } from '@ottla/metadata-core';
+import type { SiteCut, TakeSitePointResponse } from '@ottla/rpc';
+import { isRewindPending } from '../core/judge-point.ts';
+import { cutOf, cutsByTopic, rangeChanges } from '../cuts.ts';
+import { rewindPrefix, setMetadataAside } from '../set-aside-files.ts';
+import type { Round } from './round.ts';
+
+export function markedForRewind(point: StandbyPoint): StandbyPoint {
+  return { ...point, incomplete: [...point.incomplete, pendingRewind] };
+}
+
+export async function rewind(round: Round, taken: TakeSitePointResponse): Promise<void> {
+  const { site, context } = round;
+  const { point } = site;
+  if (point !== undefined && !isRewindPending(site)) await round.apply([], { point: markedForRewind(point) });
+  const image = context.metadata.image();
+  const offered = cutsByTopic(taken.cuts);
+  const cuts: SiteCut[] = [];
+  const removals: MetadataRecord[] = [];
+  for (const { id: topicId, partitions } of image.topics.values()) {
+    const ofPrimary = offered.get(topicId) ?? [];
+    // A topic that the primary has deleted is set aside too, because the primary may have had fewer records in it than this site.
+    for (const index of partitions.keys()) cuts.push(ofPrimary[index] ?? cutOf(topicId, index, undefined));
+    if (ofPrimary.length === 0) removals.push({ kind: 'topicDeleted', topicId });
+    else if (ofPrimary.length < partitions.length)
+      removals.push({ kind: 'partitionsRemoved', topicId, count: ofPrimary.length });
+  }
+  await round.reach(cuts, { nodes: taken.nodes, rewinds: true });
+  if (point !== undefined)
+    await setMetadataAside(context, rewindPrefix(context.metadata.image().standby ?? site), image);
+  const kept = cuts.filter(({ topicId, leaderId }) => leaderId >= 0 && site.ranges.has(topicId as TopicId));
+  await round.apply([...removals, ...rangeChanges(site, kept)], {
+    point: point && { ...point, isFinal: false, generation: -1, incomplete: [wholeMetadata] },
+    seen: { serial: taken.serial, generation: taken.generation },
+  });
+}
