@@ -19,7 +19,6 @@ export { groupIdCharsMax, transactionalIdCharsMax } from './limits.ts';
 export * from './machine.ts';
 export { FormerProducers } from './transactions/former-producers.ts';
 export * from './transactions/messages.ts';
-export { readTransactionRecord } from './transactions/records.ts';
 export { type ProducerEpoch, type Transaction, transactionStates } from './transactions/transaction.ts';
 export * from './transactions/transaction-coordinator.ts';
 export type { TransactionMemory } from './transactions/transaction-table.ts';

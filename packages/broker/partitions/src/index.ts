@@ -28,6 +28,8 @@ export type {
 } from './partition/partition-types.ts';
 export type { SchemaRule } from './partition/schema-rule.ts';
 export { type TopicTraffic, TrafficMetrics } from './partition/topic-traffic.ts';
+export { chooseMoment } from './points/choose-moment.ts';
+export { PointHold, pointEndOf } from './points/point-hold.ts';
 export { type DamagedReplica, damagedReplicas } from './replication/damaged-replicas.ts';
 export { ReplicaRepairs } from './replication/replica-repairs.ts';
 export { Replication } from './replication/replication.ts';

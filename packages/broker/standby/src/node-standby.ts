@@ -71,7 +71,7 @@ export class NodeStandby implements PairedNode {
     this.#unsubscribe?.();
     this.#coordinator?.close();
     this.#coordinator = undefined;
-    this.#holds.release();
+    this.#holds.close();
     this.#work.close();
     this.#client.close();
   }

@@ -4,7 +4,6 @@ import {
   messageOf,
   type ObjectStore,
   ObjectStoreError,
-  type Offset,
   outcome,
   ThrottledLog,
   type Timer,
@@ -18,7 +17,7 @@ import {
   storageConfigs,
   whyNoBackupPoints,
 } from '@ottla/metadata-core';
-import type { Partition, PartitionTiers, Submitted } from '@ottla/partitions';
+import { type Partition, type PartitionTiers, PointHold, type Submitted } from '@ottla/partitions';
 import type { RestoreTopicRequest, RestoreTopicResponse } from '@ottla/rpc';
 import { type DescribeStorageResponse, type PartitionCut, peerBackupService, type StoredPartition } from '@ottla/rpc';
 import type { RemoteStorage, RemoteStorageParts } from '@ottla/services';
@@ -57,10 +56,10 @@ export class NodeStorage implements RemoteStorage {
   readonly #restores: TopicRestores;
   readonly #seals: TopicSeals;
   readonly #restoreRequests: RestoreRequests;
+  readonly #hold: PointHold;
   /** By `archiveKey`. */
   readonly #partitions = new Map<string, TieredPartition>();
   #config: { readonly of: MetadataImage['configs']; readonly values: StorageConfig } | undefined;
-  #hold: { readonly attempt: string; readonly held: readonly Partition[]; readonly timer: Timer } | undefined;
   #checkedAtMs = -Infinity;
   #isChecking = false;
   #timer: Timer | undefined;
@@ -86,6 +85,7 @@ export class NodeStorage implements RemoteStorage {
       lostObjects: (folder) => this.#ownership.damage?.objects?.[folder],
       whyNotOwner: () => this.#ownership.whyNotOwner,
     };
+    this.#hold = new PointHold(platform.timers, holdMsMax);
     this.#ownership = new Ownership(this.#context);
     this.#coordinator = new Coordinator(this.#context, this.#ownership);
     const findPartition = (topicId: TopicId, index: number): Partition | undefined =>
@@ -122,7 +122,7 @@ export class NodeStorage implements RemoteStorage {
 
   close(): void {
     this.#timer?.cancel();
-    this.#release();
+    this.#hold.close();
     this.#context.bucket.close();
   }
 
@@ -243,13 +243,9 @@ export class NodeStorage implements RemoteStorage {
     server.handle(peerBackupService.holdPartitions, ({ attempt }) =>
       Promise.resolve({ cuts: this.#beginHold(attempt) }),
     );
-    server.handle(peerBackupService.releasePartitions, ({ attempt }) => {
-      const wasHeld =
-        this.#hold?.attempt === attempt &&
-        this.#hold.held.every((one) => one.currentHold?.isAtCut === true || one.isClosed);
-      if (this.#hold?.attempt === attempt) this.#release();
-      return Promise.resolve({ wasHeld });
-    });
+    server.handle(peerBackupService.releasePartitions, ({ attempt }) =>
+      Promise.resolve({ wasHeld: this.#hold.release(attempt) }),
+    );
     server.handle(peerBackupService.collectPartitions, ({ attempt, cuts }) => {
       const missing = { manifest: '', isLost: false, problem: 'its leader has not opened its log' };
       const tiersOf = (cut: PartitionCut): TieredPartition | undefined =>
@@ -269,25 +265,12 @@ export class NodeStorage implements RemoteStorage {
     );
   }
 
-  /** A second hold continues the first one, whose attempt then fails. */
   #beginHold(attempt: string): PartitionCut[] {
-    const { timers, rules } = this.#context;
-    this.#hold?.timer.cancel();
     const led = [...this.#partitions.values()].filter(({ partition }) => partition.isLeader);
-    const held = rules.holdsForPoints ? led.map(({ partition }) => partition) : [];
-    this.#hold = { attempt, held, timer: timers.after(holdMsMax, () => this.#release()) };
-    return led.map((tiers) => {
-      const cut = tiers.cut(attempt);
-      if (rules.holdsForPoints) tiers.partition.hold(cut.endOffset as Offset);
-      return cut;
-    });
-  }
-
-  #release(): void {
-    const hold = this.#hold;
-    this.#hold = undefined;
-    hold?.timer.cancel();
-    for (const partition of hold?.held ?? []) partition.release();
+    const cuts = led.map((tiers) => ({ partition: tiers.partition, cut: tiers.cut(attempt) }));
+    const held = this.#context.rules.holdsForPoints ? cuts : [];
+    this.#hold.begin(attempt, held.map(({ partition, cut }) => [partition, cut.endOffset]));
+    return cuts.map(({ cut }) => cut);
   }
 
   #described(): StoredPartition[] {

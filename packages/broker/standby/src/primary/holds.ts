@@ -1,37 +1,29 @@
-/** The part of one broker in a point: it stops acknowledging, reports the ends of the partitions that it leads, and continues. */
-import { type Offset, type Timer, wait } from '@ottla/base';
+/** Serves the calls of `chooseMoment` on one broker of the primary. */
+import { type Offset, wait } from '@ottla/base';
 import { replicaCountOf } from '@ottla/metadata-core';
-import type { Partition } from '@ottla/partitions';
+import { type Partition, PointHold, pointEndOf } from '@ottla/partitions';
 import type { HoldForStandbyRequest, HoldForStandbyResponse, SiteCut } from '@ottla/rpc';
 import type { StandbyContext } from '../context.ts';
 import { pointHoldMsMax, pollMs } from '../limits.ts';
 
 export class Holds {
   readonly #context: StandbyContext;
-  #hold:
-    | { readonly attempt: string; readonly held: ReadonlyMap<Partition, unknown>; readonly timer: Timer }
-    | undefined;
+  readonly #hold: PointHold;
 
   constructor(context: StandbyContext) {
     this.#context = context;
+    this.#hold = new PointHold(context.timers, pointHoldMsMax);
   }
 
   async serve({ attempt, step, isFinal }: HoldForStandbyRequest): Promise<HoldForStandbyResponse> {
     if (step === 'hold') return this.#begin(attempt, isFinal);
-    if (step === 'release')
-      return responseOf(this.#hold?.attempt === attempt && this.release() ? '' : 'its hold has ended early');
+    if (step === 'release') return responseOf(this.#hold.release(attempt) ? '' : 'its hold has ended early');
     if (isFinal) await this.#drain();
     return responseOf('');
   }
 
-  /** Returns whether the hold has lasted until now. A backup point that has taken its place releases the partition itself. */
-  release(): boolean {
-    const held = [...(this.#hold?.held ?? [])];
-    this.#hold?.timer.cancel();
-    this.#hold = undefined;
-    const hasLasted = held.every(([{ currentHold }, id]) => currentHold?.isAtCut === true && currentHold.id === id);
-    for (const [partition, id] of held) if (partition.currentHold?.id === id) partition.release();
-    return hasLasted;
+  close(): void {
+    this.#hold.close();
   }
 
   #led(): Partition[] {
@@ -47,19 +39,13 @@ export class Holds {
 
   #begin(attempt: string, isFinal: boolean): HoldForStandbyResponse {
     const led = this.#led();
-    if (this.#hold !== undefined || led.some(({ currentHold }) => currentHold !== undefined))
+    // The next point of a standby comes within a second, so it does not take the place of a backup point.
+    if (led.some(({ currentHold }) => currentHold !== undefined))
       return responseOf('it is held for another point');
     const busy = isFinal ? led.find((partition) => !isDrained(partition)) : undefined;
     if (busy !== undefined) return responseOf(`${busy.topicName}-${busy.index} has not committed its last records`);
-    const held = new Map<Partition, unknown>();
-    const cuts = led.map((partition) => {
-      const cut = cutOf(partition);
-      partition.hold(cut.endOffset as Offset);
-      held.set(partition, partition.currentHold?.id);
-      return cut;
-    });
-    this.#hold = { attempt, held, timer: this.#context.timers.after(pointHoldMsMax, () => this.release()) };
-    return { cuts, problem: '' };
+    this.#hold.begin(attempt, led.map((partition) => [partition, pointEndOf(partition)]));
+    return { cuts: led.map(cutOf), problem: '' };
   }
 }
 
@@ -71,11 +57,10 @@ function isDrained({ mode, highWatermark, log }: Partition): boolean {
   return mode.kind === 'standby' && highWatermark === log.endOffset;
 }
 
-/** The durable records. With too few replicas these are the committed ones, because the others cannot be copied, and nobody has read them. */
 function cutOf(partition: Partition): SiteCut {
   const { topicId, index, log, records, state } = partition;
   const lacksReplicas = partition.knowsCommitted && !partition.hasEnoughReplicas;
-  const endOffset = lacksReplicas ? partition.highWatermark : log.durableEndOffset;
+  const endOffset = pointEndOf(partition);
   return {
     topicId,
     partition: index,

@@ -1,20 +1,15 @@
-/**
- * Takes points for the standby. As for a backup, all leaders hold their acknowledgements while the metadata is read, so nothing in a point is
- * the effect of something outside of it. The hold ends before the response is sent, and no record is kept for the standby.
- */
-import { type BrokerId, type RpcCallInfo, randomHex, type TopicId } from '@ottla/base';
+/** Takes points for the standby. The hold ends before the response is sent, and no record is kept for the standby. */
+import { type BrokerId, messageOf, type RpcCallInfo, randomHex, type TopicId } from '@ottla/base';
 import {
   emptyImage,
   hasCapability,
   highestLeaderEpoch,
   isRestoring,
   type MetadataImage,
-  type MetadataRecord,
-  replayAll,
   type Site,
   wasDeleted,
 } from '@ottla/metadata-core';
-import { endpointFor } from '@ottla/partitions';
+import { chooseMoment, endpointFor } from '@ottla/partitions';
 import {
   peerStandbyService,
   type ReadSitePageRequest,
@@ -93,63 +88,22 @@ export class Points {
     isFinal: boolean,
   ): Promise<{ image: MetadataImage; cuts: SiteCut[]; incomplete: string[] }> {
     const { metadata, peers } = this.#context;
-    const leaders = leadersOf(withoutUnfinishedRestores(metadata.image()));
-    const ask = (step: string): Promise<(readonly SiteCut[])[]> =>
-      Promise.all(
-        leaders.map(async (id) => {
-          const response = await peers.call(id, peerStandbyService.holdForStandby, { attempt, step, isFinal });
-          if (response?.problem !== '') throw refusal(`node ${id}: ${response?.problem ?? 'no response'}`);
-          return response.cuts;
-        }),
-      );
-    // A broker that does not respond would make the others hold until their timeout.
-    await ask('check');
-    const held = async (): Promise<{ whole: MetadataImage; reported: SiteCut[] }> => {
-      const reported = (await ask('hold')).flat();
-      await currentSite(this.#context);
-      return { whole: metadata.image(), reported };
+    const ask = async (id: BrokerId, step: string): Promise<readonly SiteCut[]> => {
+      const response = await peers.call(id, peerStandbyService.holdForStandby, { attempt, step, isFinal });
+      if (response?.problem !== '') throw new Error(`node ${id}: ${response?.problem ?? 'no response'}`);
+      return response.cuts;
     };
-    const { whole, reported } = await held().catch(async (error: unknown) => {
-      await ask('release').catch(() => undefined);
-      throw error;
+    const { image, wholeImage, cuts } = await chooseMoment(metadata, {
+      check: (id) => ask(id, 'check'),
+      hold: (id) => ask(id, 'hold'),
+      release: (id) => ask(id, 'release'),
+    }).catch((error: unknown) => {
+      throw refusal(messageOf(error));
     });
-    await ask('release');
-    const image = withoutUnfinishedRestores(whole);
     // The point has neither the topic that a restore has replaced, nor the new one.
-    const replacing = [...whole.topics.values()].filter(
+    const replacing = [...wholeImage.topics.values()].filter(
       (topic) => isRestoring(topic) && topic.restore?.replaced !== undefined,
     );
-    return { image, cuts: currentCuts(image, reported), incomplete: replacing.map(({ name }) => name) };
+    return { image, cuts, incomplete: replacing.map(({ name }) => name) };
   }
-}
-
-/** The standby could not finish them, because it lacks the bucket. */
-function withoutUnfinishedRestores(image: MetadataImage): MetadataImage {
-  const unfinished = [...image.topics.values()].filter(isRestoring);
-  return replayAll(
-    image,
-    unfinished.map(({ id }): MetadataRecord => ({ kind: 'topicDeleted', topicId: id })),
-  );
-}
-
-function leadersOf({ topics }: MetadataImage): BrokerId[] {
-  const leaders = new Set<BrokerId>();
-  for (const { name, partitions } of topics.values())
-    for (const [index, { leader }] of partitions.entries()) {
-      if (leader < 0) throw refusal(`${name}-${index} has no leader`);
-      leaders.add(leader);
-    }
-  return [...leaders];
-}
-
-/** One cut for each partition, from the broker that led it when all were held. */
-function currentCuts({ topics }: MetadataImage, reported: readonly SiteCut[]): SiteCut[] {
-  const byLeadership = new Map(reported.map((cut) => [`${cut.topicId}/${cut.partition}/${cut.leaderEpoch}`, cut]));
-  return [...topics.values()].flatMap(({ id, name, partitions }) =>
-    partitions.map(({ leaderEpoch }, index) => {
-      const cut = byLeadership.get(`${id}/${index}/${leaderEpoch}`);
-      if (cut === undefined) throw refusal(`the leader of ${name}-${index} is not ready`);
-      return cut;
-    }),
-  );
 }

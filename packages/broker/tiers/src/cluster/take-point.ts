@@ -1,14 +1,12 @@
 /**
  * Takes one backup point.
  *
- * 1. All brokers stop acknowledging, and report the durable ends of their partitions. The metadata is read, and they continue. No client has
- *    learned of a record after these ends meanwhile, so nothing in the point is an effect of something outside of it.
+ * 1. `chooseMoment` finds the ends of all partitions, and the metadata that fits them.
  * 2. The leaders upload their partitions up to these ends.
  * 3. The point is committed, which fails if a sweep has begun since step 1. Then it is listed in the bucket.
  */
 import { type BrokerId, backgroundStep, backoffMs, chanceOf, expiryMs, randomHex, type TopicId } from '@ottla/base';
 import {
-  archiveKey,
   archiveOf,
   ConfigSource,
   effectiveBrokerConfig,
@@ -16,17 +14,16 @@ import {
   encodeRecords,
   hasCapability,
   isActive,
-  isRestoring,
   joinEncodedRecords,
   type KeptPoint,
   type MetadataImage,
   type MetadataRecord,
-  replayAll,
   snapshotRecords,
   storageConfigs,
   topicConfigSynonyms,
   whyNoBackupPoints,
 } from '@ottla/metadata-core';
+import { chooseMoment } from '@ottla/partitions';
 import { type PartitionCut, peerBackupService } from '@ottla/rpc';
 import { type Point, type PointContent, type PointPartition, topicsOfPoint } from '../bucket/catalog.ts';
 import { numbered } from '../bucket/layout.ts';
@@ -59,7 +56,7 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   const { bucket, clock } = context;
   await ownership.confirm();
   const name = randomHex(context.randomness);
-  const { image, position, takenAtMs, cuts } = await chooseMoment(context, name);
+  const { image, position, takenAtMs, cuts } = await chooseBackupMoment(context, name);
   let before = image.bucket;
   const id = before.version + 1;
   // The uploads may take hours. An own claim begins no sweep, so the point can be committed after it.
@@ -118,72 +115,32 @@ async function withDeletionMarked(
   return points.map((point) => (point === last ? { ...point, precedesDeletion: true } : point));
 }
 
-async function chooseMoment(context: StorageContext, attempt: string): Promise<Moment> {
-  const { metadata, peers, clock } = context;
-  const leaders = leadersOf(metadata.image());
-  const ask = async <Response>(call: (id: BrokerId) => Promise<Response | undefined>): Promise<Response[]> =>
-    Promise.all(
-      leaders.map(
-        async (id) =>
-          (await call(id)) ?? Promise.reject(new Error(`node ${id} does not answer, or has no remote.storage.url`)),
-      ),
-    );
-  // A broker that does not answer would make the others hold until their timeout.
-  const states = await ask((id) => peers.call(id, peerBackupService.describeOwnStorage, { withPartitions: false }));
-  const unable = states.findIndex(({ problem }) => problem !== '');
-  if (unable >= 0) throw new Error(`node ${leaders[unable]}: ${states[unable]?.problem}`);
-  const release = (): Promise<{ readonly wasHeld: boolean }[]> =>
-    ask((id) => peers.call(id, peerBackupService.releasePartitions, { attempt }));
-  const held = async (): Promise<Moment> => {
-    const takenAtMs = clock.wallMs();
-    const reports = await ask((id) => peers.call(id, peerBackupService.holdPartitions, { attempt }));
-    if (!(await metadata.caughtUp())) throw new Error('the metadata has no leader');
-    const obstacle = whyNoBackupPoints(metadata.image().standby);
-    if (obstacle !== undefined) throw new Error(obstacle);
-    return {
-      image: withoutUnfinishedRestores(metadata.image()),
-      position: metadata.position(),
-      takenAtMs,
-      cuts: reports.flatMap(({ cuts }) => cuts),
-    };
+async function chooseBackupMoment({ metadata, peers, clock }: StorageContext, attempt: string): Promise<Moment> {
+  const responded = <Response>(id: BrokerId, response: Response | undefined): Response => {
+    if (response === undefined) throw new Error(`node ${id} does not answer, or has no remote.storage.url`);
+    return response;
   };
-  const moment = await held().catch(async (error: unknown) => {
-    await release().catch(() => undefined);
-    throw error;
+  // The point has all that was acknowledged before this time.
+  const takenAtMs = clock.wallMs();
+  const { image, position, cuts } = await chooseMoment(metadata, {
+    async check(id) {
+      const state = await peers.call(id, peerBackupService.describeOwnStorage, { withPartitions: false });
+      const { problem } = responded(id, state);
+      if (problem !== '') throw new Error(`node ${id}: ${problem}`);
+    },
+    hold: async (id) => responded(id, await peers.call(id, peerBackupService.holdPartitions, { attempt })).cuts,
+    async release(id) {
+      const { wasHeld } = responded(id, await peers.call(id, peerBackupService.releasePartitions, { attempt }));
+      if (!wasHeld) throw new Error('the nodes have answered too slowly');
+    },
   });
-  if (!(await release()).every(({ wasHeld }) => wasHeld)) throw new Error('the nodes have answered too slowly');
-  return { ...moment, cuts: currentCuts(moment) };
-}
-
-/** The metadata for a new point. A half-filled topic is left out, because a cluster from that point could not finish it. */
-function withoutUnfinishedRestores(image: MetadataImage): MetadataImage {
-  const unfinished = [...image.topics.values()].filter(isRestoring);
-  const deletions = unfinished.map(({ id }): MetadataRecord => ({ kind: 'topicDeleted', topicId: id }));
-  // For a take-over, it counts as created after the point.
-  return { ...replayAll(image, deletions), deletedTopics: image.deletedTopics };
-}
-
-function leadersOf(image: MetadataImage): BrokerId[] {
-  const leaders = new Set<BrokerId>();
-  for (const { name, partitions } of image.topics.values())
-    for (const [index, { leader }] of partitions.entries())
-      if (leader < 0) throw new Error(`partition ${index} of ${name} has no leader`);
-      else leaders.add(leader);
-  return [...leaders];
-}
-
-/** One cut for each partition, from the broker that led it when all were held. */
-function currentCuts({ image, cuts }: Moment): PartitionCut[] {
-  const reported = new Map(
-    cuts.map((cut) => [`${archiveKey(cut.topicId as TopicId, cut.partition)}/${cut.leaderEpoch}`, cut]),
-  );
-  return [...image.topics.values()].flatMap(({ id, name, partitions }) =>
-    partitions.map(({ leaderEpoch }, index) => {
-      const cut = reported.get(`${archiveKey(id, index)}/${leaderEpoch}`);
-      if (cut === undefined) throw new Error(`the leader of partition ${index} of ${name} is not ready`);
-      return { ...cut, archiveVersion: archiveOf(image, id, index).version };
-    }),
-  );
+  const obstacle = whyNoBackupPoints(image.standby);
+  if (obstacle !== undefined) throw new Error(obstacle);
+  const withVersion = (cut: PartitionCut): PartitionCut => ({
+    ...cut,
+    archiveVersion: archiveOf(image, cut.topicId as TopicId, cut.partition).version,
+  });
+  return { image, position, takenAtMs, cuts: cuts.map(withVersion) };
 }
 
 async function collect(

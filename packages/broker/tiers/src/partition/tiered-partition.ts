@@ -1,6 +1,6 @@
 import { chanceOf, messageOf, type Offset } from '@ottla/base';
 import type { ArchiveFacts, DeletionFacts } from '@ottla/log';
-import type { Partition, PartitionTiers, StoredRecords } from '@ottla/partitions';
+import { type Partition, type PartitionTiers, type StoredRecords, pointEndOf } from '@ottla/partitions';
 import type { CollectedPartition, PartitionCut, StoredPartition } from '@ottla/rpc';
 import { UploadOutdated } from '../archive/upload.ts';
 import type { StorageContext } from '../context.ts';
@@ -115,14 +115,11 @@ export class TieredPartition implements PartitionTiers {
     this.#archiver.deletedEnd = Math.max(this.#archiver.deletedEnd, offset);
   }
 
-  /**
-   * On the leader: the records that are durable now, which are pinned from here on. With too few replicas these are the committed ones,
-   * because the others could not be uploaded, and no consumer has seen them.
-   */
+  /** On the leader: the records of a point, which are pinned from here on. */
   cut(attempt: string): PartitionCut {
-    const { topicId, index: partition, leaderEpoch, log, knowsCommitted, hasEnoughReplicas } = this.partition;
+    const { topicId, index: partition, leaderEpoch, log } = this.partition;
     const { pointer, isVerified } = this.#of;
-    const endOffset = knowsCommitted && !hasEnoughReplicas ? this.partition.highWatermark : log.durableEndOffset;
+    const endOffset = pointEndOf(this.partition);
     // An earlier leader may have deleted more than this replica.
     const archiveStart = isVerified && !contradicts(log, pointer) ? pointer.firstOffset : 0;
     const startOffset = Math.max(this.#of.startOffset, archiveStart);

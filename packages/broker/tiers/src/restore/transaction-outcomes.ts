@@ -1,5 +1,5 @@
 import { type LeaderEpoch, type ProducerId, releaseAll } from '@ottla/base';
-import { readTransactionRecord, type Transaction } from '@ottla/coordinators';
+import { FormerProducers } from '@ottla/coordinators';
 import type { LogManager, PartitionLog } from '@ottla/log';
 import { isMirror, leaderEpochsPerGeneration, type MetadataImage } from '@ottla/metadata-core';
 import { buildEndTransactionBatch, forEachBatch, readRecords } from '@ottla/record-batch';
@@ -13,14 +13,10 @@ export interface EndedTransactions {
 
 const producerEpochMax = 32_767;
 
-/**
- * Ends the transactions that cross a point. A transaction whose commit was decided has all its records in the point, because they were
- * acknowledged before the decision. All others are aborted.
- */
+/** Writes the markers of the transactions that cross a point, as `FormerProducers` decides. */
 export class TransactionOutcomes {
   readonly #ports: StoragePorts;
-  /** By transactional id. */
-  readonly #committing = new Map<string, Transaction>();
+  readonly #producers = new FormerProducers();
 
   constructor(ports: StoragePorts) {
     this.#ports = ports;
@@ -75,17 +71,12 @@ export class TransactionOutcomes {
 
   /** The producers whose open transactions in this partition are committed. */
   committingIn(topic: string, partition: number): number[] {
-    const decided = [...this.#committing.values()].filter(({ partitions }) => partitions.get(topic)?.has(partition));
-    return decided.map(({ producerId }) => producerId);
+    return this.#producers.committingIn(topic, partition);
   }
 
   /** Applies one batch of `__transaction_state`. */
   replay(bytes: Uint8Array, at: number): void {
-    for (const { key, value } of readRecords(bytes, at, this.#ports)) {
-      const record = key === null ? undefined : readTransactionRecord({ key, value: value ?? undefined });
-      if (record?.transaction?.state === 'PrepareCommit')
-        this.#committing.set(record.transactionalId, record.transaction);
-      else if (record !== undefined) this.#committing.delete(record.transactionalId);
-    }
+    for (const { key, value } of readRecords(bytes, at, this.#ports))
+      if (key !== null) this.#producers.replay({ key, value: value ?? undefined });
   }
 }

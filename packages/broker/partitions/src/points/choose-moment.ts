@@ -1,0 +1,87 @@
+/**
+ * Chooses a consistent point, for the backup and for a standby.
+ *
+ * 1. Each leader confirms that it is ready. One that does not respond would otherwise make the others hold until their timeout.
+ * 2. All leaders stop acknowledging, and report the ends of their logs.
+ * 3. The metadata is read.
+ * 4. All leaders continue, and confirm that their holds have lasted.
+ *
+ * No client learns of a record after these ends until step 4, so nothing in the point is an effect of something outside of it.
+ */
+import type { BrokerId } from '@ottla/base';
+import { isRestoring, type MetadataAccess, type MetadataImage, type MetadataRecord, replayAll } from '@ottla/metadata-core';
+
+interface LeaderCut {
+  readonly topicId: string;
+  readonly partition: number;
+  readonly leaderEpoch: number;
+}
+
+/** The calls to one leader, which serves the last two with a `PointHold`. Each rejects with the reason of a failure. */
+export interface HoldCalls<Cut> {
+  check(leader: BrokerId): Promise<unknown>;
+  hold(leader: BrokerId): Promise<readonly Cut[]>;
+  /** Rejects if the hold has not lasted. */
+  release(leader: BrokerId): Promise<unknown>;
+}
+
+export interface Moment<Cut> {
+  /** Without the topics that a restore still fills, because neither a restored cluster nor a standby could finish them. */
+  readonly image: MetadataImage;
+  /** With those topics. */
+  readonly wholeImage: MetadataImage;
+  readonly position: number;
+  /** One for each partition of `image`, ordered by partition within each topic. */
+  readonly cuts: Cut[];
+}
+
+/** Rejects with the reason if the point must be tried again. */
+export async function chooseMoment<Cut extends LeaderCut>(
+  metadata: Pick<MetadataAccess, 'image' | 'position' | 'caughtUp'>,
+  calls: HoldCalls<Cut>,
+): Promise<Moment<Cut>> {
+  const leaders = leadersOf(withoutUnfinishedRestores(metadata.image()));
+  const release = (): Promise<unknown> => Promise.all(leaders.map((id) => calls.release(id)));
+  const whileHeld = async (): Promise<Omit<Moment<Cut>, 'image'>> => {
+    const reports = await Promise.all(leaders.map((id) => calls.hold(id)));
+    if (!(await metadata.caughtUp())) throw new Error('the metadata has no leader');
+    return { wholeImage: metadata.image(), position: metadata.position(), cuts: reports.flat() };
+  };
+  await Promise.all(leaders.map((id) => calls.check(id)));
+  const held = await whileHeld().catch(async (error: unknown) => {
+    await release().catch(() => undefined);
+    throw error;
+  });
+  await release();
+  const image = withoutUnfinishedRestores(held.wholeImage);
+  return { ...held, image, cuts: currentCuts(image, held.cuts) };
+}
+
+function withoutUnfinishedRestores(image: MetadataImage): MetadataImage {
+  const unfinished = [...image.topics.values()].filter(isRestoring);
+  const deletions = unfinished.map(({ id }): MetadataRecord => ({ kind: 'topicDeleted', topicId: id }));
+  // Such a topic counts as created after the point, not as deleted before it.
+  return { ...replayAll(image, deletions), deletedTopics: image.deletedTopics };
+}
+
+function leadersOf({ topics }: MetadataImage): BrokerId[] {
+  const leaders = new Set<BrokerId>();
+  for (const { name, partitions } of topics.values())
+    for (const [index, { leader }] of partitions.entries()) {
+      if (leader < 0) throw new Error(`partition ${index} of ${name} has no leader`);
+      leaders.add(leader);
+    }
+  return [...leaders];
+}
+
+/** One cut for each partition, from the broker that led it when all were held. */
+function currentCuts<Cut extends LeaderCut>({ topics }: MetadataImage, reported: readonly Cut[]): Cut[] {
+  const byLeadership = new Map(reported.map((cut) => [`${cut.topicId}/${cut.partition}/${cut.leaderEpoch}`, cut]));
+  return [...topics.values()].flatMap(({ id, name, partitions }) =>
+    partitions.map(({ leaderEpoch }, index) => {
+      const cut = byLeadership.get(`${id}/${index}/${leaderEpoch}`);
+      if (cut === undefined) throw new Error(`the leader of partition ${index} of ${name} is not ready`);
+      return cut;
+    }),
+  );
+}
