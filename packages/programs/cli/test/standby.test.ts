@@ -158,7 +158,7 @@ test('the file of a returned site is dumped with its topic and partition', { tim
   await producer.send({ topic: 'shop-1.orders', partition: 2, value: 'lost' }).finally(() => producer.close());
   await east.cluster.kill(0);
   await west.ok('standby drill end');
-  await west.ok('standby promote');
+  expect(await west.ok('standby promote')).toContain('delete the state.dir');
 
   await east.cluster.restart(0);
   await east.nextPoint();

@@ -12,6 +12,7 @@ import { pathOption } from '../input/home-path.ts';
 import { pointIdOrName, wholeNumber } from '../input/typed-values.ts';
 import { notice, noticeInterruption, printJson, printLines, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
+import { kafkaStreamsAdvice } from './streams-state.ts';
 import { UsageError } from '../usage-error.ts';
 import { bucketLocation } from './bucket-location.ts';
 import { print, say } from './client-options.ts';
@@ -167,6 +168,7 @@ function report(
       ? 'each partition has one replica'
       : `the partitions get their other replicas when these nodes join with empty directories: ${others.join(', ')}`,
     'groups and queues list their old members and workers until those sessions time out',
+    kafkaStreamsAdvice,
     ...securityLines(restored),
     `restart all clients, and run: ottla start ${flags.join(' ')}`,
   ];

@@ -14,6 +14,7 @@ import { type ClientFlags, clientCommand, counted, say, withAdmin } from './clie
 import { interruptible, progressMs, progressPrinter } from './long-request.ts';
 import { flagsOfProfile, securityOptionsOf, smallFile } from './security-flags.ts';
 import { phaseWords, printStandby } from './standby-report.ts';
+import { kafkaStreamsAdvice } from './streams-state.ts';
 
 interface PairFlags extends ClientFlags {
   readonly primary?: string;
@@ -157,7 +158,7 @@ function changing(
 }
 
 function promotionText({ pointTakenAtMs = 0 }: StandbyStatus): string {
-  return `promoted to the point of ${new Date(pointTakenAtMs).toISOString()}; later writes are undone, and systems outside may be ahead of it. Start the applications with the addresses of this site`;
+  return `promoted to the point of ${new Date(pointTakenAtMs).toISOString()}; later writes are undone, and systems outside may be ahead of it. Start the applications with the addresses of this site. ${kafkaStreamsAdvice}`;
 }
 
 function show({ json }: ClientFlags, status: StandbyStatus, ...results: readonly string[]): void {

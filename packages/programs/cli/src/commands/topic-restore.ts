@@ -8,6 +8,7 @@ import { wholeNumber } from '../input/typed-values.ts';
 import { notice, noticeInterruption, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 import { clientCommand, counted, repeated, say, withAdmin } from './client-options.ts';
+import { kafkaStreamsAdvice } from './streams-state.ts';
 import { pauseLine } from './topic-retention.ts';
 import { type Affected, consultUses, sayPlan, type UseFlags, withUseFlags } from './topic-uses.ts';
 
@@ -174,6 +175,7 @@ function report(result: RestoreTopicResult, flags: RestoreFlags): string[] {
     lines.push(
       `EXPIRED: retention may soon delete ${counted(result.expiredOffsets, 'offset')} or more; to keep them, repeat the command with --point ${point.id} --config retention.ms=-1 --replace --again`,
     );
+  if (topic.endsWith('-changelog')) lines.push(kafkaStreamsAdvice);
   if (markers > 0) lines.push(`transactions that were open at the point were ended with ${counted(markers, 'marker')}`);
   if (flags.groups === true || groups > 0) lines.push(`restored the positions of ${counted(groups, 'group')}`);
   else lines.push('without --groups, no consumer group has got its position back');
