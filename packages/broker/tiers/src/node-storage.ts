@@ -269,7 +269,10 @@ export class NodeStorage implements RemoteStorage {
     const led = [...this.#partitions.values()].filter(({ partition }) => partition.isLeader);
     const cuts = led.map((tiers) => ({ partition: tiers.partition, cut: tiers.cut(attempt) }));
     const held = this.#context.rules.holdsForPoints ? cuts : [];
-    this.#hold.begin(attempt, held.map(({ partition, cut }) => [partition, cut.endOffset]));
+    this.#hold.begin(
+      attempt,
+      held.map(({ partition, cut }) => [partition, cut.endOffset]),
+    );
     return cuts.map(({ cut }) => cut);
   }
 

@@ -9,7 +9,13 @@
  * No client learns of a record after these ends until step 4, so nothing in the point is an effect of something outside of it.
  */
 import type { BrokerId } from '@ottla/base';
-import { isRestoring, type MetadataAccess, type MetadataImage, type MetadataRecord, replayAll } from '@ottla/metadata-core';
+import {
+  isRestoring,
+  type MetadataAccess,
+  type MetadataImage,
+  type MetadataRecord,
+  replayAll,
+} from '@ottla/metadata-core';
 
 interface LeaderCut {
   readonly topicId: string;

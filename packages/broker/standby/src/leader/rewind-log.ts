@@ -49,7 +49,12 @@ async function endOfEqualBatch(
   const endOffset = batchEndOffset(own, 0);
   if (endOffset > led.cut.endOffset) return undefined;
   // An empty copy has no divergence, so the primary sends the batches of this narrow cut.
-  const read = { cut: { ...led.cut, startOffset: offset, endOffset }, endOffset: 0, lastEpoch: -1, removedTombstonesEnd: 0 };
+  const read = {
+    cut: { ...led.cut, startOffset: offset, endOffset },
+    endOffset: 0,
+    lastEpoch: -1,
+    removedTombstonesEnd: 0,
+  };
   const first = { header: undefined as Uint8Array | undefined, problem: '' };
   await client.stream(address, sitesService.readSiteBatches, { reads: [read] }, ({ results: [result] }) => {
     first.header ??= result && Uint8Array.from(result.batches.subarray(0, batchHeaderBytes));

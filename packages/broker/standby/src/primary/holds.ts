@@ -40,11 +40,13 @@ export class Holds {
   #begin(attempt: string, isFinal: boolean): HoldForStandbyResponse {
     const led = this.#led();
     // The next point of a standby comes within a second, so it does not take the place of a backup point.
-    if (led.some(({ currentHold }) => currentHold !== undefined))
-      return responseOf('it is held for another point');
+    if (led.some(({ currentHold }) => currentHold !== undefined)) return responseOf('it is held for another point');
     const busy = isFinal ? led.find((partition) => !isDrained(partition)) : undefined;
     if (busy !== undefined) return responseOf(`${busy.topicName}-${busy.index} has not committed its last records`);
-    this.#hold.begin(attempt, led.map((partition) => [partition, pointEndOf(partition)]));
+    this.#hold.begin(
+      attempt,
+      led.map((partition) => [partition, pointEndOf(partition)]),
+    );
     return { cuts: led.map(cutOf), problem: '' };
   }
 }

@@ -1,6 +1,6 @@
 import { chanceOf, messageOf, type Offset } from '@ottla/base';
 import type { ArchiveFacts, DeletionFacts } from '@ottla/log';
-import { type Partition, type PartitionTiers, type StoredRecords, pointEndOf } from '@ottla/partitions';
+import { type Partition, type PartitionTiers, pointEndOf, type StoredRecords } from '@ottla/partitions';
 import type { CollectedPartition, PartitionCut, StoredPartition } from '@ottla/rpc';
 import { UploadOutdated } from '../archive/upload.ts';
 import type { StorageContext } from '../context.ts';

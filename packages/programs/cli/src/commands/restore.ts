@@ -12,10 +12,10 @@ import { pathOption } from '../input/home-path.ts';
 import { pointIdOrName, wholeNumber } from '../input/typed-values.ts';
 import { notice, noticeInterruption, printJson, printLines, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
-import { kafkaStreamsAdvice } from './streams-state.ts';
 import { UsageError } from '../usage-error.ts';
 import { bucketLocation } from './bucket-location.ts';
 import { print, say } from './client-options.ts';
+import { kafkaStreamsAdvice } from './streams-state.ts';
 import { lostLines } from './topic-restore.ts';
 import { pauseLine } from './topic-retention.ts';
 

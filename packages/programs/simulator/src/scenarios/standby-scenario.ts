@@ -4,7 +4,7 @@ import { simulateStandby } from '../standby/simulate-standby.ts';
 import { clusterRun } from './cluster-scenario.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Two paired clusters pass a switch, a disaster, the way back and a drill, with faults in both. */
+/** Two paired clusters pass a switch, a disaster, the way back, a drill and an operator's mistake, with faults in both. */
 export const standbyScenario: Scenario = {
   name: 'standby',
   plants: Object.keys(standbyPlants),

@@ -14,6 +14,18 @@ export async function valuesOf(site: PairedSite, topic: string): Promise<string[
   return values;
 }
 
+/** The invariant of mistakes: the site that has made none still has these inputs, and the topic that was created just before. */
+export async function whyNotKept(
+  site: PairedSite,
+  inputs: Iterable<string>,
+  newerTopic: string,
+): Promise<string | undefined> {
+  if ((await valuesOf(site, newerTopic)).length === 0) return `${site.name} has given up the topic ${newerTopic}`;
+  const kept = new Set(await valuesOf(site, 'inputs'));
+  const lost = [...inputs].find((id) => !kept.has(id));
+  return lost === undefined ? undefined : `${site.name} has given up the acknowledged input ${lost}`;
+}
+
 export async function whyNotExact(
   site: PairedSite,
   confirmed: Confirmed,

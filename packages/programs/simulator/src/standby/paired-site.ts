@@ -43,6 +43,10 @@ export class PairedSite {
   readonly name: string;
   readonly cluster: Cluster;
   readonly admin: Admin;
+  /** Kills all nodes, and empties their disks. */
+  readonly wipe: () => void;
+  /** Set when an operator's mistake may cause errors in a run without faults. */
+  expectsErrors = false;
   readonly #options: PairedSiteOptions;
   readonly #processes = new Map<number, { readonly life: Life; readonly partitions: PartitionTable }>();
   #clients = 0;
@@ -83,10 +87,12 @@ export class PairedSite {
       pause: (delayMs) => control.pause(delayMs),
       onStep: () => undefined,
       onError: (message) => {
-        if (swarm.faults.length === 0) control.report({ invariant: 'error-without-fault', message });
+        if (swarm.faults.length === 0 && !this.expectsErrors)
+          control.report({ invariant: 'error-without-fault', message });
       },
     });
     this.admin = new Admin(this.client());
+    this.wipe = this.snapshot();
   }
 
   /** The newest image of the running nodes. */
@@ -159,6 +165,17 @@ export class PairedSite {
       kill();
       for (const putBack of copies) putBack();
     };
+  }
+
+  /** Starts each machine that is down, once. A node may reject its directory, or wait for the others. */
+  tryToStart(): void {
+    for (const { machine } of this.cluster.members) if (machine.isDown) void machine.start();
+  }
+
+  /** Starts each node again that does not run well. */
+  async restartUnwell(): Promise<void> {
+    for (const { machine, supervisor } of this.cluster.members) if (!supervisor.isWell) machine.kill();
+    await this.cluster.up();
   }
 
   losePower(): void {

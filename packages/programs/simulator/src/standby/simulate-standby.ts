@@ -1,9 +1,10 @@
 /**
  * One run of two paired clusters from one seed. Applications work on the primary, through a planned switch, a disaster with its way back,
- * and a drill, in a drawn order. During each step, both clusters and the network between them have faults.
+ * a drill and an operator's mistake, in a drawn order. During each step, both clusters and the network between them have faults.
  */
 import { messageOf } from '@ottla/base';
 import type { SitePhase } from '@ottla/metadata-core';
+import { Producer } from '@ottla/producer';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { ClusterNemesis } from '../cluster/nemesis.ts';
 import { NewestStates } from '../cluster/replicas.ts';
@@ -12,11 +13,14 @@ import { type ClusterSwarm, drawClusterSwarm } from '../cluster/swarm.ts';
 import { History, partitionKey } from '../history/history.ts';
 import { RunControl, type RunOptions } from '../run-control.ts';
 import { Applications, Confirmed, drillPrefix } from './applications.ts';
-import { valuesOf, whyDifferent, whyNotExact } from './checks.ts';
+import { valuesOf, whyDifferent, whyNotExact, whyNotKept } from './checks.ts';
+import { type Mistake, prepareMistake } from './mistakes.ts';
 import { PairedSite } from './paired-site.ts';
 import { plantSettings, type StandbyPlant } from './plants.ts';
 
 const faultsMs = 2500;
+/** Enough for a site to start, and to write beyond the offsets that it has lost. */
+const mistakeMs = 5000;
 /** It covers the locks of a killed worker, and the timeout of a transaction. */
 const settleMsMax = 120_000;
 /** The checks compare wall times, and the run has its own clients. */
@@ -102,7 +106,8 @@ class StandbySimulation {
     this.#applications = this.#start(this.#primary, this.#confirmed);
     await this.#standby.follow(this.#primary);
     await this.#withFaults('first copy', [this.#primary, this.#standby], () => Promise.resolve());
-    for (const steps = [() => this.#switch(), () => this.#disaster(), () => this.#drill()]; steps.length > 0; ) {
+    const steps = [() => this.#switch(), () => this.#disaster(), () => this.#drill(), () => this.#mistake()];
+    while (steps.length > 0) {
       await this.#control.pause(1000);
       await this.#nextPoint();
       await steps.splice(this.#chance.below(steps.length), 1)[0]?.();
@@ -181,6 +186,75 @@ class StandbySimulation {
     applications.kill();
   }
 
+  /** No mistake on one site makes the other one delete an acknowledged record. */
+  async #mistake(): Promise<void> {
+    const control = this.#control;
+    const isOnPrimary = this.#chance.chance(0.67);
+    const site = isOnPrimary ? this.#primary : this.#standby;
+    const other = isOnPrimary ? this.#standby : this.#primary;
+    site.expectsErrors = true;
+    other.expectsErrors = true;
+    const preparedAtMs = control.time.clock.wallMs();
+    const mistake = prepareMistake(site, this.#chance);
+    await site.cluster.up();
+    await this.#until('standby-liveness', () => this.#writeNewerTopic().then(() => undefined, messageOf));
+    await this.#nextPoint();
+    const step = `${mistake.name} on the ${isOnPrimary ? 'primary' : 'standby'}`;
+    control.timeline.note('operator', step);
+    this.#history.tally.add(step);
+    const inPoint = this.#confirmed.before(this.#standby.image.standby?.point?.takenAtMs ?? Infinity);
+    const isForked = isOnPrimary && mistake.losesRecords;
+    if (isForked) this.#applications?.kill();
+    const correct = await mistake.make();
+    const ofFork = this.#confirmed.before(mistake.name === 'reverted site' ? preparedAtMs : 0);
+    site.tryToStart();
+    if (isForked) this.#applications = this.#start(site, ofFork);
+    await control.pause(mistakeMs);
+    const isWell = site.cluster.members.every(({ supervisor }) => supervisor.isWell);
+    const mustStop = isForked && isWell && mistake.name !== 'same cluster id';
+    const isStopped = async (): Promise<boolean> => (await other.admin.standby.status()).isStopped;
+    await this.#until('standby-stops', async () => {
+      const problem = await whyNotKept(other, inPoint.inputs.keys(), 'newer');
+      if (problem !== undefined) this.#fail('standby-mistake', `after a ${step}, ${problem}`);
+      return !mustStop || (await isStopped()) ? undefined : `the standby has not stopped after a ${step}`;
+    });
+    if (mustStop) return this.#decide(mistake, ofFork);
+    // A site may repair itself, for example when the other replicas fill a node with missing logs.
+    if (!isWell || isForked || mistake.name === 'full disk' || mistake.name === 'same cluster id') correct();
+    if (isForked) this.#applications?.kill();
+    await site.restartUnwell();
+    if (isForked) this.#applications = this.#start(site, this.#confirmed);
+  }
+
+  async #writeNewerTopic(): Promise<void> {
+    const { admin, image } = this.#primary;
+    if (!image.topicIds.has('newer')) await admin.createTopics([{ name: 'newer', partitions: 1 }]);
+    const producer = new Producer(this.#primary.client());
+    await producer.send({ topic: 'newer', value: 'newer' }).finally(() => producer.close());
+  }
+
+  /** Takes one of the two ways out of a stop. `ofFork` is what the primary has confirmed in its second history. */
+  async #decide(mistake: Mistake, ofFork: Confirmed): Promise<void> {
+    const site = this.#standby;
+    if (mistake.name === 'reverted site' && this.#chance.chance(0.5)) {
+      this.#confirmed = ofFork;
+      await this.#withFaults('rewind', [this.#primary, site], () =>
+        this.#until('standby-liveness', async () => {
+          const reason = await site.admin.standby.rewind().then(() => 'the rewind has kept the topic', messageOf);
+          return site.image.topicIds.has('newer') ? reason : undefined;
+        }),
+      );
+      if (![...(site.image.standby?.setAside.values() ?? [])].some(({ topic }) => topic === 'newer'))
+        this.#report('standby-mistake', 'a rewind has deleted a topic without setting it aside');
+      return;
+    }
+    await this.#withFaults('promotion after a stop', [site], async () => {
+      await this.#command(site, 'primary', () => site.admin.standby.promote({ force: true }));
+      this.#confirmed = this.#confirmed.before(site.image.standby?.point?.takenAtMs ?? Infinity);
+      this.#moveApplications();
+    });
+  }
+
   #untilExact(applications: Applications): Promise<void> {
     const { site, confirmed, handledJobs } = applications.options;
     applications.isWriting = false;
@@ -241,12 +315,14 @@ class StandbySimulation {
     const { time } = this.#control;
     const endMs = time.elapsedMs + settleMsMax;
     for (let problem = await check(); problem !== undefined; problem = await check()) {
-      if (time.elapsedMs > endMs) {
-        this.#report(invariant, problem);
-        throw new Error(problem);
-      }
+      if (time.elapsedMs > endMs) this.#fail(invariant, problem);
       await this.#control.pause(500);
     }
+  }
+
+  #fail(invariant: string, message: string): never {
+    this.#report(invariant, message);
+    throw new Error(message);
   }
 
   #report(invariant: string, message: string): void {
