@@ -1,8 +1,17 @@
 /** What the brokers of a site have on their volumes. Files that a pair has set aside outlast the pair, so every broker reports them. */
 import type { DiskSpace } from '@ottla/admission';
-import { type BrokerId, type FileSystem, FileSystemError, type Logger, messageOf } from '@ottla/base';
+import {
+  type BrokerId,
+  type FileSystem,
+  FileSystemError,
+  type Logger,
+  messageOf,
+  type Timers,
+  wait,
+} from '@ottla/base';
 import { isActive, type MetadataAccess } from '@ottla/metadata-core';
 import { type DescribeOwnVolumeResponse, peerStandbyService, type SiteFile } from '@ottla/rpc';
+import { diskExaminationMsMax } from '../limits.ts';
 import type { PeerCallServer } from '../peers/peer-call-server.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 
@@ -13,6 +22,7 @@ export interface SiteVolumesContext {
   readonly diskSpace: Pick<DiskSpace, 'refusal'>;
   readonly peers: Pick<PeerCalls, 'call'>;
   readonly server: Pick<PeerCallServer, 'handle'>;
+  readonly timers: Pick<Timers, 'after'>;
   readonly logger: Logger;
 }
 
@@ -45,16 +55,17 @@ export class SiteVolumes {
   }
 
   async #reports(): Promise<Map<BrokerId, DescribeOwnVolumeResponse | undefined>> {
-    const { metadata, peers } = this.#context;
+    const { metadata, peers, timers } = this.#context;
     const brokers = [...metadata.image().brokers.values()].sort((one, other) => one.id - other.id);
-    const reports = brokers.map(async (broker) => {
-      const { id } = broker;
-      return [
-        id,
-        isActive(broker) ? await peers.call(id, peerStandbyService.describeOwnVolume, {}) : undefined,
-      ] as const;
+    const reports = new Map<BrokerId, DescribeOwnVolumeResponse | undefined>(brokers.map(({ id }) => [id, undefined]));
+    const ended = new AbortController();
+    const calls = brokers.filter(isActive).map(async ({ id }) => {
+      reports.set(id, await peers.call(id, peerStandbyService.describeOwnVolume, {}));
     });
-    return new Map(await Promise.all(reports));
+    void Promise.all(calls).then(() => ended.abort());
+    // The call of a broker to itself has no timeout, and its disk may hang.
+    await wait(timers, diskExaminationMsMax, ended.signal);
+    return reports;
   }
 
   async #ownPaths(): Promise<string[]> {

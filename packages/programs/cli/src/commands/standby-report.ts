@@ -20,7 +20,10 @@ export const phaseWords: Readonly<Record<StandbyPhase, string>> = {
 export function printStandby(status: StandbyStatus): void {
   const { clusterId, phase, otherClusterId, otherAddresses, otherPhase, incomplete, remainingOffsets } = status;
   printLines(`this site, cluster ${clusterId}, ${phaseWords[phase]}`);
-  if (phase === 'unpaired') return printSetAside(status);
+  if (phase === 'unpaired') {
+    printSetAside(status);
+    return;
+  }
   printLines(
     `the other site, cluster ${otherClusterId} (${otherAddresses}), ${otherPhase === undefined ? 'does not respond' : phaseWords[otherPhase]}`,
     protection(status),
@@ -37,8 +40,13 @@ export function printStandby(status: StandbyStatus): void {
 }
 
 /** The metadata counts the records of this era. The files of earlier eras and those with metadata have only a path. */
-function printSetAside({ setAside, setAsideFiles }: StandbyStatus): void {
-  if (setAsideFiles.length === 0) return;
+function printSetAside({ setAside, setAsideFiles, setAsideRecords }: StandbyStatus): void {
+  if (setAsideFiles.length === 0) {
+    // The files were removed, or the node is of version 0.6.0 and does not report them.
+    if (setAside.length > 0)
+      printLines(`this site has set aside ${counted(setAsideRecords, 'record')} in this era; --json lists their files`);
+    return;
+  }
   const ranges = new Map(setAside.map((range) => [`${range.nodeId} ${range.path}`, range]));
   printLines(
     '',
