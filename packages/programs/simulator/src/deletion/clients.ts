@@ -1,5 +1,5 @@
 /** The clients of one ledger. Each creates its topic during the faults, because the first upload of a topic is a case of its own. */
-import { ErrorCode, type ProducerId, silentLogger } from '@ottla/base';
+import { ErrorCode, type ProducerId } from '@ottla/base';
 import { Queue } from '@ottla/queue';
 import { batchEndOffset, forEachBatch, noProducer, RecordBatchBuilder } from '@ottla/record-batch';
 import { BaseActor } from '../workload/actor.ts';
@@ -11,6 +11,7 @@ import {
   produceCall,
 } from '../workload/kafka-calls.ts';
 import type { Context } from '../workload/surroundings.ts';
+import { clientLogger } from '../world/client-logger.ts';
 import type { Ledger, SentRecord } from './ledger.ts';
 
 const encoder = new TextEncoder();
@@ -62,7 +63,7 @@ export class LedgerWriter extends BaseActor {
   #work(): void {
     const { clock, timers, tools, brokers } = this.context;
     const rpc = this.context.rpcOf(this.name);
-    const platform = { clock, timers, rpc, randomness: this.random.stream('queue'), ...tools, logger: silentLogger };
+    const platform = { clock, timers, rpc, randomness: this.random.stream('queue'), ...tools, logger: clientLogger };
     const options = {
       bootstrapServers: brokers.bootstrapServers,
       platform,

@@ -1,16 +1,17 @@
 /** Clients of the SDKs that compete for a few keys. */
-import { messageOf, silentLogger } from '@ottla/base';
+import { messageOf } from '@ottla/base';
 import { KeyedTopic, OttlaClientError, partitionOfKey } from '@ottla/keys';
 import { Producer } from '@ottla/producer';
 import { BaseActor } from '../workload/actor.ts';
 import type { Context } from '../workload/surroundings.ts';
+import { clientLogger } from '../world/client-logger.ts';
 import { eventsTopic, type KeyEvent, type KeyHistory, keyNames, type SeenRecord, statesTopic } from './history.ts';
 import { type ConnectionOptions, collected, recordedAppend } from './operations.ts';
 
 export function connectionOf(name: string, context: Context): ConnectionOptions {
   const { clock, timers, tools, brokers } = context;
   const randomness = context.randomness.stream(`${name}-sdk`);
-  const platform = { clock, timers, rpc: context.rpcOf(name), randomness, ...tools, logger: silentLogger };
+  const platform = { clock, timers, rpc: context.rpcOf(name), randomness, ...tools, logger: clientLogger };
   return { bootstrapServers: brokers.bootstrapServers, platform, requestTimeoutMs: 1500 };
 }
 

@@ -1,7 +1,8 @@
 /** What the workloads of queues share. */
-import { silentLogger } from '@ottla/base';
+
 import { Queue, type QueueOptions } from '@ottla/queue';
 import type { Context } from '../workload/surroundings.ts';
+import { clientLogger } from '../world/client-logger.ts';
 
 export const lockMs = 3_000;
 
@@ -18,7 +19,7 @@ export function clientOptionsOf(
     rpc: context.rpcOf(host),
     randomness: randomness.stream(`${host} ${purpose}`),
     ...tools,
-    logger: silentLogger,
+    logger: clientLogger,
   };
   return { bootstrapServers: brokers.bootstrapServers, clientId: host, platform, requestTimeoutMs: 2_000 };
 }

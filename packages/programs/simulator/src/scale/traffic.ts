@@ -1,12 +1,13 @@
 /** The clients of a large cluster. They only write down what they see; `checkHistory` judges it. */
 import { Admin } from '@ottla/admin';
-import { messageOf, silentLogger } from '@ottla/base';
+import { messageOf } from '@ottla/base';
 import { Consumer, serdes, type TopicPartition } from '@ottla/consumer';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { Producer, type ProducerOptions } from '@ottla/producer';
 import { Life, type SeededRandomness } from '@ottla/testing';
 import { History, partitionKey } from '../history/history.ts';
 import type { RunControl } from '../run-control.ts';
+import { clientLogger } from '../world/client-logger.ts';
 import { clientsHost, type DataCenter } from './data-center.ts';
 
 export const replicationFactor = 3;
@@ -40,7 +41,7 @@ export class Traffic {
     this.#control = control;
     this.#connection = {
       bootstrapServers,
-      platform: { clock, timers, rpc, randomness, ...tools, logger: silentLogger },
+      platform: { clock, timers, rpc, randomness, ...tools, logger: clientLogger },
     };
     this.#admin = new Admin(this.#connection);
     this.#producer = new Producer<string, string>({ ...this.#connection, deliveryTimeoutMs });

@@ -1,11 +1,12 @@
 /** Copies the ledger exactly once with the SDK: a member of a group whose offsets are in the transactions of its producer. */
-import { silentLogger } from '@ottla/base';
+
 import { Consumer, serdes } from '@ottla/consumer';
 import { Producer, ProducerFencedError } from '@ottla/producer';
 import { partitionKey } from '../history/history.ts';
 import { groupSessionMs, transactionTimeoutMs } from '../limits.ts';
 import { BaseActor } from '../workload/actor.ts';
 import type { Context } from '../workload/surroundings.ts';
+import { clientLogger } from '../world/client-logger.ts';
 import type { TransactionHistory } from './history.ts';
 import { copiersGroup, copiesTopic, ledgerTopic } from './topics.ts';
 
@@ -89,7 +90,7 @@ export class Copier extends BaseActor {
     const common = {
       bootstrapServers: brokers.bootstrapServers,
       clientId: this.name,
-      platform: { clock, timers, rpc: this.context.rpcOf(this.name), randomness, ...tools, logger: silentLogger },
+      platform: { clock, timers, rpc: this.context.rpcOf(this.name), randomness, ...tools, logger: clientLogger },
       requestTimeoutMs: 2000,
     };
     const consumer = new Consumer<string | null, string | null>({

@@ -3,11 +3,12 @@
  * offset was returned to a member, and each new owner of a partition finds the last committed offset. A member either polls and commits
  * itself, or processes records by key in `run` and lets the SDK commit.
  */
-import { messageOf, silentLogger } from '@ottla/base';
+import { messageOf } from '@ottla/base';
 import { Consumer, serdes, type TopicPartition } from '@ottla/consumer';
 import { indexOf, partitionKey, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import { groupSessionMs } from '../limits.ts';
+import { clientLogger } from '../world/client-logger.ts';
 import { BaseActor } from './actor.ts';
 import { isFinished, runForAWhile } from './sdk-handlers.ts';
 import type { Context } from './surroundings.ts';
@@ -32,7 +33,7 @@ export class GroupConsumer extends BaseActor {
     this.#consumer = new Consumer<string | null, string | null>({
       bootstrapServers: context.brokers.bootstrapServers,
       clientId: name,
-      platform: { clock, timers, rpc, randomness: this.random.stream('sdk'), ...tools, logger: silentLogger },
+      platform: { clock, timers, rpc, randomness: this.random.stream('sdk'), ...tools, logger: clientLogger },
       keyDeserializer: serdes.string,
       valueDeserializer: serdes.string,
       groupId,

@@ -1,8 +1,9 @@
 /** The consumer of the SDK, over gRPC, with assigned partitions. It changes between `poll` and `run`. */
-import { silentLogger } from '@ottla/base';
+
 import { Consumer, type ConsumerRecord, serdes, type TopicPartition } from '@ottla/consumer';
 import { indexOf, partitionKey, topicOf } from '../history/history.ts';
 import type { PartitionKey, PolledRecord } from '../history/operations.ts';
+import { clientLogger } from '../world/client-logger.ts';
 import { BaseActor } from './actor.ts';
 import { isFinished, runForAWhile } from './sdk-handlers.ts';
 import type { Context } from './surroundings.ts';
@@ -22,7 +23,7 @@ export class SdkConsumer extends BaseActor {
     this.#consumer = new Consumer<string | null, string | null>({
       bootstrapServers: context.brokers.bootstrapServers,
       clientId: name,
-      platform: { clock, timers, rpc, randomness: this.random.stream('sdk'), ...tools, logger: silentLogger },
+      platform: { clock, timers, rpc, randomness: this.random.stream('sdk'), ...tools, logger: clientLogger },
       keyDeserializer: serdes.string,
       valueDeserializer: serdes.string,
       autoOffsetReset: 'earliest',

@@ -2,10 +2,11 @@
  * The producer of the SDK, over gRPC. Each record is a separate operation: the SDK batches and retries by its own
  * rules, and reports the outcome of each record.
  */
-import { silentLogger } from '@ottla/base';
+
 import { OttlaClientError, Producer } from '@ottla/producer';
 import { indexOf, topicOf } from '../history/history.ts';
 import type { PartitionKey, SendOperation } from '../history/operations.ts';
+import { clientLogger } from '../world/client-logger.ts';
 import { BaseActor } from './actor.ts';
 import type { Context } from './surroundings.ts';
 import { padded, paddingMax } from './values.ts';
@@ -26,7 +27,7 @@ export class SdkProducer extends BaseActor {
     this.#producer = new Producer<string, string>({
       bootstrapServers: context.brokers.bootstrapServers,
       clientId: name,
-      platform: { clock, timers, rpc, randomness: this.random.stream('sdk'), ...tools, logger: silentLogger },
+      platform: { clock, timers, rpc, randomness: this.random.stream('sdk'), ...tools, logger: clientLogger },
       compressionType: swarm.compressed ? this.random.pick(codecNames) : 'none',
       lingerMs: this.random.pick([0, 5, 40]),
       batchSize: this.random.pick([500, 12_000]),
