@@ -1,11 +1,41 @@
 /** Mistakes of users and operators. Each is rejected or reported, and the case follows the advice. */
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict';
+import type { RpcNetwork } from '@ottla/base';
+import { platformOf } from '@ottla/client-core';
 import { startNode } from '@ottla/node';
 import { program } from '../lib/node-process.ts';
 import { runToEnd } from '../lib/processes.ts';
 import { type Cases, type Trial, waitMsMax } from './stage.ts';
 
 export const mistakeCases: Cases = {
+  'the relay continues after a fault of its background work': async (trial) => {
+    const real = platformOf({});
+    const faults: (() => void)[] = [];
+    const channel: RpcNetwork['channel'] = (options) => {
+      const inner = real.rpc.channel(options);
+      return {
+        unary: (...given) => inner.unary(...given),
+        close: () => inner.close(),
+        open: (method, handler, callOptions) => {
+          faults.push(() => handler.message(null as never));
+          return inner.open(method, handler, callOptions);
+        },
+      };
+    };
+    const client = await trial.connect({ platform: { ...real, rpc: { ...real.rpc, channel } } });
+    const outbox = await client.outbox({ pool: trial.pool });
+    const queue = await client.queue(trial.name, { partitions: 1 });
+    await trial.commit((db) => queue.add(1, { db }));
+    await outbox.flush();
+
+    for (const fault of faults.splice(0)) fault();
+    await trial.commit((db) => queue.add(2, { db }));
+    await outbox.flush();
+
+    match(trial.logged.join(), /client.background.failed/);
+    deepEqual(await trial.values(), [1, 2]);
+  },
+
   'a misplaced transaction or an invalid job adds nothing': async (trial) => {
     const client = await trial.connect();
     const queue = await client.queue(trial.name);

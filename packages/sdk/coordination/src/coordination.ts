@@ -97,6 +97,11 @@ export class Coordination {
     onFault(timers, () => detach(timers, this.close()));
   }
 
+  /** Whether `close` has finished. A fault of its background work closes the client too. */
+  get isClosed(): boolean {
+    return this.#connection.isClosed;
+  }
+
   /** The key with this path; undefined if there is none. */
   get(path: string, options: ReadOptions & AbortOptions = {}): Promise<Key | undefined> {
     return this.#guard.run({ method: 'get', names: { stale: true } }, options, async ({ stale = false }) => {

@@ -12,7 +12,7 @@ import type { Backlog, OutboxTable, TableIdentity } from './table.ts';
 
 interface MonitorParts {
   readonly table: OutboxTable;
-  readonly coordination: Coordination;
+  readonly coordination: () => Coordination;
   readonly platform: ClientPlatform;
   readonly schema: string;
   readonly cluster: () => Promise<string>;
@@ -92,7 +92,7 @@ export class Monitor {
     const { table, coordination, cluster } = this.#parts;
     const backlog = await table.backlog(await cluster());
     const rows = backlog.waiting + backlog.rejected + backlog.abandoned;
-    if (rows === 0) await coordination.delete(reportKeyOf(this.#identity));
+    if (rows === 0) await coordination().delete(reportKeyOf(this.#identity));
     else await this.#report(backlog);
   }
 
@@ -107,7 +107,7 @@ export class Monitor {
       if (this.#error === undefined) throw error;
     }
     if (backlog !== undefined) this.#warnOf(backlog);
-    if (this.#replaced !== undefined) await coordination.delete(reportKeyOf(this.#replaced));
+    if (this.#replaced !== undefined) await coordination().delete(reportKeyOf(this.#replaced));
     this.#replaced = undefined;
     if (this.#isRelay || this.#hasNewError) await this.#report(backlog);
     else if ((backlog?.oldestSeconds ?? 0) >= stuckSeconds) {
@@ -121,7 +121,7 @@ export class Monitor {
   async #report(backlog: Backlog | undefined): Promise<void> {
     const { coordination } = this.#parts;
     const path = reportKeyOf(this.#identity);
-    const key = await coordination.get(path);
+    const key = await coordination().get(path);
     const stored = key === undefined ? '{}' : textOf(key);
     const isLate = backlog === undefined || backlog.oldestSeconds >= lateSeconds;
     const report = JSON.stringify({
@@ -133,7 +133,7 @@ export class Monitor {
       ...(this.#isRelay || this.#hasNewError ? { error: this.#error } : {}),
     });
     this.#hasNewError = false;
-    if (report !== stored) await coordination.put(path, report);
+    if (report !== stored) await coordination().put(path, report);
   }
 
   #follow(identity: TableIdentity): void {

@@ -59,7 +59,7 @@ const flushNames = { event: outboxOptionNames.event, of: 'flush', names: { timeo
 export class Outbox {
   readonly #parts: OutboxParts;
   readonly #platform: ClientPlatform;
-  readonly #coordination: Coordination;
+  #coordination: Coordination;
   readonly #monitor: Monitor;
   readonly #relay: Relay | undefined;
   readonly #stopRelay = new AbortController();
@@ -80,7 +80,8 @@ export class Outbox {
     this.#leaveClient = closeWithClient(clientOptions, 'transactions', this);
     this.#coordination = new Coordination(clientOptions);
     const cluster = (): Promise<string> => this.#readCluster();
-    const shared = { table, coordination: this.#coordination, platform: this.#platform, cluster };
+    const coordination = (): Coordination => this.#openCoordination();
+    const shared = { table, coordination, platform: this.#platform, cluster };
     this.#monitor = new Monitor({ ...shared, schema: settings.schema }, identity);
     if (settings.relay) this.#relay = new Relay({ ...shared, settings, clientOptions, monitor: this.#monitor });
   }
@@ -161,17 +162,24 @@ export class Outbox {
     this.#monitoring = this.#monitor.run(this.#stopMonitor.signal);
   }
 
+  /** A `Coordination` closes itself at a fault of its background work, and the relay must outlive that. */
+  #openCoordination(): Coordination {
+    if (this.#coordination.isClosed && this.#closing === undefined)
+      this.#coordination = new Coordination(this.#parts.clientOptions);
+    return this.#coordination;
+  }
+
   /** The id is kept in a key, because a standby has the keys of its primary, and must publish the rows that were added for it. */
   async #readCluster(): Promise<string> {
     const path = `/${clusterName}/cluster`;
     for (;;) {
-      const key = await this.#coordination.get(path);
+      const key = await this.#openCoordination().get(path);
       if (key !== undefined) return (this.#cluster = textOf(key));
       const connection = new Connection(resolveClientOptions(this.#parts.clientOptions), this.#platform);
       const { clusterId } = await connection
         .readMetadata({ topics: [], allTopics: false, allowAutoCreate: false })
         .finally(() => connection.close());
-      await this.#coordination.compareAndSet(path, undefined, clusterId);
+      await this.#openCoordination().compareAndSet(path, undefined, clusterId);
     }
   }
 

@@ -19,7 +19,7 @@ interface RelayParts {
   readonly clientOptions: ClientOptions;
   readonly platform: ClientPlatform;
   readonly table: OutboxTable;
-  readonly coordination: Coordination;
+  readonly coordination: () => Coordination;
   readonly monitor: Monitor;
   readonly cluster: () => Promise<string>;
 }
@@ -75,8 +75,9 @@ export class Relay {
   }
 
   async #serveTerm(stop: AbortSignal): Promise<void> {
-    const { table, coordination, monitor, settings, clientOptions, platform } = this.#parts;
+    const { table, monitor, settings, clientOptions, platform } = this.#parts;
     const identity = await table.open();
+    const coordination = this.#parts.coordination();
     const session = await coordination.openSession({ timeoutMs: settings.lockMs, signal: stop });
     try {
       const lock = await session.lock(`${clusterName}-${identity.id}`, { signal: stop });
