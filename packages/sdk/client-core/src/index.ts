@@ -23,6 +23,7 @@ export * from './main.ts';
 export * from './metadata/late-answers.ts';
 export * from './metadata/leader-calls.ts';
 export * from './metadata/metadata-view.ts';
+export * from './missing-codec.ts';
 export type { SpanAttributes, SpanIds, TraceContext } from './open-telemetry.ts';
 export * from './options.ts';
 export * from './outbox.ts';

@@ -3,6 +3,7 @@ import { Admin } from '@ottla/admin';
 import { type Compression, CompressionError, type RpcNetwork } from '@ottla/base';
 import { Consumer } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
+import { Queue } from '@ottla/queue';
 import { expect, test } from 'vitest';
 import {
   cluster,
@@ -127,4 +128,20 @@ test('an exception in a timer rejects the calls in flight of its own client only
 
   expect(error).toMatchObject({ code: 'invalidState', message: expect.stringContaining('the logger of the platform') });
   expect(await settle(kept(new Admin(online())).listTopics())).toHaveLength(3);
+});
+
+test('a worker whose codec cannot be loaded uses no attempt of the job', async () => {
+  let isInstalled = false;
+  const queue = kept(new Queue('packed', { ...withoutModules(() => isInstalled), attempts: 1, keepResults: '1h' }));
+  const errors: string[] = [];
+  queue.work(({ attempt }) => attempt, { onError: (error) => errors.push(String(error)) });
+  await settle(queue.result(await settle(queue.add('plain'))));
+  const writer = kept(new Producer({ ...online(), compressionType: 'snappy' }));
+  const { partition, offset } = await settle(writer.send({ topic: 'packed', value: `"${'a'.repeat(1_000)}"` }));
+
+  await cluster.clock.advance(12_000);
+  isInstalled = true;
+
+  expect(errors[0]).toContain('snappy cannot be loaded');
+  expect(await settle(queue.result(`${partition}-${offset}`))).toBe(1);
 });

@@ -1,5 +1,5 @@
 import { messageOf } from '@ottla/base';
-import type { ClientPlatform, TracedSpan } from '@ottla/client-core';
+import { type ClientPlatform, missingCodecOf, type TracedSpan } from '@ottla/client-core';
 import {
   type BatchRecord,
   batchCrc,
@@ -93,7 +93,11 @@ export interface JobLock extends LockTimes {
   readonly record: BatchRecord | undefined;
   /** Why its batch is unreadable. */
   readonly fault: string | undefined;
+  /** The batch is healthy, but this process cannot load its codec. */
+  isCodecMissing?: boolean;
   readonly receivedMs: number;
+  /** Since when the job waits for a handler: its delivery, or the confirmation of a renewal that it needed first. */
+  readyMs: number;
   /** The rules at the time of the delivery. */
   readonly group: Pick<WorkResponse, 'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs'>;
   /** The JSON of the last progress. Earlier ones are not sent any more. */
@@ -149,12 +153,13 @@ export function jobsOf(
   const jobs: HeldJob[] = [];
   let place = 0;
   let next = ranges[0]?.startOffset ?? Infinity;
-  const add = (record: BatchRecord | undefined, fault?: string): void => {
+  const add = (record: BatchRecord | undefined, fault?: string, isCodecMissing = false): void => {
     const { attempt = 0, endOffset = 0 } = ranges[place] ?? {};
     const lock: JobLock = {
       record,
       fault,
       receivedMs,
+      readyMs: receivedMs,
       group,
       lockMs,
       renewAtMs,
@@ -162,6 +167,7 @@ export function jobsOf(
       renewal: 'none',
       isOver: false,
     };
+    if (isCodecMissing) lock.isCodecMissing = true;
     if (attempt > 1) lock.failures = failures.find(({ offset }) => offset === next)?.attempts;
     jobs.push(new HeldJob({ id: idOf(next), partition, offset: next, attempt }, lock));
     next = next + 1 < endOffset ? next + 1 : (ranges[++place]?.startOffset ?? Infinity);
@@ -176,8 +182,11 @@ export function jobsOf(
       }
       while (next < batchEndOffset(batches, at)) add(undefined);
     } catch (error) {
-      while (next < batchEndOffset(batches, at))
-        add(undefined, `the batch of the job cannot be read: ${messageOf(error)}`);
+      const missing = missingCodecOf(error);
+      const fault = missing
+        ? `this worker cannot open the batch of the job: ${missing.message}`
+        : `the batch of the job cannot be read: ${messageOf(error)}`;
+      while (next < batchEndOffset(batches, at)) add(undefined, fault, missing !== undefined);
     }
   });
   while (next < Infinity) add(undefined, 'the batch of the job is incomplete');

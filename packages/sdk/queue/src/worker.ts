@@ -22,7 +22,15 @@ import type { HeldJob } from './held-job.ts';
 import { JobFailedError, type JobHandler } from './job.ts';
 import type { AnyTopic } from './job-codec.ts';
 import { LeaderStreams } from './leader-streams.ts';
-import { closeMs, leaderCheckMs, lockCheckMs, prefetchedJobsMax, prefetchMs, unbegunMsMax } from './limits.ts';
+import {
+  closeMs,
+  leaderCheckMs,
+  lockCheckMs,
+  missingCodecDelayMs,
+  prefetchedJobsMax,
+  prefetchMs,
+  unbegunMsMax,
+} from './limits.ts';
 import type { WorkOptions } from './options.ts';
 import { StartPacer } from './start-pacer.ts';
 import { tracedHandler } from './traced-handler.ts';
@@ -232,7 +240,9 @@ export class Worker {
     this.#next = 0;
     for (const job of jobs) {
       const { record, fault, receivedMs, renewAtMs } = job.lock;
-      if (record === undefined)
+      if (job.lock.isCodecMissing === true && job.lock.group.readsOptions)
+        this.#finish(job, WorkVerdict.postpone, { delayMs: missingCodecDelayMs });
+      else if (record === undefined)
         this.#finish(job, fault === undefined ? WorkVerdict.gap : WorkVerdict.retry, { reason: fault ?? '' });
       else if (receivedMs < renewAtMs) this.#waiting.push(job);
       else {
@@ -259,20 +269,29 @@ export class Worker {
   }
 
   #startHandlers(): void {
-    if (this.#awaitingRenewal.length > 0) {
-      this.#waiting.push(...this.#awaitingRenewal.filter(({ lock }) => lock.renewal === 'none'));
-      this.#awaitingRenewal = this.#awaitingRenewal.filter(({ lock }) => lock.renewal !== 'none' && !lock.isOver);
-    }
+    if (this.#awaitingRenewal.length > 0) this.#takeRenewed();
     if (this.#closing !== undefined || this.#isPaused) this.#putBack(Infinity);
     while (this.#running.size < this.#concurrency && this.#next < this.#waiting.length) {
       const nowMs = this.#platform.clock.monotonicMs();
       if (!this.#pacer.tryStart(nowMs)) break;
       const job = this.#waiting[this.#next++] as HeldJob;
       // A handler that blocks the event loop also stops the checks of the locks.
-      if (nowMs - job.lock.receivedMs > unbegunMsMax + 2 * lockCheckMs) this.#finish(job, WorkVerdict.putBack);
+      if (nowMs - job.lock.readyMs > unbegunMsMax + 2 * lockCheckMs) this.#finish(job, WorkVerdict.putBack);
       else if (!job.lock.isOver) detach(this.#platform.timers, this.#run(job, nowMs));
     }
     for (const check of this.#checks) check();
+  }
+
+  /** On a slow link, each renewal takes longer than a job may wait. If that time counted, the worker would put every job back. */
+  #takeRenewed(): void {
+    const nowMs = this.#platform.clock.monotonicMs();
+    for (const job of this.#awaitingRenewal) {
+      const { lock } = job;
+      if (lock.renewal !== 'none') continue;
+      if (lock.untilMs - nowMs >= lock.lockMs / 2) lock.readyMs = nowMs;
+      this.#waiting.push(job);
+    }
+    this.#awaitingRenewal = this.#awaitingRenewal.filter(({ lock }) => lock.renewal !== 'none' && !lock.isOver);
   }
 
   async #run(job: HeldJob, beganMs: number): Promise<void> {
@@ -298,12 +317,12 @@ export class Worker {
     this.#streams?.send(job, verdict, details);
   }
 
-  /** Returns the jobs that no handler has begun, and that were received before this time. */
+  /** Returns the jobs that no handler has begun, and that have waited since before this time. */
   #putBack(beforeMs: number): void {
     const waiting = this.#waiting.slice(this.#next);
-    this.#waiting = waiting.filter(({ lock }) => lock.receivedMs >= beforeMs);
+    this.#waiting = waiting.filter(({ lock }) => lock.readyMs >= beforeMs);
     this.#next = 0;
-    for (const job of waiting) if (job.lock.receivedMs < beforeMs) this.#finish(job, WorkVerdict.putBack);
+    for (const job of waiting) if (job.lock.readyMs < beforeMs) this.#finish(job, WorkVerdict.putBack);
     if (this.#waiting.length < waiting.length) this.#prefetch = 0;
   }
 

@@ -5,8 +5,8 @@
  * INV-READ-1: the returned offsets never decrease between two calls of `seek`; control batches and aborted records are skipped.
  */
 import type { Compression, Crc32c } from '@ottla/base';
-import { CompressionError, isError, messageOf } from '@ottla/base';
-import { CorruptBatchError, InvalidStateError } from '@ottla/client-core';
+import { CompressionError, messageOf } from '@ottla/base';
+import { CorruptBatchError, InvalidStateError, missingCodecOf } from '@ottla/client-core';
 import {
   BatchField,
   batchBaseOffset,
@@ -288,10 +288,4 @@ export class PartitionReader {
     );
     return this.#broken;
   }
-}
-
-/** The error of a codec whose native module cannot be loaded. An unknown codec id, which is damage, has no cause. */
-function missingCodecOf(thrown: unknown): CompressionError | undefined {
-  if (thrown instanceof CompressionError && thrown.code === 'unsupported' && thrown.cause !== undefined) return thrown;
-  return isError(thrown) ? missingCodecOf(thrown.cause) : undefined;
 }
