@@ -34,8 +34,8 @@ function run(file: URL, args = [compiled(file)]): Promise<string> {
 
 describe('an example', () => {
   it('imports no inner package, because users have only the package ottla', () => {
-    const files = readdirSync(`${root}examples`, { recursive: true, encoding: 'utf8' }).filter((name) =>
-      name.endsWith('.ts'),
+    const files = readdirSync(`${root}examples`, { recursive: true, encoding: 'utf8' }).filter(
+      (name) => name.endsWith('.ts') && !name.includes('node_modules'),
     );
 
     expect(files).toContain('embedded.ts');

@@ -65,6 +65,7 @@ const suites: Record<string, () => Promise<string[] | Verdict>> = {
     const { runNestJs } = await import('./suites/nestjs.ts');
     return onNode(({ grpc }) => runNestJs(grpc));
   },
+  nextjs: async () => (await import('./suites/nextjs.ts')).runNextJs(),
   keys: async () => (await import('./suites/keys.ts')).runKeys(),
   transfers: async () => (await import('./suites/transfers.ts')).runTransfers(),
   'transfers-upgrade': async () => (await import('./suites/transfers-upgrade.ts')).runTransfersUpgrade(),

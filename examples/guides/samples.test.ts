@@ -82,10 +82,11 @@ function samplesOf(page: string): Sample[] {
 }
 
 /**
- * Vitest runs samples that are tests, and an end-to-end suite those that need PostgreSQL. Commands run if all of them are clients of one
- * node, and a POSIX shell exists.
+ * Vitest runs samples that are tests, and end-to-end suites those that need PostgreSQL or Next.js. Commands run if all of them are
+ * clients of one node, and a POSIX shell exists.
  */
 function isRunHere({ language, file, code }: Sample): boolean {
+  if (file.startsWith('examples/nextjs/')) return false;
   if (language === 'ts') return !file.endsWith('.test.ts') && !code.includes("from 'pg'");
   const lines = code.trim().split('\n');
   return (
