@@ -8,6 +8,7 @@ const pages = ['runbook.md', 'backup.md'];
 const withoutCase: Readonly<Record<string, string>> = {
   Errors: 'a table for look-up, which links to the procedures',
   Alerts: 'a table for look-up, which links to the procedures',
+  'A cloned or reverted directory': 'a table for look-up; the scenario mistakes of the simulator follows its advice',
   'In Kubernetes': 'the steps of "Restore the cluster" as a Job; they need the control plane of the suite kubernetes',
   'Without a bucket': 'it only introduces its subsections',
   'Why a generation is necessary': 'an explanation',

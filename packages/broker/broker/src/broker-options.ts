@@ -4,7 +4,7 @@ import type { KafkaListenerAddress } from '@ottla/kafka-listener';
 import type { LogManager } from '@ottla/log';
 import type { LoginOptions } from '@ottla/login';
 import type { BrokerEndpoint, MetadataAccess } from '@ottla/metadata-core';
-import type { ReplicationServer } from '@ottla/partitions';
+import type { DirectoryMarker, ReplicationServer } from '@ottla/partitions';
 import type { SchemaWorkers } from '@ottla/registry';
 import type { ReplicationRules } from '@ottla/replication';
 import type {
@@ -61,6 +61,8 @@ export interface BrokerOptions {
   readonly registers?: boolean;
   /** The id of the data directory. With another directory it is another broker, even under the same node id. */
   readonly directoryId: string;
+  /** Undefined in a cluster of one node. */
+  readonly marker?: DirectoryMarker | undefined;
   readonly metadata: MetadataAccess;
   /** Opened with `logSettingsOf(metadata, settings, nodeId)` as its `settingsOf`. */
   readonly logManager: LogManager;

@@ -290,6 +290,7 @@ class AssembledBroker implements Broker {
       replicaLagMsMax,
       logDirectory: this.#options.logDirectory,
       isRegistered: () => this.#isRegistered,
+      wasReplaced: () => this.#options.marker?.wasBehind === true,
       defaults: nodeDefaults(settings, nodeId),
       logManager: this.#options.logManager,
       spareBytes: () =>
@@ -350,6 +351,7 @@ class AssembledBroker implements Broker {
         this.#publisher.openMissing();
         return this.#publisher.through();
       },
+      marker: this.#options.marker,
       missingLogs: () => this.#publisher.missingLogs,
       settings: nodeDefaults(settings, nodeId).texts,
       hasBucket: this.#options.remoteStorage !== undefined,

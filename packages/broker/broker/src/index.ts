@@ -23,7 +23,14 @@ export {
   type TokenSettings,
   type VerifyToken,
 } from '@ottla/login';
-export { type ClientProtocol, endpointName, nothingToCancel, ReplicationServer, topicNamed } from '@ottla/partitions';
+export {
+  type ClientProtocol,
+  DirectoryMarker,
+  endpointName,
+  nothingToCancel,
+  ReplicationServer,
+  topicNamed,
+} from '@ottla/partitions';
 export {
   type DecodedValue,
   type FramedValue,

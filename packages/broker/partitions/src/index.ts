@@ -1,11 +1,13 @@
 export { DiskReporter } from './cluster/disk-reporter.ts';
+export { wasRemovedAfter } from './cluster/former-replica.ts';
 export { type ClientProtocol, endpointFor, endpointName } from './cluster/listener-endpoints.ts';
 export { MetadataPublisher } from './cluster/metadata-publisher.ts';
 export { Readiness } from './cluster/readiness.ts';
+export { DirectoryMarker } from './cluster/registration/directory-marker.ts';
 export { Registration } from './cluster/registration/registration.ts';
 export { isBrokerOwner } from './cluster/registration/registration-step.ts';
 export { rememberedSettings } from './cluster/topic-settings.ts';
-export { heartbeatsPerTimeoutMin, parkedRequestsMax } from './limits.ts';
+export { heartbeatsPerTimeoutMin, parkedRequestsMax, sessionTimeoutsPerMark } from './limits.ts';
 export { AppendQueue } from './partition/append-queue.ts';
 export { countLed, countWithoutLeader, type LedPartitions } from './partition/led-partitions.ts';
 export {

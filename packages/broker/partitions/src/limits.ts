@@ -109,3 +109,9 @@ export const unconfirmedShownMax = 5;
 
 /** Topics with configs of their own whose resolved configs a broker keeps. Above: they are resolved again. */
 export const resolvedConfigsMax = 1_000;
+
+/**
+ * A broker that writes records advances the mark of its directory after this many session timeouts, by default every 54 s. A snapshot of a
+ * running broker that is reverted sooner looks like a crash.
+ */
+export const sessionTimeoutsPerMark = 6;

@@ -12,6 +12,8 @@ import type {
 import type {
   RegisterBroker,
   RegisterBrokerReply,
+  ReportMark,
+  ReportMarkReply,
   SetBrokerState,
   SetBrokerStateReply,
   UnregisterBroker,
@@ -56,6 +58,7 @@ export type MetadataCommand =
   | RegisterBroker
   | UnregisterBroker
   | SetBrokerState
+  | ReportMark
   | CreateTopics
   | DeleteTopics
   | CreatePartitions
@@ -97,6 +100,7 @@ export interface RepliesByKind {
   readonly registerBroker: RegisterBrokerReply;
   readonly unregisterBroker: UnregisterBrokerReply;
   readonly setBrokerState: SetBrokerStateReply;
+  readonly reportMark: ReportMarkReply;
   readonly createTopics: CreateTopicsReply;
   readonly deleteTopics: DeleteTopicsReply;
   readonly createPartitions: CreatePartitionsReply;

@@ -6,7 +6,7 @@
 import { planCreateAcls, planDeleteAcls } from './acls/plan.ts';
 import { planChangeArchive, planChangeBucket, planRaiseArchiveStart } from './archives/plan.ts';
 import { planAdvanceTopicRestore, planBeginTopicRestore, planSealTopic } from './archives/plan-restore.ts';
-import { planRegisterBroker, planSetBrokerState, planUnregisterBroker } from './brokers/plan.ts';
+import { planRegisterBroker, planReportMark, planSetBrokerState, planUnregisterBroker } from './brokers/plan.ts';
 import { planInitialiseCluster } from './cluster/plan.ts';
 import { planUpdateFeatures } from './cluster/plan-features.ts';
 import type { MetadataCommand, RepliesByKind, ReplyTo } from './command.ts';
@@ -61,6 +61,7 @@ const planners: Planners = {
   registerBroker: planRegisterBroker,
   unregisterBroker: planUnregisterBroker,
   setBrokerState: planSetBrokerState,
+  reportMark: planReportMark,
   createTopics: planCreateTopics,
   deleteTopics: planDeleteTopics,
   createPartitions: planCreatePartitions,

@@ -5,6 +5,7 @@ export type NodeErrorCode =
   | 'dataDirectory'
   | 'dataDirectoryInUse'
   | 'foreignDirectory'
+  | 'duplicateNode'
   | 'portInUse'
   | 'metadata'
   | 'refusedByFounder'

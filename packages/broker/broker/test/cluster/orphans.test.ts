@@ -6,7 +6,7 @@ import type { BrokerEpoch, BrokerId, LeaderEpoch, PartitionIndex, TopicId } from
 import { defaultLogSettings } from '@ottla/log';
 import { expect, test } from 'vitest';
 import { batchOf } from '../support/batches.ts';
-import { startTestNode } from '../support/test-node.ts';
+import { startTestNode, testCaller } from '../support/test-node.ts';
 
 test('the log of an unknown topic is kept after a restart, and a log event has its path', async () => {
   const node = await startTestNode();
@@ -57,6 +57,9 @@ test('the log of a replica that was removed while the broker was stopped is dele
     { event: 'log.former_replica.deleted', fields: { topicId, partition: 0 } },
     { event: 'log.former_replica.kept', fields: { topicId, partition: 1 } },
   ]);
+  const examined = await node.settle(node.broker.services.diagnosis.examine(testCaller));
+  const findings = 'findings' in examined ? examined.findings : [];
+  expect(findings.find(({ check }) => check === 'orphaned logs')?.remedy).toContain(`${topicId}/1.`);
   await node.stop();
 });
 

@@ -22,6 +22,8 @@ export interface ReplicationOptions extends RepairParts {
   readonly logDirectory: string;
   /** Whether the metadata has the registration of this process. */
   readonly isRegistered: () => boolean;
+  /** Whether another copy of the data directory has served the cluster in place of this one. */
+  readonly wasReplaced?: () => boolean;
   readonly partitions: PartitionTable;
   /** Serves the followers. Undefined: this broker has no peer port, so no other broker can replicate from it. */
   readonly server: ReplicationServer | undefined;
@@ -57,7 +59,10 @@ export class Replication {
     this.setAside = new SetAsideRecords({ ...options, ...common, files: platform.files });
     const setAside: SetAsideRecords['store'] = async (partition, removed) => {
       const rest = await beyondCutBack(metadata, partition, removed);
-      if (rest !== undefined) await this.setAside.store(partition, rest);
+      if (rest === undefined) return;
+      // After a crash, the saved high watermark is below the last acknowledged records. If a clone has led meanwhile, they may be nowhere else.
+      const isCommitted = rest.isCommitted || options.wasReplaced?.() === true;
+      await this.setAside.store(partition, { ...rest, isCommitted });
     };
     this.#manager = new ReplicaManager({ nodeId, image, rpc, platform, lacksSpace, setAside });
     this.#reporter = new LogReporter({ ...options, ...common });

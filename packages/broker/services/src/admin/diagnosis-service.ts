@@ -18,7 +18,7 @@ import { damagedReplicasShownMax, diskExaminationMsMax, unfreedLogsShownMax } fr
 import type { ClusterService } from './cluster-service.ts';
 import { flawFindings } from './flaw-findings.ts';
 import type { MayDescribe, NodeFinding } from './node-finding.ts';
-import { orphanFindings } from './orphan-findings.ts';
+import { formerReplicaFindings, orphanFindings } from './orphan-findings.ts';
 
 /** The collaborators of the service. */
 export interface DiagnosisContext {
@@ -123,6 +123,7 @@ export class DiagnosisService {
         ...this.#unfreed(caller),
         ...this.#flaws(caller),
         ...this.#openCluster(),
+        ...formerReplicaFindings(logManager.logs.values(), metadata.image(), nodeId, logDirectory),
         ...orphanFindings(logManager.logs.values(), metadata.image(), logDirectory),
       ],
       openPorts,

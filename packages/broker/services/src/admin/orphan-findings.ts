@@ -1,7 +1,8 @@
-/** Rows of `ottla doctor` for logs whose partitions are not in the metadata. No client can read them, and no retention applies. */
-import { counted } from '@ottla/base';
+/** Rows of `ottla doctor` for logs that the metadata does not expect on this broker. No client can read them, and no retention applies. */
+import { type BrokerId, counted } from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
 import { type MetadataImage, partitionOf, wasDeleted } from '@ottla/metadata-core';
+import { wasRemovedAfter } from '@ottla/partitions';
 import { orphanedLogsShownMax } from '../limits.ts';
 import type { NodeFinding } from './node-finding.ts';
 
@@ -23,6 +24,36 @@ export function orphanFindings(logs: Iterable<PartitionLog>, image: MetadataImag
       check: 'orphaned logs',
       found: `the metadata does not know ${counted(orphans.length, 'partition')} with ${counted(bytes, 'byte')} of records`,
       remedy: `the files are in ${paths.join(', ')}${more}. "ottla record dump FILE" prints a .log file; to serve the records again, see "Restore one partition" in docs/operations/backup.md. Then stop the node, and delete these directories`,
+    },
+  ];
+}
+
+/** The broker keeps the log of a removed replica if it may be newer than the metadata, as after a restore. */
+export function formerReplicaFindings(
+  logs: Iterable<PartitionLog>,
+  image: MetadataImage,
+  nodeId: number,
+  directory: string,
+): NodeFinding[] {
+  const kept = [...logs].filter(({ topicId, partition, sizeBytes, lastEpoch }) => {
+    const state = partitionOf(image, topicId, partition);
+    return (
+      sizeBytes > 0 &&
+      state?.replicas.includes(nodeId as BrokerId) === false &&
+      !wasRemovedAfter(lastEpoch, state.leaderEpoch)
+    );
+  });
+  if (kept.length === 0) return [];
+  const paths = kept
+    .slice(0, orphanedLogsShownMax)
+    .map(({ topicId, partition }) => `${directory}/${topicId}/${partition}`);
+  const more = kept.length > paths.length ? ', and others that the log event log.former_replica.kept names' : '';
+  return [
+    {
+      level: 'warning',
+      check: 'orphaned logs',
+      found: `it keeps the records of ${counted(kept.length, 'former replica')}, because they may be newer than the metadata`,
+      remedy: `the files are in ${paths.join(', ')}${more}. "ottla record dump FILE" prints a .log file. If you miss no records, stop the node, and delete these directories`,
     },
   ];
 }

@@ -218,6 +218,10 @@ export function readProbeBackRequest(reader: ProtoReader): ProbeBackRequest {
 export interface ProbeBackResponse {
   /** Why the caller was not reached, as part of a sentence. Empty if it was. */
   readonly fault: string;
+  /** The address that was tried. Empty: the version of the node does not report it. */
+  readonly address: string;
+  /** The `process_id` of the node that has responded there. */
+  readonly processId: string;
 }
 
 /** Encodes and decodes {@link ProbeBackResponse}. */
@@ -227,6 +231,14 @@ export const ProbeBackResponse: MessageCodec<ProbeBackResponse> = {
 };
 
 export function writeProbeBackResponse(writer: ProtoWriter, message: ProbeBackResponse): void {
+  if (message.processId !== '') {
+    writer.string(message.processId);
+    writer.tag(26);
+  }
+  if (message.address !== '') {
+    writer.string(message.address);
+    writer.tag(18);
+  }
   if (message.fault !== '') {
     writer.string(message.fault);
     writer.tag(10);
@@ -235,17 +247,25 @@ export function writeProbeBackResponse(writer: ProtoWriter, message: ProbeBackRe
 
 export function readProbeBackResponse(reader: ProtoReader): ProbeBackResponse {
   let fault: string = '';
+  let address: string = '';
+  let processId: string = '';
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
       case 10:
         fault = reader.string();
         break;
+      case 18:
+        address = reader.string();
+        break;
+      case 26:
+        processId = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { fault };
+  return { fault, address, processId };
 }
 
 /** The message IntroduceRequest. */
@@ -292,6 +312,10 @@ export interface IntroduceResponse {
   readonly commitTerm: number;
   /** The generation that the node has, or would begin as the leader. Missing: it has no metadata yet, or its version does not report it. */
   readonly generation?: number | undefined;
+  /** Random, and new at every start. It tells a node from a copy of it. Empty: its version does not report it. */
+  readonly processId: string;
+  /** The term of the entry at `commit`, also if it is an earlier one. 0: nothing is committed, or its version does not report it. */
+  readonly lastCommitTerm: number;
 }
 
 /** Encodes and decodes {@link IntroduceResponse}. */
@@ -301,6 +325,14 @@ export const IntroduceResponse: MessageCodec<IntroduceResponse> = {
 };
 
 export function writeIntroduceResponse(writer: ProtoWriter, message: IntroduceResponse): void {
+  if (message.lastCommitTerm !== 0) {
+    writer.int64(message.lastCommitTerm);
+    writer.tag(112);
+  }
+  if (message.processId !== '') {
+    writer.string(message.processId);
+    writer.tag(106);
+  }
   if (message.generation !== undefined) {
     writer.int64(message.generation);
     writer.tag(96);
@@ -370,6 +402,8 @@ export function readIntroduceResponse(reader: ProtoReader): IntroduceResponse {
   let metadataLevelMax: number = 0;
   let commitTerm: number = 0;
   let generation: number | undefined;
+  let processId: string = '';
+  let lastCommitTerm: number = 0;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -429,11 +463,17 @@ export function readIntroduceResponse(reader: ProtoReader): IntroduceResponse {
       case 96:
         generation = reader.int64();
         break;
+      case 106:
+        processId = reader.string();
+        break;
+      case 112:
+        lastCommitTerm = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, nodeId, standing, voters, members, settled, commit, leaderId, onlyBroker, metadataLevelMax, commitTerm, generation };
+  return { clusterId, nodeId, standing, voters, members, settled, commit, leaderId, onlyBroker, metadataLevelMax, commitTerm, generation, processId, lastCommitTerm };
 }
 
 /** The methods of the service ottla.peer.v1.Introduction. */

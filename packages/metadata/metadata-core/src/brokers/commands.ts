@@ -1,6 +1,6 @@
 import type { BrokerEpoch, BrokerId, ProtocolOutcome } from '@ottla/base';
 import type { FeatureRange } from '../features/feature.ts';
-import type { BrokerEndpoint, MissingLogs } from '../state/broker.ts';
+import type { BrokerEndpoint, DirectoryMark, MissingLogs } from '../state/broker.ts';
 import type { SessionId } from '../state/session.ts';
 
 /**
@@ -32,6 +32,8 @@ export interface RegisterBroker {
    * replicas of them lack all records. Default: none.
    */
   readonly missingLogs?: readonly MissingLogs[];
+  /** The mark in its data directory. If it is behind the reported one, all its replicas may lack records. Default: no check. */
+  readonly mark?: DirectoryMark;
   /** `log.flush.policy` in the settings of this node, for a metadata leader that does not read it from `features`. */
   readonly flushPolicy?: 'group' | 'os';
   /** The supported feature levels, and `electionFeatures`. Default: up to the current level of the cluster. */
@@ -67,5 +69,16 @@ export interface SetBrokerState {
 }
 
 export interface SetBrokerStateReply {
+  readonly outcome: ProtocolOutcome;
+}
+
+/** Reports a mark that is durable in the data directory of a broker. The epoch of the mark must be that of the registration. */
+export interface ReportMark {
+  readonly kind: 'reportMark';
+  readonly brokerId: BrokerId;
+  readonly mark: DirectoryMark;
+}
+
+export interface ReportMarkReply {
   readonly outcome: ProtocolOutcome;
 }

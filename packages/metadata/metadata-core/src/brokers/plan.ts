@@ -3,19 +3,21 @@ import { type BrokerEpoch, ErrorCode, outcome, type ProtocolOutcome, success } f
 import { cordonedLogDirs } from '../configs/cordon-config.ts';
 import { registeredSettings } from '../configs/election-settings.ts';
 import type { FeatureRange } from '../features/feature.ts';
-import { metadataFeature } from '../features/levels.ts';
+import { levelProblem, metadataFeature } from '../features/levels.ts';
 import { configOf, type MetadataImage } from '../image.ts';
 import { electionsPerCommandMax } from '../limits.ts';
 import { electionRecords, eligibilityRecords, type IncompleteBroker } from '../partitions/elect.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replay, replayAll } from '../replay.ts';
-import { type BrokerRegistration, isActive } from '../state/broker.ts';
+import { type BrokerRegistration, isActive, isBehindMark } from '../state/broker.ts';
 import { ConfigResourceType } from '../state/config-resource.ts';
 import { sessionGone } from '../state/session.ts';
 import type {
   RegisterBroker,
   RegisterBrokerReply,
+  ReportMark,
+  ReportMarkReply,
   SetBrokerState,
   SetBrokerStateReply,
   UnregisterBroker,
@@ -45,12 +47,15 @@ export function planRegisterBroker(
     shuttingDown: false,
     sessionId,
     features,
+    ...(before?.mark === undefined ? {} : { mark: before.mark }),
   };
   const hasRestarted = before?.incarnationId !== command.incarnationId;
   const isCrashed = hasRestarted && command.stoppedCleanly !== true;
+  const isOlderCopy = hasRestarted && command.mark !== undefined && isBehindMark(command.mark, before?.mark);
+  const afterCrash = isCrashed ? 'unsynced' : 'none';
   const incomplete = {
     brokerId: broker.id,
-    topics: isCrashed ? 'unsynced' : 'none',
+    topics: isOlderCopy ? 'all' : afterCrash,
     missingLogs: command.missingLogs,
     flushPolicy: registeredSettings(image, broker.id).texts.get('log.flush.policy') ?? command.flushPolicy,
     hasRestarted,
@@ -131,6 +136,18 @@ export function planSetBrokerState(
     return { records: [], reply: { outcome: success } };
   const record: MetadataRecord = { kind: 'brokerRegistered', broker: { ...before, fenced, shuttingDown } };
   return { records: [record, ...electionRecords(replay(image, record), context)], reply: { outcome: success } };
+}
+
+export function planReportMark(image: MetadataImage, { brokerId, mark }: ReportMark): Plan<ReportMarkReply> {
+  const problem = levelProblem(image, 'directoryMarks');
+  if (problem !== undefined) return { records: [], reply: { outcome: problem } };
+  const before = image.brokers.get(brokerId);
+  if (before === undefined) return { records: [], reply: { outcome: notRegistered(brokerId) } };
+  if (before.epoch !== mark.brokerEpoch)
+    return { records: [], reply: { outcome: outcome(ErrorCode.STALE_BROKER_EPOCH) } };
+  // A report that has timed out may arrive after the next one.
+  if (mark.count < 0 || isBehindMark(mark, before.mark)) return { records: [], reply: { outcome: success } };
+  return { records: [{ kind: 'brokerRegistered', broker: { ...before, mark } }], reply: { outcome: success } };
 }
 
 function notRegistered(id: number): ProtocolOutcome {

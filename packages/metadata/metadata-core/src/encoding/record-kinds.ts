@@ -55,6 +55,7 @@ export const recordFormats: RecordFormats<RecordKind> = {
       fields.number(8, broker.sessionId ?? 0);
       for (const feature of broker.features) fields.nested(9, featureFields(feature));
       if (broker.hostId !== undefined) fields.orNone(10, broker.hostId);
+      if (broker.mark !== undefined) fields.orNone(11, broker.mark.brokerEpoch).number(12, broker.mark.count);
     },
     read: (fields) => ({
       kind: 'brokerRegistered',
@@ -69,6 +70,9 @@ export const recordFormats: RecordFormats<RecordKind> = {
         sessionId: readSession(fields, 8),
         features: fields.nested(9).map(readFeature),
         ...(fields.orNone(10) < 0 ? {} : { hostId: fields.orNone(10) as BrokerId }),
+        ...(fields.orNone(11) < 0
+          ? {}
+          : { mark: { brokerEpoch: fields.orNone(11) as BrokerEpoch, count: fields.number(12) } }),
       },
     }),
   },

@@ -63,6 +63,7 @@ const capabilities = {
   trustedProducers: { level: 12, words: 'Topics that trust their producers' },
   leaderSuccessors: { level: 12, words: 'Hand-overs that spread the leaders during an outage' },
   jobAttempts: { level: 12, words: 'Cancellations of active jobs, stored stack traces and grace periods of locks' },
+  directoryMarks: { level: 12, words: 'Checks for older copies of data directories' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

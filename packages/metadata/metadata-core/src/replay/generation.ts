@@ -22,6 +22,7 @@ export function replayGenerationBegun(image: MetadataImage, record: GenerationBe
     if (key.session === undefined) coordination = withKey(coordination, key);
   return {
     ...withLaterEpochs(withNewLives(image, revision)),
+    brokers: withoutMarks(image.brokers),
     // The revision is computed from the time. A cluster never allocates more producer ids than revisions.
     nextProducerId: Math.max(image.nextProducerId, revision) as ProducerId,
     // The bucket may have objects that this metadata does not know, so nothing may be deleted before a take-over.
@@ -31,6 +32,16 @@ export function replayGenerationBegun(image: MetadataImage, record: GenerationBe
     coordination: atRevision(coordination, revision),
     generation: { number: generation, due: Math.max(generation, image.generation.due) },
   };
+}
+
+/**
+ * The nodes were copied one after another, so the metadata of the last copy knows later marks than the other copies have. The operator has
+ * chosen these copies, and partitions must not wait for replicas that may never return.
+ */
+function withoutMarks(brokers: MetadataImage['brokers']): MetadataImage['brokers'] {
+  let result = brokers;
+  for (const { mark, ...broker } of brokers.values()) if (mark !== undefined) result = result.set(broker.id, broker);
+  return result;
 }
 
 /** A link or a restore that still fills a topic writes the same records at the same offsets again, so that life goes on. */

@@ -34,6 +34,23 @@ export interface BrokerRegistration {
   readonly sessionId: SessionId | undefined;
   /** The feature levels that the broker supports. Empty if its version does not report them. */
   readonly features: readonly FeatureRange[];
+  /** The highest mark that any process of this broker has reported in this generation. */
+  readonly mark?: DirectoryMark;
+}
+
+/**
+ * How far the logs of a broker have come: the epoch of a registration, and a count that grows while that process writes records. A mark
+ * is on the disk before it is reported. So a directory with a lower mark than the reported one is an older copy, or was never this broker's.
+ */
+export interface DirectoryMark {
+  readonly brokerEpoch: BrokerEpoch;
+  readonly count: number;
+}
+
+/** Whether a directory with this mark shows less than the cluster has seen of its broker. */
+export function isBehindMark(mark: DirectoryMark, seen: DirectoryMark | undefined): boolean {
+  if (seen === undefined) return false;
+  return mark.brokerEpoch === seen.brokerEpoch ? mark.count < seen.count : mark.brokerEpoch < seen.brokerEpoch;
 }
 
 /** The leader id of a partition without a leader. */

@@ -141,7 +141,10 @@ export class Balancer implements BalancerAccess {
     const { report } = command;
     const { committed, platform } = this.#options;
     const broker = committed.image.brokers.get(report.brokerId);
-    const isWanted = (): boolean => this.#term === term && committed.image.brokers.get(report.brokerId) === broker;
+    const isWanted = (): boolean => {
+      const now = committed.image.brokers.get(report.brokerId);
+      return this.#term === term && now?.epoch === broker?.epoch && now?.fenced === broker?.fenced;
+    };
     if (broker !== undefined) await inTurns(this.#observations.reported(report, this.#nowMs()), platform, isWanted);
     return replyOf({});
   }

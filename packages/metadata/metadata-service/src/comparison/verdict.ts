@@ -7,7 +7,7 @@
 import { nodesText } from '@ottla/base';
 import { isOfLaterGeneration, type RaftStatus } from '@ottla/raft-core';
 import type { CompareMetadataResponse, IntroduceResponse } from '@ottla/rpc';
-import { isLeftBehindByRestore } from '../probes/removal-check.ts';
+import { isKeptByMajority, isLeftBehindByRestore } from '../probes/removal-check.ts';
 import type { PositionChecksum } from './checksum-history.ts';
 
 /** This node before it asked. */
@@ -94,7 +94,7 @@ function isOfOtherCluster(own: OwnView, { members, voters }: PeerView): boolean 
 
 function isOfEndedGeneration({ status }: OwnView, peers: readonly PeerView[]): boolean {
   if (status.hasForked && isOfLaterGeneration(status.term, status.commitTerm)) return true;
-  return peers.some((peer) => leads(peer) && isLeftBehindByRestore(status, peer));
+  return peers.some((peer) => leads(peer) && isLeftBehindByRestore(status, peer)) && !isKeptByMajority(status, peers);
 }
 
 function differs({ status, checksum, checksumAt }: OwnView, peer: PeerView): boolean {

@@ -26,6 +26,7 @@ import {
   RaftStateError,
   type RaftStatus,
   type Snapshot,
+  type StoredState,
   type Term,
 } from '@ottla/raft-core';
 import {
@@ -69,7 +70,9 @@ export interface QuorumLogOptions {
    * could vote twice in a term (FAULT-27).
    */
   readonly remember?: () => Promise<void>;
-  /** `RaftOptions.joinedAt`, read after the gate has permitted the start. With it, a new store has no initial voters. */
+  /** Runs when the store is open, before the node takes part in Raft. The start fails if it rejects. */
+  readonly checkStored?: (stored: StoredState) => Promise<void>;
+  /** `RaftOptions.joinedAt`, read after the gate and `checkStored`. With it, a new store has no initial voters. */
   readonly joinedAt?: () => Place | undefined;
   readonly transport: PeerTransport;
   readonly raft?: Omit<RaftOptions, 'id' | 'randomness'>;
@@ -111,6 +114,7 @@ export class QuorumLog implements ReplicatedLog {
     const opened = await this.#open();
     try {
       await this.#options.remember?.();
+      if (this.#options.checkStored !== undefined) await this.#options.checkStored(opened.stored);
       if (this.#isStopped) throw stoppedInStart(this.#options.storage.path);
     } catch (error) {
       await opened.storage.close();

@@ -7,6 +7,8 @@ import { type IntroduceResponse, introductionService, PeerStanding, serveUnary }
 export interface IntroductionServerOptions {
   readonly clusterId: string;
   readonly nodeId: number;
+  /** Default: none is reported. */
+  readonly processId?: string | undefined;
   /** `alone`: the node is a cluster of its own. Undefined: it does not take part yet. */
   readonly status: () => RaftStatus | 'alone' | undefined;
   /** Whether the node has only the role `broker`. Default: false. */
@@ -21,18 +23,45 @@ export function introductionServer(options: IntroductionServerOptions): RpcRegis
 }
 
 function introductionOf(options: IntroductionServerOptions): IntroduceResponse {
-  const { clusterId, nodeId, status, onlyBroker = false } = options;
-  const node = { clusterId, nodeId, onlyBroker, metadataLevelMax: metadataLevel, generation: options.generation?.() };
+  const { clusterId, nodeId, status, onlyBroker = false, processId = '' } = options;
+  const node = {
+    clusterId,
+    nodeId,
+    processId,
+    onlyBroker,
+    metadataLevelMax: metadataLevel,
+    generation: options.generation?.(),
+  };
   const known = status();
   if (known === undefined || known === 'alone') {
     const standing = known === 'alone' ? PeerStanding.alone : PeerStanding.starting;
-    return { ...node, standing, voters: [], members: [], settled: false, commit: 0, commitTerm: -1, leaderId: -1 };
+    return {
+      ...node,
+      standing,
+      voters: [],
+      members: [],
+      settled: false,
+      commit: 0,
+      commitTerm: -1,
+      lastCommitTerm: 0,
+      leaderId: -1,
+    };
   }
   const { membership, commit, leader, isMembershipCommitted: settled } = known;
   const members = membersOf(membership);
   const voters = members.filter((id) => isVoter(membership, id));
   const commitTerm = known.hasCommittedInTerm ? known.term : -1;
-  return { ...node, standing: standingOf(known), voters, members, settled, commit, commitTerm, leaderId: leader ?? -1 };
+  return {
+    ...node,
+    standing: standingOf(known),
+    voters,
+    members,
+    settled,
+    commit,
+    commitTerm,
+    lastCommitTerm: known.commitTerm,
+    leaderId: leader ?? -1,
+  };
 }
 
 function standingOf({ id, membership }: RaftStatus): PeerStanding {

@@ -38,6 +38,8 @@ interface PeerProbe {
   readonly nodeId: number;
   /** Part of a sentence; empty after a success. */
   readonly fault: string;
+  /** The process that has responded. */
+  readonly processId?: string;
 }
 
 export class PeerChecks {
@@ -60,9 +62,9 @@ export class PeerChecks {
     this.registration = serveUnary(introductionService.probeBack, async ({ clusterId, nodeId }) => {
       const caller = this.#peers().find((peer) => peer.nodeId === nodeId && clusterId === options.clusterId);
       const probe = caller && (await this.#probe(caller));
-      if (probe === undefined || this.#isStopped)
+      if (caller === undefined || probe === undefined || this.#isStopped)
         throw new RpcError('failedPrecondition', `This node does not know node ${nodeId} as a member, or is stopping.`);
-      return { fault: probe.fault };
+      return { fault: probe.fault, address: caller.address, processId: probe.processId ?? '' };
     });
     options.platform.metrics.reading(
       {
@@ -150,7 +152,8 @@ export class PeerChecks {
     if (typeof found === 'string') return { nodeId, fault: found };
     if (found.clusterId !== this.#options.clusterId)
       return { nodeId, fault: `the node at ${address} belongs to another cluster` };
-    return { nodeId, fault: found.nodeId === nodeId ? '' : `${address} is the address of node ${found.nodeId}` };
+    if (found.nodeId !== nodeId) return { nodeId, fault: `${address} is the address of node ${found.nodeId}` };
+    return { nodeId, fault: '', processId: found.processId };
   }
 
   /** Returns the response, or the fault as text. */

@@ -15,3 +15,17 @@ export async function probePeer(rpc: RpcNetwork, address: string, deadlineMs: nu
     channel.close();
   }
 }
+
+/** The same, but undefined if the node does not respond. */
+export async function tryProbePeer(
+  rpc: RpcNetwork,
+  address: string,
+  deadlineMs: number,
+): Promise<IntroduceResponse | undefined> {
+  try {
+    return await probePeer(rpc, address, deadlineMs);
+  } catch (error) {
+    if (error instanceof RpcError) return undefined;
+    throw error;
+  }
+}

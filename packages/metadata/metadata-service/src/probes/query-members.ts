@@ -1,8 +1,10 @@
 /** Asks the nodes at some addresses for their view of the quorum. Only members of this cluster that know a leader count. */
 import { RpcError, type RpcNetwork } from '@ottla/base';
+import type { RaftStatus } from '@ottla/raft-core';
 import { unreachedText } from '@ottla/raft-node';
 import { type IntroduceResponse, PeerStanding } from '@ottla/rpc';
-import { wipedDiskAnswerMsMax } from '../limits.ts';
+import { leaderSilenceMsMax, wipedDiskAnswerMsMax } from '../limits.ts';
+import type { LogMember } from '../log/replicated-log.ts';
 import { probePeer } from './probe-peer.ts';
 
 /** The response of a member, with the address at which it responded. */
@@ -26,6 +28,20 @@ export async function queryMembers(
     members: answers.flatMap((answer) => (typeof answer === 'string' ? [] : [answer])),
     faults: answers.filter((answer) => typeof answer === 'string'),
   };
+}
+
+/** Whether a node has a reason to ask the others: it knows no leader, or has not heard from it for a while. */
+export function hasNoLeaderContact(member: LogMember): boolean {
+  const { leader, electionElapsed } = member.status();
+  return leader === undefined || electionElapsed * member.tickMs >= leaderSilenceMsMax;
+}
+
+/** The hints, and the addresses of the other voters. Learners are left out, because each of a hundred brokers would ask all others. */
+export function voterAddresses({ id, membership }: RaftStatus, hints: readonly string[]): readonly string[] {
+  const labels = membership.voters
+    .filter((voter) => voter !== id)
+    .flatMap((voter) => membership.labels.get(voter) ?? []);
+  return [...new Set([...hints, ...labels])];
 }
 
 async function ask(rpc: RpcNetwork, clusterId: string, address: string): Promise<FoundMember | string> {

@@ -1,15 +1,16 @@
 /**
  * Joins the quorum as a learner. A node that is only a broker does this by itself. Without metadata of its own, it joins
  * before it creates its log: the leader then knows that an earlier broker with this id has lost its replicas. A node with a
- * log joins again only if its log does not have it as a learner at its current address.
+ * log joins again if its log does not have it as a learner at its current address. It also does so while it hears no leader: a copy of this
+ * node may have run at another address, and the entry with that address never arrives here.
  */
 import { ErrorCode, RpcError, type RpcNetwork, type Timer, type Timers } from '@ottla/base';
 import { membersOf, type RaftStatus } from '@ottla/raft-core';
 import { peerPlaceOf, unreachedText } from '@ottla/raft-node';
 import { learnersService } from '@ottla/rpc';
-import { introductionBytesMax, quorumJoinAnswerMsMax, quorumJoinPollMs } from '../limits.ts';
+import { introductionBytesMax, quorumJoinAnswerMsMax, quorumJoinPollMs, removalCheckRetryMs } from '../limits.ts';
 import type { LogMember } from '../log/replicated-log.ts';
-import { type FoundMember, queryMembers } from './query-members.ts';
+import { type FoundMember, hasNoLeaderContact, queryMembers, voterAddresses } from './query-members.ts';
 
 export interface QuorumJoinOptions {
   readonly clusterId: string;
@@ -30,6 +31,8 @@ export class QuorumJoin {
   #timer: Timer | undefined;
   #isStopped = false;
   #fault: string | undefined;
+  /** Its log has had it in the right place. If it is removed after that, it stays out. */
+  #wasInPlace = false;
 
   constructor(options: QuorumJoinOptions) {
     this.#options = options;
@@ -64,14 +67,9 @@ export class QuorumJoin {
     }
   }
 
-  /** Checks the place of this node in its log until it is right. */
+  /** Checks the place of this node in the quorum, until the stop. */
   begin(): void {
-    if (this.#isStopped) return;
-    this.#timer = this.#options.platform.timers.after(quorumJoinPollMs, () => {
-      void this.#check().then((isInPlace) => {
-        if (!isInPlace) this.begin();
-      });
-    });
+    this.#checkAfter(quorumJoinPollMs);
   }
 
   stop(): void {
@@ -79,23 +77,38 @@ export class QuorumJoin {
     this.#timer?.cancel();
   }
 
-  async #check(): Promise<boolean> {
-    const status = this.#options.member()?.status();
-    if (status === undefined) return false;
-    const { address: own, isStandby = false } = this.#options;
-    if (isLearnerAt(status, own) || (isStandby && status.membership.voters.includes(status.id))) {
+  #checkAfter(delayMs: number): void {
+    if (this.#isStopped) return;
+    this.#timer = this.#options.platform.timers.after(delayMs, () => {
+      void this.#check().then(() => this.#checkAfter(this.#wasInPlace ? removalCheckRetryMs : quorumJoinPollMs));
+    });
+  }
+
+  async #check(): Promise<void> {
+    const member = this.#options.member();
+    if (member === undefined) return;
+    const status = member.status();
+    const { address: own, isStandby = false, addresses } = this.#options;
+    const votes = isStandby && status.membership.voters.includes(status.id);
+    if (votes || isLearnerAt(status, own)) {
+      this.#wasInPlace = true;
       this.#fault = undefined;
-      return true;
+      if (!votes && hasNoLeaderContact(member)) await this.#askToJoin(status, voterAddresses(status, addresses));
+    } else if (!this.#wasInPlace || (status.membership.learners.includes(status.id) && hasNoLeaderContact(member))) {
+      const known = [...status.membership.labels].filter(([id]) => id !== status.id).map(([, address]) => address);
+      this.#fault = await this.#askToJoin(status, [...new Set([...addresses, ...known])]);
     }
-    const { clusterId, platform, addresses } = this.#options;
-    const known = [...status.membership.labels].filter(([id]) => id !== status.id).map(([, address]) => address);
-    const { members, faults } = await queryMembers(platform.rpc, clusterId, [...new Set([...addresses, ...known])]);
+  }
+
+  /** Returns the reason if it is not added. */
+  async #askToJoin({ id, membership }: RaftStatus, addresses: readonly string[]): Promise<string | undefined> {
+    const { clusterId, platform, isStandby = false } = this.#options;
+    const { members, faults } = await queryMembers(platform.rpc, clusterId, addresses);
     // Its own log may lack the entry that made it a voter.
-    if (isStandby && members.some(({ voters }) => voters.includes(status.id))) return false;
+    if (this.#isStopped || (isStandby && members.some(({ voters }) => voters.includes(id)))) return undefined;
     // A member with an empty log has joined as a new one before, or copies its metadata again and still has its replicas.
-    const isNew = membersOf(status.membership).length === 0 && !members.some((one) => one.members.includes(status.id));
-    this.#fault = members.length === 0 ? faults.join('; ') : await this.join(members, isNew);
-    return false;
+    const isNew = membersOf(membership).length === 0 && !members.some((one) => one.members.includes(id));
+    return members.length === 0 ? faults.join('; ') : await this.join(members, isNew);
   }
 }
 

@@ -4,12 +4,13 @@
  *
  *     member ──its log or another member says that it was removed──▶ removed ──added again──▶ member
  */
-import { type Logger, RpcError, type RpcNetwork, type Timer, type Timers } from '@ottla/base';
+import { type Logger, type RpcNetwork, type Timer, type Timers } from '@ottla/base';
 import { isOfLaterGeneration, membersOf, type RaftStatus } from '@ottla/raft-core';
 import { type IntroduceResponse, PeerStanding } from '@ottla/rpc';
-import { leaderSilenceMsMax, removalCheckAnswerMsMax, removalCheckPollMs, removalCheckRetryMs } from '../limits.ts';
+import { removalCheckAnswerMsMax, removalCheckPollMs, removalCheckRetryMs } from '../limits.ts';
 import type { LogMember } from '../log/replicated-log.ts';
-import { probePeer } from './probe-peer.ts';
+import { tryProbePeer } from './probe-peer.ts';
+import { hasNoLeaderContact } from './query-members.ts';
 
 export interface RemovalCheckOptions {
   readonly clusterId: string;
@@ -66,15 +67,19 @@ export class RemovalCheck {
   async #check(): Promise<boolean> {
     const member = this.#options.member();
     const status = member?.status();
-    if (member === undefined || status === undefined || !isInDoubt(status, member.tickMs)) {
+    if (member === undefined || status === undefined || !isInDoubt(member)) {
       this.#reported = undefined;
       return false;
     }
-    const answers = await Promise.all(this.#addresses(status).map((address) => this.#ask(address)));
-    const now = member.status();
-    const response = answers.find(
-      (answer) => answer !== undefined && provesRemoval(now, this.#options.clusterId, answer),
+    const { clusterId, platform } = this.#options;
+    const asked = this.#addresses(status).map((address) =>
+      tryProbePeer(platform.rpc, address, removalCheckAnswerMsMax),
     );
+    const answers = (await Promise.all(asked)).flatMap((answer) => (answer?.clusterId === clusterId ? [answer] : []));
+    const now = member.status();
+    const response = isKeptByMajority(now, answers)
+      ? undefined
+      : answers.find((answer) => provesRemoval(now, clusterId, answer));
     if (!this.#isStopped) this.#handleResponse(now.id, response);
     return true;
   }
@@ -90,15 +95,6 @@ export class RemovalCheck {
   #addresses({ id, membership }: RaftStatus): readonly string[] {
     const places = [...this.#options.hints, ...membership.labels].filter(([other]) => other !== id);
     return [...new Set(places.map(([, address]) => address))];
-  }
-
-  async #ask(address: string): Promise<IntroduceResponse | undefined> {
-    try {
-      return await probePeer(this.#options.platform.rpc, address, removalCheckAnswerMsMax);
-    } catch (error) {
-      if (error instanceof RpcError) return undefined;
-      throw error;
-    }
   }
 }
 
@@ -126,6 +122,26 @@ export function isLeftBehindByRestore(
   return !other.members.includes(own.id) && isOfLaterGeneration(other.commitTerm, own.commitTerm);
 }
 
+/**
+ * Whether a majority of the voters has the same voters as this node, and has this node as a member. Each change of members reaches one of
+ * them. So a node that says otherwise is a cluster of its own, such as an old copy from the time when it was the only voter.
+ */
+export function isKeptByMajority(
+  { id, membership, isMembershipCommitted }: Pick<RaftStatus, 'id' | 'membership' | 'isMembershipCommitted'>,
+  others: readonly Pick<IntroduceResponse, 'nodeId' | 'voters' | 'members'>[],
+): boolean {
+  const { voters, outgoing } = membership;
+  if (!isMembershipCommitted || outgoing.length > 0) return false;
+  const agreeing = others.filter(
+    (other) =>
+      other.members.includes(id) &&
+      other.voters.length === voters.length &&
+      voters.every((voter) => other.voters.includes(voter)),
+  );
+  const keeping = voters.filter((voter) => voter === id || agreeing.some(({ nodeId }) => nodeId === voter));
+  return agreeing.length > 0 && keeping.length > voters.length / 2;
+}
+
 function neverJoined({ membership }: RaftStatus): boolean {
   return membersOf(membership).length === 0;
 }
@@ -134,8 +150,7 @@ function isLeftOut({ id, membership, isMembershipCommitted }: RaftStatus): boole
   return isMembershipCommitted && !membersOf(membership).includes(id);
 }
 
-function isInDoubt(status: RaftStatus, tickMs: number): boolean {
-  if (neverJoined(status)) return false;
-  const hasNoLeaderContact = status.leader === undefined || status.electionElapsed * tickMs >= leaderSilenceMsMax;
-  return isLeftOut(status) || hasNoLeaderContact;
+function isInDoubt(member: LogMember): boolean {
+  const status = member.status();
+  return !neverJoined(status) && (isLeftOut(status) || hasNoLeaderContact(member));
 }

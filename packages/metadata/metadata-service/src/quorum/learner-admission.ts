@@ -4,10 +4,13 @@
  * A broker with a new data directory has lost its replicas. So its earlier registration is removed first, and with it the
  * broker leaves all ISRs. It is refused if it was the last member of an ISR: it would lead that partition with an empty log, and
  * the other replicas would delete their records.
+ *
+ * A broker with a log gets a new address only if it no longer runs at the old one. Otherwise a copy of its directory would displace it.
  */
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, succeeded, success } from '@ottla/base';
 import type { MetadataImage } from '@ottla/metadata-core';
 import { isVoter, membersOf, type NodeId } from '@ottla/raft-core';
+import type { IntroduceResponse } from '@ottla/rpc';
 import { partitionsNamedMax } from '../limits.ts';
 import type { LogMember } from '../log/replicated-log.ts';
 import type { JoiningNode } from '../probes/learners-server.ts';
@@ -17,6 +20,8 @@ export interface LearnerAdmissionOptions {
   readonly leading: () => LogMember | undefined;
   readonly image: () => MetadataImage;
   readonly unregister: (brokerId: BrokerId) => Promise<ProtocolOutcome>;
+  /** Undefined unless a node of this cluster responds at the address. */
+  readonly probe: (address: string) => Promise<IntroduceResponse | undefined>;
   readonly addLearner: (node: Pick<JoiningNode, 'id' | 'address'>) => Promise<ProtocolOutcome>;
 }
 
@@ -26,7 +31,9 @@ export async function admitLearner(node: JoiningNode, options: LearnerAdmissionO
   if (member === undefined) return outcome(ErrorCode.NOT_CONTROLLER);
   const refusal = refusalOf(node, member);
   if (refusal !== undefined) return refusal;
-  const freed = node.isNew ? await withoutEarlierBroker(node.id as BrokerId, options) : success;
+  const freed = node.isNew
+    ? await withoutEarlierBroker(node.id as BrokerId, options)
+    : await withoutDuplicate(node, member, options);
   return succeeded(freed) ? await options.addLearner(node) : freed;
 }
 
@@ -39,6 +46,21 @@ function refusalOf({ id, isNew }: JoiningNode, member: LogMember): ProtocolOutco
     );
   if (isNew || membersOf(membership).includes(id as NodeId)) return undefined;
   return outcome(ErrorCode.VOTER_NOT_FOUND, `Node ${id} was removed from this cluster.`);
+}
+
+/** Two addresses can name one process, such as `localhost` and `127.0.0.1`. */
+async function withoutDuplicate(
+  { id, address }: JoiningNode,
+  member: LogMember,
+  { probe }: LearnerAdmissionOptions,
+): Promise<ProtocolOutcome> {
+  const known = member.status().membership.labels.get(id as NodeId) ?? address;
+  const running = known === address ? undefined : await probe(known);
+  if (running?.nodeId !== id || running.processId === (await probe(address))?.processId) return success;
+  return outcome(
+    ErrorCode.DUPLICATE_BROKER_REGISTRATION,
+    `Node ${id} already runs at ${known}, so the process at ${address} has a copy of its data directory. Stop one of them.`,
+  );
 }
 
 /** Removes the registration of an earlier process with this id, unless its session is open: that process may still run. */

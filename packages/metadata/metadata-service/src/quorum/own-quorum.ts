@@ -6,7 +6,6 @@ import {
   type Logger,
   outcome,
   type ProtocolOutcome,
-  RpcError,
   type RpcNetwork,
   success,
   type Timers,
@@ -25,7 +24,7 @@ import { membersOf, type NodeId } from '@ottla/raft-core';
 import { memberSilenceMsMax, newMemberAnswerMsMax, transferMsMax, transferPollMs } from '../limits.ts';
 import type { LogMember, ReplicatedLog } from '../log/replicated-log.ts';
 import type { JoiningNode } from '../probes/learners-server.ts';
-import { probePeer } from '../probes/probe-peer.ts';
+import { tryProbePeer } from '../probes/probe-peer.ts';
 import { describeQuorum, localQuorum } from './describe-quorum.ts';
 import { admitLearner } from './learner-admission.ts';
 import { MemberChanges } from './member-changes.ts';
@@ -75,12 +74,16 @@ export class OwnQuorum implements QuorumAccess {
 
   /** Handles the request of a node that is only a broker to join as a learner. */
   admit(node: JoiningNode): Promise<ProtocolOutcome> {
-    const { image, unregister } = this.#options;
+    const { image, unregister, peers } = this.#options;
     const leading = (): LogMember | undefined => this.#leading();
     return admitLearner(node, {
       leading,
       image,
       unregister,
+      probe: async (address) => {
+        const found = peers && (await tryProbePeer(peers.rpc, address, newMemberAnswerMsMax));
+        return found?.clusterId === peers?.clusterId ? found : undefined;
+      },
       addLearner: (learner) => this.#changes.addLearner(learner),
     });
   }
@@ -154,12 +157,7 @@ export class OwnQuorum implements QuorumAccess {
 }
 
 async function metadataLevelAt(rpc: RpcNetwork, address: string): Promise<number> {
-  try {
-    return (await probePeer(rpc, address, newMemberAnswerMsMax)).metadataLevelMax;
-  } catch (error) {
-    if (!(error instanceof RpcError)) throw error;
-    return 0;
-  }
+  return (await tryProbePeer(rpc, address, newMemberAnswerMsMax))?.metadataLevelMax ?? 0;
 }
 
 const notLeading: ProtocolOutcome = outcome(ErrorCode.NOT_CONTROLLER);

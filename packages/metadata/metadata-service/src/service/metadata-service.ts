@@ -299,10 +299,10 @@ export class MetadataService implements MetadataAccess {
     });
   }
 
-  #probeServer({ clusterId, onlyBroker = false }: MetadataPeers): RpcRegistration {
+  #probeServer({ clusterId, processId, onlyBroker = false }: MetadataPeers): RpcRegistration {
     const { log, node } = this.#options;
     const [status, generation] = [() => log.member?.status(), () => this.#generations.wanted];
-    return introductionServer({ clusterId, nodeId: node.brokerId, status, onlyBroker, generation });
+    return introductionServer({ clusterId, nodeId: node.brokerId, processId, status, onlyBroker, generation });
   }
 
   async #unregister(brokerId: BrokerId): Promise<ProtocolOutcome> {

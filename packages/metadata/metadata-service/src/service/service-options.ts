@@ -27,6 +27,8 @@ export interface MetadataServiceOptions {
 
 /** How this node forwards requests to the other nodes of the cluster. */
 export interface MetadataPeers {
+  /** Random, and new at every start. It tells this node from a copy of it. */
+  readonly processId?: string;
   readonly clusterId: string;
   readonly rpc: RpcNetwork;
   /** The address of this node's peer port for the other nodes, `host:port`. */

@@ -71,6 +71,13 @@ test.each<[string, string, OwnView, PeerView[], number[]]>([
     [{ ...peer(1), members: [1, 2], commitTerm: 100_000 }],
     [],
   ],
+  [
+    'unknown',
+    'an old copy of one voter leads a later generation alone, and the majority still has it',
+    own({ leader: undefined }),
+    [{ ...peer(1), voters: [1], members: [1], commitTerm: 100_000 }, peer(2)],
+    [],
+  ],
 ])('a node is %s if %s', (kind, _, view, peers, supporters) => {
   expect(judge(view, peers, supporters).kind).toBe(kind);
 });

@@ -95,10 +95,12 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
     sessionId: maybe(int),
     stoppedCleanly: maybe(fc.boolean()),
     flushPolicy: maybe(fc.constantFrom('group' as const, 'os' as const)),
+    mark: maybe(fc.record({ brokerEpoch: int, count: int })),
     missingLogs: maybe(list(fc.record({ topicId: text, partitions: list(int) }))),
     features: maybe(list(fc.record({ name: text, min: int, max: int }))),
   }),
   unregisterBroker: fc.record({ brokerId: int }),
+  reportMark: fc.record({ brokerId: int, mark: fc.record({ brokerEpoch: int, count: int }) }),
   setBrokerState: fc.record({ brokerId: int, brokerEpoch: int, fenced: fc.boolean(), shuttingDown: fc.boolean() }),
   createTopics: fc.record({
     topics: list(
@@ -330,6 +332,7 @@ const replies: { readonly [Of in Kind]: Arbitrary<FieldsOf<RepliesByKind[Of]>> }
   initialiseCluster: fc.record({ outcome }),
   registerBroker: fc.record({ outcome, brokerEpoch: int }),
   unregisterBroker: fc.record({ outcome }),
+  reportMark: fc.record({ outcome }),
   setBrokerState: fc.record({ outcome }),
   createTopics: fc.record({
     topics: itemsWith({ name: text, topicId: text, partitions: int, replicationFactor: int }),

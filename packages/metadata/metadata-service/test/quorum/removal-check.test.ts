@@ -4,7 +4,7 @@ import type { NodeId, RaftStatus } from '@ottla/raft-core';
 import { type IntroduceResponse, PeerStanding } from '@ottla/rpc';
 import { expect, test } from 'vitest';
 import { type Removal, RemovalCheck } from '../../src/index.ts';
-import { provesRemoval } from '../../src/probes/removal-check.ts';
+import { isKeptByMajority, provesRemoval } from '../../src/probes/removal-check.ts';
 import { create, ServiceCluster } from './service-cluster.ts';
 
 const initialVoters = [1, 2, 3, 4];
@@ -110,6 +110,8 @@ test('the response of a node that may lag behind, or belongs to another cluster,
     commitTerm: 1,
     metadataLevelMax: 4,
     generation: 0,
+    processId: '',
+    lastCommitTerm: 1,
   };
   const says = (change: Partial<IntroduceResponse>, of: Partial<RaftStatus> = {}): boolean =>
     provesRemoval({ ...own, ...of }, 'cluster-a', { ...word, ...change });
@@ -125,4 +127,17 @@ test('the response of a node that may lag behind, or belongs to another cluster,
   expect(says({ settled: false })).toBe(false);
   expect(says({ leaderId: -1 })).toBe(false);
   expect(says({ members: [1, 2, 3, 4] })).toBe(false);
+});
+
+test('a majority of the voters that still has a node outweighs the response of any other', () => {
+  const membership = { voters: [1, 2, 3], outgoing: [], learners: [4] };
+  const own = (id: number) => ({ id, membership, isMembershipCommitted: true }) as unknown as RaftStatus;
+  const alone = { nodeId: 1, voters: [1], members: [1] };
+  const intact = (nodeId: number) => ({ nodeId, voters: [1, 2, 3], members: [1, 2, 3, 4] });
+
+  expect(isKeptByMajority(own(3), [alone, intact(2)])).toBe(true);
+  expect(isKeptByMajority(own(4), [alone, intact(2), intact(3)])).toBe(true);
+  expect(isKeptByMajority(own(3), [alone])).toBe(false);
+  expect(isKeptByMajority(own(4), [alone, intact(2), intact(2)])).toBe(false);
+  expect(isKeptByMajority(own(3), [{ ...intact(2), voters: [2, 3, 4] }])).toBe(false);
 });

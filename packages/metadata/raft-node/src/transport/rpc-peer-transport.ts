@@ -33,6 +33,8 @@ export interface RpcPeerTransportOptions {
   readonly hints?: ReadonlyMap<NodeId, string>;
   /** Called if a member of this cluster has contacted this node before its start. */
   readonly onEarlyContact?: (from: NodeId) => void;
+  /** Called for each stream that a node of this cluster opens, before or after the start, with the address that it announces. */
+  readonly onContact?: (from: NodeId, address: string) => void;
 }
 
 interface Link {
@@ -222,6 +224,7 @@ export class RpcPeerTransport implements PeerTransport {
       return undefined;
     }
     const from = hello.from as NodeId;
+    this.#options.onContact?.(from, hello.address);
     if (this.#receiver === undefined || this.#isClosed) {
       stream.abort(new RpcError('unavailable', `node ${id} does not accept Raft messages now; try again shortly`));
       if (this.#isClosed) return undefined;

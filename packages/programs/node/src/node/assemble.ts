@@ -16,6 +16,7 @@ import {
   type BrokerOptions,
   brokerSettings,
   createBroker,
+  DirectoryMarker,
   NodeClock,
   PeerCallServer,
   ReplicationServer,
@@ -233,6 +234,11 @@ async function assemble(
   undo.add(() => volumes.close());
   if (options.watchesVolumes === true) await volumes.start();
   const probed = probedDirectories(directory, resolved, volumes.hasOwnVolumeForLogs);
+  const { sessionTimeoutMs } = brokerSettings(resolved);
+  const marker = hasOthers
+    ? await DirectoryMarker.open({ platform, nodeId, metadata, logs, logDirectory, sessionTimeoutMs })
+    : undefined;
+  undo.add(async () => marker?.close());
   const broker = createBroker({
     platform,
     rpc: platform.rpc,
@@ -247,6 +253,7 @@ async function assemble(
     nodeId,
     registers: isBroker(settings),
     directoryId: identity.directoryId,
+    marker,
     metadata,
     logManager: logs,
     settings: resolved,

@@ -1,6 +1,7 @@
 /** The steps of a node's start from its closed metadata store to metadata that the cluster has confirmed. */
 import type { Platform } from '@ottla/base';
 import type { NodeTls } from '../security/node-tls.ts';
+import { duplicateError } from './copied-directory.ts';
 import type { NodeIdentity } from './identity.ts';
 import {
   joinCluster,
@@ -27,8 +28,8 @@ interface StartContext {
 
 /** Starts the metadata and joins the cluster. If the start is cancelled, all its work has ended when `undo` has run. */
 export async function startAndJoin(platform: Platform, context: StartContext, undo: Undo): Promise<void> {
-  const { directory, watch, made } = context;
-  const { service, removalCheck, join } = made;
+  const { directory, watch, made, onFailure } = context;
+  const { service, removalCheck, duplicateCheck, soleVoter, join } = made;
   const started = startMetadata(made, directory);
   undo.add(async () => {
     await service.stop();
@@ -40,9 +41,17 @@ export async function startAndJoin(platform: Platform, context: StartContext, un
   if (context.hostSecret !== undefined) mustBeSingleHost(made, directory);
   context.tls?.followHosts((id) => knownHostOf(made, id));
   removalCheck?.begin();
+  const stopAsCopy = (error: Error): void => {
+    watch.giveUp(error);
+    onFailure(error);
+  };
+  duplicateCheck?.begin((address) => stopAsCopy(duplicateError(made.self.nodeId, address)));
+  soleVoter?.begin(stopAsCopy);
   join?.begin();
   undo.add(() => {
     removalCheck?.stop();
+    duplicateCheck?.stop();
+    soleVoter?.stop();
     join?.stop();
     made.peerChecks.stop();
     made.comparison?.stop();
@@ -61,6 +70,7 @@ async function joinWithEqualMetadata(platform: Platform, context: StartContext):
     comparison?.begin((reason, mayCopy) => {
       if (hasJoined) onFailure(new RestartNeeded(differsText(reason)));
       else if (mayCopy) resolve(reason);
+      else made.soleVoter?.noteDispute();
     });
   });
   const accepted = joinCluster(service, context, { platform, watch }).then(async () => {

@@ -3,6 +3,7 @@ import { type BrokerId, ErrorCode, messageOf, type Platform, type RpcRegistratio
 import { brokerSettings, nodeDefaults } from '@ottla/broker';
 import type { BalancerPlanner, MetadataPlanner } from '@ottla/metadata-core';
 import {
+  type DuplicateCheck,
   declareBalancerMetrics,
   declareComparisonMetrics,
   declareCoordinationMetrics,
@@ -29,6 +30,7 @@ import { caughtUpAgainMs } from '../limits.ts';
 import { NodeError } from '../node-error.ts';
 import { firstBrokerIdOf } from '../settings/host-settings.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
+import type { SoleVoterGate } from './copied-directory.ts';
 import { amendIdentity, markInitialised, type NodeIdentity } from './identity.ts';
 import {
   joiningText,
@@ -50,6 +52,8 @@ export interface MetadataOptions {
   readonly settings: NodeSettings;
   /** The known directory ids of the other initial voters; undefined in a quorum of one. */
   readonly memory: KnownDirectories | undefined;
+  /** Set for the brokers of a host that is a cluster of its own. */
+  readonly hostSecret?: string | undefined;
   /** Called once when the metadata log has failed permanently. */
   readonly onFailure: (error: Error) => void;
   /** Called when other members report that this node is no longer a member. */
@@ -68,6 +72,10 @@ export interface NodeMetadata {
   readonly wipedDiskCheck: WipedDiskCheck | undefined;
   /** The check whether this node was removed; undefined in a quorum of one. */
   readonly removalCheck: RemovalCheck | undefined;
+  /** The check whether another process runs as this node; undefined in a quorum of one. */
+  readonly duplicateCheck: DuplicateCheck | undefined;
+  /** Undefined in a quorum of one. */
+  readonly soleVoter: SoleVoterGate | undefined;
   /** Joins the quorum as a learner; undefined if this node has the role `metadata` and is no standby. */
   readonly join: QuorumJoin | undefined;
   readonly peerChecks: PeerChecks;
@@ -80,13 +88,13 @@ export interface NodeMetadata {
 
 /** Creates the service on `<directory>/metadata`. */
 export function makeMetadata(platform: Platform, options: MetadataOptions): NodeMetadata {
-  const { directory, identity, settings, memory, onFailure, onRemoved } = options;
+  const { directory, identity, settings, memory, hostSecret, onFailure, onRemoved } = options;
   const measured = new QuorumMetrics(platform.metrics);
   const stores = timedStores(platform.keyValueStores, platform.clock, measured.syncSeconds);
   const path = `${directory}/metadata`;
   const remember = (): Promise<void> => markInitialised(platform.files, directory, identity);
   const rememberJoin = (joinedAt: Place): Promise<void> => amendIdentity(platform.files, directory, { joinedAt });
-  const context = { path, identity, settings, memory, onRemoved, remember, rememberJoin };
+  const context = { path, identity, settings, memory, hostSecret, onRemoved, remember, rememberJoin };
   const quorum = makeQuorum({ ...platform, keyValueStores: stores }, context);
   measured.watch(() => quorum.log.member);
   const { metadataLogBytes, watchHistoryBytes } = brokerSettings(settings.resolved).memory;
@@ -104,7 +112,7 @@ export function makeMetadata(platform: Platform, options: MetadataOptions): Node
   });
   declareCoordinationMetrics(platform.metrics, service);
   declareBalancerMetrics(platform.metrics, service.balancer);
-  const { log, bootstrap, wipedDiskCheck, removalCheck, join, peers } = quorum;
+  const { log, bootstrap, wipedDiskCheck, removalCheck, duplicateCheck, soleVoter, join, peers } = quorum;
   const initialVoters = [...settings.initialVoters].map(
     ([id, address]): InitialVoter => ({ id: id as NodeId, address }),
   );
@@ -128,18 +136,32 @@ export function makeMetadata(platform: Platform, options: MetadataOptions): Node
     ...service.registrations,
     ...(comparison === undefined ? [] : [peerChecks.registration, comparison.registration]),
   ];
-  return { service, log, bootstrap, wipedDiskCheck, removalCheck, join, peerChecks, comparison, self, registrations };
+  return {
+    service,
+    log,
+    bootstrap,
+    wipedDiskCheck,
+    removalCheck,
+    duplicateCheck,
+    soleVoter,
+    join,
+    peerChecks,
+    comparison,
+    self,
+    registrations,
+  };
 }
 
 /**
  * Opens the existing metadata, or bootstraps it, which waits for the other initial voters. Throws a `NodeError`
- * (`metadata`, `foreignDirectory`, `refusedByFounder`, `invalidSettings`).
+ * (`metadata`, `foreignDirectory`, `refusedByFounder`, `duplicateNode`, `invalidSettings`).
  */
 export async function startMetadata(metadata: NodeMetadata, directory: string): Promise<void> {
   const { service, log, bootstrap, self } = metadata;
   try {
     await service.start();
   } catch (error) {
+    if (error instanceof NodeError) throw error;
     if (error instanceof BootstrapError)
       throw new NodeError('refusedByFounder', `this node was refused during the bootstrap: ${error.message}`, {
         cause: error,
@@ -164,12 +186,13 @@ export function openingReason({ bootstrap, wipedDiskCheck, self }: NodeMetadata)
  * The reason why a node has not joined its cluster yet, as part of a sentence. `isNew`: its log was created by this
  * start.
  */
-export function joiningReason({ service, log, removalCheck, join, self }: NodeMetadata, isNew: boolean): string {
+export function joiningReason(metadata: NodeMetadata, isNew: boolean): string {
+  const { service, log, removalCheck, soleVoter, join, self } = metadata;
   const removal = removalCheck?.removal;
   if (removal !== undefined)
     return isNew && join === undefined ? takenOutText(removal, self) : removedText(removal, self);
   if (join?.fault !== undefined) return notJoinedText(join.fault, self);
-  return joiningText(service.quorum.local(), log.node.status().membership, self);
+  return soleVoter?.waitsBecause ?? joiningText(service.quorum.local(), log.node.status().membership, self);
 }
 
 /** The reason why this node is no longer a member, as part of a sentence; undefined if it is one. */

@@ -2,6 +2,7 @@
 import { hostAndPort, type Platform, type RpcRegistration, settingValue } from '@ottla/base';
 import { brokerSettings } from '@ottla/broker';
 import {
+  DuplicateCheck,
   type FoundMember,
   introductionServer,
   type LogMember,
@@ -17,7 +18,8 @@ import { Bootstrap, type InitialVoter, type KnownDirectories, RpcPeerTransport }
 import { peerHost } from '../settings/client-listeners.ts';
 import { type NodeSettings, nodeSettings } from '../settings/node-settings.ts';
 import { bootstrapGate } from './bootstrap-gate.ts';
-import type { NodeIdentity } from './identity.ts';
+import { SoleVoterGate } from './copied-directory.ts';
+import { type NodeIdentity, randomId } from './identity.ts';
 
 /** The log before its start, with everything around it. Most parts are undefined in a quorum of one. */
 export interface NodeQuorum {
@@ -30,6 +32,9 @@ export interface NodeQuorum {
   readonly wipedDiskCheck: WipedDiskCheck | undefined;
   /** The check whether this node was removed. */
   readonly removalCheck: RemovalCheck | undefined;
+  /** The check whether another process runs as this node. */
+  readonly duplicateCheck: DuplicateCheck | undefined;
+  readonly soleVoter: SoleVoterGate | undefined;
   /** Joins the quorum as a learner. Undefined if this node has the role `metadata` and is no standby. */
   readonly join: QuorumJoin | undefined;
   /** The services for the peer port. */
@@ -43,6 +48,8 @@ export interface QuorumOptions {
   readonly settings: NodeSettings;
   /** The directory ids of the other initial voters. Undefined in a quorum of one. */
   readonly memory: KnownDirectories | undefined;
+  /** Set for the brokers of a host that is a cluster of its own. */
+  readonly hostSecret?: string | undefined;
   /** Called when other members say that this node was removed. */
   readonly onRemoved: () => void;
   /** Records in the data directory that the log is bootstrapped. */
@@ -75,6 +82,8 @@ function singleNodeQuorum(platform: QuorumPlatform, options: QuorumOptions): Nod
     bootstrap: undefined,
     wipedDiskCheck: undefined,
     removalCheck: undefined,
+    duplicateCheck: undefined,
+    soleVoter: undefined,
     join: undefined,
     registrations,
   };
@@ -87,6 +96,7 @@ function memberQuorum(
     identity,
     settings,
     memory,
+    hostSecret,
     onRemoved,
     remember,
     rememberJoin,
@@ -109,12 +119,20 @@ function memberQuorum(
   const joins = join === undefined ? {} : { join: (members: readonly FoundMember[]) => join.join(members, true) };
   const wipedDiskCheck = new WipedDiskCheck({ clusterId, nodeId, platform, addresses, ...joins });
   const { gate, joinedAt } = bootstrapGate({ bootstrap, wipedDiskCheck, identity, initialVoters, rememberJoin });
+  const processId = randomId(platform.randomness.stream('process-id'));
+  const self = { clusterId, nodeId, processId, platform, hints: addresses };
+  const soleVoter: SoleVoterGate = new SoleVoterGate({
+    ...self,
+    status: () => member()?.status(),
+    mayBeContacted: hostSecret === undefined,
+  });
   const transport = new RpcPeerTransport({
     platform,
     clusterId,
     id: nodeId,
     address: () => address,
     hints: labels,
+    onContact: (from, at) => soleVoter.noteContact(from, at),
     onEarlyContact: (from) => {
       bootstrap.noteMemberContact(from);
       wipedDiskCheck.noteMemberContact(from);
@@ -133,7 +151,8 @@ function memberQuorum(
       ? membershipOf({ voters: [...labels.keys()], learners: [], labels })
       : emptyMembership,
     bootstrap: gate,
-    joinedAt,
+    checkStored: (stored) => soleVoter.permit(stored),
+    joinedAt: () => soleVoter.place ?? joinedAt(),
     remember,
     transport,
     raft: { limits: limitsOf(settings) },
@@ -146,8 +165,9 @@ function memberQuorum(
     hints: settings.initialVoters,
     removed: onRemoved,
   });
-  const peers = { clusterId, rpc: platform.rpc, address, removal: () => removalCheck.removal, onlyBroker };
-  return { log, peers, bootstrap, wipedDiskCheck, removalCheck, join, registrations };
+  const duplicateCheck = new DuplicateCheck({ ...self, member });
+  const peers = { clusterId, processId, rpc: platform.rpc, address, removal: () => removalCheck.removal, onlyBroker };
+  return { log, peers, bootstrap, wipedDiskCheck, removalCheck, duplicateCheck, soleVoter, join, registrations };
 }
 
 /** The memory for slow followers. The other half of its share is for the entries after the last snapshot. */

@@ -36,6 +36,12 @@ const lossesByEvent: Readonly<Record<string, Loss>> = {
     found: 'the only replica had no files at the start, and began without records, in partitions of',
     remedy: 'if these partitions had records, check that the right volume is mounted, or restore them from a backup',
   },
+  'log.older_copy': {
+    kind: 'topic',
+    found: 'the node runs on an older copy of its directory, and no other replica was known to have all records of',
+    remedy:
+      'if the newer directory exists, stop this node and start that one; otherwise check the offsets of consumers with "ottla group describe"',
+  },
   'remote.records.missing': {
     kind: 'topic',
     found: 'readers skip offsets that are neither in the bucket nor in the log of',

@@ -29,6 +29,7 @@ import {
   supportedFeatures,
 } from '@ottla/metadata-core';
 import { heartbeatsPerTimeoutMin, registrationPauseMsMax, registrationPauseMsMin } from '../../limits.ts';
+import type { DirectoryMarker } from './directory-marker.ts';
 import { Heartbeat } from './heartbeat.ts';
 import {
   type BrokerSelf,
@@ -54,6 +55,8 @@ export interface RegistrationOptions {
   readonly stoppedCleanly: boolean;
   /** The partitions whose logs are missing. `logsOpen` creates these logs. Default: none. */
   readonly missingLogs?: () => readonly MissingLogs[] | undefined;
+  /** Undefined in a cluster of one node, whose metadata is in the same directory. */
+  readonly marker?: DirectoryMarker | undefined;
   /** The broker configs in the settings of the node. Default: none. */
   readonly settings?: ReadonlyMap<string, string>;
   /** Whether the node has `remote.storage.url`. */
@@ -304,6 +307,7 @@ export class Registration {
     const { settings = new Map<string, string>() } = this.#options;
     const flushPolicy = settings.get('log.flush.policy') as 'group' | 'os' | undefined;
     const missingLogs = this.#options.missingLogs?.();
+    const mark = this.#options.marker?.present();
     const command = {
       kind: 'registerBroker',
       brokerId: self.id,
@@ -320,6 +324,7 @@ export class Registration {
       ...(sessionId === undefined ? {} : { sessionId }),
       ...(hostId === self.id ? {} : { hostId: hostId as BrokerId }),
       ...(missingLogs === undefined ? {} : { missingLogs }),
+      ...(mark === undefined ? {} : { mark }),
       ...(flushPolicy === undefined ? {} : { flushPolicy }),
     } as const;
     return this.#submit(command, (reply) => {
@@ -330,9 +335,10 @@ export class Registration {
   }
 
   async #unfence({ brokerEpoch }: Extract<WorkStep, { kind: 'unfence' }>): Promise<Done> {
-    const { metadata, logsOpen } = this.#options;
+    const { metadata, logsOpen, marker } = this.#options;
     if (!(await metadata.caughtUp())) return { kind: 'retry', outcome: notCaughtUp };
     await logsOpen();
+    if (marker !== undefined) await marker.registered(brokerEpoch);
     if (this.#state.aim !== 'active') return { kind: 'done' };
     return this.#setState({ brokerEpoch, fenced: false, shuttingDown: false });
   }

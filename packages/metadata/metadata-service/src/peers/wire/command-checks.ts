@@ -22,6 +22,7 @@ import type {
   CredentialChange,
   DeleteAcls,
   DeleteTopics,
+  DirectoryMark,
   ElectionId,
   ElectLeaders,
   EndSessions,
@@ -44,6 +45,7 @@ import type {
   RegisterBroker,
   ReplicaAssignment,
   ReportedLog,
+  ReportMark,
   Resign,
   Revision,
   SessionId,
@@ -107,6 +109,7 @@ const newTopic = fields<NewTopic>({
   configs: map(orNull(text)),
 });
 
+const mark = fields<DirectoryMark>({ brokerEpoch: integer, count: integer });
 const missingLogs = fields<MissingLogs>({ topicId: named<TopicId>, partitions: list(integer<PartitionIndex>) });
 
 const reportedLog = fields<ReportedLog>({
@@ -210,6 +213,7 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     sessionId: maybe(integer<SessionId>),
     stoppedCleanly: maybe(flag),
     missingLogs: maybe(list(missingLogs)),
+    mark: maybe(mark),
     flushPolicy: maybe(one('group', 'os')),
     features: maybe(list(fields<FeatureRange>({ name: text, min: integer, max: integer }))),
   }),
@@ -221,6 +225,7 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
     fenced: flag,
     shuttingDown: flag,
   }),
+  reportMark: fields<ReportMark>({ kind: one('reportMark'), brokerId: integer, mark }),
   createTopics: fields<CreateTopics>({ kind: one('createTopics'), topics: list(newTopic), validateOnly: flag }),
   deleteTopics: fields<DeleteTopics>({ kind: one('deleteTopics'), topics: list(topic) }),
   createPartitions: fields<CreatePartitions>({

@@ -1,0 +1,148 @@
+/**
+ * Keeps the mark of the logs in the file `logs/mark`, and reports it to the cluster. A cloned disk or a reverted snapshot has all ids of its
+ * broker, but a lower mark. Its registration then counts as one of a broker that has lost records. So the other replicas keep theirs
+ * (INV-COPY-1). The file is in `logs/` because that may be a volume of its own.
+ *
+ * INV-MARK-1: a mark is durable before it is reported, so a crash never looks like an older copy.
+ * INV-MARK-2: the file changes only after a registration has presented it, so a crash never hides an older copy.
+ */
+import {
+  type BrokerEpoch,
+  type BrokerId,
+  FileSystemError,
+  messageOf,
+  type Platform,
+  SerialQueue,
+  type Timer,
+} from '@ottla/base';
+import { type LogManager, replaceFile } from '@ottla/log';
+import {
+  completeReplicas,
+  type DirectoryMark,
+  hasCapability,
+  isBehindMark,
+  type MetadataAccess,
+} from '@ottla/metadata-core';
+import { sessionTimeoutsPerMark } from '../../limits.ts';
+
+interface DirectoryMarkerOptions {
+  readonly platform: Pick<Platform, 'files' | 'timers' | 'logger'>;
+  readonly nodeId: BrokerId;
+  readonly metadata: MetadataAccess;
+  readonly logs: Pick<LogManager, 'sizeBytes' | 'topicIds'>;
+  readonly logDirectory: string;
+  readonly sessionTimeoutMs: number;
+}
+
+const fileName = 'mark';
+
+/** For a missing or damaged file. It is behind every reported mark. */
+const noMark: DirectoryMark = { brokerEpoch: -1 as BrokerEpoch, count: 0 };
+
+export class DirectoryMarker {
+  readonly #options: DirectoryMarkerOptions;
+  readonly #writes = new SerialQueue();
+  /** The mark on the disk. */
+  #mark: DirectoryMark;
+  /** The epoch of the latest registration of this process; undefined before the first one. */
+  #brokerEpoch: BrokerEpoch | undefined;
+  /** The size of the logs at the last report. An idle broker changes no metadata. */
+  #reportedBytes: number | undefined;
+  #wasBehind = false;
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  private constructor(options: DirectoryMarkerOptions, mark: DirectoryMark) {
+    this.#options = options;
+    this.#mark = mark;
+  }
+
+  static async open(options: DirectoryMarkerOptions): Promise<DirectoryMarker> {
+    const mark = await options.platform.files
+      .readFile(`${options.logDirectory}/${fileName}`)
+      .then(parseMark, (error: unknown) => {
+        if (error instanceof FileSystemError) return noMark;
+        throw error;
+      });
+    return new DirectoryMarker(options, mark);
+  }
+
+  /** Whether another copy of this directory has served the cluster since this one was made. */
+  get wasBehind(): boolean {
+    return this.#wasBehind;
+  }
+
+  /** Returns the mark for a registration, and logs once if it is behind. */
+  present(): DirectoryMark {
+    const { metadata, nodeId, logs, logDirectory, platform } = this.#options;
+    const image = metadata.image();
+    if (this.#wasBehind || !isBehindMark(this.#mark, image.brokers.get(nodeId)?.mark)) return this.#mark;
+    this.#wasBehind = true;
+    // A directory without logs is no copy. The event `log.missing` reports it.
+    if (logs.topicIds.size === 0) return this.#mark;
+    const topics = [...image.topics.values()]
+      .filter(({ partitions }) => partitions.some((state) => completeReplicas(state).every((id) => id === nodeId)))
+      .map(({ name }) => name);
+    platform.logger.warn('log.older_copy', { directory: logDirectory, topics, hint });
+    return this.#mark;
+  }
+
+  /** The broker is registered with this epoch, and has not accepted records in it yet. Never rejects. */
+  async registered(brokerEpoch: BrokerEpoch): Promise<void> {
+    if (this.#brokerEpoch === undefined) this.#advanceLater();
+    this.#brokerEpoch = brokerEpoch;
+    this.#reportedBytes = undefined;
+    await this.#advance();
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    await this.#writes.run(() => Promise.resolve());
+  }
+
+  /** A snapshot of a running broker has the epoch of its process. Only the count shows that it is old. */
+  #advanceLater(): void {
+    if (this.#isClosed) return;
+    const { platform, sessionTimeoutMs } = this.#options;
+    this.#timer = platform.timers.after(sessionTimeoutsPerMark * sessionTimeoutMs, () => {
+      void this.#advance().then(() => this.#advanceLater());
+    });
+  }
+
+  async #advance(): Promise<void> {
+    const { metadata, nodeId: brokerId, logs } = this.#options;
+    const { sizeBytes } = logs;
+    if (sizeBytes === this.#reportedBytes || !hasCapability(metadata.image(), 'directoryMarks')) return;
+    const mark = await this.#writes.run(() => this.#writeNext());
+    if (mark === undefined) return;
+    const result = await metadata.submit({ kind: 'reportMark', brokerId, mark });
+    if (result.kind === 'committed') this.#reportedBytes = sizeBytes;
+  }
+
+  /** Undefined if the disk rejects it. A broker with a full disk must still start, so that records can be deleted. */
+  async #writeNext(): Promise<DirectoryMark | undefined> {
+    const { platform, logDirectory } = this.#options;
+    const brokerEpoch = this.#brokerEpoch;
+    if (brokerEpoch === undefined || this.#isClosed) return undefined;
+    const mark = { brokerEpoch, count: this.#mark.count + 1 };
+    const path = `${logDirectory}/${fileName}`;
+    try {
+      await replaceFile(platform.files, path, [new TextEncoder().encode(`${mark.brokerEpoch} ${mark.count}\n`)]);
+      await platform.files.syncDirectory(logDirectory);
+    } catch (error) {
+      platform.logger.warn('log.mark_not_saved', { path, reason: messageOf(error) });
+      return undefined;
+    }
+    this.#mark = mark;
+    return mark;
+  }
+}
+
+function parseMark(bytes: Uint8Array): DirectoryMark {
+  const [, epoch, count] = /^(\d{1,15}) (\d{1,15})\n$/.exec(new TextDecoder().decode(bytes)) ?? [];
+  return epoch === undefined ? noMark : { brokerEpoch: Number(epoch) as BrokerEpoch, count: Number(count) };
+}
+
+const hint =
+  'the cluster has seen a later state of this directory, so it is an older copy, and its replicas count as incomplete. If the newer directory exists, stop this node and start that one. Otherwise let it run: it copies the missing records from other replicas, but in the listed topics it may have had the only ones. See "A cloned or reverted directory" in docs/operations/runbook.md';
