@@ -104,6 +104,11 @@ export class VirtualDisk implements FileSystem, DiskAccess {
    */
   killProcess(): VirtualDisk {
     this.dead = true;
+    return this.clone();
+  }
+
+  /** Like a snapshot of a volume: another disk with all written data, and without open files or locks. */
+  clone(): VirtualDisk {
     return new VirtualDisk(this.options, this.state.clone());
   }
 

@@ -132,6 +132,11 @@ export class VirtualKeyValueStores implements KeyValueStores {
   /** Cuts the power. The open stores fail. Of the batches after the last sync, the first `keep(count)` survive. */
   crash(keep: (unsyncedBatches: number) => number): VirtualKeyValueStores {
     this.dead = true;
+    return this.clone(keep);
+  }
+
+  /** Other stores with the same content, by default with all batches. */
+  clone(keep = (unsyncedBatches: number): number => unsyncedBatches): VirtualKeyValueStores {
     const after = new Map<string, StoreState>();
     for (const [path, state] of this.states) {
       const durable = state.durable.clone();

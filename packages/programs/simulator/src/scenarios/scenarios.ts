@@ -6,6 +6,7 @@ import { electionsScenario } from './elections-scenario.ts';
 import { keysScenario } from './keys-scenario.ts';
 import { metadataRestoresScenario, metadataScenario, votersScenario } from './metadata-scenario.ts';
 import { mirrorScenario } from './mirror-scenario.ts';
+import { mistakesScenario } from './mistakes-scenario.ts';
 import { nodeScenario } from './node-scenario.ts';
 import { queuesScenario } from './queues-scenario.ts';
 import { raftScenario } from './raft-scenario.ts';
@@ -25,6 +26,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   metadataRestoresScenario,
   clusterScenario,
   electionsScenario,
+  mistakesScenario,
   transactionsScenario,
   schemasScenario,
   queuesScenario,

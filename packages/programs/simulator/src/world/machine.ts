@@ -76,7 +76,15 @@ export type StartResult =
   | { readonly kind: 'refused'; readonly reason: string }
   | { readonly kind: 'died' };
 
+/** The data of a machine at one moment. */
+export interface DiskImage {
+  readonly disk: VirtualDisk;
+  readonly stores: VirtualKeyValueStores;
+}
+
 export class Machine {
+  /** Replace settings of the same names from the next start on. */
+  changedSettings: Readonly<Record<string, string>> = {};
   /** The error of its wall clock. */
   clockSkewMs = 0;
   readonly #options: MachineOptions;
@@ -185,7 +193,10 @@ export class Machine {
         resolve({ kind: 'died' });
       };
     });
-    const result = await Promise.race([this.#assemble(life, settings), died]);
+    const result = await Promise.race([
+      this.#assemble(life, new Map([...settings, ...Object.entries(this.changedSettings)])),
+      died,
+    ]);
     this.#note(result.kind === 'refused' ? `refused to start: ${result.reason}` : result.kind);
     if (result.kind === 'up') this.#node = result.node;
     if (result.kind === 'refused') this.kill();
@@ -217,6 +228,18 @@ export class Machine {
     };
     putBack();
     return putBack;
+  }
+
+  /** A snapshot of its volume, also while the process runs. */
+  snapshot(): DiskImage {
+    return { disk: this.#disk.clone(), stores: this.#stores.clone() };
+  }
+
+  /** Replaces its data by a snapshot, which may be of another machine. */
+  revertTo({ disk, stores }: DiskImage): void {
+    assert(this.isDown, 'no process uses the data');
+    this.#disk = disk.clone();
+    this.#stores = stores.clone();
   }
 
   /** Ends the process without a clean stop: by a power loss or a kill. */

@@ -1,0 +1,58 @@
+/** Planted bugs of the runs with mistakes. Each takes away the protection against one mistake, and has the story in which it matters. */
+import { type RpcChannel, RpcError, type RpcNetwork } from '@ottla/base';
+import { type MetadataPlanner, plan } from '@ottla/metadata-core';
+import { soleVoterAnswerMsMax } from '@ottla/metadata-service';
+import { introductionService } from '@ottla/rpc';
+import type { Plant } from '../world/plant.ts';
+import type { Mistake } from './mistakes.ts';
+import type { Setup } from './site.ts';
+
+/** Replaces what the seed has drawn. */
+export interface Story extends Setup {
+  readonly mistakes: readonly Mistake[];
+}
+
+const ignoringMarks: MetadataPlanner = (image, command, context) =>
+  plan(image, { ...command, ...(command.kind === 'registerBroker' && { mark: undefined }) }, context);
+
+export const mistakePlants: readonly (Plant & { readonly story: Story })[] = [
+  {
+    name: 'clone-displaces',
+    mistake: 'a copy of a broker gets its place while the original runs',
+    story: { layout: 'brokers', minInsyncReplicas: 2, mistakes: ['clone'] },
+    metadataPlanner: ignoringMarks,
+    // All processes look the same.
+    rpc: withUnary((channel) => async (method, request, options) => {
+      const response = await channel.unary(method, request, options);
+      return method.path.includes('.Introduction/') ? { ...response, processId: '', address: '' } : response;
+    }),
+  },
+  {
+    name: 'older-copy-leads',
+    mistake: 'a reverted directory counts as an ordinary restart',
+    story: { layout: 'brokers', minInsyncReplicas: 1, mistakes: ['revert', 'revert'] },
+    metadataPlanner: ignoringMarks,
+  },
+  {
+    name: 'old-voter-leads',
+    mistake: 'the only voter of an old copy asks nobody before it leads',
+    story: { layout: 'grown', minInsyncReplicas: 2, mistakes: ['old-voter'] },
+    rpc: withUnary(
+      (channel) => (method, request, options) =>
+        method.path === introductionService.introduce.path && options?.deadlineMs === soleVoterAnswerMsMax
+          ? Promise.reject(new RpcError('unavailable', 'not asked'))
+          : channel.unary(method, request, options),
+    ),
+  },
+];
+
+/** Replaces the unary calls that a node makes. */
+function withUnary(unaryOf: (channel: RpcChannel) => RpcChannel['unary']): (rpc: RpcNetwork) => RpcNetwork {
+  return (rpc) => ({
+    listen: (options, registrations) => rpc.listen(options, registrations),
+    channel: (options) => {
+      const channel = rpc.channel(options);
+      return { unary: unaryOf(channel), open: channel.open.bind(channel), close: () => channel.close() };
+    },
+  });
+}

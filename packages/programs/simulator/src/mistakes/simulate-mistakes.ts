@@ -1,0 +1,71 @@
+/** One run in which an operator makes mistakes with one node of a cluster, while producers write. `ledger.ts` has the invariant. */
+import { messageOf } from '@ottla/base';
+import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
+import type { ClusterSimulationResult } from '../cluster/simulate-cluster.ts';
+import { RunControl, type RunOptions } from '../run-control.ts';
+import type { Plant } from '../world/plant.ts';
+import { type Mistake, mistakes } from './mistakes.ts';
+import type { Story } from './plants.ts';
+import { Site } from './site.ts';
+
+interface MistakesOptions extends RunOptions {
+  readonly plant?: Plant | undefined;
+  readonly story?: Story | undefined;
+}
+
+const mistakesPerRun = 2;
+
+export async function simulateMistakes(options: MistakesOptions): Promise<ClusterSimulationResult> {
+  const { seed, plant } = options;
+  const control = new RunControl(options);
+  const { time, timeline, violations } = control;
+  const chance = createSeededRandomness(seed).stream('mistakes');
+  const story = options.story ?? drawStory(chance);
+  timeline.note('world', `seed ${seed}: ${JSON.stringify(story)}`);
+  const site = new Site({ ...story, control, chance, plant });
+  const events: Record<string, number> = { [story.layout]: 1 };
+  try {
+    await site.start();
+    for (const mistake of story.mistakes) {
+      events[mistake] = (events[mistake] ?? 0) + 1;
+      await play(site, mistake);
+    }
+  } catch (error) {
+    control.report({ invariant: 'run', message: `the run broke off: ${messageOf(error)}` });
+  }
+  return {
+    acknowledgedRecords: site.ledger.acknowledgedRecords,
+    polledRecords: 0,
+    hash: timeline.hash,
+    violations,
+    virtualMs: time.elapsedMs,
+    starts: site.cluster.all.reduce((sum, { machine }) => sum + machine.starts, 0),
+    faults: [],
+    events,
+    timeline,
+  };
+}
+
+function drawStory(chance: SeededRandomness): Story {
+  const layout = chance.pick(['voters', 'brokers', 'brokers', 'grown'] as const);
+  const possible = (Object.keys(mistakes) as Mistake[]).filter((one) => one !== 'old-voter' || layout !== 'brokers');
+  const drawn = Array.from({ length: mistakesPerRun }, () => chance.pick(possible));
+  // Only this layout has a copy from the time of a single voter.
+  if (layout === 'grown') drawn[chance.below(mistakesPerRun)] = 'old-voter';
+  return { layout, minInsyncReplicas: chance.pick([1, 2]), mistakes: drawn };
+}
+
+async function play(site: Site, mistake: Mistake): Promise<void> {
+  const { control } = site.options;
+  site.startWriting();
+  await control.pass(500);
+  control.timeline.note('operator', `${mistake} with ${site.victim.host}`);
+  await mistakes[mistake](site);
+  await site.settle();
+  const before = site.ledger.acknowledgedRecords;
+  if (!(await control.until(5000, 100, () => site.ledger.acknowledgedRecords > before + 3)))
+    throw new Error(`no record was acknowledged after ${mistake}`);
+  await site.stopWriting();
+  await site.settle();
+  await site.check();
+}

@@ -1,0 +1,205 @@
+/** A cluster with three topics and their writers, on which an operator makes mistakes with one node, the victim. */
+import { type BrokerId, messageOf, type PartitionIndex, silentLogger } from '@ottla/base';
+import type { MetadataCommand } from '@ottla/metadata-core';
+import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
+import { Producer } from '@ottla/producer';
+import type { SeededRandomness } from '@ottla/testing';
+import { Cluster, clientLife, type Member } from '../cluster/cluster.ts';
+import { unsettled } from '../cluster/invariants/full-isr.ts';
+import { drawClusterSwarm } from '../cluster/swarm.ts';
+import { partitionKey } from '../history/history.ts';
+import { clusterRecoverWithinMs, recoveryLookMs } from '../limits.ts';
+import type { RunControl } from '../run-control.ts';
+import type { DiskImage } from '../world/machine.ts';
+import type { Plant } from '../world/plant.ts';
+import { Ledger, recordsOn, valueOf } from './ledger.ts';
+
+/**
+ * `voters`: three nodes that vote and are brokers. `brokers`: three brokers and a separate voter. `grown`: like `voters`, but node 1 has
+ * run alone first.
+ */
+export type Layout = 'voters' | 'brokers' | 'grown';
+
+export interface Setup {
+  readonly layout: Layout;
+  readonly minInsyncReplicas: number;
+}
+
+interface SiteOptions extends Setup {
+  readonly control: RunControl;
+  readonly chance: SeededRandomness;
+  readonly plant: Plant | undefined;
+  /** Another site with the same cluster id, whose network this one shares. */
+  readonly beside?: Site;
+  readonly hostPrefix?: string;
+}
+
+export const sessionTimeoutMs = 1500;
+/** Each has one partition, and is named after the number of its replicas. */
+const topicNames = ['single', 'double', 'triple'];
+const writeEveryMs = 400;
+
+export class Site {
+  readonly cluster: Cluster;
+  readonly victim: Member;
+  readonly ledger: Ledger = new Ledger();
+  /** The victim of the layout `grown`, from the time when it was the only voter. */
+  soleVoterCopy: DiskImage | undefined;
+  readonly options: SiteOptions;
+  #topicIds: readonly string[] = [];
+  #values = 0;
+  #isWriting = false;
+  #writers: Promise<unknown> = Promise.resolve();
+
+  constructor(options: SiteOptions) {
+    const { control, chance, layout, plant, beside, hostPrefix = 'n' } = options;
+    this.options = options;
+    const settings = {
+      'min.insync.replicas': String(options.minInsyncReplicas),
+      ...(layout === 'grown' && { 'metadata.nodes': `1@${hostPrefix}1:9094` }),
+    };
+    const calm = { faults: [], newcomer: 'none', flushPolicy: 'group', journalBytes: 0, replicaLagMs: 3000 } as const;
+    const timing = { syncMs: [0.5, 5], wireMs: [0.05, 3], sessionTimeoutMs } as const;
+    const swarm = { ...drawClusterSwarm(chance.stream('swarm')), ...calm, ...timing, settings };
+    this.cluster = new Cluster({
+      time: control.time,
+      timeline: control.timeline,
+      chance: chance.stream('machines'),
+      swarm: { ...swarm, metadataNodes: Number(layout === 'brokers') },
+      plant,
+      beside: beside?.cluster,
+      hostPrefix,
+      pause: (delayMs) => control.pause(delayMs),
+      onStep: () => undefined,
+      onError: () => undefined,
+    });
+    const id = layout === 'grown' ? 1 : (beside?.victim.id ?? chance.between(1, 3));
+    this.victim = chance.pick(this.cluster.brokers.filter((member) => member.id === id));
+  }
+
+  /** The brokers except the victim. */
+  get others(): readonly Member[] {
+    return this.cluster.brokers.filter((member) => member !== this.victim);
+  }
+
+  /** Starts the cluster. The victim leads all partitions. */
+  async start(): Promise<void> {
+    if (this.options.layout === 'grown') await this.#grow();
+    await this.await(this.cluster.up());
+    const ids = [this.victim, ...this.others].map(({ id }) => id as BrokerId);
+    const topics = topicNames.map((name, index) => ({
+      name,
+      partitions: -1,
+      replicationFactor: -1,
+      assignments: [{ partition: 0 as PartitionIndex, replicas: ids.slice(0, index + 1) }],
+      configs: new Map<string, string>(),
+    }));
+    await this.await(this.#submit({ kind: 'createTopics', topics, validateOnly: false }));
+    await this.settle();
+    this.#topicIds = [...(this.victim.machine.node?.metadata.image().topics.keys() ?? [])];
+  }
+
+  startWriting(): void {
+    this.#isWriting = true;
+    this.#writers = Promise.all(topicNames.map((topic) => this.#write(topic)));
+  }
+
+  async stopWriting(): Promise<void> {
+    this.#isWriting = false;
+    await this.await(this.#writers);
+  }
+
+  /** Restarts the nodes that are down or have given up, as a process manager does, until all replicas are in sync. */
+  async settle(): Promise<void> {
+    const keys = topicNames.map((topic) => partitionKey(topic, 0));
+    const problem = (): string | undefined => {
+      for (const { machine, supervisor } of this.cluster.members) {
+        if (machine.node !== undefined && machine.gaveUp !== undefined) machine.kill();
+        if (machine.isDown) void supervisor.up();
+      }
+      const waiting = this.cluster.members.find(({ machine }) => machine.node === undefined);
+      return waiting === undefined ? unsettled(this.cluster.brokers, keys) : `${waiting.host} does not start`;
+    };
+    if (!(await this.options.control.until(clusterRecoverWithinMs, recoveryLookMs, () => problem() === undefined)))
+      throw new Error(problem());
+  }
+
+  /** Reads a snapshot, so that the disk may be in use. */
+  recordsOf({ machine }: Member, options?: { readonly setAside: true }): ReturnType<typeof recordsOn> {
+    return this.await(recordsOn(machine.snapshot().disk, this.#topicIds, options !== undefined));
+  }
+
+  /** The directory that serves as the victim is out of service. Returns the acknowledged records that the other brokers lack. */
+  async excuseVictim(): Promise<readonly string[]> {
+    // Acknowledgements that are on their way still count.
+    await this.options.control.pass(50);
+    return this.ledger.excuseAllBut(await this.#recordsOfEach(this.others));
+  }
+
+  async check(): Promise<void> {
+    const violation = this.ledger.check(await this.#recordsOfEach(this.cluster.brokers));
+    if (violation !== undefined) this.options.control.report(violation);
+  }
+
+  async await<Result>(work: Promise<Result>): Promise<Result> {
+    await this.options.control.within(clusterRecoverWithinMs, 'a step', work);
+    return work;
+  }
+
+  async #recordsOfEach(members: readonly Member[]): Promise<readonly ReadonlySet<string>[]> {
+    const records = [];
+    for (const member of members) records.push(await this.recordsOf(member));
+    return records;
+  }
+
+  async #grow(): Promise<void> {
+    const { machine, supervisor } = this.victim;
+    await this.await(supervisor.up());
+    this.soleVoterCopy = machine.snapshot();
+    for (const other of this.others) void other.supervisor.up();
+    const add = this.others.map(({ id, peerAddress: address }) => ({ id, address }));
+    await this.await(Promise.resolve(machine.node?.metadata.quorum.changeMembers({ add, remove: [] })));
+  }
+
+  async #submit(command: MetadataCommand): Promise<void> {
+    while ((await this.victim.machine.node?.metadata.submit(command))?.kind !== 'committed')
+      await this.options.control.pause(200);
+  }
+
+  /** One record at a time. A send may fail, because the partition may lose the state of its producer; a new producer then continues. */
+  async #write(topic: string): Promise<void> {
+    const { control } = this.options;
+    let producer = this.#producer();
+    while (this.#isWriting) {
+      this.#values += 1;
+      const value = valueOf(topic, this.#values);
+      try {
+        const { offset } = await producer.send({ topic, partition: 0, value });
+        this.ledger.acknowledged(offset, value);
+      } catch (error) {
+        control.timeline.note('producer', messageOf(error));
+        await producer.close(0);
+        producer = this.#producer();
+      }
+      await control.pause(writeEveryMs);
+    }
+    await producer.close();
+  }
+
+  #producer(): Producer<string, string> {
+    const { control, chance, hostPrefix = 'n' } = this.options;
+    this.#values += 1;
+    const name = `producer-${hostPrefix}${this.#values}`;
+    const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c, logger: silentLogger };
+    const { clock, timers } = control.time;
+    const platform = {
+      clock,
+      timers,
+      rpc: this.cluster.links.of(name, clientLife),
+      randomness: chance.stream(name),
+      ...tools,
+    };
+    const limits = { lingerMs: 0, requestTimeoutMs: 1500, deliveryTimeoutMs: 3000, maxBlockMs: 3000 };
+    return new Producer({ bootstrapServers: this.cluster.bootstrapServers, platform, acks: 'all', ...limits });
+  }
+}
