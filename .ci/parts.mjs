@@ -217,6 +217,7 @@ const furtherParts = [
   suites('transfers', 'transfers transfers-upgrade', { needs: 'releases' }),
   suites('combinations', 'combinations', { needs: 'releases databases', uses: waiting }),
   suites('nestjs', 'nestjs'),
+  suites('nextjs', 'nextjs', { needs: 'databases' }),
   ...['wine', 'qemu'].map((cases) => suites(cases, 'platforms', { cases, needs: cases, uses: computing })),
   underWindowsRules(),
   suites('streams', 'stream-operators stream-crashes', { needs: 'kafka-streams kcat' }),
