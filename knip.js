@@ -26,12 +26,11 @@ export default {
   ignoreExportsUsedInFile: true,
   // Connectors import their large drivers on first use.
   exclude: ['optionalPeerDependencies'],
-  ignoreBinaries: ['docker-registry', 'fsfreeze', 'mkfs.ext4', 'mount', 'etcd', 'kcat', 'kubectl', 'apt-cache', 'java', 'nats-server', 'redis-server', 'script', 'strace', 'umount', 'unshare'],
+  ignoreBinaries: ['docker-registry', 'fsfreeze', 'mkfs.ext4', 'mount', 'etcd', 'kcat', 'kubectl', 'apt-cache', 'java', 'redis-server', 'script', 'strace', 'umount', 'unshare'],
   // Found at run time by name: native codecs, and tools that the scripts start.
   ignoreDependencies: [
     '@node-rs/crc32',
     '@toondepauw/node-zstd',
-    'lz4-napi',
     'snappy',
     'typescript-native',
     '@biomejs/biome',
