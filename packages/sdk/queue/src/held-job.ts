@@ -106,7 +106,8 @@ export interface JobLock extends LockTimes {
   failures?: readonly JobFailedAttempt[] | undefined;
   /** The job ends as cancelled, whatever its outcome is. */
   isCancelled?: boolean;
-  renewal: 'none' | 'sent';
+  /** 'disabled': the group allows no renewal, so the lock ends at `untilMs`. */
+  renewal: 'none' | 'sent' | 'disabled';
   /** The job has its outcome, or the lock is lost. */
   isOver: boolean;
   /** Set when a traced handler begins. */

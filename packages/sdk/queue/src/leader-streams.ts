@@ -58,6 +58,7 @@ export class LeaderStreams implements WorkStreamEvents {
   #failingSinceMs = Infinity;
   #needsRefresh = true;
   #isRefreshing = false;
+  #hasWarnedOfRenewals = false;
   #isFlushScheduled = false;
   #timer: Timer | undefined;
   #state: 'open' | 'stopping' | 'ending' | 'closed' = 'open';
@@ -150,10 +151,21 @@ export class LeaderStreams implements WorkStreamEvents {
       else for (const job of jobs) this.#unsent.push({ ...outcome, jobs: [job], isAlone: true });
     } else if (code === ErrorCode.INVALID_REQUEST) {
       if (verdict !== WorkVerdict.renew) this.#reportLost(outcome);
+      else if (outcome.value === undefined) this.#stopRenewing(jobs);
     } else if (verdict === WorkVerdict.postpone && code !== ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
       // It may be stored, and then a repetition would take the job from its next worker, which has the same attempt.
       this.#reportLost(outcome);
     } else this.#retryLater(outcome);
+  }
+
+  #stopRenewing(jobs: readonly HeldJob[]): void {
+    for (const { lock } of jobs) lock.renewal = 'disabled';
+    if (this.#hasWarnedOfRenewals) return;
+    this.#hasWarnedOfRenewals = true;
+    this.#connection.platform.logger.warn('queue.renewal.disabled', {
+      queue: this.#start.topic,
+      advice: `a handler loses its job after lockDuration, and its progress is not stored; to change that, run "ottla config set group ${this.#start.groupId} share.renew.acknowledge.enable=true"`,
+    });
   }
 
   /** `putBack` is valid only on the stream of the delivery, and a job with an outcome needs no renewal. */

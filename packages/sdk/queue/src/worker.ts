@@ -287,11 +287,11 @@ export class Worker {
     const nowMs = this.#platform.clock.monotonicMs();
     for (const job of this.#awaitingRenewal) {
       const { lock } = job;
-      if (lock.renewal !== 'none') continue;
+      if (lock.renewal === 'sent') continue;
       if (lock.untilMs - nowMs >= lock.lockMs / 2) lock.readyMs = nowMs;
       this.#waiting.push(job);
     }
-    this.#awaitingRenewal = this.#awaitingRenewal.filter(({ lock }) => lock.renewal !== 'none' && !lock.isOver);
+    this.#awaitingRenewal = this.#awaitingRenewal.filter(({ lock }) => lock.renewal === 'sent' && !lock.isOver);
   }
 
   async #run(job: HeldJob, beganMs: number): Promise<void> {

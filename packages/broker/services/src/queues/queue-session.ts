@@ -97,6 +97,8 @@ export class QueueSession {
     if (isLoading && all.every(({ deliveries }) => deliveries !== undefined))
       return { error: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS };
     const isAllowed = queue.rules.allowsRenewal || all.every(({ verdict }) => verdict !== 'renew');
+    // A worker with a grace period renews early, and would take INVALID_RECORD_STATE for the loss of a lock that it still has.
+    if (!isAllowed && this.#worker.hasGrace) return { error: ErrorCode.INVALID_REQUEST };
     if (!isAllowed || queue.core?.acknowledge(this.#holder, all, momentOf(this.#host), this.#worker) !== true)
       return { error: ErrorCode.INVALID_RECORD_STATE };
     return failureOf(queue, await queue.stored());
