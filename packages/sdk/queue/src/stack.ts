@@ -1,6 +1,6 @@
 /** The stack trace of what a handler has thrown, as one text of a bounded size. */
 import { stackCharsMax, stackErrorsMax } from './limits.ts';
-import { reasonOf, tryTo } from './thrown.ts';
+import { harmlessFieldOf, reasonOf, tryTo } from './thrown.ts';
 
 const causeSeparator = '\nCaused by: ';
 const frameStart = '\n    at ';
@@ -11,7 +11,9 @@ export function stackOf(thrown: unknown): string | undefined {
   const errors = withCauses(thrown);
   const stacks = errors.slice(0, stackErrorsMax).map(ownStackOf);
   if (stacks.every((stack) => stack === undefined)) return undefined;
-  const texts = stacks.map((stack, index) => stack ?? reasonOf(errors[index]));
+  const texts = stacks.map((stack, index) =>
+    withCode(stack ?? reasonOf(errors[index], index === 0 ? 'thrown' : 'cause'), errors[index]),
+  );
   if (errors.length > stackErrorsMax) texts.push('more errors, which are left out');
   const charsMax = shareOf(texts, stackCharsMax - causeSeparator.length * (texts.length - 1));
   return texts.map((text) => shortened(text, charsMax)).join(causeSeparator);
@@ -38,6 +40,13 @@ function withCauses(thrown: unknown): unknown[] {
 function ownStackOf(thrown: unknown): string | undefined {
   const stack = tryTo(() => (thrown as { readonly stack?: unknown }).stack);
   return typeof stack === 'string' && stack !== '' ? stack : undefined;
+}
+
+/** As Node prints its own errors: `Error [EIO]: the disk has failed`. There it also survives the cut of a long message. */
+function withCode(text: string, thrown: unknown): string {
+  const code = harmlessFieldOf(thrown, 'code');
+  if (code === undefined || text.includes(`[${code}]`) || text.includes(`"code":${JSON.stringify(code)}`)) return text;
+  return text.replace(/^[^:\n]*/, `$& [${code}]`);
 }
 
 /** The most characters that each text may have. Short ones leave their room to the long ones. */

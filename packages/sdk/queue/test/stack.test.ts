@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { originOf, stackOf } from '../src/stack.ts';
+import { reasonOf } from '../src/thrown.ts';
 
 const errorOf = (message: string, rest: object = {}): Error =>
   Object.assign(new Error(message), { stack: `Error: ${message}\n    at ${message.slice(0, 5)} (app.js:1:1)` }, rest);
@@ -36,4 +37,26 @@ test('values without a readable stack have none', () => {
   revoke();
 
   for (const thrown of [undefined, null, 'text', { stack: 5 }, proxy]) expect(stackOf(thrown)).toBeUndefined();
+});
+
+test('a stack trace has the code of each error, once', () => {
+  const ofNode = { stack: 'TypeError [ERR_X]: wrong', code: 'ERR_X', cause: { message: 'busy', code: 14 } };
+  const thrown = errorOf('write', { code: 'E_SAVE', cause: errorOf('disk', { code: 'EIO', cause: ofNode }) });
+
+  expect(stackOf(thrown)?.match(/^\S.*/gm)).toEqual([
+    'Error [E_SAVE]: write',
+    'Caused by: Error [EIO]: disk',
+    'Caused by: TypeError [ERR_X]: wrong',
+    'Caused by: busy [14]',
+  ]);
+});
+
+test('a cause without a message leaves only its type and harmless fields', () => {
+  const cause = { status: 401, code: 'E_AUTH', errno: 'Bearer secret', token: 'secret', config: { auth: 'secret' } };
+  const thrown = errorOf('call', { cause });
+
+  expect(stackOf(thrown)).toBe(`${thrown.stack}\nCaused by: Object {"code":"E_AUTH","status":401}`);
+  expect(reasonOf(thrown)).toBe('call: Object {"code":"E_AUTH","status":401}');
+  expect(reasonOf({ cause })).not.toContain('secret');
+  expect(reasonOf(errorOf('call', { cause: new URL('https://ada:secret@example.com') }))).toBe('call: URL');
 });
