@@ -8,6 +8,7 @@ import { timerMsMax } from './limits.ts';
 /**
  * Milliseconds, or text with a unit such as '30s', '15m' or '7d'. Calls take both. The `…Ms` fields of a type of options have its parameter
  * `Time`, which is `number` by default, because programs compute with them. `QueueOptions<Duration>` allows text.
+ * The sizes among the options of a producer or a stream application use `Time` in the same way.
  */
 export type Duration = number | string;
 

@@ -1,6 +1,6 @@
 /** The common options of all clients, and their validation. */
 
-import { type Logger, ottlaVersion, type TlsClient, weakMapOfAllCopies } from '@ottla/base';
+import { type Logger, ottlaVersion, parseTypedSetting, type TlsClient, weakMapOfAllCopies } from '@ottla/base';
 import { parseAddress, type ServerAddress } from './address.ts';
 import { objectArgument, objectOption, shown, textArgument } from './arguments.ts';
 import { type Duration, durationOption } from './duration.ts';
@@ -50,10 +50,10 @@ export interface ClientOptions<Time extends Duration = number> {
 
 /** The limits that the errors of a write advise to raise. Those of `connect` are defaults for all parts that write. */
 export interface WriteLimits {
-  /** The maximum size of a record or job, and of a request, in bytes. The topic's `max.message.bytes` applies too. Default: 1 048 576. */
-  readonly maxRequestSize?: number | undefined;
-  /** The maximum size of the records or jobs of one part that wait or are in flight, in bytes. Default: 33 554 432. */
-  readonly bufferMemory?: number | undefined;
+  /** The maximum size of a record or job, and of a request, in bytes or as text such as '6MB'. The topic's `max.message.bytes` applies too. Default: 1 048 576. */
+  readonly maxRequestSize?: number | string | undefined;
+  /** The maximum size of the records or jobs of one part that wait or are in flight, in bytes or as text such as '64MB'. Default: 33 554 432. */
+  readonly bufferMemory?: number | string | undefined;
 }
 
 export const writeLimitNames: Readonly<Record<keyof WriteLimits, true>> = { maxRequestSize: true, bufferMemory: true };
@@ -62,9 +62,21 @@ export const writeLimitNames: Readonly<Record<keyof WriteLimits, true>> = { maxR
 export function resolveWriteLimits(options: ClientOptions<Duration> & WriteLimits): Record<keyof WriteLimits, number> {
   const { maxRequestSize, bufferMemory } = withClientDefaults(options) as WriteLimits;
   return {
-    maxRequestSize: integerOption('maxRequestSize', maxRequestSize ?? 1_048_576, 1, 33_554_432),
-    bufferMemory: integerOption('bufferMemory', bufferMemory ?? 33_554_432, 1),
+    maxRequestSize: sizeOption('maxRequestSize', maxRequestSize ?? 1_048_576, 33_554_432),
+    bufferMemory: sizeOption('bufferMemory', bufferMemory ?? 33_554_432, 2_147_483_647),
   };
+}
+
+const sizeDeclaration = { kind: 'size', name: 'size', documentation: '', default: 0, applies: 'dynamic' } as const;
+
+function sizeOption(name: string, value: number | string, most: number): number {
+  const parsed = typeof value === 'string' ? parseTypedSetting(sizeDeclaration, value) : undefined;
+  const bytes = parsed?.ok === true ? parsed.value : value;
+  if (typeof bytes === 'number' && Number.isInteger(bytes) && bytes >= 1 && bytes <= most) return bytes;
+  const given = typeof value === 'number' ? value : shown(value);
+  throw new InvalidOptionError(
+    `${name} is ${given}; it must be an integer from 1 to ${most} bytes, or such a size as text, for example '6MB'`,
+  );
 }
 
 /** All options with their effective values. */

@@ -44,6 +44,21 @@ test('maxRequestSize of connect applies to queues, producers and transactions, u
   expect(String(await settle(failureOf(small.send(record))))).toContain('maxRequestSize (1000)');
 });
 
+test('sizes can be text, and a job above max.message.bytes runs after the advised command', async () => {
+  const client = kept(await settle(connect({ ...online(), env: {}, maxRequestSize: '6MB', bufferMemory: '64MB' })));
+  const queue = await client.queue('sized');
+
+  const error = String(await settle(failureOf(queue.add(large))));
+  const [, name = '', value = ''] = /"ottla config set topic sized (\S+)=(\d+)MiB"/.exec(error) ?? [];
+  const change = { name, operation: 'set', value: String(Number(value) * 2 ** 20) } as const;
+  await settle((await client.admin()).alterConfigs({ type: 'topic', name: 'sized' }, [change]));
+  await settle(queue.add(large));
+
+  const small = await client.producer({ maxRequestSize: '1KiB' });
+  expect(String(await settle(failureOf(small.send({ topic: 'sized', value: large }))))).toContain('(1024)');
+  await expect(client.producer({ bufferMemory: 'much' })).rejects.toThrow(/bufferMemory is .*much.*'6MB'/);
+});
+
 test('a wrong limit is rejected at once', async () => {
   expect(() => new Queue('large', { ...online(), bufferMemory: 0 })).toThrow('bufferMemory is 0');
   await expect(connect({ ...online(), env: {}, maxRequestSize: 2 ** 30 })).rejects.toThrow('maxRequestSize is');

@@ -46,8 +46,8 @@ export interface ProducerOptions<Key, Value, Time extends Duration = number> ext
    * event loop.
    */
   readonly lingerMs?: Time;
-  /** The maximum size of records that wait or are in flight, in bytes. Default: 33 554 432. */
-  readonly bufferMemory?: number;
+  /** The maximum size of records that wait or are in flight, in bytes or as text such as '64MB'. Default: 33 554 432. */
+  readonly bufferMemory?: Time;
   /** How long `send` waits for free memory and for metadata, and a transaction for a coordinator. Default: 60 000. */
   readonly maxBlockMs?: Time;
   /** The number of retries; prefer `deliveryTimeoutMs` as a limit. Default: 2 147 483 647. */
@@ -56,8 +56,8 @@ export interface ProducerOptions<Key, Value, Time extends Duration = number> ext
   readonly deliveryTimeoutMs?: Time;
   /** Requests in flight to one node. Default: 5. */
   readonly maxInFlightRequestsPerConnection?: number;
-  /** The maximum size of a request and of a record, in bytes. Default: 1 048 576. */
-  readonly maxRequestSize?: number;
+  /** The maximum size of a request and of a record, in bytes or as text such as '6MB'. Default: 1 048 576. */
+  readonly maxRequestSize?: Time;
   /** Whether the broker detects duplicate batches and keeps their order. Default: true. */
   readonly enableIdempotence?: boolean;
   /** How batches are compressed: `none`, `gzip`, `snappy`, `lz4` or `zstd`. Default: `none`. */

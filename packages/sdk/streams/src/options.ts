@@ -67,14 +67,16 @@ export interface StreamsOptions<Time extends Duration = number> extends ClientOp
   readonly replicationFactor?: number;
   /** The compression of all written records. Default: `none`. */
   readonly compressionType?: CompressionType;
-  /** The maximum size of a written record or an entry of a store, in bytes. Default: 1 048 576. */
-  readonly maxRequestSize?: number;
+  /** The maximum size of a written record or an entry of a store, in bytes or as text such as '6MB'. Default: 1 048 576. */
+  readonly maxRequestSize?: Time;
   /** The maximum size of a read batch after decompression, in bytes. Default: that of a `Consumer`. */
   readonly maxDecompressedBatchBytes?: number;
 }
 
-/** Each option has a value, and each duration is a number. */
-type Resolved<Options> = { readonly [Name in keyof Options]-?: Name extends `${string}Ms` ? number : Options[Name] };
+/** Each option has a value, and each duration and size is a number. */
+type Resolved<Options> = {
+  readonly [Name in keyof Options]-?: Name extends `${string}Ms` | 'maxRequestSize' ? number : Options[Name];
+};
 type Defaulted = Resolved<Omit<StreamsOptions<Duration>, keyof ClientOptions | OptionalNames>>;
 type OptionalNames =
   'stateDirectory' | 'address' | 'groupInstanceId' | 'replicationFactor' | 'maxDecompressedBatchBytes';

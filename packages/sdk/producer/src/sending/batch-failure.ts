@@ -30,11 +30,19 @@ export function failureError(
   const about = `records for ${known.topic}-${known.partition}`;
   const error =
     failure.kind === 'code'
-      ? errorOfItem({ code: failure.code, message: reason }, about)
+      ? errorOfItem({ code: failure.code, message: withSizeCommand(reason, known.topic) }, about)
       : errorOfRpc(failure.error, about);
   if (error.outcome === known.outcome) return error;
   const { kafkaError, retriable, cause } = error;
   return new TimedOutError(error.message, { kafkaError, retriable, cause, outcome: known.outcome });
+}
+
+/** The node's message says to raise `max.message.bytes`, but not how. */
+function withSizeCommand(reason: string, topic: string): string {
+  const bytes = /has (\d+) bytes and max\.message\.bytes is/.exec(reason)?.[1];
+  if (bytes === undefined) return reason;
+  const mebibytes = Math.ceil(Number(bytes) / 2 ** 20);
+  return `${reason} with "ottla config set topic ${topic} max.message.bytes=${mebibytes}MiB"`;
 }
 
 /** The error of a batch that has waited for `deliveryTimeoutMs`, with the last known obstacle. */
