@@ -13,6 +13,28 @@ import { type Cases, type Trial, textOf, waitMsMax } from './stage.ts';
 const sampleFile = `${root}examples/guides/outbox.ts`;
 
 export const behaviourCases: Cases = {
+  'an empty db counts as misplaced only while the outbox is open': async (trial) => {
+    const client = await trial.connect();
+    const [queue, producer] = await Promise.all([client.queue(trial.name, { partitions: 1 }), client.producer()]);
+    const record = { topic: trial.name, value: '1' };
+    const writesWith = (options: object): (() => Promise<unknown>)[] => [
+      () => queue.add(1, options),
+      () => queue.addMany([{ data: 1 }], options),
+      () => producer.send(record, options),
+      () => producer.sendMany([record], options),
+    ];
+    for (const write of [...writesWith({ db: undefined }), ...writesWith({ db: null }).slice(1)]) await write();
+
+    const outbox = await client.outbox({ pool: trial.pool, relay: false });
+    for (const write of [...writesWith({ db: undefined }), ...writesWith({ db: null })])
+      await rejects(write, /leave db out/);
+    for (const write of writesWith({})) await write();
+    await outbox.close();
+    for (const write of writesWith({ db: undefined })) await write();
+
+    equal((await trial.values()).length, 7 + 4 + 4);
+  },
+
   'the sample of the guide runs twice': async (trial) => {
     const program = compiled(pathToFileURL(sampleFile));
     await runSample(trial, program);

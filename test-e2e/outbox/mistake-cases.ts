@@ -1,5 +1,5 @@
 /** Mistakes of users and operators. Each is rejected or reported, and the case follows the advice. */
-import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict';
+import { deepEqual, doesNotMatch, equal, match, ok, rejects } from 'node:assert/strict';
 import type { RpcNetwork } from '@ottla/base';
 import { platformOf } from '@ottla/client-core';
 import { startNode } from '@ottla/node';
@@ -55,14 +55,13 @@ export const mistakeCases: Cases = {
       const mistakes: [RegExp, () => Promise<unknown>][] = [
         [/pass it as \{ db \}/, () => queue.add(1, { transaction: db as never })],
         [/is the option db/, () => queue.add(1, { tx: db } as never)],
-        [/has no option/, () => queue.add(1, db as never)],
+        [/as \{ db \}/, () => queue.add(1, db as never)],
         [/as \{ db \}/, () => queue.addMany([{ data: 1 }], db as never)],
         [/give it to addMany/, () => queue.addMany([{ data: 1, db } as never])],
         [/leave out ids/, () => queue.addMany([{ data: 1 }], { db, ids: true })],
         [/after the commit/, () => queue.addUnique(1, { db, customId: 'a' } as never)],
         [/has no option "db"/, () => queue.schedule('a', { every: '1h', db } as never, 1)],
         [/must be an open transaction/, () => queue.add(1, { db: Promise.resolve(db) })],
-        [/must be an open transaction/, () => queue.add(1, { db: null as never })],
         [
           /either to db or to transaction/,
           () => client.transaction((transaction) => queue.addMany([{ data: 1 }], { db, transaction })),
@@ -288,6 +287,8 @@ export const mistakeCases: Cases = {
     await trial.commit((db) => queue.add(4, { db }));
     await relay.flush({ timeout: waitMsMax });
     deepEqual(await trial.values(), [4]);
+    match(trial.logged.join(), new RegExp(`topic ${trial.name} was deleted`));
+    doesNotMatch(trial.logged.join(), /consumer|deliveryTimeoutMs/);
     equal(
       (await admin.describeConfigs({ type: 'topic', name: trial.name }, ['retention.keep.unfinished']))[0]?.value,
       'true',
@@ -367,6 +368,7 @@ export const mistakeCases: Cases = {
     await trial.commit((db) => theirQueue.add('left', { db }));
     await age(trial);
     const { remedy } = await trial.finding(/has 1 row for another cluster/);
+    await trial.commit((db) => theirQueue.add('fresh', { db }));
     await trial.pool.query(/update .*/.exec(remedy ?? '')?.[0] ?? '');
     await ourOutbox.flush();
     deepEqual(await trial.values(), ['ours', 'left']);

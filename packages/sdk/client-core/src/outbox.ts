@@ -1,5 +1,5 @@
 /** What producers and queues need from the outbox of their client. Its code is in `@ottla/client`, which loads it at its first use. */
-import { InvalidStateError } from './errors/errors.ts';
+import { InvalidOptionError, InvalidStateError } from './errors/errors.ts';
 
 /** The option of the calls that can join a transaction of PostgreSQL. */
 export interface InDatabase {
@@ -28,6 +28,7 @@ export interface OutboxDestination {
 }
 
 export interface OutboxWriter {
+  isOpen(): boolean;
   insert(db: unknown, records: readonly OutboxRecord[], destination: OutboxDestination): Promise<void>;
 }
 
@@ -51,6 +52,23 @@ export function offerJobPlacement(queue: object, place: Place): void {
 /** Sets the queue up, and checks the job against its topic. Resolves with undefined if the producer may choose the partition. */
 export function partitionOfJob(queue: object, job: OutboxJob): Promise<number | undefined> {
   return (queue as { [placeKey]: Place })[placeKey](job);
+}
+
+/**
+ * Whether the options of a write have a `db`. With an open outbox, an empty one throws an `InvalidOptionError`: `{ db: context.tx }`
+ * with a wrong field would add a job that survives the rollback.
+ */
+export function hasDatabase(
+  options: unknown,
+  shared: { readonly outbox?: OutboxWriter | undefined } | undefined,
+): boolean {
+  if (typeof options !== 'object' || options === null || !('db' in options)) return false;
+  const { db } = options;
+  if (db !== undefined && db !== null) return true;
+  if (shared?.outbox?.isOpen() !== true) return false;
+  throw new InvalidOptionError(
+    `db is ${db === null ? 'null' : 'undefined'}, so nothing was added; pass the open transaction, or leave db out for a job or record outside a transaction`,
+  );
 }
 
 /** Throws an `InvalidStateError` if there is no client, or it has no outbox. */

@@ -1,5 +1,5 @@
 /** Sends with the option `db`, whose records go to the outbox of the client. */
-import { type AbortOptions, InvalidOptionError, outboxOf, outboxQueueKey } from '@ottla/client-core';
+import { type AbortOptions, hasDatabase, InvalidOptionError, outboxOf, outboxQueueKey } from '@ottla/client-core';
 import type { ProducerSettings } from './options.ts';
 import type { PreparedRecord } from './prepare.ts';
 import type { RecordMetadata, SentMany } from './record.ts';
@@ -17,6 +17,10 @@ export class OutboxSends {
   constructor(settings: ProducerSettings, hasPartitioner: boolean) {
     this.#settings = settings;
     this.#hasPartitioner = hasPartitioner;
+  }
+
+  takes(options: SendOptions | undefined): options is SendOptions {
+    return hasDatabase(options, this.#settings.shared);
   }
 
   async send(prepared: PreparedRecord, options: SendOptions): Promise<RecordMetadata> {

@@ -152,7 +152,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       this.#checks.record(record);
       const offer = (one: ProducerRecord<Key, Value>): void => {
         const prepared = prepare(one, nowMs, this.#preparing, options?.signal);
-        if (options?.db !== undefined) resolve(this.#outbox.send(prepared, options));
+        if (this.#outbox.takes(options)) resolve(this.#outbox.send(prepared, options));
         else this.#admission.offer(prepared, new SingleOwner(prepared.record.timestampMs, resolve, reject));
       };
       if (this.#loads?.mustWait([record]) === true) this.#loads.hold([record], (held) => held.forEach(offer), reject);
@@ -235,7 +235,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       const offer = (all: typeof records): void => {
         const prepared = all.map((record) => prepare(record, nowMs, this.#preparing, options?.signal));
         const owner = new GroupOwner(prepared.length, resolve);
-        if (options?.db !== undefined) resolve(this.#outbox.sendMany(prepared, options));
+        if (this.#outbox.takes(options)) resolve(this.#outbox.sendMany(prepared, options));
         else for (const record of prepared) this.#admission.offer(record, owner);
       };
       if (this.#loads?.mustWait(records) === true) this.#loads.hold(records, offer, reject);

@@ -201,7 +201,7 @@ const addOptionNames = [
 ];
 
 const jobAdvice: Readonly<Record<string, string>> = {
-  db: 'give it to addMany, beside the list',
+  db: 'give it to addMany, beside the list, or give add an open transaction',
   tx: 'the transaction of a database is the option db',
   trx: 'the transaction of a database is the option db',
   id: 'use customId',
@@ -230,7 +230,7 @@ export function checkNoSurplus(surplusCount: number, message: string): void {
 }
 
 const adviceForJob = (name: string): string =>
-  jobAdvice[name] ?? `the call is add(data, { ${addOptionNames.slice(1).join(', ')} })`;
+  jobAdvice[name] ?? `the call is add(data, { ${addOptionNames.slice(1).join(', ')}, db, signal })`;
 
 /** Below it, a time in milliseconds is in early 1970, and most likely one in seconds. */
 const atMsMin = 1e11;

@@ -1,17 +1,22 @@
 /** Jobs with the option `db`. `add` only writes them to the outbox, and the relay later does the steps that need the cluster. */
 import {
   type ClientPlatform,
+  type Duration,
   errorOfLoad,
+  hasDatabase,
   InvalidOptionError,
+  isDatabaseHandle,
   OttlaClientError,
   type OutboxJob,
   offerJobPlacement,
   outboxQueueKey,
+  resolveClientOptions,
+  type SharedResources,
 } from '@ottla/client-core';
 import { type AnyTopic, encodeJob } from './job-codec.ts';
 import { headersOf, jobHeaders } from './job-headers.ts';
 import type { JobSender } from './job-sender.ts';
-import { type AddManyOptions, type AddOptions, dueMsOf, type NewJob } from './options.ts';
+import { type AddManyOptions, type AddOptions, dueMsOf, type NewJob, type QueueOptions } from './options.ts';
 import type { SetUp } from './set-up.ts';
 
 interface OutboxJobsParts {
@@ -20,7 +25,7 @@ interface OutboxJobsParts {
   readonly setUp: SetUp;
   readonly platform: ClientPlatform;
   /** The options of the queue. */
-  readonly options: object;
+  readonly options: QueueOptions<Duration>;
 }
 
 /** The options that the first `add` stores in the cluster. */
@@ -41,17 +46,28 @@ const setUpOptions: readonly string[] = [
 export class OutboxJobs {
   readonly #parts: OutboxJobsParts;
   readonly #setUpOptions: object;
+  readonly #shared: SharedResources | undefined;
   /** False until serializers have loaded their schemas. */
   #canSerialize: boolean;
 
   constructor(queue: object, parts: OutboxJobsParts) {
     const { key, value } = parts.topic;
     this.#parts = parts;
+    this.#shared = parts.options.client && resolveClientOptions(parts.options).shared;
     this.#setUpOptions = Object.fromEntries(
       Object.entries(parts.options).filter(([name]) => setUpOptions.includes(name)),
     );
     this.#canSerialize = key.loadToSerialize === undefined && value.loadToSerialize === undefined;
     offerJobPlacement(queue, (job) => this.#place(job));
+  }
+
+  /** Whether the jobs of a call go to the outbox. Throws an `InvalidOptionError` for a misplaced or empty `db`. */
+  takes(options: AddManyOptions): boolean {
+    if (isDatabaseHandle(options))
+      throw new InvalidOptionError(
+        'the options are the transaction of a database, so nothing was added; pass it as { db }',
+      );
+    return hasDatabase(options, this.#shared);
   }
 
   async add(

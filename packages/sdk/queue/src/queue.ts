@@ -150,7 +150,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     checkNoSurplus(arguments.length - 2, 'add has no third argument; the call is add(data, { name, delay, … })');
     objectArgument('options', options, "an object, for example { delay: '5m' }");
     this.#checkDataFirst(data, options);
-    if (options.db !== undefined) return this.#outbox.add(data, options);
+    if (this.#outbox.takes(options)) return this.#outbox.add(data, options);
     const receipt: Receipt = {};
     const job = options.signal === undefined ? { ...options, data } : { ...options, data, signal: undefined };
     const sending = options.signal && { signal: options.signal };
@@ -187,7 +187,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   ): Promise<unknown> {
     checkNewJobs(jobs);
     checkCallOptions(this.#platform.logger, options, addManyNames);
-    if (options.db !== undefined) return this.#outbox.addMany(jobs, options);
+    if (this.#outbox.takes(options)) return this.#outbox.addMany(jobs, options);
     const receipts = options.ids === true ? jobs.map((): Receipt => ({})) : undefined;
     await this.#sender.send(jobs, options, (records) =>
       (options.transaction ?? this.#sender.producer).sendMany(

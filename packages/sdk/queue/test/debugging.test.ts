@@ -147,3 +147,32 @@ test('a declared result type applies to handlers, result, getJob and events', as
   expectTypeOf<() => number>().not.toExtend<Parameters<typeof queue.work>[0]>();
   expect([result.length, job?.result?.length, lengths]).toEqual([4, 4, [4]]);
 });
+
+test('cancel knows the option active, and the errors of add name db', async () => {
+  await start();
+  const events: string[] = [];
+  const queue = queueOf({ logger: { ...silentLogger, warn: (event: string) => void events.push(event) } });
+
+  expect(await settle(queue.cancel(await settle(queue.add('a')), { active: true }))).toBe(true);
+
+  expect(events).toEqual([]);
+  await expect(queue.add('b', { database: 1 } as never)).rejects.toThrow(/the call is add\(data, .*, db, /);
+  await expect(queue.add('b', { query: () => undefined } as never)).rejects.toThrow('pass it as { db }');
+});
+
+test('without renewals a handler keeps its lock for the whole lockDuration, and no longer', async () => {
+  await start();
+  const events: string[] = [];
+  const logger = { ...silentLogger, warn: (event: string) => void events.push(event) };
+  const queue = queueOf({ lockDuration: '20s', logger });
+  await settle(queue.addMany([{ data: '19000' }, { data: '25000' }]));
+  const change = { name: 'share.renew.acknowledge.enable', operation: 'set', value: 'false' } as const;
+  await settle(admin.alterConfigs({ type: 'group', name: 'jobs' }, [change]));
+  const aborted: Record<string, boolean> = {};
+
+  collect(queue, (job) => sleep(Number(job.data)).then(() => (aborted[job.data] = job.signal.aborted)), 2);
+  await advance(27_000);
+
+  expect(aborted).toEqual({ 19000: false, 25000: true });
+  expect(events.filter((event) => event === 'queue.renewal.disabled')).toHaveLength(1);
+});

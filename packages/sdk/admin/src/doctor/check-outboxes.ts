@@ -26,7 +26,7 @@ interface Outbox {
 
 const check = 'outboxes';
 const prefix = '/ottla-outbox/';
-/** A relay that has just taken over may have rows as old as the lock of its predecessor. */
+/** A relay that has just taken over may have rows as old as the lock of its predecessor. Older rows of another cluster are abandoned. */
 const stuckSeconds = 30;
 
 export async function checkOutboxes(coordination: Pick<Coordination, 'list'>): Promise<Finding[]> {
@@ -59,7 +59,7 @@ function findingsOf(outbox: Outbox): Finding[] {
     findings.push(
       warning(
         `${name} has ${counted(abandoned, 'row')} for another cluster, whose relay does not run`,
-        `start the application of that cluster; if this cluster replaces it, run: update ${table} set cluster = '${outbox.cluster}'`,
+        `start the application of that cluster; if this cluster replaces it, run: update ${table} set cluster = '${outbox.cluster}' where cluster <> '${outbox.cluster}' and added_at < now() - interval '${stuckSeconds} s'`,
       ),
     );
   return findings;

@@ -46,6 +46,14 @@ export class Destinations {
     });
   }
 
+  /** False also if no node responds. */
+  isMissing(topic: string): Promise<boolean> {
+    return this.#readTopic(topic, false).then(
+      () => false,
+      (error: unknown) => error instanceof RequestFailedError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION',
+    );
+  }
+
   /** The next rows read their topics again. */
   async forget(): Promise<void> {
     const queues = [...this.#queues.values()];

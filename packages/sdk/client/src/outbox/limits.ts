@@ -18,6 +18,9 @@ export const busyMs = 1_000;
 /** Milliseconds for one statement of the relay, or one of its requests to the cluster. Then it gives up its lock and starts again. */
 export const stepMsMax = 15_000;
 
+/** Milliseconds after which a relay whose records cannot be sent checks that their topics still exist. */
+export const stalledSendMs = 250;
+
 /** The pauses of a relay after failures. */
 export const restartPauses = { firstMs: 100, maxMs: 5_000 };
 

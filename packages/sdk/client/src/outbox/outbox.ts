@@ -150,6 +150,7 @@ export class Outbox {
     }
     if (this.#closing !== undefined) throw closedError();
     holder.opened({
+      isOpen: () => this.#closing === undefined,
       insert: async (db, records, destination) => {
         if (this.#closing !== undefined) throw closedError();
         const rows = records.map((record) => rowOf(record, destination));

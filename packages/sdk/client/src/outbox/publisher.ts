@@ -7,12 +7,19 @@
  */
 import { Admin } from '@ottla/admin';
 import { messageOf } from '@ottla/base';
-import { type ClientOptions, OttlaClientError, partitionOfKey } from '@ottla/client-core';
+import {
+  type ClientOptions,
+  OttlaClientError,
+  partitionOfKey,
+  platformOf,
+  RequestFailedError,
+  within,
+} from '@ottla/client-core';
 import { KeyedTopic } from '@ottla/keys';
 import { Producer } from '@ottla/producer';
 import type { Rejection } from './batch.ts';
 import { Destinations } from './destinations.ts';
-import { stepMsMax } from './limits.ts';
+import { stalledSendMs, stepMsMax } from './limits.ts';
 import { clusterName } from './options.ts';
 import type { Row, RowId } from './row.ts';
 
@@ -82,7 +89,7 @@ export class Publisher {
       lifeId: this.#last?.lifeId,
     });
     try {
-      await transaction.sendMany(records);
+      await this.#whileTopicsExist(transaction.sendMany(records));
     } catch (error) {
       await transaction.abort();
       return this.#rejectionOf(error, topicErrors);
@@ -97,13 +104,32 @@ export class Publisher {
     await Promise.all([this.#producer.close(timeoutMs), this.#markers.close(0), this.#destinations.close()]);
   }
 
+  /** A producer retries the batches of a deleted topic for its whole timeout, and the rows of all other topics would wait. */
+  async #whileTopicsExist(sending: Promise<unknown>): Promise<void> {
+    const { timers } = platformOf(this.#options);
+    const sent = sending.then(() => true);
+    while (!(await within(timers, stalledSendMs, sent, () => false))) {
+      const topics = new Set(this.#producer.unreachable().map(({ topic }) => topic));
+      await Promise.race([sent, Promise.all([...topics].map((topic) => this.#checkExists(topic)))]);
+    }
+  }
+
+  async #checkExists(topic: string): Promise<void> {
+    if (!(await this.#destinations.isMissing(topic))) return;
+    throw new RequestFailedError(
+      `topic ${topic} was deleted; its rows stay in the table, and the relay starts again and creates the topic if add or send would do so`,
+      { kafkaError: missingTopic, retriable: true },
+    );
+  }
+
   /** Throws the error again unless a row has caused it. An error of another class comes from a row that cannot be parsed. */
   async #rejectionOf(error: unknown, ofTopic: readonly unknown[]): Promise<Rejection> {
     const cause =
       error instanceof OttlaClientError && error.code === 'transactionFailed' ? (error.cause ?? error) : error;
     const known = cause instanceof OttlaClientError ? (cause as OttlaClientError) : undefined;
     const mayPass = error instanceof OttlaClientError && error.retriable;
-    if (mayPass || known?.code === 'closed' || relayErrors.includes(known?.kafkaError)) throw error;
+    // The advice of a failed transaction is for the application that runs it, so only its cause is reported.
+    if (mayPass || known?.code === 'closed' || relayErrors.includes(known?.kafkaError)) throw known ?? error;
     const isOfTopic = ofTopic.includes(known?.kafkaError);
     if (isOfTopic || known?.kafkaError === missingTopic) await this.#destinations.forget();
     return { reason: messageOf(cause), isOfTopic };
