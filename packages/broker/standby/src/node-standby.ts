@@ -1,4 +1,4 @@
-import { assert, type RpcCallInfo, type RpcStream } from '@ottla/base';
+import { assert, type RpcCallInfo, RpcError, type RpcStream } from '@ottla/base';
 import { linkCoordinator, type MetadataImage, type SitePhase } from '@ottla/metadata-core';
 import {
   type ChangeSiteRequest,
@@ -47,7 +47,10 @@ export class NodeStandby implements PairedNode {
     const { server, metadata, metrics, clock } = this.#context;
     server.handle(peerStandbyService.holdForStandby, (request) => this.#holds.serve(request));
     server.handle(peerStandbyService.reachCuts, (request) => this.#work.serve(request, 'reach'));
-    server.handle(peerStandbyService.rewindToCuts, (request) => this.#work.serve(request, 'rewind'));
+    server.handle(peerStandbyService.rewindToCuts, async ({ work }) => {
+      if (work === undefined) throw new RpcError('invalidArgument', 'The request to rewind has no field "work".');
+      return { progress: await this.#work.serve(work, 'rewind') };
+    });
     server.handle(peerStandbyService.describeOwnRound, () =>
       Promise.resolve(
         this.#coordinator?.describe() ?? { problem: '', remainingOffsets: 0, lacking: [], stopReason: '' },

@@ -65,7 +65,6 @@ export class Round {
     all: readonly SiteCut[],
     { nodes = [], freesSpace = false, rewinds = false }: ReachOptions = {},
   ): Promise<void> {
-    const method = rewinds ? peerStandbyService.rewindToCuts : peerStandbyService.reachCuts;
     const { metadata, peers, randomness } = this.context;
     const { topics } = metadata.image();
     const attempt = randomHex(randomness);
@@ -82,13 +81,10 @@ export class Round {
     await allEnded(
       [...byLeader].map(async ([id, cuts]) => {
         while (this.#isWanted()) {
-          const response = await peers.call(id, method, {
-            attempt,
-            version: this.#version,
-            cuts,
-            nodes,
-            freesSpace,
-          });
+          const work = { attempt, version: this.#version, cuts, nodes, freesSpace };
+          const response = rewinds
+            ? (await peers.call(id, peerStandbyService.rewindToCuts, { work }))?.progress
+            : await peers.call(id, peerStandbyService.reachCuts, work);
           if (response?.hasDiverged === true) throw new DivergenceError(response.problem);
           if (response?.problem !== '')
             throw new Error(`Node ${id} of this site: ${response?.problem ?? 'no response'}`);

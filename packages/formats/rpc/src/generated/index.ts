@@ -172,6 +172,8 @@ export {
   ReadSitePageResponse,
   ReplaceSiteRequest,
   ReplaceSiteResponse,
+  RewindToCutsRequest,
+  RewindToCutsResponse,
   SiteBatches,
   SiteCut,
   SiteDivergence,

@@ -1414,6 +1414,82 @@ export function readReachCutsResponse(reader: ProtoReader): ReachCutsResponse {
   return { hasEnded, problem, remainingOffsets, lacking, hasDiverged };
 }
 
+/** The message RewindToCutsRequest. */
+export interface RewindToCutsRequest {
+  readonly work?: ReachCutsRequest | undefined;
+}
+
+/** Encodes and decodes {@link RewindToCutsRequest}. */
+export const RewindToCutsRequest: MessageCodec<RewindToCutsRequest> = {
+  encode: (message) => encodeWith(message, writeRewindToCutsRequest, 0),
+  decode: (bytes) => readRewindToCutsRequest(new ProtoReader(bytes)),
+};
+
+export function writeRewindToCutsRequest(writer: ProtoWriter, message: RewindToCutsRequest): void {
+  if (message.work !== undefined) {
+    const mark1 = writer.written;
+    writeReachCutsRequest(writer, message.work);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readRewindToCutsRequest(reader: ProtoReader): RewindToCutsRequest {
+  let work: ReachCutsRequest | undefined;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        work = readReachCutsRequest(reader);
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { work };
+}
+
+/** The message RewindToCutsResponse. */
+export interface RewindToCutsResponse {
+  readonly progress?: ReachCutsResponse | undefined;
+}
+
+/** Encodes and decodes {@link RewindToCutsResponse}. */
+export const RewindToCutsResponse: MessageCodec<RewindToCutsResponse> = {
+  encode: (message) => encodeWith(message, writeRewindToCutsResponse, 0),
+  decode: (bytes) => readRewindToCutsResponse(ProtoReader.ofResponse(bytes)),
+};
+
+export function writeRewindToCutsResponse(writer: ProtoWriter, message: RewindToCutsResponse): void {
+  if (message.progress !== undefined) {
+    const mark1 = writer.written;
+    writeReachCutsResponse(writer, message.progress);
+    writer.lengthSince(mark1);
+    writer.tag(10);
+  }
+}
+
+export function readRewindToCutsResponse(reader: ProtoReader): RewindToCutsResponse {
+  let progress: ReachCutsResponse | undefined;
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outer = reader.enter();
+        progress = readReachCutsResponse(reader);
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { progress };
+}
+
 /** The oldest records of a partition, which the primary has and the standby has deleted. */
 export interface SiteLack {
   readonly topic: string;
@@ -1693,7 +1769,7 @@ export const peerStandbyService: {
   /** Begins the work of a leader, or reports on it. It waits a moment for its end. */
   readonly reachCuts: RpcMethod<ReachCutsRequest, ReachCutsResponse>;
   /** Like `ReachCuts`, but the leader sets aside the records that the primary does not have, and copies nothing. */
-  readonly rewindToCuts: RpcMethod<ReachCutsRequest, ReachCutsResponse>;
+  readonly rewindToCuts: RpcMethod<RewindToCutsRequest, RewindToCutsResponse>;
   readonly describeOwnRound: RpcMethod<DescribeOwnRoundRequest, DescribeOwnRoundResponse>;
   /** Every broker serves it, also if its cluster is not paired. */
   readonly describeOwnVolume: RpcMethod<DescribeOwnVolumeRequest, DescribeOwnVolumeResponse>;
@@ -1713,8 +1789,8 @@ export const peerStandbyService: {
   rewindToCuts: {
     path: '/ottla.peer.v1.PeerStandby/RewindToCuts',
     kind: 'unary',
-    request: ReachCutsRequest,
-    response: ReachCutsResponse,
+    request: RewindToCutsRequest,
+    response: RewindToCutsResponse,
   },
   describeOwnRound: {
     path: '/ottla.peer.v1.PeerStandby/DescribeOwnRound',
