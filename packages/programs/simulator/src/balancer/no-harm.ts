@@ -1,5 +1,5 @@
 /** The rules for each move of the balancer, checked against the history of the metadata and not against the planner. */
-import type { BrokerId } from '@ottla/base';
+import type { BrokerId, TopicId } from '@ottla/base';
 import {
   ConfigResourceType,
   configOf,
@@ -10,7 +10,9 @@ import {
   type PartitionChange,
   type PartitionState,
 } from '@ottla/metadata-core';
+import type { Member } from '../cluster/cluster.ts';
 import type { ClusterInvariant, ClusterView } from '../cluster/invariants/cluster-invariant.ts';
+import type { Step } from '../cluster/steps.ts';
 import { clusterSampleEveryMs } from '../limits.ts';
 import { awayMs, newestMetadata } from './fates.ts';
 
@@ -30,10 +32,22 @@ export class NoHarm implements ClusterInvariant {
   readonly #lost = new Set<BrokerId>();
   /** The moves that have never had to wait for a broker. The others do not count for the limit. */
   readonly #copying = new Map<string, PartitionState>();
+  /** The members that a leader has found out of sync during a move, by `stateKey`. */
+  readonly #lagging = new Map<string, readonly BrokerId[]>();
 
   constructor(movesMax: number, nowMs: () => number) {
     this.#movesMax = movesMax;
     this.#nowMs = nowMs;
+  }
+
+  stepped({ machine }: Member, { lagging = [], replicas }: Step): void {
+    if (lagging.length === 0) return;
+    for (const { id, partitions } of machine.node?.metadata.image().topics.values() ?? [])
+      for (const [index, state] of partitions.entries()) {
+        if (state.replicas !== replicas || state.reassignment === undefined) continue;
+        const key = stateKey(id, index, state);
+        this.#lagging.set(key, [...new Set([...(this.#lagging.get(key) ?? []), ...lagging])]);
+      }
   }
 
   look(view: ClusterView): void {
@@ -70,18 +84,17 @@ export class NoHarm implements ClusterInvariant {
       });
   }
 
-  #check({ topicName, index, before, after }: PartitionChange, earlier: MetadataImage, view: ClusterView): void {
+  #check(
+    { topicId, topicName, index, before, after }: PartitionChange,
+    earlier: MetadataImage,
+    view: ClusterView,
+  ): void {
     const key = `${topicName}-${index}`;
     const violate = (invariant: string, what: string): void => view.report({ invariant, message: `${key}: ${what}` });
     if (after?.reassignment === undefined) this.#copying.delete(key);
     else if (this.#copying.has(key)) this.#copying.set(key, after);
     if (before === undefined || after === undefined) return;
-    const hasEnded = before.reassignment !== undefined && after.reassignment === undefined;
-    const isOneStep = after.partitionEpoch === before.partitionEpoch + 1;
-    // A move that waits for the hand-over of its leader has both the old and the new replica in its ISR.
-    const { adding: added = [], removing: removed = [] } = before.reassignment ?? {};
-    const hasBoth = removed.includes(before.leader) && added.every((id) => before.isr.includes(id));
-    if (hasEnded && isOneStep && after.isr.length < before.isr.length - (hasBoth ? added.length : 0))
+    if (hasMoveReducedIsr(before, after, this.#lagging.get(stateKey(topicId, index, before)) ?? []))
       violate('INV-BALANCE-1', `the end of a move has reduced the ISR ${before.isr.join()} to ${after.isr.join()}`);
     if (countOf(after) !== countOf(before)) violate('INV-BALANCE-1', `the replicas are ${after.replicas.join()} now`);
     const { origin, adding = [], removing = [] } = after.reassignment ?? {};
@@ -96,6 +109,26 @@ export class NoHarm implements ClusterInvariant {
     if (adding.some((id) => isCordoned(earlier, id) && isCordoned(this.#image, id)))
       violate('cordons-hold', `it is moved to the cordoned broker ${adding.join()}`);
   }
+}
+
+/** Whether one change has ended a move and cost the ISR a member. The leader has found `lagging` out of sync in the state `before`. */
+export function hasMoveReducedIsr(
+  before: PartitionState,
+  after: PartitionState,
+  lagging: readonly BrokerId[],
+): boolean {
+  if (before.reassignment === undefined || after.reassignment !== undefined) return false;
+  if (after.partitionEpoch !== before.partitionEpoch + 1) return false;
+  const { adding, removing } = before.reassignment;
+  // A move that waits for the hand-over of its leader has both the old and the new replica in its ISR.
+  const hasBoth = removing.includes(before.leader) && adding.every((id) => before.isr.includes(id));
+  // One proposal can add the new replica and drop a lagging one that stays. That one would leave the ISR without the move too.
+  const dropped = lagging.filter((id) => after.replicas.includes(id) && !after.isr.includes(id));
+  return after.isr.length < before.isr.length - (hasBoth ? adding.length : 0) - dropped.length;
+}
+
+function stateKey(topicId: TopicId, index: number, { partitionEpoch }: PartitionState): string {
+  return `${topicId}-${index}@${partitionEpoch}`;
 }
 
 function countOf({ replicas, reassignment }: PartitionState): number {

@@ -10,6 +10,7 @@ import type { Member } from '../cluster/cluster.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterView } from '../cluster/invariants/cluster-invariant.ts';
 import type { MembershipOptions } from '../cluster/membership.ts';
+import type { Step } from '../cluster/steps.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import { clusterRecoverWithinMs, clusterSampleEveryMs, recoveryLookMs } from '../limits.ts';
@@ -98,6 +99,10 @@ export class BalancerWorkload implements ClusterExtension {
 
   look(view: ClusterView): void {
     this.#noHarm?.look(view);
+  }
+
+  stepped(member: Member, step: Step): void {
+    this.#noHarm?.stepped(member, step);
   }
 
   healed(): void {}

@@ -8,6 +8,7 @@ import type { BucketOfProcess } from '../world/machine.ts';
 import type { Member } from './cluster.ts';
 import type { ClusterView } from './invariants/cluster-invariant.ts';
 import type { MembershipOptions } from './membership.ts';
+import type { Step } from './steps.ts';
 import type { ClusterSwarm } from './swarm.ts';
 
 /** Further clients in one run of the cluster, with their own topics and rules. */
@@ -27,6 +28,8 @@ export interface ClusterExtension {
   look?(view: ClusterView): void;
   /** Called after each event, so it must be cheap. */
   step?(view: ClusterView): void;
+  /** Called while a node takes one of the steps in `stepKinds`. */
+  stepped?(member: Member, step: Step): void;
   /** All faults have ended. */
   healed(context: Context): void;
   /** All clients have ended. The final reads follow. */

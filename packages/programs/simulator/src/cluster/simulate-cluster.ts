@@ -104,6 +104,7 @@ class ClusterSimulation {
       bucket: extension?.bucket?.(time),
       pause,
       onStep: (member, step) => {
+        extension?.stepped?.(member, step);
         this.#nemesis.stepped(member, step);
       },
       onError: (message) => {

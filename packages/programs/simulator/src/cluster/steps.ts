@@ -20,6 +20,10 @@ export interface Step {
   readonly kind: StepKind;
   /** The broker that a new ISR adds. */
   readonly joining?: BrokerId | undefined;
+  /** The members that a new ISR omits because they are not in sync. */
+  readonly lagging?: readonly BrokerId[];
+  /** The very list in the leader's state of the partition. The rules know no names, so it identifies the partition of a new ISR. */
+  readonly replicas?: readonly BrokerId[];
 }
 
 /** Machines lose power soon after the next step of this kind. */
@@ -57,7 +61,10 @@ export function watchedRules(rules: ReplicationRules, stepped: (step: Step) => v
     },
     nextIsr: (leader, state, check) => {
       const isr = rules.nextIsr(leader, state, check);
-      if (isr !== undefined) stepped({ kind: 'isr-proposed', joining: isr.find((member) => !leader.isr.has(member)) });
+      if (isr === undefined) return undefined;
+      const joining = isr.find((member) => !leader.isr.has(member));
+      const lagging = [...leader.isr].filter((member) => !isr.includes(member));
+      stepped({ kind: 'isr-proposed', joining, lagging, replicas: check.replicas });
       return isr;
     },
   };
