@@ -2,12 +2,21 @@
  * What people stored with an earlier release opens whole, and what they wrote against it works. `released/` has the data directories of
  * each format, and the programs that check them.
  */
+import { readdirSync } from 'node:fs';
 import { root, runToEnd } from '../lib/processes.ts';
 
 const folder = `${root}test-e2e/released`;
 
+/** Each format has its own process, and so its own time limit. All together take more than ten minutes on a slow machine. */
+const formats = readdirSync(folder).filter((name) => /^\d+$/.test(name) && name === (process.env['FORMAT'] ?? name));
+
 const checks: Readonly<Record<string, readonly string[]>> = {
-  'stored data': ['bash', `${folder}/check.sh`],
+  ...Object.fromEntries(
+    formats.map((format) => [
+      `stored data of format ${format}`,
+      ['env', `FORMAT=${format}`, 'bash', `${folder}/check.sh`],
+    ]),
+  ),
   commands: ['bash', `${folder}/commands.sh`],
   names: [process.execPath, `${folder}/names.cjs`],
 };
