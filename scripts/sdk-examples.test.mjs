@@ -17,6 +17,9 @@ const variables = {
   admin: 'Admin',
   session: 'Session',
   topology: 'Topology',
+  outbox: 'Outbox',
+  pool: "import('pg').Pool",
+  tx: "import('pg').PoolClient",
 };
 
 const imports = sdkImports();

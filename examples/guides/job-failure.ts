@@ -1,18 +1,18 @@
 import { connect } from 'ottla/client';
 
 const client = await connect({ clientId: 'shop' });
-const invoices = await client.queue<{ total?: number }>('invoices', {
+const notes = await client.queue<{ total?: number }>('credit-notes', {
   attempts: 2,
   backoff: { delay: '100ms' },
   keepResults: '1h',
 });
-invoices.work(({ data }) => {
+notes.work(({ data }) => {
   if (data.total === undefined) throw new TypeError('the order has no total');
 });
-const id = await invoices.add({});
-await invoices.result(id).catch(() => console.log('the job has failed'));
+const id = await notes.add({});
+await notes.result(id).catch(() => console.log('the job has failed'));
 
-const job = await invoices.getJob(id);
+const job = await notes.getJob(id);
 for (const { attempt, at, worker, error } of job?.failures ?? [])
   console.log(`attempt ${attempt} at ${at.toISOString()} on ${worker}: ${error}`);
 console.log(job?.stack?.split('\n', 2).join('\n'));

@@ -135,7 +135,9 @@ export class Client implements SharingClient {
    * @example
    * await client.outbox({ pool });
    * const emails = await client.queue<string>('emails');
-   * await db.transaction((tx) => emails.add('ada@example.com', { db: tx }));
+   * await tx.query('begin');
+   * await emails.add('ada@example.com', { db: tx });
+   * await tx.query('commit');
    */
   async outbox(options: OutboxOptions): Promise<Outbox> {
     this.#resources.parts.checkOpen();

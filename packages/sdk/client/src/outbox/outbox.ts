@@ -105,7 +105,7 @@ export class Outbox {
    *
    * @example
    * await outbox.flush();
-   * const job = await emails.getJob('welcome-ada');
+   * const job = await queue.getJob('welcome-ada');
    */
   async flush(options: AbortOptions & { readonly timeout?: Duration } = {}): Promise<void> {
     checkCallOptions(this.#platform.logger, options, flushNames);
