@@ -35,7 +35,7 @@ ENV NODE_ENV=production \
     OTTLA_DATA_DIR=/var/lib/ottla
 VOLUME /var/lib/ottla
 WORKDIR /var/lib/ottla
-# Kafka, gRPC API, other nodes, HTTP. With OTTLA_BROKERS, each further broker has the first three ports, 10 higher.
+# Kafka, gRPC API, other nodes, HTTP. With OTTLA_BROKERS, each additional broker has the first three ports, 10 higher.
 EXPOSE 9092 9093 9094 9095
 # Engines before version 25 have no shorter interval for the start. A node is unhealthy after 90 seconds of failures.
 HEALTHCHECK --interval=2s --timeout=10s --retries=30 CMD ["/opt/ottla/bin/health"]

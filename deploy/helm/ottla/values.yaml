@@ -69,7 +69,7 @@ broker:
   extraVolumeMounts: []
 
 metadata:
-  # Whether the metadata has pods of its own. Then further brokers join by themselves. It cannot be changed later.
+  # Whether the metadata has pods of its own. Then additional brokers join by themselves. It cannot be changed later.
   dedicated: false
   # The voters at the first start: 1, 3 or 5. It cannot be changed later.
   initialVoters: 3

@@ -110,7 +110,7 @@ export async function refusals(host: Host): Promise<void> {
   await host.mustStop();
   await assert.rejects(host.startWith(undefined), /exit code 2.*has the data of 2 brokers/s);
   renameSync(`${host.dataDir}/node.json`, `${host.folder}/node.json`);
-  await assert.rejects(host.startWith(2), /has further brokers in brokers\/, but no node.json/);
+  await assert.rejects(host.startWith(2), /has additional brokers in brokers\/, but no node.json/);
 }
 
 /** With a bucket too. The drain needs no login. */

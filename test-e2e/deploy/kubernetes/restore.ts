@@ -1,4 +1,4 @@
-/** The overlay `tiered` backs up to S3, is destroyed, and comes back with the restore Job, by the steps of docs/operations/restore.md. */
+/** The overlay `tiered` backs up to S3, is destroyed, and comes back with the restore Job, by the steps of docs/operations/restore-kubernetes.md. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -8,6 +8,8 @@ const pages = [
   'runbook.md',
   'backup.md',
   'restore.md',
+  'restore-secure.md',
+  'restore-kubernetes.md',
   'restore-topic.md',
   'bucket-repair.md',
   'node-copies.md',
@@ -20,7 +22,7 @@ const withoutCase: Readonly<Record<string, string>> = {
   Alerts: 'a table for look-up, which links to the procedures',
   'A cloned or reverted directory': 'a table for look-up; the scenario mistakes of the simulator follows its advice',
   'An unreadable batch': 'packages/programs/cli/test/unreadable-batches.slow.test.ts follows its advice',
-  'Restore in Kubernetes':
+  'Restore a cluster in Kubernetes':
     'the steps of "Restore a lost cluster" as a Job; they need the control plane of the suite kubernetes',
   'During and after a topic restore': 'an explanation',
   'What a restored cluster contains': 'an explanation',
@@ -28,9 +30,7 @@ const withoutCase: Readonly<Record<string, string>> = {
 };
 
 export function expectAllSections(procedures: readonly Procedure[]): void {
-  const headings = pages.flatMap(
-    (page) => readFileSync(`${root}docs/operations/${page}`, 'utf8').match(/(?<=^#{2,} ).+/gm) ?? [],
-  );
+  const headings = pages.flatMap(sectionsOf);
   const named = [...procedures.flatMap(([, , ...sections]) => sections), ...Object.keys(withoutCase)];
   const unnamed = headings.filter((heading) => !named.includes(heading));
   const unknown = named.filter((name) => !headings.includes(name));
@@ -38,4 +38,10 @@ export function expectAllSections(procedures: readonly Procedure[]): void {
     .soft(unnamed, 'sections that no case follows; add one, or a reason to test-e2e/operations/runbook/sections.ts')
     .toEqual([]);
   expect.soft(unknown, `sections that ${pages.join(', ')} do not have`).toEqual([]);
+}
+
+/** A page without subheadings is one section, named by its title. */
+function sectionsOf(page: string): string[] {
+  const text = readFileSync(`${root}docs/operations/${page}`, 'utf8');
+  return text.match(/(?<=^#{2,} ).+/gm) ?? text.match(/(?<=^# ).+/) ?? [];
 }

@@ -197,7 +197,7 @@ const tour = {
   balancer: 'Planned moves',
   storage: 'Age of the backup',
   mirrors: 'No links',
-  standby: 'This cluster has no second site',
+  standby: 'This cluster has no standby cluster',
   access: 'No users',
   overview: /checks passed/,
 };

@@ -14,7 +14,7 @@ spec:
     - { name: kafka, port: 19092, targetPort: kafka-external, nodePort: 31080 }
     - { name: grpc, port: 19093, targetPort: grpc-external, nodePort: 31180 }
 ---
-# One service for each of ten brokers, so that a further broker needs no other change. A service without a pod only reserves its ports.
+# One service for each of ten brokers, so that an additional broker needs no other change. A service without a pod only reserves its ports.
 # A broker can lead partitions before its pod is ready, because its other replicas are not in sync yet.
 apiVersion: v1
 kind: Service

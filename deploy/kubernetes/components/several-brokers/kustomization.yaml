@@ -1,4 +1,4 @@
-# Several brokers in each pod; brokers.yaml has their number. The ports of each further broker are 10 higher.
+# Several brokers in each pod; brokers.yaml has their number. The ports of each additional broker are 10 higher.
 # Those of eight brokers are always open, because surplus brokers need theirs while they are drained.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

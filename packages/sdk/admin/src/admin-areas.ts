@@ -26,7 +26,7 @@ export class AdminAreas {
   readonly storage: AdminParts['storage'];
   /** Links that copy topics from Kafka or another Ottla. */
   readonly mirrors: AdminParts['mirrors'];
-  /** A second site that follows the whole cluster. */
+  /** The standby cluster, a copy of the whole cluster at another site. */
   readonly standby: AdminParts['standby'];
   /** What depends on a topic, and what an operation would do to it. */
   readonly uses: AdminParts['uses'];

@@ -33,7 +33,7 @@ type Action = keyof typeof actionWords;
 /** The argument of `pair` may come from another copy of this package, whose private members this copy cannot read. */
 const connections = weakMapOfAllCopies<object, Connection>('standbyConnections');
 
-/** A second site that follows a whole cluster. Except for `status` and `unpair`, call these on the standby. */
+/** Manages a standby cluster, which copies a whole cluster at another site. Except for `status` and `unpair`, call these on the standby. */
 export class StandbyAdmin {
   readonly #connection: Connection;
   readonly #guard: CallGuard;

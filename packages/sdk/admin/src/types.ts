@@ -199,7 +199,7 @@ export interface BrokerHealth {
   readonly fenced: boolean;
   readonly shuttingDown: boolean;
   readonly rack: string | undefined;
-  /** The first node of its host, for a further broker of `ottla start --brokers`. So its host is `hostId ?? id`. */
+  /** The first node of its host, for an additional broker of `ottla start --brokers`. So its host is `hostId ?? id`. */
   readonly hostId?: number;
 }
 

@@ -25,7 +25,7 @@ interface Ties {
   readonly partitions: number;
   readonly memberIds: readonly number[];
   readonly isRegistered: boolean;
-  /** The host of a further broker that leaves without it. */
+  /** The host of an additional broker that leaves without it. */
   readonly stayingHost: number | undefined;
   /** The voters without these nodes. */
   readonly voters: readonly number[];
@@ -76,7 +76,7 @@ function mustBeRemovableAlone(nodeId: number, { brokers }: ClusterHealth): void 
   // Its supervisor would go on running it, and the host would not be ready.
   if (own?.hostId !== undefined && !own.fenced)
     throw new Error(
-      `node ${nodeId} runs as a further broker of host ${own.hostId}; restart that host with a lower --brokers, or add --host to remove all of it. If the broker has no supervisor, decommission and stop it first. Nothing was changed`,
+      `node ${nodeId} runs as an additional broker of host ${own.hostId}; restart that host with a lower --brokers, or add --host to remove all of it. If the broker has no supervisor, decommission and stop it first. Nothing was changed`,
     );
   // The data directory of the first node contains those of the others, and this command ends with the advice to delete it.
   const further = brokers.filter(({ hostId }) => hostId === nodeId).map(({ id }) => id);

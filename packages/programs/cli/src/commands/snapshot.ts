@@ -29,7 +29,7 @@ export function addSnapshotCommands(program: Command): void {
       pathOption('--data-dir'),
     )
     .option('--node-id <id>', 'the id of the node', wholeNumber(0), 1)
-    .option('--host', 'with the further brokers of this node, whose logs you then copy in too')
+    .option('--host', 'with the additional brokers of this node, whose logs you then copy in too')
     .option('--json', 'print JSON for programs')
     .action(restore);
 }
@@ -92,7 +92,7 @@ async function restore(file: string, { dataDir, nodeId, host = false, json = fal
   const { clusterId, records, savedAtMs, hostBrokers, topicsElsewhere = [] } = restored;
   if (hostBrokers !== undefined && !host)
     notice(
-      `node ${nodeId} had further brokers, whose partitions and committed offsets this directory lacks. If their logs have survived, restore into another directory with --host`,
+      `node ${nodeId} had additional brokers, whose partitions and committed offsets this directory lacks. If their logs have survived, restore into another directory with --host`,
     );
   if (!json) noticeMissingReplicas(nodeId, topicsElsewhere);
   const count = hostBrokers !== undefined && host ? ` --brokers ${hostBrokers}` : '';

@@ -6,7 +6,7 @@ import { printLines, printTable } from '../output/print.ts';
 import { counted } from './client-options.ts';
 
 export const phaseWords: Readonly<Record<StandbyPhase, string>> = {
-  unpaired: 'is not paired; "ottla standby pair --help" says how to add a second site',
+  unpaired: 'is not paired; "ottla standby pair --help" says how to add a standby cluster',
   primary: 'is the primary',
   closing: 'is closed for a switch',
   replaced: 'is closed, and waits for the new primary',

@@ -26,7 +26,9 @@ interface PairFlags extends ClientFlags {
 type ChangeFlags = ClientFlags & Pick<StandbyPromotionOptions, 'force' | 'acceptIncomplete'>;
 
 export function addStandbyCommands(program: Command): void {
-  const standby = program.command('standby').description('keep a second site that follows the whole cluster');
+  const standby = program
+    .command('standby')
+    .description('keep a standby cluster, a copy of the whole cluster at another site');
   const command = (name: string, description: string, parent = standby): Command =>
     clientCommand(parent.command(name).description(description));
   command('pair', 'make this empty cluster the standby of another one; needs an administrator of both')

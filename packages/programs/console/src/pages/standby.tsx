@@ -41,7 +41,7 @@ export function StandbyPage(): ReactNode {
         {(site) => (
           <>
             {site.phase === 'unpaired' ? (
-              <Empty title="This cluster has no second site">
+              <Empty title="This cluster has no standby cluster">
                 A standby follows the whole cluster, and takes over after a disaster. Add one with "ottla standby pair".
               </Empty>
             ) : (

@@ -82,7 +82,7 @@ export async function matchingIdentity(
   else if ((await furtherBrokersIn(files, directory)).length > 0)
     throw new NodeError(
       'foreignDirectory',
-      `the directory ${directory} has further brokers in brokers/, but no ${fileName} of the first one; nothing was changed; restore the whole directory from a backup, or name another directory with --data-dir`,
+      `the directory ${directory} has additional brokers in brokers/, but no ${fileName} of the first one; nothing was changed; restore the whole directory from a backup, or name another directory with --data-dir`,
     );
   return there;
 }

@@ -45,7 +45,7 @@ const lossesByEvent: Readonly<Record<string, Loss>> = {
   'remote.records.missing': {
     kind: 'topic',
     found: 'readers skip offsets that are neither in the bucket nor in the log of',
-    remedy: 'see "When objects are lost" in docs/operations/tiered-storage.md',
+    remedy: 'see "When objects are lost" in docs/operations/tiered-failures.md',
   },
   'remote.archive.truncated': {
     kind: 'topic',

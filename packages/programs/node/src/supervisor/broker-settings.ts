@@ -108,7 +108,7 @@ function ofFurtherBroker({ settings, firstId }: HostLayout, index: number): Valu
 
 function identityProblem({ settings, firstId }: HostLayout): string | undefined {
   if (firstId >= brokerIdStep)
-    return `the ids from ${brokerIdStep} on are those of further brokers, and this node has ${firstId}; replace it by a node with a lower id`;
+    return `the ids from ${brokerIdStep} on are those of additional brokers, and this node has ${firstId}; replace it by a node with a lower id`;
   if (![-1, firstId].includes(numberOf(settings, 'broker.host.id')))
     return 'broker.host.id names another node, but these brokers are a host of their own; remove that setting';
   if (!settings.roles.includes('broker'))

@@ -43,7 +43,7 @@ async function mustAllowFurtherBrokers({ metadata, identity }: AssembledNode, id
   const taken = [...voters, ...others].find(({ id }) => ids.includes(id));
   if (taken !== undefined)
     throw new Error(
-      `A further broker needs the id ${taken.id}, which another node of the cluster has; remove that node, or lower --brokers.`,
+      `An additional broker needs the id ${taken.id}, which another node of the cluster has; remove that node, or lower --brokers.`,
     );
 }
 
