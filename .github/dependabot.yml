@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directories: [/, /scripts/platformatic]
+    directories: [/, /docs, /scripts/platformatic]
     schedule:
       interval: weekly
     cooldown:
