@@ -1,6 +1,7 @@
 /** A client without an SDK: Python with only the proto files. */
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { expect } from 'vitest';
 import { root, runToEnd } from '../../support/processes.ts';
 import { findPython } from '../../support/requirements.ts';
 import { expectExit, expectWithin, testWithNode } from '../../support/test.ts';
@@ -17,6 +18,7 @@ test('generated stubs publish and subscribe', async ({ need, node, folder }) => 
   const output = await runWithStubs(need(await findPython()), 'grpc_program.py', node.bootstrap(), folder);
 
   const [, ms] = /first record of a new topic: (\d+) ms/.exec(output) ?? [];
+  expect(ms, output).toBeDefined();
   expectWithin('the first record of a new topic', Number(ms), firstRecordMsMax);
 });
 

@@ -1,4 +1,5 @@
 /** Follows the numbered steps of the guides as a reader would. In the output that they show, `…` stands for any text. */
+import { ok } from 'node:assert';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -24,8 +25,9 @@ interface Block {
 }
 
 function blocksOf(page: string, end: string): Block[] {
-  const [steps = ''] = readFileSync(join(root, 'docs', 'guides', page), 'utf8').split(end);
-  return Array.from(
+  const [steps = '', rest] = readFileSync(join(root, 'docs', 'guides', page), 'utf8').split(end);
+  ok(rest !== undefined, `${page} lacks "${end}", which ends its steps`);
+  const blocks = Array.from(
     steps.matchAll(/(?:Save this as `(.+?)`[^]*?)?^ {3}```(\w+)\n([^]*?)^ {3}```$/gm),
     ([, file, language = '', text = '']) => ({
       language,
@@ -33,6 +35,8 @@ function blocksOf(page: string, end: string): Block[] {
       text: text.replace(/^ {3}/gm, ''),
     }),
   );
+  ok(blocks.length > 0, `${page} has no steps with code blocks`);
+  return blocks;
 }
 
 export const guideCases: Cases = {

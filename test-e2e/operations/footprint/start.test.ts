@@ -54,8 +54,10 @@ for (const how of ['hangup', 'detached'] as const)
     if (process.platform !== 'linux' || !hasProgram('script') || !hasProgram('setsid'))
       skip('it needs Linux, script and setsid');
     const [data, pidFile, codeFile] = [join(folder, 'data'), join(folder, 'pid'), join(folder, 'code')];
-    const node = [process.execPath, program, 'start', '--data-dir', data, ...anyPorts].join(' ');
-    const shell = `sh -c '${node} & echo $! > ${pidFile}; wait $!; echo $? > ${codeFile}'`;
+    const node = [process.execPath, program, 'start', '--data-dir', data, ...anyPorts]
+      .map((word) => `"${word}"`)
+      .join(' ');
+    const shell = `sh -c '${node} & echo $! > "${pidFile}"; wait $!; echo $? > "${codeFile}"'`;
     const terminal = spawn('script', ['-qc', how === 'hangup' ? shell : `setsid -w ${shell}`, '/dev/null'], {
       stdio: ['pipe', 'ignore', 'ignore'],
     });
