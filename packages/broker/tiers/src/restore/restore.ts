@@ -1,5 +1,6 @@
 /** Builds the logs and the metadata of one node from a backup point. */
 import { type ObjectStore, type Offset, randomHex, type TopicId, type TopicLife } from '@ottla/base';
+import { FormerProducers } from '@ottla/coordinators';
 import type { LogManager } from '@ottla/log';
 import {
   type ArchivePointer,
@@ -12,6 +13,7 @@ import {
   noBroker,
   restoredLife,
 } from '@ottla/metadata-core';
+import { transactionTopicName } from '@ottla/services';
 import { Archive } from '../archive/archive.ts';
 import { Bucket, type RetryOptions } from '../bucket/bucket.ts';
 import { listPoints, type Point, readClaims, unlessLost } from '../bucket/catalog.ts';
@@ -23,7 +25,7 @@ import { livesAt, type OffsetRange, type OpenPoint, openPoint, partsOf } from '.
 import type { PartitionCopy } from './partition-copy.ts';
 import { firstSegmentMs, type RetentionPause, retentionPauseOf } from './retention-pause.ts';
 import { mustBeSafeToTakeOver, takeOver } from './take-over.ts';
-import { type EndedTransactions, TransactionOutcomes } from './transaction-outcomes.ts';
+import { type EndedTransactions, endTransactions, takeProducers } from './transaction-outcomes.ts';
 import { type Verification, verifyPoint } from './verify.ts';
 
 export interface RestoreOptions extends CopyChoices {
@@ -90,7 +92,7 @@ export class Backup {
     const source = { bucket: this.#bucket, clock: this.#ports.clock, pointId: open.point.id, parts };
     const { logs: copies, bytes } = await copyPartitions(source, logs, options);
     const pauses = await this.#retentionPauses(open, options.expires === true ? [] : copies.keys());
-    const outcomes = new TransactionOutcomes(this.#ports);
+    const former = new FormerProducers();
     const skipped: OffsetRange[] = [];
     /** The first offset that each archive keeps. */
     const keptOffsets = new Map<PartitionCopy, number>();
@@ -98,9 +100,10 @@ export class Backup {
       const { topic, partition, startOffset, endOffset } = copy.part;
       if (copy.startOffset > startOffset) skipped.push({ topic, partition, startOffset, endOffset: copy.startOffset });
       await log.deleteRecordsBefore(startOffset as Offset);
-      keptOffsets.set(copy, (await outcomes.take(topic, log)) ? endOffset : copy.startOffset);
+      if (topic === transactionTopicName) await takeProducers(log, former, this.#ports);
+      keptOffsets.set(copy, topic === transactionTopicName ? endOffset : copy.startOffset);
     });
-    const ended = await outcomes.end(open.image, logs);
+    const ended = await endTransactions(former, open.image, logs, this.#ports);
     const lives = this.#newLives(open);
     if (!takesOver)
       return {

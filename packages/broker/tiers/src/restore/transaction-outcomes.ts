@@ -1,8 +1,9 @@
-import { type LeaderEpoch, releaseAll } from '@ottla/base';
-import { FormerProducers } from '@ottla/coordinators';
+/** Ends the transactions that cross a backup point. `FormerProducers` decides them, from the same replay as in a promotion. */
+import type { LeaderEpoch } from '@ottla/base';
+import type { FormerProducers } from '@ottla/coordinators';
 import type { LogManager, PartitionLog } from '@ottla/log';
 import { isMirror, leaderEpochsPerGeneration, type MetadataImage } from '@ottla/metadata-core';
-import { forEachBatch, readRecords } from '@ottla/record-batch';
+import { replayLog, transactionTopicName } from '@ottla/services';
 import type { StoragePorts } from '../context.ts';
 import { markerAt } from '../core/restored-batches.ts';
 
@@ -12,60 +13,42 @@ export interface EndedTransactions {
   readonly aborted: number;
 }
 
-/** Writes the markers of the transactions that cross a point, as `FormerProducers` decides. */
-export class TransactionOutcomes {
-  readonly producers: FormerProducers = new FormerProducers();
-  readonly #ports: StoragePorts;
+/**
+ * Replays a restored log of `__transaction_state`, and then empties it. A producer that has outlived the cluster so cannot commit a
+ * transaction whose first records are lost.
+ */
+export async function takeProducers(log: PartitionLog, former: FormerProducers, ports: StoragePorts): Promise<void> {
+  const { problem } = await replayLog(log, former, { ...ports, isWanted: () => true });
+  if (problem !== undefined) throw new Error(`${transactionTopicName}-${log.partition}: ${problem}`);
+  await log.startAt(log.endOffset);
+}
 
-  constructor(ports: StoragePorts) {
-    this.#ports = ports;
-  }
-
-  /**
-   * Reads a restored log if it has the states of transactions, and then empties it. A producer that has outlived the cluster so cannot commit
-   * a transaction whose first records are lost. Resolves with whether it was such a log.
-   */
-  async take(topic: string, log: PartitionLog): Promise<boolean> {
-    if (topic !== '__transaction_state') return false;
-    for (let startOffset = log.startOffset; startOffset < log.endOffset; ) {
-      const read = await log.read({ startOffset, endOffsetMax: log.endOffset, bytesMax: 2 ** 20, minOneBatch: true });
-      if (read.kind !== 'batches' || read.bytes === 0)
-        throw new Error(`offset ${startOffset} of ${topic} cannot be read`);
-      for (const chunk of read.chunks) forEachBatch(chunk, (at) => this.replay(chunk, at));
-      releaseAll(read.bufferRefs);
-      startOffset = read.nextOffset;
+/**
+ * Appends the markers, in the leader epoch with which the restored cluster begins. A promotion leaves that to the coordinators. They
+ * could not do it here: `--skip-lost` may have given up the state of a transaction, and the first node alone may have too few replicas
+ * to commit a marker.
+ */
+export async function endTransactions(
+  former: FormerProducers,
+  image: MetadataImage,
+  logs: LogManager,
+  { clock, crc32c }: StoragePorts,
+): Promise<EndedTransactions> {
+  const ended = { commit: new Set<number>(), abort: new Set<number>() };
+  for (const log of logs.logs.values()) {
+    const topic = image.topics.get(log.topicId);
+    const leaderEpoch = ((topic?.partitions[log.partition]?.leaderEpoch ?? 0) +
+      leaderEpochsPerGeneration) as LeaderEpoch;
+    // The source ends the transactions of a mirror. A marker of ours would take the offset of its next record.
+    const producers = isMirror(topic) ? [] : log.producers.describe();
+    for (const marker of former.endingMarkers({ topic: topic?.name ?? '', partition: log.partition }, producers)) {
+      const nowMs = clock.wallMs();
+      const outcome = log.append(markerAt(0, marker, nowMs, crc32c), { origin: 'coordinator', leaderEpoch, nowMs });
+      if (outcome.kind === 'refused') throw new Error(outcome.message);
+      ended[marker.kind].add(marker.producerId);
     }
-    await log.startAt(log.endOffset);
-    return true;
+    await log.sync();
+    log.noteHighWatermark(log.endOffset);
   }
-
-  /** Appends the markers, in the leader epoch with which the restored cluster begins. */
-  async end(image: MetadataImage, logs: LogManager): Promise<EndedTransactions> {
-    const { clock, crc32c } = this.#ports;
-    const [committed, aborted] = [new Set<number>(), new Set<number>()];
-    for (const log of logs.logs.values()) {
-      const topic = image.topics.get(log.topicId);
-      const leaderEpoch = ((topic?.partitions[log.partition]?.leaderEpoch ?? 0) +
-        leaderEpochsPerGeneration) as LeaderEpoch;
-      // The source ends the transactions of a mirror. A marker of ours would take the offset of its next record.
-      const producers = isMirror(topic) ? [] : log.producers.describe();
-      const place = { topic: topic?.name ?? '', partition: log.partition };
-      for (const marker of this.producers.endingMarkers(place, producers)) {
-        const nowMs = clock.wallMs();
-        const batch = markerAt(0, marker, nowMs, crc32c);
-        const outcome = log.append(batch, { origin: 'coordinator', leaderEpoch, nowMs });
-        if (outcome.kind === 'refused') throw new Error(outcome.message);
-        (marker.kind === 'commit' ? committed : aborted).add(marker.producerId);
-      }
-      await log.sync();
-      log.noteHighWatermark(log.endOffset);
-    }
-    return { committed: committed.size, aborted: aborted.size };
-  }
-
-  /** Applies one batch of `__transaction_state`. */
-  replay(bytes: Uint8Array, at: number): void {
-    for (const { key, value } of readRecords(bytes, at, this.#ports))
-      if (key !== null) this.producers.replay({ key, value: value ?? undefined });
-  }
+  return { committed: ended.commit.size, aborted: ended.abort.size };
 }

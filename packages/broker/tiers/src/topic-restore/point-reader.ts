@@ -1,22 +1,21 @@
 import { assert } from '@ottla/base';
-import type { FormerProducers } from '@ottla/coordinators';
+import { FormerProducers } from '@ottla/coordinators';
 import type { RestoreSource } from '@ottla/metadata-core';
 import { batchEndOffset, forEachBatch } from '@ottla/record-batch';
-import { offsetsTopicName, transactionTopicName } from '@ottla/services';
+import { offsetsTopicName, replayBatches, transactionTopicName } from '@ottla/services';
 import { Archive } from '../archive/archive.ts';
 import { partitionFolder } from '../bucket/layout.ts';
 import type { StorageContext } from '../context.ts';
 import { batchesWithin } from '../core/restored-batches.ts';
 import { filledChunksMax } from '../limits.ts';
 import { type Part, partsOf, readOpenPoint } from '../restore/open-point.ts';
-import { TransactionOutcomes } from '../restore/transaction-outcomes.ts';
 
 /** Reads one topic of a backup point, with its groups and transactions. The steps of a restore on one node share it. */
 export class PointReader {
   readonly source: RestoreSource;
   readonly #context: StorageContext;
   readonly #parts = untilFailure(() => this.#readParts());
-  readonly #outcomes = untilFailure(() => this.#readOutcomes());
+  readonly #producers = untilFailure(() => this.#readProducers());
 
   constructor(context: StorageContext, source: RestoreSource) {
     this.#context = context;
@@ -30,8 +29,8 @@ export class PointReader {
   }
 
   /** The transactional producers as the point has them. */
-  async formerProducers(): Promise<FormerProducers> {
-    return (await this.#outcomes()).producers;
+  formerProducers(): Promise<FormerProducers> {
+    return this.#producers();
   }
 
   /** The batches of the part that end above an offset, in chunks. Throws unless they reach its end. */
@@ -67,11 +66,12 @@ export class PointReader {
     return withoutSkipped(parts, this.source.skipped).filter(({ topic }) => needed.includes(topic));
   }
 
-  async #readOutcomes(): Promise<TransactionOutcomes> {
-    const outcomes = new TransactionOutcomes(this.#context);
+  async #readProducers(): Promise<FormerProducers> {
+    const former = new FormerProducers();
     for (const part of (await this.#parts()).filter(({ topic }) => topic === transactionTopicName))
-      for await (const batches of this.batches(part)) forEachBatch(batches, (at) => outcomes.replay(batches, at));
-    return outcomes;
+      for await (const batches of this.batches(part))
+        replayBatches(batches, former, this.#context.compression, { records: 0, skipped: 0 });
+    return former;
   }
 }
 
