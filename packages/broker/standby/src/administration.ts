@@ -3,6 +3,7 @@ import { counted, messageOf, RpcError } from '@ottla/base';
 import { joinEncodedRecords, type StandbyState, wrongPhase } from '@ottla/metadata-core';
 import {
   type ChangeSiteRequest,
+  type DescribeOwnRoundResponse,
   type DescribeStandbyResponse,
   type SiteLack,
   type SiteReport,
@@ -14,7 +15,7 @@ import { markedForRewind } from './coordinator/rewind.ts';
 import { isRewindPending } from './core/judge-point.ts';
 import { isPrimary, whyEraIsLost } from './core/roles.ts';
 import { setAsideListedMax, switchAgeMsMax } from './limits.ts';
-import type { SiteClient } from './site-client.ts';
+import type { OtherReport, SiteClient } from './site-client.ts';
 
 const silentCoordinator = 'The broker that coordinates this site does not respond; see "ottla doctor".';
 
@@ -31,14 +32,16 @@ export class Administration {
 
   async describe(): Promise<Partial<DescribeStandbyResponse>> {
     const before = await currentSite(this.#context);
-    const [other, round] = await Promise.all([
+    const [other, described] = await Promise.all([
       this.#contact.exchange(before, isPrimary(before)).catch(messageOf),
       describeRound(this.#context),
     ]);
     const site = await currentSite(this.#context);
+    // The coordinator may not know of a promotion yet. Its stop would then advise the command that has just run.
+    const round = described && site.phase !== 'following' ? withoutStop(described) : described;
     const setAside = [...site.setAside.values()].sort((one, next) => next.records - one.records);
     const pointAgeMs = this.#contact.pointAgeMs(site);
-    const ofOther = typeof other === 'string' ? '' : (whyEraIsLost(before, other) ?? other.stopReason);
+    const ofOther = typeof other === 'string' ? '' : stopOfOther(before, site, other);
     const stopReason = ofOther || (round?.stopReason ?? '');
     const problems = [
       stopReason,
@@ -138,6 +141,16 @@ export class Administration {
         : [`This site has ${own}, and the other one ${settings[index]}. Give the nodes of both the same setting.`],
     );
   }
+}
+
+function withoutStop(round: DescribeOwnRoundResponse): DescribeOwnRoundResponse {
+  return round.stopReason === '' ? round : { ...round, stopReason: '', problem: '' };
+}
+
+/** `before` is the site when it asked the other one. A stop ends with the promotion of either site. */
+function stopOfOther(before: StandbyState, site: StandbyState, other: OtherReport): string {
+  if (site.phase !== before.phase) return '';
+  return whyEraIsLost(before, other) ?? (other.phase === 'following' ? other.stopReason : '');
 }
 
 /** Empty if the standby lacks nothing. */

@@ -55,7 +55,7 @@ test('ottla doctor does not advise to start a removed node, and names the partit
   const { err } = await ottla('cluster', 'unregister', '3');
   const unregistered = await ottla('doctor');
 
-  expect(err).toMatch(/no other broker has the records of partition \d of single; they are lost/);
+  expect(err).toMatch(/no other broker has the records of partition \d of single; unregistering would lose them/);
   expect(removed.out).toMatch(
     /^brokers: do not start them again\. Run "ottla cluster decommission 3 --execute".*unregister 3"$/m,
   );

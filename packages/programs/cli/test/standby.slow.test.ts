@@ -168,7 +168,14 @@ test('the file of a returned site is dumped with its topic and partition', { tim
   const status = JSON.parse(await east.ok('standby status --json')) as StandbyStatus;
   const { out } = await ottla('record', 'dump', status.setAside[0]?.path ?? '', '--format', '%t %p %s');
   expect(out).toMatch(/^[0-9a-f]{32} 2 lost/);
-  expect(await east.ok('standby status')).toContain(status.setAside[0]?.path);
+  const path = status.setAside[0]?.path ?? '';
+  await cp(path, path.replace('/era-1.', '/era-0.rewind-7.'));
+  const table = await east.ok('standby status');
+  await rm(path.replace('/era-1.', '/era-0.rewind-7.'));
+  expect(table).toContain(path);
+  expect(table).toMatch(/^1 record of shop-1\.orders-2, offsets 0-0 +1 .*era-1\./m);
+  expect(table).toMatch(/^records of shop-1\.orders-2, offsets 0-0 +1 .*era-0\./m);
+  expect(table).toMatch(/^metadata +1 .*\.jsonl$/m);
   expect((await east.run('standby status --fail-on warning')).code).toBe(1);
   expect((await east.run('doctor')).out).toContain('has set aside data');
 

@@ -62,9 +62,9 @@ test('the last complete replica is named before the cluster is asked, and again 
   expect(forced.err).toMatch(/complete replica.*\n[^?]*is in service/);
   for (const { code, err } of declined) {
     expect(code).not.toBe(0);
-    expect(err).toMatch(/they are lost.*\nUnregister node 3 anyway\? .*nothing was changed/);
+    expect(err).toMatch(/unregistering would lose them.*\nUnregister node 3 anyway\? .*nothing was changed/);
   }
   expect(first).toMatchObject({ code: 0, err: '' });
   expect(second).toMatchObject({ code: 0, out: 'removed the registration of broker 3\n' });
-  expect(second.err).toMatch(/no other broker has the records of partition 0 of pair; they are lost/);
+  expect(second.err).toMatch(/no other broker has the records of partition 0 of pair; unregistering would lose them/);
 }, 120_000);

@@ -135,7 +135,7 @@ function planCutBack(
   if (point === undefined) return refused('This standby has no complete point yet; see "ottla standby status".');
   if (point.incomplete.length > 0 && acceptsIncomplete !== true)
     return refused(
-      `These parts are being copied again, and do not fit the point: ${point.incomplete.join(', ')}. Wait for the next point. If the primary is lost, "ottla standby promote --accept-incomplete" opens this site with what it has.`,
+      `These parts are being copied again, and do not fit the point: ${point.incomplete.join(', ')}. Wait for the next point. If the primary is lost or has gone backwards, "ottla standby promote --force --accept-incomplete" opens this site with what it has.`,
     );
   const leaderEpoch = highestLeaderEpoch(image) + skippedEras(site) * skippedPerEra.leaderEpochs;
   // A primary that was closed for the point may have opened again, unless it has handed over.

@@ -70,7 +70,10 @@ export class GenerationKeeper {
         logger.error('metadata.generation.failed', { generation, error: outcome.message });
         return;
       }
-      logger.info('metadata.generation', { generation });
+      logger.info('metadata.generation', {
+        generation,
+        hint: 'delete the state.dir of every Kafka Streams instance before it starts, or it may count records twice',
+      });
       if (hasCapability(image(), 'topicLives')) return;
       logger.warn('metadata.generation.positions', {
         reason: 'offsets after the restored copy are used again, and below feature level 11 clients cannot notice that',

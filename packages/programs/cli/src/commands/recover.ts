@@ -3,6 +3,7 @@ import { type RecoveredNode, recoverNode } from '@ottla/node';
 import type { Command } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { counted, say } from './client-options.ts';
+import { kafkaStreamsAdvice } from './streams-state.ts';
 
 interface RecoverFlags {
   readonly dataDir: string;
@@ -63,5 +64,6 @@ function doneText({ nodeId, brokers, oldMetadata }: RecoveredNode, dataDir: stri
     `Start it with: ottla start --data-dir ${dataDir}${count} --metadata-nodes ${nodeId}@HOST:9094`,
     'Other nodes join with new ids and empty directories. The old members must never start again with their data.',
     'Its partitions have one replica now. When others have joined: ottla topic alter NAME --replication-factor 3.',
+    `${kafkaStreamsAdvice}.`,
   ].join('\n');
 }

@@ -10,6 +10,7 @@ import { wholeNumber } from '../input/typed-values.ts';
 import { notice, progressOutput } from '../output/print.ts';
 import { startProgress } from '../output/progress.ts';
 import { type ClientFlags, clientCommand, counted, say, withAdmin } from './client-options.ts';
+import { kafkaStreamsAdvice } from './streams-state.ts';
 
 /** Adds the commands. */
 export function addSnapshotCommands(program: Command): void {
@@ -99,7 +100,7 @@ async function restore(file: string, { dataDir, nodeId, host = false, json = fal
   const saved = new Date(savedAtMs).toISOString();
   say(
     { bootstrapServer: '', json },
-    `${dataDir} has the metadata of cluster ${clusterId} as it was at ${saved}: ${counted(records, 'record')}. Stop every node of the old cluster and never start one again; then run: ottla start --data-dir ${dataDir}${count}`,
+    `${dataDir} has the metadata of cluster ${clusterId} as it was at ${saved}: ${counted(records, 'record')}. ${kafkaStreamsAdvice}. Stop every node of the old cluster and never start one again; then run: ottla start --data-dir ${dataDir}${count}`,
     { ...restored, dataDir },
   );
 }

@@ -53,7 +53,6 @@ function printOtherFiles({ keptPaths, unreportedNodeIds }: StandbyStatus): void 
     );
 }
 
-/** The metadata counts the records of this era. The files of earlier eras and those with metadata have only a path. */
 function printSetAside({ setAside, setAsideFiles, setAsideRecords }: StandbyStatus): void {
   if (setAsideFiles.length === 0) {
     // The files were removed, or the node is of version 0.6.0 and does not report them.
@@ -67,18 +66,24 @@ function printSetAside({ setAside, setAsideFiles, setAsideRecords }: StandbyStat
     `warning: this site has set data aside in ${counted(setAsideFiles.length, 'file')}. Recover what you need, and then move or delete them`,
   );
   printTable(
-    ['TOPIC', 'PARTITION', 'OFFSETS', 'RECORDS', 'NODE', 'FILE'],
-    setAsideFiles.map(({ nodeId, path }) => {
-      const range = ranges.get(`${nodeId} ${path}`);
-      if (range === undefined) return ['-', '-', '-', '-', nodeId, path];
-      return [range.topic, range.partition, `${range.startOffset}-${range.endOffset - 1}`, range.records, nodeId, path];
-    }),
+    ['CONTENT', 'NODE', 'FILE'],
+    setAsideFiles.map(({ nodeId, path }) => [contentOf(path, ranges.get(`${nodeId} ${path}`)), nodeId, path]),
   );
   printLines(
     '"ottla record dump FILE --json" reads a .log file on its node; a .jsonl file has the former keys, schemas, configs and ACLs',
   );
   if (setAside.some(({ topic }) => topic.startsWith('__')))
     printLines('topics that start with __ have offsets and states, which nobody needs to write again');
+}
+
+/** The metadata counts the records of this era. For other files, the name has the partition and the offsets. */
+function contentOf(path: string, range: StandbyStatus['setAside'][number] | undefined): string {
+  if (range !== undefined)
+    return `${counted(range.records, 'record')} of ${range.topic}-${range.partition}, offsets ${range.startOffset}-${range.endOffset - 1}`;
+  if (path.endsWith('.jsonl')) return 'metadata';
+  const [, partition, start, end] =
+    /\/era-\d+(?:\.rewind-\d+)?\.([^/]+)\.(\d+)-(\d+)--?\d+\.\w+\.log$/.exec(path) ?? [];
+  return partition === undefined ? 'unknown' : `records of ${partition}, offsets ${start}-${Number(end) - 1}`;
 }
 
 function protection({ pointAgeMs, phase, otherPhase }: StandbyStatus): string {

@@ -66,7 +66,7 @@ export function addStandbyCommands(program: Command): void {
     .option('--accept-incomplete', 'promote although parts are being copied again, and lack records')
     .action(changing('promote', promotionText));
   command('rewind', 'follow a primary that has gone backwards, and set aside what only this standby has').action(
-    changing('rewind', () => 'this standby follows its primary again'),
+    changing('rewind', () => `this standby follows its primary again. ${kafkaStreamsAdvice}`),
   );
   const drill = standby.command('drill').description('run applications on the standby, and discard their writes');
   command('start', 'open this standby for a test; it copies nothing meanwhile', drill).action(

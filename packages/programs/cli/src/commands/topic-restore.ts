@@ -175,7 +175,10 @@ function report(result: RestoreTopicResult, flags: RestoreFlags): string[] {
     lines.push(
       `EXPIRED: retention may soon delete ${counted(result.expiredOffsets, 'offset')} or more; to keep them, repeat the command with --point ${point.id} --config retention.ms=-1 --replace --again`,
     );
-  if (topic.endsWith('-changelog')) lines.push(kafkaStreamsAdvice);
+  // A table can also use its input topic as its changelog.
+  lines.push(
+    topic.endsWith('-changelog') ? kafkaStreamsAdvice : `if this topic feeds a table of ${kafkaStreamsAdvice}`,
+  );
   if (markers > 0) lines.push(`transactions that were open at the point were ended with ${counted(markers, 'marker')}`);
   if (flags.groups === true || groups > 0) lines.push(`restored the positions of ${counted(groups, 'group')}`);
   else lines.push('without --groups, no consumer group has got its position back');

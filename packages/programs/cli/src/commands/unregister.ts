@@ -55,10 +55,12 @@ async function lastCopyWarnings(
   const unless = `unless you restore the files of ${nodesText(leaving)} or a backup`;
   const warnings: string[] = [];
   if (withoutOthers.length > 0)
-    warnings.push(`no other broker has the records of ${placesText(withoutOthers)}; they are lost ${unless}`);
+    warnings.push(
+      `no other broker has the records of ${placesText(withoutOthers)}; unregistering would lose them, ${unless}`,
+    );
   if (withIncomplete.length > 0)
     warnings.push(
-      `no other broker has a complete replica of ${placesText(withIncomplete)}; the newest records may be lost ${unless}`,
+      `no other broker has a complete replica of ${placesText(withIncomplete)}; unregistering could lose the newest records, ${unless}`,
     );
   return warnings;
 }
