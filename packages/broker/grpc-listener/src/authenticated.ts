@@ -18,8 +18,9 @@ import {
   type Timers,
 } from '@ottla/base';
 import { type Authentication, type Caller, type Client, type Principal, refused, type TrackedCall } from '@ottla/login';
-import { asRpcError, coordinationService, notPrimaryRefusal } from '@ottla/rpc';
+import { asRpcError, coordinationService, notPrimaryRefusal, otherClusterRefusal } from '@ottla/rpc';
 import { expiredCallsMsMax } from './limits.ts';
+import type { SiteChecks } from './site-checks.ts';
 
 // Only this process can set it, because no message can contain a symbol.
 const callerKey = Symbol('caller');
@@ -41,17 +42,14 @@ export function knownCaller(call: RpcCallInfo): Caller {
   return caller;
 }
 
-/** Returns the check of this site's role that a call asks for, if it asks for one. */
-export type SiteCheck = (call: RpcCallInfo) => (() => string | undefined) | undefined;
-
-/** The same method for authenticated callers only. Without `whyNotPrimary`, each site serves each call. */
+/** The same method for authenticated callers only. Without `siteChecks`, each site serves each call. */
 export function authenticated(
   registration: RpcRegistration,
   admission: Admission,
   timers: Timers,
-  whyNotPrimary?: SiteCheck,
+  siteChecks?: SiteChecks,
 ): RpcRegistration {
-  const parts = { admission, registration, timers, whyNotPrimary };
+  const parts = { admission, registration, timers, siteChecks };
   return { ...registration, handler: (stream, call) => new AuthenticatedCall(parts, stream, call) };
 }
 
@@ -79,7 +77,7 @@ interface MethodParts {
   readonly admission: Admission;
   readonly registration: RpcRegistration;
   readonly timers: Timers;
-  readonly whyNotPrimary: SiteCheck | undefined;
+  readonly siteChecks: SiteChecks | undefined;
 }
 
 /** waiting for the login → open → over. */
@@ -89,8 +87,9 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
   readonly #timers: Timers;
   readonly #stream: RpcStream<unknown>;
   readonly #call: RpcCallInfo;
+  readonly #siteChecks: SiteChecks | undefined;
   /** Set if the call is only for the primary, or not for a drill. */
-  readonly #whyNotPrimary: ReturnType<SiteCheck>;
+  readonly #whyNotPrimary: ReturnType<SiteChecks['roleCheck']>;
   #inner: RpcStreamHandler<unknown> | undefined;
   #tracked: TrackedCall | undefined;
   #grace: Timer | undefined;
@@ -100,8 +99,9 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
   #isOver = false;
 
   constructor(parts: MethodParts, stream: RpcStream<unknown>, call: RpcCallInfo) {
-    const { admission, registration, timers, whyNotPrimary } = parts;
-    this.#whyNotPrimary = whyNotPrimary?.(call);
+    const { admission, registration, timers, siteChecks } = parts;
+    this.#siteChecks = siteChecks;
+    this.#whyNotPrimary = siteChecks?.roleCheck(call);
     this.#admission = admission;
     this.#registration = registration;
     this.#timers = timers;
@@ -143,9 +143,9 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
     }
     this.#call.loggedIn?.();
     // The message has the addresses of the other site, so it follows the login.
-    const elsewhere = this.#whyNotPrimary?.();
+    const elsewhere = this.#siteRefusal();
     if (elsewhere !== undefined) {
-      this.#abort(notPrimaryRefusal(elsewhere));
+      this.#abort(elsewhere);
       return;
     }
     // A unary call that has begun its work may complete, so that its client knows the result.
@@ -160,6 +160,13 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
     } catch (thrown) {
       this.#abort(asRpcError(thrown));
     }
+  }
+
+  #siteRefusal(): RpcError | undefined {
+    const notPrimary = this.#whyNotPrimary?.();
+    if (notPrimary !== undefined) return notPrimaryRefusal(notPrimary);
+    const otherCluster = this.#siteChecks?.whyOtherCluster(this.#call);
+    return otherCluster === undefined ? undefined : otherClusterRefusal(otherCluster);
   }
 
   /** This is no refusal, because the requests in flight may have had their effect. */

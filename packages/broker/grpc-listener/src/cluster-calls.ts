@@ -2,6 +2,7 @@
 
 import { awaitsSharedEnd, ErrorCode } from '@ottla/base';
 import type { Caller } from '@ottla/login';
+import { pairIdOf } from '@ottla/metadata-core';
 import { topicNamed } from '@ottla/partitions';
 import type { DescribeClusterResponse, GetMetadataRequest, GetMetadataResponse, Node, TopicMetadata } from '@ottla/rpc';
 import type { NodeDescription, TopicDescription } from '@ottla/services';
@@ -27,8 +28,14 @@ export async function getMetadata(
 }
 
 export async function describeCluster(parts: GrpcListenerParts, caller: Caller): Promise<DescribeClusterResponse> {
-  const { originClusterId } = parts.metadata.image().cluster;
-  return { ...nodesFor(parts, caller), ...(originClusterId !== undefined && { originClusterId }) };
+  const image = parts.metadata.image();
+  const { originClusterId } = image.cluster;
+  const pairId = pairIdOf(image);
+  return {
+    ...nodesFor(parts, caller),
+    ...(originClusterId !== undefined && { originClusterId }),
+    ...(pairId !== undefined && { pairId }),
+  };
 }
 
 /** The nodes with their addresses for the caller. A named listener leads only to nodes that have it too. */

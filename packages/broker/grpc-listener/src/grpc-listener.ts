@@ -1,6 +1,6 @@
 /** The gRPC listener: maps the methods of /proto to the services and translates their messages. */
 import { type NamedListener, type RpcRegistration, type SecurityProtocol, serve } from '@ottla/base';
-import { type MetadataAccess, topicByName, whyNotPrimary } from '@ottla/metadata-core';
+import { type MetadataAccess, topicByName } from '@ottla/metadata-core';
 import { topicNamed } from '@ottla/partitions';
 import {
   adminService,
@@ -11,14 +11,12 @@ import {
   logService,
   membershipService,
   messagesService,
-  noDrillKey,
-  primaryOnlyKey,
   quorumService,
   replicasService,
 } from '@ottla/rpc';
 import type { BrokerMetrics } from '@ottla/services';
 import { aclRegistrations } from './acl-calls.ts';
-import { authenticated, type SiteCheck } from './authenticated.ts';
+import { authenticated } from './authenticated.ts';
 import { balancerRegistrations } from './balancer-calls.ts';
 import { CallMetrics } from './call-metrics.ts';
 import { describeCluster, getMetadata } from './cluster-calls.ts';
@@ -58,6 +56,7 @@ import {
 } from './quorum-calls.ts';
 import { alterQuotas, describeQuotas } from './quota-calls.ts';
 import { electLeaders, listReassignments, proposeMoves, reassignPartitions } from './replica-calls.ts';
+import { siteChecks } from './site-checks.ts';
 import { snapshotStream } from './snapshot-stream.ts';
 import { standbyRegistrations } from './standby-calls.ts';
 import { storageRegistrations } from './storage-calls.ts';
@@ -108,17 +107,8 @@ export function grpcListener(options: GrpcListenerOptions): readonly RpcRegistra
   ];
   const { logger, timers } = parts.platform;
   return all.map((registration) =>
-    authenticated(guarded(registration, logger), parts.admission, timers, siteCheck(parts.metadata)),
+    authenticated(guarded(registration, logger), parts.admission, timers, siteChecks(parts.metadata)),
   );
-}
-
-function siteCheck(metadata: Pick<MetadataAccess, 'image'>): SiteCheck {
-  const primaryOnly = (): string | undefined => whyNotPrimary(metadata.image());
-  const noDrill = (): string | undefined => (metadata.image().standby?.phase === 'drill' ? primaryOnly() : undefined);
-  return (call) => {
-    if (call.metadata.has(primaryOnlyKey)) return primaryOnly;
-    return call.metadata.has(noDrillKey) ? noDrill : undefined;
-  };
 }
 
 /**

@@ -93,7 +93,7 @@ export * from './state/candidate.ts';
 export * from './state/config-resource.ts';
 export * from './state/coordination-state.ts';
 export * from './state/credential.ts';
-export { type DeletedTopics, wasDeleted, wasNameUsed } from './state/deleted-topics.ts';
+export { type DeletedTopics, mayHaveForgottenDeletions, wasDeleted, wasNameUsed } from './state/deleted-topics.ts';
 export * from './state/generation.ts';
 export * from './state/key.ts';
 export * from './state/mirror.ts';

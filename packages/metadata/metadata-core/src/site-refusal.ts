@@ -29,6 +29,17 @@ export function whyNotPrimary({ standby }: MetadataImage): string | undefined {
 }
 
 /**
+ * The id that both sites of a pair have in common, also after the pair has ended. A cluster id cannot take its place, because an empty
+ * replacement often gets that of the lost site. Empty for a new standby, which learns it with its first point. Undefined if the cluster
+ * has never been paired.
+ */
+export function pairIdOf({ cluster, standby }: MetadataImage): string | undefined {
+  if (standby === undefined) return cluster.originClusterId;
+  if (standby.phase === 'following' && standby.point === undefined) return '';
+  return cluster.originClusterId ?? cluster.clusterId;
+}
+
+/**
  * Why the site closes its Kafka ports; undefined if it does not. After a change of roles, clients may still have its brokers in their
  * metadata, and an idle one may come back days later. Before the first change, the standby has had no clients, and its errors help more.
  */

@@ -99,7 +99,7 @@ export interface NodeDescription {
 /** The cluster. */
 export interface ClusterDescription {
   readonly clusterId: string;
-  /** Set if the cluster has been a standby: the id of the cluster in which its data began. Store positions under this one. */
+  /** Set if the cluster has been a standby, or has left a pair: the id of the cluster in which its data began. Store positions under this one. */
   readonly originClusterId?: string;
   /** -1 if there is no controller. */
   readonly controllerId: number;

@@ -69,3 +69,6 @@ export const delayMsMax: number = 366 * 86_400_000;
 
 /** Milliseconds for which an `Admin` uses a standby because its other addresses are silent. Then it looks for the primary again. */
 export const onlyReachableSiteMs = 10_000;
+
+/** Characters of the bootstrap addresses that a call lists for the server to check. With more, the client compares the addresses itself. */
+export const addressesHeaderCharsMax = 1024;

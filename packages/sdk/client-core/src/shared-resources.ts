@@ -4,6 +4,7 @@ import type { RpcChannel, RpcChannelOptions } from '@ottla/base';
 import type { GetMetadataRequest, GetMetadataResponse } from '@ottla/rpc';
 import type { ServerAddress } from './address.ts';
 import { type ClusterView } from './cluster-view.ts';
+import type { ExpectedCluster } from './expected-cluster.ts';
 import type { OutboxWriter } from './outbox.ts';
 
 /** The `Client` of `ottla/client`. */
@@ -33,6 +34,7 @@ export interface SharedResources {
   readonly leaders: { join(owner: ViewOwner): () => void; publish(before: ClusterView, after: ClusterView): void };
   /** A channel with the TLS and the login of the client. Closing it does not affect other parts. */
   channel(options: RpcChannelOptions): PartChannel;
+  readonly expectedCluster: ExpectedCluster;
   /** The nodes in the last metadata that the client has read. */
   readonly nodes: readonly ServerAddress[];
   /** Reads metadata together with other parts. Undefined: the part must send this request itself. */

@@ -52,6 +52,10 @@ export class Resources implements SharedResources {
     this.#connection = new Connection(this.settings, this.platform, { network: this.#pool });
   }
 
+  get expectedCluster(): SharedResources['expectedCluster'] {
+    return this.#connection.expectedCluster;
+  }
+
   get nodes(): readonly ServerAddress[] {
     return this.#nodes;
   }

@@ -13,7 +13,10 @@ import { assert, counted, type TopicId } from '@ottla/base';
 import { type MetadataImage, pendingRewind, type Site, type StandbyState, wholeMetadata } from '@ottla/metadata-core';
 import type { SiteCut, TakeSitePointResponse } from '@ottla/rpc';
 
-export type OfferedPoint = Pick<TakeSitePointResponse, 'serial' | 'generation' | 'unknownTopicIds' | 'cuts'>;
+export type OfferedPoint = Pick<
+  TakeSitePointResponse,
+  'serial' | 'generation' | 'unknownTopicIds' | 'mayHaveForgottenDeletions' | 'cuts'
+>;
 
 export type Verdict =
   | { readonly kind: 'follow' }
@@ -33,17 +36,23 @@ export const standbyRules: StandbyRules = { judgePoint, judgeLoss };
 export function judgePoint(site: StandbyState, topics: MetadataImage['topics'], offered: OfferedPoint): Verdict {
   assert(site.phase === 'following', 'only a standby at rest takes points');
   if (isRewindPending(site)) return { kind: 'rewind' };
-  const loss = lostHistory(site, offered) ?? lostTopic(topics, offered) ?? lostRecords(site, topics, offered);
-  return loss === undefined ? { kind: 'follow' } : judgeLoss(site, offered, loss);
+  const loss = lostHistory(site, offered) ?? lostRecords(site, topics, offered);
+  if (loss !== undefined) return judgeLoss(site, offered, loss);
+  const names = offered.unknownTopicIds.flatMap((id) => topics.get(id as TopicId)?.name ?? []);
+  return names.length === 0 ? { kind: 'follow' } : judgeUnknownTopics(site, offered, names);
 }
 
 /** The verdict when the primary lacks something. The leaders find such a loss too, when they compare their logs with those of the primary. */
 export function judgeLoss(site: Site, offered: OfferedPoint, loss: string): Exclude<Verdict, { kind: 'follow' }> {
+  return stopOrRewind(site, offered, `The primary has gone backwards: ${loss}`);
+}
+
+function stopOrRewind(site: Site, offered: OfferedPoint, reason: string): Exclude<Verdict, { kind: 'follow' }> {
   if (isLossAccepted(site, offered)) return { kind: 'rewind' };
   const flags = site.point?.incomplete.length === 0 ? '--force' : '--force --accept-incomplete';
   return {
     kind: 'stop',
-    message: `The primary has gone backwards: ${loss}. The standby has stopped following it, and keeps its data. To continue with the standby's data, run "ottla standby promote ${flags}" there. To continue with the primary's data and set the rest aside, run "ottla standby rewind" on the standby.`,
+    message: `${reason}. The standby has stopped following it, and keeps its data. To continue with the standby's data, run "ottla standby promote ${flags}" there. To continue with the primary's data and set the rest aside, run "ottla standby rewind" on the standby.`,
   };
 }
 
@@ -85,11 +94,18 @@ function lostHistory({ point, seen }: Site, { serial, generation }: OfferedPoint
   return serial < (seen?.serial ?? 0) ? 'it runs on an older copy of its data, such as a reverted snapshot' : undefined;
 }
 
-function lostTopic(topics: MetadataImage['topics'], { unknownTopicIds }: OfferedPoint): string | undefined {
-  const names = unknownTopicIds.flatMap((id) => topics.get(id as TopicId)?.name ?? []);
-  return names.length === 0
-    ? undefined
-    : `${counted(names.length, 'topic')} vanished without a deletion, such as ${names[0]}`;
+/**
+ * A primary forgets old deletions, for example if it deletes 20,000 topics while its standby is offline. The serial then decides: it is
+ * stored before a topic is created here, so a primary that has passed `lostHistory` has had each of these topics.
+ */
+function judgeUnknownTopics(site: Site, offered: OfferedPoint, names: readonly string[]): Verdict {
+  const count = counted(names.length, 'topic');
+  if (!offered.mayHaveForgottenDeletions)
+    return judgeLoss(site, offered, `${count} vanished without a deletion, such as ${names[0]}`);
+  // A returned site also has topics of its own.
+  if ((site.seen?.serial ?? 0) > 0 && !hasJustReturned(site)) return { kind: 'follow' };
+  const doubt = `The primary lacks ${count}, such as ${names[0]}. It may have gone backwards, or have deleted them: it remembers only its newest deletions`;
+  return stopOrRewind(site, offered, doubt);
 }
 
 /** The records of a point were committed on the primary, so no clean election shortens a log below them. */

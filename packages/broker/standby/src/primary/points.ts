@@ -6,6 +6,7 @@ import {
   highestLeaderEpoch,
   isRestoring,
   type MetadataImage,
+  mayHaveForgottenDeletions,
   type Site,
   wasDeleted,
 } from '@ottla/metadata-core';
@@ -64,6 +65,7 @@ export class Points {
       unknownTopicIds: (topicIds as TopicId[]).filter(
         (id) => !image.topics.has(id) && !wasDeleted(image.deletedTopics, id),
       ),
+      mayHaveForgottenDeletions: mayHaveForgottenDeletions(image.deletedTopics),
       ...(isFinal && { closedVersion: site.version }),
     };
   }

@@ -5,7 +5,14 @@ import { phaseAfterReport, whyEraIsLost } from '../../src/core/roles.ts';
 import { cutAt, orders, point, siteWith, topicsWith } from './sites.ts';
 
 function judged(offered: Partial<OfferedPoint>, site: Partial<Site> = {}, partitions = 1): Verdict {
-  const next = { serial: 51, generation: 0, unknownTopicIds: [], cuts: [cutAt(10, 100)], ...offered };
+  const next = {
+    serial: 51,
+    generation: 0,
+    unknownTopicIds: [],
+    mayHaveForgottenDeletions: false,
+    cuts: [cutAt(10, 100)],
+    ...offered,
+  };
   return judgePoint(siteWith(site), topicsWith(partitions), next);
 }
 
@@ -38,6 +45,16 @@ test('below the level with serials, a restore and a vanished topic still stop a 
   expect(judged({ serial: 0 }, { seen: undefined }).kind).toBe('follow');
   expect(judged({ serial: 0, generation: 7 }, { seen: undefined }).kind).toBe('stop');
   expect(judged({ serial: 0, unknownTopicIds: [orders] }, { seen: undefined }).kind).toBe('stop');
+});
+
+test('a deletion that the primary has forgotten stops a standby only if no serial rules out a revert', () => {
+  const forgotten = { unknownTopicIds: [orders], cuts: [], mayHaveForgottenDeletions: true };
+  const withoutSerials = judged({ ...forgotten, serial: 0 }, { seen: undefined });
+
+  expect(judged(forgotten).kind).toBe('follow');
+  expect(judged({ ...forgotten, serial: 49 }).kind).toBe('stop');
+  expect(judged(forgotten, returned).kind).toBe('rewind');
+  expect(JSON.stringify(withoutSerials)).toMatch(/may have gone backwards, or have deleted them.*standby rewind/);
 });
 
 test('the advice for an incomplete point has the flag that its promotion needs', () => {

@@ -403,8 +403,10 @@ export interface DescribeClusterResponse {
   readonly nodes: readonly Node[];
   /** The version of the responding node. */
   readonly version: string;
-  /** Set if the cluster has been a standby: the id of the cluster in which its data began. */
+  /** Set if the cluster has been a standby, or has left a pair: the id of the cluster in which its data began. */
   readonly originClusterId?: string | undefined;
+  /** Set if the cluster is or was one of two sites, and the same for both. Empty until a new standby has its first point. */
+  readonly pairId?: string | undefined;
 }
 
 /** Encodes and decodes {@link DescribeClusterResponse}. */
@@ -414,6 +416,10 @@ export const DescribeClusterResponse: MessageCodec<DescribeClusterResponse> = {
 };
 
 export function writeDescribeClusterResponse(writer: ProtoWriter, message: DescribeClusterResponse): void {
+  if (message.pairId !== undefined) {
+    writer.string(message.pairId);
+    writer.tag(50);
+  }
   if (message.originClusterId !== undefined) {
     writer.string(message.originClusterId);
     writer.tag(42);
@@ -444,6 +450,7 @@ export function readDescribeClusterResponse(reader: ProtoReader): DescribeCluste
   const nodes: Node[] = [];
   let version: string = '';
   let originClusterId: string | undefined;
+  let pairId: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -466,11 +473,14 @@ export function readDescribeClusterResponse(reader: ProtoReader): DescribeCluste
       case 42:
         originClusterId = reader.string();
         break;
+      case 50:
+        pairId = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, controllerId, nodes, version, originClusterId };
+  return { clusterId, controllerId, nodes, version, originClusterId, pairId };
 }
 
 /** The methods of the service ottla.v1.Cluster. */

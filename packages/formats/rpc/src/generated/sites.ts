@@ -442,6 +442,8 @@ export interface TakeSitePointResponse {
   readonly serial: number;
   /** The topics of the request that the primary neither has nor has deleted. */
   readonly unknownTopicIds: readonly string[];
+  /** Whether the primary has deleted more topics than it is sure to remember, so that it may have deleted the unknown ones too. */
+  readonly mayHaveForgottenDeletions: boolean;
 }
 
 /** Encodes and decodes {@link TakeSitePointResponse}. */
@@ -452,6 +454,10 @@ export const TakeSitePointResponse: MessageCodec<TakeSitePointResponse> = {
 };
 
 export function writeTakeSitePointResponse(writer: ProtoWriter, message: TakeSitePointResponse): void {
+  if (message.mayHaveForgottenDeletions) {
+    writer.bool(message.mayHaveForgottenDeletions);
+    writer.tag(104);
+  }
   for (let index = message.unknownTopicIds.length - 1; index >= 0; index -= 1) {
     writer.string(message.unknownTopicIds[index] as string);
     writer.tag(98);
@@ -525,6 +531,7 @@ export function readTakeSitePointResponse(reader: ProtoReader): TakeSitePointRes
   const incomplete: string[] = [];
   let serial: number = 0;
   const unknownTopicIds: string[] = [];
+  let mayHaveForgottenDeletions: boolean = false;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -574,11 +581,14 @@ export function readTakeSitePointResponse(reader: ProtoReader): TakeSitePointRes
         reader.element();
         unknownTopicIds.push(reader.string());
         break;
+      case 104:
+        mayHaveForgottenDeletions = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { id, hasBase, firstPage, pageCount, cuts, nodes, highestLeaderEpoch, generation, closedVersion, incomplete, serial, unknownTopicIds };
+  return { id, hasBase, firstPage, pageCount, cuts, nodes, highestLeaderEpoch, generation, closedVersion, incomplete, serial, unknownTopicIds, mayHaveForgottenDeletions };
 }
 
 /** The message ReadSitePageRequest. */

@@ -18,3 +18,24 @@ export function notPrimaryRefusal(message: string): RpcError {
 export function isNotPrimaryRefusal({ code, kafkaCode }: RpcError): boolean {
   return code === 'failedPrecondition' && kafkaCode === ErrorCode.REBOOTSTRAP_REQUIRED;
 }
+
+/**
+ * A client with several addresses also says which cluster it expects, with one of these keys. Any other cluster refuses the call before it
+ * begins. The values are encoded with `encodeURI`.
+ */
+export const expectedClusterKeys = {
+  /** The client has not compared its addresses. They are separated by commas, and the cluster must advertise each of them. */
+  addresses: 'ottla-bootstrap-servers',
+  /** The cluster must have this id, and must never have been paired. */
+  clusterId: 'ottla-expected-cluster',
+  /** The cluster must have this `DescribeClusterResponse.pairId`. */
+  pairId: 'ottla-expected-pair',
+} as const;
+
+export function otherClusterRefusal(message: string): RpcError {
+  return new RpcError('failedPrecondition', message, { kafkaCode: ErrorCode.INCONSISTENT_CLUSTER_ID });
+}
+
+export function isOtherClusterRefusal({ code, kafkaCode }: RpcError): boolean {
+  return code === 'failedPrecondition' && kafkaCode === ErrorCode.INCONSISTENT_CLUSTER_ID;
+}

@@ -7,7 +7,7 @@ export interface ClusterState {
   readonly clusterId: string;
   /** The feature level of metadata records. */
   readonly metadataLevel: number;
-  /** Set once the cluster has followed another one: the id of the cluster in which its data began. It outlasts the pair. */
+  /** Set once the cluster has followed another one, or has left a pair: the id of the cluster in which its data began. It outlasts the pair. */
   readonly originClusterId?: string;
   /** Set once a credential of the user `admin` was deleted. No node creates this user again. */
   readonly wasFirstUserDeleted?: true;

@@ -104,8 +104,13 @@ function planUnpair(
   { force, nowMs }: Change<'unpair'>,
 ): SitePlan {
   const ended: MetadataRecord = { kind: 'siteSet', site: undefined };
-  if (phase === 'primary' || phase === 'closing') return planned([ended]);
-  if (phase === 'replaced' && force) return planned([...reopeningRecords(image, nowMs), ended]);
+  // Running clients expect `pairIdOf` to stay the same.
+  const origin: MetadataRecord = {
+    kind: 'originSet',
+    clusterId: image.cluster.originClusterId ?? image.cluster.clusterId,
+  };
+  if (phase === 'primary' || phase === 'closing') return planned([origin, ended]);
+  if (phase === 'replaced' && force) return planned([...reopeningRecords(image, nowMs), origin, ended]);
   if (phase === 'replaced')
     return refused(
       `Cluster ${other.clusterId} may take writes. If it is lost for good, --force opens this site again.`,

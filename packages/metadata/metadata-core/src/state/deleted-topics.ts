@@ -29,6 +29,11 @@ export function wasDeleted({ older, newer }: DeletedTopics, topicId: TopicId): b
   return newer.ids.has(topicId) || older.ids.has(topicId);
 }
 
+/** Whether so many topics were deleted that `wasDeleted` may be false for a deleted one. */
+export function mayHaveForgottenDeletions({ older }: DeletedTopics): boolean {
+  return older.ids.size > 0;
+}
+
 /** Whether programs may have stored positions of a deleted topic with this name. */
 export function wasNameUsed({ older, newer }: DeletedTopics, name: string): boolean {
   return newer.names.has(name) || older.names.has(name);

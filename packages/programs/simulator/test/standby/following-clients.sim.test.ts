@@ -271,3 +271,42 @@ story('a client with both sites never writes to a drill, also while the primary 
   expect(await operator.standby.endDrill()).toMatchObject({ phase: 'following' });
   await Promise.all([...producers, inDrill, waiting, operator].map((client) => client.close()));
 });
+
+story('no client writes to an empty cluster that has the id and the addresses of the lost primary', async () => {
+  // The replacement of the first primary has the id under which the data began.
+  if (primary.name !== 'east') await switchSites();
+  await create('kept');
+  const running = new Producer(bothSites());
+  const idle = new Coordination(bothSites());
+  await running.send({ topic: 'kept', value: 'before' });
+  await idle.put('/kept/before', '');
+  await nextPoint();
+  const [replacement, successor] = [primary, standby];
+  replacement.expectsErrors = true;
+  successor.expectsErrors = true;
+  replacement.wipe();
+  await successor.admin.standby.promote();
+  await successor.admin.standby.unpair();
+  await replacement.cluster.up();
+  const started = Array.from({ length: 6 }, () => new Producer(bothSites()));
+
+  await Promise.all(started.map((producer) => producer.send({ topic: 'kept', value: 'new' })));
+  const resume = successor.cluster.stall(successor.cluster.hosts.map((host) => ['client', host]));
+  const writes = Promise.all([running.send({ topic: 'kept', value: 'after' }), idle.put('/kept/after', '')]);
+  await control.pause(10_000);
+  resume();
+  await writes;
+
+  expect(sorted(await valuesOf(successor, 'kept'))).toEqual(['after', 'before', ...started.map(() => 'new')]);
+  expect([replacement.image.topics.size, replacement.image.coordination.keys.size]).toEqual([0, 0]);
+  [primary, standby] = [successor, replacement];
+  await standby.follow(primary);
+  await switchSites();
+  await running.send({ topic: 'kept', value: 'back' });
+  await primary.admin.standby.unpair();
+  await idle.put('/kept/unpaired', '');
+
+  expect(await valuesOf(replacement, 'kept')).toContain('back');
+  expect(replacement.image.coordination.keys.has('/kept/unpaired')).toBe(true);
+  await Promise.all([...started, running, idle].map((client) => client.close()));
+});

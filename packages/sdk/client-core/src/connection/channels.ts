@@ -2,6 +2,7 @@
 
 import type { RpcChannel, RpcMethod, Timers } from '@ottla/base';
 import { addressText, type ServerAddress } from '../address.ts';
+import { ExpectedCluster } from '../expected-cluster.ts';
 import { withContainedHandlers } from '../faults.ts';
 import { messageBytesMax } from '../limits.ts';
 import type { ClientPlatform } from '../platform.ts';
@@ -11,7 +12,8 @@ import type { OpensStream } from './request-stream.ts';
 import { SiteChoice, type SiteChoiceOptions } from './site-choice.ts';
 import { verifiedChannel } from './verified-channel.ts';
 
-interface ChannelsOptions extends Partial<Pick<SiteChoiceOptions, 'bootstrapServers' | 'usesOnlyReachableSite'>> {
+interface ChannelsOptions
+  extends Partial<Pick<SiteChoiceOptions, 'bootstrapServers' | 'expected' | 'usesOnlyReachableSite'>> {
   readonly silenceMsMax?: number;
 }
 
@@ -26,8 +28,9 @@ export class Channels {
 
   constructor(rpc: Pick<SharedResources, 'channel'>, platform: ClientPlatform, options: ChannelsOptions = {}) {
     const { silenceMsMax, bootstrapServers = [], usesOnlyReachableSite = false } = options;
+    const { expected = new ExpectedCluster(bootstrapServers) } = options;
     const plainChannel = (address: ServerAddress) => (this.#isClosed ? undefined : this.#channelTo(address));
-    this.sites = new SiteChoice({ platform, bootstrapServers, usesOnlyReachableSite, plainChannel });
+    this.sites = new SiteChoice({ platform, bootstrapServers, expected, usesOnlyReachableSite, plainChannel });
     this.#firstContact = new FirstContact(platform);
     this.#timers = platform.timers;
     this.#rpc = rpc;
@@ -38,7 +41,7 @@ export class Channels {
   to(address: ServerAddress): RpcChannel {
     const channel = this.#channelTo(address);
     const contained = withContainedHandlers(this.#timers, channel);
-    const watched = this.sites.apply(this.#firstContact.watch(contained, addressText(address)));
+    const watched = this.sites.apply(this.#firstContact.watch(contained, addressText(address)), address);
     if (address.nodeId === undefined) return watched;
     return verifiedChannel(watched, address, () => {
       if (this.#byAddress.get(addressText(address)) === channel) this.reconnect(address);

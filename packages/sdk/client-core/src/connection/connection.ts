@@ -4,6 +4,7 @@ import { asRpcError, clusterService, type GetMetadataRequest, type GetMetadataRe
 import { addressText, type ServerAddress } from '../address.ts';
 import { ClosedError } from '../errors/errors.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
+import { ExpectedCluster } from '../expected-cluster.ts';
 import { attemptsPerCallMax, firstAnswerMsMax, notLeaderMsMax } from '../limits.ts';
 import { ClientLogin } from '../login/client-login.ts';
 import { withLogin } from '../login/logged-in-channel.ts';
@@ -34,6 +35,7 @@ export class Connection {
   readonly platform: ClientPlatform;
   readonly settings: ClientSettings;
   readonly channels: Channels;
+  readonly expectedCluster: ExpectedCluster;
   readonly #callMetadata: ReadonlyMap<string, string>;
   readonly #login: ClientLogin | undefined;
   #learned: readonly ServerAddress[] = [];
@@ -52,8 +54,10 @@ export class Connection {
     if (shared === undefined)
       this.#login = credentials && new ClientLogin(credentials, platform, settings.requestTimeoutMs);
     const rpc = shared ?? withLogin(withTls(platform.rpc, settings.tls), this.#login);
-    this.channels = new Channels(rpc, platform, { ...options, bootstrapServers: settings.bootstrapServers });
-    this.#turn = platform.randomness.uint32() % settings.bootstrapServers.length;
+    const { bootstrapServers } = settings;
+    this.expectedCluster = settings.shared?.expectedCluster ?? new ExpectedCluster(bootstrapServers);
+    this.channels = new Channels(rpc, platform, { ...options, bootstrapServers, expected: this.expectedCluster });
+    this.#turn = platform.randomness.uint32() % bootstrapServers.length;
     this.#callMetadata = new Map([['ottla-client-id', settings.clientId]]);
   }
 
@@ -177,7 +181,7 @@ export class Connection {
         if (thrown instanceof NotPrimaryError && refusals < servers.length) {
           if (attempt === 1 && refusals === 0) await this.channels.sites.whenCompared();
           refusals += 1;
-          if (this.channels.sites.asksForPrimary) this.avoid(server);
+          if (thrown.isOtherCluster || this.channels.sites.asksForPrimary) this.avoid(server);
           continue;
         }
         const error = asRpcError(thrown);
@@ -212,7 +216,7 @@ export class Connection {
         if (thrown instanceof WrongNodeError) return call();
         if (!(thrown instanceof NotPrimaryError)) throw thrown;
         await this.channels.sites.whenCompared();
-        if (this.channels.sites.asksForPrimary) throw thrown;
+        if (!thrown.isOtherCluster && this.channels.sites.asksForPrimary) throw thrown;
         return call();
       });
     } catch (thrown) {

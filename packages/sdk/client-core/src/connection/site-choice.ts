@@ -7,26 +7,40 @@
  *
  *     unknown ──two ids──▶ both sites, asks for good
  *        └──all addresses respond with one id──▶ one site, asks no more
+ *
+ * The same comparison tells `ExpectedCluster` which cluster the client means.
  */
 import { type RpcChannel, RpcError } from '@ottla/base';
-import { clusterService, isNotPrimaryRefusal, noDrillKey, primaryOnlyKey, unaryCall } from '@ottla/rpc';
+import {
+  clusterService,
+  isNotPrimaryRefusal,
+  isOtherClusterRefusal,
+  noDrillKey,
+  primaryOnlyKey,
+  unaryCall,
+} from '@ottla/rpc';
 import { addressText, type ServerAddress } from '../address.ts';
+import type { ExpectedCluster, SeenCluster } from '../expected-cluster.ts';
 import { detach } from '../faults.ts';
 import { firstAnswerMsMax, onlyReachableSiteMs } from '../limits.ts';
 import type { ClientPlatform } from '../platform.ts';
 
-/** The node belongs to a site that is not the primary. The call has not begun there. */
+/** The node belongs to a site that is not the primary, or to another cluster. The call has not begun there. */
 export class NotPrimaryError extends RpcError {
   static override readonly ottlaName: string = 'NotPrimaryError';
+  readonly isOtherCluster: boolean;
 
   constructor(cause: RpcError) {
     super('unavailable', cause.message, { cause, isUnprocessed: true });
+    this.isOtherCluster = isOtherClusterRefusal(cause);
   }
 }
 
 export interface SiteChoiceOptions {
   readonly platform: ClientPlatform;
   readonly bootstrapServers: readonly ServerAddress[];
+  /** All parts of one client have the same. */
+  readonly expected: ExpectedCluster;
   /** A channel whose calls do not ask for the primary. Undefined if the client is closed. */
   readonly plainChannel: (address: ServerAddress) => RpcChannel | undefined;
   /**
@@ -63,30 +77,60 @@ export class SiteChoice {
     await this.#comparison;
   }
 
-  /** The same channel, whose calls ask for the primary as long as this client does. */
-  apply(channel: RpcChannel): RpcChannel {
-    if (this.#asksFromMs === Infinity) return channel;
+  /** The same channel, whose calls name the expected cluster, and ask for the primary as long as this client does. */
+  apply(channel: RpcChannel, address: ServerAddress): RpcChannel {
+    const { expected } = this.#options;
+    if (this.#asksFromMs === Infinity && expected.header === undefined) return channel;
     const asking: RpcChannel = {
-      unary: (method, request, options = {}) => unaryCall(asking, method, request, options),
+      unary: (method, request, options = {}) =>
+        this.#afterComparison(() => unaryCall(asking, method, request, options)),
       open: (method, handler, options = {}) => {
         const key = this.#keyFor(method.path);
-        if (key === undefined) return channel.open(method, handler, options);
-        const refused = (error: RpcError): RpcError =>
-          key === primaryOnlyKey ? this.#refused(error) : this.#refusedByDrill(error);
+        const metadata = new Map(options.metadata);
+        if (key !== undefined) metadata.set(key, '1');
+        if (expected.header !== undefined) metadata.set(...expected.header);
         return channel.open(
           method,
           {
             message: (message, bufferRef) => handler.message(message, bufferRef),
             drained: () => handler.drained(),
             ended: () => handler.ended(),
-            failed: (error) => handler.failed(isNotPrimaryRefusal(error) ? refused(error) : error),
+            failed: (error) => handler.failed(this.#failed(error, key, address)),
           },
-          { ...options, metadata: new Map([...(options.metadata ?? []), [key, '1']]) },
+          { ...options, metadata },
         );
       },
       close: () => channel.close(),
     };
     return asking;
+  }
+
+  /** A cluster also refuses the first call of a client that knows it by other names. The caller must not notice that. */
+  async #afterComparison<Response>(call: () => Promise<Response>): Promise<Response> {
+    const { expected } = this.#options;
+    const { header } = expected;
+    try {
+      return await call();
+    } catch (thrown) {
+      const cause = thrown instanceof RpcError ? thrown.cause : undefined;
+      if (!(cause instanceof RpcError && isOtherClusterRefusal(cause))) throw thrown;
+      await this.whenCompared();
+      if (expected.header === header && expected.conflict === undefined) throw thrown;
+      return call();
+    }
+  }
+
+  #failed(error: RpcError, key: string | undefined, address: ServerAddress): RpcError {
+    const { expected } = this.#options;
+    if (isOtherClusterRefusal(error)) {
+      if (!expected.isFinal) this.#beginComparison(error, address);
+      if (expected.conflict === undefined) return new NotPrimaryError(error);
+      return new RpcError('failedPrecondition', expected.conflict, { cause: error, isUnprocessed: true });
+    }
+    if (key === undefined || !isNotPrimaryRefusal(error)) return error;
+    if (key === noDrillKey) return this.#refusedByDrill(error);
+    if (!this.#knowsBothSites && this.asksForPrimary) this.#beginComparison(error, address);
+    return new NotPrimaryError(error);
   }
 
   #keyFor(path: string): string | undefined {
@@ -102,43 +146,51 @@ export class SiteChoice {
     return new RpcError('failedPrecondition', message, { cause: refusal, isUnprocessed: true });
   }
 
-  #refused(refusal: RpcError): NotPrimaryError {
-    if (!this.#knowsBothSites && this.asksForPrimary && this.#comparison === undefined) {
-      this.#comparison = this.#compare(refusal.message).finally(() => {
-        this.#comparison = undefined;
-      });
-      detach(this.#options.platform.timers, this.#comparison);
-    }
-    return new NotPrimaryError(refusal);
+  #beginComparison(refusal: RpcError, refusing: ServerAddress): void {
+    if (this.#comparison !== undefined) return;
+    this.#comparison = this.#compare(refusal, refusing).finally(() => {
+      this.#comparison = undefined;
+    });
+    detach(this.#options.platform.timers, this.#comparison);
   }
 
-  async #compare(reason: string): Promise<void> {
-    const { bootstrapServers, platform, usesOnlyReachableSite } = this.#options;
-    const ids = await Promise.all(bootstrapServers.map((address) => this.#clusterIdAt(address)));
-    const silent = bootstrapServers.filter((_, index) => ids[index] === undefined);
-    const sites = new Set(ids.filter((id) => id !== undefined)).size;
-    if (sites === 0) return;
+  /** The refusing node is asked too, because all bootstrap addresses may be silent, or lead to older nodes. */
+  async #compare(refusal: RpcError, refusing: ServerAddress): Promise<void> {
+    const { bootstrapServers, expected } = this.#options;
+    const responses = await Promise.all([...bootstrapServers, refusing].map((address) => this.#clusterAt(address)));
+    const silent = bootstrapServers.filter((_, index) => responses[index] === undefined);
+    const seen = responses.filter((response) => response !== undefined);
+    expected.learn(seen, silent.length === 0);
+    if (silent.length === bootstrapServers.length) return;
     this.#silent = silent;
-    if (sites > 1) this.#knowsBothSites = true;
+    if (seen.some(({ clusterId }) => clusterId !== seen[0]?.clusterId)) this.#knowsBothSites = true;
     else if (silent.length === 0) this.#asksFromMs = Infinity;
-    else if (usesOnlyReachableSite) this.#asksFromMs = platform.clock.monotonicMs() + onlyReachableSiteMs;
+    else if (isNotPrimaryRefusal(refusal)) this.#onlyStandbyResponds(refusal.message);
+  }
+
+  #onlyStandbyResponds(reason: string): void {
+    const { platform, usesOnlyReachableSite } = this.#options;
+    if (usesOnlyReachableSite) this.#asksFromMs = platform.clock.monotonicMs() + onlyReachableSiteMs;
     else if (!this.#hasWarned) {
       this.#hasWarned = true;
       platform.logger.warn('client.primary.unreachable', {
         reason,
-        silent: silent.map(addressText).join(','),
+        silent: this.#silent.map(addressText).join(','),
         advice:
           'the client waits, because a silent address may be that of the primary; add the addresses of the primary to bootstrapServers, or for a drill remove the silent ones',
       });
     }
   }
 
-  /** Undefined if the address does not respond. */
-  async #clusterIdAt(address: ServerAddress): Promise<string | undefined> {
+  /** Undefined if the address does not respond, or its cluster has not formed yet. */
+  async #clusterAt(address: ServerAddress): Promise<SeenCluster | undefined> {
     const channel = this.#options.plainChannel(address);
     const cluster = await channel
       ?.unary(clusterService.describeCluster, {}, { deadlineMs: firstAnswerMsMax })
       .catch(() => undefined);
-    return cluster?.clusterId;
+    if (cluster === undefined || cluster.clusterId === '') return undefined;
+    // A standby of version 0.6.0 reports only its origin.
+    const { clusterId, originClusterId, pairId = originClusterId } = cluster;
+    return { address: addressText(address), clusterId, pairId };
   }
 }

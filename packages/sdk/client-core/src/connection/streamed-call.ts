@@ -3,6 +3,7 @@ import { RpcError, type RpcMethod, type RpcStream } from '@ottla/base';
 import type { ServerAddress } from '../address.ts';
 import { errorOfRpc } from '../errors/from-server.ts';
 import type { Connection } from './connection.ts';
+import { NotPrimaryError } from './site-choice.ts';
 
 /** A call with several responses. */
 export interface StreamedCall<Request, Response> {
@@ -22,7 +23,8 @@ export async function* responsesOf<Request, Response>(
   connection: Connection,
   call: StreamedCall<Request, Response>,
 ): AsyncGenerator<Response> {
-  const servers = connection.settings.bootstrapServers;
+  const { bootstrapServers } = connection.settings;
+  const servers = [...bootstrapServers];
   for (const [at, server] of servers.entries()) {
     const incoming = new Incoming(connection, server, call);
     let hasBegun = false;
@@ -35,6 +37,11 @@ export async function* responsesOf<Request, Response>(
       }
     } catch (thrown) {
       if (!(thrown instanceof RpcError)) throw thrown;
+      // The server may accept the call when the client has compared its addresses.
+      if (thrown instanceof NotPrimaryError && servers.length === bootstrapServers.length) {
+        servers.push(server);
+        await connection.channels.sites.whenCompared();
+      }
       const isAway = thrown.code === 'unavailable' || thrown.code === 'deadlineExceeded';
       if (hasBegun || !isAway || at === servers.length - 1) throw errorOfRpc(thrown, call.about);
     } finally {

@@ -1,0 +1,50 @@
+/** Compares this cluster with what a call expects of it. A client with the addresses of two sites so reaches only their primary. */
+import { hostAndPort, type RpcCallInfo } from '@ottla/base';
+import { type MetadataAccess, type MetadataImage, pairIdOf, whyNotPrimary } from '@ottla/metadata-core';
+import { expectedClusterKeys, noDrillKey, primaryOnlyKey } from '@ottla/rpc';
+
+export interface SiteChecks {
+  /** The check of this site's role that a call asks for, if it asks for one. It is repeated while the call lasts. */
+  roleCheck(call: RpcCallInfo): (() => string | undefined) | undefined;
+  /** Undefined if the call may begin in this cluster. */
+  whyOtherCluster(call: RpcCallInfo): string | undefined;
+}
+
+export function siteChecks(metadata: Pick<MetadataAccess, 'image'>): SiteChecks {
+  const primaryOnly = (): string | undefined => whyNotPrimary(metadata.image());
+  const noDrill = (): string | undefined => (metadata.image().standby?.phase === 'drill' ? primaryOnly() : undefined);
+  return {
+    roleCheck(call) {
+      if (call.metadata.has(primaryOnlyKey)) return primaryOnly;
+      return call.metadata.has(noDrillKey) ? noDrill : undefined;
+    },
+    whyOtherCluster: (call) => whyOtherCluster(metadata.image(), call.metadata),
+  };
+}
+
+function whyOtherCluster(image: MetadataImage, expected: RpcCallInfo['metadata']): string | undefined {
+  const { clusterId } = image.cluster;
+  const pairId = pairIdOf(image);
+  // Neither a cluster that has not formed nor a new standby knows its ids. They accept no records, and operators must reach them.
+  if (clusterId === '' || pairId === '') return undefined;
+  const expectedPair = expected.get(expectedClusterKeys.pairId);
+  if (expectedPair !== undefined && expectedPair !== encodeURI(pairId ?? ''))
+    return `This cluster, ${clusterId}, is not one of the paired sites that the client uses. Pair it with their primary, or restart the client with only this cluster's addresses.`;
+  const expectedId = expected.get(expectedClusterKeys.clusterId);
+  if (expectedId !== undefined && expectedId !== encodeURI(clusterId))
+    return `This is cluster ${clusterId}, but the client uses cluster ${expectedId}. Remove this cluster's addresses from bootstrapServers.`;
+  const addresses = expected.get(expectedClusterKeys.addresses);
+  const mustCompare =
+    expectedId === undefined ? addresses !== undefined && !advertisesAll(image, addresses) : pairId !== undefined;
+  return mustCompare
+    ? `The client must first check that its bootstrapServers lead to cluster ${clusterId}.`
+    : undefined;
+}
+
+function advertisesAll({ brokers }: MetadataImage, addresses: string): boolean {
+  const missing = new Set(addresses.split(','));
+  for (const { endpoints } of brokers.values())
+    for (const { name, host, port } of endpoints)
+      if (name.startsWith('grpc')) missing.delete(encodeURI(hostAndPort(host, port)));
+  return missing.size === 0;
+}
