@@ -16,7 +16,7 @@ beforeAll(async () => {
 afterAll(() => Promise.all(clusters.map((cluster) => cluster.stop())));
 
 test('a new client with the addresses of two unrelated clusters writes to neither, and names both', async () => {
-  const options = { bootstrapServers: [addressOf(0), addressOf(1)] };
+  const options = { bootstrapServers: [addressOf(0), addressOf(1)], requestTimeoutMs: 3000 };
   const [producer, coordination] = [new Producer({ ...options, maxBlockMs: 3000 }), new Coordination(options)];
   const message = new RegExp(`not paired with each other: ${addressOf(0)} to cluster .*${addressOf(1)} to cluster`);
 
