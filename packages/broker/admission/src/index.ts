@@ -1,6 +1,6 @@
 export { Admission } from './admission.ts';
 export { Authorizer, type Ground, nodeCaller, type Requester } from './authorization/authorizer.ts';
-export { grpcRules, kafkaRules, type RequestRules } from './authorization/request-rules.ts';
+export { grpcRules, kafkaRules, type RequestRight, type RequestRules } from './authorization/request-rules.ts';
 export { authorizerSettingDeclarations, authorizerSettings } from './authorization/settings.ts';
 export { authorizedOperations } from './authorized-operations.ts';
 export { connectionsAllowed } from './connection-limits.ts';

@@ -31,7 +31,7 @@ import { isTokenRequest, withToken } from './token-requests.ts';
 export interface HttpRoutes {
   /** `target` is the path with the query, as in the first line of a request. */
   answer(method: string, target: string, incoming: Incoming): Promise<Response>;
-  /** Each route as `GET /subjects/:subject`. It needs a row in `httpRules`. */
+  /** Each route as `GET /subjects/:subject`. Each has a rule in `httpRules`. */
   readonly names: readonly string[];
   /** Ends the requests that read records, and closes the clients. */
   close(): Promise<void>;

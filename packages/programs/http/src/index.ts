@@ -10,4 +10,5 @@ export type {
   RegistryAccess,
   TopicAccess,
 } from './node-access.ts';
+export { restOperations, routeNameOf } from './rest/routes.ts';
 export { httpRules } from './route-rules.ts';

@@ -13,7 +13,7 @@ export {
   RequestFailedError,
   TimedOutError,
 } from '@ottla/client-core';
-export type { AclAdmin } from './acl-admin.ts';
+export type * from './acl-admin.ts';
 export { aclRights } from './acl-rights.ts';
 export type * from './acl-types.ts';
 export * from './admin.ts';
@@ -41,12 +41,12 @@ export {
   listableJobStates,
   listedJobStates,
 } from './job-types.ts';
-export type { MirrorAdmin } from './mirrors/mirror-admin.ts';
+export type * from './mirrors/mirror-admin.ts';
 export type * from './mirrors/mirror-types.ts';
 export * from './moves/move-types.ts';
-export type { ReplicaMoves } from './moves/replica-moves.ts';
+export type * from './moves/replica-moves.ts';
 export { MovesStalledError, type StalledMoves } from './moves/stalled-moves.ts';
-export type { HistoryQuestion, NodeAdmin } from './node-admin.ts';
+export type * from './node-admin.ts';
 export {
   type OffsetReset,
   OffsetResetError,
@@ -54,22 +54,16 @@ export {
   type ResetOffset,
   type ResetTopic,
 } from './offset-reset.ts';
-export type { QueueAdmin, QueueCounts, QueueDescription, QueuePartition } from './queue-admin.ts';
-export type { NewSchedule, ScheduleAdmin, ScheduleDescription } from './schedule-admin.ts';
-export type { StandbyAdmin } from './standby-admin.ts';
+export type * from './queue-admin.ts';
+export type * from './schedule-admin.ts';
+export type * from './standby-admin.ts';
 export type * from './standby-types.ts';
-export type {
-  BackUpOptions,
-  BackupPoint,
-  PartitionStorage,
-  StorageAdmin,
-  StorageDescription,
-} from './storage-admin.ts';
+export type * from './storage-admin.ts';
 export type { RestoreSafeguards, RestoreTopicOptions, RestoreTopicResult, TopicRestore } from './topic-restore.ts';
-export type { TransactionAdmin } from './transaction-admin.ts';
+export type * from './transaction-admin.ts';
 export * from './transaction-types.ts';
 export * from './types.ts';
-export type { UserAdmin, UserListing } from './user-admin.ts';
+export type * from './user-admin.ts';
 export { consequencesOf, titleOfUse } from './uses/consequences.ts';
-export type { UseAdmin } from './uses/use-admin.ts';
+export type * from './uses/use-admin.ts';
 export type * from './uses/use-types.ts';

@@ -1,6 +1,6 @@
 /**
  * FAULT-152: every request of both listeners is sent without rights, with all but one of the rights of its rule, and with
- * exactly these rights. The requests come from the lists of handlers, so a new handler needs a rule and a sample.
+ * exactly these rights. The requests come from the lists of handlers, so a new handler needs a rule.
  */
 
 import { grpcRules, kafkaRules, type RequestRules } from '@ottla/admission';
@@ -57,8 +57,9 @@ function kafkaProbes({ topicId }: Furnished): readonly Probe[] {
   }));
 }
 
-function grpcProbes({ sessionId }: Furnished): readonly Probe[] {
-  return grpcSamples(sessionId).map(({ name, method, request }) => ({
+function grpcProbes({ sessionId }: Furnished, { registrations }: GrpcRig): readonly Probe[] {
+  const methods = registrations.map(({ method }) => method);
+  return grpcSamples(sessionId, methods).map(({ name, method, request }) => ({
     name,
     title: name,
     async send(rig) {
@@ -137,7 +138,11 @@ function comparable(response: string): string {
     .replaceAll(`Code":${ErrorCode.UNKNOWN_TOPIC_ID}`, 'Code":29');
 }
 
-const listeners: readonly (readonly [string, RequestRules, (furnished: Furnished) => readonly Probe[]])[] = [
+const listeners: readonly (readonly [
+  string,
+  RequestRules,
+  (furnished: Furnished, rig: GrpcRig) => readonly Probe[],
+])[] = [
   ['Kafka', kafkaRules, kafkaProbes],
   ['gRPC', grpcRules, grpcProbes],
 ];
@@ -149,7 +154,7 @@ test('each handler has a rule, and each rule has a sample', async () => {
 
   expect(new Set(Object.keys(grpcRules).map((name) => name.split(':')[0]))).toEqual(new Set(methods));
   for (const [, rules, probesOf] of listeners)
-    expect(new Set(probesOf(nothing).map(({ name }) => name))).toEqual(new Set(Object.keys(rules)));
+    expect(new Set(probesOf(nothing, rig).map(({ name }) => name))).toEqual(new Set(Object.keys(rules)));
   await rig.node.stop();
 });
 
@@ -157,7 +162,7 @@ test.each(listeners)(
   '%s: a request is refused, without an effect and without a trace of its resources, unless it has all rights of its rule',
   async (listener, rules, probesOf) => {
     const [full, empty] = [await startSecured(), await startSecured()];
-    const probes = probesOf(await furnish(full)).map((probe) => ({ ...probe, ...rules[probe.name]! }));
+    const probes = probesOf(await furnish(full), full).map((probe) => ({ ...probe, ...rules[probe.name]! }));
     const refusedIn = async (probe: (typeof probes)[number], title: string): Promise<string> => {
       const before = stateOf(full);
       const response = await probe.send(full);

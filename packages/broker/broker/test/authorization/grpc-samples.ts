@@ -1,4 +1,7 @@
-/** A request for each row of `grpcRules`. They name the resources that `furnish` creates. */
+/**
+ * A request for each row of `grpcRules`. They name the resources that `furnish` creates. A method needs no sample here if the
+ * defaults of its message serve; see `defaultSample`.
+ */
 import type { RpcMethod } from '@ottla/base';
 import * as rpc from '@ottla/rpc';
 import { batchOf } from '../support/batches.ts';
@@ -23,6 +26,13 @@ function sample<Request, Response>(
   const request = { ...method.request.decode(new Uint8Array(0)), ...fields };
   const name = variant === undefined ? nameOf(method) : `${nameOf(method)}: ${variant}`;
   return { name, method, request };
+}
+
+/** The fields `topic` and `groupId` name the furnished topic and group. All others have their defaults. */
+function defaultSample(method: RpcMethod<unknown, unknown>): GrpcSample {
+  const empty = method.request.decode(new Uint8Array(0)) as object;
+  const names = Object.entries({ topic: 't', groupId: 'g' }).filter(([field]) => field in empty);
+  return sample(method, Object.fromEntries(names));
 }
 
 const place = { topic: 't', partition: 0 };
@@ -99,7 +109,16 @@ function coordinationSamples(sessionId: number): readonly GrpcSample[] {
   ];
 }
 
-export function grpcSamples(sessionId: number): readonly GrpcSample[] {
+/** In the order in which they are sent with their rights. `methods` are those that the listener serves. */
+export function grpcSamples(sessionId: number, methods: readonly RpcMethod<unknown, unknown>[]): readonly GrpcSample[] {
+  const written = writtenSamples(sessionId);
+  const last = sample(rpc.adminService.deleteTopics, { topics });
+  const paths = new Set([...written, last].map(({ method }) => method.path));
+  return [...written, ...methods.filter(({ path }) => !paths.has(path)).map(defaultSample), last];
+}
+
+/** A listing stands here also without fields, because it must come after its resource is created and before that is deleted. */
+function writtenSamples(sessionId: number): readonly GrpcSample[] {
   const { logService: log, messagesService: messages, adminService: admin, groupsService: groups } = rpc;
   const { transactionsService: transactions, quorumService: quorum, replicasService: replicas } = rpc;
   const member = { groupId: 'c', memberId: 'm', sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000, topics: ['t'] };
@@ -110,7 +129,6 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(rpc.queuesService.work, { start: { ...queue, memberId: 'm', requiredConfigs: [] }, recordsMax: 1 }),
     sample(rpc.queuesService.describeQueues, { groupId: 's' }),
     sample(rpc.queuesService.redrive, queue),
-    sample(rpc.jobsService.checkJobOptions),
     sample(rpc.jobsService.getJob, { queue: { ...queue, partition: 0 } }),
     sample(rpc.jobsService.listJobs, { queue: { ...queue, partition: 0 }, state: 'ready', jobsMax: 1 }),
     sample(rpc.jobsService.removeDeadJobs, { queue: { ...queue, partition: 0 } }),
@@ -129,7 +147,6 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(log.fetch, { maxBytes: 1000, partitions: [fetched] }),
     sample(log.listOffsets, { partitions: [{ ...inEpoch, at: { kind: 'latest' } }] }),
     sample(log.offsetForLeaderEpoch, { partitions: [{ ...inEpoch, leaderEpoch: 0 }] }),
-    sample(log.initProducerId),
     sample(log.deleteRecords, { partitions: [{ ...place, beforeOffset: 1 }] }),
     sample(rpc.keysService.readKey, { target: { ...place, topicId: '' } }),
     sample(rpc.keysService.appendToKeys, {
@@ -157,7 +174,6 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(messages.publishBatch, { records }),
     sample(messages.subscribe, { topic: 't', start: { at: { kind: 'earliest' } }, stopAtEnd: true }),
     sample(rpc.clusterService.getMetadata, { topics: ['t'], allowAutoCreate: true }),
-    sample(rpc.clusterService.describeCluster),
     sample(admin.createTopics, {
       topics: ['t', 'new'].map((name) => ({
         name,
@@ -176,15 +192,12 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
         { resource, changes: [{ name: 'retention.ms', operation: rpc.ConfigOperation.set, value: '9999999' }] },
       ],
     }),
-    sample(admin.describeQuotas),
     sample(admin.alterQuotas, {
       entries: [{ entity: { user: { name: 'other' } }, limits: [], removals: ['request_rate'] }],
     }),
-    sample(rpc.aclsService.listAcls),
     sample(rpc.aclsService.checkAccess, acl),
     sample(rpc.aclsService.createAcls, { acls: [{ ...acl, resourceName: 'new' }] }),
     sample(rpc.aclsService.deleteAcls, { filters: [acl] }),
-    sample(rpc.usersService.listUsers),
     sample(rpc.usersService.setPassword, { user: 'new', password: 'a long password', create: true }),
     sample(rpc.usersService.deleteUser, { user: 't' }),
     sample(groups.findCoordinators, { groupIds: ['g'] }),
@@ -204,39 +217,13 @@ export function grpcSamples(sessionId: number): readonly GrpcSample[] {
     sample(transactions.transact, { ...producer, call: { kind: 'end', value: { commit: true } } }, 'end'),
     sample(transactions.abortTransaction, producer),
     sample(transactions.transact, { ...producer, call: { kind: 'init', value: { timeoutMs: 1000 } } }, 'init'),
-    sample(quorum.describeQuorum),
     sample(quorum.changeMembers, { remove: [9] }),
     sample(quorum.transferLeader, { to: 1 }),
-    sample(quorum.takeSnapshot),
-    sample(quorum.saveSnapshot),
     sample(quorum.unregisterBroker, { id: 9 }),
-    sample(quorum.raiseFeatureLevels),
     sample(replicas.electLeaders, { type: rpc.ElectionType.preferred, partitions: [place] }),
     sample(replicas.proposeMoves, { aim: { kind: 'rebalance' } }),
     sample(replicas.reassignPartitions, { partitions: [{ partition: place, replicaIds: [1] }] }),
-    sample(replicas.listReassignments),
-    sample(rpc.balancerService.describeBalancer),
-    sample(rpc.balancerService.adoptTopic, { topic: 't' }),
-    sample(rpc.mirrorsService.listMirrors),
-    sample(rpc.mirrorsService.checkMirror),
-    sample(rpc.mirrorsService.createMirror),
-    sample(rpc.mirrorsService.updateMirror),
-    sample(rpc.mirrorsService.describeMirror),
-    sample(rpc.mirrorsService.verifyMirror),
-    sample(rpc.mirrorsService.promoteMirror),
-    sample(rpc.mirrorsService.deleteMirror),
-    sample(rpc.standbyService.describeStandby),
-    sample(rpc.standbyService.pairSite),
-    sample(rpc.standbyService.changeSite),
-    sample(rpc.diagnosisService.describeHistory, { topic: 't', groupId: 'g' }),
-    sample(rpc.diagnosisService.examineNode),
-    sample(rpc.storageService.describeStorage),
-    sample(rpc.storageService.requestBackupPoint),
-    sample(rpc.storageService.keepBackupPoint),
-    sample(rpc.storageService.releaseBackupPoint),
-    sample(rpc.storageService.takeOverBucket),
     sample(rpc.storageService.restoreTopic, { topic: 't' }),
     sample(rpc.storageService.restoreTopic, { topic: 't', replace: true }, 'with replace'),
-    sample(admin.deleteTopics, { topics }),
   ];
 }

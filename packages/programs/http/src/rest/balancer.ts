@@ -5,6 +5,7 @@ const describeBalancer: Operation = {
   id: 'describeBalancer',
   method: 'get',
   path: '/cluster/balancer',
+  rights: ['describe cluster'],
   summary:
     'Describes the moves, plan and obstacles of the balancer, as `balancer.status` of the admin SDK does. The configs `balancer.mode` and `balancer.paused` of the cluster control it.',
   answer: sdkObject('BalancerStatus'),
@@ -15,6 +16,7 @@ const adoptTopic: Operation = {
   id: 'adoptTopic',
   method: 'post',
   path: '/topics/{topic}/adopt',
+  rights: ['alter cluster'],
   summary: 'Lets the balancer move the partitions of a topic that were placed by hand.',
   answer: members({ partitions: integer('Their number.') }),
   run: async ({ c, param }) => ({ partitions: await c.var.clients.admin.balancer.adopt(param('topic')) }),

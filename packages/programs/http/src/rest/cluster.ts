@@ -16,6 +16,7 @@ const describeCluster: Operation = {
   id: 'describeCluster',
   method: 'get',
   path: '/cluster',
+  rights: [],
   summary: 'Lists the brokers that are in service, with their gRPC addresses.',
   answer: members({
     clusterId: text(),
@@ -30,6 +31,7 @@ const describeQuorum: Operation = {
   id: 'describeQuorum',
   method: 'get',
   path: '/cluster/quorum',
+  rights: ['describe cluster'],
   summary: 'Describes the metadata quorum and all registered brokers, as `describeQuorum` of the admin SDK does.',
   answer: sdkObject('ClusterHealth'),
   run: ({ c }) => c.var.clients.admin.describeQuorum(),
@@ -44,6 +46,7 @@ const describeNode: Operation = {
   id: 'describeNode',
   method: 'get',
   path: '/nodes/{node}',
+  rights: ['describe cluster'],
   summary: 'Describes a node. A broker in service examines itself for that, which syncs its disk a few times.',
   answer: members({
     id: integer(),
@@ -70,6 +73,8 @@ const listNodePartitions: Operation = {
   id: 'listNodePartitions',
   method: 'get',
   path: '/nodes/{node}/partitions',
+  rights: ['describe topic'],
+  isListing: true,
   summary: 'Lists the partitions that have a replica on a node.',
   answer: members({
     partitions: list(

@@ -23,11 +23,13 @@ const described = members({
 
 function operationsOf(owner: Owner, path: string, type: ConfigResource['type']): readonly Operation[] {
   const name = owner.toLowerCase();
+  const resource = type === 'broker' ? 'cluster' : type;
   const resourceOf = ({ param }: Call<unknown>): ConfigResource => ({ type, name: param(name) });
   const describe: OperationWithId<`describe${Owner}Configs`> = {
     id: `describe${owner}Configs`,
     method: 'get',
     path,
+    rights: [`describeConfigs ${resource}`],
     summary: `Lists the effective configs of the ${name}.`,
     answer: members({ configs: list(described) }),
     run: async (call) => ({ configs: await call.c.var.clients.admin.describeConfigs(resourceOf(call)) }),
@@ -36,6 +38,7 @@ function operationsOf(owner: Owner, path: string, type: ConfigResource['type']):
     id: `alter${owner}Configs`,
     method: 'patch',
     path,
+    rights: [`alterConfigs ${resource}`],
     summary: `Changes these configs of the ${name}, all or none.`,
     body: configValues,
     run: (call) => {

@@ -140,6 +140,7 @@ export const encodeValue: Operation = {
   id: 'encodeValue',
   method: 'post',
   path: '/subjects/{subject}/encode',
+  rights: ['read subject'],
   summary: 'Encodes JSON with the latest schema of a subject. The answer can be written as a record.',
   body: members({ value: { description: 'Any JSON. No number is rounded.' } }),
   answer: members({ value: text(), valueEncoding: choice(['base64']) }),

@@ -20,6 +20,8 @@ export const followKey: Operation = {
   id: 'followKey',
   method: 'get',
   path: '/topics/{topic}/key/events',
+  rights: ['read topic'],
+  rightsNote: 'With a token, its issuer needs the right.',
   summary:
     'The committed records of a key, and then each new one. `Last-Event-ID` resumes on any node. An event named `live` follows the stored records, `deleted` says that older ones may be missing, and `failure` ends the stream.',
   query: {
@@ -100,6 +102,7 @@ export const issueKeyToken: Operation = {
   id: 'issueKeyToken',
   method: 'post',
   path: '/topics/{topic}/key/tokens',
+  rights: ['read topic'],
   summary:
     'Issues a token with which a web page follows one key, or the keys with a prefix, for as long as the caller may read the topic.',
   body: members({

@@ -10,6 +10,8 @@ const listGroups: Operation = {
   id: 'listGroups',
   method: 'get',
   path: '/groups',
+  rights: ['describe group'],
+  isListing: true,
   summary: 'Lists the groups.',
   answer: members({ groups: list(members(summary)), 'incompleteBecause?': text('Why groups are missing.') }),
   run: ({ c }) => c.var.clients.admin.listGroups(),
@@ -19,6 +21,8 @@ const describeGroup: Operation = {
   id: 'describeGroup',
   method: 'get',
   path: '/groups/{group}',
+  rights: ['describe group'],
+  rightsNote: 'Offsets need describe on their topic.',
   summary: 'Describes the members, offsets and lag of a group. Unknown numbers are -1.',
   answer: members({
     ...summary,
@@ -51,6 +55,7 @@ const deleteGroup: Operation = {
   id: 'deleteGroup',
   method: 'delete',
   path: '/groups/{group}',
+  rights: ['delete group'],
   summary: 'Deletes a group without members, and its offsets.',
   run: ({ c, param }) => c.var.clients.admin.deleteGroups([param('group')]),
 };
@@ -71,6 +76,7 @@ const resetOffsets: Operation = {
   id: 'resetOffsets',
   method: 'post',
   path: '/groups/{group}/reset',
+  rights: ['read group', 'read topic'],
   summary: 'Sets the offsets of a group without members: to a position or time, or each to its own offset.',
   body: {
     anyOf: [

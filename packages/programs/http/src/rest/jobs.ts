@@ -53,6 +53,7 @@ const listJobs: Operation = {
   id: 'listJobs',
   method: 'get',
   path: `${queuePath}/jobs`,
+  rights: ['read group', 'read topic'],
   summary: 'Lists the jobs in one state by partition and offset, with why and until when they wait.',
   query: {
     state: choice(listableJobStates, '`completed` needs a queue that keeps results.'),
@@ -71,6 +72,7 @@ const getJob: Operation = {
   id: 'getJob',
   method: 'get',
   path: `${queuePath}/jobs/{job}`,
+  rights: ['read group', 'read topic'],
   summary: 'Describes the job with this partition and offset, such as `0-42`, or with this `customId`.',
   answer: job,
   run: async (call) => {
@@ -89,6 +91,7 @@ const cancelJob: Operation = {
   id: 'cancelJob',
   method: 'post',
   path: `${queuePath}/jobs/{job}/cancel`,
+  rights: ['read group', 'read topic'],
   summary: 'Ends a ready, delayed, blocked or dead job. Its record stays in the topic.',
   query: {
     'active?': flag('Also an active job: its signal is aborted, and it ends as cancelled when its handler stops.'),
@@ -101,6 +104,7 @@ const promoteJob: Operation = {
   id: 'promoteJob',
   method: 'post',
   path: `${queuePath}/jobs/{job}/promote`,
+  rights: ['read group', 'read topic'],
   summary: 'Ends the delay or back-off of a job.',
   answer: members({ promoted: flag('False if the job is not delayed, or if there is none.') }),
   run: async (call) => ({ promoted: await jobsOf(call).promote(call.param('job')) }),
@@ -110,6 +114,7 @@ const drainJobs: Operation = {
   id: 'drainJobs',
   method: 'post',
   path: `${queuePath}/drain`,
+  rights: ['read group', 'read topic'],
   summary: 'Cancels all ready and blocked jobs.',
   body: members({ 'delayed?': flag('Also the delayed jobs.') }),
   answer: members({ drained: integer() }),

@@ -74,6 +74,7 @@ const readLast: Operation = {
   id: 'readLastOfKey',
   method: 'get',
   path: '/topics/{topic}/key',
+  rights: ['read topic'],
   summary: 'Reads the last record of a key. The topic needs the config `key.index.enable`.',
   query: readingQuery,
   answer: members({
@@ -94,6 +95,7 @@ const readHistory: Operation = {
   id: 'readHistoryOfKey',
   method: 'get',
   path: '/topics/{topic}/key/records',
+  rights: ['read topic'],
   summary:
     'Reads a page of the records of a key. For the next page, pass the position of its last record as `after`, or backward as `before`.',
   query: {
@@ -168,6 +170,8 @@ const append: Operation = {
   id: 'appendToKey',
   method: 'post',
   path: '/topics/{topic}/key/records',
+  rights: ['write topic'],
+  rightsNote: 'Also read, to search the key, if the topic has several partitions and the request names none.',
   summary:
     'Stores all records or none, if the key has the expected position. Otherwise the code is `CONFLICT`, and the failure has the current `position`. A failure has `mayBeStored` if the result is unknown.',
   body: members({

@@ -6,6 +6,7 @@ const describeLogin: Operation = {
   id: 'describeLogin',
   method: 'get',
   path: '/login',
+  rights: [],
   summary: 'Names the caller, and the node that answers.',
   answer: members({
     'user?': text('Absent without a login.'),
@@ -28,6 +29,7 @@ const logIn: Operation = {
   id: 'logIn',
   method: 'post',
   path: '/login',
+  rights: [],
   summary: 'Sets a cookie that stands for the header `Authorization` of this request, on this node.',
   run: async ({ c }) => {
     const { caller, sessions, node } = c.var;
@@ -42,6 +44,7 @@ const logOut: Operation = {
   id: 'logOut',
   method: 'delete',
   path: '/login',
+  rights: [],
   summary: 'Ends the session of the cookie.',
   run: async ({ c }) => c.header('set-cookie', c.var.sessions.end(c.env.incoming)),
 };

@@ -5,6 +5,7 @@ const listMirrors: Operation = {
   id: 'listMirrors',
   method: 'get',
   path: '/mirrors',
+  rights: ['describe cluster'],
   summary:
     'Describes the links to other clusters with their lag and their problems, as `mirrors.list` of the admin SDK does.',
   answer: members({ links: list(sdkObject('MirrorStatus')) }),

@@ -13,6 +13,9 @@ const describeUsage: Operation = {
   id: 'describeUsage',
   method: 'get',
   path: '/cluster/usage',
+  rights: ['describe topic'],
+  isListing: true,
+  variantRights: { 'of named topics': ['describe topic'] },
   summary: 'Sums up the partitions of each topic.',
   query: { 'topic?': list(text(), 'Only this topic; may be repeated. Default: all.') },
   answer: members({
@@ -74,6 +77,9 @@ const describeLags: Operation = {
   id: 'describeLags',
   method: 'get',
   path: '/cluster/lags',
+  rights: ['describe group'],
+  isListing: true,
+  variantRights: { 'of named groups': ['describe group'] },
   summary: 'Sums up the lag of each group.',
   query: { 'group?': { ...list(text(), 'Only this group; may be repeated. Default: all.'), maxItems: lagGroupsMax } },
   answer: lags,
@@ -92,6 +98,8 @@ const listConsumers: Operation = {
   id: 'listConsumers',
   method: 'get',
   path: '/topics/{topic}/consumers',
+  rights: ['describe topic'],
+  rightsNote: 'Groups without describe are left out.',
   summary: 'Lists the consumer groups that have offsets or members in a topic, each with its lag in this topic.',
   answer: lags,
   run: async ({ c, param }) => {
@@ -178,6 +186,8 @@ const describeHistory: Operation = {
   id: 'describeHistory',
   method: 'get',
   path: '/cluster/history',
+  rights: ['describe topic', 'describe group'],
+  rightsNote: 'Only for those that it names. The sums leave out others without describe.',
   summary: 'Returns throughput and lag in the last hour.',
   query: {
     'topic?': name('Only the writes to this topic, and the lag in it.'),
@@ -204,6 +214,7 @@ const diagnose: Operation = {
   id: 'diagnose',
   method: 'get',
   path: '/cluster/findings',
+  rights: ['describe cluster'],
   summary: 'Runs the checks of `ottla doctor`. Addresses and clocks are judged from the node that answers.',
   answer: members({
     findings: list(

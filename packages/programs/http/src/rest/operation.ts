@@ -1,7 +1,9 @@
 /**
- * An operation of the REST API is declared once. Its route, the check of its input and its OpenAPI entry follow from that.
- * `npm run fix` also turns its shapes into types, against which its `run` and the console are compiled.
+ * An operation of the REST API is declared once. Its route, the check of its input, its OpenAPI entry and its row in the
+ * reference of rights follow from that. `npm run fix` also turns its shapes into types, against which its `run` and the console are
+ * compiled.
  */
+import type { RequestRight } from '@ottla/admission';
 import type { Context } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import type { RestInput, RestTypes } from './generated/rest-types.ts';
@@ -31,6 +33,16 @@ export interface OperationWithId<Id extends OperationId> {
   readonly method: 'get' | 'post' | 'put' | 'patch' | 'delete';
   /** With parameters in braces. */
   readonly path: string;
+  /**
+   * The caller needs all of them. The services check them, because `run` uses the SDKs as the caller. They are stated here for the
+   * reference, and for a test that sends the request with and without them.
+   */
+  readonly rights: readonly RequestRight[];
+  /** The request is never refused, but its response omits the resources without the rights. */
+  readonly isListing?: true;
+  readonly rightsNote?: string;
+  /** Forms of the request that need other rights, by a phrase such as `of named topics`. They are no listings. */
+  readonly variantRights?: Readonly<Record<string, readonly RequestRight[]>>;
   readonly summary: string;
   readonly query?: Readonly<Record<string, Shape>>;
   readonly body?: Shape;

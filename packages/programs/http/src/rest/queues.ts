@@ -51,6 +51,8 @@ const listQueues: Operation = {
   id: 'listQueues',
   method: 'get',
   path: '/queues',
+  rights: ['describe group', 'describe topic'],
+  isListing: true,
   summary: 'Lists the queues: each share group with each of its topics.',
   answer: queues,
   run: async ({ c }) => ({ queues: await c.var.clients.admin.queues.list() }),
@@ -60,6 +62,8 @@ const describeQueues: Operation = {
   id: 'describeQueues',
   method: 'get',
   path: '/queues/{queue}',
+  rights: ['describe group', 'describe topic'],
+  isListing: true,
   summary: 'Describes the queues of the share group with this name. To pause them, set its config `share.paused`.',
   answer: queues,
   run: async ({ c, param }) => ({ queues: await c.var.clients.admin.queues.describe(param('queue')) }),
@@ -69,6 +73,7 @@ const redrive: Operation = {
   id: 'redrive',
   method: 'post',
   path: '/queues/{queue}/redrive',
+  rights: ['read group', 'read topic'],
   summary: 'Gives dead jobs to their group again, with all attempts.',
   body: members({ topic: text(), 'job?': text('Only this job: partition and offset, such as `0-42`.') }),
   answer: members({ redriven: integer() }),
@@ -95,6 +100,8 @@ const listSchedules: Operation = {
   id: 'listSchedules',
   method: 'get',
   path: '/schedules',
+  rights: ['read topic'],
+  isListing: true,
   summary: 'Lists the schedules.',
   answer: members({
     schedules: list(
@@ -122,6 +129,7 @@ const putSchedule: Operation = {
   id: 'putSchedule',
   method: 'put',
   path: '/topics/{topic}/schedules/{schedule}',
+  rights: ['write topic'],
   summary: 'Creates or replaces a schedule, which writes this record at the planned times.',
   body: members(timesAndRecord),
   answer: members({ nextRunMs }),
@@ -139,6 +147,7 @@ const deleteSchedule: Operation = {
   id: 'deleteSchedule',
   method: 'delete',
   path: '/topics/{topic}/schedules/{schedule}',
+  rights: ['write topic'],
   summary: 'Deletes a schedule. The records of its runs stay.',
   run: async ({ c, param }) => {
     if (!(await c.var.clients.admin.schedules.delete(param('topic'), param('schedule'))))

@@ -28,6 +28,7 @@ const readRecords: Operation = {
   id: 'readRecords',
   method: 'get',
   path: '/topics/{topic}/records',
+  rights: ['read topic'],
   summary: 'Reads the records that exist, by default from the earliest. Those of a partition are in order.',
   query: { ...query, 'limit?': integer('Default: 100.', 1, httpRecordsMax) },
   answer: members({
@@ -113,6 +114,7 @@ const followRecords: Operation = {
   id: 'followRecords',
   method: 'get',
   path: '/topics/{topic}/events',
+  rights: ['read topic'],
   summary:
     'Follows a topic, by default from its end. Each record is an event whose id is a cursor, so `Last-Event-ID` resumes on any node. The first event is named `start`; one named `missed` has offsets that were deleted before they could be read; one named `failure` ends the stream.',
   query,

@@ -59,7 +59,6 @@ export const restOperations: readonly Operation[] = [
 
 export function restRoutes(timers: Timers): Hono<HttpEnv> {
   const routes = new Hono<HttpEnv>();
-  const routeOf = (path: string): string => path.replace(/\{(\w+)\}/g, ':$1');
   routes.get('/openapi.json', (c) => c.json(openApiDocument(restOperations, restPrefix, c.var.node)));
   for (const operation of restOperations) {
     const query = members(operation.query ?? {});
@@ -77,6 +76,15 @@ export function restRoutes(timers: Timers): Hono<HttpEnv> {
     });
   }
   return routes;
+}
+
+/** As the router lists it, such as `GET /api/v1/topics/:topic`. */
+export function routeNameOf({ method, path }: Operation): string {
+  return `${method.toUpperCase()} ${restPrefix}${routeOf(path)}`;
+}
+
+function routeOf(path: string): string {
+  return path.replace(/\{(\w+)\}/g, ':$1');
 }
 
 async function perform(c: Context<HttpEnv>, operation: Operation, queryShape: Shape): Promise<Response> {

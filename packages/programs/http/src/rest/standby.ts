@@ -58,6 +58,7 @@ const describeStandby: Operation = {
   id: 'describeStandby',
   method: 'get',
   path: '/standby',
+  rights: ['describe cluster'],
   summary: 'Describes this site and its pair, as `ottla standby status` does.',
   answer: site,
   run: async ({ c }) => siteOf(await c.var.clients.admin.standby.status()),
@@ -67,6 +68,7 @@ const switchSites: Operation = {
   id: 'switchSites',
   method: 'post',
   path: '/standby/switch',
+  rights: ['alter cluster'],
   summary:
     'Makes this standby the primary without losing a write, as `ottla standby switch` does. Responds when this site is open.',
   answer: site,

@@ -21,6 +21,7 @@ const describeStorage: Operation = {
   id: 'describeStorage',
   method: 'get',
   path: '/cluster/storage',
+  rights: ['describe cluster'],
   summary: 'Describes the bucket, the backup, and how much of each topic is in each tier.',
   query: { 'topic?': text('Also list the partitions of this topic.') },
   answer: members({

@@ -15,6 +15,7 @@ const listUses: Operation = {
   id: 'listTopicUses',
   method: 'get',
   path: '/topics/{topic}/uses',
+  rights: ['describe topic'],
   summary: 'Lists the queues, schedules, links and applications that use a topic.',
   answer: members({ uses: list(members({ ...use, title: text('Such as `queue emails`.') })), ...incomplete }),
   run: async ({ c, param }) => {
@@ -28,6 +29,8 @@ const previewOperation: Operation = {
   id: 'previewTopicOperation',
   method: 'post',
   path: '/topics/{topic}/consequences',
+  rights: ['describe topic'],
+  rightsNote: 'For `configure`, also describeConfigs.',
   summary: 'Says what an operation would do to the uses of a topic, and changes nothing.',
   body: members({
     kind: choice(['delete', 'replace', 'deleteRecords', 'addPartitions', 'configure']),

@@ -13,6 +13,8 @@ const listTopics: Operation = {
   id: 'listTopics',
   method: 'get',
   path: '/topics',
+  rights: ['describe topic'],
+  isListing: true,
   summary: 'Lists the topics.',
   query: { 'internal?': flag('Include those of the cluster itself.') },
   answer: members({ topics: list(members({ ...summary, internal: flag(), 'usedBy?': owner })) }),
@@ -38,6 +40,7 @@ const createTopic: Operation = {
   id: 'createTopic',
   method: 'post',
   path: '/topics',
+  rights: ['create topic'],
   summary: 'Creates a topic.',
   body: members({
     name: text(),
@@ -60,6 +63,7 @@ const describeTopic: Operation = {
   id: 'describeTopic',
   method: 'get',
   path: '/topics/{topic}',
+  rights: ['describe topic'],
   summary: 'Describes the partitions of a topic. Unknown numbers are -1.',
   answer: members({
     name: text(),
@@ -103,6 +107,7 @@ const growTopic: Operation = {
   id: 'growTopic',
   method: 'patch',
   path: '/topics/{topic}',
+  rights: ['alter topic'],
   summary: 'Adds partitions. Records with a key may go to another partition afterwards.',
   body: members({ partitions: integer('The new total.', 1, 2 ** 31 - 1) }),
   run: ({ c, param, input }) => c.var.clients.admin.createPartitions(param('topic'), input.partitions),
@@ -112,6 +117,7 @@ const deleteTopic: Operation = {
   id: 'deleteTopic',
   method: 'delete',
   path: '/topics/{topic}',
+  rights: ['delete topic'],
   summary: 'Deletes a topic with all its records.',
   run: ({ c, param }) => c.var.clients.admin.deleteTopics([param('topic')]),
 };

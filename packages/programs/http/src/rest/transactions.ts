@@ -8,6 +8,8 @@ const listTransactions: Operation = {
   id: 'listTransactions',
   method: 'get',
   path: '/transactions',
+  rights: ['describe transactionalId'],
+  isListing: true,
   summary: 'Lists the transactional ids, each with its open or last transaction.',
   answer: members({
     transactions: list(
@@ -22,6 +24,8 @@ const listBlockingTransactions: Operation = {
   id: 'listBlockingTransactions',
   method: 'get',
   path: '/transactions/blocking',
+  rights: ['describe topic'],
+  isListing: true,
   summary: 'Lists the oldest open transaction of each partition, at which `read_committed` consumers wait.',
   answer: members({
     transactions: list(
@@ -43,6 +47,7 @@ const abortTransaction: Operation = {
   id: 'abortTransaction',
   method: 'post',
   path: '/transactions/{transactionalId}/abort',
+  rights: ['write transactionalId'],
   summary: 'Aborts the open transaction of an id, as its timeout would.',
   answer: members({ aborted: flag('False if none was open.') }),
   run: async ({ c, param }) => ({ aborted: await c.var.clients.admin.transactions.abort(param('transactionalId')) }),

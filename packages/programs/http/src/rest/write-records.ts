@@ -42,6 +42,7 @@ export const writeRecords: Operation = {
   id: 'writeRecords',
   method: 'post',
   path: '/topics/{topic}/records',
+  rights: ['write topic'],
   summary:
     'Writes a record, or an array of records in order, and answers when all in-sync replicas have them. If a part of an array fails, `results` in the failure has the place or the error of each record.',
   body: { anyOf: [givenRecord, { ...list(givenRecord), minItems: 1, maxItems: httpRecordsMax }] },

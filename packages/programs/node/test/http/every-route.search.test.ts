@@ -1,6 +1,6 @@
 /**
  * FAULT-152, FAULT-160: every route of the HTTP port is sent without a login, without rights, with all but one of the rights of its
- * rule, and with exactly these rights. The routes come from the router, so a new one needs a row in `httpRules`.
+ * rule, and with exactly these rights. The routes come from the router, so none can lack a rule in `httpRules`.
  */
 import { Admin } from '@ottla/admin';
 import { Coordination, type Session } from '@ottla/coordination';

@@ -150,10 +150,11 @@ async function spent(): Promise<{ readonly holdMs: number; readonly heapBytes: n
   return (await once(node, 'message'))[0];
 }
 
-function sendAll(name: string, { path, body, count }: Load): Promise<string[]> {
+function sendAll(name: string, load: Load): Promise<string[]> {
+  const { path, body, count } = load;
   const [method = '', pattern = ''] = name.split(' ');
   const { query = '', body: sample, topic = 't' } = samples[name] ?? {};
-  const named: Record<string, string> = { ...values, topic };
+  const named: Record<string, string> = { ...values, topic: load.topic ?? topic };
   const target = path ?? pattern.replace(/:(\w+)\??/g, (_, parameter: string) => named[parameter]!) + query;
   const bodies = Array.from({ length: count }, (_, number) => body?.(number) ?? JSON.stringify(sample));
   return Promise.all(bodies.map((text) => send(method, target, text)));

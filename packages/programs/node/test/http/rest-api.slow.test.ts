@@ -5,7 +5,19 @@ import { describe, expect, it } from 'vitest';
 import { startNode } from '../../src/index.ts';
 import { describeConsoleRoutes } from './console-routes.ts';
 import { describeKeyRecordRoutes } from './key-record-routes.ts';
-import { type Answer, cluster, type Json, ok, paths, portOf, refusal, send, used, valuesOf } from './rest-cluster.ts';
+import {
+  type Answer,
+  cluster,
+  type Json,
+  ok,
+  paths,
+  plainOperations,
+  portOf,
+  refusal,
+  send,
+  used,
+  valuesOf,
+} from './rest-cluster.ts';
 
 async function read(topic: string, query = ''): Promise<Json[]> {
   return (await ok('GET', `/topics/${topic}/records?${query}`))['records'] as Json[];
@@ -428,9 +440,16 @@ describe('administration over HTTP', () => {
     ]);
   });
 
+  it('answers the reads that need no input as their declarations say', async () => {
+    await ok('POST', '/topics', { name: 'declared' });
+
+    for (const { method, path } of plainOperations('declared')) if (method === 'GET') await ok(method, path);
+  });
+
   it('describes the cluster, and has no operation without a test', async () => {
     expect((await ok('GET', '/cluster'))['nodes']).toHaveLength(3);
     expect((await ok('GET', '/cluster/quorum'))['brokers']).toHaveLength(3);
+    for (const { id, method, path } of plainOperations('declared')) if (!used.has(id)) await ok(method, path);
     const documented = Object.values(paths).flatMap((entries) => Object.values(entries).map((one) => one.operationId));
     expect(documented.filter((id) => !used.has(id))).toEqual([]);
   });

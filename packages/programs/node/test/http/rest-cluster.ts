@@ -17,6 +17,8 @@ interface Sending {
 }
 interface Documented {
   readonly operationId: string;
+  readonly parameters: readonly { readonly in: string; readonly required: boolean }[];
+  readonly requestBody?: object;
   readonly responses: Record<string, { readonly content?: Record<string, { readonly schema: object }> }>;
 }
 
@@ -66,6 +68,18 @@ export async function ok(method: string, path: string, body?: unknown, port = po
   expect(ajv.validate(schema, answer.body), ajv.errorsText()).toBe(true);
   used.add(operationId);
   return answer.body;
+}
+
+/** The operations that need nothing but a topic or a node in their path, and that answer with one response. */
+export function plainOperations(topic: string): { id: string; method: string; path: string }[] {
+  return Object.entries(paths).flatMap(([pattern, entries]) =>
+    Object.entries(entries).flatMap(([method, { operationId: id, parameters, requestBody, responses }]) => {
+      const path = pattern.replace('{topic}', topic).replace('{node}', '1');
+      const needsInput = requestBody !== undefined || parameters.some((one) => one.in === 'query' && one.required);
+      const isStream = responses[200]?.content?.['text/event-stream'] !== undefined;
+      return needsInput || isStream || path.includes('{') ? [] : [{ id, method: method.toUpperCase(), path }];
+    }),
+  );
 }
 
 export async function refusal(method: string, path: string, body?: unknown): Promise<string> {

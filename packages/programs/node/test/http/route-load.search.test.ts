@@ -1,4 +1,4 @@
-/** Every route gets its heaviest requests, many at once. The routes come from the router, so a new one needs a row in `loads`. */
+/** Every route gets its heaviest requests, many at once. The routes come from the router, so none can lack a load. */
 import { createHttpRoutes, type NodeAccess } from '@ottla/http';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { measureLoad, routeLoads, startLoadedNode, stopLoadedNode } from './loaded-node.ts';

@@ -1,8 +1,11 @@
 /** The heaviest requests that we know for each route. They name the resources that loaded-node.ts creates. */
+import { restOperations, routeNameOf } from '@ottla/http';
 
 export interface Load {
   /** Replaces the path of the route's sample; with its query. */
   readonly path?: string;
+  /** Replaces the topic in the path of the route's sample. */
+  readonly topic?: string;
   /** The body of the request with this number. */
   readonly body?: (number: number) => string;
   /** Requests at the same time. */
@@ -54,8 +57,8 @@ const appendOf =
   (number: number): string =>
     JSON.stringify({ key: `${prefix}${number}`, expected: null, records: times(count, () => ({ value })) });
 
-/** By the name of the route. */
-export const loads: Readonly<Record<string, readonly Load[]>> = {
+/** By the name of the route. A REST operation without a query and a body needs a row only if `plainLoads` does not serve. */
+const written: Readonly<Record<string, readonly Load[]>> = {
   'POST /api/v1/topics/:topic/records': [
     { path: '/api/v1/topics/rows/records', body: emptyRows, count: 4 },
     { path: '/api/v1/topics/pairs/records', body: numberPairs, count: 15 },
@@ -99,38 +102,24 @@ export const loads: Readonly<Record<string, readonly Load[]>> = {
     { path: '/api/v1/subjects/wide/encode', body: () => `{"value":${repeated(50_000, '{}')}}`, count: 8 },
   ],
   'GET /api/v1/openapi.json': [many],
-  'GET /api/v1/cluster': [many],
-  'GET /api/v1/cluster/quorum': [many],
-  'GET /api/v1/cluster/balancer': [many],
-  'GET /api/v1/mirrors': [many],
-  'GET /api/v1/standby': [many],
   'POST /api/v1/standby/switch': [{ count: 50, status: 400 }],
-  'POST /api/v1/topics/:topic/adopt': [at('/api/v1/topics/partitioned/adopt')],
   'GET /api/v1/cluster/storage': [many],
-  'GET /api/v1/cluster/configs': [many],
   'PATCH /api/v1/cluster/configs': configs,
-  'GET /api/v1/nodes/:node/configs': [many],
   'PATCH /api/v1/nodes/:node/configs': configs,
   'GET /api/v1/topics': [many],
   'POST /api/v1/topics': [
     { body: (number) => JSON.stringify({ name: `new-${number}` }), count: 50 },
     refused(400, () => `{"name":"configured","configs":${manyConfigs()}}`),
   ],
-  'GET /api/v1/topics/:topic': [at('/api/v1/topics/partitioned')],
   'PATCH /api/v1/topics/:topic': [{ body: () => '{"partitions":200}', count: 1 }],
   'DELETE /api/v1/topics/:topic': [at('/api/v1/topics/partitioned', 1)],
   'GET /api/v1/topics/:topic/uses': [{ count: 20 }],
   'POST /api/v1/topics/:topic/consequences': [{ count: 20 }],
-  'GET /api/v1/topics/:topic/configs': [many],
   'PATCH /api/v1/topics/:topic/configs': configs,
-  'GET /api/v1/groups': [many],
-  'GET /api/v1/groups/:group': [many],
-  'DELETE /api/v1/groups/:group': [single],
   'POST /api/v1/groups/:group/reset': [
     { body: () => '{"to":"latest","topics":[{"topic":"partitioned"}]}', count: 10 },
     { body: once(() => ({ offsets: times(90_000, () => ({ topic: 't', partition: 0, offset: 0 })) })), count: 1 },
   ],
-  'GET /api/v1/groups/:group/configs': [many],
   'PATCH /api/v1/groups/:group/configs': configs,
   'GET /api/v1/cluster/usage': [many],
   'GET /api/v1/cluster/lags': [{ count: 4 }],
@@ -158,7 +147,6 @@ export const loads: Readonly<Record<string, readonly Load[]>> = {
       once(() => ({ everyMs: 1_000, value: long })),
     ),
   ],
-  'DELETE /api/v1/topics/:topic/schedules/:schedule': [single],
   'GET /api/v1/cluster/findings': [{ count: 20 }],
   'GET /api/v1/transactions': [many],
   'GET /api/v1/transactions/blocking': [many],
@@ -175,8 +163,6 @@ export const loads: Readonly<Record<string, readonly Load[]>> = {
   'DELETE /api/v1/key': [single],
   'GET /api/v1/locks': [many],
   'GET /api/v1/elections': [many],
-  'DELETE /api/v1/sessions/:session': [single],
-  'GET /api/v1/users': [many],
   'POST /api/v1/users': [
     { body: (number) => JSON.stringify({ name: `user${number}`, password: 'a long password' }), count: 50 },
     refused(
@@ -191,7 +177,6 @@ export const loads: Readonly<Record<string, readonly Load[]>> = {
       once(() => ({ password: long })),
     ),
   ],
-  'DELETE /api/v1/users/:user': [single],
   'GET /api/v1/acls': [{ count: 30 }],
   'POST /api/v1/acls': [
     many,
@@ -202,8 +187,6 @@ export const loads: Readonly<Record<string, readonly Load[]>> = {
   ],
   'DELETE /api/v1/acls': [single],
   'GET /api/v1/acls/decision': [many],
-  'GET /api/v1/login': [many],
-  'POST /api/v1/login': [many],
   'DELETE /api/v1/login': [many],
 
   'GET /': [many],
@@ -242,3 +225,15 @@ export const loads: Readonly<Record<string, readonly Load[]>> = {
   'PUT /mode/:subject?': [many, { body: withJunk({ mode: 'READWRITE' }), count: 4 }],
   'DELETE /mode/:subject?': [single],
 };
+
+/** Without a query and a body, only the resources in the path can make a request heavy. */
+function plainLoads(method: string, path: string): readonly Load[] {
+  if (method === 'delete') return [single];
+  return path.includes('{topic}') ? [many, { ...many, topic: 'partitioned' }] : [many];
+}
+
+const plain = restOperations
+  .filter((operation) => !operation.query && !operation.body && !(routeNameOf(operation) in written))
+  .map((operation) => [routeNameOf(operation), plainLoads(operation.method, operation.path)] as const);
+
+export const loads: Readonly<Record<string, readonly Load[]>> = { ...written, ...Object.fromEntries(plain) };
