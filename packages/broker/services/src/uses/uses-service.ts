@@ -83,7 +83,6 @@ export class UsesService {
     const all = declaredUses(metadata.image());
     const before = byPath(all.filter((use) => use.kind === kind && use.name === name));
     const after = byPath(request.topics.map((topic) => ({ ...topic, kind, name })));
-    if (all.length - before.size + after.size > declaredUsesMax) return refused(tooMany);
     const operations: KeyOperation[] = [];
     let denial: ProtocolOutcome | undefined;
     for (const [path, use] of new Map([...after, ...before])) {
@@ -94,6 +93,9 @@ export class UsesService {
       if (!before.has(path))
         operations.push({ kind: 'put', path, value: new Uint8Array(0), sequential: false, session: undefined });
     }
+    // A use that the caller may not remove stays, so it makes no room for a new one.
+    const growth = operations.reduce((sum, operation) => sum + (operation.kind === 'put' ? 1 : -1), 0);
+    if (all.length + growth > declaredUsesMax) return refused(tooMany);
     const failure = await this.#store(operations);
     if (failure !== undefined) return refused(failure);
     if (operations.length > 0) admission.audit.changed(caller, 'uses.declare', { kind, name, topics: after.size });
