@@ -154,3 +154,13 @@ test('a token logs its owner in until it expires', async () => {
   await time.advance(1);
   expect(authenticator.endOf(result.principal)?.message).toContain('expired');
 });
+
+test('a Basic header without a colon is refused, and its text is not logged', async () => {
+  const authorization = `Basic ${btoa('pencil')}`;
+
+  const { refusal } = await time.settle(authenticator.authenticate({ ...client, listener: 'http', authorization }));
+
+  expect(refusal?.message).toContain('Basic needs user:password');
+  expect(logger.events).toHaveLength(1);
+  expect(JSON.stringify(logger.events)).not.toContain('pencil');
+});

@@ -1,6 +1,6 @@
 import { RegistryCode, type SchemaReference } from '@ottla/metadata-core';
 import { expect, test } from 'vitest';
-import { checkedSchemaCharsMax } from '../src/limits.ts';
+import { checkedSchemaCharsMax, referencedSchemasMax } from '../src/limits.ts';
 import { SchemaResolver } from '../src/resolve-schema.ts';
 import { Registry, refusalOf } from './registry.ts';
 
@@ -47,4 +47,12 @@ test('the size limit applies to all schemas of a check together', () => {
   resolver.resolve(half);
 
   expect(refusalOf(() => resolver.resolve(using()))?.code).toBe(RegistryCode.tooLarge);
+});
+
+test('a schema references a limited number of others', () => {
+  const resolver = new SchemaResolver(shop().state);
+  const allowed = Array.from({ length: referencedSchemasMax }, (_, index) => ({ ...to('address'), name: `${index}` }));
+
+  expect(resolver.resolve(using(...allowed)).references).toHaveLength(referencedSchemasMax);
+  expect(refusalOf(() => resolver.resolve(using(...allowed, to('address'))))?.code).toBe(RegistryCode.tooLarge);
 });
