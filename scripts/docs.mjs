@@ -1,19 +1,24 @@
 /**
- * `npm run docs [-- --serve]`: builds the site in `docs/.vitepress/dist`. With `--serve`, it shows the pages while you edit them. The
- * site has a lock file of its own, so that nobody else installs its tools.
+ * `npm run docs`: checks the links of all Markdown files, and builds the site in `docs/.vitepress/dist`. With `--links`, it only checks the
+ * links. With `--serve`, it shows the pages while you edit them. The site has a lock file of its own, so that nobody else installs its tools.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { npm, root, run } from './run.mjs';
 
-const { values } = parseArgs({ options: { serve: { type: 'boolean' } } });
+const { values } = parseArgs({ options: { links: { type: 'boolean' }, serve: { type: 'boolean' } } });
+// VitePress checks neither anchors nor files outside docs/.
+const remark =
+  'docs/node_modules/remark-cli/cli.js . --rc-path docs/package.json --ignore-path .gitignore --no-stdout --quiet --frail';
 const vitepress = ['docs/node_modules/vitepress/bin/vitepress.js', values.serve ? 'dev' : 'build', 'docs'];
+const steps = [
+  ...(values.serve ? [] : [remark.split(' ')]),
+  ...(values.links ? [] : [['docs/.vitepress/api.mjs'], vitepress]),
+];
 
-process.exitCode =
-  (await install()) ||
-  (await run(process.execPath, ['docs/.vitepress/api.mjs'])) ||
-  (await run(process.execPath, vitepress));
+process.exitCode = await install();
+for (const step of steps) process.exitCode ||= await run(process.execPath, step);
 
 /** Returns an exit code. */
 async function install() {

@@ -1,4 +1,4 @@
-/** The checks of `tidy.mjs` for documents: their length, links and paths, and the lists of faults, marks, invariants and limits. */
+/** The checks of `tidy.mjs` for documents: their length, the paths in them, and the lists of faults, marks, invariants and limits. */
 import { posix } from 'node:path';
 
 const readmeWordsMax = 1000;
@@ -9,7 +9,7 @@ export function documentProblems(files, read) {
   const pages = files.filter((path) => path.endsWith('.md'));
   const code = files.filter((path) => /\.(tsx?|mjs|cjs|proto|py|sh|ya?ml)$/.test(path));
   const repository = { paths, pages, code, read };
-  return [lengths, contents, links, namedPaths, faults, marks, invariants, limits].flatMap((check) => [
+  return [lengths, contents, linkForms, namedPages, namedPaths, faults, marks, invariants, limits].flatMap((check) => [
     ...check(repository),
   ]);
 }
@@ -31,44 +31,32 @@ function* contents({ pages, read }) {
     yield `${page}: no list item of docs/README.md starts with a link to it`;
 }
 
-/** Links of pages, and pages that the code names, lead to a file and to one of its headings. */
-function* links({ paths, pages, code, read }) {
-  const isDead = (target, anchor) =>
-    !paths.has(target) || (anchor !== undefined && target.endsWith('.md') && !anchorsOf(read(target)).has(anchor));
-  for (const page of pages) {
-    const text = withoutBlocks(read(page)).replace(/`[^`]*`/g, '');
-    for (const [, link] of text.matchAll(/\]\((?!\w+:)([^)]+)\)/g)) {
-      const [path, anchor] = link.split('#');
-      const target = path === '' ? page : posix.join(posix.dirname(page), path).replace(/\/$/, '');
-      if (isDead(target, anchor)) yield `${page}: the link to ${link} is dead`;
+/** `npm run docs` finds dead links. It would accept these: a path from the root, a built file, and an anchor with a capital letter. */
+function* linkForms({ pages, read }) {
+  const form = /\]\((?!\w+:)(\/|([^)]*\/)?(dist|node_modules|coverage|\.cache)[/)]|[^)]*#[^)]*[A-Z])/;
+  for (const page of pages.filter((path) => form.test(read(path))))
+    yield `${page}: ${form.exec(read(page))[0]}: link to a committed file by a relative path, with an anchor in lower case`;
+}
+
+/** Messages and comments name only pages and headings that exist. */
+function* namedPages({ paths, code, read }) {
+  const anchorOf = (title) =>
+    title
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-');
+  const headingsOf = (page) =>
+    read(page)
+      .replace(/^ *```.*?^ *```/gms, '')
+      .match(/(?<=^#+ ).*/gm);
+  const named = /(?:"([A-Z][\w ]+)" in |(?<![\w/]))(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g;
+  for (const path of code) {
+    for (const [name, title, page, anchor] of read(path).matchAll(named)) {
+      const isHeading = (one) => !one || headingsOf(page).map(anchorOf).includes(one);
+      if (!paths.has(page) || ![anchor, title && anchorOf(title)].every(isHeading))
+        yield `${path}: names ${name}, which does not exist`;
     }
   }
-  for (const path of code) {
-    for (const [name, target, anchor] of read(path).matchAll(/(?<![\w/])(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g))
-      if (isDead(target, anchor)) yield `${path}: names ${name}, which does not exist`;
-    for (const [, title, target] of read(path).matchAll(/"([A-Z][\w ]+)" in (docs\/[\w/-]+\.md)/g))
-      if (isDead(target, title.toLowerCase().replaceAll(' ', '-')))
-        yield `${path}: ${target} has no heading "${title}"`;
-  }
-}
-
-function withoutBlocks(text) {
-  return text.replace(/^ *```.*?^ *```/gms, '');
-}
-
-/** The anchors of headings, as GitHub makes them: a repeated one gets a number. */
-function anchorsOf(text) {
-  const anchors = new Set();
-  for (const [, title] of withoutBlocks(text).matchAll(/^#+ (.*)$/gm)) {
-    const name = title
-      .toLowerCase()
-      .replace(/[^\p{L}\d _-]/gu, '')
-      .replaceAll(' ', '-');
-    let anchor = name;
-    for (let count = 1; anchors.has(anchor); count += 1) anchor = `${name}-${count}`;
-    anchors.add(anchor);
-  }
-  return anchors;
 }
 
 /** Paths in backticks exist: from the root, or `src/…` and `test/…` in the README of a package. */
