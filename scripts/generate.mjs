@@ -8,6 +8,11 @@ const generators = [
   'bench/report/render.ts',
 ];
 
-for (const path of generators)
-  if ((await run(tool('tsx'), ['--conditions=@ottla/source', path, ...process.argv.slice(2)])) !== 0)
-    process.exitCode = 1;
+async function generate(path) {
+  const code = await run(tool('tsx'), ['--conditions=@ottla/source', path, ...process.argv.slice(2)]);
+  if (code !== 0) process.exitCode = 1;
+}
+
+// A generator imports what earlier ones write, so only the checks can run side by side.
+if (process.argv.includes('--check')) await Promise.all(generators.map(generate));
+else for (const path of generators) await generate(path);

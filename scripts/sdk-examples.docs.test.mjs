@@ -1,9 +1,9 @@
 /** The doc comments of the exports: the API reference needs them, and each `@example` compiles against the built declarations. */
-import { join } from 'node:path';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { root, sentencesOf } from './documents/markdown.ts';
-import { commentOf, exportsOf, inlineBaseOf, membersOf, sdkImports } from './documents/sdk-exports.ts';
+import { read } from './documents/markdown.ts';
+import { readExports } from './documents/sdk-exports.ts';
+import { compile, pathOf } from './documents/snippets.mjs';
 
 const mainCalls = `Producer Producer.send Producer.transaction Consumer Consumer.poll Queue Queue.add Queue.result Admin
   Coordination Session.lock SchemaRegistry defineTopic Streams liveMap followKey`.split(/\s+/);
@@ -22,15 +22,40 @@ const variables = {
   tx: "import('pg').PoolClient",
 };
 
-const imports = sdkImports();
+const { '.': rootEntry, ...entries } = JSON.parse(read('package.json')).exports;
+const paths = [...Object.values(entries), rootEntry].flatMap((entry) => entry['@ottla/source'] ?? []);
+const commonPath = 'packages/sdk/client-core/src/index.ts';
+const { checker, exportsOf } = readExports([...paths, commonPath]);
+
+/** The root also exports the client, and deprecated parts of the command line. */
+const namesOfRoot = /^([sS]tart)?(Node|Cluster)(Options)?$/;
+const imports = paths.map((path) => ({
+  path,
+  exported: exportsOf(path).filter(({ name }) => path !== rootEntry['@ottla/source'] || namesOfRoot.test(name)),
+}));
+
 const examples = imports.flatMap((home) =>
-  home.exported.flatMap(({ name, declaration }) =>
-    [declaration, ...membersOf(declaration)].flatMap((node) => {
-      const title = node === declaration ? name : `${name}.${node.name.text}`;
-      return commentOf(node).examples.map((code) => ({ title, code, home }));
-    }),
-  ),
+  home.exported
+    .flatMap((one) => [one, ...membersOf(one)])
+    .flatMap(({ name, declarations }) => declarations.flatMap(examplesOf).map((code) => ({ title: name, code, home }))),
 );
+
+/** The public members of a class or an interface, also static and inherited ones. */
+function membersOf({ name, declarations }) {
+  return declarations
+    .filter((node) => ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node))
+    .flatMap(({ symbol }) => [checker.getDeclaredTypeOfSymbol(symbol), checker.getTypeOfSymbol(symbol)])
+    .flatMap((type) => type.getProperties())
+    .filter(({ valueDeclaration }) => valueDeclaration?.name?.kind === ts.SyntaxKind.Identifier)
+    .map((symbol) => ({ name: `${name}.${symbol.name}`, declarations: symbol.declarations, symbol }));
+}
+
+/** The code after each `@example` of a doc comment. The compiler would end an example at its first decorator. */
+function examplesOf(node) {
+  const comment = ts.getJSDocCommentsAndTags(node).findLast(ts.isJSDoc)?.getText() ?? '';
+  const [, ...parts] = comment.replace(/\*\/$/, '').split(/\* @example\b/);
+  return parts.map((code) => code.replace(/^ *\* ?(```\w*)?/gm, '').trim());
+}
 
 /** The example in a block, after an import of each exported name in it. */
 function moduleOf({ code, home }) {
@@ -44,20 +69,19 @@ function moduleOf({ code, home }) {
   return `${lines.join('\n')}\n${body}\nexport {};`;
 }
 
-/** Overloads need only one comment, and the members of a derived class have those of its base. */
-function undocumentedOf({ name, declaration }) {
-  const isClass = ts.isClassDeclaration(declaration);
-  if (name.endsWith('Error') || !(isClass || name.endsWith('Options'))) return [];
-  if (isClass && declaration.heritageClauses !== undefined && !inlineBaseOf(declaration)) return [];
-  const members = membersOf(declaration);
-  const documented = members.filter((one) => sentencesOf(commentOf(one).text) !== '').map((one) => one.name.text);
-  return members.filter((one) => !documented.includes(one.name.text)).map((one) => `${name}.${one.name.text}`);
-}
-
 test('each method and option has a doc comment', () => {
-  const common = exportsOf('packages/sdk/client-core/src/index.ts').filter(({ name }) => name === 'ClientOptions');
+  const common = exportsOf(commonPath).filter(({ name }) => name === 'ClientOptions');
+  // The partitioners only implement an interface.
+  const isChecked = ({ name, declarations }) =>
+    name.endsWith('Options') || (declarations.some(ts.isClassDeclaration) && !/(Error|Partitioner)$/.test(name));
+  const members = [...common, ...imports.flatMap(({ exported }) => exported)].filter(isChecked).flatMap(membersOf);
 
-  expect([...common, ...imports.flatMap(({ exported }) => exported)].flatMap(undocumentedOf)).toEqual([]);
+  const undocumented = members.filter(
+    ({ symbol }) => symbol.getDocumentationComment(checker).length + symbol.getJsDocTags().length === 0,
+  );
+
+  expect(members.map(({ name }) => name)).toContain('Producer.send');
+  expect(undocumented.map(({ name }) => name)).toEqual([]);
 });
 
 test('each main call has an example', () => {
@@ -66,18 +90,8 @@ test('each main call has an example', () => {
 
 test('each example compiles, and a wrong one does not', () => {
   const wrong = { title: 'wrong', code: 'await producer.send(5);', home: imports[0] };
-  const pathOf = (index) => join(root, `example-${index}.mts`).replaceAll('\\', '/');
-  const files = new Map([...examples, wrong].map((example, index) => [pathOf(index), example]));
-  const options = {
-    strict: true,
-    module: ts.ModuleKind.NodeNext,
-    target: ts.ScriptTarget.ESNext,
-    lib: ['lib.esnext.d.ts'],
-    types: ['node'],
-  };
-  const host = ts.createCompilerHost(options);
-  host.readFile = (path) => (files.has(path) ? moduleOf(files.get(path)) : ts.sys.readFile(path));
-  const program = ts.createProgram([...files.keys()], options, host);
+  const files = new Map([...examples, wrong].map((example, index) => [pathOf(`example-${index}.mts`), example]));
+  const program = compile(new Map([...files].map(([path, example]) => [path, moduleOf(example)])));
 
   const problems = [...files].flatMap(([path, { title }]) => {
     const file = program.getSourceFile(path);

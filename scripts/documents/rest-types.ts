@@ -1,7 +1,10 @@
 /** Turns the shapes of the REST operations into TypeScript types. The handlers and the console are compiled against them. */
 import ts from 'typescript';
 import { members, type Operation, type Shape, sdkTypeName } from '../../packages/programs/http/src/rest/operation.ts';
-import { exportsOf } from './sdk-exports.ts';
+import { readExports } from './sdk-exports.ts';
+
+const adminIndex = 'packages/sdk/admin/src/index.ts';
+const exported = readExports([adminIndex]).exportsOf(adminIndex);
 
 type Declaration = Pick<Operation, 'query' | 'body' | 'answer' | 'isStream'> & { readonly id: string };
 
@@ -91,11 +94,10 @@ function block(lines: readonly string[]): string {
 
 /** Copies of these types of the admin SDK, and of the types that they use. */
 function sdkDeclarations(names: Set<string>): string {
-  const exported = exportsOf('packages/sdk/admin/src/index.ts');
   const copies: string[] = [];
   // The loop also visits the names that it adds.
   for (const name of names) {
-    const declaration = exported.find((one) => one.name === name)?.declaration;
+    const declaration = exported.find((one) => one.name === name)?.declarations[0];
     if (
       declaration === undefined ||
       !(ts.isInterfaceDeclaration(declaration) || ts.isTypeAliasDeclaration(declaration))

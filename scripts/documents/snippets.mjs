@@ -42,11 +42,9 @@ export function manualPages() {
 export function checkSnippets(pages) {
   const modules = new Map([...pages].flatMap(([page, text]) => modulesOf(page, text)).map((one) => [one.path, one]));
   const ambientPath = pathOf('ambient.d.ts');
-  const host = ts.createCompilerHost(options);
-  host.jsDocParsingMode = ts.JSDocParsingMode.ParseForTypeErrors;
-  host.fileExists = (path) => modules.has(path) || ts.sys.fileExists(path);
-  host.readFile = (path) => (path === ambientPath ? ambient : (modules.get(path)?.source ?? ts.sys.readFile(path)));
-  const program = ts.createProgram([ambientPath, ...modules.keys()], options, host);
+  const program = compile(
+    new Map([[ambientPath, ambient], ...[...modules].map(([path, { source }]) => [path, source])]),
+  );
   const blocks = [...modules.values()].map((block) => ({ ...block, file: program.getSourceFile(block.path) }));
   const ambientFile = program.getSourceFile(ambientPath);
   if (program.getSemanticDiagnostics(ambientFile).length > 0)
@@ -55,6 +53,15 @@ export function checkSnippets(pages) {
     problems: blocks.flatMap((block) => [...problemsOf(program, block)]),
     missingMethods: missingMethodsOf(program.getTypeChecker(), ambientFile, blocks),
   };
+}
+
+/** Makes a program of files that exist only as a map from path to text. */
+export function compile(sources) {
+  const host = ts.createCompilerHost(options);
+  host.jsDocParsingMode = ts.JSDocParsingMode.ParseForTypeErrors;
+  host.fileExists = (path) => sources.has(path) || ts.sys.fileExists(path);
+  host.readFile = (path) => sources.get(path) ?? ts.sys.readFile(path);
+  return ts.createProgram([...sources.keys()], options, host);
 }
 
 /** A block may be indented, or inside a box. */
@@ -86,7 +93,7 @@ function modulesOf(page, text) {
   });
 }
 
-function pathOf(...parts) {
+export function pathOf(...parts) {
   return join(root, ...parts).replaceAll('\\', '/');
 }
 
