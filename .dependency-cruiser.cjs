@@ -1,31 +1,16 @@
 /** Import rules made from the manifests: a package imports only its dependencies, by index, without cycles. */
 const { layers, pathOf } = require('./scripts/layers.mjs');
 
-const escape = (text) => text.replace(/[/\\^$.*+?()[\]{}|]/g, '\\$&');
-
 const layerRules = layers.map((layer) => ({
   name: `layer-${layer.path.split('/')[1]}`,
   comment: `${layer.path} may import ${layer.imports.join(', ') || 'nothing'}: see its package.json`,
   severity: 'error',
-  from: { path: `^packages/${escape(layer.path)}/src/` },
+  from: { path: `^packages/${layer.path}/src/` },
   to: {
     path: '^packages/',
-    pathNot: [layer.path, ...layer.imports.map(pathOf)].map((path) => `^packages/${escape(path)}/`),
+    pathNot: [layer.path, ...layer.imports.map(pathOf)].map((path) => `^packages/${path}/`),
   },
 }));
-
-const pureRules = layers
-  .filter((layer) => layer.pure)
-  .map((layer) => ({
-    name: `pure-${layer.path.split('/')[1]}`,
-    comment: 'a pure package has no npm dependency and no module of Node',
-    severity: 'error',
-    from: { path: `^packages/${escape(layer.path)}/src/` },
-    to: {
-      dependencyTypes: ['core', 'npm', 'npm-dev', 'npm-optional', 'npm-peer', 'npm-no-pkg', 'unknown'],
-      pathNot: '^packages/',
-    },
-  }));
 
 module.exports = {
   forbidden: [
@@ -43,8 +28,17 @@ module.exports = {
       from: { path: '^packages/([^/]+/[^/]+)/src/' },
       to: { path: '^packages/[^/]+/[^/]+/src/', pathNot: ['^packages/$1/', '^packages/[^/]+/[^/]+/src/index\\.ts$'] },
     },
+    {
+      name: 'pure',
+      comment: 'a pure package has no npm dependency and no module of Node',
+      severity: 'error',
+      from: { path: layers.filter(({ pure }) => pure).map(({ path }) => `^packages/${path}/src/`) },
+      to: {
+        dependencyTypes: ['core', 'npm', 'npm-dev', 'npm-optional', 'npm-peer', 'npm-no-pkg', 'unknown'],
+        pathNot: '^packages/',
+      },
+    },
     ...layerRules,
-    ...pureRules,
   ],
   options: {
     doNotFollow: { path: 'node_modules' },

@@ -1,27 +1,5 @@
-/** What counts as an entry, per package; only patterns that match something, so that hints can be errors. */
-import { existsSync, readdirSync } from 'node:fs';
-import { layers } from './scripts/layers.mjs';
-
-const has = (folder, ending) => existsSync(folder) && readdirSync(folder, { recursive: true }).some((name) => String(name).endsWith(ending));
-
-const workspaceOf = (path) => {
-  const home = `packages/${path}`;
-  // The programs of worker threads and of the HTTP routes are started by their paths.
-  const entry = has(`${home}/src`, 'worker-main.ts') ? ['src/*-main.ts'] : [];
-  // The root of the package that users install.
-  if (existsSync(`${home}/src/ottla.ts`)) entry.push('src/ottla.ts');
-  const project = ['src/**/*.ts'];
-  if (has(`${home}/src`, 'main.tsx')) {
-    entry.push('src/main.tsx', 'src/early.ts');
-    project.push('src/**/*.tsx');
-  }
-  if (has(`${home}/test`, '.ts')) project.push('test/**/*.ts');
-  if (has(`${home}/scripts`, '.ts')) {
-    entry.push('scripts/*.ts');
-    project.push('scripts/**/*.ts');
-  }
-  return [home, { ...(entry.length > 0 ? { entry } : {}), project }];
-};
+/** The search for unused files, exports and dependencies. */
+const project = ['{src,test,scripts}/**/*.{ts,tsx}'];
 
 export default {
   treatConfigHintsAsErrors: false,
@@ -35,7 +13,6 @@ export default {
     '@toondepauw/node-zstd',
     'snappy',
     'typescript-native',
-    '@bufbuild/buf',
     'oxlint-tsgolint',
     // Installed by scripts/install-platformatic.mjs.
     '@platformatic/kafka',
@@ -47,9 +24,14 @@ export default {
         ...[/^@ottla\//, /hono/, '@peculiar/x509', 'cron-parser', 'level', 'lmdb', 'pino', 'prom-client', 're2js'],
         ...[/^csv-/, 'hyparquet-writer', 'pg-copy-streams', /^react(-dom)?$/, '@tanstack/react-query'],
       ],
-      entry: ['scripts/*.{mjs,ts}', 'scripts/package/*.mjs', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/main.ts', 'fuzz/test/*.ts', ...(has('examples', '.ts') ? ['examples/**/*.ts'] : [])],
+      entry: ['scripts/*.{mjs,ts}', 'scripts/package/*.mjs', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/main.ts', 'fuzz/test/*.ts', 'examples/**/*.ts'],
       project: ['scripts/**/*.{mjs,ts}', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/**/*.ts'],
     },
-    ...Object.fromEntries(layers.map(({ path }) => workspaceOf(path))),
+    'packages/*/*': { project },
+    'packages/formats/kafka-protocol': { project, entry: ['scripts/*.ts'] },
+    'packages/formats/rpc': { project, entry: ['scripts/*.ts'] },
+    'packages/programs/console': { project, entry: ['src/main.tsx', 'src/early.ts'] },
+    // The programs that a node starts by their paths, and the root of the package that users install.
+    'packages/programs/node': { project, entry: ['src/*-main.ts', 'src/ottla.ts'] },
   },
 };

@@ -119,31 +119,24 @@ function chartDefaults(): string {
 }
 
 function topicConfigsDocument(): string {
-  const rows = [...topicConfigsByName.values()].map((setting) => [
-    `\`${setting.name}\``,
-    defaultOf(setting),
-    boundOf(setting),
-    setting.documentation,
-  ]);
   return page(
     'Settings of a topic',
     'Set them when a topic is created (`ottla topic create NAME --config name=value`) or later (`ottla config set topic NAME name=value`). They take effect immediately.',
-    table(['setting', 'default', 'bound', 'meaning'], rows),
+    configTable(topicConfigsByName.values()),
   );
 }
 
 function groupConfigsDocument(): string {
-  const rows = [...groupConfigsByName.values()].map((setting) => [
-    `\`${setting.name}\``,
-    defaultOf(setting),
-    boundOf(setting),
-    setting.documentation,
-  ]);
   return page(
     'Settings of a group',
     'Set them with `ottla config set group NAME name=value`, also before the group exists. Those that begin with `consumer.` apply to consumer groups with server-side assignment, and the others to [share groups](../guides/queues.md).',
-    table(['setting', 'default', 'bound', 'meaning'], rows),
+    configTable(groupConfigsByName.values()),
   );
+}
+
+function configTable(settings: Iterable<SettingDeclaration>): string {
+  const rows = [...settings].map((one) => [`\`${one.name}\``, defaultOf(one), boundOf(one), one.documentation]);
+  return table(['setting', 'default', 'bound', 'meaning'], rows);
 }
 
 function errorsDocument(): string {
