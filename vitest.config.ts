@@ -7,6 +7,12 @@ import e2e, { compiledSources } from './test-e2e/vitest.config.ts';
 const folders = '{packages,fuzz,bench,examples,scripts}';
 const kinds = ['slow', 'unfrozen', 'sim', 'docs', 'search'];
 
+/**
+ * Most code of a test runs only briefly, and in Node 20 the optimising compiler would use a third of the processor time for it. With this
+ * flag, it starts four times later. Newer lines of Node lack the flag.
+ */
+const laterOptimisation = process.versions.node.startsWith('20.') ? ['--interrupt-budget=540000'] : [];
+
 /** In strict mode a skipped test fails the run. Node's own zstd is tested by the parts of CI with newer lines of Node. */
 const noSkips: Reporter = {
   onTestCaseResult: (test) => {
@@ -69,7 +75,7 @@ function project(name: string, isBuilt: boolean): ViteUserConfig {
       ],
       pool: 'forks',
       // Most objects of a test are short-lived, so a larger young generation saves collections.
-      execArgv: ['--max-semi-space-size=64'],
+      execArgv: ['--max-semi-space-size=64', ...laterOptimisation],
       server: { deps: { external: isBuilt ? [/\/dist\//] : [] } },
       // Translating the sources takes longer than most test files.
       experimental: { fsModuleCache: !isBuilt },
