@@ -19,7 +19,7 @@ ready() { # ready DIR...: waits until all nodes serve
     echo "not ready: $dir: $(tail -n 2 "$dir.log" | tr '\n' ' ')" >&2; return 1
   done
 }
-port() { node -p "JSON.parse(require('fs').readFileSync('$1/ports.json'))['$2']"; }
+port() { [[ $(<"$1/ports.json") =~ \"$2\":\ *([0-9]+) ]] && echo "${BASH_REMATCH[1]}"; }
 start() { # start DIR [FLAG...]
   local dir=$1; shift; rm -f "$dir/ports.json"
   node "$project/packages/programs/cli/bin/ottla.js" start --data-dir "$dir" --kafka-port 0 --grpc-port 0 --http-port 0 --set offsets.retention.minutes=52560000 "$@" >"$dir.log" 2>&1 & pids+=($!); disown $!

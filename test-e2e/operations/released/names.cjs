@@ -27,13 +27,18 @@ async function findExports() {
   }
 }
 
-function findCommands(words) {
-  const help = execFileSync(process.execPath, [join(project, manifest.bin.ottla), ...words, '--help'], {
-    encoding: 'utf8',
-  });
+/** The program prints the help of the commands that it loads. Their subcommands print theirs in this process, which saves a start for each. */
+function findCommands(command, words) {
+  const help =
+    words.length > 1
+      ? command.helpInformation()
+      : execFileSync(process.execPath, [join(project, manifest.bin.ottla), ...words, '--help'], { encoding: 'utf8' });
   for (const [, flag] of help.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)/gm)) found.add(['command', ...words, flag].join(' '));
   const commands = help.split('\nCommands:\n')[1]?.split('\n\n')[0] ?? '';
-  for (const [, word] of commands.matchAll(/^ {2}([a-z][\w-]*)/gm)) if (word !== 'help') findCommands([...words, word]);
+  for (const [, word] of commands.matchAll(/^ {2}([a-z][\w-]*)/gm)) {
+    const subcommand = command.commands.find((one) => one.name() === word);
+    if (word !== 'help') findCommands(subcommand, [...words, word]);
+  }
 }
 
 function findDeclared() {
@@ -47,8 +52,9 @@ function findDeclared() {
       for (const [, call] of body.matchAll(/^\s*rpc (\w+)/gm)) found.add(`grpc ${service}.${call}`);
 }
 
-findExports().then(() => {
-  findCommands([]);
+findExports().then(async () => {
+  const { createProgram } = await import('../../../packages/programs/cli/dist/program.js');
+  findCommands(await createProgram(), []);
   findDeclared();
   const list = join(__dirname, 'names.txt');
   const released = existsSync(list) ? readFileSync(list, 'utf8').trim().split('\n') : [];
