@@ -62,7 +62,7 @@ function suites(name, paths, options) {
   return e2e(name, files, 'full', options);
 }
 
-/** Marks a part of the short tier as an excerpt of a further part. The full tier runs only the latter. */
+/** Marks a part of the short tier whose cases a further part runs too, in full size or on a newer Node. The full tier runs only the latter. */
 const excerpt = (short) => ({ ...short, isExcerpt: true });
 
 /** In a small run, each suite chooses its own amounts and cases. */
@@ -133,7 +133,7 @@ const onFastNode = { needs: `node-${nodeLines[0]}`, uses: computing };
 
 /** The short tier must end within 30 minutes on two cores, from a fresh clone. */
 export const shortParts = [
-  part('test', 'npm test', { needs: testNeeds, uses: wholeMachine }),
+  excerpt(part('test', 'npm test', { needs: testNeeds, uses: wholeMachine })),
   part('typecheck', 'nice npm run -s typecheck', { uses: computing }),
   part('lint', 'nice npm run -s lint', { uses: computing }),
   part('sim', `nice ${vitest} --project sim --maxWorkers=2`, { uses: computing }),
@@ -141,7 +141,7 @@ export const shortParts = [
   part('seeds', fixedSeeds.map(simulate).join('; '), onFastNode),
   excerpt(part('cluster-seeds', simulate('--scenario cluster --seeds 1-3'), onFastNode)),
   excerpt(part('deletion-seeds', simulate('--scenario deletion --seeds 1-2'), onFastNode)),
-  part('slow', slowTests, { needs: testNeeds, uses: computing }),
+  excerpt(part('slow', slowTests, { needs: testNeeds, uses: computing })),
   ...nodeLines.map(quickOnNode),
   // The stored clusters have fixed ports, which a connection of another suite could take.
   small('small-released', 'operations/released/released', { needs: 'tools', uses: onlySuite }),
@@ -312,7 +312,6 @@ const longParts = words(
  */
 function startRank({ name, uses }) {
   const rules = [
-    uses === wholeMachine,
     uses === alone,
     uses.suites === Infinity,
     'engine' in uses,
@@ -323,8 +322,8 @@ function startRank({ name, uses }) {
   return rules.indexOf(true);
 }
 
-/** These stay on the Node of the machine. The package must install, and pass its tests, on the oldest line. */
-const onOwnNode = ['test', 'slow', 'samples', 'counts', 'install', 'thin-client'];
+/** These stay on the Node of the machine. The package must install, and run its samples, on the oldest line. */
+const onOwnNode = ['samples', 'counts', 'install', 'thin-client'];
 
 /** The short tier covers the oldest Node. The line of the image needs a third less processor time, and can keep compiled code. */
 function onImageNode(one) {
