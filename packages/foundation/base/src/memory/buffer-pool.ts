@@ -17,7 +17,7 @@ export interface BufferPoolOptions {
 }
 
 /** Smaller buffers are allocated each time: pooling them costs more than it saves. */
-export const pooledBytesMin: number = 4 * 1024;
+export const pooledBytesMin = 1024;
 
 /** Larger buffers are rare and allocated each time. */
 export const pooledBytesMax: number = 4 * 1024 * 1024;
