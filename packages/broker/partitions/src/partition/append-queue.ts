@@ -1,11 +1,17 @@
+interface Entry {
+  /** Set when the batch is prepared. */
+  append: (() => void) | undefined;
+  next: Entry | undefined;
+}
+
 /** Keeps the appends of a partition in order while the worker pool prepares some of their batches. */
 export class AppendQueue {
-  #last: Promise<void> = Promise.resolve();
-  #waiting = 0;
+  #first: Entry | undefined;
+  #last: Entry | undefined;
 
   /** Whether an append can happen immediately, because no earlier one waits. */
   get isFree(): boolean {
-    return this.#waiting === 0;
+    return this.#first === undefined;
   }
 
   /** Resolves after all earlier appends. Later ones wait until the returned function is called. */
@@ -16,16 +22,23 @@ export class AppendQueue {
     });
   }
 
-  /** Calls `append` with the prepared batch after all earlier appends. `prepared` never rejects. */
+  /** Calls `append` with the prepared batch after all earlier appends, and never before it returns. `prepared` never rejects. */
   add<Prepared>(prepared: Promise<Prepared> | Prepared, append: (prepared: Prepared) => void): void {
-    this.#waiting += 1;
-    const before = this.#last;
-    const appended = async (): Promise<void> => {
-      const batch = await prepared;
-      await before;
-      this.#waiting -= 1;
-      append(batch);
-    };
-    this.#last = appended();
+    const entry: Entry = { append: undefined, next: undefined };
+    if (this.#last === undefined) this.#first = entry;
+    else this.#last.next = entry;
+    this.#last = entry;
+    void Promise.resolve(prepared).then((ready) => {
+      entry.append = () => append(ready);
+      this.#appendPrepared();
+    });
+  }
+
+  #appendPrepared(): void {
+    for (let entry = this.#first; entry?.append !== undefined; entry = this.#first) {
+      this.#first = entry.next;
+      if (entry.next === undefined) this.#last = undefined;
+      entry.append();
+    }
   }
 }
