@@ -304,16 +304,20 @@ export const clockUncomparedMsMax = 30_000;
 /** How far the maximum timestamp in the header of a trusted batch may be ahead of the clock before the broker reads the records. */
 export const trustedTimeAheadMsMax = 3_600_000;
 
-/** Compressed bytes that one turn of the event loop opens itself. It gives the batches after these to worker threads, if they have room. */
-export const inPlaceBytesPerTurn: number = 16 * 1024;
+/** Small compressed batches that a turn of the event loop opens at once. With more, this turn and the next share them with worker threads. */
+export const inPlaceBatchesPerTurn = 8;
 
-/** With fewer cores, only large batches go to worker threads. */
-export const coresForSmallGroupsMin = 3;
-/** The same for gzip, which takes longest to decode. */
-export const coresForSmallGzipGroupsMin = 2;
+/** Shared batches that must be unclaimed before a worker is woken. The event loop opens fewer ones in the time of a wake-up. */
+export const unclaimedBatchesToWake = 4;
 
-/** A smaller batch is opened faster than it is handed to a worker. */
-export const groupedBatchBytesMin: number = 2 * 1024;
+/** For each worker that already opens shared batches, that many more must be unclaimed before another one joins. */
+export const unclaimedBatchesPerWorker = 16;
+
+/** A worker returns to the pool when nobody has woken it for that long. */
+export const ringIdleMsMax = 20;
+
+/** It also returns after that many batches, so that other tasks get their turn under a steady load. */
+export const ringBatchesPerTask = 4096;
 
 /** A group of batches goes to a free worker when it has this size, or at the end of the turn. With large groups, the event loop and the workers wait for each other. */
 export const openingGroupBytesMin: number = 32 * 1024;

@@ -46,3 +46,6 @@ export const VOTERS_MAX = 1000;
  * none above it.
  */
 export const TIMESTAMP_MS_MAX: number = Number.MAX_SAFE_INTEGER - 1;
+
+/** Small batches that the event loop shares with worker threads at a time; a power of two. It opens further ones itself. */
+export const BATCH_RING_SLOTS = 128;

@@ -9,6 +9,7 @@ import {
   openRecordsTask,
   prepareBatchTask,
   readTimesTask,
+  serveRingTask,
 } from '@ottla/record-batch';
 import { schemaTaskName } from './schemas/schema-task.ts';
 
@@ -22,6 +23,7 @@ serveTasks(
     openRecordsTask,
     prepareBatchTask,
     readTimesTask,
+    serveRingTask,
   ],
   [{ name: schemaTaskName, load: async () => (await import('./schemas/schema-jobs.ts')).loadSchemaJobs() }],
 );

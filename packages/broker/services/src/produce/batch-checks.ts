@@ -1,8 +1,8 @@
 /** Everything that happens to the records of a produced batch before its turn to be appended. */
 import { ErrorCode } from '@ottla/base';
 import type { Partition } from '@ottla/partitions';
-import type { PreparedBatch } from './batch-opener.ts';
 import { isPreparable, type PreparationContext, prepareBatch } from './batch-preparation.ts';
+import type { PreparedBatch } from './prepared-batch.ts';
 import { type SchemaFault, type ValidationContext, validateRecords } from './record-validation.ts';
 
 export interface CheckedBatch {

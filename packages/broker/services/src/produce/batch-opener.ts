@@ -1,44 +1,31 @@
 /**
  * Decides where the records of a produced batch are opened. A quiet broker opens a small batch on the event loop, which adds no delay. A busy
- * one collects the batches of a turn into groups for the worker threads. When these have enough to do, the event loop opens batches again.
+ * one shares that work with worker threads. Large batches always go to the workers, in groups.
  *
- *   large, or the turn is long and a worker is free ──▶ group ──▶ `readTimesTask` ──▶ any fault ──▶ `prepareBatchTask` alone
- *   otherwise ──▶ in place ──▶ too large when opened ──▶ group
+ *   small, and the turn is long ──▶ `SharedOpening` ──▶ any fault, or no worker was in time ──▶ in place
+ *   small otherwise ──▶ in place ──▶ too large when opened ──▶ group
+ *   large ──▶ group ──▶ `readTimesTask` ──▶ any fault ──▶ `prepareBatchTask` alone
  */
-import { CodecId, ErrorCode, type TaskTools, type Timers, WorkerError, type WorkerPool } from '@ottla/base';
+import { ErrorCode, WorkerError } from '@ottla/base';
 import {
   batchCodec,
   DECOMPRESSION_LIMITS,
   IN_PLACE_BATCH_BYTES_MAX,
   IN_PLACE_OPENED_BYTES_MAX,
   type PrepareBatchInput,
-  type PrepareBatchOutput,
   prepareBatchTask,
   type ReadTimesOutput,
   readTimesTask,
 } from '@ottla/record-batch';
 import {
   awaitingGroupBytesMax,
-  coresForSmallGroupsMin,
-  coresForSmallGzipGroupsMin,
-  groupedBatchBytesMin,
   groupedOpenedBytesMax,
-  inPlaceBytesPerTurn,
   openingGroupBytesMax,
   openingGroupBytesMin,
   openingGroupsPerThread,
 } from '../limits.ts';
-
-/** A batch to append, or the reason why it is rejected. */
-export type PreparedBatch = Omit<PrepareBatchOutput, 'isTooLargeToOpen'>;
-
-export interface OpenerContext extends TaskTools {
-  readonly workerPool: WorkerPool;
-  readonly timers: Pick<Timers, 'soon'>;
-}
-
-/** What is needed to prepare a batch. Its bytes must not change until the result exists. */
-export type BatchToOpen = Omit<PrepareBatchInput, 'outputBytesMax' | 'ratioMax'>;
+import { type BatchToOpen, type OpenerContext, type PreparedBatch, withTimes } from './prepared-batch.ts';
+import { SharedOpening } from './shared-opening.ts';
 
 interface Member {
   readonly toOpen: BatchToOpen;
@@ -47,42 +34,35 @@ interface Member {
 
 export class BatchOpener {
   readonly #context: OpenerContext;
+  readonly #shared: SharedOpening;
   /** The batches that wait for a group, the oldest first. Between two turns, they wait only if all groups are in flight. */
   readonly #members: Member[] = [];
   #memberBytes = 0;
   #groupsInFlight = 0;
   /** The memory of the groups that have ended. A new buffer for each group would cost the event loop more than all else. */
   readonly #freeMemory: SharedArrayBuffer[] = [];
-  /** Compressed bytes that this turn has opened in place. */
-  #inPlaceBytes = 0;
   #awaitsEndOfTurn = false;
 
   constructor(context: OpenerContext) {
     this.#context = context;
+    this.#shared = new SharedOpening(context, (toOpen) => this.#openInPlace(toOpen));
   }
 
   /** A promise never rejects. */
   open(toOpen: BatchToOpen): PreparedBatch | Promise<PreparedBatch> {
-    const { batch } = toOpen;
-    const codec = batchCodec(batch, 0);
-    if (batch.length <= IN_PLACE_BATCH_BYTES_MAX && !this.#prefersWorker(batch)) {
-      const prepared = prepareBatchTask.run(inputOf(toOpen, IN_PLACE_OPENED_BYTES_MAX), this.#context);
-      if (!prepared.isTooLargeToOpen) return prepared;
-    }
-    const suitsGroup = codec === toOpen.codec && batch.length < openingGroupBytesMax;
-    return suitsGroup && this.#memberBytes < awaitingGroupBytesMax ? this.#join(toOpen) : this.#openAlone(toOpen);
+    if (toOpen.batch.length > IN_PLACE_BATCH_BYTES_MAX) return this.#openInWorker(toOpen);
+    return this.#shared.offer(toOpen) ?? this.#openInPlace(toOpen);
   }
 
-  /** On two cores, the workers only take time from the event loop and the writes. Only gzip is slow enough to gain. */
-  #prefersWorker(batch: Uint8Array): boolean {
-    const codec = batchCodec(batch, 0);
-    const coresMin = codec === CodecId.gzip ? coresForSmallGzipGroupsMin : coresForSmallGroupsMin;
-    if (codec === CodecId.none || batch.length < groupedBatchBytesMin || this.#context.workerPool.threads < coresMin)
-      return false;
-    if (this.#inPlaceBytes >= inPlaceBytesPerTurn) return this.#hasRoomForGroup;
-    this.#inPlaceBytes += batch.length;
-    this.#watchTurn();
-    return false;
+  #openInPlace(toOpen: BatchToOpen): PreparedBatch | Promise<PreparedBatch> {
+    const prepared = prepareBatchTask.run(inputOf(toOpen, IN_PLACE_OPENED_BYTES_MAX), this.#context);
+    return prepared.isTooLargeToOpen ? this.#openInWorker(toOpen) : prepared;
+  }
+
+  #openInWorker(toOpen: BatchToOpen): Promise<PreparedBatch> {
+    const { batch, codec } = toOpen;
+    const suitsGroup = codec === batchCodec(batch, 0) && batch.length < openingGroupBytesMax;
+    return suitsGroup && this.#memberBytes < awaitingGroupBytesMax ? this.#join(toOpen) : this.#openAlone(toOpen);
   }
 
   get #hasRoomForGroup(): boolean {
@@ -103,7 +83,6 @@ export class BatchOpener {
     this.#awaitsEndOfTurn = true;
     this.#context.timers.soon(() => {
       this.#awaitsEndOfTurn = false;
-      this.#inPlaceBytes = 0;
       this.#sendGroups();
     });
   }
@@ -154,20 +133,6 @@ export class BatchOpener {
     const input = inputOf(toOpen, DECOMPRESSION_LIMITS.outputBytesMax);
     return this.#context.workerPool.run(prepareBatchTask, input).catch(unprepared);
   }
-}
-
-const noKeyless: readonly number[] = [];
-
-/** The result for a valid batch that is stored unchanged. */
-export function withTimes(earliestMs: number, latestMs: number): PreparedBatch {
-  return {
-    faultCode: ErrorCode.NONE,
-    faultMessage: '',
-    earliestMs,
-    latestMs,
-    keyless: noKeyless,
-    recompressed: undefined,
-  };
 }
 
 function inputOf({ batch, codec, batchBytesMax, keylessMax }: BatchToOpen, outputBytesMax: number): PrepareBatchInput {

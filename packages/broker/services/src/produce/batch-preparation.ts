@@ -14,7 +14,8 @@ import {
   batchSizeBytes,
 } from '@ottla/record-batch';
 import { recordFaultsMax } from '../limits.ts';
-import { type BatchOpener, type PreparedBatch, withTimes } from './batch-opener.ts';
+import type { BatchOpener } from './batch-opener.ts';
+import { type PreparedBatch, withTimes } from './prepared-batch.ts';
 import { hasPlausibleHeader } from './trusted-batch.ts';
 
 export interface PreparationContext {

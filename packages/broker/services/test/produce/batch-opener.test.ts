@@ -1,19 +1,22 @@
-/** A batch gets the same verdict wherever it is opened, and a busy event loop gives its batches to the workers in groups. */
-import { CodecId, createSameThreadPool, ErrorCode, type WorkerPool } from '@ottla/base';
+/** A batch gets the same verdict wherever it is opened, and a busy event loop shares its batches with the workers. */
+import { CodecId, createSameThreadPool, ErrorCode, type Timers, WorkerError, type WorkerPool } from '@ottla/base';
 import { createNodeCompression, nodeCrc32c, nodeTimers } from '@ottla/platform-node';
-import { RecordBatchBuilder, setBatchCrc } from '@ottla/record-batch';
+import {
+  BATCH_RING_SLOTS,
+  BatchRing,
+  IN_PLACE_OPENED_BYTES_MAX,
+  RecordBatchBuilder,
+  setBatchCrc,
+} from '@ottla/record-batch';
 import { createSeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
-import {
-  awaitingGroupBytesMax,
-  groupedOpenedBytesMax,
-  inPlaceBytesPerTurn,
-  openingGroupBytesMax,
-  openingGroupsPerThread,
-} from '../../src/limits.ts';
-import { BatchOpener, type BatchToOpen } from '../../src/produce/batch-opener.ts';
+import { awaitingGroupBytesMax, groupedOpenedBytesMax, inPlaceBatchesPerTurn } from '../../src/limits.ts';
+import { BatchOpener } from '../../src/produce/batch-opener.ts';
+import type { BatchToOpen, PreparedBatch } from '../../src/produce/prepared-batch.ts';
 
 const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
+/** The tasks of the pool run before the turn ends. */
+const early: Pick<Timers, 'soon'> = { soon: queueMicrotask };
 const chance = createSeededRandomness(1);
 
 test('a quiet broker opens a small batch at once', () => {
@@ -23,27 +26,75 @@ test('a quiet broker opens a small batch at once', () => {
   expect(tasks).toEqual([]);
 });
 
-test('a long turn sends its later batches in groups, and the next turn opens its first batch itself', async () => {
-  const { opener, tasks } = openerWith(4);
+test('a long turn shares its later batches, and so does the next one, but not the one after a quiet turn', async () => {
+  const { opener, tasks } = openerWith(2, early);
   const times = Array.from({ length: 20 }, (_, index) => 1000 * (index + 1));
 
   const results = times.map((timeMs) => opener.open(batchOf(timeMs)));
 
-  expect(results.filter((result) => !(result instanceof Promise))).toHaveLength(Math.ceil(inPlaceBytesPerTurn / 4200));
+  expect(results.filter((result) => !(result instanceof Promise))).toHaveLength(inPlaceBatchesPerTurn);
   expect(await settled(results)).toMatchObject(times.map((timeMs) => ({ earliestMs: timeMs, latestMs: timeMs + 1 })));
-  expect(tasks).toEqual(['record-batch.read-times', 'record-batch.read-times']);
+  expect(tasks).toEqual(['record-batch.serve-ring']);
+  await endOfTurn();
+  expect(opener.open(batchOf(1000))).toBeInstanceOf(Promise);
+  await endOfTurn();
   expect(opener.open(batchOf(1000))).not.toBeInstanceOf(Promise);
 });
 
-test('the event loop opens batches again while the workers have enough to do', async () => {
-  const { opener, tasks } = openerWith(4);
-  const batch = batchOf(1000);
+test.each([
+  { workers: 'are early', timers: early },
+  { workers: 'are late', timers: nodeTimers },
+  { workers: 'never start', timers: { soon: () => undefined } },
+])('shared batches get the verdicts of a quiet broker if the workers $workers', async ({ timers }) => {
+  const { opener } = openerWith(4, timers);
+  const kinds = [
+    (timeMs: number) => batchOf(timeMs),
+    (timeMs: number) => damagedBatchOf(timeMs, 4096),
+    (timeMs: number) => ({ ...batchOf(timeMs), keylessMax: 10 }),
+  ];
+  const batches = Array.from({ length: BATCH_RING_SLOTS + 50 }, (_, index) => kinds[index % 3]?.(1000 * index) ?? []);
+  const quiet = openerWith(0).opener;
 
-  const results = Array.from({ length: (10 * openingGroupBytesMax) / 4096 }, () => opener.open(batch));
+  for (const turn of [batches.flat(), batches.flat().reverse()]) {
+    const results = turn.map((one) => opener.open(one));
 
-  expect(tasks).toHaveLength(4 * openingGroupsPerThread);
-  expect(results.at(-1)).not.toBeInstanceOf(Promise);
-  await settled(results);
+    expect(results.filter((result) => result instanceof Promise)).toHaveLength(BATCH_RING_SLOTS);
+    expect((await settled(results)).map(verdictOf)).toEqual(
+      (await settled(turn.map((one) => quiet.open(one)))).map(verdictOf),
+    );
+    await endOfTurn();
+  }
+});
+
+test('a shared batch that is too large for the ring when it is opened goes to a group', async () => {
+  const { opener } = openerWith(2, early);
+  const large = batchOf(7000, new Uint8Array(IN_PLACE_OPENED_BYTES_MAX));
+
+  const results = [...Array.from({ length: 20 }, () => batchOf(1000)), large].map((one) => opener.open(one));
+
+  expect((await settled(results)).at(-1)).toMatchObject({ faultCode: ErrorCode.NONE, latestMs: 7001 });
+});
+
+test('a worker that dies with a claimed batch delays nothing, and later batches are shared again', async () => {
+  let deaths = 0;
+  const run = (_task: unknown, { memory }: { memory: Uint8Array }): Promise<never> => {
+    if (deaths === 0 && new BatchRing(memory).claim() !== undefined) deaths += 1;
+    return Promise.reject(new WorkerError('crashed', 'the worker has ended'));
+  };
+  const workerPool = { threads: 2, run: run as WorkerPool['run'], close: () => Promise.resolve() };
+  const opener = new BatchOpener({ ...tools, timers: nodeTimers, workerPool });
+  const batches = Array.from({ length: BATCH_RING_SLOTS }, (_, index) => batchOf(1000 * index));
+
+  const shared: number[] = [];
+  for (let turn = 0; turn < 3; turn += 1) {
+    const results = batches.map((one) => opener.open(one));
+    shared.push(results.filter((result) => result instanceof Promise).length);
+    expect(await settled(results)).toMatchObject(batches.map((_, index) => ({ earliestMs: 1000 * index })));
+    await endOfTurn();
+  }
+
+  expect(deaths).toBe(1);
+  expect(shared).toEqual([BATCH_RING_SLOTS - inPlaceBatchesPerTurn, inPlaceBatchesPerTurn, BATCH_RING_SLOTS]);
 });
 
 test('with one core, only large batches go to the worker', async () => {
@@ -59,9 +110,7 @@ test('with one core, only large batches go to the worker', async () => {
 
 test('a fault in a group rejects only its own batch, with the exact reason', async () => {
   const { opener } = openerWith(4);
-  const damaged = batchOf(2000, 20_000);
-  damaged.batch.fill(0xff, 100, 200);
-  setBatchCrc(damaged.batch, 0, tools.crc32c);
+  const damaged = damagedBatchOf(2000, 20_000);
   const keyless = { ...batchOf(3000, 20_000), keylessMax: 10 };
   const beyondGroups = batchOf(4000, new Uint8Array(groupedOpenedBytesMax));
 
@@ -98,9 +147,12 @@ test('the batches of a group get a retriable error when the node stops', async (
   expect(await result).toMatchObject({ faultCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
 });
 
-/** `tasks` gets the name of each task that the pool runs. */
-function openerWith(threads: number): { opener: BatchOpener; pool: WorkerPool; tasks: string[] } {
-  const pool = createSameThreadPool({ timers: nodeTimers, ...tools });
+/** `tasks` gets the name of each task that the pool runs, and `timers` decide when it does. */
+function openerWith(
+  threads: number,
+  timers: Pick<Timers, 'soon'> = nodeTimers,
+): { opener: BatchOpener; pool: WorkerPool; tasks: string[] } {
+  const pool = createSameThreadPool({ timers, ...tools });
   const tasks: string[] = [];
   const run: WorkerPool['run'] = (task, input) => {
     tasks.push(task.name);
@@ -121,6 +173,21 @@ function batchOf(timestampMs: number, value: number | Uint8Array = 4096): BatchT
   builder.tryAppend({ timestampMs: timestampMs + 1, key: null, value: null, headers: [] });
   const batch = builder.build(tools.compression, tools.crc32c);
   return { batch, codec: CodecId.gzip, batchBytesMax: 1 << 20, keylessMax: 0 };
+}
+
+function damagedBatchOf(timestampMs: number, valueBytes: number): BatchToOpen {
+  const damaged = batchOf(timestampMs, valueBytes);
+  damaged.batch.fill(0xff, 100, 200);
+  setBatchCrc(damaged.batch, 0, tools.crc32c);
+  return damaged;
+}
+
+function verdictOf({ faultCode, faultMessage, earliestMs, latestMs, keyless }: PreparedBatch): unknown[] {
+  return [faultCode, faultMessage, earliestMs, latestMs, keyless];
+}
+
+function endOfTurn(): Promise<void> {
+  return new Promise((resolve) => nodeTimers.soon(resolve));
 }
 
 function settled<Value>(results: readonly (Value | Promise<Value>)[]): Promise<Value[]> {

@@ -2,8 +2,9 @@
  * The usual part of `prepareBatchTask` for a group of produced batches: it opens each one, and reads its timestamps. A message to a worker
  * costs about as much as opening a small batch, so the batches of a group share one.
  */
-import type { WorkerTask } from '@ottla/base';
+import type { DecompressionLimits, TaskTools, WorkerTask } from '@ottla/base';
 import { ErrorCode } from '@ottla/base';
+import type { RecordTimes } from '../read/record-times.ts';
 import { batchCodec } from '../view/batch-view.ts';
 import { forEachBatch } from '../view/walk.ts';
 import { prepareBatchTask } from './prepare-batch-task.ts';
@@ -32,13 +33,23 @@ export const readTimesTask: WorkerTask<ReadTimesInput, ReadTimesOutput> = {
     const latestMs: number[] = [];
     forEachBatch(batches, (at, size) => {
       const batch = batches.subarray(at, at + size);
-      const keylessMax = needsKeys[earliestMs.length] ?? 0;
-      const input = { batch, codec: batchCodec(batch, 0), batchBytesMax: size, keylessMax, outputBytesMax, ratioMax };
-      const prepared = prepareBatchTask.run(input, tools);
-      const isValid = prepared.faultCode === ErrorCode.NONE && prepared.keyless.length === 0;
-      earliestMs.push(isValid ? prepared.earliestMs : Number.NaN);
-      latestMs.push(isValid ? prepared.latestMs : Number.NaN);
+      const times = timesIfValid(batch, needsKeys[earliestMs.length] === 1, { outputBytesMax, ratioMax }, tools);
+      earliestMs.push(times?.earliestMs ?? Number.NaN);
+      latestMs.push(times?.latestMs ?? Number.NaN);
     });
     return { earliestMs, latestMs };
   },
 };
+
+/** Undefined if the batch has any fault. */
+export function timesIfValid(
+  batch: Uint8Array,
+  needsKeys: boolean,
+  { outputBytesMax, ratioMax }: DecompressionLimits,
+  tools: TaskTools,
+): RecordTimes | undefined {
+  const codec = batchCodec(batch, 0);
+  const input = { batch, codec, batchBytesMax: batch.length, keylessMax: needsKeys ? 1 : 0, outputBytesMax, ratioMax };
+  const prepared = prepareBatchTask.run(input, tools);
+  return prepared.faultCode === ErrorCode.NONE && prepared.keyless.length === 0 ? prepared : undefined;
+}

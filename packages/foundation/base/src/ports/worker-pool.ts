@@ -16,8 +16,8 @@ export interface TaskTools {
 }
 
 /**
- * A pure, synchronous function. Other threads find it by its name. It may change the bytes of its input, unless they
- * are shared. Errors that the caller must distinguish belong into the output; a thrown error reaches the caller only as a
+ * A pure, synchronous function. Other threads find it by its name. It may change the bytes of its input; shared ones
+ * only as agreed with the caller. Errors that the caller must distinguish belong into the output; a thrown error reaches the caller only as a
  * `WorkerError` with its message.
  */
 export interface WorkerTask<Input extends TaskData<Input>, Output extends TaskData<Output>> {

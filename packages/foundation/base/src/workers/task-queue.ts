@@ -62,10 +62,6 @@ export class TaskQueue {
     return this.#waiting[0];
   }
 
-  get isEmpty(): boolean {
-    return this.#waiting.length === 0;
-  }
-
   get isClosed(): boolean {
     return this.#isClosed;
   }

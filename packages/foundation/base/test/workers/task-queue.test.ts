@@ -30,6 +30,6 @@ test('a task above the limit waits if no other one does', async () => {
   const added = queue.add(task, { bytes: new Uint8Array(workerTaskBytesWaitingMax + 1) }, nothing);
 
   expect(queue.next()?.task.name).toBe('same');
-  expect(queue.isEmpty).toBe(true);
+  expect(queue.first).toBeUndefined();
   await expect(Promise.race([added, Promise.resolve('waits')])).resolves.toBe('waits');
 });

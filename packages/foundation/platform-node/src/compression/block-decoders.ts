@@ -56,19 +56,21 @@ export const loadSnappyDecoder: LoadDecoder = decoderOf(snappyProgram);
 function decoderOf(program: () => Code[]): LoadDecoder {
   const decoder = lazily(() => {
     try {
-      return assemble({
+      const { memory, run } = assemble({
         memoryBytes: inputAt + BORROWED_INPUT_BYTES + marginBytes,
         parameters: 5,
         variables: 10,
         body: program(),
       });
+      return { memory, run, buffer: Buffer.from(memory.buffer, memory.byteOffset, memory.length) };
     } catch {
       return undefined; // the native module gives the same result, only slower
     }
   });
   return (input) => {
     const loaded = input.length > BORROWED_INPUT_BYTES ? undefined : decoder();
-    loaded?.memory.set(input, inputAt);
+    // `set` would copy from shared memory byte by byte.
+    if (input.length > 0) loaded?.buffer.fill(input, inputAt, inputAt + input.length);
     return loaded;
   };
 }

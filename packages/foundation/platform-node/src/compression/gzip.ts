@@ -41,7 +41,7 @@ export const gzip: Codec = createZlibCodec({
   },
 });
 
-/** The two magic bytes, the method deflate, and no flags. The gzip writers of Java, C, Go, Python and Node all start like this. */
+/** The two magic bytes, the method deflate, and no flags. Data with any other header takes the slower path. */
 function hasPlainHeader(bytes: Uint8Array): boolean {
   return bytes.length > headerBytes + trailerBytes && uint32At(bytes, 0) === 0x00_08_8b_1f;
 }

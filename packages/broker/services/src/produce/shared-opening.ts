@@ -1,0 +1,129 @@
+/**
+ * Shares the small compressed batches of a busy event loop with worker threads, through a `BatchRing`. The workers open them while the event
+ * loop reads further requests. The event loop never waits for a worker: at the end of the turn it opens all that is left, also a batch on
+ * which a worker is still working. So a worker that is slow, missing or dead delays nothing.
+ *
+ * The members have successive numbers, and none outlasts the turn of the event loop in which it was offered.
+ */
+import { assert, CodecId } from '@ottla/base';
+import { BATCH_RING_SLOTS, BatchRing, batchCodec, serveRingTask } from '@ottla/record-batch';
+import {
+  inPlaceBatchesPerTurn,
+  ringBatchesPerTask,
+  ringIdleMsMax,
+  unclaimedBatchesPerWorker,
+  unclaimedBatchesToWake,
+} from '../limits.ts';
+import { type BatchToOpen, type OpenerContext, type PreparedBatch, withTimes } from './prepared-batch.ts';
+
+type Opened = PreparedBatch | Promise<PreparedBatch>;
+
+interface Member {
+  readonly number: number;
+  readonly toOpen: BatchToOpen;
+  readonly resolve: (opened: Opened) => void;
+  /** Set if the event loop has claimed it. */
+  opened: Opened | undefined;
+}
+
+export class SharedOpening {
+  readonly #context: OpenerContext;
+  readonly #openInPlace: (toOpen: BatchToOpen) => Opened;
+  #shared: { readonly ring: BatchRing; readonly bytes: Buffer } | undefined;
+  readonly #members: Member[] = [];
+  /** Tasks that serve the ring, or wait for a thread. */
+  #workers = 0;
+  #offersInTurn = 0;
+  #wasBusy = false;
+
+  constructor(context: OpenerContext, openInPlace: (toOpen: BatchToOpen) => Opened) {
+    this.#context = context;
+    this.#openInPlace = openInPlace;
+  }
+
+  /** For a batch of at most `IN_PLACE_BATCH_BYTES_MAX`. Undefined if the caller should open it at once. */
+  offer(toOpen: BatchToOpen): Promise<PreparedBatch> | undefined {
+    const { batch, codec, keylessMax } = toOpen;
+    if (this.#workersMax < 1 || codec === CodecId.none || codec !== batchCodec(batch, 0)) return undefined;
+    if (this.#offersInTurn === 0) this.#watchTurn();
+    this.#offersInTurn += 1;
+    if (this.#offersInTurn <= inPlaceBatchesPerTurn && !this.#wasBusy) return undefined;
+    const { ring, bytes } = this.#usableRing();
+    if (!ring.hasFreeSlot || this.#members.length === BATCH_RING_SLOTS) return undefined;
+    const number = ring.next;
+    const at = ring.startOf(number);
+    // `set` would copy into shared memory byte by byte.
+    bytes.fill(batch, at, at + batch.length);
+    ring.add(batch.length, keylessMax > 0);
+    this.#callWorker(ring);
+    return new Promise((resolve) => {
+      this.#members.push({ number, toOpen, resolve, opened: undefined });
+    });
+  }
+
+  /** The event loop needs one of the cores, and other tasks need a thread. */
+  get #workersMax(): number {
+    return this.#context.workerPool.threads - 1;
+  }
+
+  /** A worker that dies while it opens a batch blocks that slot for good. */
+  #usableRing(): { readonly ring: BatchRing; readonly bytes: Buffer } {
+    const isUnused = this.#workers === 0 && this.#members.length === 0;
+    if (this.#shared === undefined || (isUnused && !this.#shared.ring.hasFreeSlot)) {
+      const ring = new BatchRing();
+      this.#shared = { ring, bytes: Buffer.from(ring.memory.buffer) };
+    }
+    return this.#shared;
+  }
+
+  #callWorker(ring: BatchRing): void {
+    const spare = ring.unclaimed - unclaimedBatchesToWake;
+    if (spare < 0) return;
+    ring.wakeOne();
+    if (this.#workers === this.#workersMax || spare < this.#workers * unclaimedBatchesPerWorker) return;
+    this.#workers += 1;
+    // The event loop opens the batches of a failed task.
+    const ended = (): void => {
+      this.#workers -= 1;
+    };
+    const input = { memory: ring.memory, idleMsMax: ringIdleMsMax, batchesMax: ringBatchesPerTask };
+    this.#context.workerPool.run(serveRingTask, input).then(ended, ended);
+  }
+
+  /** The finished batches are appended between the two steps, and the workers continue meanwhile. */
+  #watchTurn(): void {
+    this.#context.timers.soon(() => {
+      if (this.#shared !== undefined) this.#resolveFinished(this.#shared.ring);
+    });
+    this.#context.timers.soon(() => {
+      this.#wasBusy = this.#offersInTurn > inPlaceBatchesPerTurn;
+      this.#offersInTurn = 0;
+      if (this.#shared !== undefined) this.#resolveAll(this.#shared.ring);
+    });
+  }
+
+  #resolveFinished(ring: BatchRing): void {
+    const unfinished = this.#members.findIndex(({ number }) => !ring.isFinished(number));
+    this.#resolve(ring, unfinished < 0 ? this.#members.length : unfinished);
+  }
+
+  #resolveAll(ring: BatchRing): void {
+    const first = this.#members[0]?.number ?? 0;
+    for (let number = ring.claim(); number !== undefined; number = ring.claim()) {
+      const member = this.#members[(number - first) | 0];
+      assert(member?.number === number, 'each unclaimed batch is a member');
+      ring.finish(number);
+      member.opened = this.#openInPlace(member.toOpen);
+    }
+    this.#resolve(ring, this.#members.length);
+  }
+
+  #resolve(ring: BatchRing, count: number): void {
+    for (const { number, toOpen, resolve, opened } of this.#members.splice(0, count)) {
+      const times = ring.timesOf(number);
+      resolve(
+        times === undefined ? (opened ?? this.#openInPlace(toOpen)) : withTimes(times.earliestMs, times.latestMs),
+      );
+    }
+  }
+}

@@ -1,0 +1,32 @@
+/** Opens the batches of a `BatchRing` in a worker thread. A batch with any fault gets no timestamps, and the event loop then names the fault. */
+import type { WorkerTask } from '@ottla/base';
+import { DECOMPRESSION_LIMITS, IN_PLACE_OPENED_BYTES_MAX } from '../limits.ts';
+import { BatchRing } from './batch-ring.ts';
+import { timesIfValid } from './read-times-task.ts';
+
+export interface ServeRingInput {
+  /** That of the ring. */
+  readonly memory: Uint8Array;
+  /** The task ends when nobody has woken it for that long, or after that many batches. */
+  readonly idleMsMax: number;
+  readonly batchesMax: number;
+}
+
+const limits = { outputBytesMax: IN_PLACE_OPENED_BYTES_MAX, ratioMax: DECOMPRESSION_LIMITS.ratioMax };
+
+export const serveRingTask: WorkerTask<ServeRingInput, { readonly batches: number }> = {
+  name: 'record-batch.serve-ring',
+  run({ memory, idleMsMax, batchesMax }, tools) {
+    const ring = new BatchRing(memory);
+    let batches = 0;
+    while (batches < batchesMax) {
+      const number = ring.claim();
+      if (number !== undefined) {
+        const { batch, needsKeys } = ring.read(number);
+        ring.finish(number, timesIfValid(batch, needsKeys, limits, tools));
+        batches += 1;
+      } else if (!ring.awaitBatch(idleMsMax)) break;
+    }
+    return { batches };
+  },
+};
