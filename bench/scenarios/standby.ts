@@ -38,7 +38,7 @@ type Run = Record<'rate' | 'latencyMs' | 'steadyAgeMs' | 'fullAgeMs' | 'switchMs
 export const standbyScenario: Scenario = {
   name: 'standby',
   about:
-    'three nodes with a standby or a link on one more, at a round trip of 50 ms: rate, latency, age of the point, time of a switch',
+    'three nodes with a standby or a mirror on one more, at a round trip of 50 ms: rate, latency, age of the point, time of a switch',
   run: async ({ options, progress }) => {
     const runs = { standby: [] as Run[], link: [] as Run[] };
     for (let round = 0; round < options.pairs; round += 1)
@@ -53,9 +53,9 @@ export const standbyScenario: Scenario = {
     const all = (kind: keyof typeof runs, field: keyof Run): number[] => runs[kind].map((run) => run[field]);
     const compared = (name: string, unit: string, field: keyof Run, wanted?: string): Measure[] => [
       { name: `${name}, standby`, unit, value: spreadOf(all('standby', field)) },
-      { name: `${name}, link`, unit, value: spreadOf(all('link', field)) },
+      { name: `${name}, mirror`, unit, value: spreadOf(all('link', field)) },
       {
-        name: `${name}, standby to link`,
+        name: `${name}, standby to mirror`,
         unit: '×',
         value: ratiosOf(all('standby', field), all('link', field)),
         ...(wanted !== undefined && { wanted }),
@@ -70,8 +70,8 @@ export const standbyScenario: Scenario = {
     const measures = [
       ...compared('full rate', 'MB/s', 'rate', '>= 0.9'),
       ...compared('p99 of acknowledgements at 1,000/s', 'ms', 'latencyMs', '<= 1.2'),
-      ...compared('CPU of the first site', 's/GB', 'firstCpu'),
-      ...compared('CPU of the second site', 's/GB', 'secondCpu'),
+      ...compared('CPU of the source', 's/GB', 'firstCpu'),
+      ...compared('CPU of the copy', 's/GB', 'secondCpu'),
       own('p99 of the age of the point at 1,000/s', 'steadyAgeMs', '<= 2000'),
       own('p99 of the age of the point at the full rate', 'fullAgeMs', '<= 2000'),
       own('from the command for a switch to the first write', 'switchMs', '<= 5000'),
