@@ -314,9 +314,10 @@ export const unclaimedBatchesToWake = 4;
 export const unclaimedBatchesPerWorker = 16;
 
 /** A worker returns to the pool when nobody has woken it for that long. */
-export const ringIdleMsMax = 20;
+export const ringIdleMsMax = 10;
 
-/** It also returns after that many batches, so that other tasks get their turn under a steady load. */
+/** It also returns after that many waits or batches, so that other tasks get their turn under a steady load. */
+export const ringWaitsPerTask = 64;
 export const ringBatchesPerTask = 4096;
 
 /** A group of batches goes to a free worker when it has this size, or at the end of the turn. With large groups, the event loop and the workers wait for each other. */

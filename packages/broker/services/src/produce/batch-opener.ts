@@ -45,13 +45,25 @@ export class BatchOpener {
 
   constructor(context: OpenerContext) {
     this.#context = context;
-    this.#shared = new SharedOpening(context, (toOpen) => this.#openInPlace(toOpen));
+    this.#shared = new SharedOpening(context, (toOpen) => {
+      try {
+        return this.#openInPlace(toOpen);
+      } catch {
+        // No connection is on the stack that could be closed instead of the process. A worker reports the error to the producer.
+        return this.#openAlone(toOpen);
+      }
+    });
   }
 
   /** A promise never rejects. */
   open(toOpen: BatchToOpen): PreparedBatch | Promise<PreparedBatch> {
     if (toOpen.batch.length > IN_PLACE_BATCH_BYTES_MAX) return this.#openInWorker(toOpen);
     return this.#shared.offer(toOpen) ?? this.#openInPlace(toOpen);
+  }
+
+  /** The small batches do not wait for the end of the turn. */
+  hurry(): void {
+    this.#shared.resolveAll();
   }
 
   #openInPlace(toOpen: BatchToOpen): PreparedBatch | Promise<PreparedBatch> {

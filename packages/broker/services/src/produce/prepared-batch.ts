@@ -1,5 +1,5 @@
 /** The input and the result of opening a produced batch. */
-import { ErrorCode, type TaskTools, type Timers, type WorkerPool } from '@ottla/base';
+import { ErrorCode, type Logger, type TaskTools, type Timers, type WorkerPool } from '@ottla/base';
 import type { PrepareBatchInput, PrepareBatchOutput } from '@ottla/record-batch';
 
 /** A batch to append, or the reason why it is rejected. */
@@ -7,6 +7,7 @@ export type PreparedBatch = Omit<PrepareBatchOutput, 'isTooLargeToOpen'>;
 
 export interface OpenerContext extends TaskTools {
   readonly workerPool: WorkerPool;
+  readonly logger: Logger;
   readonly timers: Pick<Timers, 'soon'>;
 }
 

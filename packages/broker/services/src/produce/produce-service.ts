@@ -96,6 +96,7 @@ export class ProduceService {
   /** Before the broker gives up its partitions. A producer with `acks=0` would not send these batches again. */
   appendWaiting(): void {
     this.#wide.appendAll();
+    this.#context.opener.hurry();
   }
 
   #produceInSlices(caller: Caller, request: ProduceRequest, answer: Answer): Cancel {

@@ -5,12 +5,13 @@
  *
  * The members have successive numbers, and none outlasts the turn of the event loop in which it was offered.
  */
-import { assert, CodecId } from '@ottla/base';
+import { assert, CodecId, WorkerError } from '@ottla/base';
 import { BATCH_RING_SLOTS, BatchRing, batchCodec, serveRingTask } from '@ottla/record-batch';
 import {
   inPlaceBatchesPerTurn,
   ringBatchesPerTask,
   ringIdleMsMax,
+  ringWaitsPerTask,
   unclaimedBatchesPerWorker,
   unclaimedBatchesToWake,
 } from '../limits.ts';
@@ -35,6 +36,7 @@ export class SharedOpening {
   #workers = 0;
   #offersInTurn = 0;
   #wasBusy = false;
+  #hasWarned = false;
 
   constructor(context: OpenerContext, openInPlace: (toOpen: BatchToOpen) => Opened) {
     this.#context = context;
@@ -61,6 +63,20 @@ export class SharedOpening {
     });
   }
 
+  /** Opens all that is left. */
+  resolveAll(): void {
+    const ring = this.#shared?.ring;
+    if (ring === undefined) return;
+    const first = this.#members[0]?.number ?? 0;
+    for (let number = ring.claim(); number !== undefined; number = ring.claim()) {
+      const member = this.#members[(number - first) | 0];
+      assert(member?.number === number, 'each unclaimed batch is a member');
+      ring.finish(number);
+      member.opened = this.#openInPlace(member.toOpen);
+    }
+    this.#resolve(ring, this.#members.length);
+  }
+
   /** The event loop needs one of the cores, and other tasks need a thread. */
   get #workersMax(): number {
     return this.#context.workerPool.threads - 1;
@@ -82,12 +98,26 @@ export class SharedOpening {
     ring.wakeOne();
     if (this.#workers === this.#workersMax || spare < this.#workers * unclaimedBatchesPerWorker) return;
     this.#workers += 1;
-    // The event loop opens the batches of a failed task.
-    const ended = (): void => {
-      this.#workers -= 1;
+    const input = {
+      memory: ring.memory,
+      idleMsMax: ringIdleMsMax,
+      waitsMax: ringWaitsPerTask,
+      batchesMax: ringBatchesPerTask,
     };
-    const input = { memory: ring.memory, idleMsMax: ringIdleMsMax, batchesMax: ringBatchesPerTask };
-    this.#context.workerPool.run(serveRingTask, input).then(ended, ended);
+    void this.#context.workerPool
+      .run(serveRingTask, input)
+      .catch((error: unknown) => this.#workerFailed(error))
+      .finally(() => {
+        this.#workers -= 1;
+      });
+  }
+
+  /** The event loop opens its batches, so only speed is lost. One line is enough, because a worker that cannot start fails in each turn. */
+  #workerFailed(error: unknown): void {
+    if (!(error instanceof WorkerError)) throw error;
+    if (this.#hasWarned || error.code === 'closed' || error.code === 'overloaded') return;
+    this.#hasWarned = true;
+    this.#context.logger.warn('produce.worker.failed', { reason: error.message });
   }
 
   /** The finished batches are appended between the two steps, and the workers continue meanwhile. */
@@ -98,24 +128,13 @@ export class SharedOpening {
     this.#context.timers.soon(() => {
       this.#wasBusy = this.#offersInTurn > inPlaceBatchesPerTurn;
       this.#offersInTurn = 0;
-      if (this.#shared !== undefined) this.#resolveAll(this.#shared.ring);
+      this.resolveAll();
     });
   }
 
   #resolveFinished(ring: BatchRing): void {
     const unfinished = this.#members.findIndex(({ number }) => !ring.isFinished(number));
     this.#resolve(ring, unfinished < 0 ? this.#members.length : unfinished);
-  }
-
-  #resolveAll(ring: BatchRing): void {
-    const first = this.#members[0]?.number ?? 0;
-    for (let number = ring.claim(); number !== undefined; number = ring.claim()) {
-      const member = this.#members[(number - first) | 0];
-      assert(member?.number === number, 'each unclaimed batch is a member');
-      ring.finish(number);
-      member.opened = this.#openInPlace(member.toOpen);
-    }
-    this.#resolve(ring, this.#members.length);
   }
 
   #resolve(ring: BatchRing, count: number): void {

@@ -1,5 +1,13 @@
 /** A batch gets the same verdict wherever it is opened, and a busy event loop shares its batches with the workers. */
-import { CodecId, createSameThreadPool, ErrorCode, type Timers, WorkerError, type WorkerPool } from '@ottla/base';
+import {
+  CodecId,
+  createSameThreadPool,
+  ErrorCode,
+  silentLogger,
+  type Timers,
+  WorkerError,
+  type WorkerPool,
+} from '@ottla/base';
 import { createNodeCompression, nodeCrc32c, nodeTimers } from '@ottla/platform-node';
 import {
   BATCH_RING_SLOTS,
@@ -66,6 +74,17 @@ test.each([
   }
 });
 
+test('before a stop, shared batches are opened without the end of the turn', async () => {
+  const timers = { soon: () => undefined };
+  const workerPool = { ...createSameThreadPool({ timers, ...tools }), threads: 2 };
+  const opener = new BatchOpener({ ...tools, timers, logger: silentLogger, workerPool });
+  const results = Array.from({ length: 20 }, () => opener.open(batchOf(1000)));
+
+  opener.hurry();
+
+  expect((await settled(results)).at(-1)).toMatchObject({ faultCode: ErrorCode.NONE, latestMs: 1001 });
+});
+
 test('a shared batch that is too large for the ring when it is opened goes to a group', async () => {
   const { opener } = openerWith(2, early);
   const large = batchOf(7000, new Uint8Array(IN_PLACE_OPENED_BYTES_MAX));
@@ -82,7 +101,9 @@ test('a worker that dies with a claimed batch delays nothing, and later batches 
     return Promise.reject(new WorkerError('crashed', 'the worker has ended'));
   };
   const workerPool = { threads: 2, run: run as WorkerPool['run'], close: () => Promise.resolve() };
-  const opener = new BatchOpener({ ...tools, timers: nodeTimers, workerPool });
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (event: string) => void warnings.push(event) };
+  const opener = new BatchOpener({ ...tools, timers: nodeTimers, logger, workerPool });
   const batches = Array.from({ length: BATCH_RING_SLOTS }, (_, index) => batchOf(1000 * index));
 
   const shared: number[] = [];
@@ -94,6 +115,7 @@ test('a worker that dies with a claimed batch delays nothing, and later batches 
   }
 
   expect(deaths).toBe(1);
+  expect(warnings).toEqual(['produce.worker.failed']);
   expect(shared).toEqual([BATCH_RING_SLOTS - inPlaceBatchesPerTurn, inPlaceBatchesPerTurn, BATCH_RING_SLOTS]);
 });
 
@@ -159,7 +181,12 @@ function openerWith(
     return pool.run(task, input);
   };
   return {
-    opener: new BatchOpener({ ...tools, timers: nodeTimers, workerPool: { ...pool, threads, run } }),
+    opener: new BatchOpener({
+      ...tools,
+      timers: nodeTimers,
+      logger: silentLogger,
+      workerPool: { ...pool, threads, run },
+    }),
     pool,
     tasks,
   };

@@ -7,8 +7,9 @@ import { timesIfValid } from './read-times-task.ts';
 export interface ServeRingInput {
   /** That of the ring. */
   readonly memory: Uint8Array;
-  /** The task ends when nobody has woken it for that long, or after that many batches. */
+  /** The task ends when nobody has woken it for that long, or after that many waits or batches. */
   readonly idleMsMax: number;
+  readonly waitsMax: number;
   readonly batchesMax: number;
 }
 
@@ -16,16 +17,17 @@ const limits = { outputBytesMax: IN_PLACE_OPENED_BYTES_MAX, ratioMax: DECOMPRESS
 
 export const serveRingTask: WorkerTask<ServeRingInput, { readonly batches: number }> = {
   name: 'record-batch.serve-ring',
-  run({ memory, idleMsMax, batchesMax }, tools) {
+  run({ memory, idleMsMax, waitsMax, batchesMax }, tools) {
     const ring = new BatchRing(memory);
-    let batches = 0;
-    while (batches < batchesMax) {
+    let [batches, waits] = [0, 0];
+    while (batches < batchesMax && waits < waitsMax) {
       const number = ring.claim();
       if (number !== undefined) {
         const { batch, needsKeys } = ring.read(number);
         ring.finish(number, timesIfValid(batch, needsKeys, limits, tools));
         batches += 1;
-      } else if (!ring.awaitBatch(idleMsMax)) break;
+      } else if (ring.awaitBatch(idleMsMax)) waits += 1;
+      else break;
     }
     return { batches };
   },

@@ -57,7 +57,7 @@ it('two worker threads open each batch of a ring exactly once, while its slots a
   const ring = new BatchRing();
   const pool = createNodeWorkerPool({ entry: workerEntry, workers: 2 });
   const [rounds, perRound] = [20, 100];
-  const input = { memory: ring.memory, idleMsMax: 60_000, batchesMax: (rounds * perRound) / 2 };
+  const input = { memory: ring.memory, idleMsMax: 60_000, waitsMax: Infinity, batchesMax: (rounds * perRound) / 2 };
   const served = Promise.all([pool.run(serveRingTask, input), pool.run(serveRingTask, input)]);
 
   for (let round = 0; round < rounds; round += 1) {
