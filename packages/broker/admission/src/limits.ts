@@ -6,10 +6,7 @@
  */
 export const ungrantedFrameBytesMax: number = 64 * 1024;
 
-/**
- * The share of the request memory for large incomplete frames. Beyond it, such frames wait, unless there is no other
- * one.
- */
+/** The share of the request memory for large frames that are still arriving. Above it, such frames wait, but one is always allowed. */
 export const frameShareOfMemory: number = 1 / 3;
 /**
  * The same share for smaller incomplete frames. Even beside the largest possible frame, some memory remains for frames
@@ -19,10 +16,7 @@ export const ordinaryFrameShareOfMemory = 0.45;
 /** Bytes from which a frame counts as large. */
 export const largeFrameBytesMin: number = 2 * 1024 * 1024;
 
-/**
- * Connections of one public port, as a share of the files that the process may open. Further connections are closed
- * immediately.
- */
+/** Connections of one public port, as a share of the files that the process may open. Additional connections are closed immediately. */
 export const connectionsShare = 0.25;
 /**
  * Open files that are reserved for logs, metadata and other ports, if the process may open many. All others are
@@ -49,8 +43,5 @@ export const quotaClientsMax = 10_000;
 export const quotaWindowsMax = 20_000;
 /** Characters of a client id that count for quotas. Longer ids with the same beginning share a quota. */
 export const quotaClientIdCharsMax = 256;
-/**
- * The maximum time for which a client over its quota is not read, in milliseconds. Then one more request is read and
- * checked.
- */
+/** The longest time in milliseconds for which a node stops reading from a client that is over its quota. Then one more request is read and checked. */
 export const throttleMsMax = 300_000;

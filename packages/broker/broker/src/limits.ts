@@ -30,8 +30,8 @@ export const fileReadAheadMemoryShare: number = 1 / 32;
 /** The share of `memory.max.bytes` for the loaded indexes of closed segments. Others are loaded again when needed. */
 export const indexCacheMemoryShare: number = 1 / 64;
 /**
- * The share of `memory.max.bytes` for the write queues of all logs. Above: the connections of producers are not read until
- * half of it is written.
+ * The share of `memory.max.bytes` for the write queues of all logs. Above this limit, the connections of producers are not read until half
+ * of it is written.
  */
 export const writeQueueMemoryShare: number = 1 / 32;
 /**
@@ -44,10 +44,7 @@ export const metadataLogMemoryShare: number = 1 / 32;
  * revision gets the complete state.
  */
 export const watchHistoryMemoryShare: number = 1 / 64;
-/**
- * The share of `memory.max.bytes` for paths and values of coordination keys on the metadata leader. Above:
- * POLICY_VIOLATION.
- */
+/** The share of `memory.max.bytes` for paths and values of coordination keys on the metadata leader. Exceeding it fails with POLICY_VIOLATION. */
 export const coordinationMemoryShare: number = 1 / 8;
 
 /** The share of `memory.max.bytes` for waiting produce and fetch requests; each counts as `parkedRequestBytes`. */

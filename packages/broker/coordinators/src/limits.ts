@@ -1,6 +1,6 @@
 /** The bounds of this package, each with its effect. */
 
-/** Characters of a group id. A longer one is refused with INVALID_GROUP_ID. */
+/** Characters of a group id. A longer one is rejected with INVALID_GROUP_ID. */
 export const groupIdCharsMax = 1_024;
 
 /**
@@ -10,14 +10,14 @@ export const groupIdCharsMax = 1_024;
 export const unstoredGroupsMax = 1_000;
 
 /**
- * Members of a group, with those that have asked for a member id and not joined yet. Further ones are refused with
+ * Members of a group, with those that have asked for a member id and not joined yet. Additional ones are rejected with
  * GROUP_MAX_SIZE_REACHED. `group.max.size` can only lower it.
  */
 export const groupMembersMax = 10_000;
 
 /**
- * Bytes of the subscriptions and assignments of all members of a group together. They are stored in one record. A member
- * or an assignment beyond that is refused with GROUP_MAX_SIZE_REACHED.
+ * Bytes of the subscriptions and assignments of all members of a group together. They are stored in one record. A member or an assignment
+ * beyond that is rejected with GROUP_MAX_SIZE_REACHED.
  */
 export const groupBytesMax = 8_388_608;
 
@@ -60,18 +60,18 @@ export const sharedBufferBytes = 16_384;
  */
 export const balanceRoundsMax = 4;
 
-/** Characters of all topic names that a member with server-side assignment subscribes to. More are refused. */
+/** Characters of all topic names that a member with server-side assignment subscribes to. More are rejected. */
 export const subscribedCharsMax = 1_048_576;
 
-/** Characters of a regular expression for topics. A longer one is refused with INVALID_REGULAR_EXPRESSION. */
+/** Characters of a regular expression for topics. A longer one is rejected with INVALID_REGULAR_EXPRESSION. */
 export const expressionCharsMax = 1_024;
 
 /** Places of the automaton of a regular expression. A larger one is refused with INVALID_REGULAR_EXPRESSION. */
 export const expressionSizeMax = 2_000;
 
 /**
- * Steps of the automaton while all topic names are compared with an expression, which take some 20 ms. An expression that
- * needs more is refused with INVALID_REGULAR_EXPRESSION. If new topics cause it later, the expression keeps its topics.
+ * Steps of the automaton while all topic names are compared with an expression, which take some 20 ms. An expression that needs more is
+ * rejected with INVALID_REGULAR_EXPRESSION. If new topics cause it later, the expression keeps its topics.
  */
 export const expressionWorkMax = 1_000_000;
 
@@ -97,14 +97,14 @@ export const ownedTopicBytes = 700;
 export const ownedPartitionBytes = 100;
 
 /**
- * The multiple of the node's memory for groups from which existing groups do not grow either. New members, larger
- * subscriptions and more partitions are refused with GROUP_MAX_SIZE_REACHED, first commits with INVALID_COMMIT_OFFSET_SIZE.
+ * When groups use this multiple of the node's memory for groups, existing groups cannot grow either. New members, larger subscriptions and
+ * more partitions are rejected with GROUP_MAX_SIZE_REACHED, and first commits with INVALID_COMMIT_OFFSET_SIZE.
  */
 export const groupGrowthFactorMax = 1.25;
 
 /**
- * The multiple of the node's memory for groups from which a coordinator loads groups without their members. The members
- * must join again. Committed offsets are always loaded.
+ * When groups use this multiple of the node's memory for groups, a coordinator loads groups without their members. The members must join
+ * again. Committed offsets are always loaded.
  */
 export const groupLoadFactorMax = 1.5;
 
@@ -120,7 +120,7 @@ export const reportedSurplusMax = 100;
 /** The estimated bytes of a committed offset, without its text. */
 export const committedOffsetBytes = 250;
 
-/** Characters of a transactional id. A longer one is refused with INVALID_REQUEST. */
+/** Characters of a transactional id. A longer one is rejected with INVALID_REQUEST. */
 export const transactionalIdCharsMax = 1_024;
 
 /**
@@ -150,16 +150,19 @@ export const transactionTopicBytes = 300;
 /** The estimated bytes of a partition in a transaction. */
 export const transactionPartitionBytes = 100;
 
-/** The number of topics to which a member of a share group subscribes. Above: INVALID_REQUEST. */
+/** The number of topics to which a member of a share group subscribes. Exceeding it fails with INVALID_REQUEST. */
 export const shareTopicsMax = 2_000;
-/** Characters of such a member's id, client id, rack and topics. Above: INVALID_REQUEST. */
+/** Characters of a share group member's id, client id, rack and topic names. Exceeding it fails with INVALID_REQUEST. */
 export const shareMemberCharsMax = 255;
 /** The estimated memory of a member, topic or page of a share group, without its texts and bytes. */
 export const shareEntryBytes = 300;
 /** The estimated memory of the pages in one reply to a load. The leader asks again for the others. */
 export const shareLoadBytesMax: number = 2 * 1024 * 1024;
 
-/** The share of the memory for groups that the stored records of queues may use. Above it, large queues of this coordinator begin no further records, and report that. */
+/**
+ * The share of the memory for groups that the stored records of queues may use. Above it, large queues of this coordinator start no more
+ * records, and report that.
+ */
 export const sharePagesShare = 0.5;
 
 /** How often the expiry of a transactional id is tried again while the clock may be wrong. */

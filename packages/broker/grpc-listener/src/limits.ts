@@ -50,7 +50,7 @@ export const candidatesListedMax = 100;
 export const revisionTimesMax = 4_096;
 /** The shortest interval in milliseconds between two recorded times of revisions: the precision of ages. */
 export const revisionTimesMsMin = 1_000;
-/** Prefixes and elections of one watch. Above: INVALID_REQUEST. */
+/** Prefixes and elections of one watch. Exceeding it fails with INVALID_REQUEST. */
 export const watchPartsMax = 100;
 /**
  * Bytes of one batch into which single records are packed, unless a single record is larger. Then the next batch

@@ -24,7 +24,7 @@ export const frameSilenceMsPressed = 2000;
  */
 export const frameBytesPerSecondPressed: number = 256 * 1024;
 
-/** Requests of one connection without a response. At the limit, the connection is not read. */
+/** Requests on one connection that are waiting for a response. At the limit, the node stops reading from the connection. */
 export const requestsInFlightPerConnectionMax = 100;
 /**
  * Bytes of these requests. Beyond it, the connection is not read, so that a producer is not so far ahead of the followers
@@ -36,9 +36,9 @@ export const requestBytesInFlightPerConnectionMax: number = 16 * 1024 * 1024;
  * because its clients send only one.
  */
 export const fetchesWaitingPerConnectionMax = 8;
-/** Share sessions on a node; a member has one on each node from which it fetches. Above: SHARE_SESSION_LIMIT_REACHED. */
+/** Share sessions on a node; a member has one on each node from which it fetches. Exceeding it fails with SHARE_SESSION_LIMIT_REACHED. */
 export const shareSessionsMax = 10_000;
-/** Partitions in a share session. Above: INVALID_REQUEST, and the session ends. */
+/** Partitions in a share session. Exceeding it fails with INVALID_REQUEST, and the session ends. */
 export const sharePartitionsPerSessionMax = 10_000;
 /** Characters of a member's id in a share session. Above: INVALID_REQUEST. */
 export const shareMemberIdCharsMax = 255;
@@ -49,7 +49,7 @@ export const shareWaitMsMax = 30_000;
  * is not read, and the broker notices a disconnected client only later.
  */
 export const readAheadBytesMax: number = 64 * 1024;
-/** Bytes of a request without records. A larger one closes the connection, and a log event gives the reason. */
+/** Bytes of a request that carries no records. If a request is larger, the node closes the connection and logs the reason. */
 export const plainRequestBytesMax: number = 16 * 1024 * 1024;
 /**
  * Bytes from which a request without records counts as large. Large ones run one at a time, when there is memory for

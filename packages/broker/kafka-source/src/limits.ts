@@ -1,6 +1,6 @@
 /** The bounds of this package, each with its effect. */
 
-/** Bytes of a response from the source of a link. A larger one closes the connection before memory is taken for it. */
+/** Bytes of one response from a mirror's source cluster. A larger one closes the connection before any memory is allocated for it. */
 export const responseBytesMax: number = 100 * 1024 * 1024;
 
 /** The same for the responses of a login, when the server may still be something other than Kafka. */
@@ -30,7 +30,7 @@ export const sessionShareUsed = 0.8;
 /** Iterations of SCRAM that a source may demand. Fewer would make the password easier to guess, and more would occupy a thread. */
 export const scramIterations = { min: 4_096, max: 1_000_000 } as const;
 
-/** Characters of all client properties of a link. More are refused, because each node keeps them in its metadata. */
+/** Characters of all client properties of a mirror. More are rejected, because each node keeps them in its metadata. */
 export const configCharsMax: number = 256 * 1024;
 
 /** Characters of a message from the source or a token provider. The rest is left out of our error. */

@@ -243,7 +243,7 @@ export const RANGE_BYTES_MIN: number = 32 * 1024;
 /** The same for batches that the tail cache has. */
 export const RANGE_IN_TAIL_BYTES_MIN: number = 128 * 1024;
 
-/** Ranges, and so open files, that one connection holds until it has sent them. Further batches are copied into memory. */
+/** File ranges that one connection can have waiting to be sent. Each one keeps a file open. Additional batches are copied into memory. */
 export const RANGES_PER_READER_MAX = 64;
 
 /** The share of the files for reading that the ranges of all connections may hold. Batches of further files are copied. */
@@ -360,9 +360,9 @@ export const KEY_LOOKUP_BYTES: number = 16 * 1024;
 export const KEY_LOOKUPS_MAX = 10;
 /** The expected bytes of these batches. Fewer are requested if they are large. */
 export const KEY_LOOKUPS_BYTES_MAX: number = 1024 * 1024;
-/** Records in one response to a read by key. The SDK requests further pages by itself. */
+/** Records in one response to a read by key. The SDK requests additional pages by itself. */
 export const KEY_PAGE_RECORDS_MAX = 500;
-/** Bytes of records after which a response to a read by key takes no further one. */
+/** Bytes of records in one response to a read by key. The response ends with the record that reaches this size. */
 export const KEY_PAGE_BYTES_MAX: number = 256 * 1024;
 
 /** On a volume that is short of space, retention deletes the oldest segment in this many steps. */

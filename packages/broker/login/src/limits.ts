@@ -1,8 +1,8 @@
 /** The bounds of logins and of the audit log. */
 
-/** Characters of a password, a token or a SASL message. A longer one is refused. */
+/** Characters of a password, a token or a SASL message. A longer one is rejected. */
 export const credentialCharsMax: number = 16 * 1024;
-/** Logins of one address that are being checked or delayed. Further ones are refused, and clients try again. */
+/** Logins of one address that are being checked or delayed. Additional ones are rejected, and clients try again. */
 export const pendingLoginsPerHostMax = 256;
 /** The same for all addresses. */
 export const pendingLoginsMax = 4096;
@@ -10,7 +10,7 @@ export const pendingLoginsMax = 4096;
 export const pendingLoginsPerHostBusyMax = 2;
 /** The longest delay of a failed login in milliseconds, unless the setting is higher. It doubles with each failure. */
 export const loginDelayMsMax = 1000;
-/** Failed logins of a user from one address, after which its attempts are checked one in each delay. */
+/** Failed logins of a user from one address before throttling starts. From then on, only one attempt is checked per login delay. */
 export const freeLoginFailuresMax = 3;
 /** Failed logins of an address, with any users, that double the delay once. */
 export const hostFailuresPerDoubling = 10;
@@ -28,7 +28,7 @@ export const newestUsersMsMax = 500;
 /** Iterations of the hash of a new password. */
 export const passwordIterations = 8192;
 
-/** Events of one kind in the audit log in a second. Further ones are counted in `audit.dropped`. */
+/** Events of one kind in the audit log in a second. Additional ones are counted in `audit.dropped`. */
 export const auditEventsPerSecondMax = { login: 100, login_failed: 100, refused: 100, changed: 2000 } as const;
 /** Milliseconds in which repeats of a login or refusal are counted instead of logged. */
 export const auditRepeatMs = 10_000;

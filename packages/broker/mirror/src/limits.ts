@@ -1,4 +1,4 @@
-/** The records of one response of the source. With its headers it still fits a pooled buffer. A larger batch comes alone. */
+/** Bytes of records in one response from the source, chosen so that the response fits a pooled buffer. A larger batch is fetched on its own. */
 export const fetchBytesMax: number = 4 * 1024 * 1024 - 128 * 1024;
 /** The source holds a fetch this long if it has no new records. */
 export const fetchWaitMs = 500;
@@ -24,7 +24,7 @@ export const reportsPerCommandMax = 2000;
 export const lagSamplesMax = 64;
 /** A partition that has caught up reports no lag in seconds until the source has been silent this long. */
 export const silenceMsMax = 2000;
-/** A compacted mirror that lags by more than `delete.retention.ms`, and by more than this, stops at its next gap. */
+/** A compacted mirror topic stops at the next gap in its offsets if it lags by more than both `delete.retention.ms` and this time. */
 export const compactedLagMsMin = 3_600_000;
 /** A compacted partition stores its progress this often within that time. So it may stop for a lag that is shorter by one such part. */
 export const checkpointsPerRetention = 24;

@@ -70,7 +70,10 @@ export const moveThrottleSlackMs = 50;
 export const isrCheckMs = 500;
 /** Milliseconds between two checks of whether the followers have the records of a leader that hands over. */
 export const handOverCheckMs = 20;
-/** Milliseconds that a stopping leader waits for all in-sync replicas. Then those that lack acknowledged records leave the ISR, if another has them. */
+/**
+ * Milliseconds that a stopping leader waits for all in-sync replicas to catch up. Then replicas that are missing acknowledged records leave
+ * the ISR, provided that another replica has those records.
+ */
 export const stopAwaitsAllMsMax = 4_000;
 /** Milliseconds that a stopping leader waits for any follower. Then it logs the partitions whose records with acks=1 may be lost, and stops. */
 export const stopAwaitsAnyMsMax = 8_000;
@@ -85,10 +88,7 @@ export const repairPauseMs = 60_000;
 /** Milliseconds for which `ottla doctor` shows repaired damage: three days. */
 export const repairShownMs: number = 3 * 24 * 60 * 60 * 1000;
 
-/**
- * Waiting produce and fetch requests of the whole broker, however much memory it has. Beyond it, produce requests are
- * refused with a retriable error.
- */
+/** Waiting produce and fetch requests of the whole broker, however much memory it has. Beyond it, produce requests are rejected with a retriable error. */
 export const parkedRequestsMax = 100_000;
 /**
  * The share of the waiting requests that may be fetches. Beyond it, a fetch is answered immediately, and its connection
@@ -96,9 +96,12 @@ export const parkedRequestsMax = 100_000;
  */
 export const parkedFetchesShare = 0.9;
 
-/** Files of one kind that a replica sets aside. With more committed records it stops following; other records replace the oldest file. */
+/**
+ * Files of each kind in which a replica keeps records that its leader does not have. At the limit, a replica that would have to set aside
+ * committed records stops replicating. For other records, it replaces the oldest file.
+ */
 export const setAsideFilesMax = 8;
-/** Milliseconds for which a process keeps records that it has set aside without a sign that they were committed. */
+/** Milliseconds for which a process keeps set-aside records if nothing indicates that they were committed. */
 export const unconfirmedKeptMs = 86_400_000;
 /** Milliseconds until a broker notices that such a file was removed. */
 export const setAsideCheckMs = 5_000;

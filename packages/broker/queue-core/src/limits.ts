@@ -12,13 +12,16 @@ export const writeBytesMax = 524_288;
 /** The number of records that one step makes ready, redrives or drops. The others follow in the next turn. */
 export const recordsPerStepMax = 10_000;
 
-/** A queue may have this many unfinished records although the node's memory for queues is used up. */
+/** A queue may have this many unfinished records even if the node's memory for queues is used up. */
 export const unfinishedRecordsMin = 10_000;
 
-/** The share of that memory that dead records keep, also if unfinished ones need it. */
+/** The share of the memory for queues that dead records can keep, even if unfinished records need it. */
 export const deadMemoryShare = 0.25;
 
-/** While memory is used up and dead records have more than their share, a queue forgets its oldest ones, down to this number. Their letters stay. */
+/**
+ * When memory is used up and dead records exceed their share, a queue forgets the oldest ones, down to this number. Their copies in the
+ * dead-letter topic remain.
+ */
 export const deadRecordsMin = 1_000;
 
 /** The number of dead records that are forgotten between two writes. It is higher than that of new ones. */
@@ -27,22 +30,22 @@ export const forgottenPerWriteMax = 2_000;
 /** The number of keys with unfinished records in a queue, well below the size limit of a `Map`. Above it, newer records wait. */
 export const keysMax = 10_000_000;
 
-/** Records of a partition that wait for their dead letter. At this number, it delivers nothing until letters are written. */
+/** Failed records of a partition that are waiting to be copied to the dead-letter topic. At the limit, deliveries pause until some are copied. */
 export const dyingRecordsMax = 2_000;
 
 /** Unfinished records are read again together if they are at most `gap` offsets apart, up to `length` offsets at once. */
 export const rereadOffsets = { gap: 64, length: 16_384 } as const;
 
-/** The length of the reason that a worker gives for a failure. A longer one is cut. */
+/** The length of the reason that a worker gives for a failure. A longer one is truncated. */
 export const reasonBytesMax = 1_000;
 
-/** Characters of the stack trace of a job's last failed attempt, with its causes. A longer one is cut. */
+/** Characters of the stack trace of a job's last failed attempt, with its causes. A longer one is truncated. */
 export const stackCharsMax = 4_096;
 
 /** Failed attempts of a job whose time, worker and error are kept. Older ones are dropped. */
 export const failuresPerRecordMax = 10;
 
-/** Characters of the error of each of those attempts. A longer one is cut. */
+/** Characters of the error of each of those attempts. A longer one is truncated. */
 export const earlierErrorCharsMax = 200;
 
 /** The estimated memory of a page, of a column of numbers in a page, of a key, and of the other entries without their texts. */
@@ -56,16 +59,22 @@ export const estimatedBytes = {
   parkedKey: 500,
 } as const;
 
-/** Milliseconds in which workers can renew or finish the records of the last leader. Then these are delivered again. */
+/** Milliseconds after a leader change in which workers can renew or finish the records that they hold. Then those records are redelivered. */
 export const reclaimMs = 5_000;
 
-/** The share of the memory for queues up to which a backlog is read to its end. Above it, priorities and ids of newer jobs apply when their turn is near. */
+/**
+ * The share of the memory for queues that is used to read a backlog ahead. Above it, the priorities and ids of newer jobs only take effect
+ * when those jobs get near the front of the queue.
+ */
 export const readAheadMemoryShare = 0.5;
 
-/** Ids of finished jobs that are kept for duplicates which are not read yet. Above it, such a duplicate runs. */
+/** Ids of finished jobs that are remembered to detect duplicates later in the backlog. Above this limit, such a duplicate runs. */
 export const endedIdsMax = 100_000;
 
-/** The estimated memory of the events and results of a partition, again of its last errors, and again of its stack traces and failed attempts. Above it, the oldest ones are dropped early. */
+/**
+ * Estimated memory per partition for each of three kinds of history: events and results, last errors, and stack traces with failed
+ * attempts. Above it, the oldest entries are dropped early.
+ */
 export const historyBytesMax: number = 16 * 1024 * 1024;
 
 /** The share of the memory for queues that events, results, last errors and stack traces may use. Above it, the oldest ones are dropped early. */
@@ -74,7 +83,7 @@ export const historyMemoryShare = 0.125;
 /** The estimated memory that each of those three lists of a partition keeps while memory is short. */
 export const historyBytesMin: number = 256 * 1024;
 
-/** Keys of a partition that have had a job within the window of their rate limit. At this number, jobs of further keys wait until a window ends. */
+/** Keys of a partition that have had a job within the window of their rate limit. At this number, jobs of additional keys wait until a window ends. */
 export const keyWindowsMax = 200_000;
 
 /** The number of entries in a stored page of a list. It is part of the stored format, and never changes. */

@@ -4,10 +4,10 @@
 export const registrationsWaitingMax = 256;
 /** Checks of one registration, if other nodes change its subject meanwhile. Above: error 50002 of the registry. */
 export const registrationAttemptsMax = 50;
-/** Schemas that one schema references, also indirectly. Above: error 42209 of the registry. */
+/** Schemas that one schema references, also indirectly. Exceeding it fails with registry error 42209. */
 export const referencedSchemasMax = 1_000;
 /**
- * Characters of all schemas of one check, with earlier versions and references. Above: error 42209 of the registry, or
+ * Characters of all schemas of one check, with earlier versions and references. Exceeding it fails with registry error 42209, or
  * INVALID_RECORD for a batch.
  */
 export const checkedSchemaCharsMax: number = 16 * 1024 * 1024;

@@ -21,12 +21,12 @@ export const coordinatorBatchBytesMax: number = 1024 * 1024;
 /** Characters of a user's name that become part of a request id. Names that differ only behind them share their ids. */
 export const requestIdUserCharsMax = 128;
 
-/** Characters of a new password. A longer one is refused. */
+/** Characters of a new password. A longer one is rejected. */
 export const passwordCharsMax = 1024;
 
 /**
- * The share of the heap of Node.js for consumer groups, their members, assignments and offsets. Above: new groups are refused with
- * GROUP_MAX_SIZE_REACHED or INVALID_COMMIT_OFFSET_SIZE, and longer texts of offsets with OFFSET_METADATA_TOO_LARGE.
+ * The share of the Node.js heap for consumer groups, their members, assignments and offsets. Above this limit, new groups are rejected with
+ * GROUP_MAX_SIZE_REACHED or INVALID_COMMIT_OFFSET_SIZE, and longer offset metadata with OFFSET_METADATA_TOO_LARGE.
  */
 export const groupHeapShare: number = 1 / 4;
 
@@ -50,9 +50,12 @@ export const orphanedLogsShownMax = 5;
 
 /** Milliseconds between two samples of a node's history. */
 export const historyStepMs = 10_000;
-/** Samples of that history. Above: the oldest one is dropped. */
+/** Samples of that history. Above this limit, the oldest one is dropped. */
 export const historySamplesMax = 360;
-/** Written topics in a node's history, and also pairs of a lagging group and a topic. Further ones are left out, and the history says so. */
+/**
+ * Topics with writes that a node's history tracks. The same limit applies to pairs of a lagging group and a topic. Additional ones are left
+ * out, and the history says so.
+ */
 export const historySeriesMax = 1_000;
 /** The busiest topics that a node names with its history. */
 export const historyTopicsNamedMax = 100;
@@ -79,13 +82,13 @@ export const slicedBytesMax: number = 4 * 1024 * 1024;
 export const partitionsReadPerTurnMax = 500;
 
 /**
- * The maximum time that a produce request waits for its acknowledgement, in milliseconds. Then REQUEST_TIMED_OUT. A
- * shorter timeout of the client covers only the wait for other replicas.
+ * The maximum time that a produce request waits for its acknowledgement, in milliseconds. Then it fails with REQUEST_TIMED_OUT. A shorter
+ * timeout of the client covers only the wait for other replicas.
  */
 export const produceWaitMsMax = 300_000;
 /**
- * The maximum time that DeleteRecords waits until the followers have deleted the records, in milliseconds. Then REQUEST_TIMED_OUT, and the
- * followers still delete them.
+ * The maximum time that DeleteRecords waits until the followers have deleted the records, in milliseconds. Then it fails with
+ * REQUEST_TIMED_OUT, and the followers still delete them.
  */
 export const deletionWaitMsMax = 300_000;
 /** The time that DeleteRecords waits for the followers if the client names none, in milliseconds. */
@@ -95,7 +98,7 @@ export const fetchWaitMsMax = 300_000;
 /** Records of a rejected batch that a response lists. The other records are rejected too. */
 export const recordFaultsMax = 10;
 
-/** The maximum time that an administrative request waits for readiness, in milliseconds. Then REQUEST_TIMED_OUT. */
+/** The maximum time that an administrative request waits for readiness, in milliseconds. Then it fails with REQUEST_TIMED_OUT. */
 export const adminWaitMsMax = 300_000;
 /**
  * The maximum time until an automatically created topic accepts writes, in milliseconds. Then LEADER_NOT_AVAILABLE, and
@@ -111,14 +114,14 @@ export const autoCreateTopicsPerRequestMax = 100;
 /** Producers that wait for a new block of ids. Beyond it: COORDINATOR_LOAD_IN_PROGRESS, which clients retry. */
 export const producerIdWaitersMax = 10_000;
 
-/** Different schemas in one validated batch. Above: INVALID_RECORD. */
+/** Different schemas in one validated batch. Exceeding it fails with INVALID_RECORD. */
 export const schemasPerBatchMax = 1_000;
 /** Bytes of an uncompressed batch whose schema ids the main thread reads. Above: a worker reads them. */
 export const inPlaceScanBytesMax: number = 128 * 1024;
 
 /**
- * The share of the heap of Node.js for transactional ids and the partitions of their open transactions. Above: both are
- * refused with POLICY_VIOLATION.
+ * The share of the Node.js heap for transactional ids and the partitions of their open transactions. Above this limit, new ids and
+ * partitions are rejected with POLICY_VIOLATION.
  */
 export const transactionHeapShare: number = 1 / 16;
 /** Milliseconds that a broker waits for the result of a call to another broker. Then the call counts as failed. */
@@ -157,7 +160,7 @@ export const queuePagesPerTurnMax = 100;
 export const deliveryBytesMax: number = 4 * 1024 * 1024;
 /** Reads of the log for one partition of a delivery. The other records stay available. */
 export const deliveryReadsMax = 200;
-/** Milliseconds that an acknowledgement or delivery waits until it is stored. Then it fails, and may still be stored. */
+/** Milliseconds that an acknowledgement or delivery waits to be stored. Then it fails, although it may still be stored later. */
 export const queueStoreWaitMsMax = 10_000;
 /** Milliseconds until a change is stored for which no request waits, such as an expired lock. */
 export const queueLazyWriteMs = 100;
@@ -171,15 +174,15 @@ export const queueIdleMsMax = 600_000;
 export const queueResumeMs = 5_000;
 /** Milliseconds that a description waits for a queue to load and examine its log. Then it has the numbers so far. */
 export const queueMeasureMsMax = 2_000;
-/** Partitions of share groups in one description, or in the metrics of a node. Further ones have no numbers. */
+/** Share group partitions that are measured for one description, or for a node's metrics. Additional partitions have no counts. */
 export const queuesMeasuredMax = 5_000;
 /** Partitions whose measurement begins before other work gets its turn. */
 export const queuesMeasuredPerTurnMax = 32;
-/** Milliseconds by which a record can be delayed. A later time in its header is lowered, and logged. */
+/** Milliseconds by which a record can be delayed. A longer delay in its header is reduced to this limit, and the node logs that. */
 export const delayMsMax: number = 366 * 86_400_000;
-/** Bytes of a job's own id. A longer one is ignored, with a warning in the log; `ottla/queue` refuses it. */
+/** Bytes of a job's own id. A longer one is ignored, with a warning in the log; `ottla/queue` rejects it. */
 export const customIdBytesMax = 256;
-/** Characters of the JSON of a job's result or progress. Above: the job completes without its result, and `progress` throws. */
+/** Characters of the JSON of a job's result or progress. Above this limit, the job completes without its result, and `progress` throws. */
 export const jobValueCharsMax = 65_536;
 /** Jobs in one response of a listing, and the bytes of each one's value in it. The next call continues. */
 export const listedJobs = { countMax: 200, valueBytesMax: 1_024 } as const;
@@ -189,28 +192,34 @@ export const jobResponseBytesMax: number = 1024 * 1024;
 export const openTransactionWaitMs = 500;
 /** The time that the locks of `ottla/queue` last beyond their duration: this share of it, plus these milliseconds. It covers the time since the last renewal. */
 export const lockGrace = { share: 0.1, ms: 1_000 } as const;
-/** Characters of a worker's name in the failed attempts of a job. A longer one is cut. */
+/** Characters of a worker's name in the failed attempts of a job. A longer one is truncated. */
 export const workerNameCharsMax = 100;
 /** Dead letters that a queue writes at once. */
 export const deadLettersAtOnceMax = 500;
-/** Bytes of a batch of dead letters, if the topic allows as many. A letter that is larger alone gets only the cause. */
+/** Bytes of a batch of dead-letter records, if the topic allows that size. A single record that is too large is written with only the cause of its failure. */
 export const deadLetterBytesMax: number = 8 * 1024 * 1024;
 
-/** Uses of topics that stream applications and connectors have declared in a cluster. Above: POLICY_VIOLATION, and the application runs undeclared. */
+/**
+ * Topic uses that stream applications and connectors have declared in a cluster. Exceeding it fails with POLICY_VIOLATION, and the
+ * application runs without declaring its topics.
+ */
 export const declaredUsesMax = 10_000;
 
-/** The name of an application in a declaration of its topics. Above: INVALID_REQUEST. */
+/** Characters of the application name in a declaration of topic uses. Exceeding it fails with INVALID_REQUEST. */
 export const declaredNameCharsMax = 600;
 
-/** Schedules in a cluster. Above: POLICY_VIOLATION. */
+/** Schedules in a cluster. Exceeding it fails with POLICY_VIOLATION. */
 export const schedulesMax = 10_000;
-/** Runs per second of all schedules together, each averaged over its next ten, because each run is a change of the metadata. Above: POLICY_VIOLATION. */
+/**
+ * Runs per second of all schedules together, because each run changes the metadata. A schedule's rate is the average over its next ten
+ * runs. Exceeding it fails with POLICY_VIOLATION.
+ */
 export const scheduleRunsPerSecondMax = 100;
-/** The share of these two limits that the schedules of one topic may use. Above: POLICY_VIOLATION. */
+/** The share of `schedulesMax` and `scheduleRunsPerSecondMax` that one topic's schedules may use. Exceeding it fails with POLICY_VIOLATION. */
 export const schedulesOfTopicShare = 0.5;
-/** Bytes of the key and the value of a schedule. Above: INVALID_REQUEST. */
+/** Bytes of the key and the value of a schedule. Exceeding it fails with INVALID_REQUEST. */
 export const scheduleRecordBytesMax: number = 8 * 1024;
-/** The shortest interval of a schedule in milliseconds, because each run is a change of the metadata. Below: INVALID_REQUEST. */
+/** The shortest interval of a schedule in milliseconds, because each run is a change of the metadata. A lower value fails with INVALID_REQUEST. */
 export const scheduleIntervalMsMin = 1_000;
 /** Milliseconds until a run that has failed is tried again. */
 export const scheduleRetryMs = 500;
@@ -234,7 +243,7 @@ export const diskProbeMsMax = 2_000;
 export const diskProbesPerTimeoutMin = 5;
 /** Another disk is better than a hung one if its waits are this many times shorter. */
 export const betterDiskFactor = 4;
-/** The longest time for which a disk that has hung repeatedly must work before its broker returns, in multiples of `disk.hang.timeout.ms`. */
+/** The longest time that a disk must work again, after repeated hangs, before its broker returns to service. It is a multiple of `disk.hang.timeout.ms`. */
 export const diskCalmTimeoutsMax = 16;
 /** Milliseconds of work after which the earlier hangs of a disk no longer delay the next return. */
 export const diskHangsForgottenMs = 600_000;
@@ -256,20 +265,23 @@ export const keyScansMax = 2;
  * one search for a key asks all partitions of a topic.
  */
 export const keyIndexStepsMax = 16;
-/** Reads by key that a node performs at the same time, and as many again of tiered topics. Further ones wait. */
+/** Concurrent reads by key on one node. Tiered topics have a separate limit of the same size. Additional reads wait. */
 export const keyReadsMax = 32;
 /**
- * Milliseconds that a request by key waits for the index, or for the commit of earlier records. Then it gets OFFSET_NOT_AVAILABLE, and
- * the SDK repeats it.
+ * Milliseconds that a request by key waits for the index, or for earlier records to be committed. Then it fails with OFFSET_NOT_AVAILABLE,
+ * and the SDK retries it.
  */
 export const keyWaitMsMax = 2000;
-/** Conditional appends in one request. Above: INVALID_REQUEST. The SDK sends several requests. */
+/** Conditional appends in one request. Exceeding it fails with INVALID_REQUEST. The SDK sends several requests. */
 export const keyAppendsPerRequestMax = 1000;
-/** Bytes of the keys in one such request, counted once for each record. Above: MESSAGE_TOO_LARGE. The SDK sends several requests. */
+/**
+ * Bytes of the keys in one request with conditional appends, counted once for each record. Exceeding it fails with MESSAGE_TOO_LARGE. The
+ * SDK sends several requests.
+ */
 export const appendedKeysBytesMax: number = 8 * 1024 * 1024;
-/** Bytes of the id of a conditional append. Above: INVALID_REQUEST. */
+/** Bytes of the id of a conditional append. Exceeding it fails with INVALID_REQUEST. */
 export const appendIdBytesMax = 128;
-/** Records of one key that deduplication searches for an id. If its window has more, the append gets POLICY_VIOLATION. */
+/** Records of one key that are searched for a duplicate id. If the deduplication window contains more, the append fails with POLICY_VIOLATION. */
 export const deduplicatedRecordsMax = 10_000;
 /** Checks of one condition while the key keeps changing. Then the append gets OFFSET_NOT_AVAILABLE. */
 export const conditionChecksMax = 8;

@@ -1,10 +1,10 @@
-/** Milliseconds from one point to the next, if the copy is fast enough. Each point delays the primary's acknowledgements for a moment. */
+/** Milliseconds between two recovery points, if the standby keeps up. Each one briefly delays the primary's acknowledgements. */
 export const pointIntervalMs = 750;
-/** Milliseconds for which a leader of the primary holds its acknowledgements for a point. Then the point is given up. */
+/** Milliseconds for which a leader on the primary delays acknowledgements to take a recovery point. Then that recovery point is abandoned. */
 export const pointHoldMsMax = 500;
-/** Milliseconds for which a primary stays closed for a switch. If the standby has not taken over by then, it opens again. */
+/** Milliseconds for which a primary stops accepting writes during a switch. If the standby has not taken over by then, the primary resumes. */
 export const closedMsMax = 15_000;
-/** The age of the standby's point in milliseconds above which a switch is refused, because it would stop the writes for long. */
+/** A switch is rejected if the standby's recovery point is older than this many milliseconds, because writes would stop for too long. */
 export const switchAgeMsMax = 10_000;
 /** Milliseconds between two reports to the other site. */
 export const exchangeIntervalMs = 1000;
@@ -18,11 +18,11 @@ export const siteSilenceMsMax = 5000;
 export const siteMessageBytesMax: number = 64 * 1024 * 1024;
 /** Bytes of batches in one response, except for a larger batch. It fits a pooled buffer on both sites. */
 export const responseBytesMax: number = 1024 * 1024;
-/** Bytes of batches after which a request gets no further response. Each pair of brokers has one request in flight. */
+/** Bytes of batches that the primary sends for one request from the standby. Each pair of brokers has one request in flight. */
 export const readBytesMax: number = 8 * 1024 * 1024;
 /** Partitions in one request. The others wait for the next one. */
 export const readPartitionsMax = 1000;
-/** Bytes of metadata in one message or commit. A point with more changes is incomplete until its last page is applied. */
+/** Bytes of metadata in one message or commit. A recovery point with more changes is incomplete until its last page is applied. */
 export const pageBytesMax: number = 1024 * 1024;
 /** Partitions that one commit creates, unless a single topic has more. */
 export const stagedPartitionsMax = 1000;
@@ -34,7 +34,7 @@ export const replicaWaitMsMax = 10_000;
 export const pollMs = 10;
 /** Milliseconds after which a leader reports on unfinished work. It is below the timeout of calls between brokers. */
 export const progressMs = 1000;
-/** Files of records that a status names. It counts the records of all. */
+/** Files of set-aside records that a status lists. Its record count includes all files. */
 export const setAsideListedMax = 1000;
 /** Characters that the secret of a pair needs. */
 export const secretCharsMin = 32;

@@ -1,12 +1,15 @@
 const mebibyte = 1024 * 1024;
 
-/** Attempts of a node at one request to a bucket that fails. Then the upload or the read fails, and begins again later. */
+/** How many times a node tries a failing request to a bucket. Then the upload or read fails, and starts again later. */
 export const requestAttemptsMax = 3;
 
-/** How long a node repeats a request that the bucket throttles with 503 or 429, or whose credentials are late. Then the upload or the read fails, and begins again later. */
+/**
+ * How long a node retries a request that the bucket throttles with 503 or 429, or whose credentials are late. Then the upload or the read
+ * fails, and starts again later.
+ */
 export const throttledMsMax = 20_000;
 
-/** How long `ottla restore` repeats a request. Then it fails, and the same command continues where it has stopped. */
+/** How long `ottla restore` retries a request before it fails. Run the same command again to continue where it stopped. */
 export const restoreOutageMsMax = 600_000;
 
 /** The shortest pause before the second attempt at a request. Further pauses double. */
@@ -45,7 +48,7 @@ export const stepBytes: number = 256 * 1024;
 /** The same where an upload must decode each record to find its time. */
 export const decodedStepBytes: number = 32 * 1024;
 
-/** The chunks that are downloaded ahead of one reader. The number begins at 1, and doubles with each chunk that it reads. */
+/** The chunks that are downloaded ahead of one reader. The number starts at 1, and doubles with each chunk that it reads. */
 export const chunksAheadMax = 16;
 
 /** The chunks in a node's cache. A tiny one counts as this part of `remote.cache.bytes`. */
@@ -60,10 +63,10 @@ export const awaitedOffsetsMax = 32;
 /** How long a failed download counts as a problem of its partition if no other one follows. */
 export const readProblemMs = 60_000;
 
-/** Full segments that a node holds in memory for uploads. Further uploads wait. */
+/** Full segments that a node holds in memory for uploads. Additional uploads wait. */
 export const uploadedSegmentsMax = 4;
 
-/** Partitions that a node uploads at a time. Further ones wait. */
+/** Partitions that a node uploads at a time. Additional ones wait. */
 export const uploadingPartitionsMax = 16;
 
 /** The segments of a partition that are committed together. */
@@ -88,27 +91,30 @@ export const signOfLifeMs: number = 3 * claimIntervalMs;
 export const takeOverDistance = 1000;
 
 /**
- * The longest time for which a broker holds back acknowledgements while a backup point is chosen. It usually takes three round trips
- * between nodes. At the limit the broker continues, and the point is tried again.
+ * The longest time for which a broker delays acknowledgements while a recovery point is taken. This usually takes three round trips between
+ * nodes. At the limit, the broker continues, and the recovery point is attempted again.
  */
 export const holdMsMax = 1000;
 
-/** How long DeleteRecords waits for the upload of records that belong to a backup point in progress. Then that point is given up. */
+/** How long DeleteRecords waits for the upload of records that belong to a recovery point in progress. Then that recovery point is abandoned. */
 export const deletionDelayMsMax = 2000;
 
 /** How long a partition keeps records for a backup point about which nobody asks, or whose uploads fail. Then the point is given up. */
 export const pinMsMax = 30_000;
 
-/** The backup points that are kept over `backup.retention.ms`, besides the two newest. As many again are kept because a topic was deleted after them. */
+/**
+ * Recovery points that are kept across `backup.retention.ms`, in addition to the two newest. Up to the same number of extra points are kept
+ * because they contain a topic that was later deleted.
+ */
 export const olderPointsMax = 24;
 
-/** Backup points that are kept under a name. A further one is refused. */
+/** Recovery points that are kept under a name. A request to keep another one is rejected. */
 export const namedPointsMax = 100;
 
 /** Attempts to keep or release a point while the coordinator changes the points too. Then the request fails. */
 export const namingAttemptsMax = 8;
 
-/** A smaller download counts as this many bytes of `backup.verify.bytes.per.second`, which so limits the requests too. */
+/** Each download counts as at least this many bytes towards `backup.verify.bytes.per.second`, so that setting also limits the request rate. */
 export const provedChunkBytesMin: number = 64 * 1024;
 
 /** The partitions whose lost objects a claim lists. Further tiered ones are repaired when these no longer have any. */
@@ -147,7 +153,7 @@ export const fillWaitMsMax = 20_000;
 /** How long a restored topic stays closed after members were removed from a group. With default heartbeats, they have noticed by then. */
 export const removedMembersWaitMs = 6000;
 
-/** Requests to restore a topic whose points one node checks at a time. A further one is refused. */
+/** Topic restore requests whose recovery points one node checks at the same time. Additional requests are rejected. */
 export const restoreChecksMax = 16;
 
 /** How long such a request waits for its check. Then it responds with the progress, and the client repeats it. */
@@ -162,13 +168,13 @@ export const pointHoldMs: number = 30 * 60_000;
 /** Rows of the index by key for one chunk. A chunk with more records is uploaded without rows, and indexes read its records instead. */
 export const chunkKeyRowsMax = 524_288;
 
-/** A restore pauses the retention of a topic if its records would expire within this time, or if the point is older than this. */
+/** A restore pauses a topic's retention if its records would expire within this time, or if the recovery point is older than this. */
 export const restoredRecordsKeptMsMin: number = 24 * 3_600_000;
 
-/** The point that undoes the replacement of a topic stays for `backup.retention.ms`, but at least this long. */
+/** When a restore replaces a topic, the recovery point for undoing that is kept for `backup.retention.ms`, but at least this long. */
 export const undoPointHoldMsMin: number = 60 * 60_000;
 
-/** A replacement is refused if the attempts to take the point that would undo it fail for this long. */
+/** A restore that would replace a topic is rejected if the recovery point for undoing it cannot be taken for this long. */
 export const undoPointProblemMsMax = 60_000;
 
 /** If the client has not asked for this long, its topic takes writes again, and a newer point is needed. The request to the coordinator is repeated as often. */

@@ -1,30 +1,36 @@
 /** The limits of Connect, each with its effect. */
 
-/** Characters of a connector's name. Above: the config is refused. */
+/** Characters of a connector's name. Above this limit, the config is rejected. */
 export const connectorNameCharsMax = 200;
-/** Bytes of a connector's config or file. Above: it is refused. */
+/** Bytes of a connector's config or file. Above this limit, it is rejected. */
 export const connectorConfigBytesMax: number = 128 * 1024;
-/** Tasks of one connector. Above: the config is refused. */
+/** Tasks of one connector. Above this limit, the config is rejected. */
 export const connectorTasksMax = 100;
-/** Bytes of converted records that wait for a source's next transaction. Above: the source is not polled. */
+/** Bytes of converted records that wait for a source's next transaction. Above this limit, the source is not polled. */
 export const sourceQueueBytesMax: number = 4 * 1024 * 1024;
 /** Bytes that each record, header and batch adds to that count, so that empty ones are bounded too. */
 export const queuedItemBytes = 128;
-/** Bytes of a dead letter. Above: the task fails. */
+/** Bytes of a dead-letter record. A larger one makes the task fail. */
 export const deadLetterBytesMax: number = 32 * 1024 * 1024;
-/** Bytes that a sink task fetches ahead. Above: it stops fetching. */
+/** Bytes that a sink task fetches ahead. Above this limit, it stops fetching. */
 export const sinkPrefetchBytes: number = 8 * 1024 * 1024;
 /** Records that a sink task decodes in a row. Then the event loop gets a turn, so that the writes of the last batch go on meanwhile. */
 export const decodedRecordsPerTurn = 200;
-/** Bytes of records that wait in a sink task for earlier ones of other partitions. Above: each partition keeps its share or one record, and the rest is fetched again. */
+/**
+ * Bytes of records that wait in a sink task for earlier ones of other partitions. Above this limit, each partition keeps its share or one
+ * record, and the rest is fetched again.
+ */
 export const mergedBytesMax: number = 64 * 1024 * 1024;
 /** Milliseconds after which such a task asks again for the partitions of a topic and their ends. */
 export const mergeEndsAgeMsMax = 1_000;
 /** Milliseconds for which it waits for the response. Then it goes on with its other topics. */
 export const mergeEndsWaitMsMax = 200;
-/** Milliseconds of the longest pause of a topic that a sink cannot write. Then the sink tries again. */
+/** The longest time in milliseconds for which a sink pauses a topic that it cannot write, before it tries again. */
 export const postponedMsMax = 15_000;
-/** Unreadable records of a partition that a sink task remembers while their topic waits. Further ones get a dead letter at each attempt. */
+/**
+ * Unreadable records per partition that a sink task remembers while their topic is paused. Additional ones are written to the dead-letter
+ * topic again on each attempt.
+ */
 export const rememberedSkipsMax = 10_000;
 /** Milliseconds for which a sink warns of records that were deleted before it had read them. Then the warning ends. */
 export const missedWarningMs: number = 7 * 86_400_000;
@@ -46,7 +52,7 @@ export const backoffMsMin = 250;
 export const healthyAfterMs = 60_000;
 /** Milliseconds in which a sink must accept a batch. Then its partitions go to other tasks. */
 export const sinkCallMsMax = 900_000;
-/** Milliseconds for the `check` of a connector, or a change of its offsets. Then that fails. */
+/** The timeout in milliseconds for a connector's `check`, or for a change of its offsets. */
 export const checkMsMax = 30_000;
 /** Milliseconds for reading a source's positions, which waits for open transactions. Then the task fails. */
 export const positionsReadMsMax = 90_000;
@@ -58,7 +64,7 @@ export const scrubbedCharsMin = 4;
 export const scrubbedPathCharsMin = 12;
 /** Characters of the shortest `--secret-key-file`. With fewer, the worker does not start. */
 export const secretKeyCharsMin = 32;
-/** Topics that are listed for one connector. Further ones are left out. */
+/** Topics that are listed for one connector. Additional ones are left out. */
 export const activeTopicsMax = 500;
 /** Connections to the REST API of a worker. Above: new ones are closed. */
 export const restConnectionsMax = 1_000;
@@ -74,7 +80,7 @@ export const restCallerMs = 30_000;
 export const requestPollMs = 500;
 /** Milliseconds in all for which a sink may show a problem while `ottla connect rebuild` waits for its table. Above: the command fails. */
 export const refillProblemMsMax = 10_000;
-/** A task's status has this many warnings. The log has all. */
+/** Warnings that a task's status lists. The log contains all of them. */
 export const statusWarningsMax = 50;
 /** `verify` spreads rows over this many temporary files, and records over as many. */
 export const comparedParts = 256;
@@ -88,11 +94,11 @@ export const listedDifferencesMax = 1_000;
 export const verifyNotesMax = 100;
 /** `verify` waits this long for a source to publish a row that differs. */
 export const verifyWaitMsDefault = 10_000;
-/** Decompressed bytes of one batch of a sink, if the memory budget allows as many. Above: the next batch has the other records. */
+/** Decompressed bytes of one batch of a sink, if the memory budget allows as many. Above this limit, the next batch has the other records. */
 export const sinkBatchBytesMax: number = 16 * 1024 * 1024;
 /** Bytes that a sink asks of a partition at least, however many partitions share its memory. */
 export const partitionFetchBytesMin: number = 64 * 1024;
-/** Abrupt ends of its workers in a row, from which a task is in a crash loop. It then shows as FAILED for `healthyAfterMs` after each start. */
+/** A task is in a crash loop after this many consecutive crashes of its workers. It then shows as FAILED for `healthyAfterMs` after each start. */
 export const crashLoopCrashesMin = 3;
 /** Milliseconds that a task must run until its crashes are forgotten. */
 export const crashMemoryMs = 600_000;
@@ -100,7 +106,7 @@ export const crashMemoryMs = 600_000;
 export const topicCheckMs = 2_000;
 /** Milliseconds for which a task that stops waits for the write of a key. Then it stops without it. */
 export const lastWriteMsMax = 2_000;
-/** Tables that a source remembers for a topic to which transforms send them. Above: it copies none again when that topic is lost, and warns. */
+/** Tables that a source remembers for a topic to which transforms route them. With more, it warns, and does not copy the tables again if that topic is lost. */
 export const topicOriginsMax = 2_000;
 /** Milliseconds without a transaction after which a source commits one, so that its transactional id does not expire. */
 export const idleTransactionMs = 3_600_000;

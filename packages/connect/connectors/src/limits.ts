@@ -15,7 +15,7 @@ export const s3UploadsMax = 8;
 /** The keys in one listing. If a partition has more objects, the S3 sink searches backwards from its offset. */
 export const s3ListKeysMax = 100;
 
-/** The time without progress in a request to S3. The request is then repeated. */
+/** The time without progress in a request to S3. The request is then retried. */
 export const s3SilenceMsMax = 60_000;
 
 /** The body of one request of the HTTP sink. A batch ends before it; a larger record is sent alone. */
@@ -24,7 +24,7 @@ export const httpSinkBodyBytesMax: number = 1024 * 1024;
 /** The bytes of a response that the HTTP sink reads. It then closes the connection. */
 export const httpSinkResponseBytesMax: number = 64 * 1024;
 
-/** The longest pause that a `Retry-After` header can cause. Longer ones are cut to this. */
+/** The longest pause that a `Retry-After` header can cause. Longer ones are reduced to this. */
 export const retryAfterMsMax = 3_600_000;
 
 /** The longest pause of the HTTP sink between attempts without `Retry-After`. The pause stops doubling here. */

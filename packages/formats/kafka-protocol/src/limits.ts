@@ -1,6 +1,6 @@
 /** The bounds of this package, each with its effect. */
 
-/** Bytes of a string. A longer one is refused with `invalidLength` when read and `unrepresentable` when written. */
+/** Bytes of a string. A longer one is rejected with `invalidLength` when read and `unrepresentable` when written. */
 export const stringBytesMax = 32_767;
 
 /**
@@ -9,10 +9,7 @@ export const stringBytesMax = 32_767;
  */
 export const messageElementsMax = 1_000_000;
 
-/**
- * Elements of all arrays in one request together: topics, partitions, names, unknown tagged fields. A request with more
- * is refused with `tooManyElements`.
- */
+/** Elements of all arrays in one request together: topics, partitions, names, unknown tagged fields. A request with more is rejected with `tooManyElements`. */
 export const requestElementsMax = 20_000;
 
 /**

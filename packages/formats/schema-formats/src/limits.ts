@@ -1,6 +1,6 @@
 /** The limits of schemas. Beyond each, a schema is refused with `SCHEMA_TOO_COMPLEX`, unless its comment says otherwise. */
 
-/** The characters of one schema. A schema beyond this limit or one of the following is refused. */
+/** The characters of one schema. A schema beyond this limit or one of the following is rejected. */
 export const schemaLengthMax: number = 1024 * 1024;
 
 /** The characters of a schema and all schemas that it references. */

@@ -95,9 +95,7 @@ export const entriesPerFetch = 256;
 /** Bytes after which it fetches no more of them. Each fetch is a round trip to another thread. */
 export const bytesPerFetch: number = 1024 * 1024;
 
-/**
- * Bytes of log lines that wait to be written. Further lines are dropped and counted (`ottla_log_lines_dropped_total`).
- */
+/** Bytes of log lines that wait to be written. Additional lines are dropped and counted (`ottla_log_lines_dropped_total`). */
 export const logWaitingBytesMax: number = 4 * 1024 * 1024;
 
 /** Bytes of log lines from which a write takes no further lines. The next write takes them. */
@@ -121,7 +119,7 @@ export const shortTaskBytesHigh: number = 256 * 1024;
 /** Milliseconds for a TLS handshake, from the opening of its connection. Then the connection is closed. */
 export const tlsHandshakeMsMax = 10_000;
 
-/** Unfinished TLS handshakes of one listener. Above: the oldest one is dropped. */
+/** Unfinished TLS handshakes of one listener. Above this limit, the oldest one is dropped. */
 export const tlsHandshakesMax = 1_024;
 
 /** Milliseconds that a gRPC client in plain text has to read why a TLS port refuses it. Then the connection is closed. */

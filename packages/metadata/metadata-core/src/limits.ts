@@ -1,15 +1,15 @@
 /** The limits of the metadata. An item of a command that exceeds a limit is refused, and nothing else happens. */
 
-/** Characters of a topic name, as in Kafka. Above: INVALID_TOPIC_EXCEPTION. */
+/** Characters of a topic name, as in Kafka. Exceeding it fails with INVALID_TOPIC_EXCEPTION. */
 export const topicNameCharsMax = 249;
 /**
- * Deleted topics that the metadata remembers at least, and half of the most. A node that was down during more deletions keeps the
- * files of the earlier topics, and logs `log.orphaned`.
+ * The metadata remembers at least this many deleted topics, and at most twice as many. If more are deleted while a node is down, that node
+ * keeps the files of the forgotten topics and logs `log.orphaned`.
  */
 export const deletedTopicsKept = 10_000;
-/** Partitions of one topic. Above: INVALID_PARTITIONS. */
+/** Partitions of one topic. Exceeding it fails with INVALID_PARTITIONS. */
 export const partitionsPerTopicMax = 10_000;
-/** Partitions of all topics together. Above: POLICY_VIOLATION. */
+/** Partitions of all topics together. Exceeding it fails with POLICY_VIOLATION. */
 export const partitionsPerClusterMax = 1_000_000;
 /**
  * Heap for the metadata state of each partition in the cluster, on every node: in the current image and in the last
@@ -21,20 +21,17 @@ export const partitionLogHeapBytes = 5120;
 /** Heap that a node needs without metadata. */
 export const nodeHeapBytes: number = 64 * 1024 * 1024;
 /**
- * Share of the heap for a node and all metadata together: partitions, configs, ACLs, users, quotas, keys, sessions, locks
- * and schemas. Requests and the next start need the rest. Above: POLICY_VIOLATION, or error 42209 of the registry.
+ * Share of the heap for a node and all metadata together: partitions, configs, ACLs, users, quotas, keys, sessions, locks and schemas.
+ * Requests and the next start need the rest. Exceeding it fails with POLICY_VIOLATION, or registry error 42209.
  */
 export const metadataHeapShare = 0.75;
-/** Heap that each kind of metadata may take even if the others have used up the share, so that locks and settings still work. */
+/** Heap that each kind of metadata may use even if the others have used up `metadataHeapShare`, so that locks and settings still work. */
 export const metadataKindReservedBytes: number = 2 * 1024 * 1024;
-/**
- * New partitions of one command, as in Kafka. It limits the time for which planning blocks other requests. Above:
- * POLICY_VIOLATION.
- */
+/** Partitions that one command can create, as in Kafka. This limits how long planning blocks other requests. Exceeding it fails with POLICY_VIOLATION. */
 export const partitionsPerCommandMax = 10_000;
-/** Items (topics, resources) of one command. Above: the items after them are refused with POLICY_VIOLATION. */
+/** Items, such as topics or resources, in one command. Items beyond the limit are rejected with POLICY_VIOLATION. */
 export const itemsPerCommandMax = 10_000;
-/** Replicas of one partition. Above: INVALID_REPLICATION_FACTOR or INVALID_REPLICA_ASSIGNMENT. */
+/** Replicas of one partition. Exceeding it fails with INVALID_REPLICATION_FACTOR or INVALID_REPLICA_ASSIGNMENT. */
 export const replicasPerPartitionMax = 100;
 /**
  * Leaders that are elected at once by the periodic balance, as in Kafka, so that clients do not have to find
@@ -54,23 +51,23 @@ export const electionsPerCommandMax = 10_000;
 export const comparisonStepsMax = 1_000;
 /** Leader epochs in the report of a log. Records of earlier ones count as equal on all replicas. */
 export const reportedEpochsMax = 16;
-/** Consumer groups with configs of their own. Above: POLICY_VIOLATION, until the configs of other groups are deleted. */
+/** Consumer groups with configs of their own. Exceeding it fails with POLICY_VIOLATION, until the configs of other groups are deleted. */
 export const configuredGroupsMax = 10_000;
 /** Characters of the name of a consumer group with configs. Above: INVALID_REQUEST. */
 export const groupNameCharsMax = 1_024;
-/** Characters of one config value. Above: INVALID_CONFIG. */
+/** Characters of one config value. Exceeding it fails with INVALID_CONFIG. */
 export const configValueCharsMax = 32_768;
 /** Endpoints of a broker. Above: INVALID_REGISTRATION. */
 export const endpointsPerBrokerMax = 16;
 /** Characters of a host, rack or listener name. Above: INVALID_REGISTRATION. */
 export const brokerTextCharsMax = 1_024;
-/** Entities (users, client ids, pairs of them) that have quotas. Above: POLICY_VIOLATION. */
+/** Entities (users, client ids, pairs of them) that have quotas. Exceeding it fails with POLICY_VIOLATION. */
 export const quotaEntitiesMax = 10_000;
 /** Characters of a user or client id that a quota names. Above: INVALID_REQUEST. */
 export const quotaNameCharsMax = 1_024;
 /** Producer ids that a broker gets at once. Ids that it has not used when it stops are never used. */
 export const producerIdBlockSize = 1_000;
-/** Open sessions. Above: POLICY_VIOLATION. */
+/** Open sessions. Exceeding it fails with POLICY_VIOLATION. */
 export const sessionsMax = 100_000;
 /** Sessions that one command ends, so that its records fit into one log entry. Above: POLICY_VIOLATION. */
 export const sessionsPerCommandMax = 1_000;
@@ -79,64 +76,58 @@ export const sessionsPerCommandMax = 1_000;
  * with one session is always accepted. Above: POLICY_VIOLATION.
  */
 export const holdingsPerCommandMax = 20_000;
-/**
- * Shortest timeout of a session. A shorter one could expire during a pause of the garbage collector. Below:
- * INVALID_SESSION_TIMEOUT.
- */
+/** Shortest timeout of a session. A shorter one could expire during a pause of the garbage collector. A lower value fails with INVALID_SESSION_TIMEOUT. */
 export const sessionTimeoutMsMin = 1_000;
-/**
- * Longest timeout of a session. The keys and locks of a failed client remain for that time. Above:
- * INVALID_SESSION_TIMEOUT.
- */
+/** Longest timeout of a session. The keys and locks of a failed client remain for that time. Exceeding it fails with INVALID_SESSION_TIMEOUT. */
 export const sessionTimeoutMsMax = 3_600_000;
 /** Characters of the name of a session's owner. Above: INVALID_REQUEST. */
 export const sessionOwnerCharsMax = 1_024;
-/** Keys and candidates of one session, because they are deleted in one step when it ends. Above: POLICY_VIOLATION. */
+/** Keys and candidates of one session, because they are deleted in one step when it ends. Exceeding it fails with POLICY_VIOLATION. */
 export const holdingsPerSessionMax = 10_000;
-/** Characters of the path of a key. Above: INVALID_REQUEST. */
+/** Characters of the path of a key. Exceeding it fails with INVALID_REQUEST. */
 export const keyPathCharsMax = 1_024;
-/** Bytes of the value of a key. Above: INVALID_REQUEST. */
+/** Bytes of the value of a key. Exceeding it fails with INVALID_REQUEST. */
 export const keyValueBytesMax: number = 256 * 1024;
-/** Keys in total. Above: POLICY_VIOLATION. */
+/** Keys in total. Exceeding it fails with POLICY_VIOLATION. */
 export const keysMax = 1_000_000;
-/** Direct children of one parent. Above: POLICY_VIOLATION. */
+/** Direct children of one parent. Exceeding it fails with POLICY_VIOLATION. */
 export const childrenMax = 100_000;
-/** Characters of all paths plus bytes of all values, because all keys are in memory. Above: POLICY_VIOLATION. */
+/** Characters of all paths plus bytes of all values, because all keys are in memory. Exceeding it fails with POLICY_VIOLATION. */
 export const keyBytesMax: number = 256 * 1024 * 1024;
 /** Keys in one page of a list. */
 export const keysPerListMax = 10_000;
-/** Conditions of a transaction. Above: INVALID_REQUEST. */
+/** Conditions of a transaction. Exceeding it fails with INVALID_REQUEST. */
 export const conditionsPerTransactionMax = 128;
-/** Operations in each list of a transaction. Above: INVALID_REQUEST. */
+/** Operations in each list of a transaction. Exceeding it fails with INVALID_REQUEST. */
 export const operationsPerTransactionMax = 128;
-/** Bytes of all values in a transaction. Above: INVALID_REQUEST. */
+/** Bytes of all values in a transaction. Exceeding it fails with INVALID_REQUEST. */
 export const transactionBytesMax: number = 1024 * 1024;
 /**
- * Bytes of the reply of a transaction. Above: INVALID_REQUEST, and nothing is changed. The default maximum of gRPC
- * clients is 4 MiB. The difference is for the envelope.
+ * Bytes of the reply of a transaction. Exceeding it fails with INVALID_REQUEST, and nothing is changed. The default maximum of gRPC clients
+ * is 4 MiB. The difference is for the envelope.
  */
 export const transactionReplyBytesMax: number = 4 * 1024 * 1024 - 1024;
-/** Characters of the name of an election or lock. Above: INVALID_REQUEST. */
+/** Characters of the name of an election or lock. Exceeding it fails with INVALID_REQUEST. */
 export const electionNameCharsMax = 512;
-/** Bytes of the value of a candidate. Above: INVALID_REQUEST. */
+/** Bytes of the value of a candidate. Exceeding it fails with INVALID_REQUEST. */
 export const candidateValueBytesMax = 1_024;
-/** Candidates of one election or lock, including its leader. Above: POLICY_VIOLATION. */
+/** Candidates of one election or lock, including its leader. Exceeding it fails with POLICY_VIOLATION. */
 export const candidatesPerElectionMax = 10_000;
-/** Candidates of all elections and locks. Above: POLICY_VIOLATION. */
+/** Candidates of all elections and locks. Exceeding it fails with POLICY_VIOLATION. */
 export const candidatesMax = 100_000;
-/** ACLs. Above: POLICY_VIOLATION. */
+/** ACLs in a cluster. Exceeding it fails with POLICY_VIOLATION. */
 export const aclsMax = 100_000;
-/** Filters of one command that deletes ACLs, because each one is compared with every ACL. Above: POLICY_VIOLATION. */
+/** Filters of one command that deletes ACLs, because each one is compared with every ACL. Exceeding it fails with POLICY_VIOLATION. */
 export const aclFiltersPerCommandMax = 100;
-/** Links to other clusters. A further one is refused. */
+/** Mirrors in one cluster. Creating another one fails. */
 export const linksMax = 32;
-/** The settings and secrets of one link, with its certificates. More are refused. */
+/** Bytes of one mirror's settings, secrets and certificates. A larger definition is rejected. */
 export const linkBytesMax: number = 512 * 1024;
-/** Characters of the resource name, principal or host of an ACL. Above: INVALID_REQUEST. */
+/** Characters of the resource name, principal or host of an ACL. Exceeding it fails with INVALID_REQUEST. */
 export const aclTextCharsMax = 1_024;
-/** Credentials, one per user and mechanism. Above: POLICY_VIOLATION. */
+/** Credentials, one per user and mechanism. Exceeding it fails with POLICY_VIOLATION. */
 export const credentialsMax = 100_000;
-/** Characters of the name of a user with a credential. Above: UNACCEPTABLE_CREDENTIAL. */
+/** Characters of the name of a user with a credential. Exceeding it fails with UNACCEPTABLE_CREDENTIAL. */
 export const credentialUserCharsMax = 1_024;
 /** Fewest iterations of a SCRAM credential, as in Kafka. Below: UNACCEPTABLE_CREDENTIAL. */
 export const scramIterationsMin = 4_096;
@@ -145,17 +136,17 @@ export const scramIterationsMin = 4_096;
  * UNACCEPTABLE_CREDENTIAL.
  */
 export const scramIterationsMax = 16_384;
-/** Fewest bytes of the salt of a SCRAM credential. Below: UNACCEPTABLE_CREDENTIAL. */
+/** The minimum salt size of a SCRAM credential, in bytes. A lower value fails with UNACCEPTABLE_CREDENTIAL. */
 export const scramSaltBytesMin = 8;
-/** Most bytes of the salt of a SCRAM credential. Above: UNACCEPTABLE_CREDENTIAL. */
+/** The maximum salt size of a SCRAM credential, in bytes. Exceeding it fails with UNACCEPTABLE_CREDENTIAL. */
 export const scramSaltBytesMax = 64;
-/** Characters of the name of a subject. Above: error 42208 of the registry. */
+/** Characters of the name of a subject. Exceeding it fails with registry error 42208. */
 export const subjectCharsMax = 1_024;
-/** Versions of one subject, including those that are deleted softly. Above: error 42205 of the registry. */
+/** Versions of one subject, including soft-deleted ones. Exceeding it fails with registry error 42205. */
 export const versionsPerSubjectMax = 10_000;
-/** Bytes of all schemas and subjects, because every node has them in memory. Above: error 42209 of the registry. */
+/** Bytes of all schemas and subjects, because every node has them in memory. Exceeding it fails with registry error 42209. */
 export const registryBytesMax: number = 128 * 1024 * 1024;
-/** Share of the heap for all schemas and subjects, if that is less. Above: error 42209 of the registry. */
+/** The share of the heap for all schemas and subjects, if that is less than `registryBytesMax`. Exceeding it fails with registry error 42209. */
 export const registryHeapShare: number = 1 / 16;
 /** Bytes that a version or a reference counts besides its names. A schema counts twice as many besides its text. */
 export const schemaEntryBytes = 400;
@@ -199,7 +190,7 @@ export const obstaclePartitionsNamedMax = 6;
 export const manualTopicsNamedMax = 100;
 /** Replicas that the planner compares before it can be interrupted. */
 export const replicasComparedAtOnceMax = 1_000;
-/** Logs in the report of a broker about its disk. Above: the smallest count like other files on the volume. */
+/** Logs that a broker lists in its disk report. If it has more, the smallest ones are counted as other files on the volume. */
 export const reportedLogsMax = 20_000;
 /** Intervals of the balancer after which a report is not used any more. */
 export const reportIntervalsMax = 3;
@@ -208,15 +199,15 @@ export const settleIntervals = 2;
 
 /** The share of `balancer.broker.away.ms` for which a broker must serve without a break. Then its earlier absences no longer count. */
 export const recoveryShareOfAwayTime: number = 1 / 3;
-/** Intervals in which a copy has not grown. Then its move is cancelled, unless it is a repair that has no other target. */
+/** Balancer intervals without progress after which a move is cancelled. A repair with no other possible target is not cancelled. */
 export const stuckIntervals = 10;
 /** Intervals after that in which its target gets only replicas that no other broker can take. Its restart ends them. */
 export const avoidedIntervals = 120;
 /** Brokers are compared by the largest size that each partition has had within one to two times this many milliseconds. */
 export const peakWindowMs: number = 6 * 60 * 60 * 1000;
-/** Percent of a volume by which a broker stays below `balancer.disk.max.percent` when it gets a replica. */
+/** Percentage points by which a broker's disk usage must stay below `balancer.disk.max.percent` after it receives a replica. */
 export const diskMarginPercent = 5;
-/** Percent of a volume up to which a broker gets the replicas of a lost one, if none has room below the limit. */
+/** Disk usage, in percent, up to which a broker receives the replicas of a lost broker when no broker has room below the usual limit. */
 export const repairDiskPercent = 90;
 /** A broker gets a replica only if this many times `log.min.free.bytes` stay free. */
 export const reservesKept = 1.5;
@@ -233,7 +224,10 @@ export const loadGapShareMoved: number = 2 / 3;
 /** The share of that difference which an exchange of two replicas must shift, because it copies both. */
 export const swapGapShareMin = 0.1;
 
-/** The recent lives that a restored topic remembers, besides its source and its origin. Positions of older ones count as stale. */
+/**
+ * Each restore or re-creation starts a new incarnation of a topic, with a new `lifeId`. A restored topic remembers this many recent
+ * incarnations, as well as its source and its origin. Positions from older incarnations count as stale.
+ */
 export const continuedLivesMax = 16;
 
 /** The parts of a standby's point that are named as incomplete. Further ones are shown as "(more)". */

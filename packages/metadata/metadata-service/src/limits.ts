@@ -1,6 +1,6 @@
 /** The limits of the metadata service. */
 
-/** Commands that are planned but not committed yet. Above: THROTTLING_QUOTA_EXCEEDED, and nothing changes. */
+/** Commands that are planned but not committed yet. Exceeding it fails with THROTTLING_QUOTA_EXCEEDED, and nothing changes. */
 export const commandsInFlightMax = 2_000;
 /** Bytes of records that are planned but not committed yet. Above: THROTTLING_QUOTA_EXCEEDED. One command is always accepted. */
 export const bytesInFlightMax: number = 64 * 1024 * 1024;
@@ -70,7 +70,7 @@ export const watchHistoryRevisionsMax = 20_000;
  * share of `memory.max.bytes` instead.
  */
 export const watchHistoryBytesMax: number = 32 * 1024 * 1024;
-/** Watches of one node. Above: refused. Use another node, or one watch with several prefixes. */
+/** Watches of one node. Exceeding it is an error. Use another node, or one watch with several prefixes. */
 export const watchesMax = 10_000;
 /** Events in one batch of a watch, unless one revision has more. The others follow in the next batch. */
 export const watchBatchEventsMax = 500;
@@ -150,7 +150,7 @@ export const transferPollMs = 20;
 export const entryBytesWanted: number = 256 * 1024;
 /** Nesting of a command or reply between nodes. Above: refused. */
 export const wireDepthMax = 16;
-/** Milliseconds that a command waits for a metadata leader. Above: NOT_CONTROLLER, and nothing changes. */
+/** Milliseconds that a command waits for a metadata leader. Exceeding it fails with NOT_CONTROLLER, and nothing changes. */
 export const leaderWaitMsMax = 5_000;
 /**
  * Milliseconds between two attempts of a command that waits for a leader. They double with each attempt. A new leader

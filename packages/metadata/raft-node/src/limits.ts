@@ -91,10 +91,7 @@ export const memberChangeUndoMsMax = 2_000;
 /** Milliseconds between two checks of the progress of a membership change. */
 export const membershipPollMs = 50;
 
-/**
- * Initial voters of a cluster, because each of them must answer before the bootstrap ends. Above: refused. More nodes
- * can join later.
- */
+/** Initial voters of a cluster, because each of them must respond before the bootstrap ends. Exceeding it is an error. More nodes can join later. */
 export const initialVotersMax = 15;
 /** Characters of the id of a data directory. Above: refused. */
 export const directoryIdCharsMax = 64;

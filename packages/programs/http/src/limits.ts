@@ -1,8 +1,8 @@
 /** The limits of this package, each with its effect. */
 
-/** Estimated heap for the parsed bodies of all HTTP requests. Above: large bodies wait for their turn. */
+/** Estimated heap for the parsed bodies of all HTTP requests. Above this limit, large bodies wait for their turn. */
 export const httpParsedBytesMax: number = 96 * 1024 * 1024;
-/** Pages of records that are put together at the same time; a browsed one counts twice. Above: they wait for their turn. */
+/** Pages of records that are assembled at the same time. A page for browsing counts twice. Additional requests wait. */
 export const httpPagesAtOnceMax = 8;
 /** Requests of one listing or description that are at work on a node. Above: they wait for their turn. */
 export const sameReadsAtOnceMax = 2;
@@ -12,25 +12,25 @@ export const sameChangesAtOnceMax = 32;
 export const slowRequestMs = 250;
 /** Bytes of keys and values after which a job for decoding takes no more. */
 export const decodingJobBytesMax: number = 4 * 1024 * 1024;
-/** Characters of decoded JSON after which a browsed page ends. Its cursor leads to the rest. */
+/** Characters of decoded JSON on one page when browsing a topic. Use the page's cursor to read the rest. */
 export const browseDecodedCharsMax: number = 8 * 1024 * 1024;
-/** Records that one HTTP request writes or reads. Above: the answer is 400. */
+/** Records that one HTTP request writes or reads. Exceeding it returns status 400. */
 export const httpRecordsMax = 10_000;
-/** Bytes of trace headers that one HTTP request adds to all its records. Above: `baggage` or `tracestate` is left out, and the answer says so. */
+/** Bytes of trace headers that one HTTP request adds to all its records. Above this limit, `baggage` or `tracestate` is left out, and the response says so. */
 export const traceBytesPerRequestMax: number = 4 * 1024 * 1024;
-/** Bytes of records after which an HTTP answer ends. Its cursor leads to the rest. */
+/** Bytes of records in one HTTP response. Use the response's cursor to read the rest. */
 export const httpReadBytesMax: number = 4 * 1024 * 1024;
-/** Milliseconds in which an HTTP request must have written or read its records. Then the answer is 504. */
+/** Milliseconds in which an HTTP request must have written or read its records. Then it fails with status 504. */
 export const httpRecordsMsMax = 20_000;
-/** HTTP requests that read or follow records at the same time, on one node. Above: the answer is 503. */
+/** HTTP requests that read or follow records at the same time, on one node. Exceeding it returns status 503. */
 export const httpReadersMax = 100;
-/** The same for one user, or without a login for one address. Above: the answer is 429. */
+/** Concurrent HTTP requests that read or follow records for one user, or for one address if there is no login. Exceeding it returns status 429. */
 export const httpReadersPerCallerMax = 25;
-/** Partitions that one HTTP request reads, because its cursor must fit into a header. Above: name the partitions. */
+/** Partitions that one HTTP request reads, because its cursor must fit into a header. For a larger topic, list the partitions to read. */
 export const httpPartitionsMax = 512;
 /** Bytes that one reader fetches ahead. Above: it stops fetching. */
 export const readerPrefetchBytes: number = 2 * 1024 * 1024;
-/** Decompressed bytes of a batch that is read over HTTP. Above: the answer is 422. */
+/** Decompressed bytes of a batch that is read over HTTP. Exceeding it returns status 422. */
 export const httpBatchBytesMax: number = 32 * 1024 * 1024;
 /** Milliseconds after which a quiet stream of events gets a comment, so that proxies keep it open. */
 export const eventsQuietMs = 10_000;
@@ -40,11 +40,11 @@ export const idleCallersMax = 32;
 export const callerIdleMs = 60_000;
 /** Milliseconds after which a session of the web console ends, and its user must log in again. */
 export const loginSessionMsMax: number = 12 * 60 * 60 * 1000;
-/** Sessions of the web console on one node. Above: the oldest one ends. */
+/** Sessions of the web console on one node. Above this limit, the oldest one ends. */
 export const loginSessionsMax = 2_000;
-/** Sessions of one user on one node. Above: the oldest one of this user ends. */
+/** Sessions of one user on one node. Above this limit, the oldest one of this user ends. */
 export const loginSessionsPerUserMax = 20;
-/** Records of one page that is browsed. Above: the answer is 400. */
+/** Records on one page when browsing a topic. Exceeding it returns status 400. */
 export const browseRecordsMax = 1_000;
 /** Milliseconds after which a search answers with what it has found. Its cursor leads to the rest. */
 export const searchMsMax = 700;
@@ -56,23 +56,23 @@ export const browseHeldBytesMax: number = 32 * 1024 * 1024;
 export const countedOffsetsMax = 50_000;
 /** The same in bytes of records. */
 export const countedBytesMax: number = 8 * 1024 * 1024;
-/** Configs in one request, far more than exist. Above: the answer is 400. */
+/** Configs in one request, far more than exist. Exceeding it returns status 400. */
 export const configsPerRequestMax = 1_000;
-/** Conditions in a filter of records. Above: the answer is 400. */
+/** Conditions in a filter of records. Exceeding it returns status 400. */
 export const filterConditionsMax = 8;
-/** Bytes of a key or value that is decoded as MessagePack or as an entry of a store. Above: it stays bytes, with that reason. */
+/** Bytes of a key or value that is decoded as MessagePack or as a state store entry. A larger one is returned as bytes, with the reason. */
 export const convertedBytesMax: number = 2 * 1024 * 1024;
 /** Characters of JSON for each such byte, because a stored value may name one object many times. Above: likewise. */
 export const convertedCharsPerByteMax = 16;
-/** Levels of nesting in such a key or value. Above: likewise. */
+/** Levels of nesting in a decoded key or value. A deeper one is returned as bytes, with the reason. */
 export const convertedDepthMax = 200;
 /** Milliseconds in which the topology of a stream application must be read. Then the records of its stores stay bytes, with the reason. */
 export const topologyReadMsMax = 5_000;
-/** Keys, locks, elections or sessions in one answer. Above: the answer says that it is incomplete. */
+/** Keys, locks, elections or sessions in one response. Above this limit, the response says that it is incomplete. */
 export const coordinationListMax = 1_000;
-/** Groups whose lags one request sums up. Above: the answer says that it is incomplete. */
+/** Groups whose lag one request adds up. Above this limit, the response says that it is incomplete. */
 export const lagGroupsMax = 200;
-/** Groups among which one request looks for the readers of a topic. Above: the answer says that it is incomplete. */
+/** Groups among which one request looks for the readers of a topic. Above this limit, the response says that it is incomplete. */
 export const searchedGroupsMax = 2_000;
 /** Groups that are described in one call for that. */
 export const groupsPerCallMax = 50;

@@ -1,6 +1,6 @@
 /** The limits of this package, each with its effect. */
 
-/** Bytes of one gRPC message. Above: the call fails with RESOURCE_EXHAUSTED before the message is decoded. */
+/** Bytes of one gRPC message. Above this limit, the call fails with RESOURCE_EXHAUSTED before the message is decoded. */
 export const grpcMessageBytesMax: number = 64 * 1024 * 1024;
 /**
  * Concurrent calls per gRPC connection. Above twice this number, calls wait at the client. One read of a socket may
@@ -15,7 +15,7 @@ export const clusterClientsCloseMs = 2_000;
  * safe.
  */
 export const stopGraceMs = 5000;
-/** Connections of the HTTP listener. Above: new ones are closed at once. */
+/** Connections of the HTTP listener. Above this limit, new ones are closed at once. */
 export const httpConnectionsMax = 1000;
 /** Bytes of the headers of one HTTP request. Above: the response is 431, and the connection is closed. */
 export const httpHeaderBytesMax: number = 16 * 1024;
@@ -23,10 +23,7 @@ export const httpHeaderBytesMax: number = 16 * 1024;
 export const httpRequestMsMax = 10_000;
 /** Connections to each other node for the callers of HTTP routes. When all their streams are in use, calls wait. */
 export const behalfChannelsPerNode = 4;
-/**
- * Named listeners of one protocol. Above: refused. The registration of a broker has 16 addresses, for Kafka, gRPC and
- * other nodes.
- */
+/** Named listeners of one protocol. Exceeding it is an error. The registration of a broker has 16 addresses, for Kafka, gRPC and other nodes. */
 export const listenersPerProtocolMax = 6;
 /** Milliseconds after which a starting node logs which other nodes it waits for. The interval doubles each time. */
 export const waitingLogMsFirst = 1_000;
@@ -45,13 +42,13 @@ export const clusterPortsEnd = 32_000;
 export const clusterPortsPerBlock = 13;
 /** Attempts of `startCluster` to start, if other processes take its ports first. Above: the start fails. */
 export const clusterStartTriesMax = 5;
-/** Metadata nodes of `startCluster`. Above: refused, because more nodes only make each write slower. */
+/** Metadata nodes of `startCluster`. Exceeding it is an error, because more nodes only make each write slower. */
 export const clusterNodesMax = 7;
-/** Brokers of `startCluster` with the real clock. Above: refused, because one process could not serve them before their timeouts. */
+/** Brokers of `startCluster` with the real clock. Exceeding it is an error, because one process could not serve them before their timeouts. */
 export const clusterBrokersMax = 30;
-/** Brokers of `startCluster` with a virtual clock, which waits for the process. Above: refused, because each has a copy of the metadata. */
+/** Brokers of `startCluster` with a virtual clock, which waits for the process. Exceeding it is an error, because each has a copy of the metadata. */
 export const virtualBrokersMax = 100;
-/** Milliseconds of virtual time in which a promise must settle. Above: `clock.settle` fails. */
+/** Milliseconds of virtual time in which a promise must settle. Above this limit, `clock.settle` fails. */
 export const virtualSettleMsMax = 600_000;
 /** Milliseconds of virtual time that data needs from one node to another. */
 export const virtualWireMs = 0.25;
@@ -82,13 +79,13 @@ export const certificateDaysDefault = 730;
 export const clockSkewMs = 3_600_000;
 
 /**
- * Milliseconds for the check of one schema, or for the validation of one batch. Above: the thread is ended, with error
- * 42901 of the registry or NOT_ENOUGH_REPLICAS, and clients try again.
+ * Milliseconds for the check of one schema, or for the validation of one batch. Above this limit, the thread is terminated, with registry
+ * error 42901 or NOT_ENOUGH_REPLICAS, and clients try again.
  */
 export const schemaJobMsMax = 5_000;
 /** Characters of JSON after which a job leaves further keys and values of the REST API to the next one. */
 export const decodedCharsMax: number = 4 * 1024 * 1024;
-/** Heap of a thread for schemas. Above: the thread is ended, with error 42209 of the registry or INVALID_RECORD. */
+/** Heap of a thread for schemas. Above this limit, the thread is terminated, with registry error 42209 or INVALID_RECORD. */
 export const schemaJobHeapBytesMax: number = 256 * 1024 * 1024;
 /** Threads that check schemas, and threads that validate batches. With two, one slow job does not delay the others. */
 export const schemaThreadsMax = 2;
@@ -111,7 +108,7 @@ export const lastTimeRetryMs = 1000;
 /** A node that starts later than this after its saved time treats that like a jump of its clock. */
 export const unsuspiciousStopMsMax = 3_600_000;
 
-/** Brokers of one `ottla start`. Above: refused, and `auto` takes this many. */
+/** Brokers that one `ottla start` can run. A higher number is rejected, and `auto` never chooses more. */
 export const brokersPerHostMax = 32;
 /** The distance between the ids of the brokers of a host. A node with this id or a higher one cannot have further brokers. */
 export const brokerIdStep = 100_000;

@@ -73,7 +73,7 @@ export const restoreUnseenMsMax = 10_000;
 export const listedJobsMax = 1_000;
 /** Milliseconds that a node may wait in a call about jobs. They are added to the timeout of the request. */
 export const jobCallWaitMs = 2_000;
-/** Bytes of records and progress after which a page of jobs ends. Its cursor leads to the rest. */
+/** Bytes of records and progress on one page of jobs. Use the page's cursor to read the rest. */
 export const listedJobBytesMax: number = 4 * 1024 * 1024;
 
 /** Milliseconds for a call that waits for the source of a link, such as the first import of its registry. Then it is sent once more. */

@@ -6,7 +6,7 @@
  */
 export const fetchesPerNodeMax = 4;
 
-/** The maximum size of a response, because messages are bounded. A larger `fetchMaxBytes` is refused. */
+/** The maximum size of a response, because messages are bounded. A larger `fetchMaxBytes` is rejected. */
 export const fetchBytesMax = 50_331_648;
 
 /**
@@ -57,7 +57,7 @@ export const coordinatorAnswerMsMax = 5_000;
 /** The successful loads of deserializers for one record. After that many, the record is deserialized without a further one. */
 export const loadsOfRecordMax = 3;
 
-/** The records that `LastRecords` counts by reading them. A larger number counts offsets. */
+/** Up to this number, `LastRecords` counts records by reading them. For a larger number, it counts offsets instead. */
 export const lastRecordsMax = 10_000;
 
 /** A poll that passes only markers returns after this time. */

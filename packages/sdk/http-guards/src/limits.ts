@@ -1,10 +1,10 @@
 /** The limits of this package, each with its effect. */
 
-/** Bytes of the body of an HTTP request. Above: the answer is 413. */
+/** Bytes of the body of an HTTP request. Exceeding it returns status 413. */
 export const httpBodyBytesMax: number = 4 * 1024 * 1024;
-/** Bytes of the bodies of all HTTP requests that have no answer yet. Above: the answer is 503. */
+/** Total bytes of the bodies of all HTTP requests in progress. Exceeding it returns status 503. */
 export const httpBodiesBytesMax: number = 64 * 1024 * 1024;
 /** A body that needs less heap than this never waits. */
 export const httpSmallParsedBytesMax: number = 32 * 1024;
-/** Milliseconds that an HTTP request waits for its turn. Then the answer is 503, and the request has no effect. */
+/** Milliseconds that an HTTP request waits for its turn. Then it fails with status 503, and the request has no effect. */
 export const httpTurnMsMax = 60_000;

@@ -8,7 +8,7 @@ export const requestBytesMax: number = 512 * 1024;
 export const appendBytesMax: number = 8 * 1024 * 1024;
 /** Requests in flight on one stream. Further ones get another stream, because reads that follow a key stay in flight. */
 export const requestsPerStreamMax = 900;
-/** Keys whose partitions a client remembers for its appends. Others are searched again. */
+/** Keys whose partition a client caches for appends. Other keys are looked up again. */
 export const locatedKeysMax = 10_000;
 /** Milliseconds that one request of `follow` waits on the server. */
 export const followWaitMsMax = 5000;
@@ -21,5 +21,5 @@ export const furtherWaitersMsMax = 150;
 /** Bytes of the blocks that short texts share. An allocation for each would be a large part of an append. */
 export const textBlockBytes = 8192;
 
-/** The keys of a restored topic for which a client remembers the positions that it has returned. Those of older keys need their `lifeId`. */
+/** Keys of a restored topic for which a client remembers the positions that it returned. For older keys, pass the position's `lifeId` too. */
 export const confirmedKeysMax = 100_000;

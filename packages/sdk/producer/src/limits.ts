@@ -1,9 +1,6 @@
 /** The bounds of this package, each with its effect. */
 
-/**
- * Requests of an idempotent producer in flight to one node, because the broker remembers five batches. A higher setting
- * is refused.
- */
+/** Requests of an idempotent producer in flight to one node, because the broker remembers five batches. A higher setting is rejected. */
 export const idempotentInFlightMax = 5;
 
 /** The number of sequence numbers. After the last one they continue at 0. */
@@ -41,7 +38,7 @@ export const keylessTurnBytesMax: number = 64 * 1024;
  */
 export const idRenewalMsMax = 86_400_000;
 
-/** Transactions that run or wait in one pool. A further one fails with a `BufferFullError`. */
+/** Transactions that run or wait in one pool. An additional one fails with a `BufferFullError`. */
 export const pooledTransactionsMax = 10_000;
 
 /** The names of fields of records that a producer remembers, to warn once of each. Further names get no warning. */

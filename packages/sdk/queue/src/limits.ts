@@ -2,19 +2,19 @@
 
 export { delayMsMax } from '@ottla/client-core';
 
-/** Milliseconds for which `add` and the set-up are repeated after retriable errors, unless `addTimeout` is set. Then they reject. */
+/** Milliseconds for which `add` and the queue's setup are retried after retriable errors, unless `addTimeout` is set. Then they reject. */
 export const addMsDefault = 30_000;
 /** Milliseconds after which a queue whose jobs cannot be sent checks that its topic still exists. */
 export const stalledAddMs = 1_000;
-/** Jobs of a partition that all workers hold at once, unless the group or the nodes set `share.partition.max.record.locks`. Further ones wait. */
+/** Jobs of a partition that all workers hold at once, unless the group or the nodes set `share.partition.max.record.locks`. Additional ones wait. */
 export const activeJobsMax = 100_000;
 /** Milliseconds for which handlers may block the event loop. Then the worker sends its outcomes and renewals before it begins another one. */
 export const blockingMsMax = 100;
-/** Jobs that a worker holds beyond its concurrency. It holds about as many as it begins within `prefetchMs`. */
+/** Jobs that a worker prefetches beyond its concurrency. It prefetches about as many as it starts within `prefetchMs`. */
 export const prefetchedJobsMax = 1_000;
 /** Milliseconds of work that a worker holds in advance. */
 export const prefetchMs = 50;
-/** Milliseconds after which a job that no handler has begun goes back to the queue, without using an attempt. */
+/** Milliseconds after which a prefetched job that has not started goes back to the queue, without using an attempt. */
 export const unbegunMsMax = 250;
 /** Milliseconds between two checks of a worker's locks. */
 export const lockCheckMs = 100;

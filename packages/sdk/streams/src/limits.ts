@@ -6,7 +6,7 @@ export const eventTimeMsMax: number = 2 ** 46 - 1;
 /** The size of a key in the store of a window or join. A record with a larger key fails, and `onError` applies. */
 export const windowKeyBytesMax = 65_535;
 
-/** The hopping windows that contain one record. A topology with more is refused. */
+/** The hopping windows that contain one record. A topology with more is rejected. */
 export const windowsPerRecordMax = 10_000;
 
 /** Changed store entries and unsent records of an instance. With more, it commits before `commitIntervalMs` is over. */
@@ -72,13 +72,13 @@ export const markerPollMs = 10;
 /** The pause between two log lines about the progress of a restore. */
 export const restoreReportMs = 5_000;
 
-/** The records by which a partition may be ahead of the slowest one whose records they meet in a window. It then waits for that one. */
+/** Records by which a partition may get ahead of the slowest partition that feeds the same window. It then waits for that partition. */
 export const leadRecordsMax = 100_000;
 
 /** The lead of a partition is measured in steps of this many records. */
 export const leadStepRecords = 1_000;
 
-/** The records by which a partition of a repartition topic before windows or timers may grow beyond its slowest reader. With more, its writers wait. */
+/** Records by which a repartition topic's partition may get ahead of its slowest reader, if it feeds windows or timers. Above this limit, its writers wait. */
 export const repartitionLagMax = 500_000;
 
 /** The times of its writers that the reader of a repartition topic keeps while it catches up. With more, the last one is replaced. */

@@ -2,7 +2,7 @@
 
 /** Names in one message. Further ones are counted. */
 export const namesShownMax = 10;
-/** Notices of one kind in a response about a link. Further ones are counted. */
+/** Notices of one kind that a response about a mirror lists. Additional notices are only counted. */
 export const noticesPerKindMax = 200;
 /** Milliseconds between two syncs of a link. A shorter interval is refused. */
 export const syncIntervalMsMin = 100;
@@ -12,9 +12,9 @@ export const syncIntervalMsMax = 3_600_000;
 export const syncRequestsMax = 8;
 /** Topics or ACLs in one request or command of a sync. More are split. */
 export const syncItemsMax = 100;
-/** Responses with status 429 to one request to the source's registry. Then the reading fails. */
+/** How many times one request to the source's schema registry may get status 429 before it fails. */
 export const registryRefusalsMax = 8;
-/** Milliseconds of the pause after status 429 from the source's registry. A longer `Retry-After` is cut to this. */
+/** Milliseconds of the pause after status 429 from the source's registry. A longer `Retry-After` is reduced to this. */
 export const registryPauseMsMax = 30_000;
 /** Responses in a row without status 429. Then a reading that was slowed doubles its rate, up to that of the link. */
 export const registryResponsesToRecover = 100;

@@ -1,10 +1,13 @@
 /** The limits of live readers, which follow a key over HTTP, each with its effect. */
 
-/** Live readers with the same token on one node. Above: they are told to try again. */
+/** Live readers with the same token on one node. Additional ones are told to try again. */
 export const liveReadersPerTokenMax = 100;
-/** Topics with live readers on one node. Above: the readers of further ones are told to try again. */
+/** Topics with live readers on one node. Above this limit, the readers of additional ones are told to try again. */
 export const liveTopicsMax = 64;
-/** Logins behind the live readers of one topic on one node. A token counts as the login and address of its issuer. Above: likewise. */
+/**
+ * Distinct logins among the live readers of one topic on one node. A token counts as the login and address of its issuer. Additional
+ * readers are told to try again.
+ */
 export const liveCallersMax = 1_000;
 /** New readers of one topic that wait for their first page. Above: further ones are told to try again. */
 export const liveOpeningsMax = 250;
@@ -14,15 +17,15 @@ export const liveLookUpsMax = 32;
 export const liveLookUpMsMax = 10_000;
 /** Records of one such read. */
 export const livePageRecordsMax = 200;
-/** Bytes of events that wait for one live reader. Above: it gets the further ones from the index, at its own pace. */
+/** Bytes of events buffered for one live reader. Above this limit, the reader gets later events from the index, at its own pace. */
 export const liveQueueBytesMax: number = 128 * 1024;
-/** Bytes of events that wait for all live readers of a node. Above: the reader that has paused longest is cut off. */
+/** Bytes of events that wait for all live readers of a node. Above this limit, the reader that has paused longest is disconnected. */
 export const liveUnsentBytesMax: number = 64 * 1024 * 1024;
 /** Bytes that the node takes for one reader at once, and holds while that reader pauses. */
 export const livePartBytesMax: number = 16 * 1024;
-/** Bytes of new events of a key while its live reader takes nothing. Above: the reader is cut off. */
+/** Bytes of new events for a key that can arrive while its live reader is not reading. Above this limit, the reader is disconnected. */
 export const liveLagBytesMax: number = 8 * 1024 * 1024;
-/** Milliseconds for which a live reader may take nothing, or its partition may be unreachable. Then it is cut off. */
+/** Milliseconds for which a live reader may stop reading, or its partition may be unreachable. Then the reader is disconnected. */
 export const liveStallMsMax = 30_000;
 /** Milliseconds after which a quiet stream has got a keep-alive. */
 export const liveQuietMsMax = 20_000;
@@ -30,7 +33,7 @@ export const liveQuietMsMax = 20_000;
 export const liveCheckMs = 500;
 /** `EventSource` is told to reconnect after a random time between these two, so that the readers of a lost node spread out. */
 export const liveRetryMs = { min: 1_000, max: 5_000 } as const;
-/** Bytes of a key that is followed over HTTP, and of the key or prefix of a token. Above: the answer is 400. */
+/** Bytes of a key that is followed over HTTP, and of the key or prefix of a token. Exceeding it returns status 400. */
 export const liveKeyBytesMax = 1_024;
-/** Milliseconds for which a token for keys can be valid. Above: the answer is 400. */
+/** Milliseconds for which a token for keys can be valid. Exceeding it returns status 400. */
 export const keyTokenMsMax: number = 24 * 60 * 60 * 1000;

@@ -1,32 +1,32 @@
 /** The limits of the process of the HTTP routes and of its link to the node, each with its effect. */
 
-/** Open requests to the REST API and the Schema Registry; a connection can have several. Above: the answer is 503. */
+/** Open requests to the REST API and the Schema Registry; a connection can have several. Exceeding it returns status 503. */
 export const httpRequestsMax = 2_000;
 /**
- * Live readers, which follow a key over HTTP, on one node; fewer if `ulimit -n` is below 28,000. They count neither as other requests nor as
- * other connections. Above: the answer is 503.
+ * Live readers (clients that follow a key over HTTP) on one node. The limit is lower if `ulimit -n` is below 28,000. They do not count
+ * towards the limits on other requests and connections. Exceeding it returns status 503.
  */
 export const liveReadersMax = 20_000;
-/** New live readers that a node works on at the same time. Above: they wait for their turn. */
+/** New live readers that a node works on at the same time. Additional ones wait. */
 export const liveStartsAtOnceMax = 32;
 /** Milliseconds after which such a reader does not count any more, so that one that waits for a dead node holds up no others. */
 export const liveStartMsMax = 500;
 /** Milliseconds between two checks of the connection of a live reader. If the node has written nothing between them, it is closed. */
 export const liveSilenceMsMax = 60_000;
-/** The heap of the process of the HTTP routes, as a share of the size of the node's heap. */
+/** The heap size of the process that serves the HTTP routes, as a share of the node's heap size. */
 export const httpHeapShare = 0.25;
-/** The least heap of that process. */
+/** The minimum heap size of the HTTP process. */
 export const httpHeapBytesMin: number = 256 * 1024 * 1024;
-/** The most heap of that process. If its heap is full, it ends, open requests get 503, and the next request starts it again. */
+/** The maximum heap size of the HTTP process. If its heap fills up, it exits, open requests get 503, and the next request restarts it. */
 export const httpHeapBytesMax: number = 1024 * 1024 * 1024;
 /**
- * HTTP answers that their clients have not read yet, as a share of the size of that heap. They are outside of it. Above: the answer whose
- * client has paused longest is cut off.
+ * Memory for HTTP responses that clients have not read yet, as a share of the HTTP process's heap size. It is in addition to the heap.
+ * Above this limit, the client that has paused longest is disconnected.
  */
 export const httpUnsentShare = 0.5;
 /** Milliseconds between two probes of that process. */
 export const httpProbeIntervalMs = 5_000;
-/** Milliseconds for which that process may be silent, also at its start. Then it is killed, and the next request starts it again. */
+/** Milliseconds for which the HTTP process may be unresponsive, including at startup. Then it is killed, and the next request restarts it. */
 export const httpSilenceMsMax = 60_000;
 /** Bytes of an HTTP answer that the node takes from that process at once. It takes more when the client has read them. */
 export const httpPartBytesMax: number = 128 * 1024;
@@ -50,7 +50,7 @@ export const linkCallWindowBytes: number = 1024 * 1024;
 export const listingStepEntriesMax = 1_000;
 /** Bytes after which such a step ends. */
 export const listingStepBytesMax: number = 64 * 1024;
-/** Requests that register, look up, test or format a schema at the same time, on one node. Above: they wait. */
+/** Requests that register, look up, test or format a schema at the same time, on one node. Additional ones wait. */
 export const registryChecksAtOnceMax = 4;
 /** Other requests to the Schema Registry that wait for the metadata leader at the same time. Above: they wait. */
 export const registryReadsAtOnceMax = 64;

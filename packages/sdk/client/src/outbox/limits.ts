@@ -24,7 +24,7 @@ export const stalledSendMs = 250;
 /** The pauses of a relay after failures. */
 export const restartPauses = { firstMs: 100, maxMs: 5_000 };
 
-/** The pause before a rejected row is tried again is the age of the row, within these bounds. */
+/** A rejected row is retried after a delay equal to its age, kept within these bounds. */
 export const retrySeconds = { least: 5, most: 300 };
 
 /** Milliseconds between two checks of the table for `ottla doctor` and the metrics. */
