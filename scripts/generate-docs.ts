@@ -192,7 +192,7 @@ async function metricsDocument(): Promise<string> {
   const lists = declared.filter(({ type }) => type === 'histogram');
   return page(
     'Metrics of a node',
-    'The metrics of `GET /metrics` on the HTTP port, in the Prometheus format. Times are in seconds, sizes in bytes. A metric has at most [`metricSeriesMax`](limits.md#cluster-quotas-and-metrics) label combinations; further ones are counted under `overflow`. [Monitor](../operations/monitor.md) says which ones to watch.',
+    'The metrics of `GET /metrics` on the HTTP port, in the Prometheus format. Times are in seconds, sizes in bytes. A metric has at most [`metricSeriesMax`](limits.md#cluster-quotas-and-metrics) label combinations; additional ones are counted under `overflow`. [Monitor](../operations/monitor.md) says which ones to watch.',
     table(['metric', 'type', 'labels', 'meaning'], declared.map(metricRow)),
     '## Buckets',
     table(

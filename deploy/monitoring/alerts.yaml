@@ -338,14 +338,14 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The link {{ $labels.link }} is {{ $value | humanizeDuration }} behind its source.
+          summary: The mirror {{ $labels.link }} is {{ $value | humanizeDuration }} behind its source.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMirrorFailing
         expr: sum by (link) (ottla_mirror_stalled_partitions) > 0 or sum by (link) (ottla_mirror_sync_problems) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The link {{ $labels.link }} cannot copy some records, offsets, ACLs or schemas.
+          summary: The mirror {{ $labels.link }} cannot copy some records, offsets, ACLs or schemas.
           runbook: docs/operations/runbook.md#alerts
       - alert: OttlaMirrorDiverged
         expr: max by (link) (ottla_mirror_diverged_topics) > 0

@@ -11,7 +11,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'formats/record-batch': 'DECOMPRESSION_LIMITS',
     'broker/log': 'SEGMENT_BYTES_MAX PRODUCERS_MAX COMPACTION_KEYS_MAX RANGES_PER_READER_MAX',
   },
-  'Streams by key': {
+  'Keyed topics': {
     'broker/log': 'KEY_PAGE_RECORDS_MAX KEY_PAGE_BYTES_MAX',
     'broker/services':
       'keyWaitMsMax keyReadsMax keyAppendsPerRequestMax appendedKeysBytesMax appendIdBytesMax deduplicatedRecordsMax',
@@ -20,7 +20,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   Balancer: {
     'metadata/metadata-core': 'plannedMovesMax reportedLogsMax stuckIntervals diskMarginPercent repairDiskPercent',
   },
-  'Changes of leaders': {
+  'Leader changes': {
     'broker/partitions': 'stopAwaitsAllMsMax stopAwaitsAnyMsMax setAsideFilesMax unconfirmedKeptMs',
     'broker/services': 'electionWaitMsMax diskCalmTimeoutsMax',
   },
@@ -87,7 +87,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'broker/standby':
       'pointIntervalMs pointHoldMsMax closedMsMax switchAgeMsMax exchangeMsMax readBytesMax pageBytesMax setAsideListedMax',
   },
-  'Uses and lives of topics': {
+  'Topic uses and restores': {
     'metadata/metadata-core': 'continuedLivesMax',
     'broker/services': 'declaredUsesMax declaredNameCharsMax',
   },
@@ -155,7 +155,7 @@ export async function limitsDocument(): Promise<string> {
   }
   return page(
     'Limits',
-    'The fixed limits that a user can meet. Others are [settings](settings.md), [topic configs](topic-configs.md) or [options of the SDKs](sdk.md). Internal bounds are documented in the `limits.ts` of their package.',
+    'These limits are fixed. The limits that you can change are [settings](settings.md), [topic configs](topic-configs.md) or [options of the SDKs](sdk.md). Internal bounds are documented in the `limits.ts` of their package.',
     ...parts,
   );
 }

@@ -1,12 +1,12 @@
-/** The page with the right that each request needs. */
+/** The page with the permissions that each request needs. */
 import { grpcRules, kafkaRules, type RequestRules } from '@ottla/broker';
 import { httpRules } from '@ottla/http';
 import { page, table } from './markdown.ts';
 
 export function rightsDocument(): string {
   return page(
-    'Rights of requests',
-    'The operations that a user must be allowed on the resources that a request names, if the node enforces ACLs. `read`, `write`, `delete` and `alter` include `describe`, and `alterConfigs` includes `describeConfigs`. A refusal is the same whether or not a resource of that name exists. A listing is never refused, and omits the resources without the right. Every client that has logged in learns the id of the cluster and the addresses of its brokers.',
+    'Permissions for each request',
+    'If the node enforces ACLs, a user needs these permissions on the resources in a request. `read`, `write`, `delete` and `alter` include `describe`, and `alterConfigs` includes `describeConfigs`. A denied request gets the same error whether or not the resource exists. A request marked "listing" is never denied; its response omits the resources for which the user has no permission. Every client that has logged in can see the cluster id and the broker addresses.',
     '## Kafka',
     tableOf(kafkaRules),
     '## gRPC',
@@ -23,5 +23,5 @@ function tableOf(rules: RequestRules): string {
     const words = rights.map((right) => right.replace(/^(\w+) /, '`$1` on ')).join(', and ') || 'none';
     return [request, isListing ? `listing: ${words}` : words, note];
   });
-  return table(['request', 'rights', 'note'], rows);
+  return table(['request', 'permissions', 'note'], rows);
 }

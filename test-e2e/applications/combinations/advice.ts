@@ -101,13 +101,13 @@ export const advice: Readonly<Record<string, Advice>> = {
     verdict: 'named',
     message: /^promoted topic[^$]*call drain\(\{ delayed: true \}\) on each queue/m,
     isUrgent: true,
-    text: 'A link copies jobs, but not their states, results and schedules. `promote` says so. Before a worker starts, call `drain({ delayed: true })`, add the unfinished jobs again, and set the schedules. Otherwise finished jobs can run again.',
+    text: 'A mirror copies jobs, but not their states, results and schedules. `promote` says so. Before a worker starts, call `drain({ delayed: true })`, add the unfinished jobs again, and set the schedules. Otherwise finished jobs can run again.',
   },
   'locks stay behind': {
     verdict: 'named',
     message: /^promoted topic[^$]*Tokens of locks begin again/m,
     isUrgent: true,
-    text: 'A link copies neither keys nor locks. `promote` says so. Write the keys again, and reset the highest token in each system that checks tokens.',
+    text: 'A mirror copies neither keys nor locks. `promote` says so. Write the keys again, and reset the highest token in each system that checks tokens.',
   },
   'schedule writes': {
     verdict: 'refused',

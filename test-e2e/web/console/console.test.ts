@@ -196,7 +196,7 @@ const tour = {
   'nodes/1': 'Writes stop below',
   balancer: 'Planned moves',
   storage: 'Age of the backup',
-  mirrors: 'No links',
+  mirrors: 'No mirrors',
   standby: 'This cluster has no standby cluster',
   access: 'No users',
   overview: /checks passed/,

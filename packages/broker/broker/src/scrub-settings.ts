@@ -15,7 +15,7 @@ const intervalMs: NumberSetting = {
   kind: 'duration',
   name: 'log.scrub.interval.ms',
   documentation:
-    'The least time between the beginnings of two passes over all segments. The first pass begins ten minutes after the start, or after this time if it is shorter.',
+    'The minimum time between the starts of two scrubbing passes. The first pass starts ten minutes after the node does, or after this time if it is shorter.',
   default: 86_400_000,
   min: 1000,
   max: 2_073_600_000,

@@ -94,7 +94,7 @@ const connectionsMax: NumberSetting = {
   kind: 'int',
   name: 'max.connections',
   documentation:
-    'The maximum number of connections of the Kafka port, and of each gRPC port. Further ones are closed immediately.',
+    'The maximum number of connections of the Kafka port, and of each gRPC port. Additional connections are closed immediately.',
   default: 20_000,
   min: 1,
   applies: 'restart',
@@ -103,7 +103,7 @@ const connectionsPerIpMax: NumberSetting = {
   kind: 'int',
   name: 'max.connections.per.ip',
   documentation:
-    'The maximum number of connections of the Kafka port from one address. Further ones are closed immediately.',
+    'The maximum number of connections of the Kafka port from one address. Additional connections are closed immediately.',
   default: 2_147_483_647,
   min: 1,
   applies: 'restart',
@@ -120,7 +120,7 @@ const fetchBytesMax: NumberSetting = {
   kind: 'size',
   name: 'fetch.max.bytes',
   documentation:
-    'The maximum size of a fetch response in bytes, whatever the client requests. In a fetch session, a response with 16 MiB and the minimum of the client takes no further partition.',
+    'The maximum size of a fetch response in bytes, whatever the client requests. In a fetch session, no more partitions are added once a response has reached both 16 MiB and the minimum size that the client asked for.',
   default: 57_671_680,
   min: 1024,
   max: 1_073_741_824,
@@ -156,7 +156,7 @@ const retentionCheckIntervalMs: NumberSetting = {
   kind: 'duration',
   name: 'log.retention.check.interval.ms',
   documentation:
-    'The least time from the last append to a segment until it is deleted for its age, so that records with old timestamps can be read. A shorter `retention.ms` replaces it.',
+    'The minimum time from the last append to a segment until it is deleted for its age, so that records with old timestamps can be read. A shorter `retention.ms` replaces it.',
   default: 300_000,
   min: 1,
   applies: 'restart',
@@ -165,7 +165,7 @@ const clockSkewMsMax: NumberSetting = {
   kind: 'duration',
   name: 'clock.skew.max.ms',
   documentation:
-    'Nothing expires by time on a broker whose clock differs by more than this from those of the others. A larger step of its clock is a jump.',
+    'Nothing expires by time on a broker whose clock differs by more than this from those of the others. If its own clock changes by more than this at once, that counts as a clock jump.',
   default: 60_000,
   min: 1000,
   applies: 'restart',

@@ -88,7 +88,7 @@ export function inlineSourceFiles(config: SourceConfig, read: (path: string) => 
 export function connectionSettings(config: SourceConfig): ConnectionSettings {
   for (const [name, contentName] of contentNames)
     if (config[name] !== undefined)
-      throw invalid(`A node reads no file for a link. Instead of ${name}, give the PEM text as ${contentName}.`);
+      throw invalid(`A node reads no file for a mirror. Instead of ${name}, give the PEM text as ${contentName}.`);
   const protocol = oneOf('security.protocol', config['security.protocol'] ?? 'PLAINTEXT', protocols);
   // A user who gives a CA and forgets the protocol must not send a password in plain text.
   if (!usesTls(protocol)) refuseUnused(config, /^ssl\.(truststore|keystore|server)\./, 'SSL or SASL_SSL');

@@ -151,7 +151,7 @@ export class Connection {
     if (version >= Math.max(min, served?.minVersion ?? 0)) return version;
     throw new SourceError(
       'unsupported',
-      `The source's broker ${this.name} does not serve ${api} in a version from ${min} to ${max}. A link needs Kafka 2.8 or newer, and a listener for clients.`,
+      `The source's broker ${this.name} does not serve ${api} in a version from ${min} to ${max}. A mirror needs Kafka 2.8 or newer, and a listener for clients.`,
     );
   }
 
@@ -197,7 +197,7 @@ export class Connection {
     if (this.#sentCount <= 1)
       return `Check that this is a Kafka port, and whether it needs ${tls === undefined ? 'TLS' : 'a client certificate'}.`;
     if (this.#sentCount === 2 && login === undefined)
-      return 'The port probably needs a login with SASL; give the link a user with --from-config.';
+      return 'The port probably needs a login with SASL; give the mirror a user with --from-config.';
     return 'If this continues, check that broker and the network.';
   }
 

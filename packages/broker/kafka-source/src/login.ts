@@ -37,7 +37,7 @@ export function tokenProviderOf({ tokenProviders }: SourceSecurity, { token }: T
   if (provider !== undefined) return provider;
   throw new SourceError(
     'invalidConfig',
-    `This node has no token provider "${quoted(token.provider)}"; it has ${[...tokenProviders.keys()].join(', ') || 'none'}. Start all nodes with mirror.token.providers=NAME=/path/to/module.mjs, and give the link that NAME.`,
+    `This node has no token provider "${quoted(token.provider)}"; it has ${[...tokenProviders.keys()].join(', ') || 'none'}. Start all nodes with mirror.token.providers=NAME=/path/to/module.mjs, and give the mirror that NAME.`,
   );
 }
 
@@ -109,7 +109,7 @@ async function exchange(connection: Connection, message: string, secret: string)
 /** A server may repeat what it has refused. */
 function refusal(connection: Connection, reason: string, secret: string): SourceError {
   const shown = quoted(reason.replaceAll(secret, '[hidden]'));
-  return failed(connection, `it says "${shown}". Check the credentials of the link, and their mechanism.`);
+  return failed(connection, `it says "${shown}". Check the credentials of the mirror, and their mechanism.`);
 }
 
 function failed({ name }: Connection, reason: string): SourceError {

@@ -36,7 +36,7 @@ export function sealSource(
   const storedKey = security.secretKey === undefined ? randomHex(randomness) : '';
   if (storedKey !== '')
     notes.push(
-      'The key that encrypts the login to the source is stored in the metadata too. To keep it out of data directories and backups, set mirror.secret.key on all nodes, and then give the link its login again.',
+      'The key that encrypts the login to the source is stored in the metadata too. To keep it out of data directories and backups, set mirror.secret.key on all nodes, and then give the mirror its login again.',
     );
   const vector = Buffer.alloc(vectorBytes);
   randomness.fill(vector);
@@ -59,7 +59,7 @@ export function openSource(
   if (plain !== undefined) return { ...settings, ...(JSON.parse(Buffer.from(plain).toString()) as SourceConfig) };
   throw new SourceError(
     'invalidConfig',
-    `This node cannot decrypt the login of the link ${linkName}. Give all nodes the mirror.secret.key with which the link was made, or give the link its login again with \`ottla mirror update\`.`,
+    `This node cannot decrypt the login of the mirror ${linkName}. Give all nodes the mirror.secret.key with which the mirror was made, or give the mirror its login again with \`ottla mirror update\`.`,
   );
 }
 
@@ -79,7 +79,7 @@ function checked(security: SourceSecurity, config: SourceConfig): ConnectionSett
 function notesOn(config: SourceConfig, { tls, login }: ConnectionSettings): string[] {
   const notes: string[] = [];
   const ignored = Object.keys(config).filter((name) => !knownNames.includes(name));
-  if (ignored.length > 0) notes.push(`A link does not use these settings of the source: ${ignored.join(', ')}.`);
+  if (ignored.length > 0) notes.push(`A mirror does not use these settings of the source: ${ignored.join(', ')}.`);
   if (tls?.checksHost === false)
     notes.push('ssl.endpoint.identification.algorithm turns off the check of host names in certificates.');
   if (tls === undefined && (login?.mechanism === 'PLAIN' || login?.mechanism === 'OAUTHBEARER'))

@@ -79,7 +79,7 @@ export class SourceClient<More extends ToolApi = never> {
     }
     const advice =
       errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED
-        ? "Allow the link's user to describe it there."
+        ? "Allow the mirror's user to describe it there."
         : 'Try again later.';
     throw new SourceError(
       'refused',
@@ -203,7 +203,7 @@ export class SourceClient<More extends ToolApi = never> {
     if (clusterId === this.#clusterId) return;
     throw new SourceError(
       'otherCluster',
-      `${connection.name} belongs to the cluster ${clusterId ?? 'without an id'}, but the source of this link is ${this.#clusterId ?? ''}. Give the link an address of its source, or create a new link.`,
+      `${connection.name} belongs to the cluster ${clusterId ?? 'without an id'}, but the source of this mirror is ${this.#clusterId ?? ''}. Give the mirror an address of its source, or create a new mirror.`,
     );
   }
 }

@@ -43,12 +43,12 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
   return {
     write: histogram(
       'ottla_log_write_seconds',
-      'Time of one write: a group of appends to one segment file, or several that the journal has.',
+      'Duration of one write to a segment file: one group of appends, or several that are already in the journal.',
       diskSeconds,
     ),
     sync: histogram(
       'ottla_log_sync_seconds',
-      'Time of one sync of a log, after which its group is durable.',
+      'Duration of one sync of a log, which makes a group of appends durable.',
       diskSeconds,
     ),
     groupBytes: histogram(
@@ -65,7 +65,7 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
     }),
     deletedOffsets: metrics.counter({
       name: 'ottla_log_deleted_offsets_total',
-      help: 'Offsets by which starts have advanced, by the reason. The start is that of the `log`, or of the local `files` of a tiered one.',
+      help: 'Offsets deleted from the start of partitions, by reason. The start is that of the `log`, or of the local `files` of a tiered one.',
       labels: ['start', 'reason'],
     }),
     flawedBatches: metrics.counter({
@@ -76,7 +76,7 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
     compaction: createCompactionMetrics(metrics),
     journalWriteBytes: histogram(
       'ottla_log_journal_write_bytes',
-      'Bytes of one synced write to the journal, which has small groups of all logs.',
+      'Bytes of one synced write to the journal, which combines small appends from all logs.',
       groupBytes,
     ),
     journalFullSeconds: metrics.counter({

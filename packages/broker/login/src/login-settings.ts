@@ -27,12 +27,12 @@ function text(name: string, documentation: string, initial = ''): StringSetting 
 
 const adminPasswordFile = text(
   'admin.password.file',
-  'A file with the first password of the user `admin`. The node creates this user if the cluster has never had it. A later change or deletion of the user stays.',
+  'A file with the first password of the user `admin`. The node creates this user if the cluster has never had it. If you later change or delete the user, the node does not undo that.',
 );
 const users: StringSetting = {
   ...text(
     'sasl.users',
-    'Users with their passwords, as `alice="secret" bob="other"`, with a backslash before a quote or a backslash. Each start creates them, or sets their passwords. A user that you take off the list stays until `ottla user delete`.',
+    'Users with their passwords, as `alice="secret" bob="other"`, with a backslash before a quote or a backslash. The node creates these users, or resets their passwords, each time it starts. A user that you take off the list stays until `ottla user delete`.',
   ),
   sensitive: true,
 };

@@ -28,12 +28,12 @@ export function declareReadings(
   );
   single(
     'ottla_remote_damaged_partitions',
-    'Partitions in which sweeps or proofs have found missing or damaged objects. One node of the cluster reports them.',
+    'Partitions in which sweeps or backup verification have found missing or damaged objects. One node of the cluster reports them.',
     damagedPartitions,
   );
   single(
     'ottla_backup_damaged_points',
-    'Backup points with missing or damaged objects.',
+    'Recovery points with missing or damaged objects.',
     () => metadata.image().bucket.points.filter(({ damage }) => damage !== undefined).length,
   );
   single('ottla_remote_cache_bytes', 'Memory of downloaded chunks.', () => cache.bytes);
@@ -60,7 +60,7 @@ export function declareReadings(
   );
   single(
     'ottla_backup_age_seconds',
-    'The age of the newest complete backup point, or of this process if there is none. Missing if the backup is off, and on a standby.',
+    'The age of the newest complete recovery point, or the process uptime if there is none. Missing if the backup is off, and on a standby.',
     () =>
       ifEnabled(
         clock.wallMs() -

@@ -129,7 +129,7 @@ test('M17, M21: a move is three commands, and takes the last commits and schemas
   });
   await kafka.registry.register('orders-value', avro('int'));
 
-  expect(await target.ok(check!)).toMatch(/^a link would copy 1 topic, 1 group, 0 ACLs and 1 schema\n[^]*orders +2 +3/);
+  expect(await target.ok(check!)).toMatch(/^a mirror would copy 1 topic, 1 group, 0 ACLs and 1 schema\n[^]*orders +2 +3/);
   expect([await target.admin.listTopics(), await target.registry.subjects(), others]).toEqual([[], [], []]);
   await target.ok(`${create} --sync-interval 1h`);
   await expect(target.produce('x')).rejects.toThrow('read-only mirror');
@@ -588,7 +588,7 @@ test('status and doctor name each chosen topic that is not copied, and records t
   await source.ok('topic create second');
   await source.produce('missed', 'e');
   await source.admin.deleteRecords({ topic: 'orders', partition: 0 }, 4);
-  await names('topic second of the source is not copied, because the link is paused');
+  await names('topic second of the source is not copied, because the mirror is paused');
   await target.ok('mirror resume old');
   await names('the source deleted 1 record of orders-0');
   await target.ok('mirror promote old --quiet-time 0');
@@ -597,7 +597,7 @@ test('status and doctor name each chosen topic that is not copied, and records t
   await target.ok('topic delete orders');
 
   await names(
-    `third of the source is not copied, because the link has ended with its promotion; "ottla mirror update old --topics '.*'"`,
+    `third of the source is not copied, because the mirror has ended with its promotion; "ottla mirror update old --topics '.*'"`,
   );
   await target.ok('mirror update old --topics .*');
   await names('orders of the source is not copied, because it was promoted, and deleted');
@@ -639,7 +639,7 @@ test('each mistake gets advice that works', { timeout }, async () => {
   expect(await target.ok(`mirror check ${from} --topics orders,bot --groups bill`)).toMatch(
     /--topics leaves out both\n.*--groups leaves out the offsets of billing/s,
   );
-  await refuses('status old', 'no link old');
+  await refuses('status old', 'no mirror old');
   await target.ok(`mirror create old ${from} --exclude-topics both`);
   await refuses(`create old ${from}`, 'mirror update');
   await refuses('promote old both', 'has no topic both');

@@ -20,7 +20,7 @@ test('a link without a status is a problem, and hides no other link', async () =
   };
 
   expect(await checkMirrors({ names: async () => ['a', 'b'], status })).toMatchObject([
-    { level: 'problem', found: expect.stringMatching(/^link a: .*node 1 does not respond/) },
-    { level: 'warning', found: expect.stringContaining('link b: paused') },
+    { level: 'problem', found: expect.stringMatching(/^mirror a: .*node 1 does not respond/) },
+    { level: 'warning', found: expect.stringContaining('mirror b: paused') },
   ]);
 });

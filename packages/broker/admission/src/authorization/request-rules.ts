@@ -25,7 +25,7 @@ const open = needs();
 const refusesTokens = { ...open, note: 'Always refused: there are no delegation tokens.' };
 const readsTopics = {
   ...needs('describe topic'),
-  note: 'A missing topic is created only with the right of CreateTopics.',
+  note: 'A missing topic is created only with the permission for CreateTopics.',
 };
 const createsTopics = { ...needs('create topic'), note: 'Or create on the cluster.' };
 const deletesTopics = { ...needs('delete topic'), note: 'Or delete on the cluster.' };
@@ -55,7 +55,7 @@ const usesSession = {
 export const kafkaRules: RequestRules = {
   Produce: needs('write topic'),
   'Produce: in a transaction': needs('write topic', 'write transactionalId'),
-  Fetch: { ...needs('read topic'), note: 'A replica id gives no rights: followers use the peer port.' },
+  Fetch: { ...needs('read topic'), note: 'A replica id grants no permissions: followers use the peer port.' },
   ListOffsets: needs('describe topic'),
   Metadata: readsTopics,
   'Metadata: all topics': lists('describe topic'),
@@ -205,7 +205,7 @@ export const grpcRules: RequestRules = {
   'Coordination/Call: delete a key': needs('delete key'),
   'Coordination/Call: compare a value': {
     ...needs('read key'),
-    note: 'Other conditions need describe. A transaction needs the rights of both its lists.',
+    note: 'Other conditions need describe. A transaction needs the permissions for the operations in both of its branches.',
   },
   'Coordination/Call: open a session': usesSession,
   'Coordination/Call: keep a session alive': usesSession,

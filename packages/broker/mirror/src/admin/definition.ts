@@ -100,7 +100,7 @@ async function unreadable(source: SourceClient, names: ReadonlySet<string>): Pro
     .filter(({ topicAuthorizedOperations: bits }) => bits > 0 && (bits & (1 << AclOperation.read)) === 0)
     .flatMap(({ name }) => (name !== null && names.has(name) ? [name] : []));
   if (refused.length === 0) return [];
-  return [blocker('topic', '', `the link's user needs the right Read on ${namesText(refused)} at the source`)];
+  return [blocker('topic', '', `the mirror's user needs the Read permission on ${namesText(refused)} at the source`)];
 }
 
 /** Stored secrets are never combined with new properties. Otherwise a new address would be a way to read them. */

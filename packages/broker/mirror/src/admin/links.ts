@@ -114,7 +114,7 @@ export class Links implements MirrorAdministration {
   ): Promise<rpc.CreateMirrorResponse> {
     if (this.#syncs.has(name))
       throw new MirrorError(
-        `link ${name} already exists; "ottla mirror update" changes it`,
+        `mirror ${name} already exists; "ottla mirror update" changes it`,
         ErrorCode.DUPLICATE_RESOURCE,
       );
     const { definition, plan } = await checkLink(this.#context, name, options);
@@ -139,7 +139,7 @@ export class Links implements MirrorAdministration {
     const beginsStage = (options?.topics ?? options?.excludeTopics) !== undefined;
     if (options?.groups !== undefined && !beginsStage && isFinished(this.#context.metadata.image(), sync.link))
       throw new MirrorError(
-        `all topics of link ${name} are promoted, so it copies no more offsets. Those of the source are valid here; set them with "ottla group reset-offsets"`,
+        `all topics of mirror ${name} are promoted, so it copies no more offsets. Those of the source are valid here; set them with "ottla group reset-offsets"`,
       );
     const { notices, ...changed } =
       options === undefined ? { notices: [] } : await changedDefinition(this.#context, sync.link, options);

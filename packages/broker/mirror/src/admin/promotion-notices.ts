@@ -40,7 +40,7 @@ export function requestedTopics({ metadata }: SyncContext, link: string, names: 
   if (unknown.length > 0 || all.length === 0) {
     const missing = unknown.length > 0 ? `topic ${namesText(unknown)}` : 'topics';
     throw new MirrorError(
-      `link ${link} has no ${missing}; see "ottla mirror status ${link}"`,
+      `mirror ${link} has no ${missing}; see "ottla mirror status ${link}"`,
       ErrorCode.INVALID_REQUEST,
     );
   }
@@ -55,7 +55,7 @@ export function concerns({ topics }: PlannedPromotion, notice: Notice): boolean 
 
 /** The states in which only a forced promotion is possible. */
 export function obstacles({ link }: LinkSync, topics: readonly LinkedTopic[]): Notice[] {
-  if (link.isPaused) return [blocker('source', '', `the link is paused; run "ottla mirror resume ${link.name}"`)];
+  if (link.isPaused) return [blocker('source', '', `the mirror is paused; run "ottla mirror resume ${link.name}"`)];
   return topics
     .filter(isStopped)
     .map(({ name, mirror }) => blocker('topic', name, `the copy of ${name} has stopped: ${mirror.reason}`));

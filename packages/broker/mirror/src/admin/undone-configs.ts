@@ -29,7 +29,7 @@ export async function configRefusals(context: SyncContext, proposed: ProposedCon
       if (undone.length > 0)
         refusals.set(
           name,
-          `Topic ${name} is a mirror, and link ${link.name} would undo the change of ${undone.join(', ')}; change it on the source, or here after "ottla mirror promote ${link.name}". Nothing was changed.`,
+          `Topic ${name} is a mirror topic, and mirror ${link.name} would undo the change of ${undone.join(', ')}; change it on the source, or here after "ottla mirror promote ${link.name}". Nothing was changed.`,
         );
     }
   };

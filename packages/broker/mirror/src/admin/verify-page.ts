@@ -35,7 +35,7 @@ export async function verifyPage(
   const { topic: name, partition, endOffset } = request;
   const topic = topicByName(context.metadata.image(), name);
   if (topic?.mirror?.link !== sync.name)
-    throw new MirrorError(`link ${sync.name} has no topic ${name.slice(0, 249)}`, ErrorCode.INVALID_REQUEST);
+    throw new MirrorError(`mirror ${sync.name} has no topic ${name.slice(0, 249)}`, ErrorCode.INVALID_REQUEST);
   const nothing = {
     startOffset: endOffset,
     endOffset,

@@ -179,7 +179,7 @@ export class FetchLoop {
 /** The sentence for an error code of the source. */
 export function refusalOf(code: number, place?: CopiedPlace): string {
   if (code === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-    return 'The user of the link may not read this topic; allow it Read and Describe on the source.';
+    return 'The user of the mirror may not read this topic; allow it Read and Describe on the source.';
   if (place !== undefined && (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || code === ErrorCode.UNKNOWN_TOPIC_ID))
     return `The source does not have this partition. If its topic was deleted, delete the mirror too, or keep it with ${forcedPromotionOf(place)}.`;
   const { name, sentence } = describeError(code as ErrorCode);

@@ -17,12 +17,12 @@ export function declareMirrorMetrics(
     });
   byTopic(
     'ottla_mirror_lag_records',
-    'Offsets that the source had in its last response, and that the mirror partitions led by this broker lack.',
+    'Offsets not yet copied to the mirror partitions led by this broker, as of the last response from the source.',
     (sum, { lag, partition }) => sum + Math.max(0, lag.records(partition.highWatermark)),
   );
   byTopic(
     'ottla_mirror_lag_seconds',
-    'The mirror partitions led by this broker have all that the source had this long ago. It grows while the link is paused or cut.',
+    'Replication lag of the mirror partitions led by this broker. It grows while the mirror is paused or disconnected.',
     (most, { lagMs }) => Math.max(most, lagMs / 1000),
   );
   byTopic(

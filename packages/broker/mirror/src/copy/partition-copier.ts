@@ -294,7 +294,7 @@ export class PartitionCopier {
   #noteSkipped(from: number, to: number): void {
     this.#counters.skippedOffsets.add(to - from);
     const hint =
-      'the source deleted these records before they were copied; raise its retention or the rate of the link';
+      'the source deleted these records before they were copied; raise its retention or the rate of the mirror';
     this.#context.logger.warn('mirror.records.skipped', { ...this.place, from, to, hint });
   }
 

@@ -37,7 +37,7 @@ export class RateLimit {
 
   noteReceived(bytes: number, nowMs: number): void {
     if (this.share === 0) return;
-    assert(this.share > 0, 'a limited link has a rate');
+    assert(this.share > 0, 'a limited mirror has a rate');
     this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs - burstMs) + (1000 * bytes) / (this.share + this.#borrowed);
     this.#window.bytes += bytes;
     this.#window.hasWaited ||= this.#paidUntilMs > nowMs;

@@ -8,7 +8,7 @@ export const leftAtOttla: readonly Notice[] = [
   warning(
     'source',
     '',
-    'the queues of an Ottla source are not copied, only their records and at most their positions: a worker here can run finished and cancelled jobs again. A standby cluster has them, with schedules, keys and connectors: see "ottla standby pair --help". With this link, before the first worker starts, call drain({ delayed: true }) on each queue, add its unfinished jobs again, and set its schedules',
+    'the queues of an Ottla source are not copied, only their records and at most their positions: a worker here can run finished and cancelled jobs again. A standby cluster has them, with schedules, keys and connectors: see "ottla standby pair --help". With this mirror, before the first worker starts, call drain({ delayed: true }) on each queue, add its unfinished jobs again, and set its schedules',
   ),
   warning(
     'source',

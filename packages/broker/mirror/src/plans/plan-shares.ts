@@ -55,7 +55,7 @@ export function planShare(
 function configProblems({ groupId, configs }: SourceShare, own: ReadonlyMap<string, string>): string[] {
   if (configs === undefined)
     return [
-      `the configs of the share group ${groupId} are not copied; to have them listed, give the link's user the right DescribeConfigs on it at the source`,
+      `the configs of the share group ${groupId} are not copied; to have them listed, give the mirror's user the DescribeConfigs permission on it at the source`,
     ];
   const messages: string[] = [];
   const settable: string[] = [];

@@ -95,7 +95,7 @@ function planTopic(planning: Planning, source: SourceTopic): ReadonlyMap<string,
   const { name, configs } = source;
   const topic = topicByName(image, name);
   if (topic !== undefined && topic.mirror?.link !== link.name) {
-    const message = `topic ${name} exists here and is no mirror of this link; delete it here, or leave it out with --exclude-topics`;
+    const message = `topic ${name} exists here and does not belong to this mirror; delete it here, or leave it out with --exclude-topics`;
     plan.notices.push(blocker('topic', name, message));
     return undefined;
   }

@@ -7,12 +7,12 @@ import { type Notice, warning } from './notices.ts';
 export function uncopiedTopics(image: MetadataImage, link: MirrorLink, names: readonly string[]): Notice[] {
   const promoted = promotedTopics(image, link);
   const update = `"ottla mirror update ${link.name} --topics '${choiceOf(link).topics}'"`;
-  const paused = link.isPaused ? `the link is paused; run "ottla mirror resume ${link.name}"` : undefined;
+  const paused = link.isPaused ? `the mirror is paused; run "ottla mirror resume ${link.name}"` : undefined;
   const ofLink = isFinished(image, link)
-    ? `the link has ended with its promotion; ${update} begins a further stage`
+    ? `the mirror has ended with its promotion; ${update} begins a further stage`
     : paused;
   const ofDeleted =
-    'it was promoted, and deleted or replaced here since; copy it with a new link, or leave it out with --exclude-topics';
+    'it was promoted, and deleted or replaced here since; copy it with a new mirror, or leave it out with --exclude-topics';
   return [...chosenTopics(choiceOf(link), names)].flatMap((name) => {
     const reason = promoted.has(name) ? ofDeleted : ofLink;
     const copying = image.links.get(topicByName(image, name)?.mirror?.link ?? '');

@@ -198,7 +198,7 @@ export class LinkSync {
   #newRun(part: SyncPart, isEnded?: () => boolean): SyncRun {
     const link = (): MirrorLink => {
       if (!this.#isCoordinator) throw notCoordinator();
-      if (this.link.isPaused && part !== 'promoted') throw new MirrorError(`link ${this.name} is paused`);
+      if (this.link.isPaused && part !== 'promoted') throw new MirrorError(`mirror ${this.name} is paused`);
       if (isEnded?.() === true) throw new MirrorError('a promotion has ended this reading');
       return this.link;
     };
@@ -235,7 +235,7 @@ export class LinkSync {
 
 export function notCoordinator(): MirrorError {
   return new MirrorError(
-    'this broker does not coordinate the links; ask the one that ListMirrors names',
+    'this broker does not coordinate the mirrors; ask the one that ListMirrors names',
     ErrorCode.NOT_COORDINATOR,
   );
 }

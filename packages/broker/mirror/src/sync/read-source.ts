@@ -17,7 +17,7 @@ export function responseText(errorCode: number): string {
 export function groupFailureOf(results: readonly { readonly errorCode: number }[]): string | undefined {
   const failed = results.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
   if (failed?.errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED)
-    return "give the link's user the right Describe on it at the source, or leave it out with --groups";
+    return "give the mirror's user the Describe permission on it at the source, or leave it out with --groups";
   return failed && responseText(failed.errorCode);
 }
 
@@ -44,7 +44,7 @@ export async function withConfigs(source: SourceClient, topics: readonly ListedT
     for (const result of (await source.request('any', 'DescribeConfigs', { resources })).results) {
       const problem =
         result.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
-          ? "the link's user needs the right DescribeConfigs on it at the source"
+          ? "the mirror's user needs the DescribeConfigs permission on it at the source"
           : responseText(result.errorCode);
       configs.set(result.resourceName, result.errorCode === ErrorCode.NONE ? result.configs : problem);
     }

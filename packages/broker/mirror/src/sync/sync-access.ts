@@ -64,7 +64,7 @@ async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notice
   if (response.errorCode === ErrorCode.SECURITY_DISABLED || !choiceOf(link()).acls) return without();
   if (response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
     return without(
-      "no ACLs are copied, and users may be overlooked: the link's user lacks the right Describe on the source cluster",
+      "no ACLs are copied, and users may be overlooked: the mirror's user lacks the Describe permission on the source cluster",
     );
   if (response.errorCode !== ErrorCode.NONE)
     throw new MirrorError(`the ACLs cannot be read: ${responseText(response.errorCode)}`);
@@ -127,14 +127,14 @@ async function perform({ context, link }: SyncRun, { create, remove, forget, com
   );
 }
 
-/** Without the right Describe on the cluster, ListGroups omits groups and reports no error. DescribeAcls needs the same right. */
+/** Without the Describe permission on the cluster, ListGroups omits groups and reports no error. DescribeAcls needs the same right. */
 async function hiddenGroups({ source, link }: SyncRun): Promise<Notice[]> {
   if (choiceOf(link()).groups === '') return [];
   const ofCluster = { ...everyAcl, resourceTypeFilter: AclResourceType.cluster };
   const response = await source.request('any', 'DescribeAcls', ofCluster).catch(ifUnsupported);
   if (response?.errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return [];
   const message =
-    "the source hides the groups that the link's user may not describe, and their offsets are not copied; give it the right Describe on the source cluster";
+    "the source hides the groups that the mirror's user may not describe, and their offsets are not copied; give it the Describe permission on the source cluster";
   return [warning('group', '', message)];
 }
 
@@ -144,7 +144,7 @@ async function missingQuotas({ context, source }: SyncRun): Promise<Notice[]> {
     .request('any', 'DescribeClientQuotas', { components: [], strict: false })
     .catch(ifUnsupported);
   if (response?.errorCode !== ErrorCode.NONE)
-    return [forMove(remark('quota', '', "quotas are not copied, and the link's user cannot list them"))];
+    return [forMove(remark('quota', '', "quotas are not copied, and the mirror's user cannot list them"))];
   const { quotas } = context.metadata.image();
   const missing = (response.entries ?? []).flatMap(({ entity }) => {
     const parts = new Map(entity.map(({ entityType, entityName }) => [entityType, entityName]));

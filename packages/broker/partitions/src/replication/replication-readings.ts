@@ -38,7 +38,7 @@ export function declareReplicationReadings(
   );
   count(
     'ottla_diverged_ranges',
-    'Ranges of committed records on this node that their leader lacks: files that were set aside, and logs that wait for room to do so.',
+    'Ranges of committed records on this node that their leader is missing: files that were set aside, and logs that are waiting for space to set them aside.',
     () => setAside.files.filter(({ isCommitted }) => isCommitted).length + setAside.blocked.size,
   );
   const lag = (name: string, help: string, of: 'records' | 'seconds'): void => {
@@ -53,7 +53,7 @@ export function declareReplicationReadings(
   );
   lag(
     'ottla_replica_lag_seconds',
-    'The longest time since a follower of this node had all records of one partition.',
+    'The longest time since a follower of this node was last caught up on a partition.',
     'seconds',
   );
 }

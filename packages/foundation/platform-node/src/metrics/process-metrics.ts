@@ -68,7 +68,7 @@ function secondsOver(nanoseconds: number): number {
 
 function declareProcess(metrics: Metrics): void {
   const startSeconds = Date.now() / 1000 - process.uptime();
-  metrics.reading({ name: 'process_start_time_seconds', help: 'When the process began, as Unix time.' }, (report) =>
+  metrics.reading({ name: 'process_start_time_seconds', help: 'When the process started, as Unix time.' }, (report) =>
     report(startSeconds),
   );
   const cpu = metrics.counter({

@@ -39,7 +39,7 @@ export const balancerConfigs: BalancerConfigs = {
   paused: {
     kind: 'boolean',
     name: 'balancer.paused',
-    documentation: 'Whether the balancer begins no moves. `ottla cluster balancer pause` sets it.',
+    documentation: 'If true, the balancer starts no new moves. `ottla cluster balancer pause` sets it.',
     default: false,
     applies: 'dynamic',
   },
@@ -56,7 +56,7 @@ export const balancerConfigs: BalancerConfigs = {
     kind: 'int',
     name: 'balancer.brokers.away.max.percent',
     documentation:
-      'The balancer stops if more than this share of the hosts is out of service, and at least two. So many have probably not lost their disks.',
+      'The balancer stops if more than this share of the hosts (and at least two) is out of service. An outage that large is unlikely to mean that their disks are lost.',
     default: 40,
     min: 0,
     max: 100,
@@ -95,7 +95,7 @@ export const balancerConfigs: BalancerConfigs = {
     kind: 'duration',
     name: 'balancer.interval.ms',
     documentation:
-      'The time between two plans of the balancer, and between two reports of a broker about its disk. After a broker has come or gone, moves that are not urgent wait for two intervals.',
+      'The time between two plans of the balancer, and between two reports of a broker about its disk. After a broker joins or leaves, moves that are not urgent wait for two intervals.',
     default: 30_000,
     min: 100,
     max: 3_600_000,

@@ -123,7 +123,7 @@ export const clusterConfigDeclarations: ClusterConfigDeclarations = {
     kind: 'int',
     name: 'leader.imbalance.per.broker.percentage',
     documentation:
-      'The share of the partitions that prefer a broker and may be led by others. Above it, the broker leads them again.',
+      'The percentage of the partitions that prefer a broker as their leader but may be led by other brokers. Above it, leadership moves back.',
     default: 10,
     min: 0,
     max: 100,

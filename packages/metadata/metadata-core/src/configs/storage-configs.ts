@@ -62,31 +62,31 @@ export const storageConfigs: {
   sweepIntervalMs: time(
     'remote.sweep.interval.ms',
     60 * minuteMs,
-    'The time between two sweeps, which delete the objects that no partition and no backup point needs.',
+    'The time between two sweeps, which delete the objects that no partition and no recovery point needs.',
   ),
   backupEnable: flag('backup.enable', 'Whether all topics and the metadata are continuously backed up to the bucket.'),
   backupIntervalMs: time(
     'backup.interval.ms',
     5 * minuteMs,
-    'The age that the newest complete backup point should not exceed. Points are taken a little more often.',
+    'The age that the newest complete recovery point should not exceed. Recovery points are taken a little more often.',
   ),
   backupRetentionMs: {
     ...time(
       'backup.retention.ms',
       24 * 60 * minuteMs,
-      'How long backup points are kept; about 24 of them are spread over this time. The newest one always stays, unless this is 0 and backup.enable is false.',
+      'How long recovery points are kept; about 24 of them are spread over this time. The newest one always stays, unless this is 0 and backup.enable is false.',
     ),
     min: 0,
   },
   verifyIntervalMs: time(
     'backup.verify.interval.ms',
     24 * 60 * minuteMs,
-    'The time after which all objects of the backup are read again, to prove its points. New objects are read after each point.',
+    'The time after which all objects of the backup are read again, to verify its recovery points. New objects are read after each recovery point.',
   ),
   verifyBytesPerSecond: {
     kind: 'long',
     name: 'backup.verify.bytes.per.second',
-    documentation: 'The rate at which one node of the cluster reads the backup to prove its points; 0: it does not.',
+    documentation: 'The rate at which one node of the cluster reads the backup to verify its recovery points; 0 turns verification off.',
     default: 4 * 2 ** 20,
     min: 0,
     applies,

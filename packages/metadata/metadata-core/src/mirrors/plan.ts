@@ -60,11 +60,11 @@ function planChange(image: MetadataImage, { link: name, change }: ChangeMirror, 
 function planCreate(image: MetadataImage, name: string, definition: LinkDefinition): Planned {
   if (!/^[a-zA-Z0-9][\w.-]{0,63}$/.test(name))
     return invalid(
-      'The name of a link has 1 to 64 letters, digits, ".", "_" and "-", and begins with a letter or digit.',
+      'The name of a mirror has 1 to 64 letters, digits, ".", "_" and "-", and begins with a letter or digit.',
     );
-  if (image.links.has(name)) return outcome(ErrorCode.DUPLICATE_RESOURCE, `Link ${name} already exists.`);
+  if (image.links.has(name)) return outcome(ErrorCode.DUPLICATE_RESOURCE, `Mirror ${name} already exists.`);
   if (image.links.size >= linksMax)
-    return outcome(ErrorCode.POLICY_VIOLATION, `A cluster has at most ${linksMax} links; delete one first.`);
+    return outcome(ErrorCode.POLICY_VIOLATION, `A cluster has at most ${linksMax} mirrors; delete one first.`);
   return definitionProblem(definition) ?? [{ kind: 'linkSet', name, version: 1, definition }];
 }
 
@@ -84,11 +84,11 @@ function planUpdate(image: MetadataImage, link: MirrorLink, changed: Partial<Lin
 
 function definitionProblem({ bytesPerSecond, settings, secrets }: LinkDefinition): ProtocolOutcome | undefined {
   if (!Number.isSafeInteger(bytesPerSecond) || bytesPerSecond < 0)
-    return invalid('The rate of a link is a whole number of bytes per second, or 0 for no limit.');
+    return invalid('The rate of a mirror is a whole number of bytes per second, or 0 for no limit.');
   const bytes = [...settings].reduce((sum, [key, value]) => sum + key.length + value.length, secrets.length);
   if (bytes <= linkBytesMax) return undefined;
   return invalid(
-    `The settings of a link have at most ${linkBytesMax} bytes, these have ${bytes}; leave out unneeded certificates.`,
+    `The settings of a mirror have at most ${linkBytesMax} bytes, these have ${bytes}; leave out unneeded certificates.`,
   );
 }
 
@@ -99,7 +99,7 @@ function planDelete(image: MetadataImage, name: string): Planned {
   const topics = others.length === 0 ? first.name : `${first.name} and ${others.length} more`;
   return outcome(
     ErrorCode.POLICY_VIOLATION,
-    `Link ${name} still has mirror topics: ${topics}. Promote them, or pause the link and delete them.`,
+    `Mirror ${name} still has mirror topics: ${topics}. Promote them, or pause the mirror and delete them.`,
   );
 }
 
@@ -119,7 +119,7 @@ function planNotes(link: MirrorLink, notes: ReadonlyMap<string, string | null>, 
     if (value !== undefined) bytes += weighLinkNote(key, value);
     records.push({ kind: 'linkNoteSet', name: link.name, key, value });
   }
-  return budget.take('links', bytes, `With more state of link ${link.name}`) ?? records;
+  return budget.take('links', bytes, `With more state of mirror ${link.name}`) ?? records;
 }
 
 function planStop(
@@ -157,7 +157,7 @@ function planPromote(image: MetadataImage, link: string, topicIds: readonly Topi
     const topic = linkedTopic(image, link, topicId);
     if (topic === undefined) {
       const name = image.topics.get(topicId)?.name ?? `with the id ${topicId}`;
-      return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Link ${link} has no topic ${name}; nothing was promoted.`);
+      return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Mirror ${link} has no topic ${name}; nothing was promoted.`);
     }
     const { phase, reason } = topic.mirror;
     if (phase === 'copying' || phase === 'stopped') records.push(phaseRecord(topic, 'promoting', reason));

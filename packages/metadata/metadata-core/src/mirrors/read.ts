@@ -21,6 +21,6 @@ export function linkCoordinator({ brokers }: MetadataImage): BrokerId | undefine
 export function unknownLink(name: string): ProtocolOutcome {
   return outcome(
     ErrorCode.RESOURCE_NOT_FOUND,
-    `There is no link ${printable(name)}; "ottla mirror status" lists the links.`,
+    `There is no mirror ${printable(name)}; "ottla mirror status" lists the mirrors.`,
   );
 }

@@ -94,7 +94,7 @@ function grow(image: MetadataImage, item: GrowthItem, context: PlanContext): Ass
 function ownerProblem(topic: TopicState, link: string | undefined): string | undefined {
   if (link === undefined) return whyReadOnly(topic);
   const isCopied = topic.mirror?.link === link && topic.mirror.phase === 'copying';
-  return isCopied ? undefined : `Link ${link} does not copy the topic ${topic.name}.`;
+  return isCopied ? undefined : `Mirror ${link} does not copy the topic ${topic.name}.`;
 }
 
 /** The number of replicas of the first partition, without those that a reassignment removes. */

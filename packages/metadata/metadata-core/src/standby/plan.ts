@@ -86,7 +86,7 @@ function pairProblem(image: MetadataImage, otherId: string, isStandby: boolean):
   if (pairedId !== undefined)
     return `Cluster ${clusterId} is paired with ${pairedId}; run "ottla standby unpair" there first.`;
   if (image.links.size > 0)
-    return `Cluster ${clusterId} has the links ${[...image.links.keys()].join(', ')}, which a standby cannot follow; end them with "ottla mirror promote" and "ottla mirror delete".`;
+    return `Cluster ${clusterId} has the mirrors ${[...image.links.keys()].join(', ')}, which a standby cannot follow; end them with "ottla mirror promote" and "ottla mirror delete".`;
   const topics = [...image.topicIds.keys()].filter((name) => !isInternalTopic(name));
   const contents = Object.entries({
     topic: topics.length,

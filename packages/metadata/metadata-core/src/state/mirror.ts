@@ -84,5 +84,5 @@ export function whyReadOnly(
   const { link, phase } = topic.mirror;
   if (phase === 'promoting')
     return `Topic ${topic.name} is read-only until its promotion has finished; see "ottla mirror status ${link}".`;
-  return `Topic ${topic.name} is a read-only mirror; change it on the source of link ${link}, or make it writable with "ottla mirror promote".`;
+  return `Topic ${topic.name} is a read-only mirror; change it on the source of mirror ${link}, or make it writable with "ottla mirror promote".`;
 }

@@ -29,7 +29,7 @@ export function headline(status: MirrorStatus): string {
   const { name, source, state, lagRecords, lagMs } = status;
   const lag =
     lagRecords === undefined ? 'lag unknown' : `lag ${counted(lagRecords, 'record')}, ${remainingText(lagMs)}`;
-  return `link ${name} from ${source}: ${stateText(state)}${state === 'promoted' ? '' : `, ${lag}`}`;
+  return `mirror ${name} from ${source}: ${stateText(state)}${state === 'promoted' ? '' : `, ${lag}`}`;
 }
 
 export function printStatus(status: MirrorStatus, showsPartitions: boolean): void {

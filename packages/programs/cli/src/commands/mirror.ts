@@ -39,14 +39,14 @@ export function addMirrorCommands(program: Command): void {
   const mirror = program.command('mirror').description('copy topics from Kafka or another Ottla, at the same offsets');
   const command = (usage: string, description: string): Command =>
     clientCommand(mirror.command(usage).description(description));
-  withLinkFlags(command('check', 'say what a link would copy and what not; changes nothing'))
+  withLinkFlags(command('check', 'say what a mirror would copy and what not; changes nothing'))
     .addOption(failOnOption('exit with 1 from this level on').default('problem'))
     .action(check);
   withLinkFlags(command('create <link>', 'begin to copy topics, configs, offsets, ACLs and schemas')).action(create);
   withLinkFlags(command('update <link>', 'change the given options, such as the login or the rate')).action(update);
   command('status [link]', 'show the lag, and what is not copied')
     .option('--partitions', 'show each partition')
-    .addOption(failOnOption('exit with 1 from this level on; a pause is a warning, and no link at all a problem'))
+    .addOption(failOnOption('exit with 1 from this level on; a pause is a warning, and no mirror at all a problem'))
     .action(showStatus);
   command('verify <link> [topic...]', 'compare all copied batches with those of the source').action(verify);
   command('pause <link>', 'copy nothing until resume').action((name: string, flags: ClientFlags) =>
@@ -68,7 +68,7 @@ export function addMirrorCommands(program: Command): void {
     )
     .option('--timeout <time>', 'give up after this long without progress (default: 90s)', duration(0, 1000))
     .action(promote);
-  command('delete <link>', 'delete a link and its secrets; promoted topics, ACLs and schemas stay')
+  command('delete <link>', 'delete a mirror and its secrets; promoted topics, ACLs and schemas stay')
     .option('--delete-topics', 'also delete its topics that are not promoted, in this cluster')
     .action(remove);
 }
@@ -83,15 +83,15 @@ function fails(level: FailOnFlags['failOn'], notices: readonly Pick<MirrorNotice
 
 async function check(flags: LinkFlags): Promise<void> {
   const options = await newLinkOptionsOf(flags);
-  showPlan(flags, await withAdmin(flags, (admin) => admin.mirrors.check(options)), 'a link would copy');
+  showPlan(flags, await withAdmin(flags, (admin) => admin.mirrors.check(options)), 'a mirror would copy');
 }
 
 async function create(name: string, flags: LinkFlags): Promise<void> {
   const options = await newLinkOptionsOf(flags);
-  const plan = await interruptible(flags, 'the link may still be created; see "ottla mirror status"', (admin) =>
+  const plan = await interruptible(flags, 'the mirror may still be created; see "ottla mirror status"', (admin) =>
     admin.mirrors.create(name, options),
   );
-  showPlan(flags, plan, `created link ${name}, which copies`);
+  showPlan(flags, plan, `created mirror ${name}, which copies`);
   if (flags.json !== true)
     printLines(
       '',
@@ -133,7 +133,7 @@ async function showStatus(
     printJson(name === undefined ? links : links[0]);
     return;
   }
-  if (links.length === 0) printLines('no links; "ottla mirror check --from HOST:PORT" shows what one would copy');
+  if (links.length === 0) printLines('no mirrors; "ottla mirror check --from HOST:PORT" shows what one would copy');
   for (const [index, link] of links.entries()) {
     if (index > 0) printLines('');
     printStatus(link, flags.partitions === true);
@@ -213,7 +213,7 @@ async function remove(name: string, flags: ClientFlags & { readonly deleteTopics
     await mirrors.delete(name, { deleteTopics: flags.deleteTopics });
     return status.notices.filter(({ kind }) => kind === 'write');
   });
-  say(flags, `deleted link ${name}${flags.deleteTopics === true ? ' and its mirror topics' : ''}`, {
+  say(flags, `deleted mirror ${name}${flags.deleteTopics === true ? ' and its mirror topics' : ''}`, {
     name,
     notices,
     ...affected,

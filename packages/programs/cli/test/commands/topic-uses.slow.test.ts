@@ -172,7 +172,7 @@ test('a config of a mirror topic is refused if the link would undo it', async ()
   const atSource = (...words: string[]): Promise<Ended> => ottla(...words, '--bootstrap-server', source.grpcBootstrap);
   await atSource('topic', 'create', 'copied', '--config', 'retention.ms=1d');
   expect(await run(`mirror create east --from ${source.kafkaBootstrap}`)).toMatchObject({ code: 0 });
-  const refusal = { code: 1, err: expect.stringContaining('link east would undo the change of retention.ms') };
+  const refusal = { code: 1, err: expect.stringContaining('mirror east would undo the change of retention.ms') };
 
   expect(await run('config set topic copied retention.ms=2d')).toMatchObject(refusal);
   expect(await run('config unset topic copied retention.ms')).toMatchObject(refusal);
@@ -184,7 +184,7 @@ test('a config of a mirror topic is refused if the link would undo it', async ()
   await source.stop();
   expect(await run('config set topic copied retention.ms=3d')).toMatchObject({
     code: 0,
-    err: expect.stringContaining('link east overwrites'),
+    err: expect.stringContaining('mirror east overwrites'),
   });
 });
 

@@ -34,7 +34,7 @@ export function MirrorsPage(): ReactNode {
               rows={links}
               textOf={({ name, source }) => `${name} ${source}`}
               keyOf={({ name }) => name}
-              hint='A link copies topics from Kafka or another Ottla. Create one with "ottla mirror create".'
+              hint='A mirror copies topics from Kafka or another Ottla. Create one with "ottla mirror create".'
               columns={[
                 ['Link', ({ name }) => <NameLink to="mirrors" name={name} />],
                 ['Source', ({ source }) => source, 'wide'],
@@ -62,7 +62,7 @@ export function MirrorPage({ name }: { readonly name: string }): ReactNode {
   return (
     <Page title={name} parent={['Mirrors', 'mirrors']} badge={link && stateBadge(link)}>
       <Loaded query={query}>
-        {() => (link === undefined ? <Empty title="No such link" /> : <Details {...link} />)}
+        {() => (link === undefined ? <Empty title="No such mirror" /> : <Details {...link} />)}
       </Loaded>
     </Page>
   );

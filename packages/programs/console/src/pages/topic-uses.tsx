@@ -24,7 +24,7 @@ export function Uses({ topic }: { readonly topic: string }): ReactNode {
             noun="uses"
             rows={uses}
             textOf={({ title, role }) => `${title} ${role}`}
-            hint="Queues, schedules, the key index, links, stream applications and connectors appear here."
+            hint="Queues, schedules, the key index, mirrors, stream applications and connectors appear here."
             columns={[
               ['Used by', ({ title }) => visible(title), 'wide'],
               ['Role', ({ role }) => (role === 'owns' ? <Badge tone="accent">{role}</Badge> : <Badge>{role}</Badge>)],

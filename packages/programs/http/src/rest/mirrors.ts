@@ -7,7 +7,7 @@ const listMirrors: Operation = {
   path: '/mirrors',
   rights: ['describe cluster'],
   summary:
-    'Describes the links to other clusters with their lag and their problems, as `mirrors.list` of the admin SDK does.',
+    'Describes the mirrors of other clusters with their lag and their problems, as `mirrors.list` of the admin SDK does.',
   answer: members({ links: list(sdkObject('MirrorStatus')) }),
   run: async ({ c }) => ({ links: await c.var.clients.admin.mirrors.list() }),
 };

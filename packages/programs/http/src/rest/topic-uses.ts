@@ -16,7 +16,7 @@ const listUses: Operation = {
   method: 'get',
   path: '/topics/{topic}/uses',
   rights: ['describe topic'],
-  summary: 'Lists the queues, schedules, links and applications that use a topic.',
+  summary: 'Lists the queues, schedules, mirrors and applications that use a topic.',
   answer: members({ uses: list(members({ ...use, title: text('Such as `queue emails`.') })), ...incomplete }),
   run: async ({ c, param }) => {
     await mustExist(c.var.clients.admin, param('topic'));

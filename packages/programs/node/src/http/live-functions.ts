@@ -53,7 +53,7 @@ export function declareLiveMetrics(metrics: Metrics): NodeAccess['reportLive'] {
   });
   const cutOffs = metrics.counter({
     name: 'ottla_live_cutoffs_total',
-    help: 'Streams of live readers that the node has ended: slow (the reader took nothing), memory (too many events waited), expired (its token), or failure.',
+    help: 'Streams of live readers that the node has ended: slow (the reader stopped reading), memory (too many events waited), expired (its token), or failure.',
     labels: ['reason'],
   });
   return (report) => {

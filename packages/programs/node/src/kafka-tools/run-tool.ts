@@ -50,9 +50,9 @@ export async function runKafkaTool([name = '', ...parameters]: readonly string[]
   }
 }
 
-/** The connection words its errors for a mirror link. */
+/** The connection words its errors for a mirror. */
 function withoutLink(message: string): string {
   return message
-    .replace(/ of the (source|link)(?!')| (source|link)'s| the link(?= a user)/g, '')
+    .replace(/ of the (source|mirror)(?!')| (source|mirror)'s| the mirror(?= a user)/g, '')
     .replace('--from-config', '--command-config');
 }

@@ -100,7 +100,7 @@ export function openNodeTls(settings: NodeSettings, platform: TlsPlatform): Node
 
 /** The metric has no value on a node without TLS. */
 export function measureCertificate(metrics: Metrics, tls: NodeTls | undefined): void {
-  const help = 'The end of the certificate of this node, if it has TLS.';
+  const help = 'When the TLS certificate of this node expires, as Unix time.';
   metrics.reading({ name: 'ottla_tls_certificate_expiry_timestamp_seconds', help }, (report) => {
     if (tls !== undefined) report(tls.validUntilMs() / 1_000);
   });

@@ -12,7 +12,7 @@ const authTagLength = 16;
 
 /** The protocols that a handshake offers, and the option that its error names. */
 const handshakes = {
-  link: { protocols: [], trustOption: "ssl.truststore.location of the link's client properties" },
+  link: { protocols: [], trustOption: "ssl.truststore.location of the mirror's client properties" },
   pair: { protocols: ['h2'], trustOption: 'tls-ca-file in the profile of that site, for "ottla standby pair"' },
 };
 type Purpose = 'link' | 'pair';

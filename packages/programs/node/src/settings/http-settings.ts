@@ -31,7 +31,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpAllowedHosts: {
     name: 'http.allowed.hosts',
     documentation:
-      'Further names by which clients without a login may reach the Schema Registry and the REST API; `*` allows all. Addresses, `localhost` and the advertised names always work; beyond loopback also names without a dot and those of Kubernetes Services. Other names are refused, because a web page could point them at the node.',
+      'Additional host names by which clients without a login may reach the Schema Registry and the REST API; `*` allows all. Addresses, `localhost` and the advertised names always work; if the port listens beyond loopback, so do names without a dot and Kubernetes Service names. Other names are refused, because a web page could point them at the node.',
     kind: 'list',
     default: [],
     applies: 'restart',
@@ -47,7 +47,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpTokenSecrets: {
     name: 'http.token.secrets',
     documentation:
-      'Random texts, the same on all nodes, that protect the tokens with which web pages follow keys. `openssl rand -hex 32` makes one. New tokens use the first, and all are accepted. Set it in the environment or a file, because other users can see flags. Empty: there are no tokens.',
+      'Random secrets, the same on all nodes, that protect the tokens with which web pages follow keys. `openssl rand -hex 32` makes one. New tokens use the first, and all are accepted. Set it in the environment or a file, because other users can see flags. Empty: tokens are disabled.',
     kind: 'list',
     default: [],
     sensitive: true,

@@ -48,7 +48,7 @@ const interBrokerListenerName: StringSetting = {
 const securityProtocolMap: ListSetting = {
   name: 'listener.security.protocol.map',
   documentation:
-    'The security protocol of each named listener, as `INTERNAL:SSL,EXTERNAL:SASL_SSL`. A listener without an entry has the protocol that is its name, or else `security.protocol`. The name PLAINTEXT gives way to that setting.',
+    'The security protocol of each named listener, as `INTERNAL:SSL,EXTERNAL:SASL_SSL`. A listener without an entry has the protocol that is its name, or else `security.protocol`. A listener named PLAINTEXT also uses that setting.',
   kind: 'list',
   default: [],
   applies: 'restart',

@@ -47,7 +47,7 @@ export const storageSettings: {
     kind: 'duration',
     name: 'remote.request.timeout.ms',
     documentation:
-      'How long a request to the bucket may move no bytes before it is repeated. An upload gets a further second for each MiB. `ottla restore` reads the variable too.',
+      'How long a request to the bucket may stall before it is retried. An upload gets an extra second for each MiB. `ottla restore` reads the variable too.',
     default: 15_000,
     min: 100,
     applies: 'restart',

@@ -33,7 +33,7 @@ interface TlsSettingDeclarations {
 export const tlsSettings: TlsSettingDeclarations = {
   protocol: text(
     'security.protocol',
-    'PLAINTEXT, SSL (TLS), SASL_PLAINTEXT (login) or SASL_SSL (both), for each listener that gets none from `listener.security.protocol.map`, or from a name other than PLAINTEXT. Empty: PLAINTEXT for Kafka listeners, and that of the inter-broker Kafka listener for gRPC listeners.',
+    'PLAINTEXT, SSL (TLS), SASL_PLAINTEXT (login) or SASL_SSL (both), for each listener whose protocol is not set by `listener.security.protocol.map` or by its name (other than PLAINTEXT). Empty: PLAINTEXT for Kafka listeners, and that of the inter-broker Kafka listener for gRPC listeners.',
   ),
   httpProtocol: text(
     'http.security.protocol',
@@ -53,7 +53,7 @@ export const tlsSettings: TlsSettingDeclarations = {
   },
   peerName: text(
     'peer.certificate.name',
-    `The DNS name that makes a certificate that of a node; \`${nodeIdMark}\` stands for its id. Only such a certificate opens the peer port, and only for that id. Without \`${nodeIdMark}\`, the nodes may share a certificate, and each can claim any id.`,
+    `The DNS name that identifies a certificate as belonging to a node; \`${nodeIdMark}\` stands for its id. Only such a certificate opens the peer port, and only for that id. Without \`${nodeIdMark}\`, the nodes may share a certificate, and each can claim any id.`,
     `node-${nodeIdMark}.ottla.internal`,
   ),
   keystore: text(
@@ -79,7 +79,7 @@ export const tlsSettings: TlsSettingDeclarations = {
   },
   mappingRules: text(
     'ssl.principal.mapping.rules',
-    'How the subject of a certificate becomes a user name, as `RULE:^CN=([^,]+).*$/$1/L,DEFAULT`. The first rule that matches the whole subject applies; L and U change the case; DEFAULT keeps the subject. A certificate without a rule is refused.',
+    'How the subject of a certificate becomes a user name, as `RULE:^CN=([^,]+).*$/$1/L,DEFAULT`. The first rule that matches the whole subject applies; L and U change the case; DEFAULT keeps the subject. A certificate that matches no rule is rejected.',
     'DEFAULT',
   ),
   versions: {

@@ -22,7 +22,7 @@ function findingsOf(status: MirrorStatus): Finding[] {
       ({ blocks, message }): Finding => ({
         ...first,
         level: blocks ? 'problem' : 'warning',
-        found: `link ${status.name}: ${message}`,
+        found: `mirror ${status.name}: ${message}`,
         remedy: `see "ottla mirror status ${status.name}"`,
       }),
     );
@@ -52,18 +52,18 @@ function unknownState(name: string, error: unknown): Finding {
     level: 'problem',
     check: 'mirrors',
     node: undefined,
-    found: `link ${name}: its state is unknown, and offsets may not be copied: ${messageOf(error)}`,
-    remedy: `check the active broker with the lowest id, which coordinates the links; then run "ottla mirror status ${name}"`,
+    found: `mirror ${name}: its state is unknown, and offsets may not be copied: ${messageOf(error)}`,
+    remedy: `check the active broker with the lowest id, which coordinates the mirrors; then run "ottla mirror status ${name}"`,
   };
 }
 
 function checkMirror({ name, source, state, topics, notices, lagMs }: MirrorStatus): Finding {
   const finding = (level: Finding['level'], found: string, remedy: string): Finding => {
-    return { level, check: 'mirrors', node: undefined, found: `link ${name}: ${found}`, remedy };
+    return { level, check: 'mirrors', node: undefined, found: `mirror ${name}: ${found}`, remedy };
   };
   const problem = [...notices, ...topicProblems(topics)].find(({ blocks }) => blocks)?.message;
   if (problem !== undefined) return finding('problem', problem, `"ottla mirror status ${name}" lists all its problems`);
-  if (state === 'promoted') return fine('mirrors', undefined, `link ${name}: all topics are promoted`);
+  if (state === 'promoted') return fine('mirrors', undefined, `mirror ${name}: all topics are promoted`);
   if (state === 'paused')
     return finding(
       'warning',
@@ -71,8 +71,8 @@ function checkMirror({ name, source, state, topics, notices, lagMs }: MirrorStat
       `run "ottla mirror resume ${name}"`,
     );
   if (lagMs !== undefined && lagMs >= mirrorLagWarningMs) {
-    const remedy = `if the lag in "ottla mirror status ${name}" does not shrink, raise --rate or the link's quota at the source`;
+    const remedy = `if the lag in "ottla mirror status ${name}" does not shrink, raise --rate or the mirror's quota at the source`;
     return finding('warning', `${Math.round(lagMs / 1000)} s behind ${source}`, remedy);
   }
-  return fine('mirrors', undefined, `link ${name}: mirrors ${counted(topics.length, 'topic')} of ${source}`);
+  return fine('mirrors', undefined, `mirror ${name}: copies ${counted(topics.length, 'topic')} of ${source}`);
 }

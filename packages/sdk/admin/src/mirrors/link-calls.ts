@@ -7,7 +7,7 @@ import type { MirrorNotice, MirrorStatus } from './mirror-types.ts';
 const noPreview: MirrorNotice = {
   kind: 'source',
   name: '',
-  message: 'the broker that coordinates the links is too old to say what a promotion leaves behind; upgrade it first',
+  message: 'the broker that coordinates the mirrors is too old to say what a promotion leaves behind; upgrade it first',
   blocks: false,
   warns: true,
 };
@@ -23,14 +23,14 @@ export class LinkCalls {
   }
 
   async names(): Promise<readonly string[]> {
-    return (await this.#connection.readAny(mirrorsService.listMirrors, {}, 'list the links')).names;
+    return (await this.#connection.readAny(mirrorsService.listMirrors, {}, 'list the mirrors')).names;
   }
 
   async status(name: string, promotion?: PlannedPromotion): Promise<MirrorStatus> {
     const { options, isPreview, ...status } = await this.toCoordinator(
       mirrorsService.describeMirror,
       { name, promotion },
-      `describe link ${name}`,
+      `describe mirror ${name}`,
     );
     const { source: _, ...choice } = options ?? {};
     const notices = promotion === undefined || isPreview === true ? status.notices : [noPreview, ...status.notices];

@@ -53,7 +53,7 @@ export class MirrorAdmin {
   ): Promise<MirrorPlan & { readonly name: string }> {
     return this.#guard.run({ method: 'create', names: linkOptionNames }, options, async () => {
       const request = { name: nameOf(name), options: wireOptions(options) };
-      const { plan } = await this.#calls.toCoordinator(mirrorsService.createMirror, request, `create link ${name}`);
+      const { plan } = await this.#calls.toCoordinator(mirrorsService.createMirror, request, `create mirror ${name}`);
       return { name, ...(plan as MirrorPlan) };
     });
   }
@@ -152,7 +152,7 @@ export class MirrorAdmin {
         await this.#calls.toCoordinator(
           mirrorsService.deleteMirror,
           { name: nameOf(name), deleteTopics: flagOption('deleteTopics', deleteTopics) },
-          `delete link ${name}`,
+          `delete mirror ${name}`,
         );
       },
     );
@@ -165,7 +165,7 @@ export class MirrorAdmin {
     const { notices } = await this.#calls.toCoordinator(
       mirrorsService.updateMirror,
       { name: nameOf(name), ...change },
-      `change link ${name}`,
+      `change mirror ${name}`,
     );
     const status = await this.#calls.status(name);
     return { ...status, notices: [...status.notices, ...(notices as MirrorStatus['notices'])] };
@@ -186,7 +186,7 @@ const linkOptionNames = {
 } as const;
 
 function nameOf(name: string): string {
-  return textArgument('the name of a link', name);
+  return textArgument('the name of a mirror', name);
 }
 
 /** An empty list, or a list in place of the options, would otherwise promote all topics. */

@@ -31,7 +31,7 @@ export async function promoteMirror(
     const step: PromoteMirrorResponse = await calls.toCoordinator(
       mirrorsService.promoteMirror,
       { ...request, attempt },
-      `promote link ${name}`,
+      `promote mirror ${name}`,
     );
     if (step.report !== undefined) {
       const report = step.report as MirrorPromotion;

@@ -23,7 +23,7 @@ type Target = MirroredPartition & { readonly topic: string };
 export async function verifyMirror(calls: LinkCalls, status: MirrorStatus, scan: Scan): Promise<MirrorVerification> {
   const wanted = new Set(scan.topics);
   const unknown = [...wanted].find((name) => !status.topics.some((topic) => topic.name === name));
-  if (unknown !== undefined) throw new RequestFailedError(`link ${status.name} has no topic ${unknown}`);
+  if (unknown !== undefined) throw new RequestFailedError(`mirror ${status.name} has no topic ${unknown}`);
   const targets = targetsOf(status).filter(({ topic }) => wanted.size === 0 || wanted.has(topic));
   const { clock, timers } = calls.platform;
   const { bytesPerSecond = 0 } = status.options;

@@ -47,7 +47,7 @@ function consequenceOf(
   if (!isRestored && life.continues.some(({ id }) => id === earlierId))
     return {
       stops: false,
-      reason: `topic ${name} was mirrored from another cluster. The results are exact if the application had stopped there, and the link had copied everything; otherwise run ${resetCommand(plan.applicationId)}`,
+      reason: `topic ${name} was mirrored from another cluster. The results are exact if the application had stopped there, and the mirror had copied everything; otherwise run ${resetCommand(plan.applicationId)}`,
     };
   const change = isRestored ? 'restored from a backup' : 'deleted and created again';
   if ([...plan.changelogs(), ...plan.inputs('internal')].includes(name))
