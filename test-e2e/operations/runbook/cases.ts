@@ -6,7 +6,7 @@
 
 import { afterAll, describe } from 'vitest';
 import { findHelm } from '../../deploy/kubernetes/programs.ts';
-import { mustBeHealthy } from '../../support/cluster/healthy.ts';
+import { leftovers, mustBeHealthy } from '../../support/cluster/healthy.ts';
 import type { Found } from '../../support/requirements.ts';
 import { test } from '../../support/test.ts';
 import { backups, topicRestores } from './backups.ts';
@@ -27,20 +27,26 @@ import { wholeHosts } from './whole-hosts.ts';
 interface Group extends Pick<StageOptions, 'isSingle' | 'hasBucket'> {
   readonly procedures: readonly Procedure[];
   readonly needsHosts?: boolean;
+  /** The leftovers that `doctor` may report. Default: `ofReplacedDirectories`. */
+  readonly leaves?: readonly RegExp[];
 }
+
+/** Most procedures wipe a directory, put back a copy of it, or start a host with fewer brokers. */
+const ofReplacedDirectories = [leftovers.olderCopy, leftovers.removedBroker];
+const ofRecovery = [...ofReplacedDirectories, leftovers.recovery];
 
 const groups: Readonly<Record<string, Group>> = {
   maintenance: { procedures: maintenance },
-  'a full volume': { procedures: fullDisk, isSingle: true },
+  'a full volume': { procedures: fullDisk, isSingle: true, leaves: [] },
   'lost nodes': { procedures: lostNodes },
   partitions: { procedures: partitions },
   'whole hosts': { procedures: wholeHosts, needsHosts: true },
   backups: { procedures: backups, hasBucket: true },
-  'a lost cluster': { procedures: lostCluster, hasBucket: true },
+  'a lost cluster': { procedures: lostCluster, hasBucket: true, leaves: ofRecovery },
   'lost records': { procedures: lostRecords },
   'damaged metadata': { procedures: damagedMetadata, isSingle: true },
   'forked metadata': { procedures: forkedMetadata },
-  'a lost majority': { procedures: lostMajority },
+  'a lost majority': { procedures: lostMajority, leaves: ofRecovery },
 };
 
 let helm: Found<string> | undefined;
@@ -51,15 +57,15 @@ export function testRunbook(layout: StageOptions['layout']): void {
     expectAllSections(Object.values(groups).flatMap(({ procedures }) => procedures));
   });
 
-  for (const [name, { procedures, needsHosts = false, ...options }] of Object.entries(groups)) {
+  for (const [name, { procedures, needsHosts = false, leaves = ofReplacedDirectories, ...options }] of Object.entries(groups)) {
     if (needsHosts && layout !== 'hosts') continue;
     const chosen = procedures.filter((one) => layout === 'hosts' || !topicRestores.includes(one));
-    describe(name, () => testInTurn(chosen, { ...options, layout }));
+    describe(name, () => testInTurn(chosen, leaves, { ...options, layout }));
   }
 }
 
 /** After a failure, the next procedure gets a new cluster. */
-function testInTurn(procedures: readonly Procedure[], options: Omit<StageOptions, 'helm'>): void {
+function testInTurn(procedures: readonly Procedure[], leaves: readonly RegExp[], options: Omit<StageOptions, 'helm'>): void {
   let stage: Stage | undefined;
   const close = async (): Promise<void> => {
     await stage?.close();
@@ -75,7 +81,7 @@ function testInTurn(procedures: readonly Procedure[], options: Omit<StageOptions
           await stage.fill();
         }
         await run(stage, skip);
-        await mustBeHealthy(stage.cluster);
+        await mustBeHealthy(stage.cluster, ...leaves);
         await stage.mustHaveOrders();
         await mustHaveEqualBrokers(stage);
       } catch (error) {

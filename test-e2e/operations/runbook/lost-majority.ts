@@ -3,7 +3,7 @@ import { cpSync, renameSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Coordination } from '@ottla/coordination';
 import { expect } from 'vitest';
-import { mustBeHealthy } from '../../support/cluster/healthy.ts';
+import { leftovers, mustBeHealthy } from '../../support/cluster/healthy.ts';
 import type { RealCluster } from '../../support/cluster/real-cluster.ts';
 import { offline, type Procedure, type Stage } from './stage.ts';
 
@@ -47,6 +47,7 @@ async function growBack(stage: Stage): Promise<void> {
   await mustBeHealthy(
     stage.cluster,
     /min\.insync\.replicas is above the replicas of |settings: .* with 1 (host|broker)/,
+    ...Object.values(leftovers),
   );
   await stage.addVoters(2);
   await stage.cluster.mustCli('topic', 'alter', 'orders', '--replication-factor', '3');

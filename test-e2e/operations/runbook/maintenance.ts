@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { Coordination } from '@ottla/coordination';
 import { expect } from 'vitest';
-import { mustBeHealthy, stuckAfterMs, untilStatus } from '../../support/cluster/healthy.ts';
+import { leftovers, mustBeHealthy, stuckAfterMs, untilStatus } from '../../support/cluster/healthy.ts';
 import { portsOfHost } from '../../support/ports.ts';
 import { until } from '../../support/wait.ts';
 import { type Procedure, placeOf, type Stage, untilInSync } from './stage.ts';
@@ -47,7 +47,7 @@ async function addAndRemove(stage: Stage): Promise<void> {
   const { cluster } = stage;
   const added = await stage.addVoters(2);
   await cluster.mustCli('cluster', 'rebalance', '--execute');
-  await mustBeHealthy(cluster);
+  await mustBeHealthy(cluster, leftovers.olderCopy, leftovers.removedBroker);
   for (const { id } of added) await cluster.mustCli('cluster', 'remove', String(id), '--host', '--execute');
   for (const member of added) await untilStatus(member, '/readyz', 'was removed');
   await Promise.all(added.map((member) => cluster.kill(member)));
@@ -73,7 +73,7 @@ async function separateRoles(stage: Stage): Promise<void> {
   await cluster.mustCli('cluster', 'unregister', String(voter.id));
   await stage.cluster.wipe(broker);
   await cluster.start(broker);
-  await mustBeHealthy(cluster);
+  await mustBeHealthy(cluster, leftovers.olderCopy, leftovers.removedBroker);
   await restartWith('metadata,broker', stage.brokersPerMember);
   await cluster.mustCli('cluster', 'decommission', String(broker.id), '--host', '--execute');
   await cluster.mustCli('cluster', 'members', 'remove', String(broker.id));

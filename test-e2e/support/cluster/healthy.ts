@@ -13,15 +13,22 @@ const pauseMs = { first: 200, longest: 2_000 };
 /** The findings of these checks depend on the machine. */
 const machineChecks = ['sync of the disk', 'free space', 'open files', 'clocks'];
 /** These checks report what an earlier procedure has lost on purpose, and do not end with that procedure. */
-const lossChecks = ['recent losses', 'orphaned logs', 'kept directories', 'older copy'];
+const lossChecks = ['recent losses', 'orphaned logs'];
+
+/** The findings about files that a procedure leaves for the operator. A case accepts only those that it can cause. */
+export const leftovers = {
+  recovery: /kept directories: "ottla recover" has kept/,
+  removedBroker: /kept directories: the files of a removed broker/,
+  olderCopy: /older copy: /,
+};
 
 let count = 0;
 
 /**
- * Throws if the cluster is not healthy. The replicas come first, because groups could cause their repair. `warning` is
- * a finding of `doctor` that is right in the middle of a procedure.
+ * Throws if the cluster is not healthy. The replicas come first, because groups could cause their repair. `expected`
+ * matches the findings of `doctor` that are correct at this point of a procedure.
  */
-export async function mustBeHealthy(cluster: RealCluster, warning?: RegExp): Promise<void> {
+export async function mustBeHealthy(cluster: RealCluster, ...expected: readonly RegExp[]): Promise<void> {
   const brokers = cluster.members.filter(({ node, roles }) => node !== undefined && roles.includes('broker'));
   const replicas = brokers.length >= 3 ? 3 : 1;
   count += 1;
@@ -34,7 +41,7 @@ export async function mustBeHealthy(cluster: RealCluster, warning?: RegExp): Pro
     await consumeAsGroup(cluster, topic);
     await untilPasses(async () => expect(await missingReplicas(admin, replicas)).toEqual([]));
     await untilPasses(async () =>
-      expect((await findings(cluster)).filter((found) => warning?.test(found) !== true)).toEqual([]),
+      expect((await findings(cluster)).filter((found) => !expected.some((one) => one.test(found)))).toEqual([]),
     );
     await admin.deleteTopics([topic]);
   });
