@@ -38,7 +38,7 @@ import { combinationsDocument } from './documents/combinations.ts';
 import { connectDocument } from './documents/connect.ts';
 import { limitsDocument } from './documents/limits.ts';
 import { filesOf, page, read, root, table } from './documents/markdown.ts';
-import { restTypes } from './documents/rest-types.ts';
+import { copiedTypes, restTypes } from './documents/rest-types.ts';
 import { rightsDocument } from './documents/rights.ts';
 
 const check = process.argv.includes('--check');
@@ -54,6 +54,8 @@ write('docs/reference/kafka-apis.md', apisDocument());
 write('docs/reference/rights.md', rightsDocument());
 write('packages/programs/http/src/rest/generated/rest-types.ts', restTypes(restOperations, 'server'));
 write('packages/programs/console/src/generated/rest-types.ts', restTypes(restOperations, 'client'));
+write('packages/programs/console/src/generated/http-types.ts', copiedTypes('packages/programs/http/src/response-types.ts'));
+write('packages/programs/console/src/generated/connect-types.ts', copiedTypes('packages/connect/connect-worker/src/rest/responses.ts'));
 write('docs/reference/metrics.md', await metricsDocument());
 write('docs/reference/limits.md', await limitsDocument());
 write('docs/reference/cli.md', await cliDocument());

@@ -7,7 +7,7 @@ export { readTextFile } from './config/text-file.ts';
 export * from './limits.ts';
 export { connectMetrics } from './metrics.ts';
 export { requestRebuild } from './request-rebuild.ts';
-export type { ConnectorInfo, ConnectorStatus } from './rest/connectors.ts';
+export type { ConnectorInfo, ConnectorStatus } from './rest/responses.ts';
 export type { ConnectOptions } from './runtime.ts';
 export * from './standalone.ts';
 export { requestSnapshot } from './tasks/snapshots.ts';

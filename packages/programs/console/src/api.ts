@@ -1,6 +1,8 @@
 /** Calls the REST APIs of the node that has served the page. */
 import { QueryClient, type UseQueryResult, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
+import type { ConnectErrorBody } from './generated/connect-types.ts';
+import type { RegistryErrorBody, RestErrorBody } from './generated/http-types.ts';
 import { refreshMs } from './limits.ts';
 import { loginPath, request, type Sending } from './request.ts';
 
@@ -47,7 +49,7 @@ export async function send<Answer>(method: string, target: string, sending: Send
 
 export function refusalOf({ status, headers }: Response, text: string): ApiError {
   try {
-    const { error, message, code } = JSON.parse(text) as Partial<Record<'error' | 'message' | 'code', string>>;
+    const { error, message, code } = JSON.parse(text) as Partial<RestErrorBody & RegistryErrorBody & ConnectErrorBody>;
     return new ApiError(status, message ?? error ?? `Status ${status}.`, headers.get('www-authenticate') ?? '', code);
   } catch {
     // The answer is one of a proxy.

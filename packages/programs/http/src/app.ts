@@ -17,6 +17,7 @@ import { ClientPool } from './caller-clients.ts';
 import { connectRoutes } from './connect-routes.ts';
 import { consolePage, isForConsole } from './console-page.ts';
 import type { HttpEnv } from './context.ts';
+import type { RegistryErrorBody, RestErrorBody } from './response-types.ts';
 import { LoginSessions } from './guards/login-sessions.ts';
 import { httpPagesAtOnceMax, httpParsedBytesMax } from './limits.ts';
 import { KeyTokens } from './live/key-tokens.ts';
@@ -113,7 +114,7 @@ const noSuchPath = `there is no such path; the paths are /livez, /readyz, /ready
 
 /** Clients of the Schema Registry need `error_code` and `message`, also for a path that they only try. */
 function refuse(c: Context<HttpEnv>, { status, message, code, details }: HttpError): Response {
-  const body = c.req.path.startsWith('/api/')
+  const body: RestErrorBody | RegistryErrorBody = c.req.path.startsWith('/api/')
     ? { error: message, code, ...details.more }
     : { error_code: details.errorCode ?? status, message, ...(message === noSuchPath ? { error: message } : {}) };
   return c.json(body, status, details.headers);

@@ -2,8 +2,9 @@
 import { HttpError } from '@ottla/http-guards';
 import { type Context, Hono } from 'hono';
 import type { TargetState } from '../cluster/store.ts';
-import type { ConnectorInfo, ConnectorStatus, Connectors } from './connectors.ts';
+import type { Connectors } from './connectors.ts';
 import { bodyOf, offsetsOf, type RestEnv, rawConfigOf } from './requests.ts';
+import type { ConnectorGroup, ConnectorInfo, ConnectorStatus, ConnectorTopicLists, ExpandedConnector } from './responses.ts';
 
 const states: Readonly<Record<string, TargetState>> = { pause: 'PAUSED', resume: 'RUNNING', stop: 'STOPPED' };
 
@@ -27,7 +28,8 @@ function addConfigRoutes(app: Hono<RestEnv>, connectors: Connectors): void {
     const claims = await connectors.store.list('tasks');
     const entries = all.map(({ name, value }) => {
       const status = expand.includes('status') ? connectors.status(name, value, claims) : undefined;
-      return [name, { status, info: expand.includes('info') ? connectors.info(name, value) : undefined }] as const;
+      const info = expand.includes('info') ? connectors.info(name, value) : undefined;
+      return [name, { status, info } satisfies { [Part in keyof ExpandedConnector]: ExpandedConnector[Part] | undefined }] as const;
     });
     return c.json(Object.fromEntries(entries));
   });
@@ -114,11 +116,11 @@ function addOffsetRoutes(app: Hono<RestEnv>, connectors: Connectors): void {
     await connectors.alterOffsets(c.req.param('name'));
     return c.json({ message: 'The offsets for this connector have been reset successfully' });
   });
-  app.get('/:name/group', async (c) => c.json({ group_id: await connectors.consumerGroup(c.req.param('name')) }));
+  app.get('/:name/group', async (c) => c.json({ group_id: await connectors.consumerGroup(c.req.param('name')) } satisfies ConnectorGroup));
   app.get('/:name/topics', async (c) => {
     const name = c.req.param('name');
     const topics = (await connectors.find(name)) && (await store.get('topics', name))?.value;
-    return c.json({ [name]: { topics: topics ?? [] } });
+    return c.json({ [name]: { topics: topics ?? [] } } satisfies ConnectorTopicLists);
   });
   app.put('/:name/topics/reset', async (c) => {
     const name = c.req.param('name');

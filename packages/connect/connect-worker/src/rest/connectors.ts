@@ -11,29 +11,7 @@ import { backoffMsMin, connectorNameCharsMax, taskStopMsMax } from '../limits.ts
 import type { Runtime } from '../runtime.ts';
 import { alterOffsets, readOffsets } from '../tasks/operations.ts';
 import { consumerGroupOf } from '../tasks/topics.ts';
-
-export interface StateOf {
-  readonly state: string;
-  readonly worker_id: string | null;
-  readonly version: string;
-  readonly trace?: string | undefined;
-  /** What the task cannot carry. Kafka Connect has no such field. */
-  readonly warnings?: readonly string[] | undefined;
-}
-
-export interface ConnectorStatus {
-  readonly name: string;
-  readonly connector: StateOf;
-  readonly tasks: readonly (StateOf & { readonly id: number })[];
-  readonly type: string;
-}
-
-export interface ConnectorInfo {
-  readonly name: string;
-  readonly config: RawConfig;
-  readonly tasks: readonly { readonly connector: string; readonly task: number }[];
-  readonly type: string;
-}
+import type { ConnectorInfo, ConnectorStatus, StateOf } from './responses.ts';
 
 interface Plan {
   readonly raw: RawConfig;

@@ -10,16 +10,11 @@ import type { Runtime } from '../runtime.ts';
 import { checkConverters, checkPipeline } from '../tasks/operations.ts';
 import type { Connectors } from './connectors.ts';
 import { bodyOf, type RestEnv, rawConfigOf } from './requests.ts';
+import type { PluginListing, SettingDefinition } from './responses.ts';
 
 const javaTypes: Readonly<Partial<Record<SettingType, string>>> = {
   ...{ password: 'PASSWORD', boolean: 'BOOLEAN', int: 'INT', double: 'DOUBLE', list: 'LIST' },
   ...{ long: 'LONG', duration: 'LONG', size: 'LONG' },
-};
-
-type Definition = Readonly<Record<string, unknown>> & {
-  readonly name: string;
-  readonly default_value: string | null;
-  readonly allowed: readonly string[] | undefined;
 };
 
 export function pluginRoutes(runtime: Runtime, connectors: Connectors): Hono<RestEnv> {
@@ -29,7 +24,7 @@ export function pluginRoutes(runtime: Runtime, connectors: Connectors): Hono<Res
     const kinds = c.req.query('connectorsOnly')?.toLowerCase() === 'false' ? pluginKinds : ['source', 'sink'];
     const listed = plugins.all.filter(({ kind }) => kinds.includes(kind));
     return c.json(
-      listed.map(({ name, kind, version = ottlaVersion, doc }) => ({
+      listed.map(({ name, kind, version = ottlaVersion, doc }): PluginListing => ({
         class: name,
         type: kind === 'transform' ? 'transformation' : kind,
         version,
@@ -79,7 +74,7 @@ export function pluginRoutes(runtime: Runtime, connectors: Connectors): Hono<Res
   return app;
 }
 
-function definitionsOf({ kind, settings }: Plugin): Definition[] {
+function definitionsOf({ kind, settings }: Plugin): SettingDefinition[] {
   const shared =
     kind === 'source' || kind === 'sink'
       ? Object.entries(common.settings).filter(([key]) => isCommonKey(key, kind))
@@ -90,7 +85,7 @@ function definitionsOf({ kind, settings }: Plugin): Definition[] {
   ];
 }
 
-function definitionOf(key: string, setting: Setting, group: string, order: number): Definition {
+function definitionOf(key: string, setting: Setting, group: string, order: number): SettingDefinition {
   const { type, required = false, secret = false, allowed, doc } = setting;
   const name = type === 'map' ? `${key}.*` : key;
   return {

@@ -27,6 +27,7 @@ import { connectorRoutes } from './connector-routes.ts';
 import { Connectors } from './connectors.ts';
 import { pluginRoutes } from './plugin-routes.ts';
 import type { RestEnv } from './requests.ts';
+import type { ConnectErrorBody } from './responses.ts';
 
 export interface RestOptions {
   /** Default: 127.0.0.1. */
@@ -151,7 +152,7 @@ function createApp(parts: RestParts, worker: string, guarded: Guard): Hono<RestE
   app.route('/connectors', connectorRoutes(connectors));
   app.route('/connector-plugins', pluginRoutes(runtime, connectors));
   const refuse = (c: Context, { status, message, details }: HttpError): Response =>
-    c.json({ error_code: status, message }, status, details.headers);
+    c.json({ error_code: status, message } satisfies ConnectErrorBody, status, details.headers);
   app.notFound((c) => refuse(c, new HttpError(404, 'HTTP 404 Not Found')));
   app.onError((error, c) => {
     const refusal = codeOf(error) === 'CONNECT_CONFIG' ? new HttpError(400, error.message) : refusalOf(error);

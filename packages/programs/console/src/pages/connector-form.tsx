@@ -2,22 +2,16 @@
 import { type ReactNode, useState } from 'react';
 import { go, link } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
+import type { ConnectorInfo, PluginListing, SettingDefinition } from '../generated/connect-types.ts';
 import { propertiesOf } from '../text/properties.ts';
 import { FormDialog } from '../ui/dialog.tsx';
 import { Field, Select, TextArea, type Values } from '../ui/fields.tsx';
 import { Loaded } from '../ui/states.tsx';
 
-export type Config = Readonly<Record<string, string>>;
+export type Config = ConnectorInfo['config'];
 
-interface Definition {
-  readonly name: string;
-  readonly type?: string;
-  readonly required?: boolean;
-  readonly default_value?: string | null;
-  readonly documentation?: string;
-  readonly group?: string;
-  readonly allowed?: readonly string[];
-}
+/** A stored setting that its plug-in does not declare has only a name. */
+type Definition = Pick<SettingDefinition, 'name'> & Partial<SettingDefinition>;
 
 const slowMs = 600_000;
 
@@ -32,9 +26,9 @@ export function ConnectorForm({
   const [stored] = useState(existing);
   const [plugin, setPlugin] = useState(stored?.['connector.class'] ?? '');
   const plugins =
-    useApi<readonly { readonly class: string; readonly doc?: string }[]>('connect/connector-plugins', slowMs).data ??
+    useApi<readonly PluginListing[]>('connect/connector-plugins', slowMs).data ??
     [];
-  const definitions = useApi<readonly Definition[]>(
+  const definitions = useApi<readonly SettingDefinition[]>(
     plugin === '' ? undefined : path`connect/connector-plugins/${plugin}/config`,
     slowMs,
   );

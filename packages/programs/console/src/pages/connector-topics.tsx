@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react';
 import { link } from '../address.ts';
 import { path, type Reading, statusOf, useApi } from '../api.ts';
+import type { ConnectorGroup, ConnectorTopicLists } from '../generated/connect-types.ts';
 import { visible } from '../text/bytes.ts';
 import { count, duration, sentence, sumOf, unknown } from '../text/format.ts';
 import { Card, NameLink } from '../ui/page.tsx';
@@ -18,8 +19,8 @@ interface TopicsProps {
 
 export function ConnectorTopics({ name, config, isSink }: TopicsProps): ReactNode {
   const target = path`connect/connectors/${name}`;
-  const active = useApi<Readonly<Record<string, { readonly topics: readonly string[] }>>>(`${target}/topics`);
-  const named = useApi<{ readonly group_id: string | null }>(isSink ? `${target}/group` : undefined, 30_000);
+  const active = useApi<ConnectorTopicLists>(`${target}/topics`);
+  const named = useApi<ConnectorGroup>(isSink ? `${target}/group` : undefined, 30_000);
   const groupId = named.data?.group_id ?? undefined;
   const group = useApi<Group>(groupId && path`api/v1/groups/${groupId}`);
   const deadLetters = config['errors.deadletterqueue.topic.name']?.trim() ?? '';

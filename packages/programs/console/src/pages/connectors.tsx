@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react';
 import { go, link } from '../address.ts';
 import { path, send, statusOf, useApi } from '../api.ts';
+import type { ConnectorStatus, ExpandedConnector, StateOf } from '../generated/connect-types.ts';
 import { visible } from '../text/bytes.ts';
 import { count, counted, sentence, unknown } from '../text/format.ts';
 import { Action, Opener, QuickAction } from '../ui/dialog.tsx';
@@ -11,38 +12,26 @@ import { List, Table } from '../ui/table.tsx';
 import { type Config, ConnectorForm } from './connector-form.tsx';
 import { ConnectorTopics } from './connector-topics.tsx';
 
-interface Part {
-  readonly state: string;
-  readonly trace?: string;
-  readonly warnings?: readonly string[];
-}
-
-interface Status {
-  readonly type: string;
-  readonly connector: Part;
-  readonly tasks: readonly (Part & { readonly id: number; readonly worker_id: string | null })[];
-}
-
 const tones: Readonly<Record<string, Tone>> = { RUNNING: 'good', FAILED: 'bad', PAUSED: 'neutral', STOPPED: 'neutral' };
 
-function State({ state }: Part): ReactNode {
+function State({ state }: Pick<StateOf, 'state'>): ReactNode {
   return <Badge tone={tones[state] ?? 'warning'}>{state.toLowerCase()}</Badge>;
 }
 
 /** A connector is only as well as its tasks. */
-function stateOf({ connector, tasks }: Status): string {
+function stateOf({ connector, tasks }: ConnectorStatus): string {
   if (connector.state !== 'RUNNING') return connector.state;
   return (tasks.find(({ state }) => state === 'FAILED') ?? tasks.find(({ state }) => state !== 'RUNNING') ?? connector)
     .state;
 }
 
-const causeOf = ({ connector, tasks }: Status): string | undefined =>
+const causeOf = ({ connector, tasks }: ConnectorStatus): string | undefined =>
   [connector, ...tasks].find(({ trace }) => trace)?.trace;
 
-const warningsOf = ({ tasks }: Status): string[] => [...new Set(tasks.flatMap(({ warnings = [] }) => warnings))];
+const warningsOf = ({ tasks }: ConnectorStatus): string[] => [...new Set(tasks.flatMap(({ warnings = [] }) => warnings))];
 
 export function ConnectorsPage(): ReactNode {
-  const query = useApi<Record<string, { readonly status: Status; readonly info: { readonly config: Config } }>>(
+  const query = useApi<Record<string, ExpandedConnector>>(
     'connect/connectors?expand=status&expand=info',
   );
   const create = query.data && (
@@ -101,7 +90,7 @@ export function ConnectorsPage(): ReactNode {
 
 export function ConnectorPage({ name }: { readonly name: string }): ReactNode {
   const target = path`connect/connectors/${name}`;
-  const query = useApi<Status>(`${target}/status`, 1_500);
+  const query = useApi<ConnectorStatus>(`${target}/status`, 1_500);
   const config = useApi<Config>(`${target}/config`).data;
   const status = query.data;
   return (
@@ -186,7 +175,7 @@ function Actions({
   config,
 }: {
   readonly name: string;
-  readonly status: Status;
+  readonly status: ConnectorStatus;
   readonly config: Config;
 }): ReactNode {
   const target = path`connect/connectors/${name}`;

@@ -2,6 +2,7 @@
 import { type ReactNode, useMemo, useState } from 'react';
 import { go, link, linkWith, useAddress } from '../address.ts';
 import { path, type Reading, send, useApi } from '../api.ts';
+import type { CompatibilityVerdict, RegistryConfigBody, SchemaVersion } from '../generated/http-types.ts';
 import { visible } from '../text/bytes.ts';
 import { diffLines } from '../text/diff.ts';
 import { count, counted, unknown } from '../text/format.ts';
@@ -13,20 +14,11 @@ import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Loaded, Notice } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 
-interface Schema {
-  readonly subject?: string;
-  readonly version: number;
-  readonly id: number;
-  readonly schemaType?: string;
-  readonly schema: string;
-  readonly references?: readonly { readonly name: string; readonly subject: string; readonly version: number }[];
-}
-
 const levels = ['NONE', ...['BACKWARD', 'FORWARD', 'FULL'].flatMap((level) => [level, `${level}_TRANSITIVE`])];
 const slowMs = 30_000;
 
-const useSchema = (subject: string, version: string | number | undefined): Reading<Schema> =>
-  useApi<Schema>(version === undefined ? undefined : path`subjects/${subject}/versions/${version}`, slowMs);
+const useSchema = (subject: string, version: string | number | undefined): Reading<SchemaVersion> =>
+  useApi<SchemaVersion>(version === undefined ? undefined : path`subjects/${subject}/versions/${version}`, slowMs);
 
 export function SchemasPage(): ReactNode {
   const query = useApi<readonly string[]>('subjects', 10_000);
@@ -69,7 +61,7 @@ function Latest({
   show,
 }: {
   readonly subject: string;
-  readonly show: (schema: Schema) => ReactNode;
+  readonly show: (schema: SchemaVersion) => ReactNode;
 }): ReactNode {
   const { data } = useSchema(subject, 'latest');
   return data === undefined ? unknown : show(data);
@@ -82,7 +74,7 @@ export function SubjectPage({ name }: { readonly name: string }): ReactNode {
   const [kept, keep] = useState(newest);
   if (newest !== undefined && newest !== kept) keep(newest);
   const latest = newest ?? (kept?.subject === name ? kept : undefined);
-  const level = useApi<{ readonly compatibilityLevel: string }>(path`config/${name}?defaultToGlobal=true`, slowMs).data
+  const level = useApi<RegistryConfigBody>(path`config/${name}?defaultToGlobal=true`, slowMs).data
     ?.compatibilityLevel;
   const remove = async (): Promise<string> => {
     await send('DELETE', path`subjects/${name}`);
@@ -197,7 +189,7 @@ function Differences({ before, after }: { readonly before: string; readonly afte
 
 interface SchemaDialogProps {
   readonly subject?: string;
-  readonly latest?: Schema;
+  readonly latest?: SchemaVersion;
   readonly onClose: () => void;
 }
 
@@ -209,7 +201,7 @@ function SchemaDialog({ subject, latest, onClose }: SchemaDialogProps): ReactNod
     const name = subject ?? values('subject').trim();
     const body = { schemaType: values('type'), schema: values('schema'), references: latest?.references };
     if (!mayRegister) {
-      const verdict = await send<{ messages: string[] }>(
+      const verdict = await send<CompatibilityVerdict>(
         'POST',
         path`compatibility/subjects/${name}/versions?verbose=true`,
         { body },
@@ -217,7 +209,7 @@ function SchemaDialog({ subject, latest, onClose }: SchemaDialogProps): ReactNod
       setProblems(verdict.messages);
       return undefined;
     }
-    const { version } = await send<Schema>('POST', path`subjects/${name}/versions`, { body });
+    const { version } = await send<SchemaVersion>('POST', path`subjects/${name}/versions`, { body });
     go(link(['schemas', name]));
     return `The schema is version ${version} of ${name}.`;
   };

@@ -1,6 +1,7 @@
 /** The responses of Confluent's API. */
 import type { RegisteredSchema } from '@ottla/registry';
 import type { Listing } from '../node-access.ts';
+import type { SchemaVersion } from '../response-types.ts';
 import { schemasPerListMax } from './limits.ts';
 import { type Call, pageIn } from './requests.ts';
 
@@ -56,7 +57,7 @@ function schemaFields({
   metadata,
   text,
   deleted,
-}: RegisteredSchema): object {
+}: RegisteredSchema): SchemaVersion {
   return {
     subject,
     version,

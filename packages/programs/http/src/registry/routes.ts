@@ -5,6 +5,7 @@ import { type RegisteredSchema, RegistryError } from '@ottla/registry';
 import { schemaTypes } from '@ottla/schema-formats';
 import { Hono } from 'hono';
 import type { HttpEnv } from '../context.ts';
+import type { CompatibilityVerdict } from '../response-types.ts';
 import {
   type Call,
   deletedFilter,
@@ -131,5 +132,5 @@ async function test(c: Call, version: number | undefined): Promise<Response> {
       return [error.message];
     throw error;
   });
-  return respond(c, { is_compatible: messages.length === 0, messages: isVerbose ? messages : undefined });
+  return respond(c, { is_compatible: messages.length === 0, messages: isVerbose ? messages : undefined } satisfies CompatibilityVerdict);
 }

@@ -14,6 +14,7 @@ import { RegistryError } from '@ottla/registry';
 import { compatibilityLevels } from '@ottla/schema-formats';
 import type { Hono } from 'hono';
 import type { HttpEnv } from '../context.ts';
+import type { RegistryConfigBody } from '../response-types.ts';
 import { bodyOf, type Call, flag, isUnused, withoutContext } from './requests.ts';
 import { respond } from './responses.ts';
 
@@ -86,7 +87,7 @@ function hasConfig(settings: SubjectSettings): boolean {
   return configNames.some((name) => settings[name] !== undefined);
 }
 
-function configFields({ compatibility, compatibilityPolicy, normalize, validateNewSchemas }: SubjectSettings): object {
+function configFields({ compatibility, compatibilityPolicy, normalize, validateNewSchemas }: SubjectSettings): RegistryConfigBody {
   return { compatibilityLevel: compatibility, compatibilityPolicy, normalize, validateNewSchemas };
 }
 
