@@ -1,7 +1,6 @@
 /** A real node in this process, in memory and on free ports, as for tests. */
 
-import { startNode } from 'ottla';
-import { connect } from 'ottla/client';
+import { connect, startNode } from 'ottla';
 
 const node = await startNode({ memory: true });
 const client = await connect({ bootstrapServers: node.grpcBootstrap, env: {} });

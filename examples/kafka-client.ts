@@ -1,6 +1,6 @@
 /** A Kafka client and the SDK with one topic of a running node: the same records through two listeners. */
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
-import { connect, serdes } from 'ottla/client';
+import { connect, serdes } from 'ottla';
 
 const [kafkaServer = '127.0.0.1:9092', grpcServer = '127.0.0.1:9093'] = process.argv.slice(2);
 const topic = 'example-listeners';

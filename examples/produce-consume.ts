@@ -1,5 +1,5 @@
 /** The SDKs against a running node: JSON values, a header, and reading everything from the beginning. */
-import { connect, serdes } from 'ottla/client';
+import { connect, serdes } from 'ottla';
 
 interface Order {
   readonly fruit: string;

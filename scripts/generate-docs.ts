@@ -54,8 +54,14 @@ write('docs/reference/kafka-apis.md', apisDocument());
 write('docs/reference/rights.md', rightsDocument());
 write('packages/programs/http/src/rest/generated/rest-types.ts', restTypes(restOperations, 'server'));
 write('packages/programs/console/src/generated/rest-types.ts', restTypes(restOperations, 'client'));
-write('packages/programs/console/src/generated/http-types.ts', copiedTypes('packages/programs/http/src/response-types.ts'));
-write('packages/programs/console/src/generated/connect-types.ts', copiedTypes('packages/connect/connect-worker/src/rest/responses.ts'));
+write(
+  'packages/programs/console/src/generated/http-types.ts',
+  copiedTypes('packages/programs/http/src/response-types.ts'),
+);
+write(
+  'packages/programs/console/src/generated/connect-types.ts',
+  copiedTypes('packages/connect/connect-worker/src/rest/responses.ts'),
+);
 write('docs/reference/metrics.md', await metricsDocument());
 write('docs/reference/limits.md', await limitsDocument());
 write('docs/reference/cli.md', await cliDocument());

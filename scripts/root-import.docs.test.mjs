@@ -3,16 +3,39 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
+import { readExports } from './documents/sdk-exports.ts';
 import { root } from './run.mjs';
 
 const load = (name) => import(pathToFileURL(join(root, 'dist', `${name}.js`)).href);
 
-test.each(['producer', 'consumer', 'queue', 'keys', 'coordination'])('it has the errors of ottla/%s', async (part) => {
+const parts = ['producer', 'consumer', 'queue', 'keys', 'admin', 'coordination'];
+
+test.each(parts)('it has the errors of ottla/%s', async (part) => {
   const errors = Object.entries(await load(part)).filter(([name]) => name.endsWith('Error'));
   const ottla = await load('index');
 
   expect(errors.length).toBeGreaterThan(5);
   expect(errors.filter(([name, type]) => ottla[name] !== type)).toEqual([]);
+});
+
+/** No call of a client, or of one of its parts, takes or returns these. */
+const unusedTypes = /^(\w+Settings|\w+Partitioner|LastRecords|PartitionRange|KeyPage\w*|Receipt|TransactionPool)$/;
+
+test('it has the types of all parts', () => {
+  const indexOf = (part) => `packages/sdk/${part}/src/index.ts`;
+  const { exportsOf } = readExports(['client', ...parts].map(indexOf));
+  const declared = new Set(exportsOf(indexOf('client')).flatMap(({ declarations }) => declarations));
+  const isType = (node) =>
+    ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node) || ts.isClassDeclaration(node);
+
+  const missing = parts.flatMap((part) =>
+    exportsOf(indexOf(part))
+      .filter(({ name, declarations: [first] }) => isType(first) && !declared.has(first) && !unusedTypes.test(name))
+      .map(({ name }) => `${part}: ${name}`),
+  );
+
+  // The consumer declares an identical type of this name, and `ottla` exports that one.
+  expect(missing).toEqual(['admin: TopicPartition']);
 });
 
 test('an editor strikes out every value except those of the client and of embedded nodes', async () => {

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { connect } from 'ottla/client';
+import { connect } from 'ottla';
 
 const client = await connect({ transactions: { transactionalIdPrefix: 'shop-' } });
 const orders = await client.keyedTopic<'placed' | 'paid' | 'receipt sent'>('shop.orders');

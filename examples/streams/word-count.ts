@@ -1,5 +1,5 @@
 /** Counts the words of the topic `lines`, and writes each new count to `word-counts`. Start it again to share the work. */
-import { connect } from 'ottla/client';
+import { connect } from 'ottla';
 import { Streams, Topology } from 'ottla/streams';
 
 const topology = new Topology();

@@ -1,3 +1,4 @@
+// Next.js bundles this file. Unlike 'ottla', 'ottla/client' leaves the broker out of the bundle.
 import { connect } from 'ottla/client';
 import pg from 'pg';
 

@@ -57,7 +57,9 @@ export function testRunbook(layout: StageOptions['layout']): void {
     expectAllSections(Object.values(groups).flatMap(({ procedures }) => procedures));
   });
 
-  for (const [name, { procedures, needsHosts = false, leaves = ofReplacedDirectories, ...options }] of Object.entries(groups)) {
+  for (const [name, { procedures, needsHosts = false, leaves = ofReplacedDirectories, ...options }] of Object.entries(
+    groups,
+  )) {
     if (needsHosts && layout !== 'hosts') continue;
     const chosen = procedures.filter((one) => layout === 'hosts' || !topicRestores.includes(one));
     describe(name, () => testInTurn(chosen, leaves, { ...options, layout }));
@@ -65,7 +67,11 @@ export function testRunbook(layout: StageOptions['layout']): void {
 }
 
 /** After a failure, the next procedure gets a new cluster. */
-function testInTurn(procedures: readonly Procedure[], leaves: readonly RegExp[], options: Omit<StageOptions, 'helm'>): void {
+function testInTurn(
+  procedures: readonly Procedure[],
+  leaves: readonly RegExp[],
+  options: Omit<StageOptions, 'helm'>,
+): void {
   let stage: Stage | undefined;
   const close = async (): Promise<void> => {
     await stage?.close();

@@ -19,5 +19,8 @@ export function errorName(code: number): string {
 }
 
 export function closedError(): SourceError {
-  return new SourceError('closed', 'The connection to the source was closed, because its mirror has stopped or changed.');
+  return new SourceError(
+    'closed',
+    'The connection to the source was closed, because its mirror has stopped or changed.',
+  );
 }

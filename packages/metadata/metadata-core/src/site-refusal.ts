@@ -59,7 +59,7 @@ export function isFollowedConfig(resource: NamedResource, name: string): boolean
 
 function reasonAgainst(image: MetadataImage, site: StandbyState, command: MetadataCommand): string | undefined {
   if (command.kind === 'changeMirror')
-    return 'A standby cannot copy mirrors, so a paired cluster has none; see "ottla standby unpair --help".';
+    return 'A standby cannot follow mirrors, so a paired cluster has none; see "ottla standby unpair --help".';
   if (unblocksCutBack(site, command)) return undefined;
   if (site.phase !== 'drill') return changesData(command) ? whySiteIsClosed(site)?.message : undefined;
   const deletesFromPoint =

@@ -129,7 +129,9 @@ test('M17, M21: a move is three commands, and takes the last commits and schemas
   });
   await kafka.registry.register('orders-value', avro('int'));
 
-  expect(await target.ok(check!)).toMatch(/^a mirror would copy 1 topic, 1 group, 0 ACLs and 1 schema\n[^]*orders +2 +3/);
+  expect(await target.ok(check!)).toMatch(
+    /^a mirror would copy 1 topic, 1 group, 0 ACLs and 1 schema\n[^]*orders +2 +3/,
+  );
   expect([await target.admin.listTopics(), await target.registry.subjects(), others]).toEqual([[], [], []]);
   await target.ok(`${create} --sync-interval 1h`);
   await expect(target.produce('x')).rejects.toThrow('read-only mirror');
@@ -308,7 +310,7 @@ test('M24, M26: a link needs only read rights, follows ACLs, takes a new passwor
   await atSource('topic create orders');
   await source.admin.users.create('mirror', 'canary-first');
   await atSource('acl grant mirror --topic * --operation describe,describe-configs');
-  expect((await withPassword(create, 'canary-first')).err).toContain('needs the right Read on orders');
+  expect((await withPassword(create, 'canary-first')).err).toContain('needs the Read permission on orders');
   const check = `mirror check --from ${source.cluster.kafkaBootstrap} --no-acls`;
   expect((await withPassword(check, 'canary-first')).out).toContain('the source hides the groups');
   for (const line of commandsOf('operations/mirror.md', 'Mirror a secure cluster', {}))

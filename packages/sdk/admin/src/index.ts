@@ -9,8 +9,11 @@ export {
   type FailureOutcome,
   InvalidOptionError,
   InvalidStateError,
+  MovesStalledError,
+  OffsetResetError,
   OttlaClientError,
   RequestFailedError,
+  type StalledMoves,
   TimedOutError,
 } from '@ottla/client-core';
 export type * from './acl-admin.ts';
@@ -45,11 +48,9 @@ export type * from './mirrors/mirror-admin.ts';
 export type * from './mirrors/mirror-types.ts';
 export * from './moves/move-types.ts';
 export type * from './moves/replica-moves.ts';
-export { MovesStalledError, type StalledMoves } from './moves/stalled-moves.ts';
 export type * from './node-admin.ts';
 export {
   type OffsetReset,
-  OffsetResetError,
   type OffsetResetPlan,
   type ResetOffset,
   type ResetTopic,

@@ -2,9 +2,9 @@
 import { counted } from '@ottla/base';
 import {
   InvalidOptionError,
-  InvalidStateError,
   integerArgument,
   listArgument,
+  OffsetResetError,
   objectArgument,
   placesArgument,
 } from '@ottla/client-core';
@@ -48,21 +48,6 @@ export interface OffsetResetPlan {
   /** A group with members cannot be reset. */
   readonly memberCount: number;
   readonly offsets: readonly ResetOffset[];
-}
-
-/** A reset is not possible, and nothing was changed. */
-export class OffsetResetError extends InvalidStateError {
-  static override readonly ottlaName: string = 'OffsetResetError';
-  /** `noGroup`, `noOffsets`: the topics must be named. `notCommitted`: a distance needs a committed offset. */
-  readonly reason: 'noGroup' | 'noOffsets' | 'hasMembers' | 'noPartition' | 'notCommitted';
-  /** The partition of `notCommitted`. */
-  readonly partition: TopicPartition | undefined;
-
-  constructor(reason: OffsetResetError['reason'], message: string, partition?: TopicPartition) {
-    super(message);
-    this.reason = reason;
-    this.partition = partition;
-  }
 }
 
 /** The calls of the admin client that a plan needs. */

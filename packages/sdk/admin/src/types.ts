@@ -244,14 +244,7 @@ export interface ProposedMove extends TopicPartition {
   readonly replicaIds: readonly number[];
 }
 
-/** A partition whose replicas are being moved. */
-export interface OngoingReassignment extends TopicPartition {
-  /** With the replicas that are being added and removed. */
-  readonly replicaIds: readonly number[];
-  readonly addingReplicaIds: readonly number[];
-  readonly removingReplicaIds: readonly number[];
-  readonly inSyncReplicaIds: readonly number[];
-}
+export type { OngoingReassignment } from '@ottla/client-core';
 
 /** A feature level, which only rises: it controls which functions all nodes must have. */
 export interface FeatureLevel {

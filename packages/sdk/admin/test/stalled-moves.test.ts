@@ -1,6 +1,6 @@
+import { MovesStalledError, stalledMoves } from '@ottla/client-core';
 import { expect, test } from 'vitest';
 import type { BrokerHealth, OngoingReassignment } from '../src/index.ts';
-import { MovesStalledError, stalledMoves } from '../src/moves/stalled-moves.ts';
 
 const brokers = [1, 2, 3].map(
   (id): BrokerHealth => ({ id, epoch: 1, fenced: id === 3, shuttingDown: false, rack: undefined }),

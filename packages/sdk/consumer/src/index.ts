@@ -20,6 +20,7 @@ export {
   type UnreachablePartition,
   WakeupError,
 } from '@ottla/client-core';
+export type { RecordHeader } from '@ottla/record-batch';
 export * from './consumer.ts';
 export type { GroupMetadata } from './groups/consumer-group.ts';
 export type { CommittedOffset } from './groups/coordinator-calls.ts';

@@ -82,7 +82,9 @@ export function planAcls(image: MetadataImage, link: MirrorLink, source: readonl
   const remove = surplus.filter((acl) => !omitted.has(acl)).sort((one, other) => other.permission - one.permission);
   const forget = [...ownedKeys.filter((key) => !atSource.has(key) && !image.acls.has(key)), ...remove.map(aclKey)];
   const { revoked, ...common } = commonRights(image, link, wanted, atSource);
-  notices.push(...omission(revoked, 'the source has revoked them, but the mirror deletes only ACLs that it has created'));
+  notices.push(
+    ...omission(revoked, 'the source has revoked them, but the mirror deletes only ACLs that it has created'),
+  );
   return { wanted, create, remove, forget, common, notices };
 }
 

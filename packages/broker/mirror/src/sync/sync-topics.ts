@@ -73,7 +73,11 @@ function unchosen({ context, link }: SyncRun, names: readonly string[], followed
   if (followed.size + promoted.size === 0) {
     const seen = names.length === 0 ? 'none' : namesText(names);
     return [
-      remark('topic', '', `no topic is chosen by the regular expression ${pattern} yet; the mirror's user sees ${seen}`),
+      remark(
+        'topic',
+        '',
+        `no topic is chosen by the regular expression ${pattern} yet; the mirror's user sees ${seen}`,
+      ),
     ];
   }
   if (others.length === 0) return [];

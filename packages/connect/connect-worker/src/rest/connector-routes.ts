@@ -4,7 +4,13 @@ import { type Context, Hono } from 'hono';
 import type { TargetState } from '../cluster/store.ts';
 import type { Connectors } from './connectors.ts';
 import { bodyOf, offsetsOf, type RestEnv, rawConfigOf } from './requests.ts';
-import type { ConnectorGroup, ConnectorInfo, ConnectorStatus, ConnectorTopicLists, ExpandedConnector } from './responses.ts';
+import type {
+  ConnectorGroup,
+  ConnectorInfo,
+  ConnectorStatus,
+  ConnectorTopicLists,
+  ExpandedConnector,
+} from './responses.ts';
 
 const states: Readonly<Record<string, TargetState>> = { pause: 'PAUSED', resume: 'RUNNING', stop: 'STOPPED' };
 
@@ -29,7 +35,10 @@ function addConfigRoutes(app: Hono<RestEnv>, connectors: Connectors): void {
     const entries = all.map(({ name, value }) => {
       const status = expand.includes('status') ? connectors.status(name, value, claims) : undefined;
       const info = expand.includes('info') ? connectors.info(name, value) : undefined;
-      return [name, { status, info } satisfies { [Part in keyof ExpandedConnector]: ExpandedConnector[Part] | undefined }] as const;
+      return [
+        name,
+        { status, info } satisfies { [Part in keyof ExpandedConnector]: ExpandedConnector[Part] | undefined },
+      ] as const;
     });
     return c.json(Object.fromEntries(entries));
   });
@@ -116,7 +125,9 @@ function addOffsetRoutes(app: Hono<RestEnv>, connectors: Connectors): void {
     await connectors.alterOffsets(c.req.param('name'));
     return c.json({ message: 'The offsets for this connector have been reset successfully' });
   });
-  app.get('/:name/group', async (c) => c.json({ group_id: await connectors.consumerGroup(c.req.param('name')) } satisfies ConnectorGroup));
+  app.get('/:name/group', async (c) =>
+    c.json({ group_id: await connectors.consumerGroup(c.req.param('name')) } satisfies ConnectorGroup),
+  );
   app.get('/:name/topics', async (c) => {
     const name = c.req.param('name');
     const topics = (await connectors.find(name)) && (await store.get('topics', name))?.value;

@@ -11,7 +11,7 @@ import { backoffMsMin, connectorNameCharsMax, taskStopMsMax } from '../limits.ts
 import type { Runtime } from '../runtime.ts';
 import { alterOffsets, readOffsets } from '../tasks/operations.ts';
 import { consumerGroupOf } from '../tasks/topics.ts';
-import type { ConnectorInfo, ConnectorStatus, StateOf } from './responses.ts';
+import type { ConnectorInfo, ConnectorStatus } from './responses.ts';
 
 interface Plan {
   readonly raw: RawConfig;

@@ -24,12 +24,14 @@ export function pluginRoutes(runtime: Runtime, connectors: Connectors): Hono<Res
     const kinds = c.req.query('connectorsOnly')?.toLowerCase() === 'false' ? pluginKinds : ['source', 'sink'];
     const listed = plugins.all.filter(({ kind }) => kinds.includes(kind));
     return c.json(
-      listed.map(({ name, kind, version = ottlaVersion, doc }): PluginListing => ({
-        class: name,
-        type: kind === 'transform' ? 'transformation' : kind,
-        version,
-        doc,
-      })),
+      listed.map(
+        ({ name, kind, version = ottlaVersion, doc }): PluginListing => ({
+          class: name,
+          type: kind === 'transform' ? 'transformation' : kind,
+          version,
+          doc,
+        }),
+      ),
     );
   });
   app.get('/:plugin/config', (c) => {

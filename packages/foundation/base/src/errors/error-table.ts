@@ -122,7 +122,10 @@ const rows: Readonly<Record<ErrorName, readonly [remedy: ErrorRemedy, sentence: 
   NON_EMPTY_GROUP: ['final', 'The group still has members.'],
   GROUP_ID_NOT_FOUND: ['final', 'The group does not exist.'],
   FETCH_SESSION_ID_NOT_FOUND: ['retry', 'The broker no longer has this fetch session; start a new one.'],
-  INVALID_FETCH_SESSION_EPOCH: ['retry', 'The epoch of the request does not match the fetch session; start a new session.'],
+  INVALID_FETCH_SESSION_EPOCH: [
+    'retry',
+    'The epoch of the request does not match the fetch session; start a new session.',
+  ],
   LISTENER_NOT_FOUND: ['refresh', 'The leader has no listener that matches the one that received the request.'],
   TOPIC_DELETION_DISABLED: ['final', 'The deletion of topics is disabled on this cluster.'],
   FENCED_LEADER_EPOCH: [

@@ -86,7 +86,8 @@ export const storageConfigs: {
   verifyBytesPerSecond: {
     kind: 'long',
     name: 'backup.verify.bytes.per.second',
-    documentation: 'The rate at which one node of the cluster reads the backup to verify its recovery points; 0 turns verification off.',
+    documentation:
+      'The rate at which one node of the cluster reads the backup to verify its recovery points; 0 turns verification off.',
     default: 4 * 2 ** 20,
     min: 0,
     applies,

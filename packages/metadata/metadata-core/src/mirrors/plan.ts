@@ -157,7 +157,10 @@ function planPromote(image: MetadataImage, link: string, topicIds: readonly Topi
     const topic = linkedTopic(image, link, topicId);
     if (topic === undefined) {
       const name = image.topics.get(topicId)?.name ?? `with the id ${topicId}`;
-      return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Mirror ${link} has no topic ${name}; nothing was promoted.`);
+      return outcome(
+        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        `Mirror ${link} has no topic ${name}; nothing was promoted.`,
+      );
     }
     const { phase, reason } = topic.mirror;
     if (phase === 'copying' || phase === 'stopped') records.push(phaseRecord(topic, 'promoting', reason));

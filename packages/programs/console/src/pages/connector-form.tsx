@@ -25,9 +25,7 @@ export function ConnectorForm({
 }): ReactNode {
   const [stored] = useState(existing);
   const [plugin, setPlugin] = useState(stored?.['connector.class'] ?? '');
-  const plugins =
-    useApi<readonly PluginListing[]>('connect/connector-plugins', slowMs).data ??
-    [];
+  const plugins = useApi<readonly PluginListing[]>('connect/connector-plugins', slowMs).data ?? [];
   const definitions = useApi<readonly SettingDefinition[]>(
     plugin === '' ? undefined : path`connect/connector-plugins/${plugin}/config`,
     slowMs,

@@ -28,12 +28,12 @@ function stateOf({ connector, tasks }: ConnectorStatus): string {
 const causeOf = ({ connector, tasks }: ConnectorStatus): string | undefined =>
   [connector, ...tasks].find(({ trace }) => trace)?.trace;
 
-const warningsOf = ({ tasks }: ConnectorStatus): string[] => [...new Set(tasks.flatMap(({ warnings = [] }) => warnings))];
+const warningsOf = ({ tasks }: ConnectorStatus): string[] => [
+  ...new Set(tasks.flatMap(({ warnings = [] }) => warnings)),
+];
 
 export function ConnectorsPage(): ReactNode {
-  const query = useApi<Record<string, ExpandedConnector>>(
-    'connect/connectors?expand=status&expand=info',
-  );
+  const query = useApi<Record<string, ExpandedConnector>>('connect/connectors?expand=status&expand=info');
   const create = query.data && (
     <Opener label="Create connector" look="primary">
       {(close) => <ConnectorForm onClose={close} />}

@@ -30,13 +30,13 @@ export function MirrorsPage(): ReactNode {
         {({ links }) => (
           <Card>
             <List
-              noun="links"
+              noun="mirrors"
               rows={links}
               textOf={({ name, source }) => `${name} ${source}`}
               keyOf={({ name }) => name}
               hint='A mirror copies topics from Kafka or another Ottla. Create one with "ottla mirror create".'
               columns={[
-                ['Link', ({ name }) => <NameLink to="mirrors" name={name} />],
+                ['Mirror', ({ name }) => <NameLink to="mirrors" name={name} />],
                 ['Source', ({ source }) => source, 'wide'],
                 ['State', stateBadge],
                 ['Problems', (link) => count(problemsOf(link)), 'number'],

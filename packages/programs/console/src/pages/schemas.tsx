@@ -74,8 +74,7 @@ export function SubjectPage({ name }: { readonly name: string }): ReactNode {
   const [kept, keep] = useState(newest);
   if (newest !== undefined && newest !== kept) keep(newest);
   const latest = newest ?? (kept?.subject === name ? kept : undefined);
-  const level = useApi<RegistryConfigBody>(path`config/${name}?defaultToGlobal=true`, slowMs).data
-    ?.compatibilityLevel;
+  const level = useApi<RegistryConfigBody>(path`config/${name}?defaultToGlobal=true`, slowMs).data?.compatibilityLevel;
   const remove = async (): Promise<string> => {
     await send('DELETE', path`subjects/${name}`);
     go(link(['schemas']));

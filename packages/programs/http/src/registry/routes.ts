@@ -132,5 +132,8 @@ async function test(c: Call, version: number | undefined): Promise<Response> {
       return [error.message];
     throw error;
   });
-  return respond(c, { is_compatible: messages.length === 0, messages: isVerbose ? messages : undefined } satisfies CompatibilityVerdict);
+  return respond(c, {
+    is_compatible: messages.length === 0,
+    messages: isVerbose ? messages : undefined,
+  } satisfies CompatibilityVerdict);
 }

@@ -87,7 +87,12 @@ function hasConfig(settings: SubjectSettings): boolean {
   return configNames.some((name) => settings[name] !== undefined);
 }
 
-function configFields({ compatibility, compatibilityPolicy, normalize, validateNewSchemas }: SubjectSettings): RegistryConfigBody {
+function configFields({
+  compatibility,
+  compatibilityPolicy,
+  normalize,
+  validateNewSchemas,
+}: SubjectSettings): RegistryConfigBody {
   return { compatibilityLevel: compatibility, compatibilityPolicy, normalize, validateNewSchemas };
 }
 

@@ -1,4 +1,6 @@
 /** Moves replicas until aims are reached. */
+
+import { MovesStalledError, stalledMoves } from '@ottla/client-core';
 import { kafkaErrorOf } from '../error-kinds.ts';
 import { movesInFlightMax, stalledMsMax } from '../limits.ts';
 import type { MoveAim, OngoingReassignment, ProposedMove } from '../types.ts';
@@ -6,7 +8,6 @@ import type { MoveParts } from './move-parts.ts';
 import { MoveThrottle } from './move-throttle.ts';
 import type { MoveOptions } from './move-types.ts';
 import { RebalancePlan } from './rebalance-plan.ts';
-import { MovesStalledError, stalledMoves } from './stalled-moves.ts';
 import { untilReached } from './until-reached.ts';
 
 /**

@@ -26,7 +26,7 @@ export function consequencesOf(
   });
 }
 
-const nouns: Readonly<Record<string, string>> = { streams: 'stream application' };
+const nouns: Readonly<Record<string, string>> = { link: 'mirror', streams: 'stream application' };
 
 /** Such as `queue emails`. */
 export function titleOfUse({ kind, name }: Pick<TopicUse, 'kind' | 'name'>): string {
@@ -113,7 +113,7 @@ function ofLink(name: string): Sentences {
   const atSource = 'allows this only on its source';
   return {
     delete: `copies the topic again if the source still has it; "ottla mirror update ${name} --exclude-topics REGEX" leaves it out`,
-    replace: 'stops copying this topic, because the restored one is no mirror; --as restores beside it',
+    replace: 'stops copying this topic, because the restored one is not a mirror topic; --as restores beside it',
     deleteRecords: atSource,
     addPartitions: atSource,
     configure: 'overwrites the configs that it copies whenever it reaches its source',

@@ -1,8 +1,21 @@
-/** Moves of replicas that cannot be completed, because the nodes that they need are out of service. Pure. */
+/**
+ * Moves of replicas that cannot be completed, because the nodes that they need are out of service. Pure. It is here so that `ottla` can
+ * export the error without loading the admin client.
+ */
 
 import { nodesText, placesText } from '@ottla/base';
-import { InvalidStateError } from '@ottla/client-core';
-import type { BrokerHealth, OngoingReassignment } from '../types.ts';
+import { InvalidStateError } from './errors.ts';
+
+/** A partition whose replicas are being moved. */
+export interface OngoingReassignment {
+  readonly topic: string;
+  readonly partition: number;
+  /** With the replicas that are being added and removed. */
+  readonly replicaIds: readonly number[];
+  readonly addingReplicaIds: readonly number[];
+  readonly removingReplicaIds: readonly number[];
+  readonly inSyncReplicaIds: readonly number[];
+}
 
 /** The moves that cannot continue. */
 export interface StalledMoves {
@@ -23,7 +36,10 @@ export class MovesStalledError extends InvalidStateError {
   }
 }
 
-export function stalledMoves(ongoing: readonly OngoingReassignment[], brokers: readonly BrokerHealth[]): StalledMoves {
+export function stalledMoves(
+  ongoing: readonly OngoingReassignment[],
+  brokers: readonly { readonly id: number; readonly fenced: boolean }[],
+): StalledMoves {
   const active = new Set(brokers.filter(({ fenced }) => !fenced).map(({ id }) => id));
   const isDown = (id: number): boolean => !active.has(id);
   const withoutSource = ongoing.filter(({ inSyncReplicaIds }) => inSyncReplicaIds.every(isDown));
