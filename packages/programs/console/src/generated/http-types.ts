@@ -6,7 +6,9 @@ export interface SchemaVersion {
   readonly id: number;
   readonly guid: string;
   readonly schemaType: string;
-  readonly references?: readonly { readonly name: string; readonly subject: string; readonly version: number }[] | undefined;
+  readonly references?:
+    | readonly { readonly name: string; readonly subject: string; readonly version: number }[]
+    | undefined;
   readonly metadata?: unknown;
   readonly schema: string;
   readonly deleted: boolean;
