@@ -41,9 +41,7 @@ export function SchemasPage(): ReactNode {
                 ['Subject', (subject) => <NameLink to="schemas" name={subject} />, 'wide'],
                 [
                   'Format',
-                  (subject) => (
-                    <Latest subject={subject} show={({ schemaType = 'AVRO' }) => <Badge>{schemaType}</Badge>} />
-                  ),
+                  (subject) => <Latest subject={subject} show={({ schemaType }) => <Badge>{schemaType}</Badge>} />,
                 ],
                 ['Latest version', (subject) => <Latest subject={subject} show={({ version }) => version} />, 'number'],
                 ['Schema id', (subject) => <Latest subject={subject} show={({ id }) => id} />, 'number'],
@@ -116,7 +114,7 @@ export function SubjectPage({ name }: { readonly name: string }): ReactNode {
           <>
             <Facts
               of={{
-                Format: latest ? (latest.schemaType ?? 'AVRO') : unknown,
+                Format: latest?.schemaType ?? unknown,
                 Versions: count(all.length),
                 Compatibility: level ?? unknown,
               }}
