@@ -1,6 +1,12 @@
 /** Compares this cluster with what a call expects of it. A client with the addresses of two sites so reaches only their primary. */
 import { hostAndPort, type RpcCallInfo } from '@ottla/base';
-import { type MetadataAccess, type MetadataImage, pairIdOf, whyNotPrimary } from '@ottla/metadata-core';
+import {
+  isInternalTopic,
+  type MetadataAccess,
+  type MetadataImage,
+  pairIdOf,
+  whyNotPrimary,
+} from '@ottla/metadata-core';
 import { expectedClusterKeys, noDrillKey, primaryOnlyKey } from '@ottla/rpc';
 
 export interface SiteChecks {
@@ -28,17 +34,27 @@ function whyOtherCluster(image: MetadataImage, expected: RpcCallInfo['metadata']
   // Neither a cluster that has not formed nor a new standby knows its ids. They accept no records, and operators must reach them.
   if (clusterId === '' || pairId === '') return undefined;
   const expectedPair = expected.get(expectedClusterKeys.pairId);
-  if (expectedPair !== undefined && expectedPair !== encodeURI(pairId ?? ''))
-    return `This cluster, ${clusterId}, is not one of the paired sites that the client uses. Pair it with their primary, or restart the client with only this cluster's addresses.`;
-  const expectedId = expected.get(expectedClusterKeys.clusterId);
-  if (expectedId !== undefined && expectedId !== encodeURI(clusterId))
-    return `This is cluster ${clusterId}, but the client uses cluster ${expectedId}. Remove this cluster's addresses from bootstrapServers.`;
+  if (expectedPair !== undefined) {
+    if (expectedPair !== encodeURI(pairId ?? ''))
+      return `This cluster, ${clusterId}, is not one of the paired sites that the client uses. Pair it with their primary, or restart the client with only this cluster's addresses.`;
+    return expected.has(primaryOnlyKey) && expected.get(expectedClusterKeys.clusterId) !== encodeURI(clusterId)
+      ? `This is cluster ${clusterId}, but the client uses the other site. If both accept writes, keep the addresses of only one in bootstrapServers.`
+      : undefined;
+  }
   const addresses = expected.get(expectedClusterKeys.addresses);
   const mustCompare =
-    expectedId === undefined ? addresses !== undefined && !advertisesAll(image, addresses) : pairId !== undefined;
+    addresses === undefined
+      ? pairId !== undefined && expected.has(expectedClusterKeys.unpaired)
+      : (pairId !== undefined || isEmpty(image)) && !advertisesAll(image, addresses);
   return mustCompare
     ? `The client must first check that its bootstrapServers lead to cluster ${clusterId}.`
     : undefined;
+}
+
+/** Only such a cluster can be paired as the replacement of a lost site. */
+function isEmpty({ topicIds, coordination, registry }: MetadataImage): boolean {
+  for (const name of topicIds.keys()) if (!isInternalTopic(name)) return false;
+  return coordination.keys.size === 0 && registry.schemas.size === 0;
 }
 
 function advertisesAll({ brokers }: MetadataImage, addresses: string): boolean {

@@ -44,3 +44,6 @@ export const quietFailuresMax = 2;
 export const recordsPerStep = 64;
 /** Bytes of a log that a returning site copies again to get back its oldest records. For a larger one, the status names them. */
 export const copiedAgainBytesMax: number = 256 * 1024 * 1024;
+
+/** Topics that one log line names. */
+export const loggedTopicsMax = 100;

@@ -2,111 +2,89 @@
  * Decides which cluster a client with several addresses means. Each call says so, and any other cluster refuses it. An empty cluster that
  * replaces a lost site at the same addresses would otherwise acknowledge records that the real primary never gets.
  *
- *     addresses ──all lead to one cluster──▶ any: the cluster may be replaced, as in tests
- *        │   └────one unpaired cluster, and silent addresses──▶ clusterId ──it is paired──┐
- *        └────────a paired site──▶ pairId, for good ◀─────────────────────────────────────┘
+ *     addresses ──no paired site responds──▶ any unpaired cluster ──a paired site responds──┐
+ *         └──────a paired site responds──▶ its pair for good, and one primary at a time ◀───┘
  *
- * A cluster that advertises all the addresses accepts the first state, so most clients never leave it.
+ * Most clients never leave the first state. Only a paired or an empty cluster refuses it, and only if it lacks one of the addresses.
+ * A client whose addresses all lead to one cluster expects nothing, so that cluster may be replaced.
  */
+import type { Logger } from '@ottla/base';
 import { expectedClusterKeys } from '@ottla/rpc';
 import { addressText, type ServerAddress } from './address.ts';
 import { addressesHeaderCharsMax } from './limits.ts';
 
 /** The response of one address. */
 export interface SeenCluster {
-  readonly address: string;
   readonly clusterId: string;
   /** See `DescribeClusterResponse`. */
   readonly pairId: string | undefined;
+  /** Also true for an unpaired cluster. */
+  readonly isPrimary: boolean;
 }
-
-type Header = readonly [key: string, value: string];
 
 export class ExpectedCluster {
-  readonly #addressesHeader: Header;
-  #header: Header | undefined;
-  /** The responses of the cluster that the client uses, while that is unpaired. */
-  #unpaired: readonly SeenCluster[] = [];
-  #conflict: string | undefined;
+  readonly #logger: Logger;
+  #metadata: Readonly<Record<string, string>> | undefined;
+  #pairId: string | undefined;
+  /** Both sites accept writes after both have been unpaired. The client stays with this one while it responds as a primary. */
+  #primaryId: string | undefined;
+  #lastMetadataId: string | undefined;
+  #lastWarning = '';
 
-  constructor(bootstrapServers: readonly ServerAddress[]) {
+  constructor(bootstrapServers: readonly ServerAddress[], logger: Logger) {
+    this.#logger = logger;
+    if (bootstrapServers.length < 2) return;
     const addresses = encodeURI(bootstrapServers.map(addressText).join(','));
-    // No cluster advertises `*`, so the client compares its addresses.
-    this.#addressesHeader = [
-      expectedClusterKeys.addresses,
-      addresses.length > addressesHeaderCharsMax ? '*' : addresses,
-    ];
-    this.#header = bootstrapServers.length > 1 ? this.#addressesHeader : undefined;
+    // No cluster advertises `*`.
+    this.#metadata = { [expectedClusterKeys.addresses]: addresses.length > addressesHeaderCharsMax ? '*' : addresses };
   }
 
-  /** The metadata entry of each call. Undefined if any cluster may serve it. */
-  get header(): Header | undefined {
-    return this.#header;
+  /** The metadata of each call: the same object until the choice changes. Undefined if any cluster may serve it. */
+  get metadata(): Readonly<Record<string, string>> | undefined {
+    return this.#metadata;
   }
 
-  /** Whether no further comparison can change the choice. */
-  get isFinal(): boolean {
-    return this.#header?.[0] === expectedClusterKeys.pairId;
+  /** Whether no other response can change the choice after this one. */
+  isSettledBy({ clusterId, pairId, isPrimary }: SeenCluster): boolean {
+    return isPrimary && !!pairId && pairId === (this.#pairId ?? pairId) && clusterId === (this.#primaryId ?? clusterId);
   }
 
-  /** The message for a client whose addresses lead to unrelated clusters, before it has used one of them. */
-  get conflict(): string | undefined {
-    return this.#conflict;
-  }
-
-  /** `isComplete`: every address has responded. */
-  learn(all: readonly SeenCluster[], isComplete: boolean): void {
-    if (this.isFinal) return;
-    if (isComplete && idsOf(all).length === 1) {
-      this.#choose(undefined);
+  /** Takes the responses of one comparison, in the order of their arrival. `isComplete`: every address has responded. */
+  learn(seen: readonly SeenCluster[], isComplete = false): void {
+    if (seen.length === 0) return;
+    if (isComplete && seen.every(({ clusterId }) => clusterId === seen[0]?.clusterId)) {
+      this.#metadata = undefined;
+      this.#pairId = undefined;
+      this.#primaryId = undefined;
       return;
     }
-    // A new standby belongs to a pair whose id it does not know yet.
-    const seen = all.filter(({ pairId }) => pairId !== '');
-    const pairId = this.#pairIdIn(seen);
-    if (pairId !== undefined) this.#choose([expectedClusterKeys.pairId, encodeURI(pairId)]);
-    else if (!this.#staysUnpaired(seen)) this.#chooseUnpaired(seen, isComplete);
+    const primaries = seen.filter(({ isPrimary }) => isPrimary);
+    // A new standby has an empty id, because it does not know its pair yet.
+    this.#pairId ??= [...primaries, ...seen].find(({ pairId }) => pairId)?.pairId;
+    const own = primaries.filter(({ pairId }) => pairId && pairId === this.#pairId).map(({ clusterId }) => clusterId);
+    if (!own.some((id) => id === this.#primaryId)) this.#primaryId = own[0] ?? this.#primaryId;
+    const { unpaired, pairId, clusterId } = expectedClusterKeys;
+    const next: Record<string, string> = this.#pairId ? { [pairId]: encodeURI(this.#pairId) } : { [unpaired]: '1' };
+    if (this.#primaryId !== undefined) next[clusterId] = encodeURI(this.#primaryId);
+    if (JSON.stringify(next) !== JSON.stringify(this.#metadata)) this.#metadata = next;
+    this.#warnIfSeveral(primaries.map((primary) => primary.clusterId));
   }
 
-  #pairIdIn(seen: readonly SeenCluster[]): string | undefined {
-    const usedId = this.#unpaired[0]?.clusterId;
-    const pairs = seen.filter(({ pairId }) => pairId !== undefined);
-    const own = pairs.find(({ clusterId, pairId }) => clusterId === usedId || pairId === usedId);
-    if (own !== undefined || this.#staysUnpaired(seen)) return own?.pairId;
-    return new Set(pairs.map(({ pairId }) => pairId)).size === 1 ? pairs[0]?.pairId : undefined;
+  /** Unrelated clusters with data cause no comparison, so only their metadata tells them apart. */
+  sawMetadataOf(clusterId: string): void {
+    if (this.#metadata === undefined || this.#pairId !== undefined || clusterId === '') return;
+    this.#warnIfSeveral([this.#lastMetadataId ?? clusterId, clusterId]);
+    this.#lastMetadataId = clusterId;
   }
 
-  /** The client leaves an unpaired cluster only for one that has taken over its addresses. */
-  #staysUnpaired(seen: readonly SeenCluster[]): boolean {
-    const usedId = this.#unpaired[0]?.clusterId;
-    if (usedId === undefined) return false;
-    const isReplaced = this.#unpaired.some((used) => seen.some(({ address }) => address === used.address));
-    return idsOf(seen).includes(usedId) || !isReplaced;
+  #warnIfSeveral(clusterIds: readonly string[]): void {
+    const ids = [...new Set(clusterIds)].sort();
+    const fields = { clusters: ids.join(','), uses: this.#primaryId ?? 'any of them' };
+    if (ids.length < 2 || JSON.stringify(fields) === this.#lastWarning) return;
+    this.#lastWarning = JSON.stringify(fields);
+    this.#logger.warn('client.clusters.differ', {
+      ...fields,
+      advice: 'bootstrapServers leads to clusters that accept writes independently; keep the addresses of only one',
+    });
   }
-
-  #chooseUnpaired(seen: readonly SeenCluster[], isComplete: boolean): void {
-    const [first, ...others] = idsOf(seen);
-    if (others.length > 0) {
-      this.#choose(this.#addressesHeader);
-      this.#conflict = conflictText(seen);
-    } else if (first !== undefined && (this.#conflict === undefined || isComplete)) {
-      this.#choose([expectedClusterKeys.clusterId, encodeURI(first)]);
-      this.#unpaired = seen;
-    }
-  }
-
-  #choose(header: Header | undefined): void {
-    this.#header = header;
-    this.#unpaired = [];
-    this.#conflict = undefined;
-  }
-}
-
-function idsOf(seen: readonly SeenCluster[]): string[] {
-  return [...new Set(seen.map(({ clusterId }) => clusterId))];
-}
-
-function conflictText(seen: readonly SeenCluster[]): string {
-  const places = idsOf(seen).map((id) => `${seen.find(({ clusterId }) => clusterId === id)?.address} to cluster ${id}`);
-  return `bootstrapServers leads to clusters that are not paired with each other: ${places.join(', ')}. Keep the addresses of only one of them, or pair them with "ottla standby pair"`;
 }

@@ -72,3 +72,6 @@ export const onlyReachableSiteMs = 10_000;
 
 /** Characters of the bootstrap addresses that a call lists for the server to check. With more, the client compares the addresses itself. */
 export const addressesHeaderCharsMax = 1024;
+
+/** Milliseconds for which calls wait for the other bootstrap addresses after the first response, because one may lead to the real primary. */
+export const comparisonGraceMs = 500;

@@ -1,53 +1,54 @@
+import { silentLogger } from '@ottla/base';
 import { expect, test } from 'vitest';
 import { ExpectedCluster, type SeenCluster } from '../src/expected-cluster.ts';
 
 const servers = ['a', 'b'].map((host) => ({ host, port: 1 }));
-const at = (host: string, clusterId: string, pairId?: string): SeenCluster => ({
-  address: `${host}:1`,
-  clusterId,
-  pairId,
-});
+const open = (clusterId: string, pairId?: string): SeenCluster => ({ clusterId, pairId, isPrimary: true });
+const closed = (clusterId: string, pairId: string): SeenCluster => ({ clusterId, pairId, isPrimary: false });
 
 /** The client after these comparisons. An address that a comparison lacks was silent. */
-function after(...comparisons: readonly (readonly SeenCluster[])[]): ExpectedCluster {
-  const expected = new ExpectedCluster(servers);
-  for (const seen of comparisons) expected.learn(seen, seen.length === servers.length);
-  return expected;
+function after(...comparisons: readonly (readonly SeenCluster[])[]) {
+  const warnings: unknown[] = [];
+  const expected = new ExpectedCluster(servers, { ...silentLogger, warn: (_, fields) => void warnings.push(fields) });
+  for (const seen of comparisons) expected.learn(seen);
+  return { metadata: expected.metadata, warnings };
 }
 
 test('only a client with several addresses lists them', () => {
-  expect(new ExpectedCluster(servers.slice(1)).header).toBeUndefined();
-  expect(after().header).toEqual(['ottla-bootstrap-servers', 'a:1,b:1']);
-  expect(new ExpectedCluster(Array.from({ length: 500 }, () => servers).flat()).header?.[1]).toBe('*');
+  const many = Array.from({ length: 500 }, () => servers).flat();
+
+  expect(new ExpectedCluster(servers.slice(1), silentLogger).metadata).toBeUndefined();
+  expect(after().metadata).toEqual({ 'ottla-bootstrap-servers': 'a:1,b:1' });
+  expect(new ExpectedCluster(many, silentLogger).metadata).toEqual({ 'ottla-bootstrap-servers': '*' });
 });
 
 test.each<[string, SeenCluster[][]]>([
-  ['both sites', [[at('a', 'east', 'east'), at('b', 'west', 'east')]]],
-  ['a site and a silent address', [[at('b', 'west', 'east')]]],
-  ['a primary and a new standby', [[at('a', 'west', 'east'), at('b', 'north', '')]]],
-  ['a site and an empty cluster with the id of the lost one', [[at('a', 'east'), at('b', 'west', 'east')]]],
-  ['a site, and later only an empty cluster', [[at('b', 'west', 'east')], [at('a', 'new')]]],
-  ['its cluster, and later the successor of that', [[at('a', 'east')], [at('b', 'west', 'east')]]],
-  ['two clusters, which are then paired', [[at('a', 'east'), at('b', 'west')], [at('a', 'east', 'east')]]],
-])('a client keeps to the pair if it has seen %s', (_, comparisons) => {
-  expect(after(...comparisons)).toMatchObject({ header: ['ottla-expected-pair', 'east'], conflict: undefined });
+  ['both sites', [[closed('east', 'east'), open('west', 'east')]]],
+  ['a new standby and its primary', [[closed('north', ''), open('west', 'east')]]],
+  ['an empty cluster with the id of the lost site', [[open('east'), open('west', 'east')]]],
+  ['a site, and later only an empty cluster', [[open('west', 'east')], [open('new')]]],
+  ['its cluster, and later the successor of that', [[open('east')], [open('west', 'east')]]],
+  ['a failover', [[open('east', 'east')], [open('west', 'east')]]],
+  ['a second primary of the pair', [[open('west', 'east')], [open('east', 'east'), open('west', 'east')]]],
+])('a client keeps to the primary of the pair if it has seen %s', (_, comparisons) => {
+  expect(after(...comparisons).metadata).toEqual({ 'ottla-expected-pair': 'east', 'ottla-expected-cluster': 'west' });
 });
 
-test('a client stays with an unpaired cluster until another one has taken over its address', () => {
-  const first = [at('a', 'one')];
+test('a client may use each of two unrelated clusters, and warns once', () => {
+  const both = [open('one'), open('two')];
 
-  expect(after(first, [at('b', 'two')]).header).toEqual(['ottla-expected-cluster', 'one']);
-  expect(after(first, [at('a', 'one'), at('b', 'two', 'two')]).header).toEqual(['ottla-expected-cluster', 'one']);
-  expect(after(first, [at('a', 'two')]).header).toEqual(['ottla-expected-cluster', 'two']);
-  expect(after([at('a', 'one'), at('b', 'one')]).header).toBeUndefined();
+  expect(after(both, both, [open('two')])).toMatchObject({
+    metadata: { 'ottla-expected-unpaired': '1' },
+    warnings: [{ clusters: 'one,two', uses: 'any of them' }],
+  });
+  expect(after([closed('east', 'east'), open('west', 'east')]).warnings).toEqual([]);
 });
 
-test('a new client uses neither of two unrelated clusters, also if one of them then stops', () => {
-  const both = [at('a', 'one'), at('b', 'two')];
+test('a client whose addresses all lead to one site expects nothing', () => {
+  const expected = new ExpectedCluster(servers, silentLogger);
 
-  for (const expected of [after(both), after(both, [at('b', 'two')])]) {
-    expect(expected.conflict).toContain('a:1 to cluster one, b:1 to cluster two');
-    expect(expected.header).toEqual(after().header);
-  }
-  expect(after([at('a', 'one', 'one'), at('b', 'two', 'two')]).conflict).toContain('not paired with each other');
+  expected.learn([open('east', 'east')]);
+  expected.learn([open('east', 'east'), open('east', 'east')], true);
+
+  expect(expected.metadata).toBeUndefined();
 });

@@ -22,7 +22,7 @@ import { DivergenceError } from '../context.ts';
 import type { Verdict } from '../core/judge-point.ts';
 import { cutsByTopic, rangeChanges } from '../cuts.ts';
 import { changesBetween, withPage } from '../followed-metadata.ts';
-import { stagedPartitionsMax } from '../limits.ts';
+import { loggedTopicsMax, stagedPartitionsMax } from '../limits.ts';
 import type { SiteClient } from '../site-client.ts';
 import { rewind } from './rewind.ts';
 import type { Round } from './round.ts';
@@ -71,6 +71,7 @@ export class Following {
     const { cuts, generation, closedVersion, incomplete } = taken;
     const { image } = this.#taken;
     const judged = context.rules.judgePoint(site, context.metadata.image().topics, taken);
+    if (judged.kind === 'follow') logUnknownTopics(round, taken);
     const verdict = judged.kind === 'follow' ? await this.#copy(round, taken) : judged;
     this.#stopReason = verdict.kind === 'stop' ? verdict.message : '';
     if (verdict.kind === 'stop') throw new Error(verdict.message);
@@ -133,6 +134,18 @@ export class Following {
       throw this.#isFull ? new Error(fullText(fullNodes), { cause: error }) : error;
     }
   }
+}
+
+/** The primary has no record of these deletions. `judgePoint` has concluded them from the serial. */
+function logUnknownTopics({ context }: Round, { unknownTopicIds }: TakeSitePointResponse): void {
+  const { topics } = context.metadata.image();
+  const names = unknownTopicIds.flatMap((id) => topics.get(id as TopicId)?.name ?? []);
+  if (names.length === 0) return;
+  context.logger.warn('standby.unknown_topics_deleted', {
+    count: names.length,
+    topics: names.slice(0, loggedTopicsMax).join(','),
+    reason: 'the primary lacks these topics and has not gone backwards, so it has deleted them and forgotten that',
+  });
 }
 
 /** The standby rejects deletions by clients, so the usual advice for a full volume would not work there. */

@@ -20,13 +20,15 @@ export function isNotPrimaryRefusal({ code, kafkaCode }: RpcError): boolean {
 }
 
 /**
- * A client with several addresses also says which cluster it expects, with one of these keys. Any other cluster refuses the call before it
+ * A client with several addresses also says which cluster it expects, with these keys. Any other cluster refuses the call before it
  * begins. The values are encoded with `encodeURI`.
  */
 export const expectedClusterKeys = {
-  /** The client has not compared its addresses. They are separated by commas, and the cluster must advertise each of them. */
+  /** The client has not compared its addresses. They are separated by commas, and a paired or empty cluster must advertise each of them. */
   addresses: 'ottla-bootstrap-servers',
-  /** The cluster must have this id, and must never have been paired. */
+  /** The client has found no paired site, so the cluster must never have been paired. The value has no meaning. */
+  unpaired: 'ottla-expected-unpaired',
+  /** With `pairId` and `primaryOnlyKey`: the cluster must have this id. */
   clusterId: 'ottla-expected-cluster',
   /** The cluster must have this `DescribeClusterResponse.pairId`. */
   pairId: 'ottla-expected-pair',

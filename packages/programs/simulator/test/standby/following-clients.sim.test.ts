@@ -310,3 +310,31 @@ story('no client writes to an empty cluster that has the id and the addresses of
   expect(replacement.image.coordination.keys.has('/kept/unpaired')).toBe(true);
   await Promise.all([...started, running, idle].map((client) => client.close()));
 });
+
+story('a client stays with one of two sites that have both been unpaired, and warns', async () => {
+  if (primary.image.standby !== undefined) {
+    await nextPoint();
+    await primary.admin.standby.unpair();
+  }
+  await standby.admin.standby.promote({ force: true });
+  await standby.admin.standby.unpair();
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (event: string) => void warnings.push(event) };
+  const options = bothSites();
+  const admin = new Admin({ ...options, requestTimeoutMs: 2000, platform: { ...options.platform!, logger } });
+  const { clusterId } = await admin.describeCluster();
+  await control.pause(2000);
+  const { cluster } = clusterId === primary.name ? primary : standby;
+
+  // Each silent node makes the client try its next address, and at last those of the other site.
+  for (const host of [...cluster.hosts, ...cluster.hosts]) {
+    const resume = cluster.stall([['client', host]]);
+    const answer = await admin.describeCluster().catch(() => admin.describeCluster());
+    expect(answer.clusterId).toBe(clusterId);
+    resume();
+    await control.pause(2000);
+  }
+
+  expect(warnings).toContain('client.clusters.differ');
+  await admin.close();
+});

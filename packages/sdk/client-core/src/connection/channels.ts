@@ -28,7 +28,7 @@ export class Channels {
 
   constructor(rpc: Pick<SharedResources, 'channel'>, platform: ClientPlatform, options: ChannelsOptions = {}) {
     const { silenceMsMax, bootstrapServers = [], usesOnlyReachableSite = false } = options;
-    const { expected = new ExpectedCluster(bootstrapServers) } = options;
+    const { expected = new ExpectedCluster(bootstrapServers, platform.logger) } = options;
     const plainChannel = (address: ServerAddress) => (this.#isClosed ? undefined : this.#channelTo(address));
     this.sites = new SiteChoice({ platform, bootstrapServers, expected, usesOnlyReachableSite, plainChannel });
     this.#firstContact = new FirstContact(platform);

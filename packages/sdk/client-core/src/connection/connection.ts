@@ -55,7 +55,7 @@ export class Connection {
       this.#login = credentials && new ClientLogin(credentials, platform, settings.requestTimeoutMs);
     const rpc = shared ?? withLogin(withTls(platform.rpc, settings.tls), this.#login);
     const { bootstrapServers } = settings;
-    this.expectedCluster = settings.shared?.expectedCluster ?? new ExpectedCluster(bootstrapServers);
+    this.expectedCluster = settings.shared?.expectedCluster ?? new ExpectedCluster(bootstrapServers, platform.logger);
     this.channels = new Channels(rpc, platform, { ...options, bootstrapServers, expected: this.expectedCluster });
     this.#turn = platform.randomness.uint32() % bootstrapServers.length;
     this.#callMetadata = new Map([['ottla-client-id', settings.clientId]]);
@@ -77,9 +77,12 @@ export class Connection {
   }
 
   /** Rejects with a client error. */
-  readMetadata(request: GetMetadataRequest): Promise<GetMetadataResponse> {
+  async readMetadata(request: GetMetadataRequest): Promise<GetMetadataResponse> {
     const together = this.#closed ? undefined : this.settings.shared?.readMetadata(request, this.settings);
-    return together ?? this.readAny(clusterService.getMetadata, request, 'the metadata of the cluster');
+    const response = await (together ??
+      this.readAny(clusterService.getMetadata, request, 'the metadata of the cluster'));
+    this.expectedCluster.sawMetadataOf(response.clusterId);
+    return response;
   }
 
   /** Sets the nodes of the cluster, according to its metadata. */

@@ -10,8 +10,9 @@
  *
  * The same comparison tells `ExpectedCluster` which cluster the client means.
  */
-import { type RpcChannel, RpcError } from '@ottla/base';
+import { type RpcChannel, RpcError, type Timer } from '@ottla/base';
 import {
+  asRpcError,
   clusterService,
   isNotPrimaryRefusal,
   isOtherClusterRefusal,
@@ -22,7 +23,7 @@ import {
 import { addressText, type ServerAddress } from '../address.ts';
 import type { ExpectedCluster, SeenCluster } from '../expected-cluster.ts';
 import { detach } from '../faults.ts';
-import { firstAnswerMsMax, onlyReachableSiteMs } from '../limits.ts';
+import { comparisonGraceMs, firstAnswerMsMax, onlyReachableSiteMs } from '../limits.ts';
 import type { ClientPlatform } from '../platform.ts';
 
 /** The node belongs to a site that is not the primary, or to another cluster. The call has not begun there. */
@@ -72,7 +73,7 @@ export class SiteChoice {
     return this.#options.platform.clock.monotonicMs() >= this.#asksFromMs;
   }
 
-  /** Resolves when no comparison of the addresses is in flight. Never rejects. */
+  /** Resolves when calls need not wait for a comparison of the addresses. Never rejects. */
   async whenCompared(): Promise<void> {
     await this.#comparison;
   }
@@ -80,22 +81,22 @@ export class SiteChoice {
   /** The same channel, whose calls name the expected cluster, and ask for the primary as long as this client does. */
   apply(channel: RpcChannel, address: ServerAddress): RpcChannel {
     const { expected } = this.#options;
-    if (this.#asksFromMs === Infinity && expected.header === undefined) return channel;
+    if (this.#asksFromMs === Infinity && expected.metadata === undefined) return channel;
     const asking: RpcChannel = {
       unary: (method, request, options = {}) =>
         this.#afterComparison(() => unaryCall(asking, method, request, options)),
       open: (method, handler, options = {}) => {
         const key = this.#keyFor(method.path);
-        const metadata = new Map(options.metadata);
+        const sent = expected.metadata;
+        const metadata = new Map([...(options.metadata ?? []), ...Object.entries(sent ?? {})]);
         if (key !== undefined) metadata.set(key, '1');
-        if (expected.header !== undefined) metadata.set(...expected.header);
         return channel.open(
           method,
           {
             message: (message, bufferRef) => handler.message(message, bufferRef),
             drained: () => handler.drained(),
             ended: () => handler.ended(),
-            failed: (error) => handler.failed(this.#failed(error, key, address)),
+            failed: (error) => handler.failed(this.#failed(error, key, address, sent !== expected.metadata)),
           },
           { ...options, metadata },
         );
@@ -105,27 +106,26 @@ export class SiteChoice {
     return asking;
   }
 
-  /** A cluster also refuses the first call of a client that knows it by other names. The caller must not notice that. */
+  /** A paired or empty cluster also refuses the first call of a client that goes on to use it. The caller must not notice that. */
   async #afterComparison<Response>(call: () => Promise<Response>): Promise<Response> {
     const { expected } = this.#options;
-    const { header } = expected;
+    const { metadata } = expected;
     try {
       return await call();
     } catch (thrown) {
       const cause = thrown instanceof RpcError ? thrown.cause : undefined;
       if (!(cause instanceof RpcError && isOtherClusterRefusal(cause))) throw thrown;
       await this.whenCompared();
-      if (expected.header === header && expected.conflict === undefined) throw thrown;
+      if (expected.metadata === metadata) throw thrown;
       return call();
     }
   }
 
-  #failed(error: RpcError, key: string | undefined, address: ServerAddress): RpcError {
-    const { expected } = this.#options;
+  /** `isOutdated`: the expected cluster has changed since the call began. */
+  #failed(error: RpcError, key: string | undefined, address: ServerAddress, isOutdated: boolean): RpcError {
     if (isOtherClusterRefusal(error)) {
-      if (!expected.isFinal) this.#beginComparison(error, address);
-      if (expected.conflict === undefined) return new NotPrimaryError(error);
-      return new RpcError('failedPrecondition', expected.conflict, { cause: error, isUnprocessed: true });
+      if (!isOutdated) this.#beginComparison(error, address);
+      return new NotPrimaryError(error);
     }
     if (key === undefined || !isNotPrimaryRefusal(error)) return error;
     if (key === noDrillKey) return this.#refusedByDrill(error);
@@ -148,18 +148,37 @@ export class SiteChoice {
 
   #beginComparison(refusal: RpcError, refusing: ServerAddress): void {
     if (this.#comparison !== undefined) return;
-    this.#comparison = this.#compare(refusal, refusing).finally(() => {
+    const { timers } = this.#options.platform;
+    this.#comparison = new Promise<void>((release) => {
+      detach(timers, this.#compare(refusal, refusing, release).finally(release));
+    }).then(() => {
       this.#comparison = undefined;
     });
-    detach(this.#options.platform.timers, this.#comparison);
   }
 
-  /** The refusing node is asked too, because all bootstrap addresses may be silent, or lead to older nodes. */
-  async #compare(refusal: RpcError, refusing: ServerAddress): Promise<void> {
-    const { bootstrapServers, expected } = this.#options;
-    const responses = await Promise.all([...bootstrapServers, refusing].map((address) => this.#clusterAt(address)));
-    const silent = bootstrapServers.filter((_, index) => responses[index] === undefined);
-    const seen = responses.filter((response) => response !== undefined);
+  /**
+   * The refusing node is asked too, because all bootstrap addresses may be silent, or lead to older nodes. `release` lets calls continue
+   * before a silent address has timed out.
+   */
+  async #compare(refusal: RpcError, refusing: ServerAddress, release: () => void): Promise<void> {
+    const { bootstrapServers, expected, platform } = this.#options;
+    const seen: SeenCluster[] = [];
+    let grace: Timer | undefined;
+    const decide = (): void => {
+      expected.learn(seen);
+      release();
+    };
+    const responds = async (address: ServerAddress): Promise<boolean> => {
+      const cluster = await this.#clusterAt(address);
+      if (cluster === undefined) return false;
+      seen.push(cluster);
+      if (expected.isSettledBy(cluster)) decide();
+      else if (isOtherClusterRefusal(refusal)) grace ??= platform.timers.after(comparisonGraceMs, decide);
+      return true;
+    };
+    const responded = await Promise.all([refusing, ...bootstrapServers].map(responds));
+    grace?.cancel();
+    const silent = bootstrapServers.filter((_, index) => !responded[index + 1]);
     expected.learn(seen, silent.length === 0);
     if (silent.length === bootstrapServers.length) return;
     this.#silent = silent;
@@ -184,13 +203,17 @@ export class SiteChoice {
 
   /** Undefined if the address does not respond, or its cluster has not formed yet. */
   async #clusterAt(address: ServerAddress): Promise<SeenCluster | undefined> {
-    const channel = this.#options.plainChannel(address);
-    const cluster = await channel
-      ?.unary(clusterService.describeCluster, {}, { deadlineMs: firstAnswerMsMax })
-      .catch(() => undefined);
+    const describe = (metadata: ReadonlyMap<string, string>) =>
+      this.#options
+        .plainChannel(address)
+        ?.unary(clusterService.describeCluster, {}, { deadlineMs: firstAnswerMsMax, metadata });
+    const asked = await describe(new Map([[primaryOnlyKey, '1']]))?.catch(asRpcError);
+    const isPrimary = !(asked instanceof RpcError);
+    if (!isPrimary && !isNotPrimaryRefusal(asked)) return undefined;
+    const cluster = isPrimary ? asked : await describe(new Map())?.catch(() => undefined);
     if (cluster === undefined || cluster.clusterId === '') return undefined;
-    // A standby of version 0.6.0 reports only its origin.
+    // A standby of version 0.6.0 reports only its origin, and refuses no call.
     const { clusterId, originClusterId, pairId = originClusterId } = cluster;
-    return { address: addressText(address), clusterId, pairId };
+    return { clusterId, pairId, isPrimary: isPrimary && pairId === cluster.pairId };
   }
 }
