@@ -328,8 +328,10 @@ export const unclaimedBatchesPerWorker = 16;
 /** A worker returns to the pool when nobody has woken it for that long. */
 export const ringIdleMsMax = 10;
 
-/** It also returns after that many waits or batches, so that other tasks get their turn under a steady load. */
+/** It also returns after that many waits, so that other tasks get their turn under a light but steady load. */
 export const ringWaitsPerTask = 64;
+
+/** Under a heavy load, it returns after that many batches. */
 export const ringBatchesPerTask = 4096;
 
 /** A group of batches goes to a free worker when it has this size, or at the end of the turn. With large groups, the event loop and the workers wait for each other. */
