@@ -18,7 +18,10 @@ const changes: Readonly<Record<string, (cluster: RealCluster, load: LeaderAckLoa
   },
   reassignment: (_cluster, load) => load.reassign([4, 2]),
   restart: async (cluster) => {
+    const { node } = cluster.member(1);
     await cluster.stop(cluster.member(1));
+    // A stop waits for the followers only for a limited time, which an overloaded machine can exceed.
+    expect(node?.output(), 'the followers catch up during the stop').not.toContain('broker.stop.unreplicated');
     await cluster.start(cluster.member(1));
   },
   decommission: (cluster) => cluster.mustCli('cluster', 'decommission', '1', '--execute'),
