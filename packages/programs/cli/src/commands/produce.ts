@@ -196,9 +196,12 @@ class Sending {
 
   throwFailure(): void {
     if (this.#failure === undefined) return;
-    throw new Error(`${messageOf(this.#failure)} (at least ${this.stored} records were stored)`, {
-      cause: this.#failure,
-    });
+    // A record whose response was lost may be stored too, so only the acknowledged ones are certain.
+    const progress =
+      this.stored === 0
+        ? 'no record was acknowledged'
+        : `at least ${counted(this.stored, 'record')} ${this.stored === 1 ? 'was' : 'were'} stored`;
+    throw new Error(`${messageOf(this.#failure)} (${progress})`, { cause: this.#failure });
   }
 
   #send(): void {

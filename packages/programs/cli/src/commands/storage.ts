@@ -109,7 +109,7 @@ async function backupStatus(flags: ClientFlags): Promise<void> {
         taken: ({ takenAt }) => takenAt.toISOString(),
         'kept as': ({ name }) => name ?? '-',
         proved: (point) => (point.damage === undefined ? (point.provedAt?.toISOString() ?? 'not yet') : 'DAMAGED'),
-        'all read since': ({ readSince }) => readSince?.toISOString() ?? '-',
+        'oldest check': ({ readSince }) => readSince?.toISOString() ?? '-',
       });
     if (points.length > 0) printLines(proofText(storage));
     for (const node of nodes) if (node.problem !== undefined) printLines(`PROBLEM on node ${node.id}: ${node.problem}`);

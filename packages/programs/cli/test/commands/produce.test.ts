@@ -62,6 +62,15 @@ test('the error for a refused record has the number of the records that were sto
   expect(err).toContain(`(at least ${end?.offset} records were stored)`);
 });
 
+test('the error says so if no record was acknowledged', async () => {
+  await admin.createTopics([{ name: 'small', configs: { 'max.message.bytes': '10000' } }]);
+
+  const { code, err } = await ottla('produce', 'small', '--file', await fileOf(['x'.repeat(20_000)]), '--quiet');
+
+  expect(code).toBe(1);
+  expect(err).toContain('(no record was acknowledged)');
+});
+
 test('a topic that did not exist is named, because it may be a typing error', async () => {
   await admin.createTopics([{ name: 'payments' }]);
   const file = await fileOf(['a']);
