@@ -3,7 +3,6 @@ import { ErrorCode } from '@ottla/base';
 import type { GroupReplies, ListedGroup } from '@ottla/coordinators';
 import { decodeConsumerProtocolAssignment, ProtocolError, Reader } from '@ottla/kafka-protocol';
 import type { Caller } from '@ottla/login';
-import { standbyRefusal } from '@ottla/metadata-core';
 import type {
   DeleteGroupOffsetsRequest,
   DeleteGroupOffsetsResponse,
@@ -22,6 +21,7 @@ import type {
   SetGroupOffsetsResponse,
 } from '@ottla/rpc';
 import { type OffsetResult, resultOf } from '@ottla/services';
+import { mustRunCoordinators } from './groups/coordinator-node.ts';
 import { lacking, type Rights } from './lacking.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { failureOf, itemError, topicReference } from './proto-values.ts';
@@ -59,12 +59,6 @@ export async function describeGroups(
 ): Promise<DescribeGroupsResponse> {
   mustRunCoordinators(parts.metadata);
   return { groups: await Promise.all(groupIds.map((groupId) => describeOne(parts, caller, groupId))) };
-}
-
-/** A standby loads no group, so its list would be empty, and a client would look for the coordinator until its timeout. */
-function mustRunCoordinators(metadata: GrpcListenerParts['metadata']): void {
-  const refusal = standbyRefusal(metadata.image());
-  if (refusal !== undefined) throw failureOf(refusal.code, refusal.message);
 }
 
 async function describeOne(parts: GrpcListenerParts, caller: Caller, groupId: string): Promise<GroupDescription> {

@@ -4,6 +4,7 @@ import type { Caller } from '@ottla/login';
 import { type IsolationLevel, topicNamed } from '@ottla/partitions';
 import type { SubscribeRequest } from '@ottla/rpc';
 import type { OffsetQuestion, OffsetsPartition } from '@ottla/services';
+import { lacking } from './lacking.ts';
 import type { GrpcListenerParts } from './listener-parts.ts';
 import { failureOf } from './proto-values.ts';
 
@@ -32,7 +33,8 @@ export async function startPositions(
     const found = new Map<number, number>();
     for (const [slot, partition] of partitions.entries()) {
       const answer = answers[slot];
-      if (answer !== undefined && answer.error !== ErrorCode.NONE) throw failureOf(answer.error);
+      if (answer !== undefined && answer.error !== ErrorCode.NONE)
+        throw failureOf(...lacking(parts, caller, answer.error, {}));
       found.set(partition, answer?.offset ?? -1);
     }
     return found;

@@ -16,6 +16,7 @@ import {
 } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import type { TopicReference } from '@ottla/metadata-core';
+import { standbyRefusal } from '@ottla/metadata-core';
 import { type IsolationLevel, topicDenial, topicNamed } from '@ottla/partitions';
 import { batchEndOffset, forEachBatch, openBatch, RecordBatchError, RecordCursor, recordAt } from '@ottla/record-batch';
 import { type Message, messagesService, type SubscribeRequest, type SubscribeResponse } from '@ottla/rpc';
@@ -189,8 +190,10 @@ class Subscription implements RpcStreamHandler<SubscribeRequest> {
     if (this.#over) return;
     try {
       const isDenied = answer.results.some(({ error }) => error === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-      const denial = isDenied ? topicDenial(this.#parts.admission, this.#caller, 'read', this.#topic) : undefined;
-      if (denial !== undefined) throw failureOf(denial.code, denial.message);
+      const refusal = isDenied
+        ? topicDenial(this.#parts.admission, this.#caller, 'read', this.#topic)
+        : standbyRefusal(this.#parts.metadata.image());
+      if (refusal !== undefined) throw failureOf(refusal.code, refusal.message);
       this.#unread = batchesOf(partitions, answer);
       this.#advanceLater(costOfRead(this.#parts, this.#caller, answer.bytes));
     } catch (error) {

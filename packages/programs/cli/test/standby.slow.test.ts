@@ -83,6 +83,14 @@ test('one node follows three, forgets a drill, and takes over with records, keys
   expect(await west.ok('key get /mode')).toContain('real');
   expect(await west.registry().subjects()).toEqual(['real']);
   expect(await east.refusal('key put /mode late')).toContain('is the standby of');
+  const reason = `is the standby of cluster ${west.cluster.clusterId}`;
+  for (const line of ['record history orders a', 'record last orders a', 'transaction list --blocking'])
+    expect(await east.refusal(line), line).toContain(reason);
+  await expect(east.registry().register('late', avro('long'))).rejects.toThrow(reason);
+  const urls = [east, west].map(({ cluster }) => `http://127.0.0.1:${cluster.nodes[0]?.ports.http}`);
+  await new SchemaRegistry({ url: urls }).register('late', avro('long'));
+  await new SchemaRegistry({ url: urls }).delete('real');
+  expect(await west.registry().subjects()).toEqual(['late']);
   await east.nextPoint();
 });
 

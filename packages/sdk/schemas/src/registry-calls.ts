@@ -107,7 +107,7 @@ export class RegistryCalls {
         const mayRepeat =
           thrown instanceof OttlaClientError &&
           thrown.retriable &&
-          (method !== 'DELETE' || thrown.outcome !== 'unknown');
+          (method !== 'DELETE' || thrown.outcome !== 'unknown' || isNotSubmitted(thrown));
         if (!mayRepeat || attempts >= length * (this.#retries + 1)) throw thrown;
       }
       const chance = this.#platform.randomness.uint32() / 2 ** 32;
@@ -156,6 +156,11 @@ export class RegistryCalls {
     );
   }
 }
+
+/** Confluent's "unknown leader". A standby responds with it too, and the next address may be that of its primary. */
+const noLeader = 50004;
+
+const isNotSubmitted = (error: unknown): boolean => error instanceof RegistryError && error.errorCode === noLeader;
 
 const portHint = 'is this the HTTP port of a node (9095 unless set otherwise)?';
 

@@ -13,7 +13,7 @@ import {
   type TransactionDescription,
   transactionsService,
 } from '@ottla/rpc';
-import { coordinatorOf } from '../groups/coordinator-node.ts';
+import { coordinatorOf, mustRunCoordinators } from '../groups/coordinator-node.ts';
 import { lacking, type Rights } from '../lacking.ts';
 import type { GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf } from '../proto-values.ts';
@@ -26,9 +26,10 @@ export function transactionRegistrations(parts: GrpcListenerParts): RpcRegistrat
     unary(parts, transactionsService.listTransactions, listTransactions),
     unary(parts, transactionsService.describeTransaction, describeTransaction),
     unary(parts, transactionsService.abortTransaction, abortTransaction),
-    unary(parts, transactionsService.listOpenTransactions, ({ services }, caller) =>
-      Promise.resolve({ transactions: services.transactionAdmin.listOpen(caller) }),
-    ),
+    unary(parts, transactionsService.listOpenTransactions, async ({ services, metadata }, caller) => {
+      mustRunCoordinators(metadata);
+      return { transactions: services.transactionAdmin.listOpen(caller) };
+    }),
     unary(parts, transactionsService.abortOpenTransaction, async ({ services }, caller, request) => {
       const result = await services.transactionAdmin.abortOpen(caller, request);
       if (!succeeded(result)) throw failureOf(result.code, result.message);
@@ -37,16 +38,17 @@ export function transactionRegistrations(parts: GrpcListenerParts): RpcRegistrat
   ];
 }
 
-function listTransactions(
-  { services }: GrpcListenerParts,
+async function listTransactions(
+  { services, metadata }: GrpcListenerParts,
   caller: Caller,
   { states }: ListTransactionsRequest,
 ): Promise<ListTransactionsResponse> {
+  mustRunCoordinators(metadata);
   const result = services.transactionAdmin.list(caller);
-  if (!result.ok) return Promise.reject(failureOf(result.error));
+  if (!result.ok) throw failureOf(result.error);
   const wanted = new Set(states);
   const listed = result.reply.filter(({ state }) => wanted.size === 0 || wanted.has(state));
-  return Promise.resolve({ transactions: listed.map(summary) });
+  return { transactions: listed.map(summary) };
 }
 
 async function describeTransaction(
@@ -54,6 +56,7 @@ async function describeTransaction(
   caller: Caller,
   { transactionalId }: DescribeTransactionRequest,
 ): Promise<DescribeTransactionResponse> {
+  mustRunCoordinators(parts.metadata);
   const result = await parts.services.transactionAdmin.describe(caller, transactionalId);
   if (!result.ok) return { coordinator: await elsewhere(parts, caller, ['describe', transactionalId], result.error) };
   const topics = [...result.reply.partitions].map(([topic, indexes]) => ({ topic, partitions: [...indexes] }));
@@ -65,6 +68,7 @@ async function abortTransaction(
   caller: Caller,
   { transactionalId }: AbortTransactionRequest,
 ): Promise<AbortTransactionResponse> {
+  mustRunCoordinators(parts.metadata);
   const code = await parts.services.transactionAdmin.abort(caller, transactionalId);
   if (code === ErrorCode.NONE || code === ErrorCode.INVALID_TXN_STATE) return { aborted: code === ErrorCode.NONE };
   return { coordinator: await elsewhere(parts, caller, ['write', transactionalId], code), aborted: false };

@@ -146,10 +146,10 @@ export class KeysService {
 
   async #replicaFor(caller: Caller, operation: 'read' | 'write', target: KeyPartition): Promise<KeyedReplica> {
     const { admission, metadata, isSilent } = this.#context;
-    const { partition, error } = findPermitted(this.#context, caller, operation, target);
+    const { partition, error, message } = findPermitted(this.#context, caller, operation, target);
     if (error === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
       throw new KeyRefusal(error, topicDenial(admission, caller, operation, target.topic).message);
-    if (partition === undefined) throw new KeyRefusal(error);
+    if (partition === undefined) throw new KeyRefusal(error, message);
     // A restore of the whole cluster keeps the id of the topic.
     const lifeId = metadata.image().topics.get(partition.topicId)?.life?.id ?? partition.topicId;
     if ((target.lifeId ?? lifeId) !== lifeId)

@@ -224,9 +224,9 @@ export class JobsService {
     if (refusal !== undefined) return refusal;
     const otherLife = lifeProblem(host.metadata.image(), topic, name?.lifeId);
     if (otherLife !== undefined) return refusedWith(otherLife);
-    const { partition, error } = findPartition(host, topicNamed(topic), index);
-    if (partition?.isLeader !== true)
-      return refused(partition === undefined ? error : ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    const { partition, error, message } = findPartition(host, topicNamed(topic), index);
+    if (partition === undefined) return refused(error, message);
+    if (!partition.isLeader) return refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     const untilMs = host.clock.monotonicMs() + queueMeasureMsMax;
     const noQueue = refused(
       ErrorCode.GROUP_ID_NOT_FOUND,

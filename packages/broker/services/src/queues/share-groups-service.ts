@@ -207,7 +207,9 @@ export class ShareGroupsService {
     { groupId, topic, partition, offset, lifeId }: RedriveRequest,
   ): Promise<Submitted<number>> {
     const refusal =
-      this.refusal(caller, groupId, 'read', [topic]) ?? lifeProblem(this.#context.metadata.image(), topic, lifeId);
+      this.refusal(caller, groupId, 'read', [topic]) ??
+      standbyRefusal(this.#context.metadata.image()) ??
+      lifeProblem(this.#context.metadata.image(), topic, lifeId);
     if (refusal !== undefined) return refused(refusal);
     const state = topicByName(this.#context.metadata.image(), topic);
     if (state?.partitions[partition ?? 0] === undefined) return refused(noTopic(topic, partition));

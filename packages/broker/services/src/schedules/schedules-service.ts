@@ -7,6 +7,7 @@ import {
   levelProblem,
   type MetadataAccess,
   type NodeDefaults,
+  standbyRefusal,
   type TopicState,
   topicByName,
 } from '@ottla/metadata-core';
@@ -125,7 +126,9 @@ export class SchedulesService {
   async #writable(caller: Caller, name: string): Promise<TopicState | ProtocolOutcome> {
     const { metadata, admission } = this.#context;
     const refusal =
-      admission.refusal(caller, 'write', { kind: 'topic', name }) ?? levelProblem(metadata.image(), 'shareGroups');
+      admission.refusal(caller, 'write', { kind: 'topic', name }) ??
+      standbyRefusal(metadata.image()) ??
+      levelProblem(metadata.image(), 'shareGroups');
     if (refusal !== undefined) return refusal;
     if (isInternalTopic(name)) return outcome(ErrorCode.INVALID_TOPIC_EXCEPTION, `Only brokers write to ${name}.`);
     if (!(await metadata.caughtUp())) return noLeader;

@@ -71,7 +71,7 @@ export class TransactionAdminService {
     if (refusal !== undefined) return refusal;
     const found = findPartition(this.#context, topicNamed(topic), partition);
     const error = found.partition?.checkEpoch(-1) ?? found.error;
-    if (error !== ErrorCode.NONE) return outcome(error);
+    if (error !== ErrorCode.NONE) return outcome(error, found.message);
     const open = found.partition?.log.producers.describe().find((one) => one.transactionStartOffset === startOffset);
     if (open === undefined || startOffset < 0)
       return outcome(

@@ -246,6 +246,80 @@ story('a running producer that knows only the closed site is told where the prim
   await producer.close();
 });
 
+story('each call on the old primary names the new one, and succeeds if the client knows both sites', async () => {
+  await create('told', { 'key.index.enable': 'true' });
+  const first = { topic: 'told', partition: 0 };
+  const clientsOf = (options: SiteClient) => ({
+    keyed: new KeyedTopic<string>('told', options),
+    queue: new Queue<string>('told-jobs', { ...options, keepResults: '1h' }),
+    coordination: new Coordination(options),
+    producer: new Producer({ ...options, transactionalId: 'told' }),
+    consumer: new Consumer({ ...options, groupId: 'told' }),
+    admin: new Admin(options),
+  });
+  type Clients = ReturnType<typeof clientsOf>;
+  const before = clientsOf(bothSites());
+  const jobId = await before.queue.add('waits', { delay: '1h' });
+  await before.queue.pause();
+  await before.producer.transaction((transaction) => transaction.send({ ...first, value: 'before' }));
+  const complete = ({ incompleteBecause }: { incompleteBecause?: string | undefined }): void => {
+    if (incompleteBecause !== undefined) throw new Error(incompleteBecause);
+  };
+  const calls: Record<string, (clients: Clients) => Promise<unknown>> = {
+    append: ({ keyed }) => keyed.append('a', [{ value: 'one' }], { expected: null }),
+    last: ({ keyed }) => keyed.last('a'),
+    history: ({ keyed }) => keyed.history('a').next(),
+    follow: ({ keyed }) => keyed.follow('a').next(),
+    update: ({ keyed }) => keyed.update('a', () => []),
+    add: ({ queue }) => queue.add('job'),
+    addUnique: ({ queue }) => queue.addUnique('job', { customId: 'once' }),
+    getJob: ({ queue }) => queue.getJob(jobId),
+    listJobs: ({ queue }) => queue.listJobs('delayed'),
+    promote: ({ queue }) => queue.promote(jobId),
+    cancel: ({ queue }) => queue.cancel(jobId),
+    drain: ({ queue }) => queue.drain(),
+    listen: ({ queue }) => queue.listen(() => undefined),
+    counts: ({ queue }) => queue.counts(),
+    removeDead: ({ queue }) => queue.removeDead(),
+    redrive: ({ queue }) => queue.redrive(),
+    resume: ({ queue }) => queue.resume(),
+    schedule: ({ queue }) => queue.schedule('hourly', { every: '1h' }, 'job'),
+    unschedule: ({ queue }) => queue.unschedule('hourly'),
+    put: ({ coordination }) => coordination.put('/told', ''),
+    lock: async ({ coordination }) => (await coordination.openSession()).lock('told'),
+    transaction: ({ producer }) => producer.transaction((open) => open.send({ ...first, value: 'after' })),
+    committed: ({ consumer }) => consumer.committed([first]),
+    poll: async ({ consumer }) => {
+      consumer.subscribe(['told']);
+      await consumer.poll(5000).finally(() => consumer.unsubscribe());
+    },
+    listOffsets: ({ admin }) => admin.listOffsets([first], 'latest'),
+    deleteRecords: ({ admin }) => admin.deleteRecords(first, 0),
+    createPartitions: ({ admin }) => admin.createPartitions('told-jobs', 50),
+    setGroupOffsets: ({ admin }) => admin.setGroupOffsets('told', [{ ...first, offset: 0 }]),
+    describeGroups: ({ admin }) => admin.describeGroups(['told']),
+    deleteGroupOffsets: ({ admin }) => admin.deleteGroupOffsets('told', [first]),
+    deleteGroups: ({ admin }) => admin.deleteGroups(['told-gone']),
+    listTransactions: ({ admin }) => admin.transactions.list().then(complete),
+    describeTransaction: ({ admin }) => admin.transactions.describe('told'),
+    abortTransaction: ({ admin }) => admin.transactions.abort('told'),
+    listBlocking: ({ admin }) => admin.transactions.listBlocking().then(complete),
+  };
+  await before.admin.setGroupOffsets('told-gone', [{ ...first, offset: 0 }]);
+  const one = clientsOf({ ...clientOf(primary.cluster.bootstrapServers), requestTimeoutMs: 2000 });
+  await switchSites();
+  await nextPoint();
+  const reason = `is the standby of cluster ${primary.name} (gRPC: ${primary.cluster.bootstrapServers})`;
+
+  const refusals = Object.entries(calls).map(
+    async ([name, call]) => `${name}: ${await call(one).then(String, String)}`,
+  );
+
+  expect((await Promise.all(refusals)).filter((refusal) => !refusal.includes(reason))).toEqual([]);
+  for (const call of Object.values(calls)) await call(before);
+  await Promise.all([...Object.values(before), ...Object.values(one)].map((client) => client.close()));
+});
+
 story('a client with both sites never writes to a drill, also while the primary is silent', async () => {
   await create('real');
   await nextPoint();
