@@ -94,6 +94,33 @@ test('one node follows three, forgets a drill, and takes over with records, keys
   await east.nextPoint();
 });
 
+test('a registry client with both sites uses only the primary, and one with only the standby uses that', {
+  timeout,
+}, async () => {
+  const [east, west] = await Promise.all([site(), site()]);
+  const registryAt = (...sites: (typeof east)[]) =>
+    new SchemaRegistry({ url: sites.map(({ cluster }) => `127.0.0.1:${cluster.nodes[0]?.ports.http}`), retries: 0 });
+  await west.ok(`standby pair --primary ${east.address}`);
+  await west.nextPoint();
+  await west.ok('standby drill start');
+  const { id } = await east.registry().register('uncopied', avro('int'));
+
+  expect(await registryAt(west, east).schema(id)).toMatchObject(avro('int'));
+  await registryAt(west, east).register('real', avro('long'));
+  await registryAt(west, west).register('drill', avro('string'));
+
+  expect(await east.registry().subjects()).toEqual(['real', 'uncopied']);
+  expect(await west.registry().subjects()).toEqual(['drill']);
+  expect(await registryAt(west, east).delete('real')).toEqual([1]);
+
+  await east.cluster.kill(0);
+  await expect(registryAt(east, west).register('late', avro('long'))).rejects.toThrow('is in a drill');
+  await west.ok('standby drill end');
+
+  await expect(registryAt(east, west).schema(id)).rejects.toMatchObject({ retriable: true, errorCode: 50004 });
+  expect(await registryAt(west, west).subjects()).toEqual([]);
+});
+
 test('secured sites need a login at both, and then share the users of the primary', { timeout }, async () => {
   const [east, west, open] = await Promise.all([site({ security: true }), site({ security: true }), site()]);
   const [first, second] = [east.cluster.security!, west.cluster.security!];

@@ -87,6 +87,8 @@ export interface NodeAccess extends NodeFacts {
   topicConfig(topic: string): Promise<TopicConfig>;
   /** Empty if this node knows no such topic. */
   topicId(topic: string): Promise<string>;
+  /** Undefined on a primary or an unpaired cluster, as far as this node knows. */
+  whyNotPrimary(): Promise<{ readonly reason: string; readonly clusterId: string } | undefined>;
   /** With `confirmsRefusal`, the node catches up with the metadata before it reports a refusal, a missing topic or a missing index. */
   readonly topicAccess: (topic: string, callers: readonly Caller[], confirmsRefusal: boolean) => Promise<TopicAccess>;
   /** For the metrics. `cutOffs` are those since the last report. */

@@ -52,6 +52,10 @@ export class RegistryCalls {
   readonly #tls: Exclude<RegistryOptions<Duration>['tls'], false>;
   /** The server that has answered last. */
   #current = 0;
+  /** Whether a site that is not the primary must refuse the requests. Other registries and nodes of version 0.6.0 ignore the header. */
+  #asksForPrimary: boolean;
+  /** The servers that have refused for that reason since the last successful call, with the ids of their clusters. */
+  readonly #refusals = new Map<URL, string>();
   #isClosed = false;
 
   constructor(options: RegistryOptions<Duration>) {
@@ -68,6 +72,7 @@ export class RegistryCalls {
       .join(',')
       .split(',');
     this.#servers = urls.map((url) => serverOf(url.trim(), this.#tls !== undefined));
+    this.#asksForPrimary = urls.length > 1;
     warnOfUnknownOptions(this.#platform.logger, options, {
       event: 'registry.option.unknown',
       of: 'new SchemaRegistry',
@@ -92,6 +97,7 @@ export class RegistryCalls {
     const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax } = this.#settings;
     const { length } = this.#servers;
     const first = this.#current;
+    const askedForPrimary = this.#asksForPrimary;
     for (let attempts = 1; ; attempts++) {
       if (this.#isClosed)
         throw new ClosedError('the client of the schema registry is closed; make a new one', {
@@ -101,8 +107,11 @@ export class RegistryCalls {
       try {
         const result = await this.#send(this.#servers[index] as Server, method, path, body);
         this.#current = index;
+        this.#refusals.clear();
         return result as Result;
       } catch (thrown) {
+        // The attempts that have found out that there is only one site do not count as retries.
+        if (askedForPrimary && !this.#asksForPrimary && isNotSubmitted(thrown)) return this.call(method, path, body);
         // A second deletion of `latest` would delete another version.
         const mayRepeat =
           thrown instanceof OttlaClientError &&
@@ -131,6 +140,7 @@ export class RegistryCalls {
       accept: `${contentType}, application/json`,
       'content-type': contentType,
       ...(authorization && { authorization }),
+      ...(this.#asksForPrimary && { 'ottla-primary-only': '1' }),
     };
     const request = sendHttp({
       server: url,
@@ -146,7 +156,8 @@ export class RegistryCalls {
     });
     const json = jsonOf(text);
     if (status < 300 && json !== undefined) return json;
-    const { error_code: errorCode, message } = (json ?? {}) as { error_code?: unknown; message?: unknown };
+    const { error_code: errorCode, message, refusing_cluster_id: clusterId } = (json ?? {}) as Record<string, unknown>;
+    if (typeof clusterId === 'string') this.#noteRefusal(url, clusterId);
     if (typeof errorCode === 'number' && typeof message === 'string')
       throw new RegistryError(`schema registry ${url.origin}: ${message}`, status, errorCode);
     throw new RegistryError(
@@ -154,6 +165,12 @@ export class RegistryCalls {
       status,
       undefined,
     );
+  }
+
+  /** A client whose addresses all lead to one standby or drill is meant to use it. A silent address may be that of the primary. */
+  #noteRefusal(url: URL, clusterId: string): void {
+    this.#refusals.set(url, clusterId);
+    if (this.#servers.every((server) => this.#refusals.get(server.url) === clusterId)) this.#asksForPrimary = false;
   }
 }
 

@@ -3,7 +3,7 @@
 import { RegistryCode } from '@ottla/metadata-core';
 import { type RegisteredSchema, RegistryError } from '@ottla/registry';
 import { schemaTypes } from '@ottla/schema-formats';
-import { Hono } from 'hono';
+import { Hono, type Next } from 'hono';
 import type { HttpEnv } from '../context.ts';
 import type { CompatibilityVerdict } from '../response-types.ts';
 import {
@@ -22,6 +22,7 @@ import { addSettingsRoutes } from './settings-routes.ts';
 /** The handlers throw a `RegistryError` or an `HttpError`. */
 export function registryRoutes(): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
+  app.use(refuseUnlessPrimary);
   app.get('/', (c) => respond(c, {}));
   app.get('/contexts', (c) => respond(c, ['.']));
   app.get('/v1/metadata/version', (c) => respond(c, { version: c.var.node.version, commitId: '' }));
@@ -32,6 +33,20 @@ export function registryRoutes(): Hono<HttpEnv> {
   app.post('/compatibility/subjects/:subject/versions', (c) => test(c, undefined));
   app.post('/compatibility/subjects/:subject/versions/:version', (c) => test(c, versionIn(c)));
   return app;
+}
+
+/**
+ * The SDK sends the header if it may know both sites of a pair. A standby can lack the newest schemas, and the end of a drill discards
+ * its ids. The cluster id lets the SDK notice that all its addresses lead to this site.
+ */
+async function refuseUnlessPrimary(c: Call, next: Next): Promise<Response | undefined> {
+  const refusal = c.req.header('ottla-primary-only') === undefined ? undefined : await c.var.node.whyNotPrimary();
+  if (refusal !== undefined) {
+    const message = `${refusal.reason} No other address of the client has responded as the primary. To use this site anyway, give the client only addresses of its running nodes.`;
+    return c.json({ error_code: RegistryCode.noLeader, message, refusing_cluster_id: refusal.clusterId }, 503);
+  }
+  await next();
+  return undefined;
 }
 
 function addSubjectReads(app: Hono<HttpEnv>): void {

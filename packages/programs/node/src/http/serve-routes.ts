@@ -70,6 +70,7 @@ function accessOf(
     networkOf: (caller) => network.of(caller),
     topicConfig: (topic) => link.ask('topicConfig', topic),
     topicId: (topic) => link.ask('topicId', topic),
+    whyNotPrimary: () => link.ask('whyNotPrimary'),
     topicAccess: (...parameters) => link.ask('topicAccess', ...parameters),
     reportLive: (report) => link.tell('reportLive', report),
     storedConfig: typedConfig,

@@ -7,7 +7,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type BrokerId, type ConnectionSecurity, ottlaVersion, type Platform, settingValue, wait } from '@ottla/base';
 import { nodeDefaults } from '@ottla/broker';
 import type { NodeFacts } from '@ottla/http';
-import { resolveTopicConfig } from '@ottla/metadata-core';
+import { resolveTopicConfig, whyNotPrimary } from '@ottla/metadata-core';
 import { keepAliveTimers } from '@ottla/platform-node';
 import { CallRelay } from '../http/call-relay.ts';
 import { CallsOnBehalf } from '../http/calls-on-behalf.ts';
@@ -179,6 +179,11 @@ export class HttpApi {
       readListing: (id) => this.#exchanges.get(id)?.listing?.step() ?? { items: [], isLast: true },
       topicConfig: async (topic) => resolveTopicConfig(metadata.image(), topic, defaults),
       topicId: async (topic) => metadata.image().topicIds.get(topic) ?? '',
+      whyNotPrimary: async () => {
+        const image = metadata.image();
+        const reason = whyNotPrimary(image);
+        return reason === undefined ? undefined : { reason, clusterId: image.cluster.clusterId };
+      },
       topicAccess: topicAccessOf(broker, metadata, (topic) => resolveTopicConfig(metadata.image(), topic, defaults)),
       reportLive: this.#reportLive,
       logError: (event, fields) => this.#platform.logger.error(event, fields),
