@@ -110,7 +110,7 @@ const retentionMinutes: NumberSetting = {
   kind: 'int',
   name: 'offsets.retention.minutes',
   documentation:
-    'How long committed offsets are retained after the last member has left the consumer group, or after the commit if the group never had members.',
+    'How long committed offsets are retained after the last member has left the consumer group, or after the commit if the group never had members or no longer subscribes to the topic.',
   default: groupSettingsDefault.offsetsRetentionMs / 60_000,
   min: 1,
   applies: 'restart',
