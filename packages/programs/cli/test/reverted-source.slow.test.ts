@@ -13,6 +13,10 @@ const timeout = 120_000;
 const eventually = (check: () => Promise<void>): Promise<void> => vi.waitFor(check, { timeout: 60_000, interval: 100 });
 const older = { offset: 1, retentionMs: '3600000', isGranted: true };
 const newer = { offset: 2, retentionMs: '7200000', isGranted: false };
+const settings = {
+  'super.users': 'User:ANONYMOUS',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+};
 const avro = (type: string) => ({ type: 'AVRO', schema: `"${type}"` }) as const;
 
 async function site(options: StartClusterOptions = {}) {
@@ -45,7 +49,7 @@ async function site(options: StartClusterOptions = {}) {
   const registryUrl = `http://127.0.0.1:${cluster.nodes[0]?.ports.http}`;
   // A new client has no cache, which would outlive a revert.
   const registry = () => new SchemaRegistry(registryUrl);
-  return { cluster, run, ok, write, change, state, registryUrl, registry };
+  return { cluster, admin, run, ok, write, change, state, registryUrl, registry };
 }
 
 async function linkWithRevertedSource() {
@@ -53,10 +57,6 @@ async function linkWithRevertedSource() {
   onTestFinished(() => rm(root, { recursive: true, force: true }));
   const dataDir = join(root, 'source');
   const snapshot = join(root, 'snapshot');
-  const settings = {
-    'super.users': 'User:ANONYMOUS',
-    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  };
   const [source, target] = await Promise.all([site({ dataDir, settings }), site()]);
   for (const topic of ['orders', 'steady']) await source.ok(`topic create ${topic} --partitions 1`);
   for (const topic of ['steady', 'steady']) await source.write(topic);
@@ -128,4 +128,32 @@ test('a schema of copied records stays when the source gives its version and its
   await target.ok('mirror promote old --force');
 
   expect(await target.registry().version('orders-value', 2)).toMatchObject({ id: 2, ...avro('long') });
+});
+
+test('after an outage of the source, new rights wait for its last partition', { timeout }, async () => {
+  const [source, target] = await Promise.all([site({ brokers: 3, settings }), site()]);
+  for (const topic of ['orders', 'steady']) {
+    await source.ok(`topic create ${topic} --partitions 1 --replication-factor 1`);
+    await source.write(topic);
+  }
+  const [orders, steady] = await source.admin.describeTopics(['orders', 'steady'], { sizes: false });
+  const late = source.cluster.nodes.findIndex(({ nodeId }) => nodeId === orders?.partitions[0]?.leaderId);
+  expect(steady?.partitions[0]?.leaderId).not.toBe(orders?.partitions[0]?.leaderId);
+  const status = async (): Promise<string> => (await target.run('mirror status old')).out;
+  await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap} --sync-interval 100ms`);
+  for (const topic of ['orders', 'steady'])
+    await eventually(async () =>
+      expect(await target.ok(`consume ${topic} --from-beginning --exit-at-end`)).toBe('x\n'),
+    );
+
+  for (const index of [0, 1, 2]) await source.cluster.kill(index);
+  await eventually(async () => expect(await status()).toContain("PROBLEM: The source's broker"));
+  await Promise.all([0, 1, 2].filter((index) => index !== late).map((index) => source.cluster.restart(index)));
+  await source.write('steady');
+  await source.ok('acl grant shop --topic steady --operation read');
+
+  await eventually(async () => expect(await status()).toContain('wait until the leaders at the source'));
+  expect(await target.ok('acl list')).not.toContain('shop');
+  await source.cluster.restart(late);
+  await eventually(async () => expect(await target.ok('acl list')).toContain('shop'));
 });

@@ -31,3 +31,9 @@ export const verifyWaitMsMax = 5000;
 
 /** How long a config change of a mirror topic waits for the configs of the source. Then it is accepted. */
 export const configCheckMsMax = 3000;
+
+/**
+ * How long after an outage of the source a mirror waits for all its partitions to have leaders, before it copies offsets, configs and new
+ * permissions again. After that, partitions that are still offline delay nothing.
+ */
+export const sourceStartMsMax = 30_000;

@@ -40,6 +40,7 @@ export class LinkSync {
   /** The version of the link that the connection and the loops belong to. */
   #version = 0;
   #groupsSyncedMs: number | undefined;
+  readonly #outage = { lastMs: Number.NEGATIVE_INFINITY };
   /** The calls of `endRegistryReading`. */
   #endedReadings = 0;
   #isClosed = false;
@@ -202,10 +203,12 @@ export class LinkSync {
       if (isEnded?.() === true) throw new MirrorError('a promotion has ended this reading');
       return this.link;
     };
-    return { context: this.#context, ...this.connection, isCheck: false, link };
+    return { context: this.#context, ...this.connection, isCheck: false, outage: this.#outage, link };
   }
 
   #failure(part: SyncPart, error: unknown): SyncResult {
+    // The registry is a separate server.
+    if (part !== 'schemas') this.#outage.lastMs = this.#context.clock.monotonicMs();
     // After a move or a disaster, the source is expected to be gone.
     const notice =
       part === 'promoted'

@@ -6,6 +6,7 @@
 import { topicByName, topicsOfLink } from '@ottla/metadata-core';
 import type { PartitionCopy } from '../copy/copy-status.ts';
 import { hasDiverged } from '../core/stop-reasons.ts';
+import { sourceStartMsMax } from '../plans/limits.ts';
 import { blocker, type Notice, namesText } from '../plans/notices.ts';
 import { partitionKey } from '../plans/plan-offsets.ts';
 import { isCopyOf } from '../plans/plan-topics.ts';
@@ -33,14 +34,20 @@ export async function whyNotFollowed(run: SyncRun, described?: readonly Partitio
     .filter(({ mirror }) => mirror.phase === 'stopped' && hasDiverged(mirror.reason))
     .map((topic) => topic.name);
   if (shorter.length + diverged.length > 0) return revertedNotice(name, [...shorter, ...diverged].sort());
-  // A source that has just started lists its ACLs before its partitions have leaders.
-  if (compared.length > 0 && compared.every((copy) => sourceEndOf(copy) === undefined))
-    return blocker(
-      'source',
-      '',
-      'offsets, configs and new rights wait until a leader at the source reports its records',
-    );
-  return undefined;
+  const unreported = compared.filter((copy) => sourceEndOf(copy) === undefined).length;
+  return unreported === 0 ? undefined : whileStarting(run, unreported === compared.length);
+}
+
+/** A source that has just started lists its ACLs before its partitions have leaders, and those that show a revert may be the last ones. */
+function whileStarting({ context, outage }: SyncRun, hasNoLeaders: boolean): Notice | undefined {
+  const nowMs = context.clock.monotonicMs();
+  if (hasNoLeaders && outage !== undefined) outage.lastMs = nowMs;
+  if (outage === undefined || nowMs - outage.lastMs >= sourceStartMsMax) return undefined;
+  return blocker(
+    'source',
+    '',
+    'offsets, configs and new rights wait until the leaders at the source report their records',
+  );
 }
 
 function revertedNotice(link: string, topics: readonly string[]): Notice {

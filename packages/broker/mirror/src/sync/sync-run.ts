@@ -10,6 +10,8 @@ export interface SyncRun {
   readonly config: SourceConfig;
   /** If true, the link is not in the metadata, and nothing may be changed. */
   readonly isCheck: boolean;
+  /** The last time, on the monotonic clock, at which the source did not respond or had no leaders. Missing in a check. */
+  readonly outage?: { lastMs: number };
   /** The link as it is now. Throws if this broker may no longer sync it, so call it after each wait for the source. */
   readonly link: () => MirrorLink;
 }
