@@ -85,7 +85,8 @@ export const staleBrokerEpoch: ClusterPlant = {
     syncMs: [0.2, 2],
     wireMs: [0.05, 0.5],
     sessionTimeoutMs: 6000,
-    // Its start waits 2 s for the stalled voter, with which it compares its metadata.
-    trap: { kind: 'isr-proposed', victim: 'joining', stalls: true, stallMs: [2100, 2700] },
+    // No broker votes. A stalled voter would delay the start of the others, which ask it for its commits and compare their metadata.
+    metadataNodes: 1,
+    trap: { kind: 'isr-proposed', victim: 'joining', stalls: true, stallMs: [600, 1200] },
   },
 };
