@@ -30,9 +30,9 @@ async function site(options: StartClusterOptions = {}) {
     expect(code, `${line}\n${out}${err}`).toBe(0);
     return out;
   };
-  const write = async (topic: string): Promise<void> => {
+  const write = async (topic: string, partition = 0): Promise<void> => {
     const producer = new Producer({ bootstrapServers });
-    await producer.send({ topic, partition: 0, value: 'x' }).finally(() => producer.close());
+    await producer.send({ topic, partition, value: 'x' }).finally(() => producer.close());
   };
   /** The topic `steady` has the same records in the snapshot and afterwards, so only `orders` shows the revert. */
   const change = async ({ offset, retentionMs, isGranted }: typeof older): Promise<void> => {
@@ -132,25 +132,20 @@ test('a schema of copied records stays when the source gives its version and its
 
 test('after an outage of the source, new rights wait for its last partition', { timeout }, async () => {
   const [source, target] = await Promise.all([site({ brokers: 3, settings }), site()]);
-  for (const topic of ['orders', 'steady']) {
-    await source.ok(`topic create ${topic} --partitions 1 --replication-factor 1`);
-    await source.write(topic);
-  }
-  const [orders, steady] = await source.admin.describeTopics(['orders', 'steady'], { sizes: false });
+  // The partitions of one topic get different brokers. Those of two topics may not, because each starts at a random broker.
+  await source.ok('topic create orders --partitions 2 --replication-factor 1');
+  for (const partition of [0, 1]) await source.write('orders', partition);
+  const [orders] = await source.admin.describeTopics(['orders'], { sizes: false });
   const late = source.cluster.nodes.findIndex(({ nodeId }) => nodeId === orders?.partitions[0]?.leaderId);
-  expect(steady?.partitions[0]?.leaderId).not.toBe(orders?.partitions[0]?.leaderId);
   const status = async (): Promise<string> => (await target.run('mirror status old')).out;
   await target.ok(`mirror create old --from ${source.cluster.kafkaBootstrap} --sync-interval 100ms`);
-  for (const topic of ['orders', 'steady'])
-    await eventually(async () =>
-      expect(await target.ok(`consume ${topic} --from-beginning --exit-at-end`)).toBe('x\n'),
-    );
+  await eventually(async () => expect(await target.ok('consume orders --from-beginning --exit-at-end')).toBe('x\nx\n'));
 
   for (const index of [0, 1, 2]) await source.cluster.kill(index);
   await eventually(async () => expect(await status()).toContain("PROBLEM: The source's broker"));
   await Promise.all([0, 1, 2].filter((index) => index !== late).map((index) => source.cluster.restart(index)));
-  await source.write('steady');
-  await source.ok('acl grant shop --topic steady --operation read');
+  await source.write('orders', 1);
+  await source.ok('acl grant shop --topic orders --operation read');
 
   await eventually(async () => expect(await status()).toContain('wait until the leaders at the source'));
   expect(await target.ok('acl list')).not.toContain('shop');
