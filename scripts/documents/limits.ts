@@ -81,7 +81,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'metadata/metadata-core': 'linksMax linkBytesMax',
     'broker/kafka-source': 'responseBytesMax configCharsMax',
     'broker/mirror':
-      'fetchBytesMax compactedLagMsMin noticesPerKindMax registryRefusalsMax registryPauseMsMax forcedSyncMsMax configCheckMsMax',
+      'fetchBytesMax compactedLagMsMin noticesPerKindMax registryRefusalsMax registryPauseMsMax forcedSyncMsMax configCheckMsMax sourceStartMsMax',
   },
   Standby: {
     'broker/standby':

@@ -33,7 +33,7 @@ export const verifyWaitMsMax = 5000;
 export const configCheckMsMax = 3000;
 
 /**
- * How long after an outage of the source a mirror waits for all its partitions to have leaders, before it copies offsets, configs and new
- * permissions again. After that, partitions that are still offline delay nothing.
+ * Milliseconds after a failed sync in which a mirror copies offsets, configs and new permissions only if all its partitions have leaders at
+ * the source. Each failed sync starts this time again.
  */
 export const sourceStartMsMax = 30_000;
