@@ -138,7 +138,10 @@ async function runPart({ name, command, needs, uses, reportsSkips }) {
   // The suites fail at a skip themselves. Other programs, such as the bench, know no strict mode.
   const skips = reportsSkips ? [] : lines.filter((line) => /^\s*(SKIPPED|NOT JUDGED|skipped:) /.test(line));
   const passed = ran.passed && skips.length === 0 && !isInterrupted;
-  const problems = passed ? [] : [...skips, ...lines.filter((line) => /^\s*(WRONG|FAIL) /.test(line))];
+  // Vitest prints the reason below the name of the case. A hosted CI may show only the end of the run.
+  const isFailure = (line = '') => /^\s*(WRONG|FAIL) /.test(line);
+  const failures = lines.filter((line, at) => isFailure(line) || (isFailure(lines[at - 1]) && /Error\b/.test(line)));
+  const problems = passed ? [] : [...skips, ...failures];
   const result = { ...ran, passed, problems, seconds: Math.round((performance.now() - partStartedMs) / 1000) };
   results.set(name, result);
   if (passed) writeFileSync(markOf(name), JSON.stringify(result));
