@@ -71,7 +71,13 @@ async function checkOrders(site: Site, stage: Stage, shipments: Queue): Promise<
   assert.equal(await site.order('unicorn'), 409);
   const orderId = await placeOrder(site, stage, shipments);
   assert.equal(orderId, 2);
-  assert.match(await site.page(), /2: teapot, unpaid \(job: (delayed|ready|active)\)/);
+  let page = '';
+  // The page shows `unknown` if the look-up of the job takes more than two seconds, as on a busy machine.
+  await site.until('the page knows the state of the job', async () => {
+    page = await site.page();
+    return !page.includes('(job: unknown)');
+  });
+  assert.match(page, /2: teapot, unpaid \(job: (delayed|ready|active)\)/);
   assert.equal(await shipments.getJob('order-1'), undefined);
 
   await ship(site, shipments, orderId);

@@ -12,6 +12,9 @@ export const waitMsMax = 180_000;
 
 export const noTelemetry = { NEXT_TELEMETRY_DISABLED: '1' };
 
+/** A busy server may close an idle connection just as it is used again. */
+const headers = { connection: 'close' };
+
 interface SiteOptions {
   readonly cwd: string;
   /** For `node`. */
@@ -69,7 +72,7 @@ export class Site {
   }
 
   async page(): Promise<string> {
-    const response = await fetch(this.#url, { signal: AbortSignal.timeout(waitMsMax) });
+    const response = await fetch(this.#url, { headers, signal: AbortSignal.timeout(waitMsMax) });
     assert.equal(response.status, 200);
     return response.text();
   }
@@ -79,7 +82,7 @@ export class Site {
     return fetch(this.#url + path, {
       method: 'POST',
       body,
-      headers: { origin: this.#url },
+      headers: { ...headers, origin: this.#url },
       redirect: 'manual',
       signal,
     });
