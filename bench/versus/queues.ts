@@ -215,10 +215,10 @@ async function latenessMs(bootstrapServers: string, name: string, jobs: number):
   const lateMs: number[] = [];
   queue.work(({ data: dueMs }) => lateMs.push(Date.now() - dueMs), { concurrency });
   await queue.add(0);
-  await until('the worker runs', () => lateMs.splice(0).length > 0, 30_000);
+  await until('the worker runs', () => lateMs.splice(0).length > 0);
   const times = Array.from({ length: jobs }, (_, index) => Date.now() + 500 + 5 * index);
   await queue.addMany(times.map((at) => ({ data: at, at })));
-  await until('all delayed jobs have come', () => lateMs.length >= jobs, 60_000);
+  await until('all delayed jobs have come', () => lateMs.length >= jobs);
   if (Math.min(...lateMs) < 0) throw new Error('a delayed job came early');
   return lateMs.sort((one, other) => one - other)[Math.ceil(0.99 * jobs) - 1] as number;
 }
@@ -269,7 +269,7 @@ async function withRedis(flags: readonly string[], use: (port: number) => Promis
   endWithUs(child);
   const [printed, ended] = [gatherOutput(child), once(child, 'close')];
   try {
-    await until('Redis accepts connections', () => printed().includes('Ready to accept connections'), 30_000);
+    await until('Redis accepts connections', () => printed().includes('Ready to accept connections'));
     await use(port);
   } finally {
     child.kill('SIGKILL');

@@ -13,7 +13,7 @@ import { produce } from '../install/produce.ts';
 import { program, runNode, start } from './commands.ts';
 
 /** Only a case that hangs takes that long, also in an emulator on a busy machine. */
-const caseMsMax = 540_000;
+const caseMsMax = 1_740_000;
 const upkeepMsMax = 180_000;
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index));

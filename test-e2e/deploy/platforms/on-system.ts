@@ -21,6 +21,9 @@ const cases = {
   backup: 'a backup is restored',
 };
 
+/** Longer than `caseMsMax` of cases.ts, so that a case that hangs prints the logs of its nodes. */
+const killAfterMs = 1_800_000;
+
 /** On Windows, `npm` is a batch file, which needs a shell. */
 const npm =
   process.platform === 'win32'
@@ -63,7 +66,7 @@ export function testOnSystem(find: (project: string) => Promise<Found<System>>):
     test(`${name}: ${sentence}`, async ({ need, installed }) => {
       const { node, project } = need(installed);
 
-      const finished = await runToEnd([...node, 'cases.js', name], { cwd: project });
+      const finished = await runToEnd([...node, 'cases.js', name], { cwd: project, timeoutMs: killAfterMs });
 
       expectExit(finished);
       expect(finished.stdout).toMatch(/^passed /m);
