@@ -1,6 +1,7 @@
 /** Creates and reads topics for the suites, through the Kafka listener with KafkaJS. */
 import kafkajs from 'kafkajs';
 import { connectKafkaJsCluster, type KafkaJsMessage } from './kafkajs-internals.ts';
+import { until } from './wait.ts';
 
 const fetchBytesMax = 8 * 1024 * 1024;
 
@@ -37,10 +38,39 @@ export function createTopic(
   );
 }
 
-/** Reads a partition from an offset to its end, or at most this many records. Returns the offset after the last one. */
-export async function readPartition(
+interface Place {
+  readonly topic: string;
+  readonly partition: number;
+  readonly from?: number;
+  readonly atMost?: number;
+}
+
+/**
+ * Reads a partition from an offset to its end, or at most this many records. Returns the offset after the last one. A balance can move the
+ * leader some seconds after an outage, and the read then continues at the new one.
+ */
+export function readPartition(
   bootstrap: string,
-  place: { readonly topic: string; readonly partition: number; readonly from?: number; readonly atMost?: number },
+  place: Place,
+  take: (message: KafkaJsMessage) => void,
+): Promise<number> {
+  let { from = 0, atMost = Infinity } = place;
+  return until(`the leader of ${place.topic}-${place.partition} serves its records`, () =>
+    readFromLeader(bootstrap, { ...place, from, atMost }, (message) => {
+      take(message);
+      from = Number(message.offset) + 1;
+      atMost -= 1;
+    }).catch((error: unknown) => {
+      if ((error as { readonly type?: string }).type !== 'NOT_LEADER_FOR_PARTITION') throw error;
+      console.log(`  the leader of ${place.topic}-${place.partition} has moved during the read, at offset ${from}`);
+      return undefined;
+    }),
+  );
+}
+
+async function readFromLeader(
+  bootstrap: string,
+  place: Required<Place>,
   take: (message: KafkaJsMessage) => void,
 ): Promise<number> {
   const { topic, partition } = place;
@@ -50,7 +80,7 @@ export async function readPartition(
     const [nodeId = ''] = Object.keys(cluster.findLeaderForPartitions(topic, [partition]));
     const broker = await cluster.findBroker({ nodeId });
     let taken = 0;
-    for (let position = place.from ?? 0; ; ) {
+    for (let position = place.from; ; ) {
       const requested = [{ partition, fetchOffset: position, maxBytes: fetchBytesMax }];
       const request = {
         maxWaitTime: 500,
