@@ -47,10 +47,6 @@ export async function writeThroughGrowth(
   };
   const written = `select 1 from ${offsets} where next_offset > 0 having sum(next_offset) = ${all.length}`;
   await whileRunning([sink], bootstrapServers, () =>
-    until(
-      'the sink has written all records',
-      async () => (await trial.run(written).catch(() => [])).length > 0,
-      30_000,
-    ),
+    until('the sink has written all records', async () => (await trial.run(written).catch(() => [])).length > 0),
   );
 }
