@@ -84,23 +84,12 @@ export class Clients {
   /** Returns the end offset of each partition. */
   async #read(bootstrap: string): Promise<number[]> {
     const ends: number[] = [];
-    for (let partition = 0; partition < this.#topic.partitions; partition += 1)
-      ends.push(await this.#readPartition(bootstrap, partition));
+    for (let partition = 0; partition < this.#topic.partitions; partition += 1) {
+      const end = await readPartition(bootstrap, { topic: this.#topic.name, partition }, ({ value }) =>
+        this.#ledger.read(partition, value?.toString('latin1') ?? ''),
+      );
+      ends.push(end);
+    }
     return ends;
-  }
-
-  /** The balance after an outage can move a leader some seconds after the last fault. The read then continues at the new one. */
-  #readPartition(bootstrap: string, partition: number): Promise<number> {
-    let from = 0;
-    return until(`the leader of partition ${partition} serves its records`, () =>
-      readPartition(bootstrap, { topic: this.#topic.name, partition, from }, ({ offset, value }) => {
-        this.#ledger.read(partition, value?.toString('latin1') ?? '');
-        from = Number(offset) + 1;
-      }).catch((error: unknown) => {
-        if ((error as { readonly type?: string }).type !== 'NOT_LEADER_FOR_PARTITION') throw error;
-        console.log(`  the leader of partition ${partition} has moved during the read, at offset ${from}`);
-        return undefined;
-      }),
-    );
   }
 }
