@@ -43,7 +43,7 @@ const needs = {
   faults: { debian: ['iptables', 'strace', 'faketime', 'gcc', 'libc6-dev'] },
   databases: { debian: ['postgresql', 'mariadb-server', 'pgbouncer'] },
   namespaces: { debian: ['iproute2'] },
-  redis: { debian: ['redis-server'] },
+  redis: { debian: ['redis-server'], install: fetched('bullmq') },
   browser: { debian: ['chromium', 'fonts-dejavu-core'] },
   testssl: { debian: ['testssl.sh'] },
   wine: { debian: ['wine', 'wine64', 'binutils'] },

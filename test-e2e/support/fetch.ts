@@ -3,6 +3,7 @@
  * would write the same folder.
  */
 
+import { loadBullMq } from './programs/bullmq.ts';
 import { findVersion, releases } from './programs/earlier-version.ts';
 import { findKafka, findKafkaConnect, findKafkaStreams } from './programs/kafka-distribution.ts';
 import { findMinio } from './programs/minio.ts';
@@ -11,7 +12,8 @@ import { findNewPostgres } from './programs/postgres.ts';
 import { findSeaweedFs } from './programs/seaweedfs.ts';
 import { type Found, findPython } from './requirements.ts';
 
-const finders: Readonly<Record<string, readonly (() => Promise<Found<string>>)[]>> = {
+const finders: Readonly<Record<string, readonly (() => Promise<Found<unknown>>)[]>> = {
+  bullmq: [async () => ({ found: await loadBullMq() })],
   python: [findPython],
   kafka: [() => findKafka(console.log)],
   'kafka-streams': [() => findKafkaStreams(console.log)],
