@@ -275,7 +275,7 @@ const furtherParts = [
     needs: 'databases new-postgres',
   }),
   suites('sql-crashes', 'connect/sql/sql-crashes', { needs: 'databases' }),
-  suites('mysql', 'connect/sql/mysql'),
+  suites('mysql', 'connect/sql/mysql', { needs: 'databases' }),
   suites('beside-debezium', 'connect/sql/beside-debezium', { needs: 'databases java' }),
   suites('formats', 'clients/schemas/avro-verdicts connect/converters/', { needs: 'java' }),
   suites('connect-rest', 'connect/workers/connect-rest', { needs: 'kafka-connect' }),
