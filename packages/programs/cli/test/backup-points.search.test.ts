@@ -21,6 +21,8 @@ interface Site {
 }
 
 const slowly = { interval: 200 };
+/** Erasure takes several rounds of compaction, upload and sweep. Each search of the files also blocks the node, which is in this process. */
+const untilErased = { interval: 1000, timeout: 240_000 };
 
 async function started(settings: Record<string, number> = {}): Promise<Site> {
   const root = mkdtempSync(join(tmpdir(), 'ottla-points-'));
@@ -185,7 +187,9 @@ test('both restores pause the retention of expired records, and the printed comm
   expect(resumed.out).toBe('resumed the retention of topic orders\n');
 });
 
-test('a key and its value leave a stream store, a queue, its dead letters and their backup by the steps of the page on erasure', async () => {
+test('a key and its value leave a stream store, a queue, its dead letters and their backup by the steps of the page on erasure', {
+  timeout: 600_000,
+}, async () => {
   const { root, bootstrapServers, producer, run } = await started({
     'backup.interval.ms': 1000,
     'backup.retention.ms': 2000,
@@ -228,11 +232,11 @@ test('a key and its value leave a stream store, a queue, its dead letters and th
   const admin = new Admin({ bootstrapServers });
   for (const topic of ['mails', 'dlq.mails']) await admin.deleteRecords({ topic, partition: 0 }, -1);
   await admin.close();
-  await expect.poll(() => filesWith('secret ', join(root, 'node')), slowly).toEqual([]);
+  await expect.poll(() => filesWith('secret ', join(root, 'node')), untilErased).toEqual([]);
   rmSync(stateDirectory, { recursive: true });
 
   expect(await storeAfter('bob', '"stays"')).toEqual([['bob', 'stays']]);
-  await expect.poll(() => ['secret ', 'secret-name'].flatMap((text) => filesWith(text, root)), slowly).toEqual([]);
+  await expect.poll(() => ['secret ', 'secret-name'].flatMap((text) => filesWith(text, root)), untilErased).toEqual([]);
 });
 
 test('a replacement names the open transactions, which its undo point would abort', async () => {

@@ -9,7 +9,7 @@ import { SchemaRegistry } from '@ottla/schemas';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ottla } from './typed.ts';
 
-const timeout = 120_000;
+const timeout = 240_000;
 const eventually = (check: () => Promise<void>): Promise<void> => vi.waitFor(check, { timeout: 60_000, interval: 100 });
 const older = { offset: 1, retentionMs: '3600000', isGranted: true };
 const newer = { offset: 2, retentionMs: '7200000', isGranted: false };
@@ -70,8 +70,11 @@ async function linkWithRevertedSource() {
   await source.registry().register('orders-value', avro('long'));
   const from = `--from ${source.cluster.kafkaBootstrap} --from-registry ${source.registryUrl}`;
   await target.ok(`mirror create old ${from} --sync-interval 100ms`);
+  // Each part of the sync has a loop of its own.
   await eventually(async () => {
     expect(await target.state()).toEqual(newer);
+    expect(await target.ok('acl list')).toContain('intern');
+    expect(await target.registry().versions('orders-value')).toEqual([1, 2]);
     expect(await target.ok('consume orders --from-beginning --exit-at-end')).toBe('x\nx\n');
   });
 

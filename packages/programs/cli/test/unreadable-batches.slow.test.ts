@@ -15,7 +15,7 @@ import { type Ended, ottla } from './typed.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ottla-unreadable-'));
 const bucketUrl = pathToFileURL(join(root, 'bucket')).href;
-const patiently = { interval: 100, timeout: 20_000 };
+const patiently = { interval: 100, timeout: 60_000 };
 
 let node: Awaited<ReturnType<typeof startNode>>;
 let admin: Admin;

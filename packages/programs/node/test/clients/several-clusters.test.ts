@@ -37,7 +37,7 @@ test('a client that knows one cluster by other names works from its first call',
   expect(parts.length).toBeGreaterThan(0);
   expect(await producer.send({ topic: 'found', value: 'x' })).toMatchObject({ offset: 0 });
   await Promise.all([client.close(), coordination.close(), admin.close()]);
-}, 30_000);
+});
 
 test('a client of a cluster with topics does not contact its other addresses', async () => {
   const sockets: Socket[] = [];
@@ -52,7 +52,7 @@ test('a client of a cluster with topics does not contact its other addresses', a
   for (const socket of sockets) socket.destroy();
   hanging.close();
   expect([topics.length, sockets.length]).toEqual([1, 0]);
-}, 30_000);
+});
 
 test('a client with two unrelated clusters fails over from one to the other, and names both', async () => {
   const warnings: unknown[] = [];
@@ -67,4 +67,4 @@ test('a client with two unrelated clusters fails over from one to the other, and
   const ids = [first.clusterId, second.clusterId].sort().join(',');
   expect(second.clusterId).not.toBe(first.clusterId);
   expect(warnings).toContainEqual(['client.clusters.differ', expect.objectContaining({ clusters: ids })]);
-}, 30_000);
+});

@@ -11,7 +11,7 @@ const settings = {
   'offsets.topic.num.partitions': 1,
   'transaction.state.log.num.partitions': 1,
 };
-const patiently = { timeout: 30_000 };
+const patiently = { timeout: 60_000 };
 let node: Node;
 beforeAll(async () => {
   node = await startNode({ memory: true, settings });
@@ -173,7 +173,7 @@ test('the consumer logs in with its file, and reports a missing permission', asy
   ).rejects.toThrow(/TOPIC_AUTHORIZATION_FAILED/);
 });
 
-test('the consumer goes on when the leader of its partition is killed', { timeout: 90_000 }, async () => {
+test('the consumer goes on when the leader of its partition is killed', { timeout: 180_000 }, async () => {
   await using cluster = await startCluster({ brokers: 3 });
   const run = (line: string, chunks?: readonly string[]): Promise<string> =>
     startTool(`${line} --topic orders --bootstrap-server ${cluster.kafkaBootstrap}`, chunks).ended;

@@ -130,7 +130,7 @@ it('the last member of a cluster continues, also after the nodes that added it w
   await Promise.all(opened.splice(0).map((node) => node.stop()));
 
   expect((await start(2)).clusterId).toBe('the-cluster');
-}, 30_000);
+});
 
 it('FAULT-27: a member that was added later is refused with an empty disk', async () => {
   const first = await start(1);
@@ -173,4 +173,4 @@ it('after the settings of a single node were extended, a second voter is not tol
   expect(refusal).not.toContain('correct the setting');
   expect(await change(first, [2], [])).toBe('done');
   expect((await starting).clusterId).toBe('the-cluster');
-}, 30_000);
+});
