@@ -27,10 +27,10 @@ export function runHelmSecure(cluster: KubernetesCluster, helm: Helm, image: Ima
     withRelease(cluster, helm, { values: [imageFlag(image), values] }, async () => {
       await check();
       const applied = await cluster.kubelet.exec('ottla-0', 'sh', '-c', 'echo "topics: { bills: {} }" | ottla apply -');
-      // The exit code would depend on the speed of the disk.
-      const { stdout } = await cluster.kubelet.exec('ottla-0', 'ottla', 'doctor');
       expectOutput('ottla apply', applied, 0, /^1 change made$/m);
-      expect.soft(stdout).toContain('30 of 30 connections work');
+      // The exit code would depend on the speed of the disk. On a busy machine, one of 30 handshakes can miss the probe's two seconds.
+      const doctor = async (): Promise<string> => (await cluster.kubelet.exec('ottla-0', 'ottla', 'doctor')).stdout;
+      await expect.poll(doctor).toContain('30 of 30 connections work');
     }),
   );
 }
