@@ -1,7 +1,7 @@
 /** Waits in real time, because these are real processes. */
 
 /** Only something that hangs takes that long, also on a busy machine. */
-const hangMs = 180_000;
+export const hangMs = 180_000;
 
 let pollPauseMsMax = 0;
 

@@ -2,6 +2,7 @@
 import { deepStrictEqual, doesNotMatch, match, ok, strictEqual } from 'node:assert';
 import { configOf, createPluginContext, type SourceConnector, SourceHarness } from '@ottla/connect';
 import { createConnection } from 'mysql2/promise';
+import { hangMs } from '../../support/wait.ts';
 import { expectNamed, findingsOf, itemsOf } from './advice.ts';
 import { expectHealed, items, readerOf, untilWarned } from './healing-cases.ts';
 import { type Cases, healing, sourceNamed, type Trial } from './trial.ts';
@@ -205,6 +206,7 @@ export const mysqlCopyCases: Cases = {
     const source = await trial.withMarks(items(trial, 2), healing);
     const { port } = trial.server.process;
     const restore = await createConnection({
+      connectTimeout: hangMs,
       host: '127.0.0.1',
       port,
       user: 'root',

@@ -9,7 +9,7 @@ import { endWithUs, gatherOutput } from '../node-process.ts';
 import { freePort } from '../ports.ts';
 import { hasProgram, root, runToEnd } from '../processes.ts';
 import type { Found } from '../requirements.ts';
-import { until } from '../wait.ts';
+import { hangMs, until } from '../wait.ts';
 
 const startMsMax = 120_000;
 const mysqlVersion = '9.6.0';
@@ -109,6 +109,7 @@ export class MySql {
     const connection = await mysql.createConnection({
       ...{ host: '127.0.0.1', port: this.port, user: 'root', charset: 'utf8mb4', ...(database && { database }) },
       ...{ multipleStatements: true, dateStrings: true, supportBigNumbers: true, jsonStrings: true },
+      connectTimeout: hangMs,
     });
     // The query reports a broken connection.
     connection.on('error', () => undefined);
