@@ -12,6 +12,7 @@ import { Badge, Loaded, Notice } from '../ui/states.tsx';
 import { List } from '../ui/table.tsx';
 
 type Acl = RestAnswer<'listAcls'>['acls'][number];
+type NewAcl = RestInput<'createAcl'>;
 type Decision = RestAnswer<'checkAccess'>;
 
 const tabs = { users: 'Users', acls: 'ACLs' };
@@ -234,14 +235,24 @@ function RequestFields({ withAll }: { readonly withAll: boolean }): ReactNode {
   );
 }
 
-function fieldsOf(values: Values, further: readonly string[]): Record<string, string> {
-  const names = ['principal', 'operation', 'resourceType', 'resourceName', ...further];
-  return Object.fromEntries(names.map((name) => [name, values(name).trim()]));
+function requestIn(values: Values): RestInput<'checkAccess'> {
+  return {
+    principal: values('principal').trim(),
+    operation: values('operation'),
+    resourceType: values('resourceType'),
+    resourceName: values('resourceName').trim(),
+  };
 }
 
 function CreateAcl(): ReactNode {
   const run = async (values: Values): Promise<string> => {
-    await send('POST', 'api/v1/acls', { body: fieldsOf(values, ['permission', 'pattern', 'host']) });
+    const body: NewAcl = {
+      ...requestIn(values),
+      permission: values('permission') as NewAcl['permission'],
+      pattern: values('pattern') as NewAcl['pattern'],
+      host: values('host').trim(),
+    };
+    await send('POST', 'api/v1/acls', { body });
     return 'Created the ACL.';
   };
   return (
@@ -266,7 +277,7 @@ function CreateAcl(): ReactNode {
 function CheckAccess({ onClose }: { readonly onClose: () => void }): ReactNode {
   const [decision, setDecision] = useState<Decision>();
   const run = async (values: Values): Promise<undefined> => {
-    setDecision(await send<Decision>('GET', `api/v1/acls/decision${queryOf(fieldsOf(values, []))}`));
+    setDecision(await send<Decision>('GET', `api/v1/acls/decision${queryOf(requestIn(values))}`));
   };
   return (
     <FormDialog title="Check access" submit="Check" run={run} onChange={() => setDecision(undefined)} onClose={onClose}>

@@ -3,6 +3,7 @@
 import { useEffect, useState } from 'react';
 import { type Parameters, queryOf } from '../address.ts';
 import { ApiError, path, refusalOf, send, statusOf } from '../api.ts';
+import type { RestErrorBody } from '../generated/http-types.ts';
 import type { RestAnswer } from '../generated/rest-types.ts';
 import { livePauseMs, pageRows, refreshMs } from '../limits.ts';
 import { request } from '../request.ts';
@@ -96,7 +97,7 @@ async function nextEvent(lookup: Lookup, after: number | undefined, signal: Abor
         const data = /^data: ([^\n]*)/m.exec(event)?.[1];
         if (data === undefined) continue;
         if (name === undefined) return;
-        if (name === 'failure') throw new ApiError(503, (JSON.parse(data) as { readonly error: string }).error);
+        if (name === 'failure') throw new ApiError(503, (JSON.parse(data) as RestErrorBody).error);
       }
     }
   } finally {
