@@ -1,5 +1,16 @@
-/** Functions for real time: a pause, and two alternating measurements. */
-export { sleep } from '../../test-e2e/support/wait.ts';
+/** Functions for real time: a pause, a timed wait, and two alternating measurements. */
+import { hangMs, sleep } from '../../test-e2e/support/wait.ts';
+
+export { sleep };
+
+/** Checks every millisecond, because the length of this wait is a figure. */
+export async function watchUntil(sentence: string, isReached: () => boolean): Promise<void> {
+  const endMs = performance.now() + hangMs;
+  while (!isReached()) {
+    if (performance.now() > endMs) throw new Error(`waited ${hangMs} ms in vain: ${sentence}`);
+    await sleep(1);
+  }
+}
 
 /** The results of paired measurements, in order: `first[i]` was measured immediately before `second[i]`. */
 export interface Pairs<Outcome> {

@@ -26,7 +26,7 @@ import {
   Writer,
 } from '@ottla/kafka-protocol';
 import { type KafkaCall, KafkaConnection } from '../lib/kafka-connection.ts';
-import { sleep } from '../lib/pace.ts';
+import { sleep, watchUntil } from '../lib/pace.ts';
 import { serve } from '../lib/serve.ts';
 
 /** Where the members are, and how often one leaves. Each partition of the topic has a record. */
@@ -64,7 +64,7 @@ serve(async (load: ClassicMembersLoad): Promise<RebalanceOutcome> => {
     const leaving = members.pop();
     const startedMs = performance.now();
     await leaving?.leave();
-    await until(() => readBy(members, startedMs).size === load.partitions, 'partitions have no reader');
+    await watchUntil('all partitions have a reader', () => readBy(members, startedMs).size === load.partitions);
     const endMs = Math.max(...members.map(({ readAtMs }) => readAtMs));
     outcome.totalMs.push(endMs - startedMs);
     outcome.rebalanceMs.push(endMs - Math.max(...members.map(({ toldAtMs }) => toldAtMs)));
@@ -95,14 +95,6 @@ async function becomeStable(members: readonly Member[], partitions: number): Pro
 /** The partitions that these members have read since then. */
 function readBy(members: readonly Member[], sinceMs: number): ReadonlySet<number> {
   return new Set(members.filter(({ readAtMs }) => readAtMs > sinceMs).flatMap(({ partitions }) => partitions));
-}
-
-async function until(isReached: () => boolean, otherwise: string): Promise<void> {
-  const endMs = performance.now() + timeoutMs;
-  while (!isReached()) {
-    if (performance.now() > endMs) throw new Error(otherwise);
-    await sleep(1);
-  }
 }
 
 class Member {

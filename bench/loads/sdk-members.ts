@@ -1,7 +1,7 @@
 /** Members of one group with the SDK, and one after another that leaves: how soon the others read its partitions. */
 import { Consumer, serdes } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
-import { sleep } from '../lib/pace.ts';
+import { watchUntil } from '../lib/pace.ts';
 import { serve } from '../lib/serve.ts';
 
 /** Where the members are, and how often one leaves. */
@@ -15,8 +15,6 @@ export interface SdkMembersLoad {
 
 type Member = Consumer<string | null, string | null>;
 
-const timeoutMs = 60_000;
-
 /** Milliseconds of each round, from the call of `close` until a new record of each partition was read. */
 serve(async (load: SdkMembersLoad): Promise<readonly number[]> => {
   const bootstrapServers = `127.0.0.1:${load.port}`;
@@ -25,14 +23,14 @@ serve(async (load: SdkMembersLoad): Promise<readonly number[]> => {
   const members: Member[] = Array.from({ length: load.members }, () => join(bootstrapServers, load.topic, read));
   const takenMs: number[] = [];
   for (let round = 0; round < load.rounds; round += 1) {
-    await until(() => isShared(members, load));
+    await watchUntil('the members share the partitions', () => isShared(members, load));
     const startedMs = performance.now();
     const closed = members.pop()?.close();
     const values = Array.from({ length: load.partitions }, (_, partition) => `${round}-${partition}`);
     await Promise.all(
       values.map((value, partition) => producer.send({ topic: load.topic, partition, key: null, value })),
     );
-    await until(() => values.every((value) => read.has(value)));
+    await watchUntil('all partitions have a reader', () => values.every((value) => read.has(value)));
     takenMs.push(performance.now() - startedMs);
     await closed;
     members.push(join(bootstrapServers, load.topic, read));
@@ -60,12 +58,4 @@ function isShared(members: readonly Member[], { partitions }: SdkMembersLoad): b
   const counts = members.map((member) => member.assignment().length);
   const isFair = Math.max(...counts) - Math.min(...counts) <= 1;
   return isFair && counts.reduce((sum, count) => sum + count, 0) === partitions;
-}
-
-async function until(isReached: () => boolean): Promise<void> {
-  const endMs = performance.now() + timeoutMs;
-  while (!isReached()) {
-    if (performance.now() > endMs) throw new Error('the partitions of the group were not taken over');
-    await sleep(1);
-  }
 }

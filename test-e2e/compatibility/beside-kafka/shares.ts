@@ -53,12 +53,12 @@ class Member {
 
   /** Kafka assigns a partition when its state is initialised. */
   async join(): Promise<unknown> {
-    let response = await until(
+    let response = await askUntil(
       () => this.beat(0),
       ({ errorCode }) => errorCode === ErrorCode.NONE,
     );
     const beat = async (): Promise<typeof response> => (response = await this.beat(response.memberEpoch));
-    const { assignment, heartbeatIntervalMs } = await until(
+    const { assignment, heartbeatIntervalMs } = await askUntil(
       beat,
       (one) => (one.assignment?.topicPartitions.length ?? 0) > 0,
     );
@@ -103,7 +103,8 @@ class Member {
   }
 }
 
-async function until<Result>(ask: () => Promise<Result>, isDone: (result: Result) => boolean): Promise<Result> {
+/** At the deadline it returns the last response, which is then compared with that of the other server. */
+async function askUntil<Result>(ask: () => Promise<Result>, isDone: (result: Result) => boolean): Promise<Result> {
   const endMs = performance.now() + waitMsMax;
   for (;;) {
     const result = await ask();
@@ -127,7 +128,7 @@ async function prepare(peer: Peer, name: string): Promise<void> {
   ];
   const produce = (): Promise<protocol.ProduceResponse> =>
     peer.need(ApiKey.Produce, 9, { transactionalId: null, acks: -1, timeoutMs: waitMsMax, topicData });
-  await until(produce, ({ responses }) => responses[0]?.partitionResponses[0]?.errorCode === ErrorCode.NONE);
+  await askUntil(produce, ({ responses }) => responses[0]?.partitionResponses[0]?.errorCode === ErrorCode.NONE);
 }
 
 function administration(
@@ -197,7 +198,7 @@ async function story(broker: Peer['name'], port: number, name: string, version: 
     'second join': () => second.join(),
     describe,
     'fetch without a session': () => first.fetch({ shareSessionEpoch: 1 }),
-    fetch: () => until(() => first.fetch(), hasRecords),
+    fetch: () => askUntil(() => first.fetch(), hasRecords),
     'fetch with a wrong epoch': () => first.fetch({ shareSessionEpoch: 999 }),
     'fetch of held records': () => second.fetch(),
     'accept a record of another member': () => second.say(0, 0, [accept]),
@@ -208,14 +209,14 @@ async function story(broker: Peer['name'], port: number, name: string, version: 
     'accept twice': () => first.say(1, 1, [accept]),
     'renew without saying so': () => first.say(3, 3, [renew]),
     renew: () => (version < 2 ? Promise.resolve() : first.say(3, 3, [renew], { isRenewAck: true })),
-    'fetch the released record': () => until(() => second.fetch(), hasRecords),
+    'fetch the released record': () => askUntil(() => second.fetch(), hasRecords),
     'accept it': () => second.say(0, 0, [accept]),
     // Kafka's start offset is that of an earlier write.
     lag: async () => JSON.stringify(await offsets()).replace(/\d+,(\d+\]+)$/, '$1'),
     'reset with members': reset,
     'forget with members': forget,
     'close the session': () => first.say(3, 3, [accept], { shareSessionEpoch: -1 }),
-    'fetch what the session held': () => until(() => second.fetch(), hasRecords),
+    'fetch what the session held': () => askUntil(() => second.fetch(), hasRecords),
     'close the second session': () => second.say(4, 5, [accept], { shareSessionEpoch: -1 }),
     leave: () => Promise.all([first, second].map((member) => codeOf(member.beat(-1)))),
     'describe without members': describe,

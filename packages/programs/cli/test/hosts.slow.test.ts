@@ -1,18 +1,9 @@
 /** A host with the brokers 2 and 12, as an operator sees it. */
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { Admin } from '@ottla/admin';
 import { startCluster, startNode } from '@ottla/node';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { freePort } from '../../node/test/support/free-port.ts';
 import { type Ended, ottla } from './typed.ts';
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
-}
 
 it('a further broker with the role metadata does not start (INV-HOST-3)', async () => {
   await expect(startNode({ memory: true, settings: { 'node.id': 12, 'broker.host.id': 2 } })).rejects.toThrow(

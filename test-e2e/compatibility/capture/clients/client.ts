@@ -27,6 +27,3 @@ export async function attempt(name: string, step: () => Promise<unknown>): Promi
 
 /** The bytes of a base64 text; null for null. */
 export const bytesOf = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text, 'base64'));
-
-/** Waits in real time, because groups need real heartbeats. */
-export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));

@@ -1,8 +1,9 @@
 /** Uses all APIs of the protocol that KafkaJS supports. Usage: kafkajs.ts BOOTSTRAP SAMPLES */
 import kafkajs, { type Admin, type IHeaders, type Kafka } from 'kafkajs';
 import { registerKafkaJsCodecs } from '../../../support/kafkajs-codecs.ts';
+import { sleep } from '../../../support/wait.ts';
 import type { SampleRecord } from '../samples.ts';
-import { attempt, bytesOf, clientArguments, pause, report } from './client.ts';
+import { attempt, bytesOf, clientArguments, report } from './client.ts';
 
 const { CompressionTypes } = kafkajs;
 const codecs = [
@@ -47,8 +48,8 @@ async function consume(kafka: Kafka): Promise<void> {
   const consumer = kafka.consumer({ groupId: 'golden-kafkajs', heartbeatInterval: 300 });
   await consumer.connect();
   await consumer.subscribe({ topics: ['golden-none', 'golden-gzip'], fromBeginning: true });
-  await consumer.run({ autoCommit: true, autoCommitThreshold: 3, eachMessage: async () => pause(20) });
-  await pause(3_000);
+  await consumer.run({ autoCommit: true, autoCommitThreshold: 3, eachMessage: async () => sleep(20) });
+  await sleep(3_000);
   await consumer.disconnect();
 }
 

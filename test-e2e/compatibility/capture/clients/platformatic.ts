@@ -1,7 +1,8 @@
 /** Uses all APIs of the protocol that @platformatic/kafka supports. Usage: platformatic.ts BOOTSTRAP SAMPLES */
 import { type Acl, Admin, Consumer, compressionsAlgorithms, Producer } from '@platformatic/kafka';
+import { sleep } from '../../../support/wait.ts';
 import type { SampleRecord } from '../samples.ts';
-import { attempt, bytesOf, clientArguments, pause, report } from './client.ts';
+import { attempt, bytesOf, clientArguments, report } from './client.ts';
 
 const { bootstrap, samples } = clientArguments();
 const options = { clientId: 'golden-platformatic', bootstrapBrokers: [bootstrap], timeout: 10_000, retries: 2 };
@@ -47,7 +48,7 @@ async function consume(groupProtocol: 'classic' | 'consumer'): Promise<void> {
     maxWaitTime: 500,
   });
   stream.on('data', () => undefined).on('error', (error) => process.stderr.write(`${String(error)}\n`));
-  await pause(3_000);
+  await sleep(3_000);
   await attempt('committed', () =>
     consumer.listCommittedOffsets({ topics: [{ topic: 'golden-none', partitions: [0] }] }),
   );
