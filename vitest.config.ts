@@ -36,7 +36,7 @@ const clients: ViteUserConfig = {
 };
 
 export default defineConfig(({ mode }) => {
-  const isBuilt = mode === 'built' || process.env['OTTLA_TEST_BUILT'] === '1';
+  const isBuilt = mode === 'built';
   return {
     test: {
       // More than the cores, because tests with real nodes wait for disks and elections.

@@ -78,9 +78,9 @@ const nodeLines = [24, 26];
 const nodeTests = [
   'packages/foundation/platform-node',
   'packages/formats/rpc/test/grpc',
-  'packages/programs/node/test/security/tls.test.ts',
-  'packages/programs/node/test/cluster/start-cluster.test.ts',
-  'packages/programs/cli/test/sdk.test.ts',
+  'packages/programs/node/test/security/tls.',
+  'packages/programs/node/test/cluster/start-cluster.',
+  'packages/programs/cli/test/sdk.',
 ];
 
 /** The run has built everything before its first part. */
