@@ -94,9 +94,9 @@ function copying(label: string, unit: string, row: string, peer: string): Compar
     label,
     scenario: 'mirror',
     unit,
-    ottla: measure(`${row}, link`),
+    ottla: measure(`${row}, mirror`),
     peer: measure(`${row}, ${peer}`),
-    ratio: measure(`${row}, link to ${peer}`),
+    ratio: measure(`${row}, mirror to ${peer}`),
   };
 }
 
@@ -283,7 +283,7 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
   },
   {
     heading: 'Copying from Kafka',
-    text: 'Both copy a backlog into an Ottla node. The costs of the link are those of the whole node; those of MirrorMaker 2 are only those of its JVM.',
+    text: "Both copy a backlog into an Ottla node. For Ottla's mirror, the costs are those of the whole node. For MirrorMaker 2, only its JVM counts.",
     peerName: 'MirrorMaker',
     rows: [
       copying('copying a backlog', 'MB/s', '1 KiB, rate', 'MirrorMaker'),

@@ -1,4 +1,4 @@
-/** The cost of a standby for its primary, beside that of a link. Each run has new nodes, and the two kinds take turns. */
+/** The cost of a standby for its primary, beside that of a mirror. Each run has new nodes, and the two kinds take turns. */
 import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
 import { createNodeRandomness } from '@ottla/platform-node';

@@ -1,6 +1,6 @@
 /**
- * A link beside MirrorMaker 2. Both copy the same backlog from one Kafka broker, one after the other, each into an Ottla node of its own.
- * Both keep running between the rounds, so they are warm: the link is paused, and MirrorMaker's process is suspended.
+ * An Ottla mirror beside MirrorMaker 2. Both copy the same backlog from one Kafka broker, one after the other, each into an Ottla node of its own.
+ * Both keep running between the rounds, so they are warm: the mirror is paused, and MirrorMaker's process is suspended.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -57,7 +57,7 @@ const countedProcesses: Table = {
   note: 'The source counts for neither. Records are uncompressed, there is no TLS, and both targets sync to disk. MirrorMaker has the Java flags of its script, two tasks, and larger batches and socket buffers than by default. Memory is the peak of resident memory',
   columns: ['name', 'processes'],
   rows: [
-    ['link', 'the whole Ottla node, which fetches and stores the records'],
+    ['mirror', 'the whole Ottla node, which fetches and stores the records'],
     ['MirrorMaker with its target', 'the JVM, and the Ottla node that stores the records: the same job'],
     ['MirrorMaker alone', 'the JVM, which stores nothing'],
   ],
@@ -65,7 +65,7 @@ const countedProcesses: Table = {
 
 export const mirrorScenario: Scenario = {
   name: 'mirror',
-  about: 'the copy of a backlog from Kafka by a link and by MirrorMaker 2: rate, processor time and memory',
+  about: 'the copy of a backlog from Kafka by a mirror and by MirrorMaker 2: rate, processor time and memory',
   peer: `MirrorMaker ${connectorsVersion}`,
   run: async (context) => {
     const kafkaJars = await findKafka(context.progress);
@@ -112,7 +112,7 @@ async function compare(
       for (const copier of round % 2 === 0 ? [maker, link] : [link, maker])
         (copier === link ? ours : theirs).push(await copy(copier, total));
       progress(
-        `${label}, round ${round}: link ${ours[round]?.seconds.toFixed(1)} s, MirrorMaker ${theirs[round]?.seconds.toFixed(1)} s`,
+        `${label}, round ${round}: mirror ${ours[round]?.seconds.toFixed(1)} s, MirrorMaker ${theirs[round]?.seconds.toFixed(1)} s`,
       );
     }
     measures.push(...measuresOf(label, records * recordBytes, ours.slice(1), theirs.slice(1)));
@@ -146,11 +146,11 @@ function measuresOf(label: string, bytes: number, ours: readonly Run[], theirs: 
       'MirrorMaker alone': sums(theirs, 1),
     });
     return [
-      { name: `${label}, ${name}, link`, unit, value: spreadOf(sums(ours, 1)) },
+      { name: `${label}, ${name}, mirror`, unit, value: spreadOf(sums(ours, 1)) },
       ...peers.flatMap(([peer, values]) => [
         { name: `${label}, ${name}, ${peer}`, unit, value: spreadOf(values) },
         {
-          name: `${label}, ${name}, link to ${peer}`,
+          name: `${label}, ${name}, mirror to ${peer}`,
           unit: '×',
           value: ratiosOf(sums(ours, 1), values),
           wanted: '<= 0.333',
@@ -159,10 +159,10 @@ function measuresOf(label: string, bytes: number, ours: readonly Run[], theirs: 
     ];
   };
   return [
-    { name: `${label}, rate, link`, unit: 'MB/s', value: spreadOf(rates(ours)) },
+    { name: `${label}, rate, mirror`, unit: 'MB/s', value: spreadOf(rates(ours)) },
     { name: `${label}, rate, MirrorMaker`, unit: 'MB/s', value: spreadOf(rates(theirs)) },
     {
-      name: `${label}, rate, link to MirrorMaker`,
+      name: `${label}, rate, mirror to MirrorMaker`,
       unit: '×',
       value: ratiosOf(rates(ours), rates(theirs)),
       wanted: '>= 2',
