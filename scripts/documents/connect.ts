@@ -20,7 +20,7 @@ export function connectDocument(): string {
   metrics.close();
   return page(
     'Connect',
-    'The settings of connectors, converters and transforms. The [guide](../guides/connect.md) says how to use them. Any other key is refused by name. Durations and sizes may have units: `30s`, `8MiB`.',
+    'This page lists the settings of connectors, converters and transforms. The [guide](../guides/connect.md) explains how to use them. Any other key is rejected with an error that identifies it. Durations and sizes can have units, such as `30s` or `8MiB`.',
     '## All connectors',
     ...settingsOf(commonSettings),
     ...pluginKinds.flatMap((kind) => [
@@ -28,7 +28,7 @@ export function connectDocument(): string {
       ...all.filter((plugin) => plugin.kind === kind).flatMap(sectionOf),
     ]),
     '## Metrics',
-    'A worker serves them and those of its process at `/metrics`. That route, `/health` and `/livez` need no login.',
+    'A worker serves these metrics and its process metrics at `/metrics`. The `/metrics`, `/health` and `/livez` routes need no authentication.',
     table(
       ['metric', 'labels', 'meaning'],
       metrics.declared().map(({ name, labels, help }) => [code(name), codes(labels), help]),
@@ -43,7 +43,12 @@ export function connectDocument(): string {
 
 function sectionOf(plugin: Plugin): string[] {
   const { name, doc, classNames = [] } = plugin;
-  return [`### ${name}`, doc, ...(classNames.length > 0 ? [`Also: ${codes(classNames)}.`] : []), ...settingsOf(plugin)];
+  return [
+    `### ${name}`,
+    doc,
+    ...(classNames.length > 0 ? [`Java class names: ${codes(classNames)}.`] : []),
+    ...settingsOf(plugin),
+  ];
 }
 
 function settingsOf({
@@ -57,9 +62,9 @@ function settingsOf({
   const refused = Object.entries(unsupported).map(([key, advice]) => [code(key), advice]);
   return [
     rows.length > 0 ? table(['setting', 'type', 'default', 'meaning'], rows) : '',
-    only.length > 0 ? `Accepted only as: ${only.join(', ')}.` : '',
-    ignored.length > 0 ? `Accepted without effect: ${codes(ignored)}.` : '',
-    refused.length > 0 ? table(['not supported', 'instead'], refused) : '',
+    only.length > 0 ? `Accepted only with these values: ${only.join(', ')}.` : '',
+    ignored.length > 0 ? `Accepted but ignored: ${codes(ignored)}.` : '',
+    refused.length > 0 ? table(['not supported', 'details'], refused) : '',
   ].filter((part) => part !== '');
 }
 
@@ -73,7 +78,7 @@ function rowOf(name: string, setting: Setting): string[] {
     code(type === 'map' ? `${name}.*` : name),
     kind,
     fallback,
-    aliases.length > 0 ? `${doc} Also: ${codes(aliases)}.` : doc,
+    aliases.length > 0 ? `${doc} Also accepted as ${codes(aliases)}.` : doc,
   ];
 }
 

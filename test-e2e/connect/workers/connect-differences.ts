@@ -9,13 +9,17 @@ export interface RestDifference {
 }
 
 export const restDifferences: readonly RestDifference[] = [
-  { route: '', fields: ['version', 'commit', 'worker_id'], reason: 'They describe Ottla and its workers.' },
-  { route: '', fields: ['message'], reason: 'Errors have the same status and `error_code`, and our own text.' },
-  { route: '/tasks', fields: ['config'], reason: "A task has its connector's config." },
+  { route: '', fields: ['version', 'commit', 'worker_id'], reason: 'These fields describe Ottla and its workers.' },
+  {
+    route: '',
+    fields: ['message'],
+    reason: 'Errors have the same status and `error_code` as in Kafka Connect, but different message text.',
+  },
+  { route: '/tasks', fields: ['config'], reason: "A task's config is the same as its connector's." },
   {
     route: '/connector-plugins',
     fields: ['[]'],
-    reason: 'Plug-ins are listed by their own names, with `doc`. Java class names work in configs and paths.',
+    reason: 'Plug-ins are listed by their Ottla names, with a `doc` field. Java class names work in configs and paths.',
   },
   {
     route: '/validate',
@@ -23,29 +27,37 @@ export const restDifferences: readonly RestDifference[] = [
     reason:
       'The settings are those on this page, and unknown keys are errors. `?check=true` adds the `findings` of `ottla connect check`.',
   },
-  { route: '/config', fields: [], reason: 'Secrets are `********`. A request that returns the mask keeps the secret.' },
-  { route: '/status', fields: [], reason: 'A task has `warnings` while there is something that it cannot carry.' },
+  {
+    route: '/config',
+    fields: [],
+    reason: 'Secrets are masked as `********`. If a request sends the mask back, the stored secret is kept.',
+  },
+  { route: '/status', fields: [], reason: 'A task reports `warnings` while there is data that it cannot transfer.' },
   {
     route: '/status',
     fields: [],
     reason:
-      'A failed task restarts by itself. `trace` is the cause without a stack, also while a running task repeats a call.',
+      'A failed task restarts automatically. `trace` contains the cause without a stack trace, and is also set while a running task retries a call.',
   },
   {
     route: '/group',
     fields: [],
-    reason: 'Only Ottla has it. `group_id` is the consumer group of a sink, and null for a source.',
+    reason: 'This route exists only in Ottla. `group_id` is the consumer group of a sink, and null for a source.',
   },
   {
     route: '/restart',
     fields: [],
-    reason: 'A connector has no instance beside its tasks, so a plain restart restarts them.',
+    reason: 'A connector has no running instance apart from its tasks, so a plain restart restarts the tasks.',
   },
   {
     route: '/offsets',
     fields: ['line', 'unterminated', 'fingerprint'],
-    reason: 'The position in a file has further fields, which detect a replaced file.',
+    reason: 'A file position has additional fields, which are used to detect a replaced file.',
   },
-  { route: '/connectors', fields: [], reason: 'A body that cannot be read gets 400, where Kafka Connect answers 500.' },
-  { route: '/admin/loggers', fields: [], reason: 'It is not served; use `--log-level`.' },
+  {
+    route: '/connectors',
+    fields: [],
+    reason: 'A request body that cannot be parsed gets a 400 response, where Kafka Connect returns 500.',
+  },
+  { route: '/admin/loggers', fields: [], reason: 'This route is not available. Use `--log-level` instead.' },
 ];

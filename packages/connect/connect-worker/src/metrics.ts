@@ -15,7 +15,7 @@ export function connectMetrics(metrics: Metrics): ConnectMetrics {
   const counter = (name: string, help: string): Counter<'connector'> =>
     metrics.counter({ name: `ottla_connect_${name}_total`, help, labels: ['connector'] });
   const tasks: ConnectMetrics['tasks'] = new Set();
-  const help = 'Tasks of this worker, by their state.';
+  const help = 'Tasks on this worker, by state.';
   metrics.reading({ name: 'ottla_connect_tasks', help, labels: ['connector', 'state'] }, (report) => {
     for (const connector of new Set([...tasks].map((task) => task.connector))) {
       const states = [...tasks].filter((task) => task.connector === connector).map(({ status }) => status.state);
@@ -24,11 +24,11 @@ export function connectMetrics(metrics: Metrics): ConnectMetrics {
     }
   });
   return {
-    records: counter('records', 'Records that a source has committed, or that a sink has been given.'),
-    bytes: counter('bytes', 'Bytes of the keys and values of these records.'),
+    records: counter('records', 'Records committed by a source or delivered to a sink.'),
+    bytes: counter('bytes', 'Key and value bytes committed by a source or delivered to a sink.'),
     skipped: counter('skipped_records', 'Bad records that were skipped or sent to the dead-letter topic.'),
     missed: counter('missed_records', 'Offsets that were deleted from their topic before a sink had read them.'),
-    failures: counter('task_failures', 'Failures of tasks. Each is followed by a restart.'),
+    failures: counter('task_failures', 'Task failures. Each is followed by a restart.'),
     tasks,
   };
 }

@@ -169,7 +169,7 @@ test('the keys of Debezium 1 are taken, and a real key that is missing is not ca
 
   expect(problems({ 'snapshot.mode': 'schema_only' })).toBe('');
   expect(problems({ 'snapshot.delay.ms': '1' })).toBe(
-    'snapshot.delay.ms is not supported. It is a setting of Debezium that Ottla lacks.',
+    'snapshot.delay.ms is not supported. Ottla does not support this Debezium setting.',
   );
   expect(problems({ 'value.converter': 'io.debezium.converters.CloudEventsConverter' })).not.toMatch(/spelling|mean/);
 });
@@ -200,5 +200,5 @@ test('the first group that matches gives a new topic its settings', () => {
     { partitions: '2' },
     { partitions: '5', 'cleanup.policy': 'compact' },
   ]);
-  expect(() => pipelineOf({ ...config, 'topic.creation.groups': 'logs' }, scope)).toThrow('add its group');
+  expect(() => pipelineOf({ ...config, 'topic.creation.groups': 'logs' }, scope)).toThrow('add the group');
 });

@@ -32,7 +32,7 @@ const formats = ['json', 'avro'] as const;
 
 export const cloudEventsConverter: ConverterPlugin = defineConverter({
   name: 'cloudevents',
-  doc: "Change events as CloudEvents. The row is in `data`, and the event's `op` and `source` become attributes. The `id` is Debezium's, with a digest of the data where several rows share it. A sink gets the whole CloudEvent, without a schema.",
+  doc: "Writes change events as CloudEvents. The row is in `data`, and the event's `op` and `source` become attributes. The `id` is the same as Debezium's, plus a digest of the data where several rows could share an id. A sink receives the whole CloudEvent, without a schema.",
   classNames: ['io.debezium.converters.CloudEventsConverter'],
   settings: {
     'serializer.type': { type: 'enum', allowed: formats, default: 'json', doc: 'The format of the event.' },
@@ -40,20 +40,23 @@ export const cloudEventsConverter: ConverterPlugin = defineConverter({
       type: 'enum',
       allowed: formats,
       default: 'json',
-      doc: 'The format of `data`. In an event of Avro it must be Avro.',
+      doc: 'The format of `data`. It must be Avro if the event is Avro.',
     },
-    'json.schemas.enable': { type: 'boolean', default: true, doc: 'Whether `data` in JSON has its schema with it.' },
-    'avro.schema.registry.url': { type: 'string', doc: "The registry for Avro. Default: the worker's own." },
+    'json.schemas.enable': { type: 'boolean', default: true, doc: 'Whether JSON `data` includes its schema.' },
+    'avro.schema.registry.url': {
+      type: 'string',
+      doc: "The schema registry for Avro. Default: the worker's own registry.",
+    },
     'extension.attributes.enable': {
       type: 'boolean',
       default: true,
-      doc: 'Whether the event has the attributes `iodebezium…`.',
+      doc: 'Whether the event includes the `iodebezium…` attributes.',
     },
   },
   unsupported: Object.fromEntries(
     ['metadata.source', 'opentelemetry.*', 'schema.*', 'avro.*', 'json.*'].map((key) => [
       key,
-      'It is a setting of Debezium that Ottla lacks.',
+      'Ottla does not support this Debezium setting.',
     ]),
   ),
   validate: (config) =>

@@ -36,7 +36,7 @@ function shown(schema: Schema | undefined, value: unknown): string {
 
 export const bytesConverter: ConverterPlugin = defineConverter({
   name: 'bytes',
-  doc: 'Bytes as they are.',
+  doc: 'Passes bytes through unchanged.',
   classNames: ['org.apache.kafka.connect.converters.ByteArrayConverter'],
   settings: {},
   ignored: ['schemas.enable', 'converter.type'],

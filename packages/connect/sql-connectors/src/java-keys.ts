@@ -1,7 +1,7 @@
 /** The keys of Debezium and of Confluent's JDBC connectors that these connectors lack. They are no misspellings of others. */
 
 const lacking = (owner: string, keys: string): Record<string, string> =>
-  Object.fromEntries(keys.split(/\s+/).map((key) => [key, `It is a setting of ${owner} that Ottla lacks.`]));
+  Object.fromEntries(keys.split(/\s+/).map((key) => [key, `Ottla does not support this ${owner} setting.`]));
 
 export const debeziumKeys: Readonly<Record<string, string>> = lacking(
   'Debezium',
@@ -21,14 +21,14 @@ export const debeziumKeys: Readonly<Record<string, string>> = lacking(
 );
 
 export const jdbcSourceKeys: Readonly<Record<string, string>> = lacking(
-  "Confluent's JDBC source",
+  'Confluent JDBC source',
   `catalog.pattern schema.pattern numeric.precision.mapping query.suffix query.retry.attempts timestamp.initial
   timestamp.granularity timestamp.columns.mapping incrementing.column.mapping transaction.isolation.mode
   jdbc.credentials.provider.*`,
 );
 
 export const jdbcSinkKeys: Readonly<Record<string, string>> = lacking(
-  "Debezium's or Confluent's JDBC sink",
+  'Debezium or Confluent JDBC sink',
   `collection.naming.strategy column.naming.strategy table.naming.strategy field.exclude.list table.types date.timezone
   timestamp.fields.list timestamp.precision.mode trim.sensitive.log dialect.postgres.* dialect.sqlserver.* mssql.*
   jdbc.credentials.provider.*`,

@@ -59,14 +59,14 @@ const debezium = {
   unsupported: {
     ...debeziumKeys,
     'signal.*':
-      'A table that is added to table.include.list is copied without a signal, and ottla connect snapshot copies one again.',
-    'heartbeat.action.query': 'The position also moves while the captured tables are quiet.',
+      'You do not need signals: a table is copied when you add it to table.include.list, and ottla connect snapshot copies a table again.',
+    'heartbeat.action.query': 'The position advances even while the captured tables are idle.',
   },
 };
 
 const postgresSource = defineSource({
   name: 'postgres-source',
-  doc: "Copies tables of PostgreSQL, then publishes their changes from logical replication, in Debezium's format.",
+  doc: "Copies PostgreSQL tables, then publishes their changes from logical replication, in Debezium's format.",
   classNames: [debeziumPostgres],
   presets: { [debeziumPostgres]: { 'slot.name': 'debezium', 'publication.name': 'dbz_publication' } },
   settings: {
@@ -76,19 +76,19 @@ const postgresSource = defineSource({
     ...changeSettings,
     'slot.name': {
       type: 'string',
-      doc: "The replication slot. Default: `ottla_` and the connector's name. Drop it when you delete the connector.",
+      doc: "The replication slot. Default: `ottla_` followed by the connector's name. Drop the slot when you delete the connector.",
     },
-    'publication.name': { type: 'string', doc: "The publication. Default: `ottla_` and the connector's name." },
+    'publication.name': { type: 'string', doc: "The publication. Default: `ottla_` followed by the connector's name." },
     'publication.autocreate.mode': {
       type: 'enum',
       default: 'filtered',
       allowed: ['filtered', 'all_tables', 'disabled'],
-      doc: '`filtered` adds the captured tables to the publication, also later ones. `all_tables` needs a superuser.',
+      doc: '`filtered` adds the captured tables to the publication, including those that are captured later. `all_tables` requires a superuser.',
     },
     'slot.failover': {
       type: 'boolean',
       default: false,
-      doc: 'Whether standby servers keep a copy of the slot, so that the source continues on a promoted one. It needs PostgreSQL 17.',
+      doc: "Whether PostgreSQL's standby servers keep a copy of the slot, so that the source can continue after one is promoted. Requires PostgreSQL 17.",
     },
     ...typeSettings,
     ...tlsFileSettings,
@@ -117,7 +117,7 @@ const postgresSource = defineSource({
 
 const mysqlSource = defineSource({
   name: 'mysql-source',
-  doc: "Copies tables of MySQL or MariaDB, then publishes their changes from the binary log, in Debezium's format.",
+  doc: "Copies MySQL or MariaDB tables, then publishes their changes from the binary log, in Debezium's format.",
   classNames: ['io.debezium.connector.mysql.MySqlConnector', 'io.debezium.connector.mariadb.MariaDbConnector'],
   settings: {
     ...serverSettings,
@@ -126,7 +126,7 @@ const mysqlSource = defineSource({
       type: 'long',
       min: 1,
       max: 2 ** 32 - 1,
-      doc: "A number that no other replica of the server has. Default: one made from the connector's name.",
+      doc: "A server id that no other replica of the database uses. Default: derived from the connector's name.",
     },
     ...changeSettings,
     ...typeSettings,
@@ -142,7 +142,7 @@ const mysqlSource = defineSource({
 
 const sqlSource = defineSource({
   name: 'sql-source',
-  doc: 'Polls tables or views of PostgreSQL, MySQL or MariaDB for new rows, by a growing column or a timestamp.',
+  doc: 'Polls PostgreSQL, MySQL or MariaDB tables or views for new rows, using an incrementing column or a timestamp.',
   classNames: [confluentSource],
   presets: { [confluentSource]: { 'time.precision.mode': 'connect' } },
   settings: { ...urlSettings, ...pollingSettings, ...typeSettings, ...tlsFileSettings },
@@ -182,7 +182,7 @@ const sqlSource = defineSource({
 
 const sqlSink = defineSink({
   name: 'sql-sink',
-  doc: "Writes records or Debezium's change events to tables of PostgreSQL, MySQL or MariaDB, each once.",
+  doc: 'Writes records or Debezium change events exactly once to PostgreSQL, MySQL or MariaDB tables.',
   classNames: [confluentSink, debeziumSink],
   presets: {
     [confluentSink]: {

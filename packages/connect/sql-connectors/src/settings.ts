@@ -5,8 +5,8 @@ export const offsetsTableDefault = 'ottla_connect_offsets';
 
 export const serverSettings = {
   'database.hostname': { type: 'string', required: true, doc: 'The host of the database.' },
-  'database.user': { type: 'string', required: true, doc: 'The user of the database.' },
-  'database.password': { type: 'password', doc: 'The password of the user.' },
+  'database.user': { type: 'string', required: true, doc: 'The database user.' },
+  'database.password': { type: 'password', doc: "The user's password." },
   'database.sslmode': {
     type: 'enum',
     default: 'prefer',
@@ -24,12 +24,15 @@ export const serverSettings = {
       'verify_identity',
     ],
     aliases: ['database.ssl.mode'],
-    doc: "Whether to use TLS. Only the `verify` modes check the server's certificate. MySQL's words mean the same.",
+    doc: "Whether to use TLS. Only the `verify` modes check the server's certificate. MySQL's mode names are accepted as synonyms.",
   },
 } as const;
 
 export const tlsFileSettings = {
-  'database.sslrootcert': { type: 'path', doc: "A PEM file with the authority of the server's certificate." },
+  'database.sslrootcert': {
+    type: 'path',
+    doc: "A PEM file with the certificate authority (CA) that signed the server's certificate.",
+  },
   'database.sslcert': { type: 'path', doc: "A PEM file with the client's certificate." },
   'database.sslkey': { type: 'path', doc: "A PEM file with the client's key." },
 } as const;
@@ -38,15 +41,19 @@ export const urlSettings = {
   'connection.url': {
     type: 'string',
     required: true,
-    doc: '`postgresql://HOST:PORT/DATABASE`, `mysql://…` or `mariadb://…`. It may begin with `jdbc:`, and end in `?sslmode=verify-full`.',
+    doc: 'The database URL: `postgresql://HOST:PORT/DATABASE`, `mysql://…` or `mariadb://…`. It may start with `jdbc:`, and end in `?sslmode=verify-full`.',
   },
-  'connection.user': { type: 'string', aliases: ['connection.username'], doc: 'The user, unless the URL has one.' },
-  'connection.password': { type: 'password', doc: 'The password of the user.' },
+  'connection.user': {
+    type: 'string',
+    aliases: ['connection.username'],
+    doc: 'The user name, if the URL does not include one.',
+  },
+  'connection.password': { type: 'password', doc: "The user's password." },
   'db.timezone': {
     type: 'string',
     default: 'UTC',
     aliases: ['use.time.zone', 'database.time_zone'],
-    doc: 'The zone of timestamp columns that have none, such as `Europe/Berlin`. Records have UTC. When summer time ends, a column cannot tell the two passes of the repeated hour apart, and both count as the same one.',
+    doc: 'The time zone to assume for timestamp columns without one, such as `Europe/Berlin`. Records use UTC. When daylight saving time ends, such a column cannot distinguish the two occurrences of the repeated hour, so both are treated as the same hour.',
   },
 } as const;
 
@@ -55,24 +62,24 @@ export const typeSettings = {
     type: 'enum',
     default: 'precise',
     allowed: ['precise', 'double', 'string'],
-    doc: 'The form of decimals. JSON has a `precise` one as Base64.',
+    doc: 'How decimals are represented. In JSON, a `precise` decimal is written as Base64.',
   },
   'time.precision.mode': {
     type: 'enum',
     allowed: ['adaptive', 'adaptive_time_microseconds', 'connect', 'isostring'],
-    doc: 'By default, times keep the precision of their column. `connect` cuts them to milliseconds, and `isostring` writes them as ISO 8601.',
+    doc: 'By default, times keep the precision of their column. `connect` truncates them to milliseconds, and `isostring` writes them as ISO 8601 strings.',
   },
   'interval.handling.mode': {
     type: 'enum',
     default: 'numeric',
     allowed: ['numeric', 'string'],
-    doc: "PostgreSQL's intervals as microseconds, with 30.4375 days in a month, or exactly, as ISO 8601.",
+    doc: 'How PostgreSQL intervals are represented. `numeric` uses microseconds, and counts a month as 30.4375 days. `string` uses ISO 8601, and is exact.',
   },
   'bigint.unsigned.handling.mode': {
     type: 'enum',
     default: 'long',
     allowed: ['long', 'precise'],
-    doc: "MySQL's `BIGINT UNSIGNED` as `int64`, which refuses values from 2^63 on, or as a decimal.",
+    doc: "How MySQL's `BIGINT UNSIGNED` is represented. `long` uses `int64`, and rejects values of 2^63 or more. `precise` uses a decimal.",
   },
 } as const;
 
@@ -81,18 +88,18 @@ export const changeSettings = {
     type: 'string',
     required: true,
     aliases: ['database.server.name'],
-    doc: 'The events of a table go to the topic `PREFIX.SCHEMA.TABLE`.',
+    doc: "The prefix for topic names. A table's events go to the topic `PREFIX.SCHEMA.TABLE`.",
   },
   'topic.name.adjustment.mode': {
     type: 'enum',
     default: 'underscore',
     allowed: ['underscore', 'unicode'],
-    doc: 'A character that a topic cannot have becomes `_`, or `_u` and its four hexadecimal digits. Two tables with one topic are refused.',
+    doc: 'How to replace a character that is not allowed in topic names. `underscore` writes `_`, and `unicode` writes `_u` followed by four hexadecimal digits. Two tables that map to the same topic are rejected.',
   },
   'schema.include.list': {
     type: 'list',
     aliases: ['database.include.list', 'schema.whitelist', 'database.whitelist'],
-    doc: 'Regular expressions for the schemas, in MySQL the databases, to read. Default: all.',
+    doc: 'Regular expressions for the schemas (databases in MySQL) to read. Default: all.',
   },
   'schema.exclude.list': {
     type: 'list',
@@ -112,28 +119,28 @@ export const changeSettings = {
   'column.include.list': {
     type: 'list',
     aliases: ['column.whitelist'],
-    doc: 'Regular expressions for the columns of values, as `SCHEMA.TABLE.COLUMN`. Default: all.',
+    doc: 'Regular expressions for the columns to include in record values, as `SCHEMA.TABLE.COLUMN`. Default: all.',
   },
   'column.exclude.list': {
     type: 'list',
     aliases: ['column.blacklist'],
-    doc: 'Regular expressions for columns to leave out of values.',
+    doc: 'Regular expressions for columns to leave out of record values.',
   },
   'column.mask.with': {
     type: 'map',
-    doc: '`column.mask.with.N.chars` has regular expressions for columns of text whose values become N asterisks.',
+    doc: 'Set `column.mask.with.N.chars` to regular expressions for text columns. Their values are replaced with N asterisks.',
   },
   'column.mask.hash': {
     type: 'map',
-    doc: "`column.mask.hash.v2.SHA-256.with.salt.SALT` has regular expressions for columns of text whose values become their hash, cut to the column's length. Without `v2.`, it is Debezium's first form. The salt is visible wherever the config is.",
+    doc: "Set `column.mask.hash.v2.SHA-256.with.salt.SALT` to regular expressions for text columns. Their values are replaced with a hash, truncated to the column's length. Without `v2.`, the first version of Debezium's hashing is used. Anyone who can see the config can see the salt.",
   },
   'column.truncate.to': {
     type: 'map',
-    doc: '`column.truncate.to.N.chars` has regular expressions for columns of text that are cut to N characters.',
+    doc: 'Set `column.truncate.to.N.chars` to regular expressions for text columns. Their values are truncated to N characters.',
   },
   'message.key.columns': {
     type: 'string',
-    doc: 'Other keys than the primary keys, like `public.orders:id,line;public.users:email`. The tables are regular expressions.',
+    doc: 'The columns to use as the record key instead of the primary key, for example `public.orders:id,line;public.users:email`. The table names are regular expressions.',
   },
   'snapshot.mode': {
     type: 'enum',
@@ -150,41 +157,41 @@ export const changeSettings = {
       'recovery',
       'schema_only_recovery',
     ],
-    doc: '`initial` and `exported` copy each table once, also one that is included later. `initial_only` then ends. `when_needed` copies again if a start finds that the slot or the file with its position is gone, and `always` at each start. The others read only changes.',
+    doc: 'When tables are copied. `initial` and `exported` copy each table once, including tables that you include later. `initial_only` stops after the copy. `when_needed` copies again at startup if the replication slot or the log file with the stored position is gone. `always` copies at every start. The other modes read only changes.',
   },
   'snapshot.vanished.keys': {
     type: 'enum',
     default: 'warn',
     allowed: ['warn', 'delete'],
-    doc: 'What a snapshot at a start does if the topic already has keys that the table lacks. `delete` publishes a delete event for each. Choose it only if nobody else writes the topic.',
+    doc: 'What a snapshot at startup does if the topic has keys that are not in the table. `delete` publishes a delete event for each of them. Choose it only if nothing else writes to the topic.',
   },
   'snapshot.auto': {
     type: 'boolean',
-    doc: 'Whether the source copies a table again by itself when its rows have changed without events. Default: true, except for a connector whose offsets began with version 0.4 or older, with the transform `outbox`, and with a `snapshot.mode` that reads only changes.',
+    doc: 'Whether the source automatically copies a table again when its rows have changed without producing events. Default: true, unless the connector first stored offsets under version 0.4 or older, uses the `outbox` transform, or has a `snapshot.mode` that reads only changes.',
   },
   'snapshot.auto.interval.ms': {
     type: 'duration',
     default: 60_000,
     min: 0,
-    doc: 'The least time between two automatic copies of a table. Unless it is 0, the source also waits ten times as long as the last copy took.',
+    doc: 'The minimum time between two automatic copies of a table. Unless this is 0, the source also waits at least ten times as long as the last copy took.',
   },
   'snapshot.auto.rows.per.second': {
     type: 'int',
     default: 10_000,
     min: 1,
-    doc: 'The most rows that an automatic copy reads in a second. That includes the first copy of a large table that joins a running source.',
+    doc: 'The maximum number of rows that an automatic copy reads per second. The limit also applies to the first copy of a large table that is added to a running source.',
   },
   'snapshot.delete.max.percent': {
     type: 'int',
     default: 25,
     min: 0,
     max: 100,
-    doc: 'If a table lacks more than this share of its copy, and more than ten keys, only `ottla connect snapshot --force` deletes them. With 0 that holds for every key, and with 100 for none.',
+    doc: 'Limits how many keys a copy may delete. If more than this percentage of the keys in the topic, and more than ten keys, are missing from the table, only `ottla connect snapshot --force` deletes them. 0 always requires `--force`, and 100 never does.',
   },
   'include.schema.changes': {
     type: 'boolean',
     default: false,
-    doc: 'There is no topic of DDL statements. `true` is taken, with a warning.',
+    doc: 'Ottla does not publish DDL statements to a topic. `true` is accepted, with a warning.',
   },
   'tombstones.on.delete': { type: 'boolean', default: true, doc: 'Whether a tombstone follows each delete event.' },
   'skipped.operations': {
@@ -198,13 +205,13 @@ export const changeSettings = {
     default: 1000,
     min: 1,
     max: 100_000,
-    doc: 'The source stops reading its connection while this many rows wait.',
+    doc: 'The source pauses reading from the database while this many rows are waiting.',
   },
   'heartbeat.interval.ms': {
     type: 'duration',
     default: 5000,
     min: 0,
-    doc: 'How often the position is stored while only other tables change, so that the server can remove its log. New tables are looked for as often.',
+    doc: 'How often the position is stored while only uncaptured tables change, so that the server can remove its old log. The source checks for new tables at the same interval.',
   },
 } as const;
 
@@ -217,13 +224,13 @@ export const pollingSettings = {
   query: {
     type: 'string',
     default: '',
-    doc: 'A `SELECT` to read instead of tables. Its rows have no key, and go to the topic `topic.prefix`.',
+    doc: 'A `SELECT` statement to poll instead of tables. Its rows have no key, and `topic.prefix` is the full name of their topic.',
   },
   'numeric.mapping': {
     type: 'enum',
     default: 'none',
     allowed: ['none', 'precision_only', 'best_fit', 'best_fit_eager_double'],
-    doc: "PostgreSQL's `numeric` of up to 18 digits becomes an integer if it has no fraction. Otherwise `best_fit` makes it a `float64`, and the last value does so for any length. As with Confluent's connector, MySQL's `DECIMAL` does not change.",
+    doc: "How PostgreSQL's `numeric` columns are represented. In every mode except `none`, a column with up to 18 digits and no fractional part becomes an integer. A column with a fractional part becomes a `float64` with `best_fit` (up to 18 digits) or `best_fit_eager_double` (any length). As with Confluent's connector, MySQL's `DECIMAL` is not affected.",
   },
   'table.exclude.list': {
     type: 'list',
@@ -233,18 +240,18 @@ export const pollingSettings = {
   'topic.prefix': {
     type: 'string',
     default: '',
-    doc: "The rows go to the topic with this text before the table's name.",
+    doc: "The prefix for topic names. A table's rows go to the topic whose name is this prefix followed by the table's name.",
   },
   mode: {
     type: 'enum',
     required: true,
     allowed: ['incrementing', 'timestamp', 'timestamp+incrementing', 'bulk'],
-    doc: 'The columns that show which rows are new. `bulk` reads all rows each time.',
+    doc: 'Which columns are used to detect new rows. `bulk` reads all rows on every poll.',
   },
   'incrementing.column.name': {
     type: 'string',
     default: '',
-    doc: 'A unique column that grows. Default: the primary key. A row is missed if it commits after one with a greater value was read.',
+    doc: 'A unique column whose value increases with each new row. Default: the primary key. A row is missed if it commits after a row with a greater value has been read.',
   },
   'timestamp.column.name': {
     type: 'string',
@@ -255,15 +262,15 @@ export const pollingSettings = {
     type: 'duration',
     default: 0,
     min: 0,
-    doc: 'Only rows of this age are read. Set it above the length of transactions, whose rows may otherwise be missed.',
+    doc: "Rows are read only once they are at least this old. Set it higher than the duration of your longest transaction, or that transaction's rows may be missed.",
   },
-  'poll.interval.ms': { type: 'duration', default: 5000, min: 1, doc: 'How often each table is asked.' },
+  'poll.interval.ms': { type: 'duration', default: 5000, min: 1, doc: 'How often each table is polled.' },
   'batch.max.rows': {
     type: 'int',
     default: 1000,
     min: 1,
     max: 100_000,
-    doc: 'The source stops reading its connection while this many rows wait.',
+    doc: 'The source pauses reading from the database while this many rows are waiting.',
   },
 } as const;
 
@@ -272,34 +279,34 @@ export const sinkSettings = {
     type: 'string',
     default: '${topic}',
     aliases: ['collection.name.format'],
-    doc: '`TABLE` or `SCHEMA.TABLE`. `${topic}` is the topic with `_` for its dots. `${source.table}`, `${source.schema}` and `${source.db}` come from a change event.',
+    doc: 'The target table, as `TABLE` or `SCHEMA.TABLE`. `${topic}` is the topic name with dots replaced by `_`. `${source.table}`, `${source.schema}` and `${source.db}` come from the change event.',
   },
   'table.include.list': {
     type: 'list',
-    doc: 'Regular expressions for the tables that records may name, as `SCHEMA.TABLE`. Default: a `${source.…}` must also be in the name of the topic.',
+    doc: 'Regular expressions for the tables that records may be written to, as `SCHEMA.TABLE`. By default, the value of each `${source.…}` placeholder must also appear in the topic name.',
   },
   'insert.mode': {
     type: 'enum',
     default: 'upsert',
     allowed: ['upsert', 'insert', 'update'],
-    doc: 'The statement for a row. `upsert` inserts records without a key.',
+    doc: 'The kind of SQL statement that writes each row. With `upsert`, records that have no key are simply inserted.',
   },
   'primary.key.mode': {
     type: 'enum',
     default: 'record_key',
     allowed: ['record_key', 'record_value', 'none'],
     aliases: ['pk.mode'],
-    doc: "The part of the record that has the row's key.",
+    doc: "The part of the record that contains the row's primary key.",
   },
   'primary.key.fields': {
     type: 'list',
     aliases: ['pk.fields'],
-    doc: "The fields of the row's key, or the column for a key that is a single value. Default: all fields of the record's key.",
+    doc: "The fields that make up the primary key, or the column name if the record's key is a single value. Default: all fields of the record's key.",
   },
   'field.include.list': {
     type: 'list',
     aliases: ['fields.whitelist'],
-    doc: 'The fields to write beside the key. Default: all.',
+    doc: 'The fields to write in addition to the key. Default: all.',
   },
   'delete.enabled': {
     type: 'boolean',
@@ -309,13 +316,13 @@ export const sinkSettings = {
   'truncate.enabled': {
     type: 'boolean',
     default: false,
-    doc: 'Whether the event of a `TRUNCATE` deletes all rows. A topic with several partitions waits at that event until its table is rebuilt.',
+    doc: 'Whether a `TRUNCATE` event deletes all rows. If the topic has several partitions, the sink pauses it at that event until its table is rebuilt.',
   },
   'foreign.keys': {
     type: 'enum',
     default: 'enforce',
     allowed: ['enforce', 'ignore'],
-    doc: "Topics keep no order between tables, so a row may come before the one it refers to. `ignore` turns the checks and actions of foreign keys off for the sink's own writes, in PostgreSQL also triggers.",
+    doc: "Changes are not ordered across tables, so a row may arrive before the row that it references. `ignore` turns off foreign key checks and actions for the sink's own writes. In PostgreSQL, it also turns off triggers for those writes.",
   },
   'auto.create': { type: 'boolean', default: true, doc: 'Whether a missing table is created.' },
   'auto.evolve': {
@@ -326,20 +333,26 @@ export const sinkSettings = {
   'auto.migrate': {
     type: 'boolean',
     default: false,
-    doc: 'Whether the sink widens columns and changes primary keys to follow its records. A table that cannot be written then waits with a warning, while the others go on. One task has all partitions of a topic.',
+    doc: 'Whether the sink widens columns and changes primary keys to match its records. If enabled, a table that cannot be written is paused with a warning while the others continue, and one task reads all partitions of a topic.',
   },
   'schema.evolution': {
     type: 'enum',
     allowed: ['none', 'basic'],
     doc: 'Overrides `auto.create` and `auto.evolve`: `basic` allows both.',
   },
-  'batch.size': { type: 'int', default: 5000, min: 1, max: 100_000, doc: 'The most records in one transaction.' },
+  'batch.size': {
+    type: 'int',
+    default: 5000,
+    min: 1,
+    max: 100_000,
+    doc: 'The maximum number of records in one transaction.',
+  },
   'transaction.idle.timeout.ms': {
     type: 'duration',
     default: 60_000,
     min: 1_000,
     max: 86_400_000,
-    doc: 'The database ends a transaction whose worker is silent for this time, so that a frozen task cannot block its successor.',
+    doc: 'The database aborts a transaction if its worker is idle for this long, so that a frozen task cannot block the task that replaces it.',
   },
   'offsets.table': {
     type: 'string',

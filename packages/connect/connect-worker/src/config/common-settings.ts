@@ -2,28 +2,35 @@
 import type { ConfigOf, Configurable } from '@ottla/connect';
 
 const settings = {
-  name: { type: 'string', required: true, doc: 'The name of the connector. Its positions are stored under it.' },
-  'connector.class': { type: 'string', required: true, doc: 'The connector, by its name or by its Java class.' },
-  'tasks.max': { type: 'int', default: 1, min: 1, doc: 'The most tasks that share the work.' },
+  name: { type: 'string', required: true, doc: 'The name of the connector. Its positions are stored under this name.' },
+  'connector.class': {
+    type: 'string',
+    required: true,
+    doc: 'The connector to run, given by its name or its Java class name.',
+  },
+  'tasks.max': { type: 'int', default: 1, min: 1, doc: 'The maximum number of tasks that share the work.' },
   'key.converter': {
     type: 'string',
     default: 'json',
-    doc: 'The format of keys. Its settings begin with `key.converter.`.',
+    doc: 'The converter for keys. Its settings have the prefix `key.converter.`.',
   },
   'value.converter': {
     type: 'string',
     default: 'json',
-    doc: 'The format of values. Its settings begin with `value.converter.`.',
+    doc: 'The converter for values. Its settings have the prefix `value.converter.`.',
   },
   'header.converter': {
     type: 'string',
-    doc: 'The format of headers. Without it, text and bytes stay as they are, and other values become JSON.',
+    doc: 'The converter for headers. By default, text and bytes are left unchanged, and other values become JSON.',
   },
   transforms: {
     type: 'list',
-    doc: 'Names of transforms, in order. Each has `transforms.NAME.type`, its settings, and optionally `predicate` and `negate`.',
+    doc: 'The names of the transforms to apply, in order. Configure each one with `transforms.NAME.type`, its own settings, and optionally `predicate` and `negate`.',
   },
-  predicates: { type: 'list', doc: 'Names of predicates. Each has `predicates.NAME.type` and its settings.' },
+  predicates: {
+    type: 'list',
+    doc: 'The names of the predicates. Configure each one with `predicates.NAME.type` and its own settings.',
+  },
   'errors.tolerance': {
     type: 'enum',
     allowed: ['none', 'all'],
@@ -32,69 +39,72 @@ const settings = {
   },
   'errors.deadletterqueue.topic.name': {
     type: 'string',
-    doc: 'The topic for skipped records. It is created if it is missing.',
+    doc: 'The dead-letter topic, which receives skipped records. It is created if it does not exist.',
   },
   'errors.deadletterqueue.topic.replication.factor': {
     type: 'int',
     default: -1,
     min: -1,
-    doc: 'Its replicas; -1 is the default of the cluster.',
+    doc: "The replication factor of the dead-letter topic. -1 uses the cluster's default.",
   },
   'errors.deadletterqueue.context.headers.enable': {
     type: 'boolean',
     default: true,
-    doc: 'Adds the origin and the error to a dead letter, in headers `__connect.errors.*`.',
+    doc: "Adds the record's origin and the error to each dead-letter record, in the `__connect.errors.*` headers.",
   },
   'errors.retry.timeout': {
     type: 'duration',
     default: 300_000,
     min: -1,
-    doc: 'How long a call is repeated after a temporary error; -1 is for ever. Then the task restarts.',
+    doc: 'How long to retry a call after a temporary error before the task restarts. -1 retries forever.',
   },
   'errors.retry.delay.max.ms': {
     type: 'duration',
     default: 30_000,
     min: 1,
-    doc: 'The longest pause before a repeated call or a restart.',
+    doc: 'The maximum delay before a retry or a restart.',
   },
   'producer.override.compression.type': {
     type: 'enum',
     allowed: ['none', 'gzip', 'snappy', 'lz4', 'zstd'],
     default: 'none',
-    doc: 'The compression of written records.',
+    doc: 'The compression codec for the records that the connector writes.',
   },
   'producer.override.max.request.size': {
     type: 'size',
     default: 1_048_576,
     min: 16_384,
     max: 33_554_432,
-    doc: 'The largest record that is written. The topic must allow it too.',
+    doc: 'The maximum size of a record that the connector writes. The topic must also allow this size.',
   },
   'topic.creation.default': {
     type: 'map',
-    doc: 'For the topics that a source creates: `partitions`, `replication.factor`, and topic configs such as `cleanup.policy`.',
+    doc: 'Settings for the topics that a source creates: `partitions`, `replication.factor`, and topic configs such as `cleanup.policy`.',
   },
   'topic.creation.groups': {
     type: 'list',
-    doc: 'Names of groups of topics with other settings. Each has the regular expressions `topic.creation.NAME.include` and optionally `exclude`, and keys like those of `default`. The first group that matches counts. It takes only `partitions` and `replication.factor` from `default`.',
+    doc: "The names of topic groups that need different settings. Select a group's topics with regular expressions in `topic.creation.NAME.include` and optionally `exclude`. A group accepts the same keys as `default`, but inherits only `partitions` and `replication.factor` from it. The first matching group applies.",
   },
   topics: { type: 'list', doc: 'The topics that a sink reads.' },
-  'topics.regex': { type: 'string', doc: 'Instead of `topics`: a pattern for their whole names.' },
+  'topics.regex': {
+    type: 'string',
+    doc: 'An alternative to `topics`: a regular expression that must match the whole topic name.',
+  },
   'tasks.assignment': {
     type: 'enum',
     allowed: ['partitions', 'topics'],
     default: 'partitions',
-    doc: 'What the tasks of a sink share. With `topics`, one task has all partitions of a topic, so a key keeps its order when partitions are added.',
+    doc: "How work is divided among a sink's tasks. With `topics`, one task reads all partitions of a topic, so each key's records stay in order when partitions are added.",
   },
   'consumer.override.group.id': {
     type: 'string',
-    doc: 'The consumer group of a sink. Default: the group of the workers, a dash, and the name.',
+    doc: "The sink's consumer group. Default: the workers' group name and the connector's name, joined by a dash.",
   },
   'consumer.override.auto.offset.reset': {
     type: 'enum',
     allowed: ['earliest', 'latest', 'none'],
     default: 'earliest',
-    doc: 'Where a sink without offsets begins.',
+    doc: 'Where a sink starts reading if it has no stored offsets.',
   },
   'consumer.override.isolation.level': {
     type: 'enum',
@@ -106,7 +116,7 @@ const settings = {
     type: 'int',
     min: 1,
     max: 1_000_000,
-    doc: 'The most records in a batch of a sink. Default: the connector chooses.',
+    doc: 'The maximum number of records that a sink receives in one batch. Default: chosen by the connector.',
   },
   'offset.flush.interval.ms': {
     type: 'duration',
@@ -132,11 +142,13 @@ export const common: Configurable<typeof settings> = {
   ],
   fixed: { 'transaction.boundary': ['poll', 'interval'], 'topic.creation.enable': ['true'] },
   unsupported: {
-    'topic.creation.*': 'Use topic.creation.default.*, or add its group to topic.creation.groups.',
-    'offsets.storage.topic': 'Each source has its own topic of positions.',
-    'offset.storage': 'It belongs to the embedded engine of Debezium. Each source has its own topic of positions.',
-    'offset.storage.file.filename': 'It belongs to a standalone worker. Each source has its own topic of positions.',
-    'bootstrap.servers': 'It belongs to the worker: give --bootstrap-server with the gRPC address of a node.',
+    'topic.creation.*': 'Use topic.creation.default.*, or add the group to topic.creation.groups.',
+    'offsets.storage.topic': 'Each source stores its positions in its own topic.',
+    'offset.storage':
+      "This setting is for Debezium's embedded engine. Each source stores its positions in its own topic.",
+    'offset.storage.file.filename':
+      'This setting is for a standalone worker. Each source stores its positions in its own topic.',
+    'bootstrap.servers': 'This is a worker setting: pass --bootstrap-server with the gRPC address of a node.',
   },
 };
 

@@ -12,7 +12,7 @@ const spoolDirPresets = {
 
 export const fileSource: SourceConnector = defineSource({
   name: 'file-source',
-  doc: 'Reads lines, JSON lines or CSV from one file, and follows it while it grows. A replaced file is read from its start.',
+  doc: 'Reads lines, JSON lines or CSV from one file, and follows the file as it grows. If the file is replaced, the new one is read from the start.',
   classNames: ['org.apache.kafka.connect.file.FileStreamSourceConnector'],
   presets: { 'org.apache.kafka.connect.file.FileStreamSourceConnector': { format: 'lines' } },
   settings: fileSettings,
@@ -23,7 +23,7 @@ export const fileSource: SourceConnector = defineSource({
 
 export const directorySource: SourceConnector = defineSource({
   name: 'directory-source',
-  doc: 'Reads each file that appears in a directory, in the order of the names. It can move or delete a file after its records are committed.',
+  doc: 'Reads each file that appears in a directory, in file name order. It can move or delete a file after its records are committed.',
   classNames: Object.keys(spoolDirPresets),
   presets: spoolDirPresets,
   settings: directorySettings,
@@ -35,9 +35,10 @@ export const directorySource: SourceConnector = defineSource({
     'input.path.walk.recursively': ['false'],
   },
   unsupported: {
-    'value.schema': 'The header names the fields, and all are text. Set their types with the transform Cast.',
-    'key.schema': 'Make the key with the transform ValueToKey.',
-    'schema.generation.key.fields': 'Make the key with the transform ValueToKey.',
+    'value.schema':
+      'Field names come from the header, and all values are text. Set their types with the Cast transform.',
+    'key.schema': 'Build the key with the ValueToKey transform.',
+    'schema.generation.key.fields': 'Build the key with the ValueToKey transform.',
   },
   validate: (config) => {
     const problems = readProblems(config);
@@ -59,7 +60,7 @@ export const directorySource: SourceConnector = defineSource({
 
 export const fileSink: SinkConnector = defineSink({
   name: 'file-sink',
-  doc: 'Appends the values of records to a file, as lines, JSON lines or CSV. After a crash, the last records may appear twice.',
+  doc: 'Appends record values to a file, as lines, JSON lines or CSV. After a crash, the last records may appear twice.',
   classNames: ['org.apache.kafka.connect.file.FileStreamSinkConnector'],
   presets: { 'org.apache.kafka.connect.file.FileStreamSinkConnector': { format: 'lines' } },
   settings: sinkSettings,

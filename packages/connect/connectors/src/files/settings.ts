@@ -6,40 +6,45 @@ const formatSettings = {
     type: 'enum',
     allowed: ['auto', 'lines', 'json', 'csv'],
     default: 'auto',
-    doc: '`json` is one JSON value per line. `auto` means CSV for `.csv` and `.tsv`, JSON for `.json`, `.jsonl` and `.ndjson`, and else lines.',
+    doc: 'The file format. `json` is one JSON value per line. `auto` chooses CSV for `.csv` and `.tsv` files, JSON for `.json`, `.jsonl` and `.ndjson` files, and lines for all others.',
   },
   'csv.separator.char': {
     type: 'string',
-    doc: 'The character between cells, its ASCII code, or `tab`. By default, a source detects it, and a sink writes commas (tabs in `.tsv`).',
+    doc: 'The cell separator, given as a character, an ASCII code or `tab`. By default, a source detects it, and a sink writes commas (tabs in `.tsv` files).',
   },
 } as const;
 
 const parseSettings = {
-  topic: { type: 'string', required: true, doc: 'The topic that gets the records.' },
+  topic: { type: 'string', required: true, doc: 'The topic to write the records to.' },
   'file.charset': {
     type: 'string',
     default: 'utf-8',
     aliases: ['csv.file.charset'],
-    doc: 'The encoding of files without a byte-order mark, for example `windows-1252`. UTF-16 is detected.',
+    doc: 'The encoding of files without a byte-order mark, for example `windows-1252`. UTF-16 is detected automatically.',
   },
   'csv.first.row.as.header': {
     type: 'boolean',
     default: true,
-    doc: 'Whether a header names the fields. Otherwise they are `column1`, `column2` and so on. All values are text.',
+    doc: 'Whether a header row provides the field names. Otherwise the fields are called `column1`, `column2` and so on. All values are read as text.',
   },
   'csv.null.field.indicator': {
     type: 'enum',
     allowed: ['NEITHER', 'BOTH'],
     default: 'NEITHER',
-    doc: 'With `BOTH`, an empty cell is null, with or without quotes. The transform `cast` needs that for empty numbers.',
+    doc: 'With `BOTH`, an empty cell is read as null, whether or not it is quoted. The `cast` transform needs this for numeric columns with empty cells.',
   },
   'csv.skip.lines': {
     type: 'int',
     min: 0,
-    doc: 'The lines above the header. By default, empty rows and titles of one cell are skipped.',
+    doc: 'The number of lines to skip above the header. By default, empty rows and single-cell title rows are skipped.',
   },
-  'batch.size': { type: 'int', default: 2000, min: 1, doc: 'The most records in one batch.' },
-  'empty.poll.wait.ms': { type: 'duration', default: 250, min: 1, doc: 'The pause when there is nothing to read.' },
+  'batch.size': { type: 'int', default: 2000, min: 1, doc: 'The maximum number of records in one batch.' },
+  'empty.poll.wait.ms': {
+    type: 'duration',
+    default: 250,
+    min: 1,
+    doc: 'How long to wait when there is nothing to read.',
+  },
 } as const;
 
 const oneFileSettings = {
@@ -48,23 +53,26 @@ const oneFileSettings = {
 } as const;
 
 const watchSettings = {
-  'input.path': { type: 'path', required: true, doc: 'The directory to watch, without its subdirectories.' },
+  'input.path': { type: 'path', required: true, doc: 'The directory to watch. Subdirectories are ignored.' },
   'input.file.pattern': {
     type: 'string',
-    doc: 'A regular expression for whole file names. By default, all files match except hidden and temporary ones.',
+    doc: 'A regular expression that must match the whole file name. By default, all files match except hidden and temporary ones.',
   },
   'file.minimum.age.ms': {
     type: 'duration',
     default: 2000,
     min: 0,
-    doc: 'The time without a change after which a file counts as complete. A slower writer must rename its finished file into the directory.',
+    doc: 'How long a file must stay unchanged before it counts as complete. A program that may pause for longer must finish the file elsewhere, then rename it into the directory.',
   },
   'cleanup.policy': {
     type: 'enum',
     allowed: ['NONE', 'MOVE', 'DELETE'],
-    doc: 'The fate of a file whose records are committed. Default: `MOVE` with `finished.path`, else `NONE`.',
+    doc: 'What happens to a file after its records are committed. Default: `MOVE` if `finished.path` is set, otherwise `NONE`.',
   },
-  'finished.path': { type: 'path', doc: 'The directory for finished files. A name that is taken gets a number.' },
+  'finished.path': {
+    type: 'path',
+    doc: 'The directory for finished files. If a file name is already in use there, a number is added to it.',
+  },
   'halt.on.error': {
     type: 'boolean',
     default: true,
@@ -74,20 +82,24 @@ const watchSettings = {
 } as const;
 
 const writeSettings = {
-  file: { type: 'path', required: true, doc: 'The file to append to. It is created with its directories.' },
+  file: {
+    type: 'path',
+    required: true,
+    doc: 'The file to append to. The file and its parent directories are created if needed.',
+  },
   'csv.columns': {
     type: 'list',
-    doc: 'The fields to write. By default they are those of the header or of the first records, and a record with another field is rejected.',
+    doc: "The fields to write. By default, they are taken from the file's header or from the first records, and a record with any other field is rejected.",
   },
   'csv.protect.text': {
     type: 'boolean',
     default: true,
-    doc: 'Whether to put an apostrophe before text that a spreadsheet would run as a formula or change as a number, such as `=1+1` or `007`.',
+    doc: 'Whether to put an apostrophe before text that a spreadsheet would run as a formula or reformat as a number, such as `=1+1` or `007`.',
   },
   'csv.byte.order.mark': {
     type: 'boolean',
     default: true,
-    doc: 'Whether a new file begins with the mark by which Excel recognises UTF-8.',
+    doc: 'Whether a new file starts with a byte-order mark, which Excel uses to recognize UTF-8.',
   },
 } as const;
 

@@ -7,7 +7,7 @@ const className = 'io.confluent.connect.http.HttpSinkConnector';
 
 export const httpSink: SinkConnector = defineSink({
   name: 'http-sink',
-  doc: 'Sends the values of records to a URL, in order and at least once. It repeats a request after a timeout or a status 408, 429 or 5xx, and obeys `Retry-After`, also after a restart of the task in the same process. It splits a refused batch to find the bad records.',
+  doc: 'Sends record values to a URL, in order and at least once. It retries a request after a timeout or a 408, 429 or 5xx status. It honors `Retry-After`, even if the task restarts within the same process. If the server rejects a batch, the sink splits it to find the bad records.',
   classNames: [className],
   presets: { [className]: { 'batch.max.size': '1', 'request.body.format': 'string' } },
   settings,

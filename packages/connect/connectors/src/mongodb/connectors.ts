@@ -4,7 +4,7 @@ import { sinkSettings, sourceSettings } from './settings.ts';
 
 export const mongodbSource: SourceConnector = defineSource({
   name: 'mongodb-source',
-  doc: "Reads collections of a replica set, and then their changes, as Debezium's events. The topic is PREFIX.DATABASE.COLLECTION.",
+  doc: "Copies collections from a MongoDB replica set, then publishes their changes, in Debezium's format. Topics are named `PREFIX.DATABASE.COLLECTION`.",
   classNames: ['io.debezium.connector.mongodb.MongoDbConnector'],
   settings: sourceSettings,
   ignored: [
@@ -26,7 +26,7 @@ export const mongodbSource: SourceConnector = defineSource({
   unsupported: {
     'mongodb.hosts': 'Use mongodb.connection.string.',
     'mongodb.ssl.*': 'Add tls=true and tlsCAFile to the connection string.',
-    'field.*': 'Use the transforms unwrap-document and replace-field.',
+    'field.*': 'Use the unwrap-document and replace-field transforms.',
     'signal.*': 'For a new snapshot, stop the connector and delete its offsets.',
   },
   validate: (config) => {
@@ -51,7 +51,7 @@ const mongoClass = 'com.mongodb.kafka.connect.MongoSinkConnector';
 
 export const mongodbSink: SinkConnector = defineSink({
   name: 'mongodb-sink',
-  doc: "Upserts and deletes documents by `_id`, so a repeated record changes nothing. It applies Debezium's events without a transform.",
+  doc: 'Upserts and deletes documents by `_id`, so writing a record twice changes nothing. It applies Debezium change events without needing a transform.',
   classNames: [mongoClass],
   presets: { [mongoClass]: { 'document.id.strategy': 'BsonOidStrategy', 'delete.on.null.values': 'false' } },
   settings: sinkSettings,

@@ -7,7 +7,7 @@ import { type Config, problemsOf, settings, shortName } from './settings.ts';
 
 export const s3Sink: SinkConnector = defineSink({
   name: 's3-sink',
-  doc: 'Writes the values of records to S3 or a compatible store, as JSON lines, Avro or Parquet, each record once. It needs the package `@aws-sdk/client-s3`, and the rights to put, get and list objects.',
+  doc: 'Writes record values exactly once to S3 or a compatible store, as JSON lines, Avro or Parquet. It needs the `@aws-sdk/client-s3` package, and permission to put, get and list objects.',
   classNames: ['io.confluent.connect.s3.S3SinkConnector'],
   settings,
   ignored: [
@@ -36,7 +36,7 @@ export const s3Sink: SinkConnector = defineSink({
     'filename.offset.zero.pad.width': ['10'],
   },
   unsupported: {
-    's3.credentials.provider.*': 'Set the keys, or give the worker a role or the variables of AWS.',
+    's3.credentials.provider.*': 'Set the access keys, or give the worker an IAM role or AWS environment variables.',
     'partition.field.name': 'Objects are grouped by partition or by time.',
   },
   validate: problemsOf,

@@ -23,25 +23,28 @@ const closingBrace = 0x7d;
 
 export const jsonConverter: ConverterPlugin = defineConverter({
   name: 'json',
-  doc: "JSON, with the bytes of Kafka's JsonConverter. A record with a schema has it in an envelope.",
+  doc: "JSON, byte for byte as Kafka's JsonConverter writes it. A record that has a schema is wrapped in an envelope that includes the schema.",
   classNames: [className],
   presets: { [className]: { 'schemas.enable': 'true' } },
   settings: {
     'schemas.enable': {
       type: 'boolean',
-      doc: "True: each record has an envelope, as is the default under Kafka's class name. False: none has. Unset: records with a schema get one, and both forms are read.",
+      doc: "If true, every record has a schema envelope; this is the default when you use Kafka's class name. If false, no record has one. If unset, records with a schema are written with an envelope, and both forms can be read.",
     },
-    'schema.content': { type: 'string', doc: 'A schema as in the envelope, for reading records that have none.' },
+    'schema.content': {
+      type: 'string',
+      doc: 'The schema to use for reading records that have none, in the same format as in the envelope.',
+    },
     'decimal.format': {
       type: 'enum',
       allowed: ['base64', 'numeric'],
       default: 'base64',
-      doc: 'How decimals are written. Both forms are read.',
+      doc: 'How decimals are written. Both forms can be read.',
     },
     'replace.null.with.default': {
       type: 'boolean',
       default: false,
-      doc: 'Whether the default of an optional field replaces its null.',
+      doc: "Whether null in an optional field is replaced with the field's default.",
     },
   },
   ignored: ['schemas.cache.size', 'converter.type'],

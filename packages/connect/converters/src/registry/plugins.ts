@@ -11,24 +11,35 @@ import type { RegistrySettings } from './converter.ts';
 const strategies = { TopicName: 'topic', RecordName: 'record', TopicRecordName: 'topic-record' } as const;
 
 const shared = {
-  'schema.registry.url': { type: 'string', doc: "The addresses of the registry. Default: the worker's own." },
+  'schema.registry.url': {
+    type: 'string',
+    doc: "The addresses of the schema registry. Default: the worker's own registry.",
+  },
   'basic.auth.user.info': {
     type: 'password',
     aliases: ['schema.registry.basic.auth.user.info'],
-    doc: 'The login at `schema.registry.url`, as `user:password`.',
+    doc: 'The credentials for `schema.registry.url`, as `user:password`.',
   },
-  'auto.register.schemas': { type: 'boolean', default: true, doc: 'False: the subject must have the schema already.' },
+  'auto.register.schemas': {
+    type: 'boolean',
+    default: true,
+    doc: 'Whether new schemas are registered automatically. If false, the schema must already be registered under the subject.',
+  },
   'use.latest.version': {
     type: 'boolean',
     default: false,
-    doc: 'Writes with the schema that is the latest of the subject at first use. Records then need no schema of their own.',
+    doc: "Writes records with the subject's latest schema, which is looked up on first use. Records then need no schema of their own.",
   },
-  'normalize.schemas': { type: 'boolean', default: false, doc: 'Registers and looks up the normalized form.' },
+  'normalize.schemas': {
+    type: 'boolean',
+    default: false,
+    doc: 'Normalizes schemas before registering them or looking them up.',
+  },
   'subject.name.strategy': {
     type: 'string',
     default: 'TopicNameStrategy',
     aliases: ['key.subject.name.strategy', 'value.subject.name.strategy'],
-    doc: "TopicNameStrategy, RecordNameStrategy or TopicRecordNameStrategy, with or without Confluent's package. With RecordNameStrategy, records such as `a-b` and `a_b` have one subject, which is refused. Protobuf notices that only while one task meets both.",
+    doc: "TopicNameStrategy, RecordNameStrategy or TopicRecordNameStrategy, with or without Confluent's package name. With RecordNameStrategy, record names such as `a-b` and `a_b` map to the same subject, and the conflict is rejected. With Protobuf, it is detected only if one task sees both names.",
   },
 } as const;
 
@@ -85,7 +96,7 @@ export const registryConverters: readonly ConverterPlugin[] = [
   defineConverter({
     ...common,
     name: 'protobuf',
-    doc: 'Protobuf, with the schema in a registry. The fields of a value keep the numbers that its subject has for them.',
+    doc: 'Protobuf, with the schema in a registry. Fields keep the field numbers that are already registered under the subject.',
     classNames: ['io.confluent.connect.protobuf.ProtobufConverter'],
     settings: shared,
     validate,
@@ -109,12 +120,12 @@ export const registryConverters: readonly ConverterPlugin[] = [
         type: 'enum',
         allowed: ['refuse', 'string'],
         default: 'refuse',
-        doc: 'JSON has no `NaN` and no infinite numbers. With `string`, they are written as text, and the schema allows that for each floating-point field.',
+        doc: 'JSON cannot represent `NaN` or infinite numbers. With `string`, they are written as text, and the schema allows this for every floating-point field.',
       },
       'object.additional.properties': {
         type: 'boolean',
         default: false,
-        doc: 'Whether objects are open. A new field is a compatible change only of a closed object.',
+        doc: 'Whether objects allow additional properties. Adding a field is a compatible change only if they do not.',
       },
     },
     validate: (config) => validate(config),

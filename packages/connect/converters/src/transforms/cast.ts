@@ -33,7 +33,11 @@ export const cast: TransformPlugin = definePartTransform({
   className: 'Cast',
   doc: 'Converts fields, or the whole key or value, to another type. As in Java, a number that is too large loses its high bits.',
   settings: {
-    spec: { type: 'list', required: true, doc: `Pairs \`field:type\`, or one type. Types: ${targets.join(', ')}.` },
+    spec: {
+      type: 'list',
+      required: true,
+      doc: `A list of \`field:type\` pairs, or a single type for the whole key or value. Types: ${targets.join(', ')}.`,
+    },
   },
   validate: ({ spec }) =>
     pairsOf(spec).every((pair) => targetOf(pair.at(-1)) && (pair.length === 2 || pair.length + spec.length === 2))
@@ -139,10 +143,10 @@ function parsed(text: string, target: Target): unknown {
 export const maskField: TransformPlugin = definePartTransform({
   name: 'mask-field',
   className: 'MaskField',
-  doc: 'Replaces the values of fields by the empty value of their type. Null stays null.',
+  doc: 'Replaces field values with the empty value for their type. Null stays null.',
   settings: {
     fields: { type: 'list', required: true, doc: 'The names of the fields.' },
-    replacement: { type: 'string', doc: 'Another value for strings and numbers.' },
+    replacement: { type: 'string', doc: 'A custom replacement value for strings and numbers.' },
   },
   create: ({ fields, replacement }) => {
     const change = changing(fields, (schema, value) => masked(schema, value, replacement));

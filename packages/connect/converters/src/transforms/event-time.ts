@@ -9,7 +9,7 @@ const timestamp: Schema = { type: 'int64', name: logicalNames.timestamp, version
 export const extractTimestamp: TransformPlugin = defineTransform({
   name: 'extract-timestamp',
   classNames: [`${commonPackage}.ExtractTimestamp$Value`],
-  doc: "Sets the record's timestamp to a field of its value.",
+  doc: "Sets the record's timestamp from a field of its value.",
   settings: { 'field.name': { type: 'string', required: true, doc: 'A field with milliseconds since 1970.' } },
   create:
     ({ 'field.name': name }) =>
@@ -25,7 +25,9 @@ export const timestampNowField: TransformPlugin = defineTransform({
   name: 'timestamp-now-field',
   classNames: [`${commonPackage}.TimestampNowField$Value`],
   doc: 'Sets fields of the value to the time at which the transform runs.',
-  settings: { fields: { type: 'list', required: true, doc: 'Their names. Missing ones are added.' } },
+  settings: {
+    fields: { type: 'list', required: true, doc: 'The names of the fields to set. Missing fields are added.' },
+  },
   create: ({ fields }, { clock }) => {
     const schemaOf = bySchema((schema: Schema) => {
       const isKept = (field: { name: string; schema: Schema }): boolean =>
@@ -46,21 +48,29 @@ export const timestampNowField: TransformPlugin = defineTransform({
 export const messageTimestampRouter: TransformPlugin = defineTransform({
   name: 'message-timestamp-router',
   classNames: ['io.confluent.connect.transforms.MessageTimestampRouter'],
-  doc: 'Adds the time in a field of the value, in UTC, to the name of the topic. A tombstone is a bad record, because it has no such time.',
+  doc: 'Reads a time from a field of the value and adds it, in UTC, to the topic name. A tombstone counts as a bad record, because it has no such field.',
   settings: {
     'message.timestamp.keys': {
       type: 'list',
       required: true,
-      doc: 'Names of fields. The first that is not null counts.',
+      doc: 'The fields to read the time from. The first one that is not null is used.',
     },
     'message.timestamp.format': {
       type: 'string',
       default: '',
-      doc: "The pattern of the field, as for Java's SimpleDateFormat. Without it, the field has milliseconds since 1970.",
+      doc: "The field's time pattern, in the syntax of Java's SimpleDateFormat. If unset, the field must contain milliseconds since 1970.",
     },
     // biome-ignore lint/suspicious/noTemplateCurlyInString: these are Confluent's placeholders
-    'topic.format': { type: 'string', default: '${topic}-${timestamp}', doc: 'The new name, with these placeholders.' },
-    'topic.timestamp.format': { type: 'string', default: 'yyyy.MM.dd', doc: 'The pattern of the time in the name.' },
+    'topic.format': {
+      type: 'string',
+      default: '${topic}-${timestamp}',
+      doc: 'The new topic name. It can contain `${topic}` and `${timestamp}`.',
+    },
+    'topic.timestamp.format': {
+      type: 'string',
+      default: 'yyyy.MM.dd',
+      doc: 'The pattern for the time in the topic name.',
+    },
   },
   validate: (config) =>
     (['message.timestamp.format', 'topic.timestamp.format'] as const).flatMap((name) =>

@@ -28,14 +28,14 @@ import {
 export const extractField: TransformPlugin = definePartTransform({
   name: 'extract-field',
   className: 'ExtractField',
-  doc: 'Replaces the key or value by one of its fields.',
+  doc: 'Replaces the key or value with one of its fields.',
   settings: {
     field: { type: 'string', required: true, doc: 'The name of the field.' },
     'field.syntax.version': {
       type: 'enum',
       allowed: ['V1', 'V2'],
       default: 'V1',
-      doc: 'With V2, dots lead into nested fields, and backticks surround a name that contains a dot.',
+      doc: 'With V2, dots select nested fields. Put backticks around a name that contains a dot.',
     },
   },
   create: ({ field, 'field.syntax.version': syntax }) => {
@@ -68,7 +68,7 @@ export const replaceField: TransformPlugin = definePartTransform({
   settings: {
     exclude: { type: 'list', aliases: ['blacklist'], doc: 'The fields to remove.' },
     include: { type: 'list', aliases: ['whitelist'], doc: 'The only fields to keep.' },
-    renames: { type: 'list', doc: 'Pairs `old:new`.' },
+    renames: { type: 'list', doc: 'The fields to rename, as `old:new` pairs.' },
   },
   validate: ({ renames }) =>
     pairsOf(renames).every((pair) => pair.length === 2 && !pair.includes(''))
@@ -104,11 +104,11 @@ export function renaming(nameOf: (name: string) => string | undefined): Change {
 export const insertField: TransformPlugin = definePartTransform({
   name: 'insert-field',
   className: 'InsertField',
-  doc: 'Adds fields with facts about the record, or with a fixed text. A name that ends in `!` makes a required field.',
+  doc: 'Adds fields that contain record metadata or a fixed text. End a field name with `!` to make the field required.',
   settings: {
     'topic.field': { type: 'string', doc: 'The field for the topic.' },
     'partition.field': { type: 'string', doc: 'The field for the partition.' },
-    'offset.field': { type: 'string', doc: 'The field for the offset. Only a sink knows it.' },
+    'offset.field': { type: 'string', doc: 'The field for the offset, which is available only in a sink.' },
     'timestamp.field': { type: 'string', doc: 'The field for the timestamp.' },
     'static.field': { type: 'string', doc: 'The field for `static.value`.' },
     'static.value': { type: 'string', doc: 'The fixed text.' },
@@ -152,8 +152,8 @@ function offsetOf(record: ConnectRecord): number {
 export const flatten: TransformPlugin = definePartTransform({
   name: 'flatten',
   className: 'Flatten',
-  doc: 'Replaces nested structs by fields with joined names. Arrays and maps stay.',
-  settings: { delimiter: { type: 'string', default: '.', doc: 'The text between the names.' } },
+  doc: 'Flattens nested structs into top-level fields by joining the field names. Arrays and maps are left unchanged.',
+  settings: { delimiter: { type: 'string', default: '.', doc: 'The separator between the joined field names.' } },
   create: ({ delimiter }) => flattening(delimiter),
 });
 
@@ -183,7 +183,7 @@ export function flattening(delimiter: string): Change {
 export const valueToKey: TransformPlugin = defineTransform({
   name: 'value-to-key',
   classNames: [`${kafkaPackage}.ValueToKey`],
-  doc: 'Makes the key from fields of the value. A tombstone keeps its key.',
+  doc: 'Builds the key from fields of the value. A tombstone keeps its key.',
   settings: { fields: { type: 'list', required: true, doc: 'The names of the fields.' } },
   fixed: keepsNulls,
   create: ({ fields }) => {

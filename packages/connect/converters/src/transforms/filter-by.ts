@@ -18,12 +18,12 @@ export const filterBy: TransformPlugin = defineTransform({
   name: 'filter-by',
   classNames: [`${className}$Key`, `${className}$Value`],
   presets: { [`${className}$Key`]: { part: 'key' } },
-  doc: 'Keeps or drops records by a condition on their fields. Tombstones pass.',
+  doc: 'Keeps or drops records based on a condition on their fields. Tombstones always pass through.',
   settings: {
     'filter.condition': {
       type: 'string',
       required: true,
-      doc: "A filter of JSONPath without wildcards, indexes and functions, such as `$[?(@.total < 42 && @.state in ['paid', 'sent'])]`. `=~ /REGEX/` matches a whole text.",
+      doc: "A JSONPath filter, such as `$[?(@.total < 42 && @.state in ['paid', 'sent'])]`. Wildcards, indexes and functions are not supported. `=~ /REGEX/` must match the whole string.",
     },
     'filter.type': {
       type: 'enum',

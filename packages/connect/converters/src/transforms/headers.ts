@@ -35,7 +35,12 @@ export const headerFrom: TransformPlugin = definePartTransform({
   settings: {
     fields: { type: 'list', required: true, doc: 'The names of the fields.' },
     headers: { type: 'list', required: true, doc: 'The name of the header for each field.' },
-    operation: { type: 'enum', allowed: ['copy', 'move'], required: true, doc: 'Whether the fields stay.' },
+    operation: {
+      type: 'enum',
+      allowed: ['copy', 'move'],
+      required: true,
+      doc: '`copy` keeps the fields in the record, and `move` removes them.',
+    },
   },
   validate: ({ fields, headers }) =>
     fields.length === headers.length

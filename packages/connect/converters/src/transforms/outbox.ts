@@ -31,12 +31,12 @@ export const outbox: TransformPlugin = defineTransform({
     'io.debezium.transforms.outbox.EventRouter',
     'io.debezium.connector.mongodb.transforms.outbox.MongoEventRouter',
   ],
-  doc: 'Turns each row that is inserted into an outbox table, or each document of an outbox collection, into a message. Deletes are dropped, and other records pass.',
+  doc: 'Turns each row that is inserted into an outbox table, or each document in an outbox collection, into a message. Deletes are dropped, and other records pass through unchanged.',
   settings: {
     'table.field.event.id': {
       type: 'string',
       aliases: ['collection.field.event.id'],
-      doc: 'The column for the header `id`. Default: `id`, or `_id` of a document.',
+      doc: 'The column for the `id` header. Default: `id`, or `_id` for a document.',
     },
     'table.field.event.key': {
       ...column('aggregateid', 'The column for the key.'),
@@ -54,25 +54,31 @@ export const outbox: TransformPlugin = defineTransform({
     'table.fields.additional.placement': {
       type: 'list',
       aliases: ['collection.fields.additional.placement'],
-      doc: 'Further columns, as `COLUMN:PLACE` or `COLUMN:PLACE:NAME`. The place is `header`, `partition`, or `envelope` for a field beside `payload`.',
+      doc: 'Additional columns to include, as `COLUMN:PLACE` or `COLUMN:PLACE:NAME`. `PLACE` is `header`, `partition`, or `envelope` for a field next to `payload`.',
     },
     'table.expand.json.payload': {
       type: 'boolean',
       default: false,
       aliases: ['collection.expand.json.payload'],
-      doc: 'Parses a payload of text as JSON. The value then has no schema, and its numbers keep all their digits. Without it, a payload that is a document becomes JSON text.',
+      doc: 'Parses a text payload as JSON. The value then has no schema, and its numbers keep all their digits. If false, a payload that is a document becomes JSON text.',
     },
     'table.op.invalid.behavior': {
       type: 'enum',
       allowed: ['warn', 'error', 'fatal'],
       default: 'warn',
       aliases: ['debezium.op.invalid.behavior', 'collection.op.invalid.behavior'],
-      doc: 'An update of a row is dropped with a warning. With `fatal`, it is a bad record.',
+      doc: 'How updates to outbox rows are handled. `warn` and `error` drop the update with a warning. `fatal` treats it as a bad record.',
     },
-    'route.by.field': column('aggregatetype', 'The column that chooses the topic.'),
-    'route.topic.regex': column('(?<routedByValue>.*)', 'A regular expression for the value of that column.'),
+    'route.by.field': column('aggregatetype', 'The column that determines the topic.'),
+    'route.topic.regex': column(
+      '(?<routedByValue>.*)',
+      'A regular expression for the value of the `route.by.field` column.',
+    ),
     // biome-ignore lint/suspicious/noTemplateCurlyInString: this is Debezium's placeholder
-    'route.topic.replacement': column('outbox.event.${routedByValue}', 'The topic, with the groups of the expression.'),
+    'route.topic.replacement': column(
+      'outbox.event.${routedByValue}',
+      'The topic name. It can use the groups of `route.topic.regex`.',
+    ),
     'route.tombstone.on.empty.payload': {
       type: 'boolean',
       default: false,

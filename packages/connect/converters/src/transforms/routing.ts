@@ -17,10 +17,14 @@ import { commonPackage, fieldsOf, kafkaPackage, withFields } from './part.ts';
 export const regexRouter: TransformPlugin = defineTransform({
   name: 'regex-router',
   classNames: [`${kafkaPackage}.RegexRouter`],
-  doc: 'Renames the topic if all of its name matches a pattern.',
+  doc: 'Renames the topic if its whole name matches a pattern.',
   settings: {
-    regex: { type: 'string', required: true, doc: 'A regular expression, without lookaround and backreferences.' },
-    replacement: { type: 'string', required: true, doc: 'The new name. `$1` is the first group.' },
+    regex: {
+      type: 'string',
+      required: true,
+      doc: 'A regular expression. Lookaround and backreferences are not supported.',
+    },
+    replacement: { type: 'string', required: true, doc: 'The new topic name. `$1` is the first capture group.' },
   },
   create: async ({ regex, replacement }) => {
     const topicOf = await replacing('regex', regex, replacement);
@@ -31,21 +35,33 @@ export const regexRouter: TransformPlugin = defineTransform({
 export const tableRouter: TransformPlugin = defineTransform({
   name: 'table-router',
   classNames: ['io.debezium.transforms.ByLogicalTableRouter'],
-  doc: 'Sends the events of several tables, such as shards, to one topic. Their keys get a field that names the table.',
+  doc: 'Sends the events of several tables, such as shards, to one topic. It adds a field to each key that identifies the original table.',
   settings: {
-    'topic.regex': { type: 'string', required: true, doc: 'A regular expression for the whole names of their topics.' },
-    'topic.replacement': { type: 'string', required: true, doc: 'The common topic. `$1` is the first group.' },
+    'topic.regex': {
+      type: 'string',
+      required: true,
+      doc: 'A regular expression that must match the whole name of each topic to reroute.',
+    },
+    'topic.replacement': {
+      type: 'string',
+      required: true,
+      doc: 'The name of the shared topic. `$1` is the first capture group.',
+    },
     'key.enforce.uniqueness': {
       type: 'boolean',
       default: true,
-      doc: 'False if no key is in two of the tables. Keys then get no field.',
+      doc: 'Whether to add a field that identifies the table to each key. Set it to false if no key occurs in more than one table.',
     },
-    'key.field.name': { type: 'string', default: '__dbz__physicalTableIdentifier', doc: 'The name of that field.' },
-    'key.field.regex': { type: 'string', default: '.*', doc: 'A regular expression for the old topic.' },
+    'key.field.name': {
+      type: 'string',
+      default: '__dbz__physicalTableIdentifier',
+      doc: 'The name of the added key field.',
+    },
+    'key.field.regex': { type: 'string', default: '.*', doc: 'A regular expression for the original topic name.' },
     'key.field.replacement': {
       type: 'string',
       default: '$0',
-      doc: 'The value of the field, with the groups of that expression.',
+      doc: 'The value of the added key field. It can use the groups of `key.field.regex`.',
     },
   },
   ignored: ['logical.table.cache.size'],
@@ -85,11 +101,19 @@ export const tableRouter: TransformPlugin = defineTransform({
 export const timestampRouter: TransformPlugin = defineTransform({
   name: 'timestamp-router',
   classNames: [`${kafkaPackage}.TimestampRouter`],
-  doc: 'Adds the time of the record, in UTC, to the name of its topic.',
+  doc: "Adds the record's timestamp, in UTC, to its topic name.",
   settings: {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: these are Kafka's placeholders
-    'topic.format': { type: 'string', default: '${topic}-${timestamp}', doc: 'The new name, with these placeholders.' },
-    'timestamp.format': { type: 'string', default: 'yyyyMMdd', doc: "A pattern as for Java's SimpleDateFormat." },
+    'topic.format': {
+      type: 'string',
+      default: '${topic}-${timestamp}',
+      doc: 'The new topic name. It can contain `${topic}` and `${timestamp}`.',
+    },
+    'timestamp.format': {
+      type: 'string',
+      default: 'yyyyMMdd',
+      doc: "The timestamp pattern, in the syntax of Java's SimpleDateFormat.",
+    },
   },
   validate: (config) => patternProblems('timestamp.format', config['timestamp.format']),
   create: ({ 'topic.format': template, 'timestamp.format': pattern }) => {
@@ -108,10 +132,10 @@ const cases = ['LOWER_HYPHEN', 'LOWER_UNDERSCORE', 'LOWER_CAMEL', 'UPPER_CAMEL',
 export const changeTopicCase: TransformPlugin = defineTransform({
   name: 'change-topic-case',
   classNames: [`${commonPackage}.ChangeTopicCase`],
-  doc: 'Joins the words of the topic in another way, for example `order-items` as `OrderItems`.',
+  doc: 'Changes the case style of the topic name, for example from `order-items` to `OrderItems`.',
   settings: {
-    from: { type: 'enum', allowed: cases, required: true, doc: 'How the words are joined now.' },
-    to: { type: 'enum', allowed: cases, required: true, doc: 'How they are joined afterwards.' },
+    from: { type: 'enum', allowed: cases, required: true, doc: 'The current case style.' },
+    to: { type: 'enum', allowed: cases, required: true, doc: 'The new case style.' },
   },
   create: ({ from, to }) => {
     const separatorOf = (form: string): string => (form.endsWith('CAMEL') ? '' : form.endsWith('HYPHEN') ? '-' : '_');
@@ -135,7 +159,7 @@ export const changeTopicCase: TransformPlugin = defineTransform({
 export const filter: TransformPlugin = defineTransform({
   name: 'filter',
   classNames: [`${kafkaPackage}.Filter`],
-  doc: 'Drops the records that pass its `predicate`, or all if it has none.',
+  doc: 'Drops the records that match its `predicate`, or all records if it has no predicate.',
   settings: {},
   create: () => () => null,
 });
@@ -146,7 +170,11 @@ export const predicates: readonly PredicatePlugin[] = [
     classNames: [`${kafkaPackage}.predicates.TopicNameMatches`],
     doc: 'True if the whole name of the topic matches a pattern.',
     settings: {
-      pattern: { type: 'string', required: true, doc: 'A regular expression, without lookaround and backreferences.' },
+      pattern: {
+        type: 'string',
+        required: true,
+        doc: 'A regular expression. Lookaround and backreferences are not supported.',
+      },
     },
     create: async (config) => {
       const pattern = await compiled('pattern', config.pattern);
@@ -157,7 +185,7 @@ export const predicates: readonly PredicatePlugin[] = [
   definePredicate({
     name: 'has-header-key',
     classNames: [`${kafkaPackage}.predicates.HasHeaderKey`],
-    doc: 'True if the record has a header of this name.',
+    doc: 'True if the record has a header with the given name.',
     settings: { name: { type: 'string', required: true, doc: 'The name of the header.' } },
     create: (config) => (record) => record.headers?.some(({ name }) => name === config.name) === true,
   }),

@@ -18,21 +18,29 @@ const schemas = {
 export const timestampConverter: TransformPlugin = definePartTransform({
   name: 'timestamp-converter',
   className: 'TimestampConverter',
-  doc: 'Converts a time between text, a number and the logical types, in UTC.',
+  doc: 'Converts a time between text, a Unix timestamp and the Date, Time and Timestamp logical types, in UTC.',
   settings: {
-    field: { type: 'string', default: '', doc: 'The field with the time. Empty: the whole key or value.' },
+    field: {
+      type: 'string',
+      default: '',
+      doc: 'The field that contains the time. If empty, the whole key or value is converted.',
+    },
     'target.type': {
       type: 'enum',
       allowed: ['string', 'unix', 'Date', 'Time', 'Timestamp'],
       required: true,
-      doc: 'The new form.',
+      doc: 'The type to convert to.',
     },
-    format: { type: 'string', default: '', doc: "The pattern of text, as for Java's SimpleDateFormat." },
+    format: {
+      type: 'string',
+      default: '',
+      doc: "The pattern for times as text, in the syntax of Java's SimpleDateFormat.",
+    },
     'unix.precision': {
       type: 'enum',
       allowed: ['seconds', 'milliseconds', 'microseconds', 'nanoseconds'],
       default: 'milliseconds',
-      doc: 'The unit of numbers.',
+      doc: 'The unit of Unix timestamps.',
     },
   },
   validate: ({ format, 'target.type': target }) =>

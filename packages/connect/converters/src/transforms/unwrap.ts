@@ -22,21 +22,24 @@ const shared = {
   'delete.tombstone.handling.mode': {
     type: 'enum',
     allowed: ['tombstone', 'delete-to-tombstone', 'drop', 'rewrite', 'rewrite-with-tombstone'],
-    doc: 'A deletion becomes one tombstone (the default), is dropped, or is rewritten as the old row with the field `__deleted`.',
+    doc: 'How a deletion is handled. It becomes a single tombstone (the default), is dropped, or is rewritten as the old row with a `__deleted` field.',
   },
   'delete.handling.mode': {
     type: 'enum',
     allowed: ['drop', 'rewrite', 'none'],
-    doc: "Debezium 2's setting for delete events. With `drop.tombstones`, its default is `drop`.",
+    doc: "Debezium 2's setting for delete events. It defaults to `drop` if `drop.tombstones` is set.",
   },
   'drop.tombstones': {
     type: 'boolean',
-    doc: "Debezium 2's setting for tombstones. With `delete.handling.mode`, its default is true.",
+    doc: "Debezium 2's setting for tombstones. It defaults to true if `delete.handling.mode` is set.",
   },
-  'add.fields': { type: 'list', doc: 'Fields of the event to add, such as `op`, `table` or `source.ts_ms:changed`.' },
-  'add.fields.prefix': { type: 'string', default: '__', doc: 'Precedes the names of added fields.' },
+  'add.fields': {
+    type: 'list',
+    doc: 'Event fields to add to the value, such as `op`, `table` or `source.ts_ms:changed`.',
+  },
+  'add.fields.prefix': { type: 'string', default: '__', doc: 'The prefix for the names of added fields.' },
   'add.headers': { type: 'list', doc: 'Fields of the event to add as headers.' },
-  'add.headers.prefix': { type: 'string', default: '__', doc: 'Precedes the names of added headers.' },
+  'add.headers.prefix': { type: 'string', default: '__', doc: 'The prefix for the names of added headers.' },
 } as const;
 
 type SharedConfig = ConfigOf<typeof shared>;
@@ -46,10 +49,13 @@ const deletedField = '__deleted';
 export const unwrap: TransformPlugin = defineTransform({
   name: 'unwrap',
   classNames: ['io.debezium.transforms.ExtractNewRecordState', 'io.debezium.transforms.UnwrapFromEnvelope'],
-  doc: 'Replaces a change event of a table by the new row. Other records pass, and truncations are dropped.',
-  settings: { ...shared, 'route.by.field': { type: 'string', doc: 'The field of the row that names the topic.' } },
+  doc: "Replaces a table's change event with the new row. Other records pass through unchanged, and truncate events are dropped.",
+  settings: {
+    ...shared,
+    'route.by.field': { type: 'string', doc: 'The row field whose value is used as the topic name.' },
+  },
   fixed: keepsNulls,
-  unsupported: { 'drop.fields.*': 'Remove fields with the transform replace-field.' },
+  unsupported: { 'drop.fields.*': 'Remove fields with the replace-field transform.' },
   create: (config) => {
     const { deletes } = handlingOf(config);
     const added = referencesOf(config['add.fields'], config['add.fields.prefix']);
@@ -79,25 +85,25 @@ export const unwrap: TransformPlugin = defineTransform({
 export const unwrapDocument: TransformPlugin = defineTransform({
   name: 'unwrap-document',
   classNames: ['io.debezium.connector.mongodb.transforms.ExtractNewDocumentState'],
-  doc: 'Replaces a change event of MongoDB by the new document, with a schema that follows from its fields. The key gets the type of `_id`.',
+  doc: 'Replaces a MongoDB change event with the new document, and infers a schema from its fields. The key takes the type of `_id`.',
   settings: {
     ...shared,
     'array.encoding': {
       type: 'enum',
       allowed: ['array', 'document'],
       default: 'array',
-      doc: '`array` needs items of one type. `document` makes a struct with the fields `_0`, `_1` and so on.',
+      doc: '`array` requires all items to have the same type. `document` turns an array into a struct with the fields `_0`, `_1` and so on.',
     },
     'flatten.struct': {
       type: 'boolean',
       default: false,
-      doc: 'Replaces nested documents by fields with joined names.',
+      doc: 'Flattens nested documents into top-level fields by joining the field names.',
     },
-    'flatten.struct.delimiter': { type: 'string', default: '_', doc: 'The text between these names.' },
+    'flatten.struct.delimiter': { type: 'string', default: '_', doc: 'The separator between the joined field names.' },
     'delete.tombstone.handling.mode.rewrite-with-id': {
       type: 'boolean',
       default: false,
-      doc: 'A rewritten deletion gets the field `_id`.',
+      doc: 'Adds the `_id` field to a rewritten deletion.',
     },
   },
   fixed: { ...keepsNulls, 'field.name.adjustment.mode': ['none'] },
