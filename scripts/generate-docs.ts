@@ -100,7 +100,7 @@ function settingsDocument(): string {
   const broker = [...brokerSettingDeclarations, ...brokerConfigsOfNodes].map(rowOf);
   return page(
     'Settings of a node',
-    '[Configure](../operations/configure.md) says how to set them, and when to change them.',
+    '[Configure a node](../operations/configure.md) explains how to set these settings, and when to change them.',
     '## Node',
     table(['setting', 'flag', 'environment', 'default', 'bound', 'meaning'], node),
     '## TLS',
@@ -129,7 +129,7 @@ function chartDefaults(): string {
 function topicConfigsDocument(): string {
   return page(
     'Settings of a topic',
-    'Set them when a topic is created (`ottla topic create NAME --config name=value`) or later (`ottla config set topic NAME name=value`). They take effect immediately.',
+    'You can set these configs when you create a topic (`ottla topic create NAME --config name=value`), or change them later (`ottla config set topic NAME name=value`). Changes take effect immediately.',
     configTable(topicConfigsByName.values()),
   );
 }
@@ -137,7 +137,7 @@ function topicConfigsDocument(): string {
 function groupConfigsDocument(): string {
   return page(
     'Settings of a group',
-    'Set them with `ottla config set group NAME name=value`, also before the group exists. Those that begin with `consumer.` apply to consumer groups with server-side assignment, and the others to [share groups](../guides/queues.md).',
+    'Set these configs with `ottla config set group NAME name=value`. You can do so even before the group exists. Configs that start with `consumer.` apply to consumer groups with server-side assignment. All others apply to [share groups](../guides/queues.md), which job queues are built on.',
     configTable(groupConfigsByName.values()),
   );
 }

@@ -5,7 +5,7 @@ export const journalBytes: NumberSetting = {
   kind: 'size',
   name: 'log.journal.bytes',
   documentation:
-    'The size to which the journal may grow. Small appends of all partitions share one sync there, and are then written twice. They wait while it is full. Below 1 MiB it hardly helps. 0: each partition syncs its own appends.',
+    'The maximum size of the journal. Small appends from all partitions go to the journal first, where a single sync covers them all, so they are written to disk twice. When the journal is full, they have to wait. A journal smaller than 1 MiB has little benefit. 0 turns the journal off, and each partition then syncs its own appends.',
   default: 67_108_864,
   min: 0,
   max: 268_435_456,
@@ -16,7 +16,7 @@ export const journalDirectory: StringSetting = {
   kind: 'string',
   name: 'log.journal.dir',
   documentation:
-    'A directory for the journal of this node alone, best on another durable volume. After a crash, the node does not start without the files there. Empty: the journal is in the data directory.',
+    'A separate directory for the journal, ideally on another persistent volume. Each node needs its own. After a crash, the node does not start if the journal files are missing. If empty, the journal is stored in the data directory.',
   default: '',
   applies: 'restart',
 };
@@ -24,7 +24,7 @@ export const gatherMs: NumberSetting = {
   kind: 'duration',
   name: 'log.gather.ms',
   documentation:
-    'Under a steady load, requests of 8 to 128 KiB to replicated partitions wait up to this time for others, which saves syncs and CPU on all replicas. They do not wait if that lowers their total rate on the broker by a quarter. 0: no request waits.',
+    'How long a write may be delayed so that the broker can handle it together with others, which saves syncs and CPU on all replicas. Only requests of 8 to 128 KiB to replicated partitions are delayed, and only under steady load. The broker stops delaying them if that lowers their total rate by a quarter. 0 turns the delay off.',
   default: 5,
   min: 0,
   max: 100,

@@ -5,7 +5,7 @@ export const hostIdSetting: NumberSetting = {
   kind: 'int',
   name: 'broker.host.id',
   documentation:
-    'For an additional broker on a machine: the id of the first node there. A host gets at most one replica of a partition. `--brokers` sets it. -1: this node is a host of its own, or the first node of one.',
+    'If this node is an additional broker on a machine, the id of the first node on that machine. The cluster places at most one replica of a partition on each machine. `--brokers` sets this automatically. -1 means that this node is the first or only node on its machine.',
   default: -1,
   min: -1,
   max: 2_147_483_647,

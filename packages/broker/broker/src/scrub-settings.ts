@@ -6,7 +6,7 @@ const bytesPerSecond: NumberSetting = {
   kind: 'size',
   name: 'log.scrub.bytes.per.second',
   documentation:
-    'The rate at which the node reads its segments in the background, to find damage. 0: damage is found only when somebody reads the records.',
+    'The rate at which the node reads its log segments in the background to detect damage, which is called scrubbing. With 0, damage is detected only when the records are read.',
   default: 8_388_608,
   min: 0,
   applies: 'restart',
@@ -15,7 +15,7 @@ const intervalMs: NumberSetting = {
   kind: 'duration',
   name: 'log.scrub.interval.ms',
   documentation:
-    'The minimum time between the starts of two scrubbing passes. The first pass starts ten minutes after the node does, or after this time if it is shorter.',
+    'The minimum time from the start of one scrubbing pass to the start of the next. The first pass begins ten minutes after the node starts, or after this interval if it is shorter.',
   default: 86_400_000,
   min: 1000,
   max: 2_073_600_000,

@@ -25,7 +25,8 @@ import { scrubSettingDeclarations } from './scrub-settings.ts';
 const advertisedHost: StringSetting = {
   kind: 'string',
   name: 'advertised.host',
-  documentation: 'The host to which clients should connect. Empty: the address that the client itself used.',
+  documentation:
+    'The host that clients should connect to. If empty, each client is given the address that it used to reach the node.',
   default: '',
   charsMax: 255,
   applies: 'restart',
@@ -33,7 +34,8 @@ const advertisedHost: StringSetting = {
 const advertisedPort: NumberSetting = {
   kind: 'int',
   name: 'advertised.port',
-  documentation: 'The Kafka port to which clients should connect. 0: the port that the client itself used.',
+  documentation:
+    'The Kafka port that clients should connect to. With 0, each client is given the port that it used to reach the node.',
   default: 0,
   min: 0,
   max: 65_535,
@@ -43,7 +45,7 @@ const requestBytesMax: NumberSetting = {
   kind: 'size',
   name: 'socket.request.max.bytes',
   documentation:
-    'The maximum size of a request in bytes. A larger Produce request gets MESSAGE_TOO_LARGE, any other closes the connection.',
+    'The maximum size of a request in bytes. A larger Produce request fails with MESSAGE_TOO_LARGE. For any other request that is too large, the node closes the connection.',
   default: 104_857_600,
   min: 1024,
   max: 1_073_741_824,
@@ -57,7 +59,7 @@ export const memoryBytesMax: NumberSetting = {
   kind: 'size',
   name: 'memory.max.bytes',
   documentation:
-    'The memory of the node in bytes. Requests, fetch responses, coordination keys and caches have shares of it. If it is not set, the default is reduced to what the container, the machine or the heap of Node.js allows.',
+    "The node's memory budget in bytes. It is divided among requests, fetch responses, coordination keys and caches. If you do not set it, the default is reduced to fit the container, the machine and the Node.js heap limit.",
   default: 536_870_912,
   min: 67_108_864,
   boundReason: 'the process itself needs that much',
@@ -67,7 +69,7 @@ const minFreeBytes: NumberSetting = {
   kind: 'size',
   name: 'log.min.free.bytes',
   documentation:
-    'Free space on the volume of the logs below which the node stores no more records of clients. Replicas with space take over. Reading and deleting still work. 0: a twentieth of the volume, at most 1 GiB.',
+    'The minimum free space on the volume that holds the logs. Below this, the node stops storing records from clients, and replicas that still have space take over. Reading and deleting still work. 0 means 5% of the volume, but at most 1 GiB.',
   default: 0,
   min: 0,
   applies: 'restart',
@@ -76,7 +78,7 @@ const readTrustMs: NumberSetting = {
   kind: 'duration',
   name: 'log.read.trust.ms',
   documentation:
-    'For this time after the node has written or verified batches, it sends them to Kafka clients without checking them again, if nobody else has changed their file. On Linux they go by sendfile. 0: every read is checked and copied.',
+    'How long the node trusts record batches after it has written or verified them. During this time, it sends them to Kafka clients without checking them again, unless something else has changed their file. On Linux, it sends them with sendfile. With 0, every read is checked and copied.',
   default: 600_000,
   min: 0,
   applies: 'restart',
@@ -85,7 +87,7 @@ const queuedBytesMax: NumberSetting = {
   kind: 'size',
   name: 'queued.max.request.bytes',
   documentation:
-    'Memory for unanswered requests of all connections, in bytes. At the limit, connections are not read. 0: three eighths of memory.max.bytes.',
+    'The memory limit, in bytes, for pending requests across all connections. At the limit, the node stops reading from its connections. 0 means three eighths of memory.max.bytes.',
   default: 0,
   min: 0,
   applies: 'restart',
@@ -94,7 +96,7 @@ const connectionsMax: NumberSetting = {
   kind: 'int',
   name: 'max.connections',
   documentation:
-    'The maximum number of connections of the Kafka port, and of each gRPC port. Additional connections are closed immediately.',
+    'The maximum number of connections to the Kafka port, and to each gRPC port. Additional connections are closed immediately.',
   default: 20_000,
   min: 1,
   applies: 'restart',
@@ -103,7 +105,7 @@ const connectionsPerIpMax: NumberSetting = {
   kind: 'int',
   name: 'max.connections.per.ip',
   documentation:
-    'The maximum number of connections of the Kafka port from one address. Additional connections are closed immediately.',
+    'The maximum number of connections to the Kafka port from one IP address. Additional connections are closed immediately.',
   default: 2_147_483_647,
   min: 1,
   applies: 'restart',
@@ -111,7 +113,7 @@ const connectionsPerIpMax: NumberSetting = {
 const connectionsIdleMsMax: NumberSetting = {
   kind: 'duration',
   name: 'connections.max.idle.ms',
-  documentation: 'Connections without a request for this time are closed.',
+  documentation: 'How long a connection can go without a request before the node closes it.',
   default: 600_000,
   min: 1000,
   applies: 'restart',
@@ -120,7 +122,7 @@ const fetchBytesMax: NumberSetting = {
   kind: 'size',
   name: 'fetch.max.bytes',
   documentation:
-    'The maximum size of a fetch response in bytes, whatever the client requests. In a fetch session, no more partitions are added once a response has reached both 16 MiB and the minimum size that the client asked for.',
+    'The maximum size of a fetch response in bytes, even if the client asks for more. In a fetch session, no more partitions are added once a response has reached both 16 MiB and the minimum size that the client asked for.',
   default: 57_671_680,
   min: 1024,
   max: 1_073_741_824,
@@ -131,7 +133,7 @@ const fetchSessionSlots: NumberSetting = {
   kind: 'int',
   name: 'max.incremental.fetch.session.cache.slots',
   documentation:
-    'The maximum number of incremental fetch sessions. If none is free, a client sends all partitions in each fetch.',
+    'The maximum number of incremental fetch sessions. A client that cannot get a session has to list all its partitions in every fetch request.',
   default: 1000,
   min: 0,
   applies: 'restart',
@@ -139,7 +141,7 @@ const fetchSessionSlots: NumberSetting = {
 const fetchSessionEvictionMs: NumberSetting = {
   kind: 'duration',
   name: 'min.incremental.fetch.session.eviction.ms',
-  documentation: 'A fetch session that was unused for this time can be replaced by a new one.',
+  documentation: 'How long a fetch session must be unused before it can be evicted to make room for a new one.',
   default: 120_000,
   min: 0,
   applies: 'restart',
@@ -147,7 +149,7 @@ const fetchSessionEvictionMs: NumberSetting = {
 const producerIdExpirationMs: NumberSetting = {
   kind: 'duration',
   name: 'producer.id.expiration.ms',
-  documentation: 'A partition removes the state of an idempotent producer that wrote nothing for this time.',
+  documentation: "How long a partition keeps the state of an idempotent producer after that producer's last write.",
   default: 86_400_000,
   min: 1,
   applies: 'restart',
@@ -156,7 +158,7 @@ const retentionCheckIntervalMs: NumberSetting = {
   kind: 'duration',
   name: 'log.retention.check.interval.ms',
   documentation:
-    'The minimum time from the last append to a segment until it is deleted for its age, so that records with old timestamps can be read. A shorter `retention.ms` replaces it.',
+    'The minimum time that time-based retention keeps a segment after its last append. This gives consumers a chance to read records that were written with old timestamps. If `retention.ms` is shorter, it applies instead.',
   default: 300_000,
   min: 1,
   applies: 'restart',
@@ -165,7 +167,7 @@ const clockSkewMsMax: NumberSetting = {
   kind: 'duration',
   name: 'clock.skew.max.ms',
   documentation:
-    'Nothing expires by time on a broker whose clock differs by more than this from those of the others. If its own clock changes by more than this at once, that counts as a clock jump.',
+    "If a broker's clock differs from the other brokers' clocks by more than this, the broker pauses all time-based expiry, such as retention. A sudden change of more than this in its own clock counts as a clock jump.",
   default: 60_000,
   min: 1000,
   applies: 'restart',
@@ -174,7 +176,7 @@ const clockJumpWaitMs: NumberSetting = {
   kind: 'duration',
   name: 'clock.jump.wait.ms',
   documentation:
-    'How long nothing expires by time after a jump of the clock that no other broker can confirm, as on a single node. A node whose records are in memory does not wait.',
+    'How long time-based expiry is paused after a clock jump that no other broker can confirm, for example in a single-node cluster. In-memory nodes do not pause.',
   default: 900_000,
   min: 0,
   applies: 'restart',
@@ -182,7 +184,7 @@ const clockJumpWaitMs: NumberSetting = {
 const quotaWindowNum: NumberSetting = {
   kind: 'int',
   name: 'quota.window.num',
-  documentation: 'The number of samples over which the rates of clients with quotas are measured.',
+  documentation: "The number of samples that are used to measure a client's rate for quotas.",
   default: 11,
   min: 2,
   max: 1000,
@@ -192,7 +194,7 @@ const quotaWindowNum: NumberSetting = {
 const quotaWindowSizeSeconds: NumberSetting = {
   kind: 'int',
   name: 'quota.window.size.seconds',
-  documentation: 'The length of one such sample in seconds.',
+  documentation: 'The length of each quota sample in seconds.',
   default: 1,
   min: 1,
   max: 3600,
@@ -201,7 +203,7 @@ const quotaWindowSizeSeconds: NumberSetting = {
 const rack: StringSetting = {
   kind: 'string',
   name: 'broker.rack',
-  documentation: 'The rack or zone of this node. Replicas are distributed over the racks.',
+  documentation: 'The rack or availability zone of this node. Replicas are spread across racks.',
   default: '',
   charsMax: 255,
   applies: 'restart',
@@ -212,7 +214,7 @@ const replicaSelector: EnumSetting = {
   kind: 'enum',
   name: 'replica.selector.class',
   documentation:
-    'How leaders select the replica from which a consumer reads. With the RackAwareReplicaSelector, consumers with client.rack read from an in-sync replica with the same broker.rack. Empty: all read from the leader.',
+    'How a leader selects the replica that a consumer reads from. With the RackAwareReplicaSelector, a consumer that sets client.rack reads from an in-sync replica with a matching broker.rack. If empty, all consumers read from the leader.',
   default: '',
   allowed: ['', rackAwareSelector],
   applies: 'restart',
@@ -222,7 +224,7 @@ const sessionTimeoutMs: NumberSetting = {
   kind: 'duration',
   name: 'broker.session.timeout.ms',
   documentation:
-    'A broker that sends no heartbeat to the metadata leader for this time is fenced. Other brokers take over its partitions if they can.',
+    'How long a broker can go without sending a heartbeat to the metadata leader before it is fenced (taken out of service). Other brokers then take over its partitions if they can.',
   default: 9000,
   min: sessionTimeoutMsMin,
   max: sessionTimeoutMsMax,
@@ -232,7 +234,7 @@ const sessionTimeoutMs: NumberSetting = {
 const heartbeatIntervalMs: NumberSetting = {
   kind: 'duration',
   name: 'broker.heartbeat.interval.ms',
-  documentation: `The time between two heartbeats of a broker. It sends at least ${heartbeatsPerTimeoutMin} in each broker.session.timeout.ms, whatever this value is.`,
+  documentation: `The interval between a broker's heartbeats. Regardless of this value, a broker sends at least ${heartbeatsPerTimeoutMin} heartbeats per broker.session.timeout.ms.`,
   default: 2000,
   min: 100,
   boundReason: 'each heartbeat is a message to the metadata leader',
@@ -243,7 +245,7 @@ const diskHangTimeoutMs: NumberSetting = {
   kind: 'duration',
   name: 'disk.hang.timeout.ms',
   documentation:
-    'A node whose disk does not answer a small write or sync for this time is not ready, and gives its partitions to brokers with better disks. 0 turns the probes off, and other values below a second count as one.',
+    'How long a small test write or sync may take before the disk counts as hung. The node then reports that it is not ready, and hands its partitions over to brokers with healthier disks. 0 turns these checks off. Other values below one second are treated as one second.',
   default: 10_000,
   min: 0,
   applies: 'restart',
@@ -253,7 +255,7 @@ const replicaLagMsMax: NumberSetting = {
   kind: 'duration',
   name: 'replica.lag.time.max.ms',
   documentation:
-    'A follower that has not caught up with its leader for this time leaves the in-sync replicas. One without a connection leaves them sooner.',
+    'How long a follower can go without catching up with its leader before it is removed from the in-sync replicas. A disconnected follower is removed sooner.',
   default: 30_000,
   min: 1000,
   applies: 'restart',

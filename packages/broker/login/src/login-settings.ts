@@ -15,7 +15,7 @@ const mechanisms: ListSetting<SaslMechanism> = {
   kind: 'list',
   name: 'sasl.enabled.mechanisms',
   documentation:
-    'The mechanisms of listeners that require a login. Over gRPC and HTTP, OAUTHBEARER enables Bearer, and each other one Basic. Empty: all, but OAUTHBEARER only with `sasl.oauthbearer.jwks.endpoint.url`.',
+    'The SASL mechanisms for listeners that require a login. Over gRPC and HTTP, OAUTHBEARER enables Bearer authentication, and any other mechanism enables Basic authentication. If empty, PLAIN and both SCRAM mechanisms are enabled, plus OAUTHBEARER if `sasl.oauthbearer.jwks.endpoint.url` is set.',
   default: [],
   allowed: [...passwordMechanisms, 'OAUTHBEARER'],
   applies: 'restart',
@@ -27,38 +27,38 @@ function text(name: string, documentation: string, initial = ''): StringSetting 
 
 const adminPasswordFile = text(
   'admin.password.file',
-  'A file with the first password of the user `admin`. The node creates this user if the cluster has never had it. If you later change or delete the user, the node does not undo that.',
+  'A file with the initial password for the `admin` user. The node creates this user only if it has never existed in the cluster. If you later change or delete the user, the node does not undo that.',
 );
 const users: StringSetting = {
   ...text(
     'sasl.users',
-    'Users with their passwords, as `alice="secret" bob="other"`, with a backslash before a quote or a backslash. The node creates these users, or resets their passwords, each time it starts. A user that you take off the list stays until `ottla user delete`.',
+    'Users and their passwords, such as `alice="secret" bob="other"`. Escape quotes and backslashes in a password with a backslash. Each time the node starts, it creates these users or resets their passwords. A user that you remove from the list still exists until you run `ottla user delete`.',
   ),
   sensitive: true,
 };
 const userPattern = /([^\s=",;]+)="((?:[^"\\]|\\.)+)"/g;
 const keysUrl = text(
   'sasl.oauthbearer.jwks.endpoint.url',
-  'The public keys (JWKS) of the issuer of tokens, as an `https:`, `http:` or `file:` URL. Empty: tokens are refused.',
+  "The `https:`, `http:` or `file:` URL of the token issuer's public keys (JWKS). If empty, OAuth tokens are rejected.",
 );
 const keysTruststore = text(
   'sasl.oauthbearer.jwks.truststore.location',
-  'The PEM file with the CAs that are trusted for an `https:` URL of the keys. Empty: the public CAs that Node knows.',
+  'The PEM file with the CAs to trust when the JWKS URL uses `https:`. If empty, the node uses the public CAs that Node.js trusts.',
 );
-const issuer = text('sasl.oauthbearer.expected.issuer', 'The claim `iss` that a token must have.');
+const issuer = text('sasl.oauthbearer.expected.issuer', "The value that a token's `iss` claim must have.");
 const audiences: ListSetting = {
   kind: 'list',
   name: 'sasl.oauthbearer.expected.audience',
-  documentation: 'The claim `aud` of a token must contain one of these.',
+  documentation: "The accepted audiences. A token's `aud` claim must contain one of them.",
   default: [],
   applies: 'restart',
 };
-const userClaim = text('sasl.oauthbearer.sub.claim.name', 'The claim of a token that has the name of the user.', 'sub');
+const userClaim = text('sasl.oauthbearer.sub.claim.name', 'The token claim that contains the user name.', 'sub');
 const sessionMsMax: NumberSetting = {
   kind: 'duration',
   name: 'connections.max.reauth.ms',
   documentation:
-    'A Kafka connection must log in again after this time, or it is closed at its next request. 0: only before its token expires.',
+    'How long a login on a Kafka connection stays valid. The client must reauthenticate within this time, or the connection is closed at its next request. With 0, a client only has to reauthenticate before its token expires.',
   default: 0,
   min: 0,
   applies: 'restart',
@@ -66,7 +66,8 @@ const sessionMsMax: NumberSetting = {
 const failureDelayMs: NumberSetting = {
   kind: 'duration',
   name: 'connection.failed.authentication.delay.ms',
-  documentation: 'The delay of the response to a failed login. It doubles with further failures, up to a second.',
+  documentation:
+    'How long the node waits before it responds to a failed login. The delay doubles with repeated failures, up to one second.',
   default: 100,
   min: 0,
   max: 10_000,

@@ -12,14 +12,15 @@ const superUsers: StringSetting = {
   kind: 'string',
   name: 'super.users',
   documentation:
-    'The users who may do everything, separated by semicolons: User:admin;User:root. If it is set, the node enforces ACLs for all other users. Clients without a login are User:ANONYMOUS.',
+    'The users who have all permissions, separated by semicolons, such as User:admin;User:root. If this is set, the node enforces ACLs for all other users. Clients without a login are treated as User:ANONYMOUS.',
   default: '',
   applies: 'restart',
 };
 const authorizerClass: EnumSetting = {
   kind: 'enum',
   name: 'authorizer.class.name',
-  documentation: "With one of Kafka's authorizers, the node enforces ACLs even if super.users is empty.",
+  documentation:
+    "If this is set to one of Kafka's authorizer classes, the node enforces ACLs even if super.users is empty.",
   default: '',
   allowed: ['', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'kafka.security.authorizer.AclAuthorizer'],
   applies: 'restart',
@@ -27,7 +28,7 @@ const authorizerClass: EnumSetting = {
 const allowsWithoutAcls: BooleanSetting = {
   kind: 'boolean',
   name: 'allow.everyone.if.no.acl.found',
-  documentation: 'Whether all users may use a resource that has no ACL at all, for any user.',
+  documentation: 'Whether a resource that has no ACLs for any user is open to all users.',
   default: false,
   applies: 'restart',
 };

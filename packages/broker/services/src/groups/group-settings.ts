@@ -38,7 +38,7 @@ const initialRebalanceDelayMs: NumberSetting = {
 const membersMax: NumberSetting = {
   kind: 'int',
   name: 'group.max.size',
-  documentation: 'The maximum number of members of a consumer group.',
+  documentation: 'The maximum number of members in a consumer group.',
   default: groupSettingsDefault.membersMax,
   min: 1,
   applies: 'restart',
@@ -47,7 +47,7 @@ const consumerSessionTimeoutMs: NumberSetting = {
   kind: 'duration',
   name: 'group.consumer.session.timeout.ms',
   documentation:
-    'How long a member of a consumer group with server-side assignment may send no heartbeat, before its partitions are given to others.',
+    'How long a member of a consumer group with server-side assignment can go without sending a heartbeat before its partitions are reassigned to other members.',
   default: groupSettingsDefault.consumerSessionTimeoutMs,
   min: 1,
   applies: 'restart',
@@ -64,7 +64,7 @@ const consumerHeartbeatMs: NumberSetting = {
 const consumerMembersMax: NumberSetting = {
   kind: 'int',
   name: 'group.consumer.max.size',
-  documentation: 'The maximum number of members of a consumer group with server-side assignment.',
+  documentation: 'The maximum number of members in a consumer group with server-side assignment.',
   default: groupSettingsDefault.consumerMembersMax,
   min: 1,
   applies: 'restart',
@@ -72,7 +72,7 @@ const consumerMembersMax: NumberSetting = {
 const shareMembersMax: NumberSetting = {
   kind: 'int',
   name: 'group.share.max.size',
-  documentation: 'The maximum number of members of a share group.',
+  documentation: 'The maximum number of members in a share group.',
   default: groupSettingsDefault.shareMembersMax,
   min: 1,
   max: 10_000,
@@ -83,7 +83,7 @@ const shareDefaults = Object.values(shareNodeConfigs).map(
   (config): NumberSetting => ({
     ...config,
     name: `group.${config.name}`,
-    documentation: `${config.documentation} The default of the group config ${config.name}.`,
+    documentation: `${config.documentation} This is the default for the ${config.name} group config.`,
     applies: 'restart',
   }),
 );
@@ -91,7 +91,7 @@ const migrationPolicy: EnumSetting<MigrationPolicy> = {
   kind: 'enum',
   name: 'group.consumer.migration.policy',
   documentation:
-    'Whether a consumer group with members may change its protocol: to server-side assignment when the first member with group.protocol=consumer joins (upgrade), back to the classic protocol when the last one has left (downgrade), both (bidirectional), or neither (disabled).',
+    'Whether a consumer group can switch protocols while it has members. "upgrade" lets it switch to server-side assignment when the first member with group.protocol=consumer joins. "downgrade" lets it switch back to the classic protocol when the last such member leaves. "bidirectional" allows both, and "disabled" allows neither.',
   default: groupSettingsDefault.migrationPolicy,
   allowed: ['bidirectional', 'upgrade', 'downgrade', 'disabled'],
   applies: 'restart',
@@ -99,7 +99,7 @@ const migrationPolicy: EnumSetting<MigrationPolicy> = {
 const offsetMetadataCharsMax: NumberSetting = {
   kind: 'int',
   name: 'offset.metadata.max.bytes',
-  documentation: 'The maximum length of the text that a client stores with a committed offset.',
+  documentation: 'The maximum length of the metadata string that a client can store with a committed offset.',
   default: groupSettingsDefault.offsetMetadataCharsMax,
   min: 0,
   max: 32_767,
@@ -110,7 +110,7 @@ const retentionMinutes: NumberSetting = {
   kind: 'int',
   name: 'offsets.retention.minutes',
   documentation:
-    'How long committed offsets are retained after the last member has left the consumer group, or after the commit if the group never had members or no longer subscribes to the topic.',
+    'How long committed offsets are retained after the last member has left the consumer group. If the group never had members, or no longer subscribes to the topic, the time is counted from the commit instead.',
   default: groupSettingsDefault.offsetsRetentionMs / 60_000,
   min: 1,
   applies: 'restart',
@@ -118,7 +118,7 @@ const retentionMinutes: NumberSetting = {
 const retentionCheckMs: NumberSetting = {
   kind: 'duration',
   name: 'offsets.retention.check.interval.ms',
-  documentation: 'The interval between two searches for expired offsets.',
+  documentation: 'How often the broker checks for expired offsets.',
   default: groupSettingsDefault.offsetsCheckMs,
   min: 1,
   applies: 'restart',
@@ -127,7 +127,7 @@ const topicPartitions: NumberSetting = {
   kind: 'int',
   name: 'offsets.topic.num.partitions',
   documentation:
-    'The number of partitions of __consumer_offsets. It applies when the topic is created, with the first consumer group.',
+    'The number of partitions in the __consumer_offsets topic. It applies only when that topic is created, which happens when the first consumer group is used.',
   default: 50,
   min: 1,
   max: 10_000,
@@ -137,7 +137,8 @@ const topicPartitions: NumberSetting = {
 const topicReplicationFactor: NumberSetting = {
   kind: 'int',
   name: 'offsets.topic.replication.factor',
-  documentation: 'The replication factor of __consumer_offsets when the topic is created. -1: as for other topics.',
+  documentation:
+    'The replication factor that the __consumer_offsets topic is created with. -1 means the same default as for other topics.',
   default: -1,
   min: -1,
   max: 32_767,

@@ -7,7 +7,7 @@ const timeoutMsMax: NumberSetting = {
   kind: 'duration',
   name: 'transaction.max.timeout.ms',
   documentation:
-    'The longest transaction timeout that a producer may request. An open transaction blocks read_committed consumers for up to this time.',
+    'The longest transaction timeout that a producer may request. An open transaction can block read_committed consumers for up to this long.',
   default: 900_000,
   min: 1,
   applies: 'restart',
@@ -24,7 +24,7 @@ const topicPartitions: NumberSetting = {
   kind: 'int',
   name: 'transaction.state.log.num.partitions',
   documentation:
-    'The number of partitions of __transaction_state. It applies when the topic is created, with the first transactional producer.',
+    'The number of partitions in the __transaction_state topic. It applies only when that topic is created, which happens when the first transactional producer starts.',
   default: 50,
   min: 1,
   max: 10_000,
@@ -34,7 +34,8 @@ const topicPartitions: NumberSetting = {
 const topicReplicationFactor: NumberSetting = {
   kind: 'int',
   name: 'transaction.state.log.replication.factor',
-  documentation: 'The replication factor of __transaction_state when the topic is created. -1: as for other topics.',
+  documentation:
+    'The replication factor that the __transaction_state topic is created with. -1 means the same default as for other topics.',
   default: -1,
   min: -1,
   max: 32_767,

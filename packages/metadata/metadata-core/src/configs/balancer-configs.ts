@@ -31,7 +31,7 @@ export const balancerConfigs: BalancerConfigs = {
     kind: 'enum',
     name: 'balancer.mode',
     documentation:
-      'Which replicas the cluster moves by itself. repair: those of lost brokers, of full disks, and those that share a rack. balance: also those that make brokers uneven. An upgraded cluster may have the default off; see the upgrade guide.',
+      'Which replicas the cluster moves automatically. "repair" replaces the replicas of lost brokers, moves replicas off full disks, and separates replicas that share a rack. "balance" also moves replicas to even out the brokers. In a cluster that was upgraded from an older version, the default may be "off"; see the upgrade guide.',
     default: 'balance',
     allowed: ['off', 'repair', 'balance'],
     applies: 'dynamic',
@@ -46,7 +46,7 @@ export const balancerConfigs: BalancerConfigs = {
   awayMs: {
     kind: 'duration',
     name: 'balancer.broker.away.ms',
-    documentation: 'A broker that is out of service for this time counts as lost, and its replicas are replaced.',
+    documentation: 'How long a broker can be out of service before it counts as lost and its replicas are replaced.',
     default: 900_000,
     min: 1000,
     boundReason: 'a number without a unit is in milliseconds; 15m is 15 minutes',
@@ -56,7 +56,7 @@ export const balancerConfigs: BalancerConfigs = {
     kind: 'int',
     name: 'balancer.brokers.away.max.percent',
     documentation:
-      'The balancer stops if more than this share of the hosts (and at least two) is out of service. An outage that large is unlikely to mean that their disks are lost.',
+      'The balancer starts no moves while more than this percentage of the hosts, and at least two hosts, are out of service. An outage that large is unlikely to mean that their disks are lost.',
     default: 40,
     min: 0,
     max: 100,
@@ -65,7 +65,7 @@ export const balancerConfigs: BalancerConfigs = {
   diskPercentMax: {
     kind: 'int',
     name: 'balancer.disk.max.percent',
-    documentation: 'The balancer moves replicas from a broker whose volume is fuller than this.',
+    documentation: 'The balancer moves replicas off a broker whose disk usage is above this percentage.',
     default: 80,
     min: 10,
     max: 100,
@@ -75,7 +75,7 @@ export const balancerConfigs: BalancerConfigs = {
     kind: 'int',
     name: 'balancer.moves.max',
     documentation:
-      'The number of replicas that the balancer copies at a time. Half of them are kept for the replicas of lost brokers.',
+      'The maximum number of replicas that the balancer copies at a time. Half of this capacity is reserved for replacing the replicas of lost brokers.',
     default: 20,
     min: 1,
     max: 100,
@@ -86,7 +86,7 @@ export const balancerConfigs: BalancerConfigs = {
     kind: 'size',
     name: 'balancer.bytes.per.second',
     documentation:
-      'The rate at which each host sends, and receives, the stored records of the replicas that the balancer moves. Records that clients write meanwhile do not count.',
+      "The maximum rate at which each host sends existing records for the balancer's moves. The same limit applies to receiving them. Records that clients write during a move do not count towards the limit.",
     default: 16_777_216,
     min: 1024,
     applies: 'dynamic',
@@ -95,7 +95,7 @@ export const balancerConfigs: BalancerConfigs = {
     kind: 'duration',
     name: 'balancer.interval.ms',
     documentation:
-      'The time between two plans of the balancer, and between two reports of a broker about its disk. After a broker joins or leaves, moves that are not urgent wait for two intervals.',
+      'How often the balancer plans moves, and how often each broker reports its disk usage. After a broker joins or leaves, moves that are not urgent wait for two intervals.',
     default: 30_000,
     min: 100,
     max: 3_600_000,

@@ -7,7 +7,7 @@ export const batchValidation: EnumSetting<'strict' | 'relaxed'> = {
   kind: 'enum',
   name: 'batch.validation',
   documentation:
-    'How a leader checks a compressed batch whose records carry the producer’s time. "strict": it decompresses the batch, and rejects it if the records cannot be read. "relaxed": it checks the CRC and the header, and decompresses the batch only if its timestamps are missing or implausible, or if a feature of the topic needs the records.',
+    'How a leader validates a compressed batch whose timestamps were set by the producer. With "strict", it decompresses the batch, and rejects it if the records cannot be read. With "relaxed", it checks the CRC and the header. It then decompresses the batch only if the timestamps are missing or implausible, or if one of the topic\'s features needs the records.',
   default: 'strict',
   allowed: ['strict', 'relaxed'],
   applies: 'dynamic',

@@ -71,7 +71,7 @@ export const clusterConfigDeclarations: ClusterConfigDeclarations = {
   numPartitions: {
     kind: 'int',
     name: 'num.partitions',
-    documentation: 'The number of partitions of a new topic, if the request does not set it.',
+    documentation: 'The number of partitions for a new topic, if the request does not specify one.',
     default: 1,
     min: 1,
     max: 10_000,
@@ -82,7 +82,7 @@ export const clusterConfigDeclarations: ClusterConfigDeclarations = {
     kind: 'int',
     name: 'default.replication.factor',
     documentation:
-      'The replication factor of a new topic, if the request does not set it. If this setting is not set either, and brokers on three or more hosts are registered and not cordoned, the topic gets three replicas and min.insync.replicas=2.',
+      'The replication factor for a new topic, if the request does not specify one. If you leave this unset, and at least three hosts have brokers that are registered and not cordoned, the topic gets three replicas and min.insync.replicas=2.',
     default: 1,
     min: 1,
     max: 100,
@@ -105,14 +105,16 @@ export const clusterConfigDeclarations: ClusterConfigDeclarations = {
   autoLeaderRebalanceEnable: {
     kind: 'boolean',
     name: 'auto.leader.rebalance.enable',
-    documentation: 'Whether preferred leaders are elected periodically.',
+    documentation:
+      'Whether the cluster periodically moves the leadership of partitions back to their preferred leaders.',
     default: true,
     applies: 'dynamic',
   },
   leaderImbalanceCheckIntervalSeconds: {
     kind: 'long',
     name: 'leader.imbalance.check.interval.seconds',
-    documentation: 'The time between two elections of preferred leaders. A new value applies after the next one.',
+    documentation:
+      'How often the cluster checks whether to move leadership back to the preferred leaders. A new value takes effect after the next check.',
     default: 300,
     min: 1,
     max: 86_400,
@@ -123,7 +125,7 @@ export const clusterConfigDeclarations: ClusterConfigDeclarations = {
     kind: 'int',
     name: 'leader.imbalance.per.broker.percentage',
     documentation:
-      'The percentage of the partitions that prefer a broker as their leader but may be led by other brokers. Above it, leadership moves back.',
+      'The leader imbalance that is tolerated for each broker. Leadership moves back when other brokers lead more than this percentage of the partitions that have this broker as their preferred leader.',
     default: 10,
     min: 0,
     max: 100,
@@ -133,7 +135,7 @@ export const clusterConfigDeclarations: ClusterConfigDeclarations = {
     kind: 'long',
     name: 'unclean.recovery.timeout.ms',
     documentation:
-      'How long a partition waits for absent replicas if its last in-sync replica may have lost records. The most complete of the present replicas leads afterwards. The highest value of all brokers applies.',
+      'How long a partition waits for offline replicas to return if its last in-sync replica may have lost records. After that, the most complete replica that is online becomes the leader. If the brokers have different values, the highest one applies.',
     default: 300_000,
     min: 0,
     applies: 'dynamic',
@@ -174,7 +176,7 @@ function synonymDeclarations(): SettingDeclaration[] {
     const topicName = topic.name;
     const synonyms = topicConfigSynonyms.get(topicName) ?? [];
     for (const { name, factor } of synonyms) {
-      const documentation = `The default of ${topicName} for topics that do not set it. ${topic.documentation}`;
+      const documentation = `The default ${topicName} for topics that do not set their own. ${topic.documentation}`;
       if (factor === 1) declarations.push({ ...topic, name, documentation });
       else if (topic.kind === 'long') declarations.push(inUnit(topic, name, { factor, documentation }));
     }

@@ -24,7 +24,7 @@ function groupConfig(
   const bound = (side: 'min' | 'max', word: string): NumberSetting => ({
     ...range,
     name: `group.consumer.${side}.${suffix}`,
-    documentation: `The ${word} value to which the group config ${name} can be set. The value of group.${name} is always allowed.`,
+    documentation: `The ${word} value allowed for the ${name} group config. The value of group.${name} is always allowed, even if it is beyond this limit.`,
     default: values[side],
     applies: 'restart',
   });
@@ -39,7 +39,7 @@ function groupConfig(
 export const groupConfigs: Readonly<Record<'sessionTimeoutMs' | 'heartbeatMs', GroupConfig>> = {
   sessionTimeoutMs: groupConfig(
     'session.timeout.ms',
-    'How long a member of this group may send no heartbeat, before its partitions are given to others.',
+    'How long a member of this group can go without sending a heartbeat before its partitions are reassigned to other members.',
     { default: 45_000, min: 45_000, max: 60_000 },
   ),
   heartbeatMs: groupConfig('heartbeat.interval.ms', 'The interval at which members of this group send heartbeats.', {

@@ -4,7 +4,7 @@
  */
 import type { NumberSetting, SettingDeclaration, SettingValue } from '@ottla/base';
 
-const without = 'Stored for tools that copy topics; without effect.';
+const without = 'It has no effect in Ottla, and is stored only for tools that copy topics.';
 
 export const inertTopicConfigs: readonly SettingDeclaration[] = [
   level('gzip', { default: -1, min: -1, max: 9 }),
@@ -20,6 +20,6 @@ export function inertProblem(name: string, value: SettingValue): string | undefi
 }
 
 function level(codec: string, bounds: Required<Pick<NumberSetting, 'default' | 'min' | 'max'>>): SettingDeclaration {
-  const documentation = `The compression level of ${codec}. ${without}`;
+  const documentation = `The ${codec} compression level. ${without}`;
   return { kind: 'int', name: `compression.${codec}.level`, documentation, ...bounds, applies: 'dynamic' };
 }

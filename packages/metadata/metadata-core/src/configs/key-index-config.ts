@@ -8,7 +8,7 @@ export const keyIndexEnable: BooleanSetting = {
   kind: 'boolean',
   name: 'key.index.enable',
   documentation:
-    'Whether the brokers index the records by key, for reads of one key and conditional appends. Such a topic can get no more partitions. If it is created without retention.ms and retention.bytes, both are set to -1.',
+    "Whether the brokers index the topic's records by key, which lets clients read a single key and append conditionally. You cannot add partitions to such a topic. If you create it with neither retention.ms nor retention.bytes, both are set to -1.",
   default: false,
   applies: 'dynamic',
 };

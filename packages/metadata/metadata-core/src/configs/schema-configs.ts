@@ -16,7 +16,7 @@ export const schemaConfigs: {
     kind: 'enum',
     name: 'schema.subject.strategy',
     documentation:
-      'The subjects whose schemas pass the validation. "topic": TOPIC-key and TOPIC-value. "topic-record": TOPIC- and the name of a record. "record": all.',
+      'Which subject a schema must be registered under to pass validation. "topic" accepts TOPIC-key for keys and TOPIC-value for values, where TOPIC is the topic name. "topic-record" accepts TOPIC- followed by the name of a record type. "record" accepts any subject.',
     default: 'topic',
     allowed: ['topic', 'topic-record', 'record'],
     applies: 'dynamic',
@@ -27,7 +27,7 @@ function validation(part: string): Validation {
   return {
     kind: 'enum',
     name: `${part}.schema.validation`,
-    documentation: `What the broker checks in each ${part} that is not null. "id": it names a registered schema. "full": it also matches that schema.`,
+    documentation: `How the broker validates each non-null ${part}. With "id", the ${part} must carry the id of a registered schema. With "full", it must also match that schema.`,
     default: 'off',
     allowed: ['off', 'id', 'full'],
     applies: 'dynamic',

@@ -45,7 +45,7 @@ export const shareNodeConfigs: Readonly<Record<NodeNumbers, NumberSetting>> = {
     'duration',
     'share.session.timeout.ms',
     [1_000, 45_000, 3_600_000],
-    'How long a member of a share group may send no heartbeat, before it is removed.',
+    'How long a member of a share group can go without sending a heartbeat before it is removed from the group.',
   ),
   heartbeatMs: number(
     'duration',
@@ -57,19 +57,19 @@ export const shareNodeConfigs: Readonly<Record<NodeNumbers, NumberSetting>> = {
     'duration',
     'share.record.lock.duration.ms',
     [1_000, 30_000, 3_600_000],
-    'How long a member of a share group holds a record without renewing its lock.',
+    'How long a member of a share group can hold a record without renewing its lock.',
   ),
   deliveriesMax: number(
     'int',
     'share.delivery.count.limit',
     [1, 5, 255],
-    'How often a record is delivered to a share group before it fails for good.',
+    'The maximum number of times that a record is delivered to a share group before it fails permanently.',
   ),
   locksMax: number(
     'int',
     'share.partition.max.record.locks',
     [1, 2_000, 100_000],
-    'How many records of a partition the members of a share group hold at once. Waiting records do not count.',
+    'The maximum number of records per partition that the members of a share group can hold at once. Records that are waiting to be delivered do not count.',
   ),
 };
 
@@ -79,32 +79,37 @@ const jobConfigs: Readonly<Record<JobNumbers, NumberSetting>> = {
     'int',
     'share.rate.limit',
     [0, 0, 1_000_000_000],
-    'How many deliveries of a topic begin in one window, for all members of a share group together. 0: no limit.',
+    'The maximum number of deliveries from a topic that can start in one time window, across all members of a share group. 0 means no limit.',
   ),
-  rateWindowMs: number('duration', 'share.rate.window.ms', [10, 1_000, 366 * dayMs], 'The window of share.rate.limit.'),
+  rateWindowMs: number(
+    'duration',
+    'share.rate.window.ms',
+    [10, 1_000, 366 * dayMs],
+    'The length of the time window for share.rate.limit.',
+  ),
   keyRateMax: number(
     'int',
     'share.key.rate.limit',
     [0, 0, 1_000_000_000],
-    'How many deliveries of records with the same key begin in one window. 0: no limit.',
+    'The maximum number of deliveries of records with the same key that can start in one time window. 0 means no limit.',
   ),
   keyRateWindowMs: number(
     'duration',
     'share.key.rate.window.ms',
     [10, 1_000, 366 * dayMs],
-    'The window of share.key.rate.limit.',
+    'The length of the time window for share.key.rate.limit.',
   ),
   keyConcurrency: number(
     'int',
     'share.key.max.record.locks',
     [0, 0, 100_000],
-    'How many records with the same key the members of a share group hold at once. With order by key it is always one. 0: no limit.',
+    'The maximum number of records with the same key that the members of a share group can hold at once. 0 means no limit. If share.key.order.enable is true, the limit is always one.',
   ),
   resultsMs: number(
     'duration',
     'share.results.window.ms',
     [0, 0, 366 * dayMs],
-    'How long a share group keeps the outcomes, results and events of its records. 0: it has none.',
+    'How long a share group keeps the outcomes, results and events of its records. With 0, it does not store them.',
   ),
 };
 
@@ -121,12 +126,12 @@ export const shareConfigs: typeof shareNodeConfigs &
   start: text(
     'share.auto.offset.reset',
     'latest',
-    'Where a share group begins in a topic that is new to it: "latest", "earliest", or a time ago such as "by_duration:PT1H".',
+    'Where a share group starts in a topic that it has not read before: "latest", "earliest", or a time in the past, such as "by_duration:PT1H" for one hour ago.',
   ),
   isolation: word(
     'share.isolation.level',
     ['read_uncommitted', 'read_committed'],
-    'Whether a share group gets records of transactions that are open or aborted.',
+    'Whether a share group receives records from open or aborted transactions. With "read_committed", it does not.',
   ),
   allowsRenewal: flag(
     'share.renew.acknowledge.enable',
@@ -136,61 +141,61 @@ export const shareConfigs: typeof shareNodeConfigs &
   backoffType: word(
     'share.retry.backoff.type',
     ['fixed', 'exponential'],
-    'Whether the wait between the deliveries of a record stays the same, or doubles.',
+    'Whether the wait before a record is retried stays the same ("fixed") or doubles each time ("exponential").',
   ),
   backoffMs: number(
     'duration',
     'share.retry.backoff.ms',
     [0, 0, 366 * dayMs],
-    'The wait after the first failed delivery of a record.',
+    'How long to wait before retrying a record after its first failed delivery.',
   ),
   backoffMsMax: number(
     'duration',
     'share.retry.backoff.max.ms',
     [0, 3_600_000, 366 * dayMs],
-    'The wait at which an exponential back-off stops growing.',
+    'The maximum wait between retries with exponential backoff.',
   ),
   jitterPercent: number(
     'int',
     'share.retry.jitter.percent',
     [0, 20, 100],
-    'Up to this share of each wait between deliveries is left out at random.',
+    'Each wait between retries is shortened by a random amount of up to this percentage.',
   ),
   readsDelays: flag(
     'share.delay.enable',
     false,
-    'Whether a share group gets a record only at the time in its header "ottla-deliver-at", and follows its headers for priority, id and attempts.',
+    'Whether a share group delays each record until the time in its "ottla-deliver-at" header. This also enables the headers that set a job\'s priority, id and number of attempts.',
   ),
   ordersByKey: flag(
     'share.key.order.enable',
     false,
-    'Whether a share group gets a record only after the previous one with its key is finished.',
+    'Whether a share group processes records with the same key in order. If true, a record is delivered only after the previous record with that key is finished.',
   ),
   keepsLocks: flag(
     'share.record.lock.keep.enable',
     false,
-    "Whether a record stays locked for the whole duration when its member's connection or its leader is lost. With order by key it always does.",
+    "Whether a record stays locked for the full lock duration if the member that holds it disconnects, or if the partition's leader is lost. If share.key.order.enable is true, the record always stays locked.",
   ),
   isPaused: flag(
     'share.paused',
     false,
-    'Whether a share group gets no records for now. Its members can still finish those that they hold.',
+    'Whether delivery to a share group is paused. Its members can still finish the records that they already hold.',
   ),
   deadLetterTopic: text(
     'errors.deadletterqueue.topic.name',
     '',
-    'The topic for records that have failed for good in a share group. It needs errors.deadletterqueue.group.enable. Empty: they are only counted.',
+    'The dead-letter topic for records that have failed permanently in a share group. That topic must have errors.deadletterqueue.group.enable=true. If empty, these records are only counted.',
   ),
   copiesDeadRecords: flag(
     'errors.deadletterqueue.copy.record.enable',
     true,
-    'Whether a dead letter has the key, value and headers of its record, or only the cause.',
+    'Whether a dead-letter record includes the key, value and headers of the original record. If false, it contains only the details of the failure.',
   ),
   redriveMs: number(
     'duration',
     'share.redrive.window.ms',
     [0, 7 * dayMs, 366 * dayMs],
-    'How long a record can be sent back to its share group after its dead letter was written.',
+    'How long you can redrive a record (send it back to its share group) after its dead-letter record was written.',
   ),
 };
 
@@ -200,12 +205,12 @@ export const queueTopicConfigs: Readonly<
   retentionKeepUnfinished: flag(
     'retention.keep.unfinished',
     false,
-    'Whether retention keeps records until all share groups of the topic have finished them. Without a share group it then deletes nothing.',
+    "Whether retention keeps records until all of the topic's share groups have finished them. If this is true and the topic has no share group, retention deletes nothing.",
   ),
   errorsDeadletterqueueGroupEnable: flag(
     'errors.deadletterqueue.group.enable',
     false,
-    'Whether share groups may write their dead letters to this topic.',
+    'Whether share groups can use this topic as their dead-letter topic.',
   ),
 };
 

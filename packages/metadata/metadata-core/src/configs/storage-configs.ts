@@ -15,21 +15,21 @@ export interface TierTopicConfigs {
 export const tierTopicConfigs: TierTopicConfigs = {
   remoteStorageEnable: flag(
     'remote.storage.enable',
-    'Whether records are uploaded to the bucket, so that the nodes keep only those within local.retention.*.',
+    'Whether the topic uses tiered storage. Its records are uploaded to the bucket, and the nodes keep local copies only within the local.retention.ms and local.retention.bytes limits.',
   ),
   remoteLogCopyDisable: flag(
     'remote.log.copy.disable',
-    'Whether a tiered topic keeps its new records on the nodes. Those in the bucket stay readable until they expire.',
+    'Whether a tiered topic stops uploading, and keeps its new records on the nodes. Records that are already in the bucket stay readable until they expire.',
   ),
   remoteLogDeleteOnDisable: flag(
     'remote.log.delete.on.disable',
-    'Whether remote.storage.enable may be switched off, which deletes the records that only the bucket has.',
+    'Whether you can turn remote.storage.enable off. Turning it off deletes the records that are only in the bucket.',
   ),
   localRetentionBytes: local(
     'bytes',
-    'The size of a replica of a tiered topic above which its oldest uploaded segments are deleted',
+    'How large a replica of a tiered topic can grow before its oldest uploaded segments are deleted from local disk',
   ),
-  localRetentionMs: local('ms', 'How long the nodes keep uploaded records of a tiered topic'),
+  localRetentionMs: local('ms', 'How long the nodes keep local copies of the records that a tiered topic has uploaded'),
 };
 
 /** Broker configs. */
@@ -57,37 +57,37 @@ export const storageConfigs: {
   uploadIntervalMs: time(
     'remote.upload.interval.ms',
     5 * minuteMs,
-    'The time after the last upload of a tiered partition at which its new records are uploaded, however few they are.',
+    'How long a tiered partition waits after an upload before it uploads its new records, even if there are only a few.',
   ),
   sweepIntervalMs: time(
     'remote.sweep.interval.ms',
     60 * minuteMs,
-    'The time between two sweeps, which delete the objects that no partition and no recovery point needs.',
+    'How often the cluster sweeps the bucket to delete objects that are not needed by any partition or recovery point.',
   ),
   backupEnable: flag('backup.enable', 'Whether all topics and the metadata are continuously backed up to the bucket.'),
   backupIntervalMs: time(
     'backup.interval.ms',
     5 * minuteMs,
-    'The age that the newest complete recovery point should not exceed. Recovery points are taken a little more often.',
+    'The target for the maximum age of the newest complete recovery point. To meet it, the cluster takes recovery points slightly more often than this.',
   ),
   backupRetentionMs: {
     ...time(
       'backup.retention.ms',
       24 * 60 * minuteMs,
-      'How long recovery points are kept; about 24 of them are spread over this time. The newest one always stays, unless this is 0 and backup.enable is false.',
+      'How long recovery points are kept. The cluster keeps about 24 of them, spread over this period. The newest one is always kept, unless this is 0 and backup.enable is false.',
     ),
     min: 0,
   },
   verifyIntervalMs: time(
     'backup.verify.interval.ms',
     24 * 60 * minuteMs,
-    'The time after which all objects of the backup are read again, to verify its recovery points. New objects are read after each recovery point.',
+    'How often all objects in the backup are read again to verify its recovery points. New objects are also read after each recovery point is taken.',
   ),
   verifyBytesPerSecond: {
     kind: 'long',
     name: 'backup.verify.bytes.per.second',
     documentation:
-      'The rate at which one node of the cluster reads the backup to verify its recovery points; 0 turns verification off.',
+      'The rate at which the backup is read to verify its recovery points. One node in the cluster does this reading. 0 turns verification off.',
     default: 4 * 2 ** 20,
     min: 0,
     applies,
@@ -103,6 +103,6 @@ function time(name: string, initial: number, documentation: string): NumberSetti
 }
 
 function local(unit: 'bytes' | 'ms', words: string): NumberSetting {
-  const documentation = `${words}; -2: as retention.${unit}; -1: no limit.`;
+  const documentation = `${words}. -2 means the same as retention.${unit}, and -1 means no limit.`;
   return { kind: 'long', name: `local.retention.${unit}`, documentation, default: -2, min: -2, applies };
 }

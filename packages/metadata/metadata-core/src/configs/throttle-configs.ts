@@ -28,7 +28,7 @@ function replicasOn(side: ReplicationSide): ListSetting {
   return {
     kind: 'list',
     name: `${side}.replication.throttled.replicas`,
-    documentation: `The replicas to which ${side}.replication.throttled.rate applies: "*", or a list of partition:broker.`,
+    documentation: `The replicas to which ${side}.replication.throttled.rate applies: "*" for all replicas, or a list of partition:broker pairs.`,
     default: [],
     applies: 'dynamic',
   };
@@ -38,7 +38,7 @@ function rateOn(side: ReplicationSide, whose: string): NumberSetting {
   return {
     kind: 'long',
     name: `${side}.replication.throttled.rate`,
-    documentation: `Bytes per second that a broker ${side === 'leader' ? 'sends' : 'receives'} ${whose}, for the replicas in ${side}.replication.throttled.replicas.`,
+    documentation: `The maximum number of bytes per second that a broker ${side === 'leader' ? 'sends' : 'receives'} ${whose}. The limit applies to the replicas listed in ${side}.replication.throttled.replicas.`,
     default: longUnbounded,
     min: 1,
     applies: 'dynamic',

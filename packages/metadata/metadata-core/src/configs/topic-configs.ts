@@ -59,7 +59,7 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
   cleanupPolicy: {
     kind: 'list',
     name: 'cleanup.policy',
-    documentation: 'The cleanup of old segments: deletion by age and size, compaction by key, or both.',
+    documentation: 'How old segments are cleaned up: deleted by age and size, compacted by key, or both.',
     default: ['delete'],
     allowed: ['delete', 'compact'],
     itemsMin: 1,
@@ -68,62 +68,63 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
   compressionType: {
     kind: 'enum',
     name: 'compression.type',
-    documentation: 'The codec in which batches are stored; "producer" keeps the codec of the producer.',
+    documentation: 'The compression codec for stored batches. "producer" keeps the codec that the producer used.',
     default: 'producer',
     allowed: ['producer', 'uncompressed', 'gzip', 'snappy', 'lz4', 'zstd'],
     applies: dynamic,
   },
   deleteRetentionMs: whole('long', 'delete.retention.ms', dayMs, { min: 0 }, [
-    'How long a tombstone is retained in a compacted topic, so that readers that started before it see it.',
+    'How long a tombstone (a record with a null value) is retained in a compacted topic, so that consumers that started reading earlier still see it.',
   ]),
   fileDeleteDelayMs: whole('long', 'file.delete.delay.ms', 60_000, { min: 0 }, [
     'How long the files of a deleted segment remain on disk.',
   ]),
   flushMessages: whole('long', 'flush.messages', longUnbounded, { min: 1 }, [
-    'With flush.policy "os": sync after this many records.',
+    'If flush.policy is "os", the log is synced to disk after this many records.',
   ]),
-  flushMs: whole('long', 'flush.ms', longUnbounded, { min: 0 }, ['With flush.policy "os": sync after this long.']),
+  flushMs: whole('long', 'flush.ms', longUnbounded, { min: 0 }, [
+    'If flush.policy is "os", the log is synced to disk after this many milliseconds.',
+  ]),
   flushPolicy: {
     kind: 'enum',
     name: 'flush.policy',
     documentation:
-      'When a write is acknowledged. "group": after a sync to stable storage, which all writes that arrive during the previous sync share. "os": when the operating system has the write, as in Kafka.',
+      'When a write is acknowledged. With "group", it is acknowledged after it has been synced to disk. All writes that arrive during one sync share the next sync. With "os", it is acknowledged as soon as the operating system has it, as in Kafka.',
     default: 'group',
     allowed: ['group', 'os'],
     applies: dynamic,
   },
   indexIntervalBytes: whole('int', 'index.interval.bytes', 4096, { min: 0 }, [
-    'Bytes of log between two entries of an index.',
+    'The number of log bytes between index entries.',
   ]),
   keyIndexEnable,
   ...schemaConfigs,
   ...queueTopicConfigs,
   ...tierTopicConfigs,
   maxCompactionLagMs: whole('long', 'max.compaction.lag.ms', longUnbounded, { min: 1 }, [
-    'The maximum time before a record of a compacted topic is compacted.',
+    'The maximum time that a record in a compacted topic stays uncompacted.',
   ]),
   maxMessageBytes: whole('int', 'max.message.bytes', 1_048_588, { min: 0 }, [
-    'The maximum size of a record batch in bytes, as sent.',
+    'The maximum size of a record batch in bytes, as the producer sends it.',
   ]),
   messageTimestampType: {
     kind: 'enum',
     name: 'message.timestamp.type',
-    documentation:
-      'The clock that sets the timestamp of a record: the producer’s (CreateTime) or the broker’s (LogAppendTime).',
+    documentation: "Whether a record's timestamp is set by the producer (CreateTime) or by the broker (LogAppendTime).",
     default: 'CreateTime',
     allowed: ['CreateTime', 'LogAppendTime'],
     applies: dynamic,
   },
   messageTimestampBeforeMaxMs: whole('long', 'message.timestamp.before.max.ms', longUnbounded, { min: 0 }, [
-    'How far the timestamp of a record may be behind the clock of the broker.',
+    "How far a record's timestamp may be behind the broker's clock.",
   ]),
   messageTimestampAfterMaxMs: whole('long', 'message.timestamp.after.max.ms', 3_600_000, { min: 0 }, [
-    'How far the timestamp of a record may be ahead of the clock of the broker.',
+    "How far a record's timestamp may be ahead of the broker's clock.",
   ]),
   minCleanableDirtyRatio: {
     kind: 'double',
     name: 'min.cleanable.dirty.ratio',
-    documentation: 'The share of a log that must be uncompacted before the log is compacted.',
+    documentation: 'The fraction of a log that must be uncompacted before compaction runs.',
     default: 0.5,
     min: 0,
     max: 1,
@@ -131,7 +132,7 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
     applies: dynamic,
   },
   minCompactionLagMs: whole('long', 'min.compaction.lag.ms', 0, { min: 0 }, [
-    'The minimum time before a record of a compacted topic is compacted.',
+    'The minimum time that a record in a compacted topic stays uncompacted.',
   ]),
   minInsyncReplicas: whole('int', 'min.insync.replicas', 1, { min: 1 }, [
     'The number of in-sync replicas, including the leader, that a write with acks=all requires.',
@@ -140,21 +141,21 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
   preallocate: {
     kind: 'boolean',
     name: 'preallocate',
-    documentation: 'Whether the full size of a new segment is allocated on disk immediately.',
+    documentation: 'Whether disk space for a whole segment is allocated when the segment is created.',
     default: false,
     applies: dynamic,
   },
   retentionBytes: whole('long', 'retention.bytes', -1, { min: -1 }, [
-    'The size of a partition above which its oldest segments are deleted; -1: no limit.',
+    'How large a partition can grow before its oldest segments are deleted. -1 means no limit.',
   ]),
   retentionMs: whole('long', 'retention.ms', 7 * dayMs, { min: -1 }, [
-    'How long records are retained before their segment is deleted; -1: no limit.',
+    'How long records are retained before their segment is deleted. -1 means no limit.',
   ]),
   retentionPaused: {
     kind: 'boolean',
     name: 'retention.paused',
     documentation:
-      'Whether records stay beyond retention.ms; retention.bytes still applies. A restore sets it if its records are about to expire.',
+      'Whether time-based retention is paused, so that records are kept beyond retention.ms. retention.bytes still applies. A restore sets this if the restored records are about to expire.',
     default: false,
     applies: dynamic,
   },
@@ -167,7 +168,7 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
     'an index must have room for a few entries',
   ]),
   segmentJitterMs: whole('long', 'segment.jitter.ms', 0, { min: 0 }, [
-    'The maximum time by which a segment is closed before segment.ms, so that not all partitions roll at the same time.',
+    'The maximum jitter that is subtracted from segment.ms, so that partitions do not all start new segments at once.',
   ]),
   segmentMs: whole('long', 'segment.ms', 7 * dayMs, { min: 1 }, [
     'The age at which a segment is closed even if it is not full.',
@@ -176,7 +177,7 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
     kind: 'boolean',
     name: 'unclean.leader.election.enable',
     documentation:
-      'Whether a replica that may lack acknowledged records can become the leader if no other replica can.',
+      'Whether a replica that may be missing acknowledged records can become the leader if no other replica can.',
     default: false,
     applies: dynamic,
   },

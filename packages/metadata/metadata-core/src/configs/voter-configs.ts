@@ -9,7 +9,7 @@ export const voterConfigs: { readonly replacement: BooleanSetting; readonly away
     kind: 'boolean',
     name: 'metadata.voter.replacement.enable',
     documentation:
-      'Whether a learner with the role `metadata` gets the vote of a lost voter, which becomes a learner. An upgraded cluster may have the default false; see the upgrade guide.',
+      'Whether a lost voter is automatically replaced by a learner (a non-voting member) that has the `metadata` role. The lost voter then becomes a learner. In a cluster that was upgraded from an older version, the default may be false; see the upgrade guide.',
     default: true,
     applies: 'dynamic',
   },
@@ -17,7 +17,7 @@ export const voterConfigs: { readonly replacement: BooleanSetting; readonly away
     kind: 'duration',
     name: 'metadata.voter.away.ms',
     documentation:
-      'A voter counts as lost when the metadata leader has had no contact with it for this time, or when it lags and has stored nothing for this time.',
+      'How long the metadata leader can go without contact with a voter before that voter counts as lost. A voter also counts as lost if it lags behind and has stored nothing for this long.',
     default: 300_000,
     min: 2000,
     boundReason: 'a number without a unit is in milliseconds; 5m is 5 minutes',

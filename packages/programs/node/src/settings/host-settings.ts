@@ -11,7 +11,7 @@ export interface HostSettingDeclarations {
 export const hostSettings: HostSettingDeclarations = {
   brokers: {
     name: 'brokers',
-    documentation: `The number of brokers that \`ottla start\` runs on this machine, each in a process of its own: 1 to ${brokersPerHostMax}, or \`auto\` for one per two cores and per GiB of memory. A lower number than before first moves the replicas to the remaining brokers.`,
+    documentation: `The number of brokers that \`ottla start\` runs on this machine, each in its own process: 1 to ${brokersPerHostMax}, or \`auto\`. \`auto\` runs one broker for every two cores, but at most one per GiB of memory. If you lower the number, the replicas are first moved to the remaining brokers.`,
     kind: 'string',
     default: '1',
     applies: 'restart',
@@ -19,7 +19,7 @@ export const hostSettings: HostSettingDeclarations = {
   brokersPortStep: {
     name: 'brokers.port.step',
     documentation:
-      'With several brokers, each has the Kafka, gRPC and peer ports of the one before it plus this number. That includes named listeners and advertised ports.',
+      'The port offset between the brokers on one machine. Each broker adds this number to the Kafka, gRPC and peer ports of the previous broker. This also applies to named listeners and advertised ports.',
     kind: 'int',
     default: 10,
     min: 1,
@@ -30,7 +30,7 @@ export const hostSettings: HostSettingDeclarations = {
   peerHost: {
     name: 'peer.host',
     documentation:
-      'The address on which the peer port listens, and at which other nodes reach it. Empty: it listens on `host`, and is reached at the advertised host.',
+      'The address that the peer port listens on, and that other nodes connect to. If empty, the port listens on `host`, and other nodes connect to the advertised host.',
     kind: 'string',
     default: '',
     charsMax: 255,

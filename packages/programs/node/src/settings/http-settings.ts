@@ -22,7 +22,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpApi: {
     name: 'http.api',
     documentation:
-      'Whether the HTTP port serves the Schema Registry, the REST API and the web console. `auto`: only if it listens on loopback or requires logins, because the port is often open to monitoring.',
+      'Whether the HTTP port serves the Schema Registry, the REST API and the web console. With `auto`, it serves them only if it listens on a loopback address or requires a login, because this port is often exposed for monitoring.',
     kind: 'enum',
     default: 'auto',
     allowed: ['auto', 'on', 'off'],
@@ -31,7 +31,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpAllowedHosts: {
     name: 'http.allowed.hosts',
     documentation:
-      'Additional host names by which clients without a login may reach the Schema Registry and the REST API; `*` allows all. Addresses, `localhost` and the advertised names always work; if the port listens beyond loopback, so do names without a dot and Kubernetes Service names. Other names are refused, because a web page could point them at the node.',
+      'Additional host names that clients without a login can use to reach the Schema Registry and the REST API. `*` allows any name. IP addresses, `localhost` and the advertised names are always allowed. If the port listens on a non-loopback address, names without a dot and Kubernetes Service names are allowed too. Other names are rejected, because a malicious web page could point them at the node (DNS rebinding).',
     kind: 'list',
     default: [],
     applies: 'restart',
@@ -39,7 +39,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpAllowedOrigins: {
     name: 'http.allowed.origins',
     documentation:
-      'The origins whose web pages may follow a key with a token, such as `https://shop.example.com`; `*` allows all. Every other request of such a page is still refused.',
+      'The origins whose web pages can use a token to follow a record key (CORS), such as `https://shop.example.com`. `*` allows any origin. All other requests from these pages are still rejected.',
     kind: 'list',
     default: [],
     applies: 'restart',
@@ -47,7 +47,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpTokenSecrets: {
     name: 'http.token.secrets',
     documentation:
-      'Random secrets, the same on all nodes, that protect the tokens with which web pages follow keys. `openssl rand -hex 32` makes one. New tokens use the first, and all are accepted. Set it in the environment or a file, because other users can see flags. Empty: tokens are disabled.',
+      'Random secrets for signing the tokens that web pages use to follow record keys. Use the same list on all nodes. You can generate a secret with `openssl rand -hex 32`. New tokens are signed with the first secret, and tokens signed with any of the secrets are accepted. Set this in an environment variable or a file, because other users of the machine can see flags. If empty, tokens are disabled.',
     kind: 'list',
     default: [],
     sensitive: true,
@@ -56,7 +56,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpConnectUrls: {
     name: 'http.connect.urls',
     documentation:
-      "The addresses of Connect workers, such as `http://127.0.0.1:8083`. The node forwards `/connect/…` to the first one that answers, with the caller's own login, so that the web console can show connectors.",
+      "The URLs of Connect workers, such as `http://127.0.0.1:8083`. The node forwards `/connect/…` requests, with the caller's own credentials, to the first worker that responds. This lets the web console show connectors.",
     kind: 'list',
     default: [],
     applies: 'restart',
@@ -64,7 +64,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpTracePropagation: {
     name: 'http.trace.propagation.enable',
     documentation:
-      'Whether records that are written through the REST API get the headers `traceparent`, `tracestate` and `baggage` of their request, so that their consumers continue its trace.',
+      "Whether the REST API copies a request's `traceparent`, `tracestate` and `baggage` headers to the records that it writes, so that consumers can continue the request's trace.",
     kind: 'boolean',
     default: false,
     applies: 'restart',

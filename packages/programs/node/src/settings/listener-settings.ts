@@ -4,7 +4,7 @@ import type { ListSetting, StringSetting } from '@ottla/base';
 const listeners: ListSetting = {
   name: 'listeners',
   documentation:
-    'The listeners for Kafka clients, as `INTERNAL://:9092,EXTERNAL://0.0.0.0:9192`: names, and addresses to listen on. Without a host, `host` applies. A client gets the addresses of all brokers for the listener that it has connected to. Empty: one listener on `kafka.port`, with the name PLAINTEXT.',
+    'The listeners for Kafka clients, each with a name and an address to listen on, such as `INTERNAL://:9092,EXTERNAL://0.0.0.0:9192`. An entry without a host uses the `host` setting. A client that connects to a listener receives the addresses of that same listener on all brokers. If empty, the node has one listener, named PLAINTEXT, on `kafka.port`.',
   kind: 'list',
   default: [],
   applies: 'restart',
@@ -13,7 +13,7 @@ const listeners: ListSetting = {
 const advertisedListeners: ListSetting = {
   name: 'advertised.listeners',
   documentation:
-    'The addresses that Kafka clients should connect to, as `EXTERNAL://broker-1.example:9192`. A listener that is not in the list has `advertised.host` and its own port.',
+    'The addresses that Kafka clients should connect to, such as `EXTERNAL://broker-1.example:9192`. A listener that is not in this list advertises `advertised.host` and its own port.',
   kind: 'list',
   default: [],
   applies: 'restart',
@@ -21,7 +21,7 @@ const advertisedListeners: ListSetting = {
 
 const grpcListeners: ListSetting = {
   name: 'grpc.listeners',
-  documentation: 'The same as `listeners`, for the public gRPC API. Empty: one listener on `grpc.port`.',
+  documentation: 'Like `listeners`, but for the public gRPC API. If empty, the node has one listener on `grpc.port`.',
   kind: 'list',
   default: [],
   applies: 'restart',
@@ -29,7 +29,7 @@ const grpcListeners: ListSetting = {
 
 const grpcAdvertisedListeners: ListSetting = {
   name: 'grpc.advertised.listeners',
-  documentation: 'The same as `advertised.listeners`, for the public gRPC API.',
+  documentation: 'Like `advertised.listeners`, but for the public gRPC API.',
   kind: 'list',
   default: [],
   applies: 'restart',
@@ -38,7 +38,7 @@ const grpcAdvertisedListeners: ListSetting = {
 const interBrokerListenerName: StringSetting = {
   name: 'inter.broker.listener.name',
   documentation:
-    'The name of the listener that other nodes use. Its advertised host is also that of `peer.port`. Empty: the first of `listeners`, and the first of `grpc.listeners`.',
+    "The name of the listener that other nodes use. They also reach `peer.port` at this listener's advertised host. If empty, they use the first entry of `listeners` and the first entry of `grpc.listeners`.",
   kind: 'string',
   default: '',
   charsMax: 100,
@@ -48,7 +48,7 @@ const interBrokerListenerName: StringSetting = {
 const securityProtocolMap: ListSetting = {
   name: 'listener.security.protocol.map',
   documentation:
-    'The security protocol of each named listener, as `INTERNAL:SSL,EXTERNAL:SASL_SSL`. A listener without an entry has the protocol that is its name, or else `security.protocol`. A listener named PLAINTEXT also uses that setting.',
+    'The security protocol of each named listener, such as `INTERNAL:SSL,EXTERNAL:SASL_SSL`. If a listener has no entry here but is named after a protocol, it uses that protocol. Other listeners without an entry use `security.protocol`, and so does a listener named PLAINTEXT.',
   kind: 'list',
   default: [],
   applies: 'restart',

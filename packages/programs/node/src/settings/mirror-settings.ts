@@ -7,7 +7,7 @@ export const mirrorSettings: { readonly secretKey: StringSetting; readonly token
   secretKey: {
     name: 'mirror.secret.key',
     documentation:
-      'Random text, the same on all nodes, that encrypts the passwords and keys of mirrors. `openssl rand -hex 32` makes one. Empty: a random key is stored with each mirror, so whoever has a data directory or a backup can decrypt them.',
+      'A random secret for encrypting the passwords and keys that mirrors use. Use the same value on all nodes. You can generate one with `openssl rand -hex 32`. If empty, a random key is stored with each mirror, so anyone who has a data directory or a backup can decrypt these credentials.',
     kind: 'string',
     default: '',
     charsMax: 4_096,
@@ -17,7 +17,7 @@ export const mirrorSettings: { readonly secretKey: StringSetting; readonly token
   tokenProviders: {
     name: 'mirror.token.providers',
     documentation:
-      'Modules that give mirrors their tokens for OAUTHBEARER, each as `NAME=/path/to/module.mjs`. A mirror can use only these, by NAME. The default export is called for each login with `{ host, port }` of the broker, and returns the token or `{ token }`.',
+      "Modules that provide OAUTHBEARER tokens for mirrors, each written as `NAME=/path/to/module.mjs`. A mirror selects a module by its NAME, and can only use the modules listed here. For each login, the module's default export is called with the broker's `{ host, port }`, and must return the token or `{ token }`.",
     kind: 'list',
     default: [],
     applies: 'restart',

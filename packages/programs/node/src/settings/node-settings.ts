@@ -53,7 +53,7 @@ const portReason = 'a TCP port; 0 lets the system choose a free one';
 function port(name: string, value: number, documentation: string): NumberSetting {
   return {
     name,
-    documentation: `${documentation} 0: a free port, which is printed and written to ports.json.`,
+    documentation: `${documentation} With 0, the node picks a free port, prints it and writes it to ports.json.`,
     kind: 'int',
     default: value,
     min: 0,
@@ -65,7 +65,7 @@ function port(name: string, value: number, documentation: string): NumberSetting
 
 const dataDir: StringSetting = {
   name: 'data.dir',
-  documentation: 'The directory of all durable data. Only one node at a time can use it.',
+  documentation: 'The directory where the node stores all its persistent data. Only one node at a time can use it.',
   kind: 'string',
   default: './ottla-data',
   charsMin: 1,
@@ -75,7 +75,8 @@ const dataDir: StringSetting = {
 
 const nodeId: NumberSetting = {
   name: 'node.id',
-  documentation: 'The id of this node in its cluster. -1: the id in the data directory, or 1 in a new one.',
+  documentation:
+    'The id of this node in its cluster. With -1, the node uses the id stored in its data directory, or 1 if the directory is new.',
   kind: 'int',
   default: -1,
   min: -1,
@@ -87,7 +88,7 @@ const nodeId: NumberSetting = {
 const clusterId: StringSetting = {
   name: 'cluster.id',
   documentation:
-    'The id of the cluster to which this node must belong. Empty: the id in the data directory, or a new id.',
+    'The id of the cluster that this node must belong to. If empty, the node uses the id stored in its data directory, or a new id if there is none.',
   kind: 'string',
   default: '',
   charsMax: 64,
@@ -97,7 +98,7 @@ const clusterId: StringSetting = {
 const clusterGeneration: NumberSetting = {
   name: 'cluster.generation',
   documentation:
-    'Increase it by one, on all nodes, after their data directories were restored from backups. The first leader then ends all sessions, and watches start again, because clients may have seen changes that the backups lack. Keep the value afterwards.',
+    'Increase this by one on all nodes after you restore their data directories from backups. The first metadata leader then closes all coordination sessions and restarts all watches, because clients may have seen changes that are missing from the backups. Keep the new value afterwards.',
   kind: 'int',
   default: 0,
   min: 0,
@@ -109,7 +110,7 @@ const clusterGeneration: NumberSetting = {
 const roles: ListSetting<'metadata' | 'broker'> = {
   name: 'roles',
   documentation:
-    'The roles of this node. `metadata`: it votes on changes of the cluster metadata. `broker`: it stores partitions and serves Kafka clients. A node that is only a broker joins the cluster by itself and never votes. A node with only the metadata has no Kafka listener.',
+    'The roles of this node. A `metadata` node votes on changes to the cluster metadata. A `broker` stores partitions and serves Kafka clients. A broker-only node joins the cluster automatically and never votes. A metadata-only node has no Kafka listener.',
   kind: 'list',
   default: ['metadata', 'broker'],
   allowed: ['metadata', 'broker'],
@@ -121,7 +122,7 @@ const metadataNodes: ListSetting = {
   name: 'metadata.nodes',
   aliases: ['controller.quorum.voters'],
   documentation:
-    'The initial voters of the metadata quorum, the same on all nodes, as `1@host:port,2@host:port`: ids, and peer ports as the other nodes reach them. Empty: this node is a cluster of its own, which no other node can join. A node that is not in the list waits until `ottla cluster members add` adds it, unless it is only a broker. The name `controller.quorum.voters` means the same setting.',
+    "The initial voters of the metadata quorum, such as `1@host:port,2@host:port`. Each entry has a node's id and the address at which other nodes reach its peer port. Use the same list on all nodes. If empty, this node forms a single-node cluster that no other node can join. A node that is not in the list waits until you add it with `ottla cluster members add`, unless it is a broker-only node or a standby voter. `controller.quorum.voters` is an alias for this setting.",
   kind: 'list',
   default: [],
   applies: 'restart',
@@ -130,7 +131,7 @@ const metadataNodes: ListSetting = {
 const metadataStandby: BooleanSetting = {
   name: 'metadata.standby',
   documentation:
-    'Whether this node joins its cluster by itself, without a vote, and gets the vote of a voter that is lost. It needs the role `metadata`, and must not be in its own `metadata.nodes`.',
+    'Whether this node is a standby voter. A standby voter joins the cluster automatically, but does not vote until it replaces a lost voter. It needs the `metadata` role, and must not be listed in its own `metadata.nodes`.',
   kind: 'boolean',
   default: false,
   applies: 'restart',
@@ -139,7 +140,7 @@ const metadataStandby: BooleanSetting = {
 const nativeCalls: BooleanSetting = {
   name: 'native.calls.enable',
   documentation:
-    'Whether the node makes system calls that Node.js lacks, such as `sendfile` and `io_submit`, through the package `koffi`. Without them, it never loads that package, and needs more processor time.',
+    'Whether the node uses the `koffi` package for system calls that Node.js does not provide, such as `sendfile` and `io_submit`. If false, the node never loads that package, and uses more CPU.',
   kind: 'boolean',
   default: true,
   applies: 'restart',
@@ -148,7 +149,7 @@ const nativeCalls: BooleanSetting = {
 const host: StringSetting = {
   name: 'host',
   documentation:
-    'The address that all listeners listen on. `0.0.0.0` means all IPv4 addresses of the machine. `::` adds those of IPv6, if the machine has it.',
+    "The address that all listeners listen on. `0.0.0.0` means all of the machine's IPv4 addresses. `::` also includes its IPv6 addresses, if it has any.",
   kind: 'string',
   default: '127.0.0.1',
   charsMin: 1,
@@ -159,7 +160,7 @@ const host: StringSetting = {
 
 const logLevel: EnumSetting<'debug' | 'info' | 'warn' | 'error' | 'silent'> = {
   name: 'log.level',
-  documentation: 'The minimum level of log events that are written.',
+  documentation: 'The minimum level of the events that the node logs.',
   kind: 'enum',
   default: 'info',
   allowed: ['debug', 'info', 'warn', 'error', 'silent'],
@@ -197,10 +198,10 @@ export const nodeSettings: NodeSettingDeclarations = {
   metadataNodes,
   metadataStandby,
   host,
-  kafkaPort: port('kafka.port', 9092, 'The port of the Kafka wire protocol.'),
-  grpcPort: port('grpc.port', 9093, 'The port of the public gRPC API.'),
-  peerPort: port('peer.port', 9094, 'The port of the gRPC API between nodes.'),
-  httpPort: port('http.port', 9095, 'The port of probes, metrics, the Schema Registry and the REST API.'),
+  kafkaPort: port('kafka.port', 9092, 'The port for the Kafka wire protocol.'),
+  grpcPort: port('grpc.port', 9093, 'The port for the public gRPC API.'),
+  peerPort: port('peer.port', 9094, 'The port for gRPC traffic between nodes.'),
+  httpPort: port('http.port', 9095, 'The port for health probes, metrics, the Schema Registry and the REST API.'),
   ...hostSettings,
   ...httpSettings,
   ...listenerSettings,

@@ -21,24 +21,25 @@ export const storageSettings: {
     ...text,
     name: 'remote.storage.url',
     documentation:
-      'The bucket for tiered storage and the backup, the same on all brokers: `file:///directory`, `s3://bucket/prefix?region=NAME` or `s3://bucket/prefix?endpoint=https://host:port`. Further parameters are `ca-file`, `kms-key` and `conditional-writes`. Empty: there is none.',
+      'The bucket for tiered storage and backups: `file:///directory`, `s3://bucket/prefix?region=NAME` or `s3://bucket/prefix?endpoint=https://host:port`. The URL also accepts the `ca-file`, `kms-key` and `conditional-writes` parameters. Use the same value on all brokers. If empty, the node has no bucket.',
   },
   accessKeyId: {
     ...text,
     name: 'remote.storage.access.key.id',
     documentation:
-      'The access key for S3. Empty: the AWS SDK looks in its usual places, such as the role of the machine.',
+      "The S3 access key id. If empty, the AWS SDK looks for credentials in its usual places, such as the machine's IAM role.",
   },
   secretAccessKey: {
     ...text,
     name: 'remote.storage.secret.access.key',
-    documentation: 'The secret of that key.',
+    documentation: 'The S3 secret access key.',
     sensitive: true,
   },
   cacheBytes: {
     kind: 'size',
     name: 'remote.cache.bytes',
-    documentation: 'The memory for records that were downloaded from the bucket, in addition to memory.max.bytes.',
+    documentation:
+      'The size of the in-memory cache for records downloaded from the bucket. This memory is in addition to memory.max.bytes.',
     default: 128 * 2 ** 20,
     min: 4096,
     applies: 'restart',
@@ -47,7 +48,7 @@ export const storageSettings: {
     kind: 'duration',
     name: 'remote.request.timeout.ms',
     documentation:
-      'How long a request to the bucket may stall before it is retried. An upload gets an extra second for each MiB. `ottla restore` reads the variable too.',
+      "How long a request to the bucket may stall before it is retried. An upload gets an extra second for each MiB. `ottla restore` also reads this setting's environment variable.",
     default: 15_000,
     min: 100,
     applies: 'restart',
@@ -56,7 +57,7 @@ export const storageSettings: {
     kind: 'boolean',
     name: 'restore.allow.open',
     documentation:
-      'Lets a node from `ottla restore` start without the TLS, logins or enforced ACLs that the old cluster had. Anyone who reaches it may then read all records.',
+      'Lets a node that was created by `ottla restore` start without the TLS, logins or ACL enforcement that the old cluster had. Anyone who can reach the node may then be able to read all records.',
     default: false,
     applies: 'restart',
   },

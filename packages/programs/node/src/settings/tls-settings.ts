@@ -9,7 +9,8 @@ function text(name: string, documentation: string, value = ''): StringSetting {
 }
 
 function pemOnly(name: string): EnumSetting<'PEM'> {
-  const documentation = 'The format of the file. Convert JKS and PKCS12 with `keytool` and `openssl pkcs12`.';
+  const documentation =
+    'The file format. Only PEM is supported, so convert JKS and PKCS12 files with `keytool` and `openssl pkcs12`.';
   return { name, documentation, kind: 'enum', default: 'PEM', allowed: ['PEM'], applies: 'restart' };
 }
 
@@ -33,45 +34,48 @@ interface TlsSettingDeclarations {
 export const tlsSettings: TlsSettingDeclarations = {
   protocol: text(
     'security.protocol',
-    'PLAINTEXT, SSL (TLS), SASL_PLAINTEXT (login) or SASL_SSL (both), for each listener whose protocol is not set by `listener.security.protocol.map` or by its name (other than PLAINTEXT). Empty: PLAINTEXT for Kafka listeners, and that of the inter-broker Kafka listener for gRPC listeners.',
+    'The default protocol for listeners: PLAINTEXT, SSL (TLS), SASL_PLAINTEXT (login) or SASL_SSL (both). It does not apply to a listener that has an entry in `listener.security.protocol.map`, or that is named after a protocol other than PLAINTEXT. If empty, Kafka listeners use PLAINTEXT, and gRPC listeners use the same protocol as the inter-broker Kafka listener.',
   ),
   httpProtocol: text(
     'http.security.protocol',
-    'The protocol of `http.port`. Empty: that of the inter-broker gRPC listener. /livez and /readyz always answer in plain text too.',
+    'The protocol for `http.port`. If empty, the port uses the same protocol as the inter-broker gRPC listener. /livez and /readyz are always available over plain HTTP too.',
   ),
   peerProtocol: text(
     'security.inter.broker.protocol',
-    'The protocol of `peer.port`: PLAINTEXT, or SSL for mutual TLS with the certificates of nodes. SASL_SSL means SSL. Empty: SSL if the inter-broker Kafka or gRPC listener has TLS.',
+    'The protocol for `peer.port`: PLAINTEXT, or SSL for mutual TLS with node certificates. SASL_SSL is treated as SSL. If empty, the port uses SSL when the inter-broker Kafka or gRPC listener uses TLS.',
   ),
   allowPlaintext: {
     name: 'security.allow.plaintext',
     documentation:
-      'For securing a running cluster: ports with TLS also accept plain text without a login, and the node reaches nodes without TLS. The cluster is open to everyone while this is true.',
+      'Use this while you secure a running cluster. If true, TLS ports also accept plaintext connections without a login, and the node can connect to nodes that do not use TLS yet. The cluster is open to everyone while this is true.',
     kind: 'boolean',
     default: false,
     applies: 'restart',
   },
   peerName: text(
     'peer.certificate.name',
-    `The DNS name that identifies a certificate as belonging to a node; \`${nodeIdMark}\` stands for its id. Only such a certificate opens the peer port, and only for that id. Without \`${nodeIdMark}\`, the nodes may share a certificate, and each can claim any id.`,
+    `The DNS name that identifies a certificate as belonging to a node. \`${nodeIdMark}\` stands for the node id. The peer port accepts only certificates with this name, and each certificate is valid only for the id in its name. If you leave out \`${nodeIdMark}\`, the nodes can share one certificate, but any node can then claim any id.`,
     `node-${nodeIdMark}.ottla.internal`,
   ),
   keystore: text(
     'ssl.keystore.location',
-    `The PEM file with the certificate of this node, its chain, and its key. In all \`ssl.*.location\` settings, \`${nodeIdMark}\` stands for the node id, a relative path in a settings file begins at that file, and a changed file applies to new connections within seconds.`,
+    `The PEM file with this node's certificate, certificate chain and private key. In all \`ssl.*.location\` settings, \`${nodeIdMark}\` stands for the node id, and a relative path in a settings file is resolved from that file's directory. If one of the PEM files changes, new connections use it within seconds.`,
   ),
   keystoreType: pemOnly('ssl.keystore.type'),
-  key: text('ssl.key.location', 'The PEM file with the key, if that is not in `ssl.keystore.location`.'),
-  keyPassword: { ...text('ssl.key.password', 'The password of an encrypted key.'), sensitive: true },
+  key: text('ssl.key.location', 'The PEM file with the private key, if the key is not in `ssl.keystore.location`.'),
+  keyPassword: {
+    ...text('ssl.key.password', 'The password for the private key, if the key is encrypted.'),
+    sensitive: true,
+  },
   truststore: text(
     'ssl.truststore.location',
-    'The PEM file with the certificates of the CAs that sign those of nodes and clients. No other CA is trusted.',
+    'The PEM file with the certificates of the CAs that sign node and client certificates. No other CA is trusted.',
   ),
   truststoreType: pemOnly('ssl.truststore.type'),
   clientAuth: {
     name: 'ssl.client.auth',
     documentation:
-      'Whether clients of SSL listeners log in with a certificate. A client without one is `User:ANONYMOUS`. As in Kafka, it does not apply to SASL_SSL.',
+      'Whether clients of SSL listeners log in with a certificate. A client that connects without one is treated as `User:ANONYMOUS`. As in Kafka, this setting does not apply to SASL_SSL listeners.',
     kind: 'enum',
     default: 'none',
     allowed: ['none', 'requested', 'required'],
@@ -79,12 +83,12 @@ export const tlsSettings: TlsSettingDeclarations = {
   },
   mappingRules: text(
     'ssl.principal.mapping.rules',
-    'How the subject of a certificate becomes a user name, as `RULE:^CN=([^,]+).*$/$1/L,DEFAULT`. The first rule that matches the whole subject applies; L and U change the case; DEFAULT keeps the subject. A certificate that matches no rule is rejected.',
+    "Rules that map a certificate's subject to a user name, such as `RULE:^CN=([^,]+).*$/$1/L,DEFAULT`. The first rule that matches the whole subject applies. L and U convert the name to lower or upper case, and DEFAULT uses the subject unchanged. A certificate that matches no rule is rejected.",
     'DEFAULT',
   ),
   versions: {
     name: 'ssl.enabled.protocols',
-    documentation: 'The versions of TLS.',
+    documentation: 'The TLS versions that are enabled.',
     kind: 'list',
     default: ['TLSv1.2', 'TLSv1.3'],
     allowed: ['TLSv1.2', 'TLSv1.3'],
