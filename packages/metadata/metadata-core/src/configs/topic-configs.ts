@@ -141,7 +141,8 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
   preallocate: {
     kind: 'boolean',
     name: 'preallocate',
-    documentation: 'Whether disk space for a whole segment is allocated when the segment is created.',
+    documentation:
+      'In Kafka, whether disk space for a whole segment is allocated in advance. It has no effect in Ottla.',
     default: false,
     applies: dynamic,
   },
@@ -168,7 +169,7 @@ export const topicConfigDeclarations: TopicConfigDeclarations = {
     'an index must have room for a few entries',
   ]),
   segmentJitterMs: whole('long', 'segment.jitter.ms', 0, { min: 0 }, [
-    'The maximum jitter that is subtracted from segment.ms, so that partitions do not all start new segments at once.',
+    'In Kafka, the maximum random time that is subtracted from segment.ms. It has no effect in Ottla.',
   ]),
   segmentMs: whole('long', 'segment.ms', 7 * dayMs, { min: 1 }, [
     'The age at which a segment is closed even if it is not full.',
