@@ -9,7 +9,7 @@ export async function cliDocument(): Promise<string> {
   const { commands } = await createProgram();
   return page(
     'Commands',
-    'In a clone or an npm project, write `npx ottla`. The output is a table, or JSON with `--json`. An error is one sentence on standard error, or `{"error":{"code","message"}}`. The exit code is 0 after success, 1 after a failure, and 2 after wrong usage. Durations and sizes [may have units](../operations/configure.md); without one they are milliseconds and bytes, unless the option says otherwise.',
+    'In a clone of the repository or in an npm project, run these commands with `npx ottla`. Results are printed as a table, or as JSON if you pass `--json`. Errors are printed to standard error as one sentence, or as `{"error":{"code","message"}}` with `--json`. The exit code is 0 on success, 1 on failure, and 2 for incorrect usage. Durations and sizes [may have units](../operations/configure.md). A number without a unit means milliseconds or bytes, unless the option says otherwise.',
     commands.map((command) => `- [${command.name()}](#ottla-${command.name()}): ${command.description()}`).join('\n'),
     ...commands.flatMap((command) => sectionsOf(command, ['ottla'])),
   );

@@ -37,26 +37,29 @@ export function resourceOptions(command: Command): Command {
     return [...before, text];
   };
   return command
-    .option('--topic <name>', "a topic, or '*' for all; each of these flags may be repeated", names)
+    .option('--topic <name>', "a topic, or '*' for all topics; each resource flag may be repeated", names)
     .option('--group <id>', 'a consumer group', names)
     .option('--transactional-id <id>', 'a transactional id', names)
     .option('--key <path>', 'a coordination key', names)
     .option('--lock <name>', 'a lock', names)
     .option('--election <name>', 'an election', names)
-    .option('--subject <name>', 'a subject of the schema registry', names)
+    .option('--subject <name>', 'a schema registry subject', names)
     .option('--cluster', 'the cluster');
 }
 
 /** Adds the flags that name operations and hosts. */
 export function rightOptions(command: Command): Command {
   return resourceOptions(command)
-    .option('--producer', 'write and create the topics, register their schemas, use the transactional ids')
-    .option('--consumer', 'read the topics and their schemas, join the groups')
-    .option('--adder', 'add jobs to the queue of --topic')
-    .option('--worker', 'set up the queue of --topic, and run and change its jobs')
-    .option('--watcher', 'see the counts, jobs and results of the queue of --topic')
-    .option('--operation <name>', `several separated by commas: ${operations.map(dashed).join(', ')}`, operationsFrom)
-    .option('--host <address>', 'for clients at this IP address', hostsFrom);
+    .option(
+      '--producer',
+      'producer permissions: write to and create the topics, register their schemas, and use the transactional ids',
+    )
+    .option('--consumer', 'consumer permissions: read the topics and their schemas, and join the groups')
+    .option('--adder', 'permission to add jobs to the queue on --topic')
+    .option('--worker', 'permission to set up the queue on --topic, and to run and change its jobs')
+    .option('--watcher', 'permission to view the counts, jobs and results of the queue on --topic')
+    .option('--operation <name>', `comma-separated operations: ${operations.map(dashed).join(', ')}`, operationsFrom)
+    .option('--host <address>', 'apply only to clients that connect from this IP address', hostsFrom);
 }
 
 /** Accepts `describe-configs`, and the spellings of Kafka: `DescribeConfigs`, `DESCRIBE_CONFIGS`. */

@@ -29,24 +29,32 @@ import { clientCommand, counted, print, withAdmin } from './client-options.ts';
 
 /** Adds the commands. */
 export function addAclCommands(program: Command): void {
-  const acl = program.command('acl').description('rights of users on topics, groups, keys and other resources');
+  const acl = program.command('acl').description('manage user permissions on topics, groups, keys and other resources');
   const sub = (usage: string, description: string): Command =>
     clientCommand(acl.command(usage).description(description));
-  const prefix = ['--prefix', 'the names are prefixes'] as const;
-  rightOptions(sub('grant <user>', "allow a user, or '*' for all users, operations on resources"))
+  const prefix = ['--prefix', 'treat the resource names as prefixes'] as const;
+  rightOptions(sub('grant <user>', "allow a user to perform operations on resources; '*' means all users"))
     .option(...prefix)
-    .option('--deny', 'deny them instead; this takes precedence over all rules that allow')
+    .option('--deny', 'deny the operations instead; a deny rule takes precedence over all allow rules')
     .action(grant);
-  resourceOptions(sub('list [user]', 'show all rules, those of a user, or those that apply to resources')).action(list);
+  resourceOptions(
+    sub('list [user]', 'list all ACL rules, or only those that apply to the given user or resources'),
+  ).action(list);
   rightOptions(
-    sub('revoke <user>', 'delete rules of a user; without operations, all that allow something on the resources'),
+    sub(
+      'revoke <user>',
+      "delete a user's rules; if you give no operations, delete all of the user's allow rules on the resources",
+    ),
   )
     .option(...prefix)
-    .option('--deny', 'delete rules that deny')
-    .option('--all', 'instead of resources: delete all rules of the user, also those that deny')
+    .option('--deny', 'delete deny rules instead of allow rules')
+    .option('--all', "delete all of the user's rules, including deny rules; use this instead of selecting resources")
     .action(revoke);
   rightOptions(
-    sub('check <user>', 'show whether a user has rights, and the rule that decides; exit code 1 if one is missing'),
+    sub(
+      'check <user>',
+      "check a user's permissions and show the deciding rule; exits with code 1 if a permission is missing",
+    ),
   ).action(check);
 }
 

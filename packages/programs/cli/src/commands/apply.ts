@@ -36,12 +36,15 @@ interface ExportFlags extends RegistryFlags {
 
 export function addApplyCommand(program: Command): void {
   withRegistryFlag(clientCommand(program.command('apply <file>')))
-    .description('create and change topics, queues, ACLs and more as a YAML or JSON file says; - is standard input')
-    .option('--plan', 'show the changes, and make none')
-    .option('--check', 'like --plan, with exit code 3 if there are changes')
+    .description(
+      'create and update topics, queues, ACLs and more to match a YAML or JSON file; use - for standard input',
+    )
+    .option('--plan', 'show the changes without making them')
+    .option('--check', 'like --plan, but exit with code 3 if there are changes')
     .option(
       '--prune <prefix>',
-      "delete the ACLs, quotas and schedules within this prefix that the file lacks; '*' for all; may be repeated",
+      "delete the ACLs, quotas and schedules under this prefix that are not in the file; '*' matches all; " +
+        'may be repeated',
       prefixesFrom,
     )
     .option('--delete-topics', 'let --prune delete topics too, with all their records')
@@ -50,9 +53,15 @@ export function addApplyCommand(program: Command): void {
 
 export function addExportCommand(program: Command): void {
   withRegistryFlag(clientCommand(program.command('export [file]')))
-    .description('write the objects of the cluster as a file for apply; default: standard output')
-    .option('--prefix <prefix>', 'only objects whose names begin with this; may be repeated', prefixesFrom)
-    .option('--only <sections>', `several separated by commas: ${sections.join(', ')}`, sectionsFrom)
+    .description(
+      'export the cluster\'s topics, queues, ACLs and more to a file for "ottla apply" (default: standard output)',
+    )
+    .option(
+      '--prefix <prefix>',
+      'export only objects whose names start with this prefix; may be repeated',
+      prefixesFrom,
+    )
+    .option('--only <sections>', `comma-separated sections to export: ${sections.join(', ')}`, sectionsFrom)
     .option('--force', 'replace the file if it exists')
     .action(exportTo);
 }

@@ -11,20 +11,24 @@ import { type ClientFlags, clientCommand, say, withAdmin } from './client-option
 
 export function addPointCommands(backup: Command): void {
   clientCommand(
-    backup.command('verify').description('read a whole point without restoring it; fails if a restore would'),
+    backup
+      .command('verify')
+      .description('read a whole recovery point without restoring it; fails if a restore would fail'),
   )
     .argument(
       '[url]',
-      'the remote.storage.url, with keys as for "ottla restore"; default: OTTLA_REMOTE_STORAGE_URL, or the directory that the cluster uses',
+      'the cluster\'s remote.storage.url; credentials work as in "ottla restore" (default: OTTLA_REMOTE_STORAGE_URL, or the cluster\'s own URL if that is a file: directory)',
     )
-    .option('--point <id>', 'the id or the name of the point; default: the newest', pointIdOrName)
+    .option('--point <id>', 'the id or name of the recovery point (default: the newest)', pointIdOrName)
     .action(verify);
   clientCommand(
-    backup.command('keep <name>').description('take a point, and keep it under a name until it is released'),
+    backup.command('keep <name>').description('take a recovery point, and keep it under a name until you release it'),
   )
-    .option('--point <id>', 'keep this point instead of a new one', wholeNumber(1))
+    .option('--point <id>', 'keep this existing recovery point instead of taking a new one', wholeNumber(1))
     .action(keep);
-  clientCommand(backup.command('release <name>').description('let a kept point expire like any other')).action(release);
+  clientCommand(
+    backup.command('release <name>').description('release a kept recovery point, so that it expires like any other'),
+  ).action(release);
 }
 
 export function noticeDelay(problem: string): void {

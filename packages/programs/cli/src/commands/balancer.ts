@@ -10,20 +10,25 @@ import { queryServers } from './query-servers.ts';
 
 /** Adds the commands. */
 export function addBalancerCommands(cluster: Command): void {
-  const balancer = cluster.command('balancer').description('the automatic moves of replicas');
+  const balancer = cluster.command('balancer').description('control the balancer, which moves replicas automatically');
   clientCommand(
     balancer
       .command('status', { isDefault: true })
-      .description('show its moves, its plan and its obstacles (the default)'),
+      .description(
+        "show the balancer's current and planned moves, and anything that blocks them (the default command)",
+      ),
   ).action(showStatus);
-  clientCommand(balancer.command('pause').description('begin no moves; those that have begun continue')).action(pause);
-  clientCommand(balancer.command('resume').description('end a pause')).action(resume);
-  const modes = 'repair: lost replicas, full disks and racks; balance: also even brokers';
-  clientCommand(balancer.command('mode').description('choose which replicas it moves'))
+  clientCommand(
+    balancer.command('pause').description('stop starting new moves; moves that are in progress continue'),
+  ).action(pause);
+  clientCommand(balancer.command('resume').description('resume a paused balancer')).action(resume);
+  const modes =
+    'repair replaces lost replicas, frees up full disks and spreads replicas across racks; balance also spreads replicas evenly over the brokers';
+  clientCommand(balancer.command('mode').description('choose which replicas the balancer moves'))
     .addArgument(new Argument('<mode>', modes).choices(['off', 'repair', 'balance']))
     .action(setMode);
   clientCommand(
-    balancer.command('adopt <topic>').description('let it move the partitions of a topic that were placed by hand'),
+    balancer.command('adopt <topic>').description("let the balancer move a topic's manually placed partitions"),
   ).action(adopt);
 }
 

@@ -19,12 +19,12 @@ const defaultServer = '127.0.0.1:9093';
 export function clientCommand(command: Command): Command {
   return withSecurityFlags(command)
     .addOption(
-      new Option('--bootstrap-server <host:port>', 'gRPC address of a node; several separated by commas')
+      new Option('--bootstrap-server <host:port>', 'gRPC address of a node, or a comma-separated list')
         .default(defaultServer)
         .env('OTTLA_BOOTSTRAP_SERVER')
         .argParser(serversFrom),
     )
-    .option('--json', 'print JSON for programs');
+    .option('--json', 'print the output as JSON');
 }
 
 /** A number without a host would be parsed as a host name. */
@@ -38,7 +38,8 @@ function serversFrom(text: string): string {
 export function staleOption(command: Command): Command {
   return command.option(
     '--stale',
-    'show the metadata of this node, also without a metadata leader; remaining times are then unknown',
+    "read the connected node's own copy of the metadata, which works even without a metadata leader; " +
+      'the time left in each session is then unknown',
   );
 }
 

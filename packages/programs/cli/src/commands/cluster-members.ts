@@ -33,24 +33,28 @@ const settledLookMs = 300;
 /** Adds the commands. */
 export function addMemberCommands(cluster: Command): void {
   const members = cluster.command('members').description('show, add and remove members of the metadata quorum');
-  clientCommand(members.command('list', { isDefault: true }).description('show the members (the default)')).action(
-    list,
-  );
+  clientCommand(
+    members
+      .command('list', { isDefault: true })
+      .description('list the members of the metadata quorum (the default command)'),
+  ).action(list);
   const adding = changing(
-    members.command('add <id@host:port...>').description('add nodes as voters, by the addresses of their peer ports'),
+    members
+      .command('add <id@host:port...>')
+      .description('add nodes to the metadata quorum as voters; give the id and peer port address of each'),
   )
     .option(
       '--remove <id>',
-      'a node to replace: it is removed in the same change, and others get its replicas',
+      'a node to replace; it is removed in the same change, and its replicas are copied to other nodes',
       repeated,
       [],
     )
     .option('--no-copy', 'do not copy the replicas of removed nodes');
   addThrottle(adding).action(add);
-  changing(members.command('remove <id...>').description('remove nodes')).action(remove);
+  changing(members.command('remove <id...>').description('remove nodes from the metadata quorum')).action(remove);
   const readmitting = members
     .command('readmit <id[@host:port]>')
-    .description('let a voter that has lost its data directory return under its id, with an empty one');
+    .description('let a voter that has lost its data rejoin with the same id and an empty data directory');
   changing(readmitting, readmissionSecondsDefault).action(readmitMember);
 }
 
@@ -67,8 +71,8 @@ export function printMembers(flags: ClientFlags, { leaderId, committedPosition, 
 
 function changing(command: Command, timeoutSeconds: number = timeoutSecondsDefault): Command {
   return clientCommand(command)
-    .option('--timeout <seconds>', 'how long to wait until the change is complete', duration(1, 1000), timeoutSeconds)
-    .option('--force', 'also if a removed node has the only replica of a partition');
+    .option('--timeout <seconds>', 'how long to wait for the change to complete', duration(1, 1000), timeoutSeconds)
+    .option('--force', 'continue even if a removed node has the only replica of a partition');
 }
 
 async function list(flags: ClientFlags): Promise<void> {

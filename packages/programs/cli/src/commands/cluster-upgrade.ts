@@ -14,9 +14,11 @@ export function addUpgradeCommand(cluster: Command): void {
   clientCommand(
     cluster
       .command('upgrade')
-      .description('show which functions of this version the cluster does not use yet, because a node may be older'),
+      .description(
+        'show the features of this version that are not enabled yet, because a node might still run an older version',
+      ),
   )
-    .option('--execute', 'use them; an earlier version can then no longer run in this cluster')
+    .option('--execute', 'enable the features; after that, earlier versions can no longer run in this cluster')
     .action(upgrade);
 }
 

@@ -17,39 +17,48 @@ import { unregister } from './unregister.ts';
 
 /** Adds the commands. */
 export function addClusterCommands(program: Command): void {
-  const cluster = program.command('cluster').description('the cluster, its nodes and its metadata quorum');
+  const cluster = program.command('cluster').description('manage the cluster, its nodes and its metadata quorum');
   clientCommand(
     cluster.command('status').description('show the metadata quorum, and the brokers with their addresses'),
   ).action(status);
   addMemberCommands(cluster);
   clientCommand(cluster.command('transfer-leader').description('transfer the metadata leadership to another member'))
-    .argument('<id>', 'a voter', wholeNumber(0))
+    .argument('<id>', 'the id of the voter that should become the leader', wholeNumber(0))
     .action(transferLeader);
   clientCommand(
     cluster.command('unregister').description('remove the registration of a broker that is permanently out of service'),
   )
-    .argument('<id>', 'a fenced broker', wholeNumber(0))
-    .option('--force', 'do not ask on a terminal before giving up the last copy of a partition')
+    .argument('<id>', 'the id of a fenced broker (one that the cluster considers offline)', wholeNumber(0))
+    .option(
+      '--force',
+      'skip the confirmation prompt that a terminal shows if the broker has the last copy of a partition',
+    )
     .action(unregister);
-  const execute = ['--execute', 'move them, and wait until they are copied'] as const;
+  const execute = ['--execute', 'move the replicas, and wait until they are copied'] as const;
   const decommissioning = clientCommand(
-    cluster.command('decommission').description('show how to move all replicas from a node to others'),
+    cluster
+      .command('decommission')
+      .description('show a plan for moving all replicas off a node, and carry it out with --execute'),
   )
     .argument('<id>', 'the node whose replicas are moved', wholeNumber(0))
-    .option('--host', 'of all brokers on the host of this node');
+    .option('--host', "move the replicas of all brokers on this node's host");
   addThrottle(decommissioning.option(...execute)).action(decommission);
   const rebalancing = clientCommand(
-    cluster.command('rebalance').description('show how to distribute replicas and leaders evenly'),
+    cluster
+      .command('rebalance')
+      .description('show a plan for spreading replicas and leaders evenly, and carry it out with --execute'),
   );
   addThrottle(rebalancing.option(...execute)).action(rebalance);
   clientCommand(cluster.command('moves').description('show which replicas are being moved'))
-    .option('--cancel', 'cancel all moves; the partitions keep their earlier replicas')
+    .option('--cancel', 'cancel all moves; the partitions keep their original replicas')
     .action(showMoves);
   addBalancerCommands(cluster);
   addRemoveCommand(cluster);
   addUpgradeCommand(cluster);
   clientCommand(
-    cluster.command('snapshot').description('write a snapshot of the metadata now, on the node that is connected to'),
+    cluster
+      .command('snapshot')
+      .description('make the connected node write a metadata snapshot now, which shortens its metadata log'),
   ).action(snapshot);
 }
 

@@ -20,10 +20,12 @@ interface DescribeFlags extends ClientFlags {
 
 /** Adds the commands. */
 export function addConfigCommands(program: Command): void {
-  const config = program.command('config').description('settings of topics, nodes and consumer groups');
-  const kinds = '<type>: topic, broker or group; <name>: a topic, a group, a node id, or "all" for every node';
-  clientCommand(config.command('describe <type> <name>').description(`show settings in effect. ${kinds}`))
-    .option('--all', 'also settings with their defaults')
+  const config = program
+    .command('config')
+    .description('view and change the settings of topics, nodes and consumer groups');
+  const kinds = '<type> is topic, broker or group. <name> is a topic, a group, a node id, or "all" for every node';
+  clientCommand(config.command('describe <type> <name>').description(`show the settings in effect. ${kinds}`))
+    .option('--all', 'include settings that have their default value')
     .action(describe);
   withUseFlags(
     clientCommand(config.command('set <type> <name> [name=value...]').description(`change settings. ${kinds}`)),

@@ -27,22 +27,38 @@ export interface ConnectFlags extends RegistryFlags {
 type Plugins = NonNullable<ConnectOptions['plugins']>;
 
 export function withConnectFlags(command: Command): Command {
-  const ownDirectories = command.name() === 'worker' ? '' : ', beside the current one and that of the file';
-  const variables = command.name() === 'worker' ? 'CONNECT_*' : 'all but OTTLA_*';
+  const ownDirectories =
+    command.name() === 'worker' ? '' : ", in addition to the current directory and the connector file's directory";
+  const variables = command.name() === 'worker' ? 'CONNECT_*' : 'all except OTTLA_*';
   return withRegistryFlag(clientCommand(command))
     .addOption(groupOption())
-    .option('--plugin <module>', 'an npm package or a file with connectors or transforms; repeatable', repeated, [])
-    .option('--allow-dir <directory>', `where connectors may read and write${ownDirectories}; repeatable`, repeated, [])
-    .option('--secrets-dir <directory>', `where \${file:PATH} may read${ownDirectories}; repeatable`, repeated, [])
+    .option(
+      '--plugin <module>',
+      'an npm package or a file that provides connectors or transforms; may be repeated',
+      repeated,
+      [],
+    )
+    .option(
+      '--allow-dir <directory>',
+      `a directory that connectors may read and write${ownDirectories}; may be repeated`,
+      repeated,
+      [],
+    )
+    .option(
+      '--secrets-dir <directory>',
+      `a directory that \${file:PATH} may read from${ownDirectories}; may be repeated`,
+      repeated,
+      [],
+    )
     .option(
       '--allow-env <name>',
-      `a variable, or PREFIX*, that \${env:NAME} may read; repeatable (default: ${variables})`,
+      `an environment variable, or PREFIX*, that \${env:NAME} may read; may be repeated (default: ${variables})`,
       repeated,
       [],
     )
     .option(
       '--default <key=value>',
-      'a setting for connectors that lack it, such as value.converter=avro; repeatable',
+      'a default for connectors that do not set it themselves, such as value.converter=avro; may be repeated',
       repeated,
       [],
     )
@@ -56,14 +72,14 @@ export function withConnectFlags(command: Command): Command {
 export function memoryBudgetOption(): Option {
   return new Option(
     '--memory-budget <size>',
-    "for the records of all tasks (default: a quarter of the heap, at most an eighth of the container's memory)",
+    "total memory for the records of all tasks (default: a quarter of the heap, but at most an eighth of the container's memory)",
   )
     .env('OTTLA_CONNECT_MEMORY_BUDGET')
     .argParser(size(1024 * 1024));
 }
 
 export function groupOption(): Option {
-  return new Option('--group <name>', 'workers of one group share connectors and positions')
+  return new Option('--group <name>', 'the worker group; workers in the same group share connectors and offsets')
     .default('connect')
     .env('OTTLA_CONNECT_GROUP');
 }

@@ -18,26 +18,40 @@ export function addConnectRepairCommands(connect: Command, untilSignal: UntilSig
       "compare a source's tables with their topics, or a sink's topics with its tables, and print the keys that differ",
     )
     .addOption(
-      new Option('--wait <duration>', 'how long a connector may be behind without progress (default: 10s)').argParser(
-        duration(0, 1),
-      ),
+      new Option(
+        '--wait <duration>',
+        'how long to wait for a connector that is behind and makes no progress (default: 10s)',
+      ).argParser(duration(0, 1)),
     )
     .action((files: readonly string[], flags: VerifyFlags) => untilSignal((signal) => verify(files, flags, signal)));
   clientCommand(connect.command('snapshot <name> <table>'))
-    .description('let a running source copy one table again, and delete the keys that have vanished from it')
-    .option('--force', 'confirm: delete the vanished keys also if they are a large part of the copy')
+    .description(
+      'make a running source connector copy one table again, and delete the keys that are no longer in the table',
+    )
+    .option(
+      '--force',
+      'delete the keys that are no longer in the table, even if they are a large share of the copied data',
+    )
     .addOption(groupOption())
     .action((name: string, table: string, flags: SnapshotFlags) =>
       untilSignal((signal) => snapshot(name, table, flags, signal)),
     );
   clientCommand(connect.command('rebuild <sink> <topic>'))
-    .description('empty one table of an sql-sink, and fill it from a new copy with the present types')
-    .option('--execute', 'do it; without this, only say what would happen')
-    .option('--source <name>', 'the connector that copies the table (default: the one that writes the topic)')
-    .addOption(
-      new Option('--from-beginning', 'use the records that the topic has, and no new copy').conflicts('source'),
+    .description(
+      'empty one table of an sql-sink, and refill it from a new copy of the source table, with the current column types',
     )
-    .option('--force', 'confirm: let the copy delete any number of vanished keys, and go on although the sink fails')
+    .option('--execute', 'rebuild the table; without this flag, the command only shows what would happen')
+    .option('--source <name>', 'the source connector that copies the table (default: the one that writes to the topic)')
+    .addOption(
+      new Option(
+        '--from-beginning',
+        'refill the table from the records already in the topic, instead of making a new copy',
+      ).conflicts('source'),
+    )
+    .option(
+      '--force',
+      'let the copy delete any number of keys that are no longer in the source table, and continue even if the sink is failing',
+    )
     .addOption(groupOption())
     .action((sink: string, topic: string, flags: RebuildFlags) =>
       untilSignal((signal) => rebuild(sink, topic, flags, signal)),

@@ -20,21 +20,27 @@ interface RestFlags extends ClientFlags {
 const requestTimeoutMs = 120_000;
 
 const changes = {
-  pause: ['PUT', '/pause', 'paused', 'stop the tasks of connectors until resume'],
-  resume: ['PUT', '/resume', 'resumed', 'continue paused or stopped connectors'],
-  stop: ['PUT', '/stop', 'stopped', 'remove the tasks of connectors, so that their offsets can be changed'],
-  restart: ['POST', '/restart?includeTasks=true', 'restarted', 'restart the tasks of connectors now'],
-  delete: ['DELETE', '', 'deleted', 'delete connectors; their offsets and topics stay'],
+  pause: ['PUT', '/pause', 'paused', 'pause connectors; their tasks stop until you resume them'],
+  resume: ['PUT', '/resume', 'resumed', 'resume paused or stopped connectors'],
+  stop: ['PUT', '/stop', 'stopped', 'stop connectors and remove their tasks, so that you can change their offsets'],
+  restart: ['POST', '/restart?includeTasks=true', 'restarted', "restart the connectors' tasks now"],
+  delete: ['DELETE', '', 'deleted', 'delete connectors; their offsets and topics are kept'],
 } as const;
 
 export function addConnectRestCommands(connect: Command): void {
   const add = (usage: string, description: string): Command =>
     clientCommand(connect.command(usage).description(description)).addOption(
-      new Option('--url <url>', 'the REST API of a worker').default('http://127.0.0.1:8083').env('OTTLA_CONNECT_URL'),
+      new Option('--url <url>', "the URL of a worker's REST API")
+        .default('http://127.0.0.1:8083')
+        .env('OTTLA_CONNECT_URL'),
     );
-  add('apply <file...>', 'create or change the connectors of files on the workers').alias('create').action(apply);
-  add('status [name...]', 'the connectors and their tasks, with the causes of failures').alias('list').action(status);
-  add('config <name>', 'the config of a connector, with masks for secrets').action(
+  add('apply <file...>', 'create or update connectors on the workers from the given files')
+    .alias('create')
+    .action(apply);
+  add('status [name...]', 'show the connectors and their tasks, with the cause of each failure')
+    .alias('list')
+    .action(status);
+  add('config <name>', "show a connector's configuration, with secrets masked").action(
     async (name: string, flags: RestFlags) => {
       const { config } = await call<ConnectorInfo>(flags, 'GET', pathOf(name));
       say(
@@ -51,17 +57,18 @@ export function addConnectRestCommands(connect: Command): void {
         say(flags, `${done} ${name}`, { [done]: name });
       }
     });
-  add('offsets <name>', 'how far a connector has come; a stopped one can be moved')
+  add('offsets <name>', "show a connector's offsets, or change them while the connector is stopped")
     .addOption(
-      new Option('--set <file>', 'change offsets to those of a file, in the form that --json prints').conflicts(
+      new Option('--set <file>', 'set the offsets from this file, which has the format that --json prints').conflicts(
         'reset',
       ),
     )
-    .option('--reset', 'delete all offsets, so that it begins again')
+    .option('--reset', 'delete all offsets, so that the connector starts over')
     .action(offsets);
-  add('plugins [name]', 'the connectors, converters and transforms of a worker, or the settings of one').action(
-    plugins,
-  );
+  add(
+    'plugins [name]',
+    "list a worker's connector, converter and transform plugins, or show the settings of one plugin",
+  ).action(plugins);
 }
 
 async function apply(files: readonly string[], flags: RestFlags): Promise<void> {

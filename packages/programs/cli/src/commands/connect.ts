@@ -41,12 +41,12 @@ export function addConnectCommands(program: Command): void {
     .command('connect')
     .description('move data between topics and databases, files or object stores');
   withConnectFlags(connect.command('run <file...>'))
-    .description('run the connectors of YAML, JSON or .properties files until Ctrl-C')
-    .option('--reset-offsets', 'forget how far they have come, and begin again')
+    .description('run the connectors defined in YAML, JSON or .properties files; stop with Ctrl-C')
+    .option('--reset-offsets', "discard the connectors' saved offsets, and start over")
     .addOption(memoryBudgetOption())
     .action(run);
   withConnectFlags(connect.command('check <file...>'))
-    .description('test the settings and the servers of connectors, and name what they cannot carry')
+    .description("check the connectors' settings and the servers that they use, and report unsupported data")
     .action(check);
   addConnectRepairCommands(connect, untilSignal);
   const option = (flags: string, description: string): Option => {
@@ -54,32 +54,39 @@ export function addConnectCommands(program: Command): void {
     return made.required ? made.env(`OTTLA_CONNECT_${made.name().toUpperCase().replaceAll('-', '_')}`) : made;
   };
   withConnectFlags(connect.command('worker'))
-    .description('share connectors with the other workers of the group, and serve the REST API of Kafka Connect')
-    .addOption(option('--host <address>', 'where the REST API listens').default('127.0.0.1'))
-    .addOption(option('--port <number>', 'its port').default(8083).argParser(wholeNumber(0)))
-    .addOption(option('--https-cert-file <file>', 'its certificate, in PEM').argParser(pathOption('--https-cert-file')))
+    .description(
+      'run a worker that shares connectors with the other workers in its group, and serves the Kafka Connect REST API',
+    )
+    .addOption(option('--host <address>', 'the address that the REST API listens on').default('127.0.0.1'))
+    .addOption(option('--port <number>', 'the port of the REST API').default(8083).argParser(wholeNumber(0)))
     .addOption(
-      option('--https-key-file <file>', 'its key, if that is a file of its own').argParser(
+      option('--https-cert-file <file>', 'the HTTPS certificate of the REST API, in PEM format').argParser(
+        pathOption('--https-cert-file'),
+      ),
+    )
+    .addOption(
+      option('--https-key-file <file>', "the certificate's private key, if it is in a separate file").argParser(
         pathOption('--https-key-file'),
       ),
     )
     .addOption(
       option(
         '--secret-key-file <file>',
-        'random text, the same for all workers, that encrypts the secrets of stored configs (default: a key in the cluster)',
+        'a file of random text, the same on all workers, used to encrypt the secrets in stored configurations (default: a key stored in the cluster)',
       ).argParser(pathOption('--secret-key-file')),
     )
     .option(
       '--allow-host <name>',
-      'a further name of the worker, if the cluster has no logins; repeatable',
+      'an additional host name by which clients may reach the worker if the cluster has no logins; may be repeated',
       repeated,
       [],
     )
-    .option('--allow-anonymous', 'serve the API beyond loopback although the cluster has no logins')
+    .option('--allow-anonymous', 'serve the API on a non-loopback address even though the cluster has no logins')
     .addOption(
-      option('--session-timeout <duration>', 'the tasks of a silent worker then go to others (default: 10s)').argParser(
-        duration(1_000, 1),
-      ),
+      option(
+        '--session-timeout <duration>',
+        'how long a worker may be unresponsive before its tasks move to other workers (default: 10s)',
+      ).argParser(duration(1_000, 1)),
     )
     .addOption(memoryBudgetOption())
     .action(work);

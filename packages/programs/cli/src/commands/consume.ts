@@ -28,39 +28,47 @@ const requestTimeoutMs = 10_000;
 /** Adds the command. */
 export function addConsumeCommand(program: Command): void {
   withRegistryFlag(
-    clientCommand(program.command('consume <topic>').description('print records (default: only new ones)')),
+    clientCommand(program.command('consume <topic>').description("print a topic's records (default: only new ones)")),
   )
     .option(
       '--group <name>',
-      'share the partitions with the other members of this consumer group, and commit what was written',
+      'join this consumer group, share the partitions with its other members, and commit the offsets of printed records',
     )
-    .option('--partition <number>', 'only this partition; several with commas, or repeated', collectPartitions, [])
-    .option('--from-beginning', 'start with the first record; with --group only where no offset is committed')
+    .option(
+      '--partition <number>',
+      'read only this partition; for several, use commas or repeat the flag',
+      collectPartitions,
+      [],
+    )
+    .option(
+      '--from-beginning',
+      'start at the first record; with --group, this applies only to partitions without a committed offset',
+    )
     .option(
       '--offset <number>',
-      'start with this offset in every partition; also earliest, latest, or -5 for the last 5 records of each (beyond -10000: offsets)',
+      'start at this offset in every partition; also accepts earliest, latest, or a negative number, such as -5 for the last 5 records of each partition (below -10000, the number counts offsets instead of records)',
       offsetFrom,
     )
     .option(
       '--time <when>',
-      'start with the first record at this time: an ISO date (UTC when it has no time zone), milliseconds since 1970, or an age such as 2h',
+      'start at the first record at or after this time: an ISO date (UTC when it has no time zone), milliseconds since 1970, or an age such as 2h',
     )
     .addOption(
       new Option(
         '--isolation-level <level>',
-        'read_committed leaves out aborted records, and stops at an open transaction',
+        'read_committed skips aborted records, and does not read past an open transaction',
       )
         .choices(['read_committed', 'read_uncommitted'])
         .default('read_uncommitted'),
     )
-    .option('--exit-at-end', 'stop after the records that exist at the start')
+    .option('--exit-at-end', 'exit after reading the records that existed when the command started')
     .option('--max-messages <count>', 'stop after this many records', wholeNumber(1))
     .option(
       '--format <text>',
-      '%t topic, %p partition, %o offset, %T timestamp, %D date, %k key, %s value, %K %S lengths, %h headers, \\n \\t (default: "%s\\n")',
+      'the output format: %t topic, %p partition, %o offset, %T timestamp, %D date, %k key, %s value, %K key length, %S value length, %h headers, \\n newline, \\t tab (default: "%s\\n")',
     )
-    .option('--key-separator <text>', 'print the key, this text and the value of each record')
-    .option('--decode', 'print keys and values that have a schema as JSON')
+    .option('--key-separator <text>', "print each record's key before its value, separated by this text")
+    .option('--decode', 'decode keys and values that have a schema, and print them as JSON')
     .action(consume);
 }
 

@@ -6,8 +6,10 @@ import { printJson, printLines } from '../output/print.ts';
 export function addDemoCommand(program: Command): void {
   program
     .command('demo')
-    .description("run a temporary cluster with a shop's orders until Ctrl-C, and print the address of its web console")
-    .option('--port <number>', 'the port of the console (default: a free one)', portNumber)
+    .description(
+      'run a temporary cluster with a sample shop, and print the address of its web console; stop with Ctrl-C',
+    )
+    .option('--port <number>', 'the port of the web console (default: any free port)', portNumber)
     .option('--json', 'print the addresses as JSON')
     .action(demo);
 }

@@ -12,7 +12,7 @@ export function addDoctorCommand(program: Command): void {
     program
       .command('doctor')
       .description(
-        'check addresses, disks, clocks, limits, the quorum and the replicas; exit code 1 if there is a problem',
+        'check addresses, disks, clocks, limits, the quorum and the replicas; exits with code 1 if there is a problem',
       ),
   ).action(doctor);
 }

@@ -16,8 +16,11 @@ export function addElectLeaders(topic: Command): void {
   clientCommand(
     topic.command('elect-leaders [name...]').description('elect the first replica of each partition as its leader'),
   )
-    .option('--all', 'for all topics')
-    .option('--unclean', 'elect any replica where there is no leader; RECORDS THAT IT DOES NOT HAVE ARE LOST')
+    .option('--all', 'elect leaders for all topics')
+    .option(
+      '--unclean',
+      'if a partition has no leader, elect any replica; RECORDS THAT THIS REPLICA DOES NOT HAVE ARE LOST',
+    )
     .action(elect);
 }
 

@@ -20,19 +20,19 @@ const waitingMax = 99;
 
 /** Adds the commands for locks. */
 export function addLockCommands(program: Command): void {
-  const lock = program.command('lock').description('locks of applications: show their holders, release one');
-  listCommand(lock, 'show the holder of each lock, its age and its queue').action(
+  const lock = program.command('lock').description("show who holds your applications' locks, or release a lock");
+  listCommand(lock, 'show who holds each lock, for how long, and how many are waiting').action(
     (prefix: string | undefined, flags: ListFlags) => list(prefix, flags, true),
   );
   clientCommand(lock.command('release <name>').description('release a lock that a client holds'))
-    .option('--force', 'confirm: the holder is not notified and may continue as if it had the lock')
+    .option('--force', 'confirm the release; the holder is not notified, and may keep acting as if it held the lock')
     .action(release);
 }
 
 /** Adds the commands for elections. */
 export function addElectionCommands(program: Command): void {
-  const election = program.command('election').description('elections of applications: show their leaders');
-  listCommand(election, 'show the leader of each election, its age and its queue').action(
+  const election = program.command('election').description("show the leaders of your applications' elections");
+  listCommand(election, 'show who leads each election, for how long, and how many are waiting').action(
     (prefix: string | undefined, flags: ListFlags) => list(prefix, flags, false),
   );
 }
@@ -43,11 +43,8 @@ interface ListFlags extends ClientFlags {
 }
 
 function listCommand(parent: Command, description: string): Command {
-  const command = parent.command('list [prefix]').description(`${description}; only names with this prefix`);
-  return staleOption(clientCommand(command)).option(
-    '--waiting',
-    'also show the waiting candidates, in the order of the queue',
-  );
+  const command = parent.command('list [prefix]').description(`${description}; [prefix] filters by name`);
+  return staleOption(clientCommand(command)).option('--waiting', 'also list the waiting candidates, in queue order');
 }
 
 interface Row {

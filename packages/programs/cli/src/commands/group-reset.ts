@@ -28,23 +28,27 @@ export function addResetCommand(group: Command): void {
   clientCommand(
     group
       .command('reset-offsets <group>')
-      .description('show where a group without members would continue, and set that with --execute'),
+      .description('preview new offsets for a group, and set them with --execute; the group must have no members'),
   )
     .option(
       '--topic <name>',
-      'only this topic, or orders:0,2 for some partitions; may be repeated (default: all topics of the group)',
+      "reset only this topic, or only some partitions, as in orders:0,2; may be repeated (default: all of the group's topics)",
       repeated,
       [],
     )
-    .option('--to <offset>', 'continue with this offset; also earliest or latest', targetFrom)
+    .option('--to <offset>', 'reset to this offset, or to earliest or latest', targetFrom)
     .option(
       '--time <when>',
-      'continue with the first record at this time: an ISO date (UTC when it has no time zone), milliseconds since 1970, or an age such as 2h',
+      'reset to the first record at or after this time: an ISO date (UTC when it has no time zone), milliseconds since 1970, or an age such as 2h',
     )
-    .option('--by <count>', 'skip this many records; -5 repeats the last 5 of each partition', distanceFrom)
+    .option(
+      '--by <count>',
+      'skip this many records in each partition; a negative number, such as -5, moves back instead',
+      distanceFrom,
+    )
     .option(
       '--from-file <path>',
-      'continue with the offsets in this CSV file, with lines such as orders,0,1500 or group,orders,0,1500',
+      'reset to the offsets in this CSV file, which has lines such as orders,0,1500 or group,orders,0,1500',
     )
     .option('--execute', 'set the offsets')
     .action(reset);

@@ -12,13 +12,17 @@ import { findGroup, isMissingGroup, missingGroup } from './missing-group.ts';
 
 /** Adds the commands. */
 export function addGroupCommands(program: Command): void {
-  const group = program.command('group').description('consumer groups: members, committed offsets and lag');
+  const group = program
+    .command('group')
+    .description('manage consumer groups, and show their members, committed offsets and lag');
   clientCommand(group.command('list').description('list all consumer groups')).action(list);
   clientCommand(
     group.command('describe <group...>').description('show members, committed offsets and the lag of each partition'),
   ).action(describe);
   clientCommand(
-    group.command('delete <group...>').description('delete groups without members, with their committed offsets'),
+    group
+      .command('delete <group...>')
+      .description('delete groups and their committed offsets; the groups must have no members'),
   ).action(remove);
   addResetCommand(group);
 }

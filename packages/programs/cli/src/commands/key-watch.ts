@@ -21,7 +21,7 @@ export function addKeyWatchCommand(key: Command): void {
   clientCommand(
     key
       .command('watch [prefix...]')
-      .description('print each change of the keys with this prefix (default: all keys); stop with Ctrl-C'),
+      .description('print every change to the keys with this prefix (default: all keys); stop with Ctrl-C'),
   )
     .option('--from-beginning', 'print the existing keys first')
     .option('--max-changes <count>', 'stop after this many changes', wholeNumber(1))

@@ -25,15 +25,19 @@ import { withCoordination } from './with-coordination.ts';
 export function addKeyCommands(program: Command): void {
   const key = program
     .command('key')
-    .description('keys with small values, such as /config/greeting: read, write, list, delete and watch them');
+    .description(
+      'read, write, list, delete and watch coordination keys, such as /config/greeting, which hold small values',
+    );
   clientCommand(key.command('get <path>').description('print the value of a key, byte for byte'))
-    .option('--output <file>', 'write the value to this file; - is standard output, also if it is a terminal')
+    .option('--output <file>', 'write the value to this file; use - to force standard output, even on a terminal')
     .action(get);
-  clientCommand(key.command('put <path> [value]').description('write a key; without a value, from standard input'))
+  clientCommand(
+    key.command('put <path> [value]').description('write a key; if you omit the value, it is read from standard input'),
+  )
     .option('--file <path>', 'read the value from this file')
-    .option('--if-absent', 'only if the key does not exist')
-    .option('--if-revision <number>', 'only if the key was last written at this revision', wholeNumber(1))
-    .addHelpText('after', '\nWrite -- before a value that begins with a dash, as in: ottla key put /offset -- -5')
+    .option('--if-absent', 'write only if the key does not exist')
+    .option('--if-revision <number>', 'write only if the key was last written at this revision', wholeNumber(1))
+    .addHelpText('after', '\nPut -- before a value that starts with a dash, as in: ottla key put /offset -- -5')
     .action(put);
   clientCommand(key.command('list [prefix]').description('show the keys with this prefix (default: all keys)'))
     .option('--keys-only', 'omit the values')
@@ -42,7 +46,7 @@ export function addKeyCommands(program: Command): void {
     .action(list);
   clientCommand(key.command('delete <path...>').description('delete keys'))
     .option('--prefix', 'delete all keys with this prefix; /jobs/ means all keys below /jobs')
-    .option('--force', 'also keys that belong to the session of a running client')
+    .option('--force', "also delete keys that belong to a running client's session")
     .action(remove);
   addKeyWatchCommand(key);
 }

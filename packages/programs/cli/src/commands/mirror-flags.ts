@@ -25,39 +25,43 @@ export function withLinkFlags(command: Command): Command {
   return command
     .option(
       '--from <host:port>',
-      'Kafka address of the source, as the brokers here reach it; several separated by commas',
+      "Kafka address at which this cluster's brokers can reach the source, or a comma-separated list",
     )
     .option(
       '--from-config <file>',
-      "a Kafka client's properties, for TLS and the login at the source",
+      'a Kafka client properties file with the TLS and login settings for the source',
       pathOption('--from-config'),
     )
-    .option('--from-registry <url>', 'the schema registry of the source')
+    .option('--from-registry <url>', "the URL of the source's schema registry")
     .option(
       '--topics <regex>',
-      'the topics to copy, such as "orders.*,payments" (default: all but internal ones)',
+      'the topics to copy, such as "orders.*,payments" (default: all except internal topics)',
       either,
     )
     .option('--exclude-topics <regex>', 'topics to leave out', either)
     .option('--groups <regex>', 'the groups whose offsets are copied (default: all)', either)
-    .option('--no-groups', 'copy no offsets')
-    .option('--exclude-subjects <regex>', 'subjects of the registry to leave out', either)
+    .option('--no-groups', 'do not copy group offsets')
+    .option('--exclude-subjects <regex>', 'schema registry subjects to leave out', either)
     .option('--acls', 'copy ACLs (the default)')
-    .option('--no-acls', 'copy no ACLs; those that were copied stay')
+    .option('--no-acls', 'do not copy ACLs; any that were already copied are kept')
     .option(
       '--rate <size>',
-      'bytes per second of all brokers together, such as 50MB; 0 is no limit (the default)',
+      'maximum bytes per second for all brokers combined, such as 50MB; 0 means no limit (the default)',
       size(0),
     )
     .option(
       '--registry-rate <count>',
-      "requests a second to the source's registry, at most (default: 50)",
+      "maximum requests per second to the source's schema registry (default: 50)",
       wholeNumber(1),
     )
-    .option('--replication-factor <count>', "replicas of new mirror topics (default: this cluster's)", wholeNumber(1))
+    .option(
+      '--replication-factor <count>',
+      "the replication factor of new mirror topics (default: this cluster's default)",
+      wholeNumber(1),
+    )
     .option(
       '--sync-interval <time>',
-      'how often topics, offsets, ACLs and schemas are read (default: 10s)',
+      "how often to read the source's topic list, offsets, ACLs and schemas (default: 10s)",
       duration(100, 1),
     );
 }

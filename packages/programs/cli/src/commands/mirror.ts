@@ -36,40 +36,62 @@ interface PromoteFlags extends FailOnFlags {
 }
 
 export function addMirrorCommands(program: Command): void {
-  const mirror = program.command('mirror').description('copy topics from Kafka or another Ottla, at the same offsets');
+  const mirror = program
+    .command('mirror')
+    .description('copy topics from Kafka or another Ottla cluster, preserving their offsets');
   const command = (usage: string, description: string): Command =>
     clientCommand(mirror.command(usage).description(description));
-  withLinkFlags(command('check', 'say what a mirror would copy and what not; changes nothing'))
-    .addOption(failOnOption('exit with 1 from this level on').default('problem'))
+  withLinkFlags(command('check', 'show what a mirror would and would not copy, without changing anything'))
+    .addOption(failOnOption('exit with code 1 if there is a finding of this level or worse').default('problem'))
     .action(check);
-  withLinkFlags(command('create <link>', 'begin to copy topics, configs, offsets, ACLs and schemas')).action(create);
-  withLinkFlags(command('update <link>', 'change the given options, such as the login or the rate')).action(update);
-  command('status [link]', 'show the lag, and what is not copied')
+  withLinkFlags(
+    command(
+      'create <link>',
+      'create a mirror named <link>, and start copying topics, configs, offsets, ACLs and schemas',
+    ),
+  ).action(create);
+  withLinkFlags(
+    command('update <link>', 'change the given options of a mirror, such as the login or the rate limit'),
+  ).action(update);
+  command('status [link]', "show a mirror's lag, and anything that is not being copied")
     .option('--partitions', 'show each partition')
-    .addOption(failOnOption('exit with 1 from this level on; a pause is a warning, and no mirror at all a problem'))
+    .addOption(
+      failOnOption(
+        'exit with code 1 if there is a finding of this level or worse; ' +
+          'a paused mirror is a warning, and having no mirror at all is a problem',
+      ),
+    )
     .action(showStatus);
-  command('verify <link> [topic...]', 'compare all copied batches with those of the source').action(verify);
-  command('pause <link>', 'copy nothing until resume').action((name: string, flags: ClientFlags) =>
+  command('verify <link> [topic...]', 'compare all copied record batches with the source').action(verify);
+  command('pause <link>', 'stop copying until you resume the mirror').action((name: string, flags: ClientFlags) =>
     change(flags, (admin) => admin.mirrors.pause(name)),
   );
-  command('resume <link>', 'end a pause, and try stopped topics again').action((name: string, flags: ClientFlags) =>
-    change(flags, (admin) => admin.mirrors.resume(name)),
+  command('resume <link>', 'resume a paused mirror, and retry topics that have stopped copying').action(
+    (name: string, flags: ClientFlags) => change(flags, (admin) => admin.mirrors.resume(name)),
   );
-  command('promote <link> [topic...]', 'end the copy and make the topics writable; stop their clients first')
-    .option('--force', 'after a disaster: promote what has been copied, and abort open transactions')
-    .option('--dry-run', 'only say what would stay behind or not work')
-    .addOption(failOnOption('from this level on, promote nothing; exit with 1 also if only the report has it'))
-    .option('--ignore-members', 'do not wait until the groups of these topics are empty at the source')
-    .option('--keep-offsets', 'accept groups that have moved here already, and have other offsets than at the source')
+  command('promote <link> [topic...]', 'finish copying and make the topics writable; stop their clients first')
+    .option('--force', 'for disaster recovery: promote what has been copied so far, and abort open transactions')
+    .option('--dry-run', 'show what would be left behind or would not work, without promoting anything')
+    .addOption(
+      failOnOption(
+        'promote nothing if there is a finding of this level or worse; ' +
+          'if such a finding only appears after the promotion, still exit with code 1',
+      ),
+    )
+    .option('--ignore-members', "do not wait for these topics' consumer groups to become empty at the source")
+    .option(
+      '--keep-offsets',
+      'accept groups that have already moved to this cluster, and whose offsets differ from those at the source',
+    )
     .option(
       '--quiet-time <time>',
-      'for how long the source must get no records and commits (default: 5s)',
+      'how long the source must go without new records or offset commits (default: 5s)',
       duration(0, 1000),
     )
     .option('--timeout <time>', 'give up after this long without progress (default: 90s)', duration(0, 1000))
     .action(promote);
-  command('delete <link>', 'delete a mirror and its secrets; promoted topics, ACLs and schemas stay')
-    .option('--delete-topics', 'also delete its topics that are not promoted, in this cluster')
+  command('delete <link>', 'delete a mirror and its secrets; promoted topics, ACLs and schemas are kept')
+    .option('--delete-topics', "also delete the mirror's topics in this cluster, except those that have been promoted")
     .action(remove);
 }
 

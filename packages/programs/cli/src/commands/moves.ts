@@ -33,7 +33,11 @@ const throttleRemains =
 
 /** The option that limits the moves. */
 export function addThrottle(command: Command): Command {
-  return command.option('--throttle <bytes>', 'bytes per second that each node may send and receive for this', size(1));
+  return command.option(
+    '--throttle <bytes>',
+    'maximum bytes per second that each node may send and receive to copy replicas',
+    size(1),
+  );
 }
 
 /**

@@ -54,30 +54,37 @@ const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 /** Adds the command. */
 export function addProduceCommand(program: Command): void {
   withRegistryFlag(
-    clientCommand(program.command('produce <topic>').description('send lines or documents from standard input')),
+    clientCommand(
+      program.command('produce <topic>').description('send lines or documents from standard input to a topic'),
+    ),
   )
     .option('--file <path>', 'read this file instead of standard input', pathOption('--file'))
     .option(
       '--delimiter <text>',
-      'separator of records (an empty line is an empty record); \\n\\n separates documents at empty lines',
+      'the record separator; by default, an empty line is an empty record; use \\n\\n to split documents at empty lines',
       '\\n',
     )
-    .option('--key <text>', 'one key for all records')
+    .option('--key <text>', 'use this key for all records')
     .option(
       '--key-pattern <regex>',
-      'the key of a record: the first group of the match, or the whole match; the value stays the whole record',
+      "extract each record's key with this regex, using its first capture group or else the whole match; the value is still the whole record",
     )
-    .option('--header <name=value>', 'a header for all records; may be repeated', repeated, [])
-    .option('--header-pattern <name=regex>', 'a header taken from the record; may be repeated', repeated, [])
+    .option('--header <name=value>', 'add this header to all records; may be repeated', repeated, [])
+    .option(
+      '--header-pattern <name=regex>',
+      'add a header whose value this regex extracts from the record; may be repeated',
+      repeated,
+      [],
+    )
     .option(
       '--schema [file|subject]',
-      'each record is JSON for this schema; a file is registered, and subject:3 selects a version (default: the subject TOPIC-value)',
+      'read each record as JSON, and encode it with this schema; a file is registered first, and subject:3 selects a version (default: the subject TOPIC-value)',
     )
-    .option('--key-schema [file|subject]', 'the same for keys (default: the subject TOPIC-key)')
-    .option('--message <name>', 'the Protobuf message of --schema (default: the first one)')
+    .option('--key-schema [file|subject]', 'like --schema, but for keys (default: the subject TOPIC-key)')
+    .option('--message <name>', 'the Protobuf message type to use from --schema (default: the first one)')
     .option('--partition <number>', 'send everything to this partition', wholeNumber(0))
     .addOption(
-      new Option('--acks <when>', 'replicas that must have a record before it is acknowledged')
+      new Option('--acks <when>', 'how many replicas must have a record before it is acknowledged')
         .choices(['all', '1', '0'])
         .argParser(word(['all', '1', '0']))
         .default('all'),
@@ -88,11 +95,11 @@ export function addProduceCommand(program: Command): void {
         .argParser(word(codecs))
         .default('none'),
     )
-    .option('--batch-size <bytes>', 'bytes of a batch', size(1), 1_048_576)
-    .option('--linger-ms <ms>', 'how long a batch waits for more', duration(0, 1), 5)
-    .option('--max-request-size <bytes>', 'the largest record', size(1), 1_048_576)
-    .option('--raw', 'keep the exact bytes: also \\r before a newline, and a byte-order mark')
-    .option('--quiet', 'no progress')
+    .option('--batch-size <bytes>', 'the batch size in bytes', size(1), 1_048_576)
+    .option('--linger-ms <ms>', 'how long a batch waits for more records', duration(0, 1), 5)
+    .option('--max-request-size <bytes>', 'the maximum size of a record', size(1), 1_048_576)
+    .option('--raw', 'keep the exact bytes of the input, including \\r before a newline and a byte-order mark')
+    .option('--quiet', 'do not show progress')
     .action(produce);
 }
 

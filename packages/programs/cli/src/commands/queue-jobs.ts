@@ -32,28 +32,34 @@ export function addJobCommands(queue: Command): void {
   const command = (name: string, description: string): Command =>
     clientCommand(queue.command(name).description(description)).option(
       '--topic <name>',
-      'needed if the group reads several topics',
+      "the queue's topic; required if the group reads several topics",
     );
-  command('jobs <group>', 'list the jobs in one state, with why and until when they wait')
-    .addOption(new Option('--state <state>', 'the state of the jobs').choices(listableJobStates).default('ready'))
-    .option('--limit <count>', 'at most so many jobs, up to 1000; default: 100', wholeNumber(1))
-    .option('--cursor <cursor>', 'continue an earlier listing')
+  command('jobs <group>', 'list the jobs in one state, and show why and until when each one is waiting')
+    .addOption(new Option('--state <state>', 'list the jobs in this state').choices(listableJobStates).default('ready'))
+    .option('--limit <count>', 'the maximum number of jobs to list, up to 1000 (default: 100)', wholeNumber(1))
+    .option('--cursor <cursor>', 'continue from the cursor that an earlier listing printed')
     .action(list);
   command(
     'job <group> <id>',
-    'show one job, with its failed attempts and stack trace; its id is such as 0-42, or its customId',
+    'show one job, with its failed attempts and stack trace; <id> is a job id such as 0-42, or a customId',
   ).action(show);
-  command('cancel <group> <id>', 'end a ready, delayed, blocked or dead job')
-    .option('--active', 'also an active job: abort its signal, and end it when its handler stops')
+  command('cancel <group> <id>', 'cancel a ready, delayed, blocked or dead job')
+    .option(
+      '--active',
+      'cancel the job even if it is running: its signal is aborted, and it is cancelled once its handler stops',
+    )
     .action((group: string, id: string, flags: ChangeFlags) => change('cancel', group, id, flags));
-  command('promote <group> <id>', 'end the delay or back-off of a job').action(
+  command('promote <group> <id>', 'run a delayed job now, instead of waiting for its delay or backoff').action(
     (group: string, id: string, flags: JobFlags) => change('promote', group, id, flags),
   );
   command('drain <group>', 'count the ready and blocked jobs, and cancel them with --execute')
-    .option('--delayed', 'also the delayed jobs')
+    .option('--delayed', 'include delayed jobs')
     .option('--execute', 'cancel the jobs')
     .action(drain);
-  command('remove-dead <group>', 'count the dead jobs, and end them with --execute; their letters stay')
+  command(
+    'remove-dead <group>',
+    'count the dead jobs, and remove them with --execute; their dead-letter records are kept',
+  )
     .option('--execute', 'remove the jobs')
     .action(removeDead);
 }

@@ -24,20 +24,21 @@ const counts: Columns<QueueCounts> = {
 
 /** Adds the commands. */
 export function addQueueCommands(program: Command): void {
-  const queue = program.command('queue').description('queues, which are share groups on topics');
+  const queue = program.command('queue').description('manage job queues; a queue is a share group that reads a topic');
   const command = (name: string, description: string): Command =>
     clientCommand(queue.command(name).description(description));
-  command('list', 'list all queues with their numbers of records').action(list);
+  command('list', 'list all queues with their job counts').action(list);
   command('describe <group>', 'show the partitions of a queue').action(describe);
-  command('pause <group>', 'deliver no further records to a group; its workers finish those that they hold').action(
-    (group: string, flags: ClientFlags) => setPaused(group, flags, true),
-  );
-  command('resume <group>', 'end a pause').action((group: string, flags: ClientFlags) =>
+  command(
+    'pause <group>',
+    'stop delivering jobs to a group; its workers finish the jobs that they already have',
+  ).action((group: string, flags: ClientFlags) => setPaused(group, flags, true));
+  command('resume <group>', 'resume delivering jobs to a paused group').action((group: string, flags: ClientFlags) =>
     setPaused(group, flags, false),
   );
-  command('redrive <group>', 'give dead records to their group again, with all attempts')
-    .option('--topic <name>', 'only those of this topic')
-    .option('--job <partition-offset>', 'only this record, such as 0-42')
+  command('redrive <group>', "retry a group's dead jobs, each with a full set of attempts")
+    .option('--topic <name>', 'retry only the dead jobs in this topic')
+    .option('--job <partition-offset>', 'retry only this job, such as 0-42')
     .action(redrive);
   addJobCommands(queue);
 }

@@ -19,8 +19,8 @@ const limitNames = ['producer_byte_rate', 'consumer_byte_rate', 'request_percent
 
 /** Adds the commands. */
 export function addQuotaCommands(program: Command): void {
-  const quota = program.command('quota').description('limits of users and client ids');
-  const names = `limits: ${limitNames.join(', ')}`;
+  const quota = program.command('quota').description('manage rate limits for users and client ids');
+  const names = `The available limits are ${limitNames.join(', ')}`;
   clientCommand(quota.command('list').description('show all limits')).action(list);
   entityCommand(quota.command('set <limit=value...>').description(`set limits. ${names}`)).action(set);
   entityCommand(quota.command('delete <limit...>').description(`delete limits. ${names}`)).action(remove);
@@ -28,10 +28,10 @@ export function addQuotaCommands(program: Command): void {
 
 function entityCommand(command: Command): Command {
   return clientCommand(command)
-    .option('--user <name>', 'clients of this user')
-    .option('--user-default', 'every user without a limit of its own')
-    .option('--client <id>', 'clients with this id')
-    .option('--client-default', 'every client id without a limit of its own');
+    .option('--user <name>', "apply to this user's clients")
+    .option('--user-default', 'apply to every user that has no limit of its own')
+    .option('--client <id>', 'apply to clients with this client id')
+    .option('--client-default', 'apply to every client id that has no limit of its own');
 }
 
 async function list(flags: ClientFlags): Promise<void> {

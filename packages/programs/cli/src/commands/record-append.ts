@@ -27,23 +27,29 @@ interface AppendFlags extends KeyFlags, ProduceSchemaFlags {
 
 /** Adds the command. */
 export function addRecordAppendCommand(record: Command): void {
-  keyCommand(record, 'append', 'store records of a key, all or none, if the key has the expected position')
-    .argument('[values...]', 'one for each record (default: the lines of standard input)')
+  keyCommand(record, 'append', 'atomically append records to a key, but only if the key is at the expected position')
+    .argument('[values...]', 'one value per record (default: the lines of standard input)')
     .requiredOption(
       '--expected <position|none>',
-      "the position of the key's last record; none if the key must be new",
+      "the expected position of the key's last record, or none if the key must be new",
       expectedFrom,
     )
     .option('--life-id <id>', lifeIdHelp)
-    .option('--id <text>', 'with the same id and the same --expected, a repetition stores nothing and succeeds')
-    .option('--deduplicate <duration>', 'recognise --id for this time, such as 24h, whatever --expected is')
+    .option(
+      '--id <text>',
+      'an idempotency key; a retry with the same --id and --expected succeeds without storing anything',
+    )
+    .option(
+      '--deduplicate <duration>',
+      'treat the same --id as a retry for this long, such as 24h, regardless of --expected',
+    )
     .option('--file <path>', 'read this file instead of standard input', pathOption('--file'))
-    .option('--delimiter <text>', 'separator of records in the input', '\\n')
-    .option('--raw', 'keep the exact bytes of the input: also \\r before a newline, and a byte-order mark')
+    .option('--delimiter <text>', 'the record separator in the input', '\\n')
+    .option('--raw', 'keep the exact bytes of the input, including \\r before a newline and a byte-order mark')
     .option('--tombstone', 'store one record without a value')
-    .option('--header <name=value>', 'a header for all records; may be repeated', repeated, [])
-    .option('--schema [file|subject]', 'each value is JSON for this schema, as for ottla produce')
-    .option('--message <name>', 'the Protobuf message of --schema (default: the first one)')
+    .option('--header <name=value>', 'add this header to all records; may be repeated', repeated, [])
+    .option('--schema [file|subject]', 'read each value as JSON, and encode it with this schema, as in "ottla produce"')
+    .option('--message <name>', 'the Protobuf message type to use from --schema (default: the first one)')
     .action(append);
 }
 

@@ -18,7 +18,9 @@ interface DumpFlags {
 export function addRecordDumpCommand(record: Command): void {
   record
     .command('dump <file>')
-    .description('print the records that a replica has set aside, or those of a segment; needs no running node')
+    .description(
+      'print the records in a log segment, or in a file that a replica has set aside; works without a running node',
+    )
     .addOption(
       new Option(
         '--isolation-level <level>',
@@ -27,7 +29,10 @@ export function addRecordDumpCommand(record: Command): void {
         .choices(['read_committed', 'read_uncommitted'])
         .default('read_committed'),
     )
-    .option('--format <text>', `as for ottla consume; %t is the id of the topic (default: "${defaultFormat}")`)
+    .option(
+      '--format <text>',
+      `the output format, as in "ottla consume"; %t is the topic id (default: "${defaultFormat}")`,
+    )
     .option('--json', 'print each record as one line of JSON')
     .action(dump);
 }

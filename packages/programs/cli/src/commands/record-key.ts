@@ -25,7 +25,7 @@ export interface KeyFlags extends RegistryFlags {
 }
 
 export const lifeIdHelp =
-  'refuse the position if a restore has made it stale; --json prints the lifeId of each position';
+  'the lifeId that --json printed with the position; the position is rejected if a restore has made it stale';
 
 /** The warnings about positions and cut histories. A command has returned no position before, so it cannot refuse ambiguous ones. */
 const warnings: Logger = {
@@ -46,9 +46,15 @@ function withFlags(advice: string): string {
 export function keyCommand(parent: Command, name: string, description: string): Command {
   return withRegistryFlag(clientCommand(parent.command(`${name} <topic> <key>`).description(description)))
     .addOption(
-      new Option('--key-encoding <name>', 'how the key is written').choices(['text', 'base64', 'hex']).default('text'),
+      new Option('--key-encoding <name>', 'how the <key> argument is encoded')
+        .choices(['text', 'base64', 'hex'])
+        .default('text'),
     )
-    .option('--partition <number>', 'only this partition (default: the key is searched in all)', wholeNumber(0));
+    .option(
+      '--partition <number>',
+      'use only this partition (default: search all partitions for the key)',
+      wholeNumber(0),
+    );
 }
 
 /** Node replaces or skips what it cannot decode, which would name another key. */

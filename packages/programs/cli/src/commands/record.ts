@@ -28,18 +28,14 @@ const defaultFormat = '%o %s\\n';
 export function addRecordCommands(program: Command): void {
   const record = program
     .command('record')
-    .description(
-      'the records of one key, in a topic with key.index.enable=true: read, follow and append them; or those of a file',
-    );
-  withOutputFlags(keyCommand(record, 'last', 'print the position and the value of the last record of a key')).action(
-    last,
-  );
-  withRangeFlags(keyCommand(record, 'history', 'print the records of a key, the oldest first'))
-    .option('--before <position>', 'only records before this position', wholeNumber(0))
-    .option('--backwards', 'the newest first')
+    .description("read, follow and append one key's records in a topic with key.index.enable=true, or dump a log file");
+  withOutputFlags(keyCommand(record, 'last', "print the position and value of a key's last record")).action(last);
+  withRangeFlags(keyCommand(record, 'history', "print a key's records, oldest first"))
+    .option('--before <position>', 'print only records before this position', wholeNumber(0))
+    .option('--backwards', 'print the newest records first')
     .action(history);
   withRangeFlags(
-    keyCommand(record, 'follow', 'print the records of a key, and then each new one; stop with Ctrl-C'),
+    keyCommand(record, 'follow', "print a key's records, and then each new one as it arrives; stop with Ctrl-C"),
   ).action(follow);
   addRecordAppendCommand(record);
   addRecordDumpCommand(record);
@@ -55,16 +51,19 @@ function withOutputFlags(command: Command): Command {
         .choices(['read_committed', 'read_uncommitted'])
         .default('read_committed'),
     )
-    .option('--format <text>', `as for ottla consume; %o is the position (default: "${defaultFormat}")`)
-    .option('--decode', 'print values that have a schema as JSON');
+    .option(
+      '--format <text>',
+      `the output format, as in "ottla consume"; %o is the position (default: "${defaultFormat}")`,
+    )
+    .option('--decode', 'decode values that have a schema, and print them as JSON');
 }
 
 function withRangeFlags(command: Command): Command {
   return withOutputFlags(command)
     .option('--limit <count>', 'stop after this many records', wholeNumber(1))
-    .option('--after <position>', 'only records after this position', wholeNumber(0))
+    .option('--after <position>', 'print only records after this position', wholeNumber(0))
     .option('--life-id <id>', lifeIdHelp)
-    .option('--skip-deleted', 'continue if retention has deleted offsets that were not read');
+    .option('--skip-deleted', 'continue even if retention has deleted offsets that have not been read yet');
 }
 
 async function last(name: string, key: string, flags: ReadFlags): Promise<void> {

@@ -16,11 +16,11 @@ export function addRecoverCommand(program: Command): void {
   program
     .command('recover')
     .description(
-      'make a cluster of one node from a stopped member, if a majority of the members is LOST FOREVER; shows first what may be lost',
+      'turn a stopped member into a single-node cluster when a majority of the members is LOST FOREVER; without --execute, only shows what may be lost',
     )
-    .requiredOption('--data-dir <directory>', 'the data directory of the member', pathOption('--data-dir'))
-    .option('--execute', 'do it; the other members must never start again with their data')
-    .option('--json', 'print JSON for programs')
+    .requiredOption('--data-dir <directory>', "the stopped member's data directory", pathOption('--data-dir'))
+    .option('--execute', 'perform the recovery; the other members must never be started again with their old data')
+    .option('--json', 'print the output as JSON')
     .action(recover);
 }
 

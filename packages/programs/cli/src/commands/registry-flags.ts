@@ -11,7 +11,7 @@ export interface RegistryFlags extends ClientFlags {
 const requestTimeoutMs = 10_000;
 
 export function withRegistryFlag(command: Command): Command {
-  const description = 'HTTP address of the schema registry (default: port 9095 of --bootstrap-server)';
+  const description = 'HTTP address of the schema registry (default: port 9095 on the --bootstrap-server host)';
   return command.addOption(new Option('--registry-url <url>', description).env('OTTLA_REGISTRY_URL'));
 }
 

@@ -36,11 +36,15 @@ export function addRemoveCommand(cluster: Command): void {
   const removing = clientCommand(
     cluster
       .command('remove')
-      .description('show how to remove a node for good: its replicas, its vote and its registration'),
+      .description(
+        'show a plan for permanently removing a node, including its replicas, its vote and its registration, and carry it out with --execute',
+      ),
   )
-    .argument('<id>', 'a node that runs or is lost', wholeNumber(0))
-    .option('--host', 'with all brokers on its host');
-  addThrottle(removing.option('--execute', 'remove it, and wait until its replicas are copied')).action(remove);
+    .argument('<id>', 'the id of the node, which may be running or lost', wholeNumber(0))
+    .option('--host', "remove all brokers on the node's host");
+  addThrottle(
+    removing.option('--execute', 'remove the node, and wait until its replicas are copied to other nodes'),
+  ).action(remove);
 }
 
 async function remove(nodeId: number, given: HostFlags): Promise<void> {

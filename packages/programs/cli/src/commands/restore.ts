@@ -34,37 +34,40 @@ interface RestoreFlags {
 export function addRestoreCommand(program: Command): void {
   program
     .command('restore')
-    .description('create the data directory of a new cluster from the backup in a bucket')
+    .description('restore the backup in a bucket into the data directory of a new cluster')
     .argument(
       '<url>',
-      'the remote.storage.url of the cluster; the keys come from OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID and OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY, or from the usual places of AWS',
+      "the old cluster's remote.storage.url; credentials come from OTTLA_REMOTE_STORAGE_ACCESS_KEY_ID and OTTLA_REMOTE_STORAGE_SECRET_ACCESS_KEY, or from the usual AWS credential sources",
     )
     .option(
       '--data-dir <directory>',
-      'the data directory to create; it must be empty or absent, or have an unfinished restore to continue',
+      'the data directory to create; if it exists, it must be empty or contain an unfinished restore to resume',
       pathOption('--data-dir'),
     )
     .option(
       '--take-over',
-      'the old cluster is gone: continue in its bucket, and leave tiered records there. Without it, the bucket is only read',
+      'take over the bucket of an old cluster that is gone, and leave tiered records there; without this flag, the bucket is only read',
     )
     .option(
       '--nodes <ids>',
-      'the brokers of the new cluster, such as 1,2,3; the first gets the directory; default: 1',
+      'the broker ids of the new cluster, such as 1,2,3; the first one gets the restored directory (default: 1)',
       (text) => text.split(',').map(wholeNumber(0)),
     )
     .option(
       '--force',
-      'take over although the old cluster has just used the bucket, or has written later points, or records long after this one',
+      'take over even if the old cluster used the bucket very recently, or if the bucket has later recovery points or records written long after the chosen one',
     )
-    .option('--skip-lost', 'if objects of a partition are lost, give up its records up to the last of them')
+    .option(
+      '--skip-lost',
+      "if some of a partition's objects are lost, restore only the records after the last lost object",
+    )
     .option(
       '--expire',
-      'let retention apply at once; otherwise it is paused in topics whose records are about to expire',
+      'apply retention immediately; by default, it is paused for topics whose records are about to expire',
     )
-    .option('--point <id>', 'the id or the name of the backup point; default: the newest', pointIdOrName)
-    .option('--list', 'only list the points')
-    .option('--json', 'print JSON for programs')
+    .option('--point <id>', 'the id or name of the recovery point (default: the newest)', pointIdOrName)
+    .option('--list', 'list the recovery points without restoring anything')
+    .option('--json', 'print the output as JSON')
     .action(restore);
 }
 

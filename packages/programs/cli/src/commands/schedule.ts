@@ -18,16 +18,23 @@ interface SetFlags extends ClientFlags {
 
 /** Adds the commands. */
 export function addScheduleCommands(program: Command): void {
-  const schedule = program.command('schedule').description('records that the cluster writes at planned times');
+  const schedule = program
+    .command('schedule')
+    .description('manage schedules, which make the cluster write records at set times');
   clientCommand(schedule.command('set <topic> <name>').description('create or replace a schedule'))
-    .option('--cron <expression>', 'five fields such as "30 2 * * 1-5", or six that begin with the seconds')
-    .option('--time-zone <name>', 'for --cron, such as Europe/Berlin; default: UTC')
-    .option('--every <duration>', 'instead of --cron, an interval such as 15m', duration(1_000, 1))
+    .option(
+      '--cron <expression>',
+      'a cron expression with five fields, such as "30 2 * * 1-5", or six fields with the seconds first',
+    )
+    .option('--time-zone <name>', 'the time zone for --cron, such as Europe/Berlin (default: UTC)')
+    .option('--every <duration>', 'run at this interval, such as 15m, instead of using --cron', duration(1_000, 1))
     .option('--key <text>', 'the key of each record')
-    .option('--value <text>', 'the value of each record; JSON for workers of ottla/queue')
-    .option('--skip-if-unfinished', 'a queue drops a run while an earlier one is unfinished')
+    .option('--value <text>', 'the value of each record; use JSON if ottla/queue workers read it')
+    .option('--skip-if-unfinished', 'make a queue skip a run while an earlier run is unfinished')
     .action(set);
-  clientCommand(schedule.command('list [topic]').description('list the schedules with their next runs')).action(list);
+  clientCommand(schedule.command('list [topic]').description('list the schedules with their next run times')).action(
+    list,
+  );
   clientCommand(schedule.command('delete <topic> <name>').description('delete a schedule')).action(remove);
 }
 

@@ -28,62 +28,85 @@ const types = ['avro', 'json', 'protobuf'] as const;
 
 /** Adds the commands. */
 export function addSchemaCommands(program: Command): void {
-  const schema = program.command('schema').description('the schemas of the registry');
+  const schema = program.command('schema').description('manage the schemas in the schema registry');
   const command = (usage: string, description: string): Command =>
     withRegistryFlag(clientCommand(schema.command(usage).description(description)));
   const withFile = (one: Command): Command =>
     one
       .addOption(
-        new Option('--type <format>', 'the format (default: from the name or the content of the file)')
+        new Option('--type <format>', "the schema format (default: detected from the file's name or content)")
           .choices(types)
           .argParser(word(types)),
       )
       .option(
         '--reference <name=subject[:version]>',
-        'a schema that the file imports or names; may be repeated',
+        'another schema that the file imports or refers to; may be repeated',
         repeated,
         [],
       );
   withFile(
-    command('register <subject> <file>', 'add a version, unless the subject has this schema; - reads standard input'),
+    command(
+      'register <subject> <file>',
+      'register a schema as a new version, unless the subject already has it; use - for standard input',
+    ),
   )
-    .option('--normalize', 'store the normalized form')
+    .option('--normalize', 'store the schema in normalized form')
     .action(register);
-  command('list [subject]', 'list the subjects, or the versions of one')
-    .option('--deleted', 'also deleted ones')
+  command('list [subject]', 'list all subjects, or the versions of one subject')
+    .option('--deleted', 'include deleted subjects and versions')
     .action(list);
   command('get [subject] [version]', 'print a schema (default: the latest version)')
-    .option('--id <id>', 'instead, the schema with this id or GUID')
+    .option('--id <id>', 'look up the schema by this id or GUID instead of by subject')
     .action(get);
   withFile(
     command(
       'diff <subject> [old] [new]',
-      'compare versions or files (default: the last two versions; a single file with the latest)',
+      'compare two versions or files (default: the last two versions); ' +
+        'if you give only one, it is compared with the latest version',
     ),
   ).action(diff);
-  withFile(command('check <subject> <file>', 'test whether register would accept the file; exit code 1 if not')).action(
-    check,
-  );
-  command('delete <subject> [version]', 'delete a version or all; their records stay readable')
-    .option('--permanent', 'also remove the ids, so that their records cannot be decoded')
+  withFile(
+    command(
+      'check <subject> <file>',
+      'check whether "ottla schema register" would accept the file; exits with code 1 if not',
+    ),
+  ).action(check);
+  command(
+    'delete <subject> [version]',
+    'delete one version of a subject, or all of them; records that use them can still be decoded',
+  )
+    .option('--permanent', 'also remove the schema ids; records that use them can no longer be decoded')
     .action(remove);
-  command('compatibility <subject> [level]', `show or set the level: ${compatibilityLevels.join(', ')}`)
+  command(
+    'compatibility <subject> [level]',
+    `show or set a subject's compatibility level: ${compatibilityLevels.join(', ')}`,
+  )
     .addOption(
-      new Option('--policy <policy>', 'lenient lets open JSON objects gain and lose optional properties')
+      new Option(
+        '--policy <policy>',
+        'lenient allows adding and removing optional properties in open JSON Schema objects',
+      )
         .choices(['strict', 'lenient'])
         .argParser(word(['strict', 'lenient'])),
     )
     .action(compatibility);
   command('import [subject...]', 'copy subjects (default: all) from another registry, with their ids and versions')
     .addOption(
-      new Option('--from <url>', 'the other registry; the variable may hold https://user:password@host')
+      new Option(
+        '--from <url>',
+        'the URL of the other registry; to log in, set the environment variable to https://user:password@host',
+      )
         .env('OTTLA_IMPORT_URL')
         .makeOptionMandatory(),
     )
-    .option('--from-ca-file <file>', 'the CAs of the other registry, in PEM', pathOption('--from-ca-file'))
+    .option(
+      '--from-ca-file <file>',
+      'the CA certificates to trust for the other registry, in PEM format',
+      pathOption('--from-ca-file'),
+    )
     .action(importFrom);
   command('types [subject...]', 'print TypeScript types for subjects (default: all); subject:3 selects a version')
-    .option('--out <file>', 'write this file instead', pathOption('--out'))
+    .option('--out <file>', 'write the types to this file instead of standard output', pathOption('--out'))
     .action(writeTypes);
 }
 

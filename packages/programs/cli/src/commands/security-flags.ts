@@ -20,14 +20,16 @@ export interface SecurityFlags extends Omit<Profile, 'bootstrapServer' | 'httpUr
 type SecurityOptions = Pick<ClientOptions, 'tls' | 'sasl'>;
 
 const descriptions: Readonly<Record<string, string>> = {
-  'profile <file>': 'a YAML file with --bootstrap-server and the flags below, as `ottla security init` writes it',
-  tls: 'use TLS with the CAs of Node; the other --tls flags imply it',
-  'tls-ca-file <file>': 'the CAs to trust, in PEM',
-  'tls-cert-file <file>': "the client's certificate, in PEM",
-  'tls-key-file <file>': 'its key, if that is a file of its own (OTTLA_TLS_KEY_PASSWORD decrypts it)',
-  'tls-server-name <host>': "the host in the nodes' certificates, if the address has another one",
+  'profile <file>': 'a YAML file that sets --bootstrap-server and the flags below; `ottla security init` writes one',
+  tls: 'use TLS with the default CAs of Node.js; implied by the other --tls flags',
+  'tls-ca-file <file>': 'the CA certificates to trust, in PEM format',
+  'tls-cert-file <file>': 'the client certificate, in PEM format',
+  'tls-key-file <file>':
+    "the client's private key, if it is in a separate file; set OTTLA_TLS_KEY_PASSWORD if it is encrypted",
+  'tls-server-name <host>':
+    "the host name to expect in the nodes' certificates, if it differs from the address you connect to",
   'sasl-username <name>': 'log in as this user, with --sasl-password-file or OTTLA_SASL_PASSWORD',
-  'sasl-password-file <file>': 'a file with the password',
+  'sasl-password-file <file>': 'read the password from this file',
   'sasl-token-file <file>': 'log in with the OAuth token in this file',
 };
 

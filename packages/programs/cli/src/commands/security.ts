@@ -25,17 +25,17 @@ const rangeMax = 1_000;
 export function addSecurityCommands(program: Command): void {
   const security = program.command('security').description('create certificates and settings for TLS and logins');
   withSubjects(security.command('init <dir>'), ' (default: 1-3)')
-    .description('write a CA, certificates of nodes, the password of admin, node.yaml and a profile')
+    .description('create a CA, node certificates, a password for the admin user, node.yaml and a client profile')
     .action(init);
   withSubjects(security.command('issue <dir>'), '')
-    .description('write or replace certificates of nodes and clients, from the CA in the directory')
+    .description('issue or replace node and client certificates, using the CA in the directory')
     .action(async (dir: string, flags: SecurityFlags) => {
       if (flags.node === undefined && ((flags.client ?? flags.connect) === undefined || flags.host !== undefined))
         throw new UsageError('name the certificates: --node 4=broker-4.example.com, or --client alice');
       report(flags, await issueCertificates(homePath('the directory', dir), wishesOf(flags)));
     });
   withValidity(security.command('renew <dir>'))
-    .description('replace all certificates of nodes and clients in the directory; running nodes read the new files')
+    .description('replace all node and client certificates in the directory; running nodes pick up the new files')
     .action(async (dir: string, flags: SecurityFlags) => {
       report(flags, await renewCertificates(homePath('the directory', dir), flags.days));
     });
@@ -62,23 +62,31 @@ function withSubjects(command: Command, nodesDefault: string): Command {
     command
       .option(
         '--node <id[=hosts]>',
-        `a node id or a range of them, with its hosts, as 1=a.example,10.0.0.1; may be repeated${nodesDefault}`,
+        `a node id or range of ids, optionally with hosts, as in 1=a.example,10.0.0.1; may be repeated${nodesDefault}`,
         nodesFrom,
       )
       .option(
         '--host <hosts>',
-        'further hosts of all these nodes; {node.id} stands for the id; may be repeated',
+        "additional hosts for all of these nodes; {node.id} is replaced with each node's id; may be repeated",
         listFrom,
       )
-      .option('--connect <hosts>', 'a certificate for Connect workers with these hosts, and a password', listFrom)
-      .option('--client <users>', 'a client certificate for each user, for mutual TLS; may be repeated', listFrom),
+      .option(
+        '--connect <hosts>',
+        'create a certificate for Connect workers on these hosts, and a password for the connect user',
+        listFrom,
+      )
+      .option(
+        '--client <users>',
+        'create a client certificate for each of these users, for mutual TLS; may be repeated',
+        listFrom,
+      ),
   );
 }
 
 function withValidity(command: Command): Command {
   return command
-    .option('--days <number>', 'how long the certificates are valid (default: 730)', daysFrom)
-    .option('--json', 'print JSON for programs');
+    .option('--days <number>', 'how many days the certificates are valid (default: 730)', daysFrom)
+    .option('--json', 'print the output as JSON');
 }
 
 function wishesOf({

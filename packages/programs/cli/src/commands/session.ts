@@ -13,15 +13,17 @@ import { withCoordination } from './with-coordination.ts';
 export function addSessionCommands(program: Command): void {
   const session = program
     .command('session')
-    .description('sessions of running clients, to which locks, leaderships and some keys belong');
+    .description('list and close client sessions, which own locks, election leaderships and some keys');
   staleOption(
-    clientCommand(session.command('list').description('show all sessions with their owners and remaining times')),
+    clientCommand(
+      session.command('list').description('list all sessions with their owners and the time left until they expire'),
+    ),
   )
-    .option('--owner <name>', 'only those of this owner')
+    .option('--owner <name>', "list only this owner's sessions")
     .action(list);
-  clientCommand(session.command('close').description('end the session of a client'))
+  clientCommand(session.command('close').description("close a client's session"))
     .argument('<id>', 'the id from "ottla session list"', wholeNumber(1))
-    .option('--force', 'confirm: the client loses the locks, leaderships and keys of this session')
+    .option('--force', "confirm closing the session; the client loses the session's locks, leaderships and keys")
     .action(close);
 }
 

@@ -16,22 +16,26 @@ import { kafkaStreamsAdvice } from './streams-state.ts';
 export function addSnapshotCommands(program: Command): void {
   const snapshot = program
     .command('snapshot')
-    .description('all metadata of a cluster in a file: topics, settings, quotas and keys, without records');
+    .description('save or restore all cluster metadata as a file: topics, settings, quotas and keys, but no records');
   clientCommand(snapshot.command('save').description('save the metadata of the running cluster'))
-    .argument('<file>', 'is replaced when the snapshot is complete', pathOption('<file>'))
+    .argument(
+      '<file>',
+      'the file to write; an existing file is replaced only when the snapshot is complete',
+      pathOption('<file>'),
+    )
     .action(save);
   snapshot
     .command('restore')
-    .description('create the data directory of a new node, a cluster of its own, from a saved snapshot')
+    .description('restore a saved snapshot into the data directory of a new single-node cluster')
     .argument('<file>', 'the file that `ottla snapshot save` wrote', pathOption('<file>'))
     .requiredOption(
       '--data-dir <directory>',
-      'the data directory to create; it must be empty or absent',
+      'the data directory to create; if it exists, it must be empty',
       pathOption('--data-dir'),
     )
     .option('--node-id <id>', 'the id of the node', wholeNumber(0), 1)
-    .option('--host', 'with the additional brokers of this node, whose logs you then copy in too')
-    .option('--json', 'print JSON for programs')
+    .option('--host', "also restore this node's additional brokers; copy their logs in afterwards too")
+    .option('--json', 'print the output as JSON')
     .action(restore);
 }
 

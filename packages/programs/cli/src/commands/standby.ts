@@ -28,32 +28,38 @@ type ChangeFlags = ClientFlags & Pick<StandbyPromotionOptions, 'force' | 'accept
 export function addStandbyCommands(program: Command): void {
   const standby = program
     .command('standby')
-    .description('keep a standby cluster, a copy of the whole cluster at another site');
+    .description('manage a standby cluster: a copy of the whole cluster at another site, for disaster recovery');
   const command = (name: string, description: string, parent = standby): Command =>
     clientCommand(parent.command(name).description(description));
-  command('pair', 'make this empty cluster the standby of another one; needs an administrator of both')
-    .option('--primary <host:port>', 'gRPC address of the primary; several separated by commas')
+  command('pair', 'make this empty cluster the standby of another cluster; requires administrator access to both')
+    .option('--primary <host:port>', 'gRPC address of the primary, or a comma-separated list')
     .option(
       '--primary-profile <file>',
-      'TLS and the login at the primary (default: as for this cluster)',
+      'a profile with the TLS and login settings for the primary (default: the same as for this cluster)',
       pathOption('--primary-profile'),
     )
-    .option('--primary-address <host:port>', "the primary as the standby's brokers reach it (default: --primary)")
+    .option(
+      '--primary-address <host:port>',
+      "the address at which the standby's brokers reach the primary (default: --primary)",
+    )
     .option(
       '--standby-address <host:port>',
-      "this cluster as the primary's brokers reach it (default: --bootstrap-server)",
+      "the address at which the primary's brokers reach this cluster (default: --bootstrap-server)",
     )
     .action(pair);
-  command('status', 'show the role of each site, and the age of the newest complete point')
+  command('status', 'show the role of each site, and the age of the newest complete recovery point')
     .addOption(
       new Option(
         '--fail-on <level>',
-        'exit with 1 from this level on; a drill, a missing point or a set-aside file is a warning, a missing pair a problem',
+        'exit with code 1 if there is a finding of this level or worse; a running drill, a missing recovery point or a set-aside file is a warning, and an unpaired cluster is a problem',
       ).choices(['problem', 'warning']),
     )
     .action(showStatus);
-  command('switch', 'make this standby the primary, and the primary its standby; loses nothing')
-    .option('--accept-incomplete', 'switch although the standby has deleted old records that the primary still has')
+  command(
+    'switch',
+    'swap roles without losing data: this standby becomes the primary, and the primary becomes its standby',
+  )
+    .option('--accept-incomplete', 'switch even if the standby has deleted old records that the primary still has')
     .action(
       changing(
         'switchOver',
@@ -61,26 +67,32 @@ export function addStandbyCommands(program: Command): void {
           'switched after the last write; SDK clients with the addresses of both sites follow. Now point the bootstrap name of Kafka clients to this site, and start other applications with its addresses',
       ),
     );
-  command('promote', 'after a disaster: open this standby at its newest complete point')
-    .option('--force', 'promote although the primary responds')
-    .option('--accept-incomplete', 'promote although parts are being copied again, and lack records')
+  command(
+    'promote',
+    'fail over after a disaster: make this standby the primary, starting from its newest complete recovery point',
+  )
+    .option('--force', 'promote even if the primary is still responding')
+    .option('--accept-incomplete', 'promote even if some data is being copied again, so that records are missing')
     .action(changing('promote', promotionText));
-  command('rewind', 'follow a primary that has gone backwards, and set aside what only this standby has').action(
-    changing('rewind', () => `this standby follows its primary again. ${kafkaStreamsAdvice}`),
-  );
-  const drill = standby.command('drill').description('run applications on the standby, and discard their writes');
-  command('start', 'open this standby for a test; it copies nothing meanwhile', drill).action(
+  command(
+    'rewind',
+    'resume copying from a primary that was reverted to an earlier state, and set aside the data that only this standby has',
+  ).action(changing('rewind', () => `this standby follows its primary again. ${kafkaStreamsAdvice}`));
+  const drill = standby
+    .command('drill')
+    .description('test a failover: run applications on the standby, and then discard their writes');
+  command('start', 'open this standby to clients for a test; copying is paused during the drill', drill).action(
     changing(
       'startDrill',
       () =>
         'the drill has begun; connectors and jobs that you run here act on the systems that they are configured for',
     ),
   );
-  command('end', 'discard all writes of the drill, and follow the primary again', drill).action(
+  command('end', 'discard everything written during the drill, and resume copying from the primary', drill).action(
     changing('endDrill', () => 'the writes of the drill are discarded'),
   );
-  command('unpair', 'make this site forget the other one')
-    .option('--force', 'open a replaced primary again, or empty a standby that has no point yet')
+  command('unpair', "remove this site's pairing with the other site")
+    .option('--force', 'reopen a primary that has been replaced, or erase a standby that has no recovery point yet')
     .action(async (flags: ChangeFlags) => {
       const status = await withAdmin(flags, (admin) => admin.standby.unpair({ force: flags.force }));
       say(

@@ -49,11 +49,11 @@ const flagSettings: readonly SettingDeclaration[] = [
 export function addStartCommand(program: Command): void {
   const command = program
     .command('start')
-    .description('run a node in this terminal until Ctrl-C')
-    .option('--config <file>', "a file with settings, in YAML or as Kafka's server.properties (also OTTLA_CONFIG)")
+    .description('run a node in this terminal; stop with Ctrl-C')
+    .option('--config <file>', "a settings file, in YAML or in Kafka's server.properties format (env: OTTLA_CONFIG)")
     .option(
       '--set <name=value>',
-      'any setting by its name; may be repeated',
+      'set any setting by name; may be repeated',
       (text: string, before: readonly string[] | undefined) => [...(before ?? []), text],
     )
     .option('--json', 'print the listeners as one line of JSON on standard output')

@@ -6,13 +6,13 @@ import { consultOtherUses } from './topic-uses.ts';
 
 /** Adds the commands. */
 export function addStreamsCommands(program: Command): void {
-  const streams = program.command('streams').description('stream applications');
+  const streams = program.command('streams').description('manage stream processing applications');
   clientCommand(
     streams
       .command('reset <application>')
-      .description('delete the state and the offsets of a stopped application, so that it reads its inputs again'),
+      .description("delete a stopped application's state and offsets, so that it reads its input topics again"),
   )
-    .option('--execute', 'do it; without this, only show what would be deleted')
+    .option('--execute', 'reset the application; without this flag, the command only shows what would be deleted')
     .action(reset);
 }
 

@@ -27,18 +27,28 @@ interface RestoreFlags extends UseFlags {
 export function addTopicRestore(topic: Command): void {
   withUseFlags(
     clientCommand(
-      topic.command('restore <name>').description('bring a topic back from the backup, with its offsets and settings'),
+      topic.command('restore <name>').description('restore a topic from the backup, with its offsets and settings'),
     ),
   )
-    .option('--as <name>', 'the name of the new topic (default: the old one)')
-    .option('--point <id>', 'the id or the name of a backup point (default: the newest that has the topic)')
-    .option('--groups', 'give consumer groups and queues their positions from the point')
-    .option('--replace', 'if a topic has the new name, delete it with all its records, after a check of the point')
-    .option('--no-undo', 'with --replace: take no point of the present first, so the deleted records are lost')
-    .option('--again', 'with --replace: also if that topic was restored from the same point')
-    .option('--skip-lost', 'if objects of a partition are lost, give up its records up to the last of them')
-    .option('--replication-factor <count>', 'replicas of each partition (default: as in the point)', wholeNumber(1))
-    .option('--config <name=value>', 'a setting that replaces the one in the point; may be repeated', repeated, [])
+    .option('--as <name>', 'restore the topic under this name (default: its original name)')
+    .option('--point <id>', 'the id or name of a recovery point (default: the newest one that contains the topic)')
+    .option('--groups', 'also restore the positions of consumer groups and queues from the recovery point')
+    .option(
+      '--replace',
+      'if the target topic already exists, check the recovery point, and then delete that topic with all its records',
+    )
+    .option('--no-undo', 'with --replace: do not take a recovery point first, so the deleted records are lost')
+    .option('--again', 'with --replace: replace the topic even if it was already restored from the same recovery point')
+    .option(
+      '--skip-lost',
+      "if some of a partition's objects are lost, restore only the records after the last lost object",
+    )
+    .option(
+      '--replication-factor <count>',
+      'the number of replicas per partition (default: the same as in the recovery point)',
+      wholeNumber(1),
+    )
+    .option('--config <name=value>', 'override a setting from the recovery point; may be repeated', repeated, [])
     .action(restore);
 }
 

@@ -31,8 +31,10 @@ export function pauseLine(
 export function addResumeRetention(topic: Command): void {
   const command = topic
     .command('resume-retention [name...]')
-    .description('end the pause after a restore: records older than retention.ms are deleted');
-  withUseFlags(clientCommand(command)).option('--all', 'all topics with retention.paused').action(resume);
+    .description('resume retention that was paused by a restore; records older than retention.ms are then deleted');
+  withUseFlags(clientCommand(command))
+    .option('--all', 'resume retention for all topics that have retention.paused')
+    .action(resume);
 }
 
 async function resume(names: readonly string[], flags: UseFlags & { readonly all?: boolean }): Promise<void> {

@@ -34,8 +34,12 @@ export interface Affected {
 
 export function withUseFlags(command: Command): Command {
   return command
-    .option('--plan', 'show what this does to the users of the topic, and change nothing')
-    .option('--force', 'also if it destroys what an application owns or has not read, or if not all uses are known');
+    .option('--plan', 'show how this would affect the applications that use the topic, without changing anything')
+    .option(
+      '--force',
+      'continue even if this destroys data that an application owns or has not read yet, ' +
+        "or if the topic's uses cannot all be determined",
+    );
 }
 
 /** Prints the consequences on standard error, and throws if one needs `--force`. With `--plan` it only returns them. */
@@ -219,10 +223,10 @@ export function addForgetUses(topic: Command): void {
   clientCommand(
     topic
       .command('forget-uses')
-      .description('remove the uses that a retired application has declared; its topics stay'),
+      .description("remove a retired application's declarations of which topics it uses; the topics are kept"),
   )
     .addArgument(new Argument('<kind>', 'the kind of application').choices(['streams', 'connector']))
-    .argument('<name>', 'as "ottla topic describe" shows it')
+    .argument('<name>', 'the application\'s name, as shown by "ottla topic describe"')
     .action(forget);
 }
 

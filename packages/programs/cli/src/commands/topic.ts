@@ -53,26 +53,34 @@ interface AlterFlags extends MoveFlags, UseFlags {
 export function addTopicCommands(program: Command): void {
   const topic = program.command('topic').description('create, list, describe, alter and delete topics');
   clientCommand(topic.command('create <name>').description('create a topic'))
-    .option('--partitions <count>', 'number of partitions (default: num.partitions)', wholeNumber(1))
+    .option('--partitions <count>', 'the number of partitions (default: the num.partitions setting)', wholeNumber(1))
     .option(
       '--replication-factor <count>',
-      'replicas of each partition (default: 3 with three or more hosts)',
+      'the number of replicas per partition (default: default.replication.factor if it is set; otherwise 3 on three or more hosts, and 1 on fewer)',
       wholeNumber(1),
     )
-    .option('--config <name=value>', 'a setting of the topic; may be repeated', repeated, [])
+    .option('--config <name=value>', 'a topic setting; may be repeated', repeated, [])
     .option('--if-not-exists', 'do nothing if the topic already exists')
     .action(create);
   clientCommand(topic.command('list').description('list all topics')).action(list);
   clientCommand(
-    topic.command('describe <name...>').description('show partitions, leaders, offsets, sizes and uses'),
+    topic
+      .command('describe <name...>')
+      .description("show each topic's partitions, leaders, offsets and sizes, and the applications that use it"),
   ).action(describe);
   const altering = clientCommand(
-    topic.command('alter <name>').description('add partitions, change replicas and settings'),
+    topic
+      .command('alter <name>')
+      .description('add partitions to a topic, or change its replication factor or settings'),
   )
     .option('--partitions <count>', 'the new number of partitions', wholeNumber(1))
-    .option('--replication-factor <count>', 'replicas of each partition; waits until they are in sync', wholeNumber(1));
+    .option(
+      '--replication-factor <count>',
+      'the new number of replicas per partition; the command waits until they are in sync',
+      wholeNumber(1),
+    );
   withUseFlags(addThrottle(altering))
-    .option('--config <name=value>', 'set a setting; may be repeated', repeated, [])
+    .option('--config <name=value>', 'change a topic setting; may be repeated', repeated, [])
     .option('--delete-config <name>', 'reset a setting to its default; may be repeated', repeated, [])
     .action(alter);
   addTopicRestore(topic);

@@ -27,19 +27,33 @@ const columns: Columns<TransactionListing> = {
 
 /** Adds the commands. */
 export function addTransactionCommands(program: Command): void {
-  const transaction = program.command('transaction').description('transactions, and the readers that they block');
+  const transaction = program
+    .command('transaction')
+    .description('inspect and abort transactions, and find those that block consumers');
   clientCommand(transaction.command('list').description('list all transactional ids'))
-    .option('--blocking', 'instead, the oldest open transaction of each partition; read_committed consumers wait there')
+    .option(
+      '--blocking',
+      'list the oldest open transaction in each partition instead; read_committed consumers cannot read past it',
+    )
     .action(list);
   clientCommand(
-    transaction.command('describe <id...>').description('show the state and the partitions of transactional ids'),
+    transaction.command('describe <id...>').description('show the state and partitions of each transactional id'),
   ).action(describe);
   clientCommand(
-    transaction.command('abort [id]').description('abort the open transaction of an id; its records are discarded'),
+    transaction
+      .command('abort [id]')
+      .description("abort a transactional id's open transaction; its records are discarded"),
   )
-    .option('--topic <name>', 'instead of an id, for a transaction that no coordinator knows: its topic')
-    .option('--partition <number>', 'its partition', wholeNumber)
-    .option('--start-offset <offset>', 'its first offset, from "list --blocking"', wholeNumber)
+    .option(
+      '--topic <name>',
+      'the topic of a hanging transaction that no coordinator knows about; use this instead of an id',
+    )
+    .option('--partition <number>', 'the partition of the hanging transaction', wholeNumber)
+    .option(
+      '--start-offset <offset>',
+      'the first offset of the hanging transaction, as shown by "ottla transaction list --blocking"',
+      wholeNumber,
+    )
     .action(abort);
 }
 

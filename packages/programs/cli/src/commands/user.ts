@@ -14,18 +14,20 @@ interface PasswordFlags extends ClientFlags {
 
 /** Adds the commands. */
 export function addUserCommands(program: Command): void {
-  const user = program.command('user').description('users that log in with a password');
-  const source = 'The password is asked for, or read from standard input';
+  const user = program.command('user').description('manage users who log in with a password');
+  const source = 'The command prompts for the password, or reads it from standard input';
   passwordCommand(user.command('create <name>').description(`create a user. ${source}`), 'create');
   clientCommand(user.command('list').description('list all users')).action(list);
-  passwordCommand(user.command('password <name>').description(`change the password of a user. ${source}`), 'change');
-  clientCommand(user.command('delete <name>').description('delete a user, and end its connections')).action(remove);
+  passwordCommand(user.command('password <name>').description(`change a user's password. ${source}`), 'change');
+  clientCommand(user.command('delete <name>').description("delete a user, and close the user's connections")).action(
+    remove,
+  );
 }
 
 function passwordCommand(command: Command, kind: 'create' | 'change'): void {
   clientCommand(command)
     .option('--new-password-file <file>', 'read the password from this file', pathOption('--new-password-file'))
-    .addOption(new Option('--generate', 'make a random password, and print it').conflicts('newPasswordFile'))
+    .addOption(new Option('--generate', 'generate a random password, and print it').conflicts('newPasswordFile'))
     .action((name: string, flags: PasswordFlags) => setPassword(name, flags, kind));
 }
 
