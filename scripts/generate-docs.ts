@@ -156,7 +156,7 @@ function errorsDocument(): string {
   ]);
   return page(
     'Protocol errors',
-    "The error codes of both listeners, with Kafka's numbers.",
+    'The Kafka and gRPC listeners return the same error codes, with the same numbers as in Kafka.',
     table(['code', 'name', 'retriable', 'meaning'], rows),
   );
 }
@@ -169,7 +169,7 @@ function apisDocument(): string {
   ]);
   return page(
     'Kafka APIs served',
-    'The versions that ApiVersions advertises.',
+    'Ottla supports these Kafka APIs and versions, and advertises them in its ApiVersions response.',
     table(['key', 'API', 'versions'], rows),
   );
 }
@@ -200,7 +200,7 @@ async function metricsDocument(): Promise<string> {
   const lists = declared.filter(({ type }) => type === 'histogram');
   return page(
     'Metrics of a node',
-    'The metrics of `GET /metrics` on the HTTP port, in the Prometheus format. Times are in seconds, sizes in bytes. A metric has at most [`metricSeriesMax`](limits.md#cluster-quotas-and-metrics) label combinations; additional ones are counted under `overflow`. [Monitor](../operations/monitor.md) says which ones to watch.',
+    'Each node serves these metrics in the Prometheus format at `GET /metrics` on its HTTP port. Times are in seconds, and sizes are in bytes. A metric has at most [`metricSeriesMax`](limits.md#cluster-quotas-and-metrics) label combinations; additional ones are counted under `overflow`. [Monitor](../operations/monitor.md) says which ones to watch.',
     table(['metric', 'type', 'labels', 'meaning'], declared.map(metricRow)),
     '## Buckets',
     table(

@@ -10,20 +10,20 @@ import { page, table } from './markdown.ts';
 const legend = [
   [
     'exact',
-    'The result is right, and nobody has to do anything. Inputs that the operation gives up on purpose, such as those after a backup point, need not have a result.',
+    'The result is correct, and you do not need to do anything. Input that the operation discards by design, such as records written after a recovery point, may have no result.',
   ],
-  ['refused', 'The command changes nothing, and gives a remedy.'],
-  ['stopped', 'The application or one of its calls ends with an error that gives the cause.'],
+  ['refused', 'The command is rejected and changes nothing. Its message tells you what to do.'],
+  ['stopped', 'The application stops, or one of its calls fails, with an error that explains the cause.'],
   [
     'named',
-    'The application is not stopped. A command, `ottla doctor` or a log says what is lost or repeated, or what to do.',
+    'The application keeps running. The command, `ottla doctor` or a log message reports what was lost or repeated, or what to do.',
   ],
   [
     'if running, if behind',
-    'Only if the application runs during the operation, or only if it is stopped and has a backlog.',
+    '"If running" applies only if the application is running during the operation. "If behind" applies only if it is stopped and has a backlog.',
   ],
-  ['no topic', 'The pair cannot occur: locks and keys are in the metadata.'],
-  ['no helper topic', 'The pair cannot occur: Ottla creates no topic for this application alone.'],
+  ['no topic', 'Not applicable: locks and coordination keys are stored in the metadata, not in a topic.'],
+  ['no helper topic', 'Not applicable: Ottla does not create a separate topic for this application.'],
 ];
 
 export function combinationsDocument(): string {
@@ -32,7 +32,7 @@ export function combinationsDocument(): string {
   const described = ({ name, description }: Application | Operation): string[] => [name, description];
   return page(
     'What an operation does to an application',
-    'Look up an operation here before you run it. `npm run e2e -- combinations` runs each pair with the default settings, follows each remedy, and checks the result again.',
+    'Before you run an operation, look up how it affects each kind of [application](#applications). A cell gives the outcome and, after the colon, the case to look up under [Remedies](#remedies). The table comes from `npm run e2e -- combinations`, which runs every operation against every application with the default settings, applies each remedy, and checks the result again.',
     table(
       ['[operation](#operations)', ...applications.map(({ name }) => name)],
       operations.map((operation) => [

@@ -19,22 +19,22 @@ export const advice: Readonly<Record<string, Advice>> = {
   'stale position': {
     verdict: 'stopped',
     message: /^(writer|reader): (?=.*read (?:it|the key) from its beginning)/i,
-    text: 'A call with a position that the topic does not have throws. Discard what you have stored about the key, and read it from its beginning.',
+    text: 'A call throws if you pass it a position that the topic does not have. Discard what you have stored about the key, and read it from its beginning.',
   },
   'deleted events': {
     verdict: 'stopped',
     message: /pass skipDeleted: true/,
-    text: 'A read from a position throws, because later records are deleted. `skipDeleted: true` continues without them.',
+    text: 'Reading from a position throws, because records after that position were deleted. Pass `skipDeleted: true` to continue without them.',
   },
   'cut history': {
     verdict: 'named',
     message: /keys\.history\.cut|key index keeps only the last record/,
-    text: 'Histories lack their earlier records. The command says so, or the reader logs `keys.history.cut`.',
+    text: 'Key histories lose their earlier records. The command warns about this, or the reader logs `keys.history.cut`.',
   },
   reset: {
     verdict: 'stopped',
     message: /ottla (streams reset \w+)/,
-    text: 'The state does not fit the topics. `ottla streams reset APPLICATION --execute` computes it again from the records that the inputs have.',
+    text: "The application's state no longer matches its topics. Run `ottla streams reset APPLICATION --execute` to recompute the state from the records that are in the input topics.",
   },
   'missed records': {
     verdict: 'named',
@@ -44,37 +44,37 @@ export const advice: Readonly<Record<string, Advice>> = {
   'expired offsets': {
     verdict: 'named',
     message: /group\.offsets\.expired/,
-    text: 'After seven days without members, a group has lost its offsets, and the topic its unread records. `ottla doctor` names the group, and the node logs its offsets as `group.offsets.expired`. Raise `offsets.retention.minutes` and `retention.ms` before a long pause.',
+    text: 'After seven days without members, a group loses its offsets, and retention deletes the records that it has not read. `ottla doctor` reports the group, and the node logs its offsets as `group.offsets.expired`. Raise `offsets.retention.minutes` and `retention.ms` before a long pause.',
   },
   compacted: {
     verdict: 'named',
     message: /behind get only the last record of each key/,
-    text: 'The command says that a reader which is behind gets only the last record of each key. Let readers catch up first.',
+    text: 'The command warns that a lagging reader will get only the last record of each key. Let readers catch up first.',
   },
   'no positions': {
     verdict: 'named',
     message: /consumer groups lose their positions/,
-    text: 'The command says that groups lose their positions. With `earliest`, they process the restored records once more. `--groups` avoids that.',
+    text: 'The command warns that consumer groups will lose their positions. Groups that start from `earliest` then process the restored records again. Pass `--groups` to avoid this.',
   },
   'expired id': {
     verdict: 'stopped',
     message: /the id has expired \(transactional\.id\.expiration\.ms\); close this one/,
-    text: 'A transactional id expires after seven days without a transaction. Close the producer and create a new one. Nothing is lost or repeated. A source renews its id every hour, so it meets this only after a jump of the clock, as in this test.',
+    text: 'A transactional id expires after seven days without a transaction. Close the producer and create a new one. Nothing is lost or repeated. A source connector renews its id every hour, so it is affected only if the clock jumps forward, as it does in this test.',
   },
   'missing topic': {
     verdict: 'stopped',
     message: /topic \S+ (was deleted, so the job is not stored|does not exist)|The topic or partition does not exist/,
-    text: 'The error names the deleted topic. Start the application again when the topic exists.',
+    text: 'The error says which topic was deleted. Restart the application once the topic exists again.',
   },
   'fixed partitions': {
     verdict: 'refused',
     message: /Copy it into a larger topic/,
-    text: 'A topic with a key index gets no more partitions, and nothing is changed. Copy it into a larger topic.',
+    text: 'You cannot add partitions to a topic with a key index, so the command changes nothing. Copy the records into a topic with more partitions.',
   },
   'owned topic': {
     verdict: 'refused',
     message: /because it has an owner\. With --force.*/,
-    text: 'The command names the owner of the topic, and changes nothing. `--force` deletes it; the rest of the cell is the result of that. For a change source, first set `snapshot.vanished.keys: delete`.',
+    text: 'The command reports which application owns the topic, and changes nothing. `--force` deletes the topic anyway, and the rest of the table cell shows what happens then. For a change data capture source, first set `snapshot.vanished.keys: delete`.',
   },
   backlog: {
     verdict: 'refused',
@@ -95,43 +95,43 @@ export const advice: Readonly<Record<string, Advice>> = {
     verdict: 'named',
     message: /schedule digest is deleted too/,
     isUrgent: true,
-    text: 'The command names each schedule that is deleted with its topic. Set it again.',
+    text: 'The command lists the schedules that are deleted along with the topic. Create them again.',
   },
   'queue stays behind': {
     verdict: 'named',
     message: /^promoted topic[^$]*call drain\(\{ delayed: true \}\) on each queue/m,
     isUrgent: true,
-    text: 'A mirror copies jobs, but not their states, results and schedules. `promote` says so. Before a worker starts, call `drain({ delayed: true })`, add the unfinished jobs again, and set the schedules. Otherwise finished jobs can run again.',
+    text: 'A mirror copies jobs, but not their states, results or schedules, and `promote` warns about this. Before you start a worker, call `drain({ delayed: true })`, add the unfinished jobs again, and recreate the schedules. Otherwise finished jobs can run again.',
   },
   'locks stay behind': {
     verdict: 'named',
     message: /^promoted topic[^$]*Tokens of locks begin again/m,
     isUrgent: true,
-    text: 'A mirror copies neither keys nor locks. `promote` says so. Write the keys again, and reset the highest token in each system that checks tokens.',
+    text: 'A mirror does not copy coordination keys or locks, and `promote` warns about this. Write the keys again, and reset the highest fencing token seen by each system that checks tokens.',
   },
   'schedule writes': {
     verdict: 'refused',
     message: /still gets records in .* delete their schedules/,
-    text: 'A schedule keeps writing at the source. Delete it there, and promote again.',
+    text: 'A schedule is still writing to the source cluster. Delete the schedule there, and run `promote` again.',
   },
   'slot ahead': {
     verdict: 'stopped',
     message: /Delete the connector's offsets.*snapshot\.vanished\.keys to delete.*ottla connect rebuild/,
-    text: 'The database has discarded changes that the cluster has lost. Set `snapshot.vanished.keys: delete`, and delete the offsets of the source, which then copies its tables again. Then run `ottla connect rebuild` for each table.',
+    text: "The cluster has lost changes that the database has already discarded, so they cannot be read again. Set `snapshot.vanished.keys: delete`, and delete the source connector's offsets so that it copies its tables again. Then run `ottla connect rebuild` for each table.",
   },
   'sink lacks records': {
     verdict: 'named',
     message: /The sink lacks up to .* ottla connect rebuild/,
-    text: 'The sink warns of records that were deleted before it had read them. `ottla connect rebuild` makes each table equal again.',
+    text: 'The sink warns that records were deleted before it read them. Run `ottla connect rebuild` to bring each table back in sync.',
   },
   rebuild: {
     verdict: 'named',
     message: /ottla connect rebuild reports (shop[\w.]*\w)/,
-    text: 'The copy has rows that the topic lacks. `ottla connect rebuild SINK TOPIC --execute` makes it equal to the table again.',
+    text: 'The copy has rows that are not in the topic. Run `ottla connect rebuild SINK TOPIC --execute` to bring it back in sync with the original table.',
   },
   rights: {
     verdict: 'stopped',
     message: /lacks the right .*"ottla acl grant"/,
-    text: 'The error names the missing right. Grant it, and start the application again. Nothing is lost or repeated.',
+    text: 'The error says which permission is missing. Grant it, and restart the application. Nothing is lost or repeated.',
   },
 };

@@ -16,7 +16,10 @@ export const ordinaryFrameShareOfMemory = 0.45;
 /** Bytes from which a frame counts as large. */
 export const largeFrameBytesMin: number = 2 * 1024 * 1024;
 
-/** Connections of one public port, as a share of the files that the process may open. Additional connections are closed immediately. */
+/**
+ * Connections to one public port, as a share of the process's open file limit. Additional connections are closed
+ * immediately.
+ */
 export const connectionsShare = 0.25;
 /**
  * Open files that are reserved for logs, metadata and other ports, if the process may open many. All others are
@@ -41,7 +44,7 @@ export const freeBytesWantedMax: number = 1024 * 1024 * 1024;
 export const quotaClientsMax = 10_000;
 /** Windows that measure clients with quotas. Beyond it, an idle one is removed, or else the oldest. */
 export const quotaWindowsMax = 20_000;
-/** Characters of a client id that count for quotas. Longer ids with the same beginning share a quota. */
+/** Characters of a client id that count for quotas. Longer ids with the same prefix share a quota. */
 export const quotaClientIdCharsMax = 256;
 /** The longest time in milliseconds for which a node stops reading from a client that is over its quota. Then one more request is read and checked. */
 export const throttleMsMax = 300_000;

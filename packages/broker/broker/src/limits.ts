@@ -4,8 +4,8 @@
 export const stopGraceMsDefault = 5000;
 
 /**
- * The share of `memory.max.bytes` for requests, from the frame to the response, unless `queued.max.request.bytes` is
- * set. At the limit, connections are not read.
+ * The share of `memory.max.bytes` for requests, from their arrival until their response, unless
+ * `queued.max.request.bytes` is set. At the limit, the node stops reading from connections.
  */
 export const requestMemoryShare = 0.375;
 /**
@@ -19,8 +19,8 @@ export const requestObjectsMemoryShare: number = 1 / 32;
  */
 export const readAheadMemoryShare: number = 1 / 32;
 /**
- * The share of `memory.max.bytes` for fetched batches that are not sent yet, over all connections. At the limit,
- * fetches return less, and then wait.
+ * The share of `memory.max.bytes` for fetched batches that have not been sent yet, across all connections. At the
+ * limit, fetches first return less data, and then wait.
  */
 export const responseMemoryShare: number = 1 / 8;
 /** The share of `memory.max.bytes` for the tail caches of all logs. Older batches are read from files. */
@@ -30,8 +30,8 @@ export const fileReadAheadMemoryShare: number = 1 / 32;
 /** The share of `memory.max.bytes` for the loaded indexes of closed segments. Others are loaded again when needed. */
 export const indexCacheMemoryShare: number = 1 / 64;
 /**
- * The share of `memory.max.bytes` for the write queues of all logs. Above this limit, the connections of producers are not read until half
- * of it is written.
+ * The share of `memory.max.bytes` for the write queues of all logs. Above this limit, the node stops reading from
+ * producer connections until half of the queued data is written.
  */
 export const writeQueueMemoryShare: number = 1 / 32;
 /**

@@ -10,8 +10,8 @@ export const groupIdCharsMax = 1_024;
 export const unstoredGroupsMax = 1_000;
 
 /**
- * Members of a group, with those that have asked for a member id and not joined yet. Additional ones are rejected with
- * GROUP_MAX_SIZE_REACHED. `group.max.size` can only lower it.
+ * Members of a group, including those that have requested a member id but not joined yet. Additional ones are rejected
+ * with GROUP_MAX_SIZE_REACHED. `group.max.size` can only lower it.
  */
 export const groupMembersMax = 10_000;
 
@@ -60,7 +60,10 @@ export const sharedBufferBytes = 16_384;
  */
 export const balanceRoundsMax = 4;
 
-/** Characters of all topic names that a member with server-side assignment subscribes to. More are rejected. */
+/**
+ * Total characters in the topic names that a member with server-side assignment subscribes to. A larger subscription is
+ * rejected.
+ */
 export const subscribedCharsMax = 1_048_576;
 
 /** Characters of a regular expression for topics. A longer one is rejected with INVALID_REGULAR_EXPRESSION. */
@@ -70,8 +73,9 @@ export const expressionCharsMax = 1_024;
 export const expressionSizeMax = 2_000;
 
 /**
- * Steps of the automaton while all topic names are compared with an expression, which take some 20 ms. An expression that needs more is
- * rejected with INVALID_REGULAR_EXPRESSION. If new topics cause it later, the expression keeps its topics.
+ * Steps allowed for matching a regular expression against all topic names. This many steps take about 20 ms. An
+ * expression that needs more is rejected with INVALID_REGULAR_EXPRESSION. If it exceeds the limit only later, because
+ * of new topics, it keeps the topics that it already matched.
  */
 export const expressionWorkMax = 1_000_000;
 
@@ -150,7 +154,7 @@ export const transactionTopicBytes = 300;
 /** The estimated bytes of a partition in a transaction. */
 export const transactionPartitionBytes = 100;
 
-/** The number of topics to which a member of a share group subscribes. Exceeding it fails with INVALID_REQUEST. */
+/** Topics that one share group member can subscribe to. Exceeding it fails with INVALID_REQUEST. */
 export const shareTopicsMax = 2_000;
 /** Characters of a share group member's id, client id, rack and topic names. Exceeding it fails with INVALID_REQUEST. */
 export const shareMemberCharsMax = 255;
@@ -160,8 +164,8 @@ export const shareEntryBytes = 300;
 export const shareLoadBytesMax: number = 2 * 1024 * 1024;
 
 /**
- * The share of the memory for groups that the stored records of queues may use. Above it, large queues of this coordinator start no more
- * records, and report that.
+ * The share of the memory for groups that the stored records of queues may use. Above it, the large queues on this
+ * coordinator stop delivering new records, and report this.
  */
 export const sharePagesShare = 0.5;
 

@@ -5,7 +5,7 @@
  * size closes the connection.
  */
 export const frameBytesMin = 8;
-/** Milliseconds without a byte in the middle of a frame. Then the connection is closed. */
+/** Milliseconds that a client may go without sending a byte in the middle of a frame. Then the connection is closed. */
 export const frameSilenceMsMax = 30_000;
 /**
  * Bytes per second that a frame must reach on average after its first `frameSilenceMsMax`. A slower connection is
@@ -13,8 +13,8 @@ export const frameSilenceMsMax = 30_000;
  */
 export const frameBytesPerSecondMin: number = 64 * 1024;
 /**
- * Like `frameSilenceMsMax`, but while other requests wait for memory. It also counts while the connection is paused
- * because its client does not read responses or exceeds a quota. Afterwards the frame must reach
+ * Replaces `frameSilenceMsMax` while other requests are waiting for memory. The time also runs while the connection is
+ * paused because its client does not read responses or exceeds a quota. Afterwards the frame must reach
  * `frameBytesPerSecondPressed`.
  */
 export const frameSilenceMsPressed = 2000;
@@ -42,7 +42,7 @@ export const shareSessionsMax = 10_000;
 export const sharePartitionsPerSessionMax = 10_000;
 /** Characters of a member's id in a share session. Above: INVALID_REQUEST. */
 export const shareMemberIdCharsMax = 255;
-/** Milliseconds that ShareFetch waits for records, whatever it asks for. */
+/** Milliseconds that ShareFetch waits for records, even if the request asks for a longer wait. */
 export const shareWaitMsMax = 30_000;
 /**
  * Bytes that are read ahead on a connection that waits for earlier responses, plus one chunk. Beyond it, the connection
@@ -70,7 +70,7 @@ export const connectionSweepMs = 1000;
 
 /** Milliseconds in which a Kafka connection must complete its login. Then it is closed. */
 export const loginMsMax = 25_000;
-/** Requests of a Kafka connection before its login is complete. One more closes the connection. */
+/** Requests that a Kafka connection may send before its login is complete. One more closes the connection. */
 export const requestsBeforeLoginMax = 10;
 
 /**

@@ -30,7 +30,10 @@ export const sessionShareUsed = 0.8;
 /** Iterations of SCRAM that a source may demand. Fewer would make the password easier to guess, and more would occupy a thread. */
 export const scramIterations = { min: 4_096, max: 1_000_000 } as const;
 
-/** Characters of all client properties of a mirror. More are rejected, because each node keeps them in its metadata. */
+/**
+ * Characters of all client properties of a mirror. Longer properties are rejected, because each node keeps them in its
+ * metadata.
+ */
 export const configCharsMax: number = 256 * 1024;
 
 /** Characters of a message from the source or a token provider. The rest is left out of our error. */

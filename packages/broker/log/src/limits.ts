@@ -281,7 +281,9 @@ export const STORED_BATCH_BYTES_MAX: number = 256 * 1024 * 1024;
 /** Batches of a producer that are remembered to detect duplicates, as in Kafka. */
 export const PRODUCER_WINDOW_BATCHES = 5;
 
-/** Producers that one log remembers. The one with the oldest last write is forgotten. */
+/**
+ * Producers that one log remembers. Above this limit, it forgets the producer that has gone longest without writing.
+ */
 export const PRODUCERS_MAX = 100_000;
 
 /** Producers without a state whose first rejected batch one log remembers. The oldest is forgotten. */
@@ -315,8 +317,8 @@ export const SEGMENT_BYTES_MAX = 0x7fff_ffff;
 export const READ_ATTEMPTS_MAX = 3;
 
 /**
- * Keys that one compaction run remembers, with 27 bytes for each. If a log has more uncompacted keys, compaction reads it
- * several times.
+ * Keys that one compaction run remembers, using 27 bytes per key. If a log has more uncompacted keys, compaction reads
+ * it several times.
  */
 export const COMPACTION_KEYS_MAX = 2_000_000;
 
@@ -360,7 +362,7 @@ export const KEY_LOOKUP_BYTES: number = 16 * 1024;
 export const KEY_LOOKUPS_MAX = 10;
 /** The expected bytes of these batches. Fewer are requested if they are large. */
 export const KEY_LOOKUPS_BYTES_MAX: number = 1024 * 1024;
-/** Records in one response to a read by key. The SDK requests additional pages by itself. */
+/** Records in one response to a read by key. The SDK requests additional pages automatically. */
 export const KEY_PAGE_RECORDS_MAX = 500;
 /** Bytes of records in one response to a read by key. The response ends with the record that reaches this size. */
 export const KEY_PAGE_BYTES_MAX: number = 256 * 1024;

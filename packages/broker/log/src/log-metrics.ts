@@ -37,7 +37,7 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
     metrics.histogram({ name, help, buckets }).with({});
   const reads = metrics.counter({
     name: 'ottla_log_reads_total',
-    help: 'Reads of logs, by the source of the bytes: the tail cache or files.',
+    help: 'Log reads, by where the data came from: the tail cache or files.',
     labels: ['from'],
   });
   return {
@@ -53,24 +53,28 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
     ),
     groupBytes: histogram(
       'ottla_log_group_bytes',
-      'Bytes of appends that one write, and one sync, carries.',
+      'Bytes in one group of appends, which are written and synced together.',
       groupBytes,
     ),
-    groupRecords: histogram('ottla_log_group_records', 'Records that one write, and one sync, carries.', groupRecords),
+    groupRecords: histogram(
+      'ottla_log_group_records',
+      'Records in one group of appends, which are written and synced together.',
+      groupRecords,
+    ),
     readsFromTail: reads.with({ from: 'tail' }),
     readsFromFiles: reads.with({ from: 'files' }),
     sendfileBytes: metrics.counter({
       name: 'ottla_log_sendfile_bytes_total',
-      help: 'Bytes of batches that went from segment files to the sockets of Kafka clients by sendfile, without a copy.',
+      help: 'Bytes of batches sent from segment files to Kafka clients with sendfile (zero-copy).',
     }),
     deletedOffsets: metrics.counter({
       name: 'ottla_log_deleted_offsets_total',
-      help: 'Offsets deleted from the start of partitions, by reason. The start is that of the `log`, or of the local `files` of a tiered one.',
+      help: 'Offsets deleted from the start of partitions, by reason. The `start` label is `log` for the log itself, and `files` for the local files of a tiered partition.',
       labels: ['start', 'reason'],
     }),
     flawedBatches: metrics.counter({
       name: 'ottla_log_flawed_batches_total',
-      help: 'Stored batches that were found to be `unreadable`, or to have a `wrong_time` as the maximum timestamp of their header. A restart may count a batch again.',
+      help: 'Stored batches with a flaw: `unreadable`, or `wrong_time` (the maximum timestamp in the batch header is wrong). A batch may be counted again after a restart.',
       labels: ['flaw'],
     }),
     compaction: createCompactionMetrics(metrics),
@@ -81,7 +85,7 @@ export function createLogMetrics(metrics: Metrics = silentMetrics): LogMetrics {
     ),
     journalFullSeconds: metrics.counter({
       name: 'ottla_log_journal_full_seconds_total',
-      help: 'Time in which appends waited because the journal was full. It grows when the segments are written more slowly than the journal.',
+      help: 'Time that appends spent waiting because the journal was full. It grows when the segments are written more slowly than the journal.',
     }),
   };
 }
@@ -90,7 +94,7 @@ function createCompactionMetrics(metrics: Metrics): CompactionMetrics {
   const single = (name: string, help: string): Count => metrics.counter({ name, help });
   const runs = metrics.counter({
     name: 'ottla_log_compactions_total',
-    help: 'Compaction runs of single logs, by outcome. A failed one is tried again after a minute.',
+    help: 'Compaction runs on individual logs, by outcome. A failed run is retried after a minute.',
     labels: ['outcome'],
   });
   return {
@@ -100,7 +104,7 @@ function createCompactionMetrics(metrics: Metrics): CompactionMetrics {
     writtenBytes: single('ottla_log_compaction_written_bytes_total', 'Bytes that compaction has written.'),
     keyless: single(
       'ottla_log_compaction_keyless_records_total',
-      'Records without a key that compaction has removed. They were written before the topic was compacted.',
+      'Records without a key that compaction has removed. They were written before compaction was enabled for the topic.',
     ),
   };
 }
@@ -111,13 +115,17 @@ export function declareCaches(metrics: Metrics, shared: MeasuredCaches, tailByte
     metrics.reading({ name, help }, (report) => report(read()));
   };
   single('ottla_tail_cache_bytes', 'Recently appended bytes kept for readers.', () => shared.tailBudget.bytes);
-  single('ottla_tail_cache_max_bytes', 'The limit of ottla_tail_cache_bytes.', () => tailBytesMax);
+  single('ottla_tail_cache_max_bytes', 'The upper limit for ottla_tail_cache_bytes.', () => tailBytesMax);
   single(
     'ottla_log_sending_files',
     'Segment files that stay open until clients have read their responses.',
     () => shared.filePool.lentCount,
   );
-  single('ottla_index_cache_bytes', 'Loaded indexes of closed segments.', () => shared.indexCache.bytes);
+  single(
+    'ottla_index_cache_bytes',
+    'Memory used by the cached indexes of closed segments.',
+    () => shared.indexCache.bytes,
+  );
   single(
     'ottla_log_compaction_failing_partitions',
     'Partitions whose last compaction failed.',

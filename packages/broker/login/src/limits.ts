@@ -2,13 +2,16 @@
 
 /** Characters of a password, a token or a SASL message. A longer one is rejected. */
 export const credentialCharsMax: number = 16 * 1024;
-/** Logins of one address that are being checked or delayed. Additional ones are rejected, and clients try again. */
+/** Logins from one address that are being checked or delayed. Additional ones are rejected, and clients try again. */
 export const pendingLoginsPerHostMax = 256;
 /** The same for all addresses. */
 export const pendingLoginsMax = 4096;
 /** The same for one address while half of those are pending, so that a few addresses cannot take all. */
 export const pendingLoginsPerHostBusyMax = 2;
-/** The longest delay of a failed login in milliseconds, unless the setting is higher. It doubles with each failure. */
+/**
+ * The longest delay after a failed login, in milliseconds, unless the configured delay is longer. The delay doubles
+ * with each failure.
+ */
 export const loginDelayMsMax = 1000;
 /** Failed logins of a user from one address before throttling starts. From then on, only one attempt is checked per login delay. */
 export const freeLoginFailuresMax = 3;
@@ -28,9 +31,9 @@ export const newestUsersMsMax = 500;
 /** Iterations of the hash of a new password. */
 export const passwordIterations = 8192;
 
-/** Events of one kind in the audit log in a second. Additional ones are counted in `audit.dropped`. */
+/** Audit log events of each kind per second. Additional ones are counted in `audit.dropped`. */
 export const auditEventsPerSecondMax = { login: 100, login_failed: 100, refused: 100, changed: 2000 } as const;
-/** Milliseconds in which repeats of a login or refusal are counted instead of logged. */
+/** Milliseconds during which repeats of the same login or denial are counted instead of logged. */
 export const auditRepeatMs = 10_000;
 /** Characters of a text in an audit event. The rest is cut off. */
 export const auditTextCharsMax = 300;

@@ -88,7 +88,10 @@ export const repairPauseMs = 60_000;
 /** Milliseconds for which `ottla doctor` shows repaired damage: three days. */
 export const repairShownMs: number = 3 * 24 * 60 * 60 * 1000;
 
-/** Waiting produce and fetch requests of the whole broker, however much memory it has. Beyond it, produce requests are rejected with a retriable error. */
+/**
+ * Produce and fetch requests that can be waiting on one broker, regardless of how much memory it has. Beyond it,
+ * produce requests are rejected with a retriable error.
+ */
 export const parkedRequestsMax = 100_000;
 /**
  * The share of the waiting requests that may be fetches. Beyond it, a fetch is answered immediately, and its connection

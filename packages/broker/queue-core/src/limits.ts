@@ -45,7 +45,7 @@ export const stackCharsMax = 4_096;
 /** Failed attempts of a job whose time, worker and error are kept. Older ones are dropped. */
 export const failuresPerRecordMax = 10;
 
-/** Characters of the error of each of those attempts. A longer one is truncated. */
+/** Characters of the error that is kept for each of those failed attempts. A longer one is truncated. */
 export const earlierErrorCharsMax = 200;
 
 /** The estimated memory of a page, of a column of numbers in a page, of a key, and of the other entries without their texts. */
@@ -83,7 +83,10 @@ export const historyMemoryShare = 0.125;
 /** The estimated memory that each of those three lists of a partition keeps while memory is short. */
 export const historyBytesMin: number = 256 * 1024;
 
-/** Keys of a partition that have had a job within the window of their rate limit. At this number, jobs of additional keys wait until a window ends. */
+/**
+ * Keys in a partition that have had a job within their rate limit window. At this limit, jobs with other keys wait
+ * until a window ends.
+ */
 export const keyWindowsMax = 200_000;
 
 /** The number of entries in a stored page of a list. It is part of the stored format, and never changes. */

@@ -4,11 +4,11 @@
 export const registrationsWaitingMax = 256;
 /** Checks of one registration, if other nodes change its subject meanwhile. Above: error 50002 of the registry. */
 export const registrationAttemptsMax = 50;
-/** Schemas that one schema references, also indirectly. Exceeding it fails with registry error 42209. */
+/** Schemas that one schema references, directly or indirectly. Exceeding it fails with registry error 42209. */
 export const referencedSchemasMax = 1_000;
 /**
- * Characters of all schemas of one check, with earlier versions and references. Exceeding it fails with registry error 42209, or
- * INVALID_RECORD for a batch.
+ * Total characters in the schemas of one check, including earlier versions and references. Exceeding it fails with
+ * registry error 42209, or INVALID_RECORD for a batch.
  */
 export const checkedSchemaCharsMax: number = 16 * 1024 * 1024;
 /** Characters of the metadata of a schema. Above: error 42209. */

@@ -50,7 +50,7 @@ export const orphanedLogsShownMax = 5;
 
 /** Milliseconds between two samples of a node's history. */
 export const historyStepMs = 10_000;
-/** Samples of that history. Above this limit, the oldest one is dropped. */
+/** Samples kept in a node's history. Above this limit, the oldest one is dropped. */
 export const historySamplesMax = 360;
 /**
  * Topics with writes that a node's history tracks. The same limit applies to pairs of a lagging group and a topic. Additional ones are left
@@ -82,8 +82,8 @@ export const slicedBytesMax: number = 4 * 1024 * 1024;
 export const partitionsReadPerTurnMax = 500;
 
 /**
- * The maximum time that a produce request waits for its acknowledgement, in milliseconds. Then it fails with REQUEST_TIMED_OUT. A shorter
- * timeout of the client covers only the wait for other replicas.
+ * The maximum time that a produce request waits for its acknowledgement, in milliseconds. Then it fails with
+ * REQUEST_TIMED_OUT. If the client sets a shorter timeout, that timeout applies only to the wait for other replicas.
  */
 export const produceWaitMsMax = 300_000;
 /**
@@ -93,7 +93,7 @@ export const produceWaitMsMax = 300_000;
 export const deletionWaitMsMax = 300_000;
 /** The time that DeleteRecords waits for the followers if the client names none, in milliseconds. */
 export const deletionWaitMs = 15_000;
-/** The maximum time that a fetch waits for records, in milliseconds. Then it returns the available ones. */
+/** The maximum time that a fetch waits for records, in milliseconds. Then it returns whatever records are available. */
 export const fetchWaitMsMax = 300_000;
 /** Records of a rejected batch that a response lists. The other records are rejected too. */
 export const recordFaultsMax = 10;
@@ -144,7 +144,10 @@ export const unverifiedWriteBytes = 1024;
 /** Milliseconds between two checks for transactions that block readers. Only in a cluster that uses transactions. */
 export const blockedReadersCheckMs = 5000;
 
-/** The share of the heap for the unfinished records of queues. Above it, queues read no new records, and report that. */
+/**
+ * The share of the heap for the unfinished records of queues. Above it, queues stop reading new records, and report
+ * this.
+ */
 export const queueHeapShare = 0.5;
 /** Bytes of the log that a queue examines before other work gets its turn, unless a batch is larger. */
 export const queueScanBytesMax: number = 256 * 1024;
@@ -180,9 +183,12 @@ export const queuesMeasuredMax = 5_000;
 export const queuesMeasuredPerTurnMax = 32;
 /** Milliseconds by which a record can be delayed. A longer delay in its header is reduced to this limit, and the node logs that. */
 export const delayMsMax: number = 366 * 86_400_000;
-/** Bytes of a job's own id. A longer one is ignored, with a warning in the log; `ottla/queue` rejects it. */
+/** Bytes in a custom job id. A longer one is ignored, with a warning in the log; `ottla/queue` rejects it. */
 export const customIdBytesMax = 256;
-/** Characters of the JSON of a job's result or progress. Above this limit, the job completes without its result, and `progress` throws. */
+/**
+ * Characters in a job's result or progress, as JSON. Above this limit, the job completes without its result, and
+ * `progress` throws.
+ */
 export const jobValueCharsMax = 65_536;
 /** Jobs in one response of a listing, and the bytes of each one's value in it. The next call continues. */
 export const listedJobs = { countMax: 200, valueBytesMax: 1_024 } as const;
@@ -217,17 +223,25 @@ export const schedulesMax = 10_000;
 export const scheduleRunsPerSecondMax = 100;
 /** The share of `schedulesMax` and `scheduleRunsPerSecondMax` that one topic's schedules may use. Exceeding it fails with POLICY_VIOLATION. */
 export const schedulesOfTopicShare = 0.5;
-/** Bytes of the key and the value of a schedule. Exceeding it fails with INVALID_REQUEST. */
+/** Bytes in the key and the value of a schedule's record. Exceeding it fails with INVALID_REQUEST. */
 export const scheduleRecordBytesMax: number = 8 * 1024;
-/** The shortest interval of a schedule in milliseconds, because each run is a change of the metadata. A lower value fails with INVALID_REQUEST. */
+/**
+ * The shortest interval of a schedule in milliseconds, because each run changes the metadata. A lower value fails with
+ * INVALID_REQUEST.
+ */
 export const scheduleIntervalMsMin = 1_000;
 /** Milliseconds until a run that has failed is tried again. */
 export const scheduleRetryMs = 500;
 /** Years in which a cron expression must have a run. A fifth Monday in February can take 40. Above: INVALID_REQUEST. */
 export const cronSearchYearsMax = 41;
-/** Milliseconds that the clock may go back without a repeated run. After a larger step, a schedule continues from the new time. */
+/**
+ * Milliseconds by which the clock may jump back without causing a run to repeat. After a larger jump, a schedule
+ * continues from the new time.
+ */
 export const scheduleClockStepMsMax: number = 3 * 3_600_000;
-/** Missed runs of a cron expression that are counted. The record of the next run states at most this number. */
+/**
+ * Missed runs of a cron expression that are counted. The record written by the next run reports at most this number.
+ */
 export const missedRunsCountedMax = 100;
 /** Moves of one proposal that a node recognises when a client of version 0.3.0 submits them. Further ones count as placed by hand. */
 export const rememberedProposalsMax = 30_000;
@@ -243,7 +257,10 @@ export const diskProbeMsMax = 2_000;
 export const diskProbesPerTimeoutMin = 5;
 /** Another disk is better than a hung one if its waits are this many times shorter. */
 export const betterDiskFactor = 4;
-/** The longest time that a disk must work again, after repeated hangs, before its broker returns to service. It is a multiple of `disk.hang.timeout.ms`. */
+/**
+ * After repeated hangs, a disk must work without hanging for a while before its broker returns to service. This is the
+ * longest such wait, as a multiple of `disk.hang.timeout.ms`.
+ */
 export const diskCalmTimeoutsMax = 16;
 /** Milliseconds of work after which the earlier hangs of a disk no longer delay the next return. */
 export const diskHangsForgottenMs = 600_000;

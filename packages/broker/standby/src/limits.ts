@@ -8,7 +8,10 @@ export const closedMsMax = 15_000;
 export const switchAgeMsMax = 10_000;
 /** Milliseconds between two reports to the other site. */
 export const exchangeIntervalMs = 1000;
-/** Milliseconds after which the other site counts as unreachable. A starting node of a primary waits at most this long for it. */
+/**
+ * Milliseconds after which the other site counts as unreachable. At startup, a node of the primary waits at most this
+ * long for the other site.
+ */
 export const exchangeMsMax = 2000;
 /** Milliseconds for any other call to the other site. Then the round begins again, and keeps what it has copied. */
 export const siteCallMsMax = 60_000;

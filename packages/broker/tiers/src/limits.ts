@@ -4,8 +4,8 @@ const mebibyte = 1024 * 1024;
 export const requestAttemptsMax = 3;
 
 /**
- * How long a node retries a request that the bucket throttles with 503 or 429, or whose credentials are late. Then the upload or the read
- * fails, and starts again later.
+ * How long a node retries a request that the bucket throttles with 503 or 429, or that is still waiting for
+ * credentials. Then the upload or the read fails, and starts again later.
  */
 export const throttledMsMax = 20_000;
 
@@ -30,7 +30,10 @@ export const failurePauseMsMax = 15_000;
 /** The pause after the first failure of an upload or of a backup point. */
 export const failurePauseMsMin = 250;
 
-/** Bytes of JSON of the manifests, pages and indexes in a node's memory. Those that were used least recently are downloaded again. */
+/**
+ * Bytes of JSON manifests, pages and indexes that a node caches in memory. The least recently used ones are evicted,
+ * and downloaded again when needed.
+ */
 export const cachedDocumentBytesMax: number = 16 * mebibyte;
 
 /** The same for those that were not used for this long. Each upload replaces a manifest, and nobody reads the old one again. */
@@ -174,7 +177,10 @@ export const restoredRecordsKeptMsMin: number = 24 * 3_600_000;
 /** When a restore replaces a topic, the recovery point for undoing that is kept for `backup.retention.ms`, but at least this long. */
 export const undoPointHoldMsMin: number = 60 * 60_000;
 
-/** A restore that would replace a topic is rejected if the recovery point for undoing it cannot be taken for this long. */
+/**
+ * A restore that would replace a topic is rejected if attempts to take the recovery point for undoing it keep failing
+ * for this long.
+ */
 export const undoPointProblemMsMax = 60_000;
 
 /** If the client has not asked for this long, its topic takes writes again, and a newer point is needed. The request to the coordinator is repeated as often. */

@@ -23,7 +23,7 @@ export function declareReadings(
     });
   single(
     'ottla_remote_bucket_usable',
-    '1 if this node reaches the bucket and its cluster owns it. `ottla doctor` gives the reason for 0.',
+    '1 if this node can reach the bucket and its cluster owns the bucket. If it is 0, `ottla doctor` gives the reason.',
     () => Number(isUsable()),
   );
   single(
@@ -36,10 +36,10 @@ export function declareReadings(
     'Recovery points with missing or damaged objects.',
     () => metadata.image().bucket.points.filter(({ damage }) => damage !== undefined).length,
   );
-  single('ottla_remote_cache_bytes', 'Memory of downloaded chunks.', () => cache.bytes);
+  single('ottla_remote_cache_bytes', 'Memory used by chunks downloaded from the bucket.', () => cache.bytes);
   byTopic(
     'ottla_remote_stored_bytes',
-    'Bytes of batches in the bucket, of the partitions that this node leads.',
+    'Bytes of batches stored in the bucket for the partitions that this node leads.',
     (one) => one.remoteBytes,
   );
   byTopic(
@@ -55,12 +55,14 @@ export function declareReadings(
   const startedMs = clock.wallMs();
   const ifEnabled = (ms: number): number | undefined =>
     context.config().backupEnable && whyNoBackupPoints(metadata.image().standby) === undefined ? ms / 1000 : undefined;
-  single('ottla_backup_interval_seconds', 'backup.interval.ms. Missing if the backup is off, and on a standby.', () =>
-    ifEnabled(context.config().backupIntervalMs),
+  single(
+    'ottla_backup_interval_seconds',
+    'The backup.interval.ms setting, in seconds. Absent on a standby, and when backup is disabled.',
+    () => ifEnabled(context.config().backupIntervalMs),
   );
   single(
     'ottla_backup_age_seconds',
-    'The age of the newest complete recovery point, or the process uptime if there is none. Missing if the backup is off, and on a standby.',
+    'The age of the newest complete recovery point, or the process uptime if there is none. Absent on a standby, and when backup is disabled.',
     () =>
       ifEnabled(
         clock.wallMs() -

@@ -17,8 +17,8 @@ export const sinkPrefetchBytes: number = 8 * 1024 * 1024;
 /** Records that a sink task decodes in a row. Then the event loop gets a turn, so that the writes of the last batch go on meanwhile. */
 export const decodedRecordsPerTurn = 200;
 /**
- * Bytes of records that wait in a sink task for earlier ones of other partitions. Above this limit, each partition keeps its share or one
- * record, and the rest is fetched again.
+ * Bytes of records that a sink task buffers while it waits for earlier records from other partitions. Above this limit,
+ * each partition keeps its share or one record, and the rest is fetched again.
  */
 export const mergedBytesMax: number = 64 * 1024 * 1024;
 /** Milliseconds after which such a task asks again for the partitions of a topic and their ends. */
@@ -32,7 +32,9 @@ export const postponedMsMax = 15_000;
  * topic again on each attempt.
  */
 export const rememberedSkipsMax = 10_000;
-/** Milliseconds for which a sink warns of records that were deleted before it had read them. Then the warning ends. */
+/**
+ * Milliseconds for which a sink warns about records that were deleted before it read them. Then the warning is cleared.
+ */
 export const missedWarningMs: number = 7 * 86_400_000;
 /** Milliseconds between two looks for new topics, if whole topics of a pattern are shared among tasks. */
 export const topicListMs = 5_000;
@@ -58,7 +60,7 @@ export const checkMsMax = 30_000;
 export const positionsReadMsMax = 90_000;
 /** Characters of a failure's cause in a status or a header. The rest is cut off. */
 export const traceCharsMax = 4_000;
-/** Characters of the shortest secret that is removed from messages. Shorter ones would match ordinary words. */
+/** The minimum length of a secret that is redacted from messages. Shorter ones would match ordinary words. */
 export const scrubbedCharsMin = 4;
 /** Characters of the shortest path of a URL, or key in it, that is removed from messages. */
 export const scrubbedPathCharsMin = 12;
@@ -94,13 +96,16 @@ export const listedDifferencesMax = 1_000;
 export const verifyNotesMax = 100;
 /** `verify` waits this long for a source to publish a row that differs. */
 export const verifyWaitMsDefault = 10_000;
-/** Decompressed bytes of one batch of a sink, if the memory budget allows as many. Above this limit, the next batch has the other records. */
+/**
+ * Decompressed bytes in one sink batch, if the memory budget allows that much. The remaining records go into the next
+ * batch.
+ */
 export const sinkBatchBytesMax: number = 16 * 1024 * 1024;
 /** Bytes that a sink asks of a partition at least, however many partitions share its memory. */
 export const partitionFetchBytesMin: number = 64 * 1024;
 /** A task is in a crash loop after this many consecutive crashes of its workers. It then shows as FAILED for `healthyAfterMs` after each start. */
 export const crashLoopCrashesMin = 3;
-/** Milliseconds that a task must run until its crashes are forgotten. */
+/** Milliseconds that a task must keep running before its earlier crashes are forgotten. */
 export const crashMemoryMs = 600_000;
 /** Milliseconds between two checks of a task for deleted or replaced topics, for removed tombstones, and for requests to rebuild a table. */
 export const topicCheckMs = 2_000;

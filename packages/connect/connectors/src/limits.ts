@@ -1,6 +1,6 @@
 /** The limits of the connectors for files, S3 and HTTP. */
 
-/** The longest line or CSV row that a file source reads. A longer one is an error of the file. */
+/** The longest line or CSV row that a file source reads. A longer one is treated as an error in the file. */
 export const fileRecordBytesMax: number = 8 * 1024 * 1024;
 
 /** The bytes of one read from a file. A longer record makes larger reads. */
@@ -15,10 +15,13 @@ export const s3UploadsMax = 8;
 /** The keys in one listing. If a partition has more objects, the S3 sink searches backwards from its offset. */
 export const s3ListKeysMax = 100;
 
-/** The time without progress in a request to S3. The request is then retried. */
+/** How long a request to S3 may go without progress. The request is then retried. */
 export const s3SilenceMsMax = 60_000;
 
-/** The body of one request of the HTTP sink. A batch ends before it; a larger record is sent alone. */
+/**
+ * The body size of one HTTP sink request. A batch ends before it would exceed this size, and a larger record is sent on
+ * its own.
+ */
 export const httpSinkBodyBytesMax: number = 1024 * 1024;
 
 /** The bytes of a response that the HTTP sink reads. It then closes the connection. */

@@ -26,8 +26,9 @@ export const BUILDER_BYTES_FIRST = 1024;
 export const BATCH_BYTES_MAX = 0x7fff_ffff;
 
 /**
- * The maximum decompressed size of a batch, if the reader sets no limit. A larger batch is rejected with `tooLarge`, and the reader can
- * continue after it. The maximum ratio is high, because zstd compresses a megabyte of zeros by 20,000 to 1.
+ * The maximum decompressed size of a batch, if the reader sets no limit. A larger batch is rejected with `tooLarge`,
+ * and the reader can continue after it. The maximum ratio is high, because zstd compresses a megabyte of zeros at a
+ * ratio of 20,000 to 1.
  */
 export const DECOMPRESSION_LIMITS: DecompressionLimits = { outputBytesMax: 128 * 1024 * 1024, ratioMax: 100_000 };
 

@@ -1,30 +1,30 @@
 /** The limits of schemas. Beyond each, a schema is refused with `SCHEMA_TOO_COMPLEX`, unless its comment says otherwise. */
 
-/** The characters of one schema. A schema beyond this limit or one of the following is rejected. */
+/** Characters in one schema. A schema that exceeds this limit, or any of the following limits, is rejected. */
 export const schemaLengthMax: number = 1024 * 1024;
 
-/** The characters of a schema and all schemas that it references. */
+/** Total characters in a schema and all the schemas that it references. */
 export const referencedLengthMax: number = 4 * 1024 * 1024;
 
-/** The schemas that one schema references, also indirectly. */
+/** Schemas that one schema references, directly or indirectly. */
 export const referencesMax = 1_000;
 
-/** Levels of brackets in an Avro or JSON schema. An Avro record inside a record needs three. */
+/** Levels of nested brackets in an Avro or JSON schema. Nesting one Avro record inside another uses three levels. */
 export const nestingDepthMax = 200;
 
 /** Levels of types, references and imports that one check follows. */
 export const walkDepthMax = 400;
 
-/** The steps to parse one schema or to compare two. A step visits one type or field. */
+/** Steps allowed for parsing one schema or comparing two. A step visits one type or field. */
 export const walkStepsMax = 500_000;
 
 /** The incompatibilities that one check reports. Further ones are left out. */
 export const incompatibilitiesMax = 100;
 
-/** The characters of a name with its namespace. Each use of a type repeats them. */
+/** Characters in a name, including its namespace. The full name is repeated wherever the type is used. */
 export const nameLengthMax = 1_000;
 
-/** Levels of messages in a Protobuf file, and in the value of an option. `protoc` allows 31. */
+/** Levels of nested messages in a Protobuf file or in an option value. `protoc` allows 31. */
 export const protobufDepthMax = 40;
 
 /** The characters of a key of `patternProperties` that a comparison runs. A longer one counts as matching every name. */

@@ -21,8 +21,9 @@ export const partitionLogHeapBytes = 5120;
 /** Heap that a node needs without metadata. */
 export const nodeHeapBytes: number = 64 * 1024 * 1024;
 /**
- * Share of the heap for a node and all metadata together: partitions, configs, ACLs, users, quotas, keys, sessions, locks and schemas.
- * Requests and the next start need the rest. Exceeding it fails with POLICY_VIOLATION, or registry error 42209.
+ * Share of the heap for a node and all metadata together: partitions, configs, ACLs, users, quotas, keys, sessions,
+ * locks and schemas. The rest is needed for requests and for the next startup. Exceeding it fails with
+ * POLICY_VIOLATION, or registry error 42209.
  */
 export const metadataHeapShare = 0.75;
 /** Heap that each kind of metadata may use even if the others have used up `metadataHeapShare`, so that locks and settings still work. */
@@ -61,7 +62,10 @@ export const configValueCharsMax = 32_768;
 export const endpointsPerBrokerMax = 16;
 /** Characters of a host, rack or listener name. Above: INVALID_REGISTRATION. */
 export const brokerTextCharsMax = 1_024;
-/** Entities (users, client ids, pairs of them) that have quotas. Exceeding it fails with POLICY_VIOLATION. */
+/**
+ * Entities (users, client ids, and pairs of a user and a client id) that have quotas. Exceeding it fails with
+ * POLICY_VIOLATION.
+ */
 export const quotaEntitiesMax = 10_000;
 /** Characters of a user or client id that a quota names. Above: INVALID_REQUEST. */
 export const quotaNameCharsMax = 1_024;
@@ -76,17 +80,23 @@ export const sessionsPerCommandMax = 1_000;
  * with one session is always accepted. Above: POLICY_VIOLATION.
  */
 export const holdingsPerCommandMax = 20_000;
-/** Shortest timeout of a session. A shorter one could expire during a pause of the garbage collector. A lower value fails with INVALID_SESSION_TIMEOUT. */
+/**
+ * The shortest session timeout. With a shorter one, a session could expire during a garbage collection pause. A lower
+ * value fails with INVALID_SESSION_TIMEOUT.
+ */
 export const sessionTimeoutMsMin = 1_000;
-/** Longest timeout of a session. The keys and locks of a failed client remain for that time. Exceeding it fails with INVALID_SESSION_TIMEOUT. */
+/**
+ * The longest session timeout. The keys and locks of a failed client remain for that time. Exceeding it fails with
+ * INVALID_SESSION_TIMEOUT.
+ */
 export const sessionTimeoutMsMax = 3_600_000;
 /** Characters of the name of a session's owner. Above: INVALID_REQUEST. */
 export const sessionOwnerCharsMax = 1_024;
 /** Keys and candidates of one session, because they are deleted in one step when it ends. Exceeding it fails with POLICY_VIOLATION. */
 export const holdingsPerSessionMax = 10_000;
-/** Characters of the path of a key. Exceeding it fails with INVALID_REQUEST. */
+/** Characters in a key's path. Exceeding it fails with INVALID_REQUEST. */
 export const keyPathCharsMax = 1_024;
-/** Bytes of the value of a key. Exceeding it fails with INVALID_REQUEST. */
+/** Bytes in a key's value. Exceeding it fails with INVALID_REQUEST. */
 export const keyValueBytesMax: number = 256 * 1024;
 /** Keys in total. Exceeding it fails with POLICY_VIOLATION. */
 export const keysMax = 1_000_000;
@@ -96,20 +106,20 @@ export const childrenMax = 100_000;
 export const keyBytesMax: number = 256 * 1024 * 1024;
 /** Keys in one page of a list. */
 export const keysPerListMax = 10_000;
-/** Conditions of a transaction. Exceeding it fails with INVALID_REQUEST. */
+/** Conditions in a transaction. Exceeding it fails with INVALID_REQUEST. */
 export const conditionsPerTransactionMax = 128;
 /** Operations in each list of a transaction. Exceeding it fails with INVALID_REQUEST. */
 export const operationsPerTransactionMax = 128;
 /** Bytes of all values in a transaction. Exceeding it fails with INVALID_REQUEST. */
 export const transactionBytesMax: number = 1024 * 1024;
 /**
- * Bytes of the reply of a transaction. Exceeding it fails with INVALID_REQUEST, and nothing is changed. The default maximum of gRPC clients
- * is 4 MiB. The difference is for the envelope.
+ * Bytes in the response to a transaction. Exceeding it fails with INVALID_REQUEST, and nothing is changed. gRPC clients
+ * accept 4 MiB by default, and this limit leaves room for the message envelope.
  */
 export const transactionReplyBytesMax: number = 4 * 1024 * 1024 - 1024;
-/** Characters of the name of an election or lock. Exceeding it fails with INVALID_REQUEST. */
+/** Characters in an election or lock name. Exceeding it fails with INVALID_REQUEST. */
 export const electionNameCharsMax = 512;
-/** Bytes of the value of a candidate. Exceeding it fails with INVALID_REQUEST. */
+/** Bytes in a candidate's value. Exceeding it fails with INVALID_REQUEST. */
 export const candidateValueBytesMax = 1_024;
 /** Candidates of one election or lock, including its leader. Exceeding it fails with POLICY_VIOLATION. */
 export const candidatesPerElectionMax = 10_000;
@@ -117,7 +127,10 @@ export const candidatesPerElectionMax = 10_000;
 export const candidatesMax = 100_000;
 /** ACLs in a cluster. Exceeding it fails with POLICY_VIOLATION. */
 export const aclsMax = 100_000;
-/** Filters of one command that deletes ACLs, because each one is compared with every ACL. Exceeding it fails with POLICY_VIOLATION. */
+/**
+ * Filters in one command that deletes ACLs, because each one is compared with every ACL. Exceeding it fails with
+ * POLICY_VIOLATION.
+ */
 export const aclFiltersPerCommandMax = 100;
 /** Mirrors in one cluster. Creating another one fails. */
 export const linksMax = 32;
@@ -127,7 +140,7 @@ export const linkBytesMax: number = 512 * 1024;
 export const aclTextCharsMax = 1_024;
 /** Credentials, one per user and mechanism. Exceeding it fails with POLICY_VIOLATION. */
 export const credentialsMax = 100_000;
-/** Characters of the name of a user with a credential. Exceeding it fails with UNACCEPTABLE_CREDENTIAL. */
+/** Characters in the user name of a credential. Exceeding it fails with UNACCEPTABLE_CREDENTIAL. */
 export const credentialUserCharsMax = 1_024;
 /** Fewest iterations of a SCRAM credential, as in Kafka. Below: UNACCEPTABLE_CREDENTIAL. */
 export const scramIterationsMin = 4_096;
@@ -140,7 +153,7 @@ export const scramIterationsMax = 16_384;
 export const scramSaltBytesMin = 8;
 /** The maximum salt size of a SCRAM credential, in bytes. Exceeding it fails with UNACCEPTABLE_CREDENTIAL. */
 export const scramSaltBytesMax = 64;
-/** Characters of the name of a subject. Exceeding it fails with registry error 42208. */
+/** Characters in a subject name. Exceeding it fails with registry error 42208. */
 export const subjectCharsMax = 1_024;
 /** Versions of one subject, including soft-deleted ones. Exceeding it fails with registry error 42205. */
 export const versionsPerSubjectMax = 10_000;
@@ -180,7 +193,7 @@ export const leaderEpochsPerGeneration = 1_000_000;
 /** Bytes of an encoding buffer that is kept for reuse. Above: the buffer is released. */
 export const encodingMemoryKeptBytesMax: number = 64 * 1024;
 
-/** Moves that a plan of the balancer lists. The others follow in later plans. */
+/** Replica moves in one balancer plan. The remaining moves follow in later plans. */
 export const plannedMovesMax = 100;
 /** Obstacles in the status of the balancer, those of repairs first. */
 export const obstaclesShownMax = 50;

@@ -70,7 +70,7 @@ export const watchHistoryRevisionsMax = 20_000;
  * share of `memory.max.bytes` instead.
  */
 export const watchHistoryBytesMax: number = 32 * 1024 * 1024;
-/** Watches of one node. Exceeding it is an error. Use another node, or one watch with several prefixes. */
+/** Watches on one node. Exceeding it is an error. Use another node, or one watch with several prefixes. */
 export const watchesMax = 10_000;
 /** Events in one batch of a watch, unless one revision has more. The others follow in the next batch. */
 export const watchBatchEventsMax = 500;

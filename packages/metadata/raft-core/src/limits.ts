@@ -57,8 +57,8 @@ export const retainedEntries = 5_000;
  */
 export const retainedBytesMax: number = 16 * 1024 * 1024;
 /**
- * Members, including learners, so each broker counts. Below feature level 10: 100. Above this limit, the change is rejected as `invalid`.
- * The leader sends each entry and each heartbeat to all of them.
+ * Cluster members, including learners, so every broker counts. Below feature level 10, the limit is 100. Above this
+ * limit, the change is rejected as `invalid`. The leader sends each entry and each heartbeat to all of them.
  */
 export const membersMax = 1_000;
 /** Characters of a member's label. Above: the change is refused as `invalid`. */

@@ -20,7 +20,7 @@ export const httpRecordsMax = 10_000;
 export const traceBytesPerRequestMax: number = 4 * 1024 * 1024;
 /** Bytes of records in one HTTP response. Use the response's cursor to read the rest. */
 export const httpReadBytesMax: number = 4 * 1024 * 1024;
-/** Milliseconds in which an HTTP request must have written or read its records. Then it fails with status 504. */
+/** Milliseconds that an HTTP request may take to write or read its records. Then it fails with status 504. */
 export const httpRecordsMsMax = 20_000;
 /** HTTP requests that read or follow records at the same time, on one node. Exceeding it returns status 503. */
 export const httpReadersMax = 100;
@@ -38,11 +38,11 @@ export const eventsQuietMs = 10_000;
 export const idleCallersMax = 32;
 /** Milliseconds without a request after which the clients of a caller are closed. */
 export const callerIdleMs = 60_000;
-/** Milliseconds after which a session of the web console ends, and its user must log in again. */
+/** Milliseconds after which a web console session expires, and its user must log in again. */
 export const loginSessionMsMax: number = 12 * 60 * 60 * 1000;
-/** Sessions of the web console on one node. Above this limit, the oldest one ends. */
+/** Web console sessions on one node. Above this limit, the oldest session is closed. */
 export const loginSessionsMax = 2_000;
-/** Sessions of one user on one node. Above this limit, the oldest one of this user ends. */
+/** Sessions per user on one node. Above this limit, that user's oldest session is closed. */
 export const loginSessionsPerUserMax = 20;
 /** Records on one page when browsing a topic. Exceeding it returns status 400. */
 export const browseRecordsMax = 1_000;
@@ -56,9 +56,9 @@ export const browseHeldBytesMax: number = 32 * 1024 * 1024;
 export const countedOffsetsMax = 50_000;
 /** The same in bytes of records. */
 export const countedBytesMax: number = 8 * 1024 * 1024;
-/** Configs in one request, far more than exist. Exceeding it returns status 400. */
+/** Configs in one request. This is far more than the number of configs that exist. Exceeding it returns status 400. */
 export const configsPerRequestMax = 1_000;
-/** Conditions in a filter of records. Exceeding it returns status 400. */
+/** Conditions in a record filter. Exceeding it returns status 400. */
 export const filterConditionsMax = 8;
 /** Bytes of a key or value that is decoded as MessagePack or as a state store entry. A larger one is returned as bytes, with the reason. */
 export const convertedBytesMax: number = 2 * 1024 * 1024;
@@ -72,7 +72,10 @@ export const topologyReadMsMax = 5_000;
 export const coordinationListMax = 1_000;
 /** Groups whose lag one request adds up. Above this limit, the response says that it is incomplete. */
 export const lagGroupsMax = 200;
-/** Groups among which one request looks for the readers of a topic. Above this limit, the response says that it is incomplete. */
+/**
+ * Groups that one request searches to find a topic's consumers. Above this limit, the response says that it is
+ * incomplete.
+ */
 export const searchedGroupsMax = 2_000;
 /** Groups that are described in one call for that. */
 export const groupsPerCallMax = 50;

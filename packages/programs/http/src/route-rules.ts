@@ -15,7 +15,7 @@ const needs = (...rights: readonly RequestRight[]): Rule => ({ rights, isListing
 const lists = (right: RequestRight): Rule => ({ rights: [right], isListing: true });
 
 const open = needs();
-const readsById = { ...lists('read subject'), note: 'On any subject that has the schema.' };
+const readsById = { ...lists('read subject'), note: '`read` on any one subject that has the schema is enough.' };
 
 /** By method and path. A text behind a colon and a space selects a variant that has other rights. */
 export const httpRules: Readonly<Record<string, Rule>> = {

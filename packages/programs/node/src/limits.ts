@@ -3,8 +3,8 @@
 /** Bytes of one gRPC message. Above this limit, the call fails with RESOURCE_EXHAUSTED before the message is decoded. */
 export const grpcMessageBytesMax: number = 64 * 1024 * 1024;
 /**
- * Concurrent calls per gRPC connection. Above twice this number, calls wait at the client. One read of a socket may
- * open this many calls, and the event loop is blocked until they are set up.
+ * Concurrent calls per gRPC connection. Above twice this number, calls wait at the client. The limit exists because a
+ * single socket read can open this many calls, which blocks the event loop until they are set up.
  */
 export const grpcStreamsPerConnectionMax = 100;
 
@@ -15,7 +15,7 @@ export const clusterClientsCloseMs = 2_000;
  * safe.
  */
 export const stopGraceMs = 5000;
-/** Connections of the HTTP listener. Above this limit, new ones are closed at once. */
+/** Connections to the HTTP listener. Above this limit, new ones are closed immediately. */
 export const httpConnectionsMax = 1000;
 /** Bytes of the headers of one HTTP request. Above: the response is 431, and the connection is closed. */
 export const httpHeaderBytesMax: number = 16 * 1024;
@@ -23,7 +23,10 @@ export const httpHeaderBytesMax: number = 16 * 1024;
 export const httpRequestMsMax = 10_000;
 /** Connections to each other node for the callers of HTTP routes. When all their streams are in use, calls wait. */
 export const behalfChannelsPerNode = 4;
-/** Named listeners of one protocol. Exceeding it is an error. The registration of a broker has 16 addresses, for Kafka, gRPC and other nodes. */
+/**
+ * Named listeners per protocol. Exceeding it is an error, because a broker's registration has room for 16 addresses in
+ * total, for Kafka, gRPC and traffic between nodes.
+ */
 export const listenersPerProtocolMax = 6;
 /** Milliseconds after which a starting node logs which other nodes it waits for. The interval doubles each time. */
 export const waitingLogMsFirst = 1_000;
@@ -42,26 +45,38 @@ export const clusterPortsEnd = 32_000;
 export const clusterPortsPerBlock = 13;
 /** Attempts of `startCluster` to start, if other processes take its ports first. Above: the start fails. */
 export const clusterStartTriesMax = 5;
-/** Metadata nodes of `startCluster`. Exceeding it is an error, because more nodes only make each write slower. */
+/**
+ * Metadata nodes that `startCluster` can start. Exceeding it is an error, because more nodes only make each write
+ * slower.
+ */
 export const clusterNodesMax = 7;
-/** Brokers of `startCluster` with the real clock. Exceeding it is an error, because one process could not serve them before their timeouts. */
+/**
+ * Brokers that `startCluster` can start with the real clock. Exceeding it is an error, because one process could not
+ * serve them before their timeouts.
+ */
 export const clusterBrokersMax = 30;
-/** Brokers of `startCluster` with a virtual clock, which waits for the process. Exceeding it is an error, because each has a copy of the metadata. */
+/**
+ * Brokers that `startCluster` can start with a virtual clock, which waits for the process to catch up. Exceeding it is
+ * an error, because each broker has a copy of the metadata.
+ */
 export const virtualBrokersMax = 100;
 /** Milliseconds of virtual time in which a promise must settle. Above this limit, `clock.settle` fails. */
 export const virtualSettleMsMax = 600_000;
 /** Milliseconds of virtual time that data needs from one node to another. */
 export const virtualWireMs = 0.25;
-/** The largest share of the memory of a container or machine that a node uses, unless `memory.max.bytes` is set. */
+/** The largest share of the container's or machine's memory that a node uses, unless `memory.max.bytes` is set. */
 export const grantedMemoryShare = 0.75;
 /**
- * The largest multiple of the heap limit of Node.js that a node uses, unless `memory.max.bytes` is set. Record batches
- * are outside of the heap.
+ * The most memory that a node uses, as a multiple of the Node.js heap limit, unless `memory.max.bytes` is set. Record
+ * batches are stored outside the heap.
  */
 export const heapMemoryFactor = 2;
 /** Seconds by which the clock of an issuer may be ahead. The expiry of a token has no such tolerance. */
 export const tokenClockSkewSeconds = 30;
-/** Milliseconds after which the keys of the issuer are loaded again. A removed key is accepted for this long. */
+/**
+ * Milliseconds after which the token issuer's keys are reloaded. A key that the issuer has removed is still accepted
+ * for up to this long.
+ */
 export const tokenKeysAgeMsMax = 600_000;
 /** Milliseconds between two loads of the keys. A token that no known key has signed waits for the next one. */
 export const tokenKeysPauseMs = 1000;
@@ -79,13 +94,16 @@ export const certificateDaysDefault = 730;
 export const clockSkewMs = 3_600_000;
 
 /**
- * Milliseconds for the check of one schema, or for the validation of one batch. Above this limit, the thread is terminated, with registry
- * error 42901 or NOT_ENOUGH_REPLICAS, and clients try again.
+ * Milliseconds allowed for checking one schema or validating one batch. Above this limit, the thread is terminated,
+ * with registry error 42901 or NOT_ENOUGH_REPLICAS, and clients try again.
  */
 export const schemaJobMsMax = 5_000;
 /** Characters of JSON after which a job leaves further keys and values of the REST API to the next one. */
 export const decodedCharsMax: number = 4 * 1024 * 1024;
-/** Heap of a thread for schemas. Above this limit, the thread is terminated, with registry error 42209 or INVALID_RECORD. */
+/**
+ * Heap size of a worker thread that processes schemas. Above this limit, the thread is terminated, with registry error
+ * 42209 or INVALID_RECORD.
+ */
 export const schemaJobHeapBytesMax: number = 256 * 1024 * 1024;
 /** Threads that check schemas, and threads that validate batches. With two, one slow job does not delay the others. */
 export const schemaThreadsMax = 2;

@@ -55,7 +55,10 @@ export const tokenRenewalShare = 0.8;
 /** Milliseconds between two such questions while the token is still valid. */
 export const tokenRenewalPauseMs = 1000;
 
-/** Links of the span of a batch to the spans that have sent its records. Additional ones are left out, as by OpenTelemetry's SDK. */
+/**
+ * Links from a batch's span to the spans that sent its records. Additional links are dropped, as in the OpenTelemetry
+ * SDK.
+ */
 export const spanLinksMax = 128;
 
 /** A client warns if no node has responded within three such steps after its first call. It goes on trying. */

@@ -28,8 +28,8 @@ export const unitsOpenMax = 1_000;
 export const unitsOfPartitionMin = 16;
 
 /**
- * Milliseconds for which a member that leaves tries to reach the coordinator. Afterwards its partitions move when its session has timed
- * out.
+ * Milliseconds for which a member that is leaving its group tries to reach the coordinator. If it cannot, its
+ * partitions are reassigned when its session times out.
  */
 export const leaveTimeoutMsMax = 5_000;
 

@@ -1,8 +1,8 @@
 /** The limits of this package, each with its effect. */
 
-/** Bytes of the body of an HTTP request. Exceeding it returns status 413. */
+/** Bytes in an HTTP request body. Exceeding it returns status 413. */
 export const httpBodyBytesMax: number = 4 * 1024 * 1024;
-/** Total bytes of the bodies of all HTTP requests in progress. Exceeding it returns status 503. */
+/** Total body size of all HTTP requests in progress. Exceeding it returns status 503. */
 export const httpBodiesBytesMax: number = 64 * 1024 * 1024;
 /** A body that needs less heap than this never waits. */
 export const httpSmallParsedBytesMax: number = 32 * 1024;

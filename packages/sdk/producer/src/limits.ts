@@ -1,6 +1,9 @@
 /** The bounds of this package, each with its effect. */
 
-/** Requests of an idempotent producer in flight to one node, because the broker remembers five batches. A higher setting is rejected. */
+/**
+ * Requests that an idempotent producer can have in flight to one node, because the broker remembers five batches. A
+ * higher setting is rejected.
+ */
 export const idempotentInFlightMax = 5;
 
 /** The number of sequence numbers. After the last one they continue at 0. */

@@ -2,7 +2,10 @@
 
 export { delayMsMax } from '@ottla/client-core';
 
-/** Milliseconds for which `add` and the queue's setup are retried after retriable errors, unless `addTimeout` is set. Then they reject. */
+/**
+ * Milliseconds for which `add` and the queue's setup are retried after retriable errors, unless `addTimeout` is set.
+ * Then the promise rejects.
+ */
 export const addMsDefault = 30_000;
 /** Milliseconds after which a queue whose jobs cannot be sent checks that its topic still exists. */
 export const stalledAddMs = 1_000;

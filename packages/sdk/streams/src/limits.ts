@@ -3,10 +3,10 @@
 /** The latest event time, in the year 4199. A record with a later or a negative time fails, and `onError` applies. */
 export const eventTimeMsMax: number = 2 ** 46 - 1;
 
-/** The size of a key in the store of a window or join. A record with a larger key fails, and `onError` applies. */
+/** The size of a key in a window or join store. A record with a larger key fails, and `onError` applies. */
 export const windowKeyBytesMax = 65_535;
 
-/** The hopping windows that contain one record. A topology with more is rejected. */
+/** Hopping windows that one record can belong to. A topology with more is rejected. */
 export const windowsPerRecordMax = 10_000;
 
 /** Changed store entries and unsent records of an instance. With more, it commits before `commitIntervalMs` is over. */

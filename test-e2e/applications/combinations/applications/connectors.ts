@@ -17,7 +17,7 @@ const topic = 'shop.public.orders';
 export const connectors: Application = {
   name: 'connectors',
   description:
-    '`postgres-source` and `sql-sink` copy two tables, whose rows are added, changed and deleted. The copies equal the tables.',
+    '`postgres-source` and `sql-sink` copy two tables while rows are inserted, updated and deleted. The copies must match the original tables.',
   topic,
   helperTopic: 'connect-offsets.shop',
   setUp: [],

@@ -8,7 +8,8 @@ const output = 'receipts';
 
 export const copy: Application = {
   name: 'copy',
-  description: 'Copies a topic in transactions, with its offsets. The output has each input once.',
+  description:
+    'Copies one topic to another in transactions that also commit its offsets. Each input record must appear in the output exactly once.',
   topic,
   setUp: [`topic create ${topic} --partitions 2`, `topic create ${output} --config retention.ms=-1`],
   install: ({ ledger, read }) => ({

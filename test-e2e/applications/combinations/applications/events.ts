@@ -10,7 +10,7 @@ const topic = 'accounts';
 export const events: Application = {
   name: 'events',
   description:
-    'An event store on a topic with a key index. A writer with conditional appends and a live reader store their positions outside. Each history is whole, and both agree with it.',
+    "An event store on a topic with a key index. A writer that uses conditional appends and a live reader both store their positions outside Ottla. Each key's history must be complete, and the writer and the reader must agree with it.",
   topic,
   setUp: [`topic create ${topic} --partitions 2 --config key.index.enable=true`],
   install: (surroundings) => new Bank(surroundings),

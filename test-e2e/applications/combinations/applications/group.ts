@@ -7,7 +7,7 @@ const topic = 'parcels';
 
 export const group: Application = {
   name: 'group',
-  description: 'Two members of a consumer group. Their handlers get each record once.',
+  description: 'Two members of a consumer group. Together, their handlers must receive each record exactly once.',
   topic,
   setUp: [`topic create ${topic} --partitions 2`],
   install: ({ ledger }) => {

@@ -5,7 +5,7 @@ import type { Application, Process } from '../application.ts';
 export const locks: Application = {
   name: 'locks',
   description:
-    'Writers change a key under a lock, and two processes compete for another lock. No change is lost, tokens only rise, and exactly one process holds its lock.',
+    'Writers update a key while holding a lock, and two processes compete for another lock. No update may be lost, fencing tokens must only increase, and exactly one of the two processes must hold the second lock.',
   setUp: [],
   install: ({ ledger, ottla }) => {
     /** As another system has seen them. */

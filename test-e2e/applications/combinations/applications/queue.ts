@@ -10,7 +10,7 @@ const helperTopic = `dlq.${topic}`;
 export const queue: Application = {
   name: 'queue',
   description:
-    'Jobs that succeed, die, are cancelled or wait for 30 days, and a schedule. Each job runs once, and a cancelled one never. An id gives only its own job and result, each dead job has its letter, and the schedule goes on.',
+    'A queue with a schedule, and with jobs that succeed, fail permanently, are cancelled or are delayed for 30 days. Each job must run once, and a cancelled job must never run. A job id must return only its own job and result, each dead job must have a dead-letter record, and the schedule must keep running.',
   topic,
   helperTopic,
   setUp: [],

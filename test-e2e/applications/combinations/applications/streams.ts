@@ -8,7 +8,7 @@ const output = 'visits';
 export const streams: Application = {
   name: 'streams',
   description:
-    'A stream application that gives its records other keys and aggregates them. The last results have each input once.',
+    'A stream application that re-keys its records and aggregates them. The final results must include each input record exactly once.',
   topic,
   helperTopic: 'tally-seen-changelog',
   setUp: [`topic create ${topic} --partitions 2`, `topic create ${output}`],

@@ -11,7 +11,8 @@ import { keepPoint, type Operation, type Step, withBackup, withFile } from './op
 export const clusterRestores: readonly Operation[] = [
   {
     name: 'restore a copy',
-    description: '`ottla restore` from a point of the present, and the application moves to the copy.',
+    description:
+      'Take a recovery point, copy the cluster from it with `ottla restore`, and move the application to the copy.',
     settings: withBackup,
     run: async (trial, { label, begin }) => {
       await begin();
@@ -23,7 +24,7 @@ export const clusterRestores: readonly Operation[] = [
   {
     name: 'restore and take over',
     description:
-      'The cluster is lost. `ottla restore --take-over` from a point after which the application has worked.',
+      'The application keeps working after a recovery point is taken, and then the cluster is lost. Run `ottla restore --take-over` from that point.',
     settings: withBackup,
     run: async (trial, { label, begin }) => {
       const point = await keepPoint(trial, label);
@@ -36,7 +37,7 @@ export const clusterRestores: readonly Operation[] = [
   },
   {
     name: 'restore directories',
-    description: 'All nodes start from earlier copies of their data directories, with `--cluster-generation`.',
+    description: 'Start all nodes from earlier copies of their data directories, with `--cluster-generation`.',
     run: async (trial, { begin }) => {
       const { site } = trial;
       await returnToCopies(trial, begin);
@@ -47,7 +48,8 @@ export const clusterRestores: readonly Operation[] = [
   },
   {
     name: 'restore metadata',
-    description: 'The metadata is lost. `snapshot restore` of a file of the present, with the logs of one node.',
+    description:
+      "The metadata is lost. Run `snapshot restore` with an up-to-date snapshot file, and reuse one node's logs.",
     run: async (trial, { begin }) => {
       await begin();
       await trial.stop();
@@ -59,7 +61,7 @@ export const clusterRestores: readonly Operation[] = [
   {
     name: 'restore older logs',
     description:
-      '`snapshot restore` of a file, with a copy of the logs of one node. The application has worked after both.',
+      "Save a snapshot and copy one node's logs, then let the application keep working. Run `snapshot restore` with that snapshot and the copied logs.",
     run: async (trial, { begin }) => {
       await trial.stop();
       const snapshot = await saveSnapshot(trial);

@@ -10,7 +10,7 @@ import type { Operation } from './operation.ts';
 export const clusterOperations: readonly Operation[] = [
   {
     name: '40 days',
-    description: 'The application gets no input for 40 days.',
+    description: 'The application receives no input for 40 days.',
     run: async ({ world, ledger }, { begin }) => {
       await begin();
       world.time.jumpWall(40 * dayMs);
@@ -23,7 +23,7 @@ export const clusterOperations: readonly Operation[] = [
   promotion('forced promotion', true),
   {
     name: 'more brokers',
-    description: '`cluster members add`, then `cluster rebalance`.',
+    description: 'Run `cluster members add`, then `cluster rebalance`.',
     run: async (trial, { begin }) => {
       await begin();
       await addNode(trial);
@@ -32,7 +32,7 @@ export const clusterOperations: readonly Operation[] = [
   },
   {
     name: 'fewer brokers',
-    description: '`cluster remove` of the oldest node, after another one was added.',
+    description: 'Add a node, then remove the oldest node with `cluster remove`.',
     run: async (trial, { begin }) => {
       await addNode(trial);
       await trial.stop();
@@ -45,7 +45,7 @@ export const clusterOperations: readonly Operation[] = [
   {
     name: 'upgrade',
     description:
-      'Nodes of the last release restart with this version, then `cluster upgrade`. The application has the SDK of this version throughout.',
+      'Restart the nodes one by one to move them from the previous release to this version, then run `cluster upgrade`. The application uses this version of the SDK throughout.',
     needsRelease: true,
     run: async (trial, { begin }) => {
       trial.site.version = presentVersion;
@@ -72,8 +72,8 @@ function promotion(name: string, isForced: boolean): Operation {
   return {
     name,
     description: isForced
-      ? 'The cluster is lost while its mirror has no lag. `mirror promote --force`, and the application moves.'
-      : 'The application stops, and moves to a mirror after `mirror promote`.',
+      ? 'The cluster is lost while its mirror has no lag. Run `mirror promote --force`, and move the application to the mirror.'
+      : 'Stop the application, run `mirror promote`, and move the application to the mirror.',
     run: async (trial, { label, begin }) => {
       const first = trial.site;
       const second = new Site(trial.world, label, { ...first.settings, 'cluster.id': label });
@@ -111,7 +111,7 @@ function revocation(right: 'read' | 'write'): Operation {
   const resources = `--topic * --key *${right === 'write' ? ' --lock *' : ''}`;
   return {
     name: `revoke ${right}`,
-    description: `The user loses the right \`${right}\` on all topics, keys and locks.`,
+    description: `Deny the user the \`${right}\` permission on all ${right === 'write' ? 'topics, keys and locks' : 'topics and keys'}.`,
     settings: {
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'allow.everyone.if.no.acl.found': 'true',

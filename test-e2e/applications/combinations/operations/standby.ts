@@ -8,7 +8,7 @@ import { keepPoint, type Operation, type Step, withBackup } from './operation.ts
 export const standbyOperations: readonly Operation[] = [
   withStandby(
     'switch sites',
-    '`standby switch`, and the application moves after it.',
+    'Run `standby switch`, then move the application to the new primary.',
     async (trial, { second, begin }) => {
       await trial.work();
       await begin();
@@ -17,14 +17,14 @@ export const standbyOperations: readonly Operation[] = [
   ),
   withStandby(
     'lose the primary',
-    'The standby gets its last point while the application works, and the primary is lost later. `standby promote`. A handler may repeat what was unfinished in the point.',
+    'The standby receives its last recovery point while the application is working, and the primary is lost later. Run `standby promote`. A handler may repeat work that was unfinished at that recovery point.',
     losePrimary,
   ),
   {
     settings: withBackup,
     ...withStandby(
       'return to the primary',
-      'The same, and then the lost site starts, becomes the standby, and gets `standby switch`. Both sites have a backup.',
+      'Follow the steps of "lose the primary". Then start the lost site, which becomes the standby, and switch back to it with `standby switch`. Both sites have backup enabled.',
       async (trial, sites) => {
         await losePrimary(trial, sites);
         await trial.work();
@@ -36,7 +36,7 @@ export const standbyOperations: readonly Operation[] = [
   },
   withStandby(
     'drill',
-    'The application works on the standby between `standby drill start` and `end`, with its real database and positions. A switch then shows what the standby has kept.',
+    'Run the application against the standby between `standby drill start` and `standby drill end`, with its real database and stored positions. Then switch to the standby to check what it has kept.',
     async (trial, { second, begin }) => {
       await trial.stop();
       await nextPoint(trial, second);

@@ -9,7 +9,8 @@ export const topicRestores: readonly Operation[] = [
   {
     ...ofTopic,
     name: 'restore deleted',
-    description: 'A program deletes the topic. Then `topic restore --groups --replace` from a point just before.',
+    description:
+      'A program deletes the topic. Run `topic restore --groups --replace` from a recovery point taken just before the deletion.',
     run: async (trial, { topic, label, begin }) => {
       await begin();
       await keepPoint(trial, label);
@@ -22,7 +23,7 @@ export const topicRestores: readonly Operation[] = [
   {
     ...ofTopic,
     name: 'restore beside',
-    description: '`topic restore --as` under another name.',
+    description: 'Restore the topic under another name with `topic restore --as`.',
     run: async (trial, { topic, label, begin }) => {
       await keepPoint(trial, label);
       await trial.work();
@@ -35,7 +36,7 @@ export const topicRestores: readonly Operation[] = [
   {
     ...ofTopic,
     name: 'replace and undo',
-    description: '`topic restore --replace --groups`, and at once the command that it prints to undo that.',
+    description: 'Run `topic restore --replace --groups`, then immediately run the undo command that it prints.',
     run: async (trial, { topic, label, begin }) => {
       await keepPoint(trial, label);
       await trial.work();
@@ -50,7 +51,7 @@ export const topicRestores: readonly Operation[] = [
     ...ofTopic,
     name: 'replace from old point',
     description:
-      '`topic restore --replace --groups` from a point that is older than the retention. Its records must stay.',
+      "Run `topic restore --replace --groups` from a recovery point that is older than the topic's retention. The restored records must not expire.",
     run: async (trial, { topic, label, begin }) => {
       const records = await trial.read(topic);
       const point = await keepPoint(trial, label);
@@ -73,7 +74,7 @@ function replacement(name: string, flags: string): Operation {
   return {
     ...ofTopic,
     name,
-    description: `\`topic restore ${flags}\` from a point after which the application has worked.`,
+    description: `Take a recovery point, let the application keep working, then run \`topic restore ${flags}\` from that point.`,
     run: async (trial, { topic, label, begin }) => {
       const point = await keepPoint(trial, label);
       await trial.work();

@@ -6,7 +6,7 @@ import { type Operation, until, withFile } from './operation.ts';
 export const topicOperations: readonly Operation[] = [
   {
     name: 'create again',
-    description: '`topic delete`, and the topic is created as at first.',
+    description: 'Run `topic delete`, then create the topic again with its original settings.',
     target: 'topic',
     run: async (trial, { topic, begin }) => {
       await begin();
@@ -18,7 +18,8 @@ export const topicOperations: readonly Operation[] = [
   },
   {
     name: 'delete helper topic',
-    description: '`topic delete` of the dead letters, of a changelog, or of the positions of a source.',
+    description:
+      "Run `topic delete` on a dead-letter topic, a changelog topic, or the topic with a source connector's offsets.",
     target: 'helperTopic',
     run: async (trial, { topic, begin }) => {
       await begin();
@@ -33,7 +34,7 @@ export const topicOperations: readonly Operation[] = [
   },
   {
     name: 'more partitions',
-    description: '`topic alter --partitions`.',
+    description: 'Add a partition with `topic alter --partitions`.',
     target: 'topic',
     run: async (trial, { topic, begin }) => {
       await begin();
@@ -42,7 +43,7 @@ export const topicOperations: readonly Operation[] = [
   },
   {
     name: 'delete records',
-    description: 'DeleteRecords for all records of the topic, also unread ones.',
+    description: "Delete all of the topic's records with DeleteRecords, including unread ones.",
     target: 'topic',
     run: async (trial, { topic, begin }) => {
       await begin();
@@ -54,7 +55,7 @@ export const topicOperations: readonly Operation[] = [
   },
   {
     name: 'compaction',
-    description: 'The topic has `cleanup.policy=compact` until the cleaner has removed records.',
+    description: 'Set `cleanup.policy=compact` on the topic, and revert it once compaction has removed records.',
     target: 'topic',
     run: async (trial, { topic, begin }) => {
       await trial.work();
@@ -74,7 +75,7 @@ export const topicOperations: readonly Operation[] = [
   },
   {
     name: 'tiering',
-    description: 'The topic gets `remote.storage.enable`, and its local files are removed.',
+    description: 'Set `remote.storage.enable` on the topic, and wait until its local files are removed.',
     target: 'topic',
     run: async (trial, { topic, begin }) => {
       await begin();
@@ -92,7 +93,7 @@ export const topicOperations: readonly Operation[] = [
   {
     name: 'apply',
     description:
-      "`apply --prune '*' --delete-topics` with a file that has only the user's own topics, and one more partition and a config for the first.",
+      "Run `apply --prune '*' --delete-topics` with a file that lists only the topics that the user created. The file also adds a partition and a config to the first topic.",
     target: 'topic',
     run: async (trial, { topic, begin }) => {
       await begin();

@@ -22,40 +22,46 @@ const needs = (...rights: readonly RequestRight[]): RequestRule => ({ rights, is
 const lists = (right: RequestRight): RequestRule => ({ rights: [right], isListing: true });
 
 const open = needs();
-const refusesTokens = { ...open, note: 'Always refused: there are no delegation tokens.' };
+const refusesTokens = { ...open, note: 'Always rejected, because Ottla does not support delegation tokens.' };
 const readsTopics = {
   ...needs('describe topic'),
-  note: 'A missing topic is created only with the permission for CreateTopics.',
+  note: 'A missing topic is created only if the user also has the permission for CreateTopics.',
 };
-const createsTopics = { ...needs('create topic'), note: 'Or create on the cluster.' };
-const deletesTopics = { ...needs('delete topic'), note: 'Or delete on the cluster.' };
-const getsProducerId = { ...needs('write topic'), note: 'On any topic. Or idempotentWrite on the cluster.' };
-const readsEpochs = { ...needs('describe topic'), note: 'Or clusterAction on the cluster.' };
-const writesMarkers = { ...needs('alter cluster'), note: 'Or clusterAction.' };
+const createsTopics = { ...needs('create topic'), note: '`create` on the cluster also works.' };
+const deletesTopics = { ...needs('delete topic'), note: '`delete` on the cluster also works.' };
+const getsProducerId = {
+  ...needs('write topic'),
+  note: '`write` on any one topic is enough. `idempotentWrite` on the cluster also works.',
+};
+const readsEpochs = { ...needs('describe topic'), note: '`clusterAction` on the cluster also works.' };
+const writesMarkers = { ...needs('alter cluster'), note: '`clusterAction` on the cluster also works.' };
 const commits = needs('read group', 'read topic');
 const watches = needs('describe group', 'read topic');
 const joins = {
   ...needs('read group', 'describe topic'),
   note: 'A regular expression matches only topics that the user may describe.',
 };
-const listsGroups = { ...lists('describe group'), note: 'All with describe on the cluster.' };
+const listsGroups = { ...lists('describe group'), note: 'A user with `describe` on the cluster sees all groups.' };
 const readsConfigs = {
   ...needs('describeConfigs topic'),
-  note: 'For a group: on the group. For a broker: on the cluster.',
+  note: 'Group configs need this permission on the group, and broker configs need it on the cluster.',
 };
 const altersConfigs = {
   ...needs('alterConfigs topic'),
-  note: 'For a group: on the group. For a broker: on the cluster.',
+  note: 'Group configs need this permission on the group, and broker configs need it on the cluster.',
 };
 const usesSession = {
   ...needs('write key'),
-  note: 'On any key, lock or election. The session of another user needs alter on the cluster.',
+  note: "`write` on any one key, lock or election is enough. Acting on another user's session needs `alter` on the cluster.",
 };
 
 export const kafkaRules: RequestRules = {
   Produce: needs('write topic'),
   'Produce: in a transaction': needs('write topic', 'write transactionalId'),
-  Fetch: { ...needs('read topic'), note: 'A replica id grants no permissions: followers use the peer port.' },
+  Fetch: {
+    ...needs('read topic'),
+    note: 'Sending a replica id grants no extra permissions, because followers use the peer port.',
+  },
   ListOffsets: needs('describe topic'),
   Metadata: readsTopics,
   'Metadata: all topics': lists('describe topic'),
@@ -112,11 +118,17 @@ export const kafkaRules: RequestRules = {
   DescribeTransactions: needs('describe transactionalId'),
   ListTransactions: lists('describe transactionalId'),
   ConsumerGroupHeartbeat: joins,
-  ConsumerGroupDescribe: { ...needs('describe group', 'describe topic'), note: 'On all topics of its assignments.' },
+  ConsumerGroupDescribe: {
+    ...needs('describe group', 'describe topic'),
+    note: '`describe` is needed on every topic that is assigned in the group.',
+  },
   ListConfigResources: needs('describeConfigs cluster'),
   DescribeTopicPartitions: needs('describe topic'),
   ShareGroupHeartbeat: commits,
-  ShareGroupDescribe: { ...needs('describe group', 'describe topic'), note: 'On all topics of its members.' },
+  ShareGroupDescribe: {
+    ...needs('describe group', 'describe topic'),
+    note: "`describe` is needed on all topics of the group's members.",
+  },
   ShareFetch: commits,
   ShareAcknowledge: commits,
   DescribeShareGroupOffsets: needs('describe group', 'describe topic'),
@@ -141,22 +153,28 @@ export const grpcRules: RequestRules = {
   'Messages/Subscribe': needs('read topic'),
   'Cluster/GetMetadata': {
     ...readsTopics,
-    note: `${readsTopics.note} For the topic of their coordinators, describe on any group or transactional id is enough.`,
+    note: `${readsTopics.note} For the internal topic of the group or transaction coordinators, \`describe\` on any group or transactional id is enough.`,
   },
   'Cluster/DescribeCluster': open,
   'Admin/CreateTopics': createsTopics,
   'Admin/DeleteTopics': deletesTopics,
   'Admin/ListTopics': lists('describe topic'),
-  'Admin/DescribeTopics': { ...needs('describe topic'), note: 'The configs are included only with describeConfigs.' },
+  'Admin/DescribeTopics': {
+    ...needs('describe topic'),
+    note: 'Configs are included only if the user has `describeConfigs`.',
+  },
   'Admin/CreatePartitions': needs('alter topic'),
   'Admin/DescribeConfigs': readsConfigs,
   'Admin/AlterConfigs': altersConfigs,
   'Admin/DescribeQuotas': needs('describeConfigs cluster'),
   'Admin/AlterQuotas': needs('alterConfigs cluster'),
-  'Uses/DeclareUses': { ...needs('write topic'), note: 'Read for a topic that is only read. Or delete on the topic.' },
+  'Uses/DeclareUses': {
+    ...needs('write topic'),
+    note: 'A topic that the application only reads needs `read` instead. `delete` on the topic works in both cases.',
+  },
   'Uses/ListUses': {
     ...lists('describe topic'),
-    note: 'The name of a queue or stream application needs describe on its group, and that of a schedule read on the topic.',
+    note: "Seeing the name of a queue or stream application needs `describe` on its group. Seeing a schedule's name needs `read` on the topic.",
   },
   'Acls/CreateAcls': needs('alter cluster'),
   'Acls/DeleteAcls': needs('alter cluster'),
@@ -169,7 +187,7 @@ export const grpcRules: RequestRules = {
   'Groups/ListGroups': listsGroups,
   'Groups/DescribeGroups': {
     ...needs('describe group'),
-    note: 'With server-side assignment, also describe on its topics.',
+    note: 'A group with server-side assignment also needs `describe` on its topics.',
   },
   'Groups/DeleteGroups': needs('delete group'),
   'Groups/SetGroupOffsets': commits,
@@ -179,9 +197,12 @@ export const grpcRules: RequestRules = {
   'Membership/FetchOffsets': needs('describe group', 'describe topic'),
   'Queues/Work': commits,
   'Queues/CreateQueue': commits,
-  'Queues/DescribeQueues': { ...needs('describe group'), note: 'Topics without describe are left out.' },
+  'Queues/DescribeQueues': { ...needs('describe group'), note: 'Topics that the user may not describe are omitted.' },
   'Queues/Redrive': commits,
-  'Jobs/CheckJobOptions': { ...open, note: 'The retention of a topic is left out without write on it.' },
+  'Jobs/CheckJobOptions': {
+    ...open,
+    note: "A topic's retention is included only if the user has `write` on that topic.",
+  },
   'Jobs/GetJob': watches,
   'Jobs/ListJobs': watches,
   'Jobs/ChangeJob': commits,
@@ -200,12 +221,18 @@ export const grpcRules: RequestRules = {
   'Transactions/ListOpenTransactions': lists('describe topic'),
   'Transactions/AbortOpenTransaction': writesMarkers,
   'Coordination/Call: get a key': needs('read key'),
-  'Coordination/Call: list keys': { ...lists('read key'), note: 'Without values, describe is enough.' },
-  'Coordination/Call: put a key': { ...needs('write key'), note: 'The results have values only with read.' },
+  'Coordination/Call: list keys': {
+    ...lists('read key'),
+    note: '`describe` is enough to list keys without their values.',
+  },
+  'Coordination/Call: put a key': {
+    ...needs('write key'),
+    note: 'Results include values only if the user has `read`.',
+  },
   'Coordination/Call: delete a key': needs('delete key'),
   'Coordination/Call: compare a value': {
     ...needs('read key'),
-    note: 'Other conditions need describe. A transaction needs the permissions for the operations in both of its branches.',
+    note: 'Other conditions need `describe`. A transaction needs the permissions for the operations in both of its branches.',
   },
   'Coordination/Call: open a session': usesSession,
   'Coordination/Call: keep a session alive': usesSession,
@@ -224,7 +251,7 @@ export const grpcRules: RequestRules = {
   'Coordination/Call: list locks': lists('describe lock'),
   'Coordination/Watch: keys': {
     ...needs('read key'),
-    note: 'On the prefix itself. Keys below it that the user may not read are left out.',
+    note: '`read` is needed on the prefix itself. Keys under it that the user may not read are omitted.',
   },
   'Coordination/Watch: an election': needs('describe election'),
   'Coordination/Watch: a lock': needs('describe lock'),
@@ -232,7 +259,7 @@ export const grpcRules: RequestRules = {
   'Quorum/ChangeMembers': needs('alter cluster'),
   'Quorum/TransferLeader': needs('alter cluster'),
   'Quorum/TakeSnapshot': needs('alter cluster'),
-  'Quorum/SaveSnapshot': { ...needs('alter cluster'), note: 'The snapshot has all keys and password hashes.' },
+  'Quorum/SaveSnapshot': { ...needs('alter cluster'), note: 'The snapshot contains all keys and password hashes.' },
   'Quorum/UnregisterBroker': needs('alter cluster'),
   'Quorum/RaiseFeatureLevels': needs('alter cluster'),
   'Replicas/ElectLeaders': needs('alter cluster'),
@@ -254,7 +281,7 @@ export const grpcRules: RequestRules = {
   'Standby/ChangeSite': needs('alter cluster'),
   'Diagnosis/DescribeHistory': {
     ...needs('describe topic', 'describe group'),
-    note: 'Only for those that it names. The sums leave out others without describe.',
+    note: 'Needed only for the topics and groups in the request. Totals omit any others that the user may not describe.',
   },
   'Diagnosis/ExamineNode': needs('describe cluster'),
   'Storage/DescribeStorage': needs('describe cluster'),
@@ -264,7 +291,7 @@ export const grpcRules: RequestRules = {
   'Storage/TakeOverBucket': needs('alter cluster'),
   'Storage/RestoreTopic': {
     ...needs('alter cluster', 'read topic', 'create topic'),
-    note: 'Read on the old name, and create on the new one or on the cluster.',
+    note: '`read` is needed on the old topic name, and `create` on the new name or on the cluster.',
   },
   'Storage/RestoreTopic: with replace': needs('alter cluster', 'read topic', 'create topic', 'delete topic'),
 };

@@ -42,7 +42,7 @@ export class Scrubber {
     const counter = (name: string, help: string): Count => (parts.metrics ?? silentMetrics).counter({ name, help });
     this.#readBytes = counter('ottla_log_scrub_bytes_total', 'Bytes of segments that scrubbing has checked.');
     this.#damaged = counter('ottla_log_scrub_damaged_segments_total', 'Segments in which scrubbing has found damage.');
-    this.#passes = counter('ottla_log_scrub_passes_total', 'Completed passes of scrubbing over all segments.');
+    this.#passes = counter('ottla_log_scrub_passes_total', 'Completed scrubbing passes over all segments.');
   }
 
   /** Resolves after `stop`. */

@@ -29,7 +29,7 @@ export class KeyIndexShared {
     this.#indexCount = indexCount;
     const faults = ports.metrics.counter({
       name: 'ottla_key_index_faults_total',
-      help: 'Faults of indexes by key. `damaged`: a file is built again from the log. `failed`: background work is tried again.',
+      help: 'Key index faults, by kind: `damaged` (an index file is rebuilt from the log) or `failed` (background work is retried).',
       labels: ['kind'],
     });
     this.faults = { damaged: faults.with({ kind: 'damaged' }), failed: faults.with({ kind: 'failed' }) };

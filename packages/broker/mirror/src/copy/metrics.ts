@@ -27,7 +27,7 @@ export function declareMirrorMetrics(
   );
   byTopic(
     'ottla_mirror_stalled_partitions',
-    'Mirror partitions led by this broker that are stopped or fail. "ottla mirror status" has the reasons.',
+    'Mirror partitions led by this broker that are stopped or failing. "ottla mirror status" gives the reasons.',
     (sum, { problem }) => sum + Number(problem !== ''),
   );
   const labels = ['link'] as const;

@@ -14,7 +14,10 @@ export const syncRequestsMax = 8;
 export const syncItemsMax = 100;
 /** How many times one request to the source's schema registry may get status 429 before it fails. */
 export const registryRefusalsMax = 8;
-/** Milliseconds of the pause after status 429 from the source's registry. A longer `Retry-After` is reduced to this. */
+/**
+ * The longest pause after status 429 from the source's registry, in milliseconds. A longer `Retry-After` is reduced to
+ * this.
+ */
 export const registryPauseMsMax = 30_000;
 /** Responses in a row without status 429. Then a reading that was slowed doubles its rate, up to that of the link. */
 export const registryResponsesToRecover = 100;
@@ -29,11 +32,11 @@ export const verifyPageBytes: number = 1024 * 1024;
 /** Milliseconds that `verify` waits for the download of tiered records. Then the client asks again. */
 export const verifyWaitMsMax = 5000;
 
-/** How long a config change of a mirror topic waits for the configs of the source. Then it is accepted. */
+/** How long a config change on a mirror topic waits for the source's configs. Then the change is accepted. */
 export const configCheckMsMax = 3000;
 
 /**
- * Milliseconds after a failed sync in which a mirror copies offsets, configs and new permissions only if all its partitions have leaders at
- * the source. Each failed sync starts this time again.
+ * For this many milliseconds after a failed sync, a mirror copies offsets, configs and new permissions only if all its
+ * partitions have leaders at the source. Each failed sync restarts this period.
  */
 export const sourceStartMsMax = 30_000;

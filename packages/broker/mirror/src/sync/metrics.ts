@@ -13,5 +13,9 @@ export function declareSyncMetrics(metrics: Metrics, syncs: () => Iterable<LinkS
     'Problems that keep topics, offsets, ACLs or schemas from being copied. "ottla mirror status" lists them.',
     false,
   );
-  declare('ottla_mirror_diverged_topics', 'Promoted topics whose source has records that this cluster lacks.', true);
+  declare(
+    'ottla_mirror_diverged_topics',
+    'Promoted topics whose source has records that are missing from this cluster.',
+    true,
+  );
 }

@@ -26,7 +26,7 @@ export class TrafficMetrics {
     this.#bytesOut = counter('ottla_topic_bytes_out_total', 'Bytes of batches that were sent to readers, by topic.');
     this.#messagesOut = counter(
       'ottla_topic_messages_out_total',
-      'Messages that were sent to readers, by topic. They are counted by offset, so compacted ones count too.',
+      'Messages that were sent to readers, by topic. They are counted by offset, so messages removed by compaction count too.',
     );
   }
 

@@ -57,7 +57,7 @@ export class IsrKeeper {
     this.#offline = new OfflineLeaders(options);
     this.#changes = options.metrics.counter({
       name: 'ottla_isr_changes_total',
-      help: 'Changes of the in-sync replicas that this node has made as a leader: shrink or expand.',
+      help: 'Changes that this node has made to the set of in-sync replicas as a leader: shrink or expand.',
       labels: ['change'],
     });
   }

@@ -16,15 +16,16 @@ export function declareReplicationReadings(
   };
   led(
     'ottla_partitions_under_replicated',
-    'Partitions that this node leads and that have fewer in-sync replicas than replicas.',
+    'Partitions led by this node that have at least one replica out of sync.',
     'underReplicated',
   );
   led(
     'ottla_partitions_under_min_isr',
-    'Partitions that this node leads and that have fewer in-sync replicas than min.insync.replicas.',
+    'Partitions led by this node that have fewer in-sync replicas than min.insync.replicas.',
     'underMinIsr',
   );
-  const help = 'Replicas on this node with damaged files whose copy from another replica has not begun.';
+  const help =
+    'Replicas on this node that have damaged files and have not started to recover them from another replica.';
   metrics.reading({ name: 'ottla_partitions_damaged', help }, (report) => {
     report([...partitions].filter(({ isDamaged }) => isDamaged).length);
   });
@@ -38,7 +39,7 @@ export function declareReplicationReadings(
   );
   count(
     'ottla_diverged_ranges',
-    'Ranges of committed records on this node that their leader is missing: files that were set aside, and logs that are waiting for space to set them aside.',
+    'Ranges of committed records that this node has but the partition leader does not. It counts files of set-aside records, and logs that are waiting for disk space to set such records aside.',
     () => setAside.files.filter(({ isCommitted }) => isCommitted).length + setAside.blocked.size,
   );
   const lag = (name: string, help: string, of: 'records' | 'seconds'): void => {
@@ -48,7 +49,7 @@ export function declareReplicationReadings(
   };
   lag(
     'ottla_replica_lag_records',
-    'The largest number of records of one partition that a follower has not received from this leader.',
+    'Records that a follower has not yet received from this leader, for the partition on which it is furthest behind.',
     'records',
   );
   lag(

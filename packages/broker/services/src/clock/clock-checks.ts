@@ -42,7 +42,7 @@ export class ClockChecks {
     metrics.reading(
       {
         name: 'ottla_clock_expiry_paused',
-        help: '1 while nothing expires by time on this node, because its clock may be wrong. `ottla doctor` gives the reason.',
+        help: '1 while time-based expiry is paused on this node because its clock may be wrong. `ottla doctor` gives the reason.',
       },
       (report) => report(Number(this.problem !== undefined)),
     );

@@ -55,7 +55,7 @@ export class DiskWatch {
     metrics.reading(
       {
         name: 'ottla_disk_hung',
-        help: '1 from the moment when a probe of the disk has waited for disk.hang.timeout.ms until the disk works again.',
+        help: '1 once a disk probe has been waiting for disk.hang.timeout.ms. It returns to 0 when the disk works again.',
       },
       (report) => report(Number(this.problem !== undefined)),
     );

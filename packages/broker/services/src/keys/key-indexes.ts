@@ -38,7 +38,7 @@ export class KeyIndexes implements HostedCoordinator {
     };
     const lag = {
       name: 'ottla_key_index_lag_records',
-      help: 'Committed offsets that the indexes by key on this broker have not read yet. It is high while an index is being built.',
+      help: 'Committed offsets that the key indexes on this broker have not read yet. It is high while an index is being built.',
       labels: ['topic'],
     };
     context.metrics.reading(lag, (report) => {

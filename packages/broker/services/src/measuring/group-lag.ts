@@ -59,13 +59,21 @@ export class GroupLagMetrics {
     const labels = ['group', 'topic', 'partition'] as const;
     const behind = 'of a consumer group that this node coordinates';
     metrics.reading(
-      { name: 'ottla_group_lag_records', help: `Offsets from the next record ${behind} to the end.`, labels },
+      {
+        name: 'ottla_group_lag_records',
+        help: `Lag ${behind}: the number of offsets from its next record to the end of the partition.`,
+        labels,
+      },
       (report) => {
         for (const { groupId, topic, partition, lag } of this.#measured) report(lag, groupId, topic, String(partition));
       },
     );
     metrics.reading(
-      { name: 'ottla_group_lag_seconds', help: `Age of the next record ${behind}; 0 if it has read all.`, labels },
+      {
+        name: 'ottla_group_lag_seconds',
+        help: `Lag ${behind}: the age of the next record that it has to consume; 0 if it has caught up.`,
+        labels,
+      },
       (report) => {
         const nowMs = context.clock.wallMs();
         for (const { groupId, topic, partition, nextMs } of this.#measured)

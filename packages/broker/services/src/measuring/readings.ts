@@ -29,21 +29,25 @@ export function declareReadings(metrics: Metrics, of: Readable): void {
   const single = (name: string, help: string, read: () => number): void => {
     metrics.reading({ name, help }, (report) => report(read()));
   };
-  single('ottla_log_bytes', 'Bytes of all partition logs of this node.', () => of.logManager.sizeBytes);
+  single('ottla_log_bytes', 'Total size of all partition logs on this node.', () => of.logManager.sizeBytes);
   single('ottla_log_pending_bytes', 'Appended bytes that are not durable yet.', () => of.logManager.pendingBytes);
   single('ottla_partitions_offline', 'Partitions whose log could not be opened.', () => of.logManager.offline.length);
   single(
     'ottla_partitions_without_leader',
-    'Partitions of the whole cluster that no node leads, by the metadata on this node. They cannot be written or read.',
+    "Partitions in the whole cluster that have no leader, according to this node's metadata. They cannot be written or read.",
     of.withoutLeader,
   );
-  single('ottla_disk_free_bytes', 'Free bytes on the volume of the logs; -1 if unknown.', () => of.diskSpace.freeBytes);
+  single('ottla_disk_free_bytes', 'Free bytes on the log volume; -1 if unknown.', () => of.diskSpace.freeBytes);
   single(
     'ottla_disk_min_free_bytes',
-    'Clients cannot write while fewer bytes are free on the volume of the logs.',
+    'The minimum free space on the log volume. Clients cannot write while less than this is free.',
     () => of.diskSpace.minBytes,
   );
-  single('ottla_waiting_requests', 'Requests that wait for replicas, records or readiness.', () => of.waiting.size);
+  single(
+    'ottla_waiting_requests',
+    'Requests that are waiting for replicas, records or readiness.',
+    () => of.waiting.size,
+  );
   metrics.reading(
     { name: 'ottla_door_connections', help: 'Open connections, by listener.', labels: ['door'] },
     (report) => {
@@ -66,30 +70,34 @@ function declareBrokers(metrics: Metrics, single: Single, { brokers, isReady }: 
   metrics.reading(
     {
       name: 'ottla_broker_ready',
-      help: 'Whether this broker is registered, not fenced and in contact with the metadata: 1 or 0. Absent if the node is no broker.',
+      help: '1 if this broker is registered, not fenced and in contact with the metadata quorum, otherwise 0. Absent if the node is not a broker.',
     },
     (report) => {
       const ready = isReady();
       if (ready !== undefined) report(ready ? 1 : 0);
     },
   );
-  single('ottla_brokers_active', 'Registered brokers that are not fenced, by the metadata on this node.', () =>
+  single('ottla_brokers_active', "Registered brokers that are not fenced, according to this node's metadata.", () =>
     count(false),
   );
-  single('ottla_brokers_fenced', 'Registered brokers that are fenced, by the metadata on this node.', () =>
+  single('ottla_brokers_fenced', "Registered brokers that are fenced, according to this node's metadata.", () =>
     count(true),
   );
 }
 
 function declareMemory(single: Single, { requestMemory, responseMemory }: Admission): void {
   const budgets = [
-    ['request', 'of unanswered requests', requestMemory],
-    ['response', 'of responses that are not sent yet', responseMemory],
+    ['request', 'requests that have not been answered yet', requestMemory],
+    ['response', 'responses that have not been sent yet', responseMemory],
   ] as const;
   for (const [name, what, budget] of budgets) {
-    single(`ottla_${name}_memory_bytes`, `Memory ${what}.`, () => budget.usedBytes);
-    single(`ottla_${name}_memory_max_bytes`, `The limit of the memory ${what}.`, () => budget.totalBytes);
-    single(`ottla_${name}_memory_waiting`, `Requests that wait for memory ${what}.`, () => budget.waiting);
+    single(`ottla_${name}_memory_bytes`, `Memory used by ${what}.`, () => budget.usedBytes);
+    single(`ottla_${name}_memory_max_bytes`, `The memory limit for ${what}.`, () => budget.totalBytes);
+    single(
+      `ottla_${name}_memory_waiting`,
+      `Requests waiting for memory that is held by ${what}.`,
+      () => budget.waiting,
+    );
   }
 }
 
@@ -127,8 +135,8 @@ function declareLogs(metrics: Metrics, partitions: PartitionTable): void {
       for (const { topicName, index, log } of partitions) report(log[of], topicName, String(index));
     });
   };
-  byTopic('ottla_topic_log_bytes', 'Bytes of the logs of a topic on this node.', 'sizeBytes');
-  byTopic('ottla_topic_segments', 'Segment files of the logs of a topic on this node.', 'segmentCount');
+  byTopic('ottla_topic_log_bytes', "Total size of a topic's logs on this node.", 'sizeBytes');
+  byTopic('ottla_topic_segments', "Segment files in a topic's logs on this node.", 'segmentCount');
   byPartition('ottla_partition_start_offset', 'The first offset that can be read.', 'startOffset');
   byPartition('ottla_partition_end_offset', 'The offset after the last durable record.', 'durableEndOffset');
 }

@@ -23,7 +23,7 @@ export class RefusalMetrics {
     });
     this.#errors = metrics.counter({
       name: 'ottla_partition_errors_total',
-      help: 'Partitions in produce and fetch requests that got an error, by the name of the error.',
+      help: 'Partitions in produce and fetch requests that got an error, by error name.',
       labels: ['api', 'error'],
     });
   }

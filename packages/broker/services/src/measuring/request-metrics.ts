@@ -51,13 +51,13 @@ export class RequestMetrics {
     });
     this.#latency = metrics.histogram({
       name: 'ottla_request_seconds',
-      help: 'Time from a complete request to its response, by listener and API. It includes the time that a fetch waits for records.',
+      help: 'Time from receiving a complete request to its response, by listener and API. It includes the time that a fetch waits for records.',
       labels: ['door', 'api'],
       buckets: latencyBucketsSeconds,
     });
     this.#stations = metrics.histogram({
       name: 'ottla_request_station_seconds',
-      help: 'The time of requests by stage: queue (from the complete frame to the start), append (checks, and adding to the write queue), read, handle (all other APIs), wait (a produce request until it is durable, a fetch until there are records), send (until the socket has the response; Kafka only).',
+      help: 'Time that requests spend in each stage: queue (from receiving the complete frame until processing starts), append (validating records and adding them to the write queue), read, handle (all other APIs), wait (until produced records are durable, or until a fetch has records), send (until the response is handed to the socket; Kafka only).',
       labels: ['door', 'api', 'station'],
       buckets: latencyBucketsSeconds,
     });

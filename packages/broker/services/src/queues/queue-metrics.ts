@@ -26,7 +26,7 @@ export class QueueMetrics {
     const of = 'of a share group that this node coordinates';
     this.#events = metrics.counter({
       name: 'ottla_queue_events_total',
-      help: 'Records of share groups on partitions that this node leads, by event: accepted, retried, expired (the lock), failed (for good), lost (deleted unfinished), forgotten (dead, and without memory for a redrive), cancelled, duplicate.',
+      help: 'Records of share groups on partitions that this node leads, by event: accepted, retried, expired (the lock timed out), failed (permanently), lost (deleted before it was finished), forgotten (dead, with no memory left to keep it for a redrive), cancelled, duplicate.',
       labels: ['group', 'topic', 'event'],
     });
     const stateHelp = `Records ${of}, by state: ${states.join(', ')}.`;
@@ -35,11 +35,11 @@ export class QueueMetrics {
         for (const state of states) report(partition[state], ...names, state);
       }),
     );
-    const ageHelp = `Time since the first ready record ${of} was added or due; 0 if none is ready, or the group is paused.`;
+    const ageHelp = `Time since the first ready record ${of} was added or became due; 0 if no record is ready or the group is paused.`;
     metrics.reading({ name: 'ottla_queue_oldest_ready_seconds', help: ageHelp, labels }, (report) =>
       this.#each(({ oldestReadyMs }, names, paused) => report(paused ? 0 : oldestReadyMs / 1000, ...names)),
     );
-    const memoryHelp = 'Estimated memory of the unfinished records of share groups on this node.';
+    const memoryHelp = 'Estimated memory used by the unfinished records of share groups on this node.';
     metrics.reading({ name: 'ottla_queue_memory_bytes', help: memoryHelp }, (report) => report(host.memory.usedBytes));
   }
 

@@ -23,15 +23,15 @@ export class ProcessMetrics {
     declareMemory(metrics);
     this.#delayMax = metrics.gauge({
       name: 'ottla_event_loop_delay_max_seconds',
-      help: 'The longest delay of the event loop since the last scrape. Measured from the first scrape on.',
+      help: 'The longest event loop delay since the last scrape. Measurement starts with the first scrape.',
     });
     this.#delayP99 = metrics.gauge({
       name: 'ottla_event_loop_delay_p99_seconds',
-      help: 'The 99th percentile of the delay of the event loop since the last scrape.',
+      help: 'The 99th percentile of the event loop delay since the last scrape.',
     });
     this.#busy = metrics.gauge({
       name: 'ottla_event_loop_busy_ratio',
-      help: 'Share of the time since the last scrape in which the event loop worked rather than waited, 0 to 1.',
+      help: 'Fraction of the time since the last scrape that the event loop was busy, from 0 to 1.',
     });
     metrics.beforeScrape(() => this.#report());
   }
@@ -73,7 +73,7 @@ function declareProcess(metrics: Metrics): void {
   );
   const cpu = metrics.counter({
     name: 'process_cpu_seconds_total',
-    help: 'Processor time of the process, in user mode and in the kernel.',
+    help: 'User and system CPU time used by the process.',
   });
   let counted = 0;
   metrics.beforeScrape(() => {
@@ -99,7 +99,7 @@ function declareProcess(metrics: Metrics): void {
     },
   );
   metrics.reading(
-    { name: 'nodejs_version_info', help: 'The version of Node.js, in its label.', labels: ['version'] },
+    { name: 'nodejs_version_info', help: 'The Node.js version, given in the version label.', labels: ['version'] },
     (report) => report(1, process.version),
   );
 }
@@ -112,7 +112,7 @@ function declareMemory(metrics: Metrics): void {
   const read = (name: string, help: string, of: keyof NodeJS.MemoryUsage): void => {
     metrics.reading({ name, help }, (report) => report(usage[of]));
   };
-  read('process_resident_memory_bytes', 'Memory of the process in RAM (resident set size).', 'rss');
+  read('process_resident_memory_bytes', 'RAM used by the process (resident set size).', 'rss');
   read('nodejs_heap_size_used_bytes', 'JavaScript heap in use.', 'heapUsed');
   read('nodejs_heap_size_total_bytes', 'JavaScript heap allocated from the system.', 'heapTotal');
   read(
@@ -120,7 +120,7 @@ function declareMemory(metrics: Metrics): void {
     'Memory outside the heap that belongs to JavaScript objects, including buffers.',
     'external',
   );
-  read('nodejs_array_buffer_bytes', 'Memory of buffers: frames, batches, caches.', 'arrayBuffers');
+  read('nodejs_array_buffer_bytes', 'Memory used by buffers, such as frames, batches and caches.', 'arrayBuffers');
 }
 
 function openFiles(): number | undefined {

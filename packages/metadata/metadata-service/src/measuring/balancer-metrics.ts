@@ -16,7 +16,7 @@ export function declareBalancerMetrics(metrics: Metrics, balancer: Pick<Balancer
   reading(
     {
       name: 'ottla_balancer_state',
-      help: '1 for the state of the balancer: paused, stopped, moving, blocked, waiting or idle. Only on the metadata leader.',
+      help: "1 for the balancer's current state (paused, stopped, moving, blocked, waiting or idle), and 0 for the others. Only the metadata leader reports it.",
       labels: ['state'],
     },
     (status, report) => {
@@ -26,7 +26,7 @@ export function declareBalancerMetrics(metrics: Metrics, balancer: Pick<Balancer
   reading(
     {
       name: 'ottla_balancer_moves',
-      help: 'Moves of the balancer that are copying, stalled or planned. A plan lists at most 100.',
+      help: "The balancer's replica moves, by state: copying, stalled or planned. A plan lists at most 100 moves.",
       labels: ['state'],
     },
     ({ moves }, report) => {
@@ -35,19 +35,19 @@ export function declareBalancerMetrics(metrics: Metrics, balancer: Pick<Balancer
     },
   );
   reading(
-    { name: 'ottla_balancer_lost_replicas', help: 'Replicas on lost brokers that are not replaced yet.' },
+    { name: 'ottla_balancer_lost_replicas', help: 'Replicas on lost brokers that are still waiting to be replaced.' },
     ({ lostReplicas }, report) => report(lostReplicas),
   );
   reading(
     {
       name: 'ottla_balancer_blocked_repairs',
-      help: 'Replicas on lost brokers whose replacement cannot proceed, also because the balancer is paused or stopped.',
+      help: 'Replicas on lost brokers that cannot be replaced at the moment, including when the balancer is paused or stopped.',
     },
     ({ blockedRepairs }, report) => report(blockedRepairs),
   );
   const begun = metrics.counter({
     name: 'ottla_balancer_moves_total',
-    help: 'Moves that the balancer has begun on this node, by reason: repair, disk, rack, topic or bytes.',
+    help: 'Replica moves that the balancer on this node has started, by reason: repair, disk, rack, topic or bytes.',
     labels: ['reason'],
   });
   for (const reason of moveReasons) begun.add(0, { reason });

@@ -14,18 +14,18 @@ export function declareCoordinationMetrics(metrics: Metrics, measured: MeasuredC
     metrics.reading({ name: `ottla_coordination_${name}`, help }, (report) => report(read()));
   };
   const state = (): MetadataImage['coordination'] => measured.image().coordination;
-  single('keys', 'Keys of the coordination API in the whole cluster.', () => state().keys.size);
-  single('key_bytes', 'Characters of the paths and bytes of the values of all keys together.', () => state().keyBytes);
+  single('keys', 'Coordination keys in the whole cluster.', () => state().keys.size);
   single(
-    'sessions',
-    'Sessions that are open in the whole cluster, those of brokers included.',
-    () => state().sessions.size,
+    'key_bytes',
+    'Total size of all coordination keys: the characters in their paths plus the bytes in their values.',
+    () => state().keyBytes,
   );
+  single('sessions', 'Open sessions in the whole cluster, including broker sessions.', () => state().sessions.size);
   single(
     'candidates',
-    'Candidates of all elections and locks, those that lead included.',
+    'Candidates in all elections and locks, including the current leaders and lock holders.',
     () => state().candidates.size,
   );
-  single('watches', 'Watches of keys and elections that are open on this node.', () => measured.watches);
+  single('watches', 'Open key and election watches on this node.', () => measured.watches);
   declareOutboxMetrics(metrics, state);
 }

@@ -15,17 +15,18 @@ const labels = ['outbox', 'id'] as const;
 const states = ['waiting', 'rejected', 'blocked', 'abandoned'] as const;
 
 export function declareOutboxMetrics(metrics: Metrics, state: () => CoordinationState): void {
-  const upHelp = '1 if the outbox of an application has a relay that reports no failure, otherwise 0.';
+  const upHelp = "1 if an application's outbox has a relay that reports no failure, otherwise 0.";
   metrics.reading({ name: 'ottla_outbox_relay_up', help: upHelp, labels }, (report) => {
     for (const outbox of outboxesOf(state()))
       report(outbox.hasRelay && outbox.report['error'] === undefined ? 1 : 0, ...outbox.names);
   });
-  const ageHelp = 'Age of the oldest row that waits for the relay of an outbox, at its last report; 0 below 5 seconds.';
+  const ageHelp =
+    "Age of the oldest row waiting to be relayed, as of the outbox's last report; 0 if it is less than 5 seconds old.";
   metrics.reading({ name: 'ottla_outbox_oldest_row_seconds', help: ageHelp, labels }, (report) => {
     for (const outbox of outboxesOf(state())) report(numberOf(outbox.report['oldestSeconds']), ...outbox.names);
   });
   const rowsHelp =
-    'Rows of an outbox at its last report, by state: waiting (0 unless one is 5 seconds old), rejected, blocked (behind a rejected row with their key), abandoned (added for another cluster).';
+    'Rows in an outbox as of its last report, by state: waiting (0 until a row has waited for 5 seconds), rejected, blocked (behind a rejected row with the same key), abandoned (added for another cluster).';
   metrics.reading({ name: 'ottla_outbox_rows', help: rowsHelp, labels: [...labels, 'state'] }, (report) => {
     for (const outbox of outboxesOf(state()))
       for (const name of states) report(numberOf(outbox.report[name]), ...outbox.names, name);

@@ -21,7 +21,7 @@ export class QuorumMetrics {
     this.#metrics = metrics;
     this.syncSeconds = metrics.histogram({
       name: 'ottla_raft_sync_seconds',
-      help: 'Time of one synced write of the metadata log. Every change of the metadata waits for one.',
+      help: 'Duration of one synced write to the metadata log. Every metadata change waits for such a write.',
       buckets: syncBucketsSeconds,
     });
   }
@@ -42,27 +42,35 @@ function declarePosition(metrics: Metrics, member: Member): void {
     });
   };
   single('term', 'The Raft term of this node in the metadata quorum.', (node) => node.status().term);
-  single('is_leader', 'Whether this node leads the metadata: 1 or 0.', (node) =>
+  single('is_leader', '1 if this node is the metadata leader, otherwise 0.', (node) =>
     node.status().role === 'leader' ? 1 : 0,
   );
-  single('leader_id', 'The id of the metadata leader that this node knows; -1: none.', (node) => {
+  single('leader_id', 'The id of the metadata leader, as known to this node; -1 if it knows of none.', (node) => {
     return node.status().leader ?? -1;
   });
   single('commit_index', 'The commit index of the metadata log on this node.', (node) => {
     return node.status().commit;
   });
-  single('applied_index', 'The last entry that this node has applied.', (node) => node.applied);
+  single(
+    'applied_index',
+    'The index of the last metadata log entry that this node has applied.',
+    (node) => node.applied,
+  );
   single('apply_lag_entries', 'Committed entries that this node has not applied yet.', (node) =>
     Math.max(0, node.status().commit - node.applied),
   );
-  single('last_index', 'The last entry of the metadata log on this node.', (node) => node.status().lastIndex);
+  single('last_index', 'The index of the last metadata log entry on this node.', (node) => node.status().lastIndex);
   single('log_entries', 'Entries since the newest snapshot on this node.', (node) => {
     const { lastIndex, snapshotIndex } = node.status();
     return lastIndex - snapshotIndex;
   });
-  single('log_bytes', 'Bytes of the log entries on this node, including some that the snapshot contains.', (node) => {
-    return node.status().logBytes;
-  });
+  single(
+    'log_bytes',
+    'Size of the metadata log entries on this node, including some that the snapshot already covers.',
+    (node) => {
+      return node.status().logBytes;
+    },
+  );
   single(
     'proposals_in_flight',
     'Changes that this node proposed as leader and whose result is not known yet.',
@@ -79,7 +87,7 @@ function declareMembers(metrics: Metrics, member: Member): void {
     if (node !== undefined) report(node.status().membership.voters.length);
   });
   metrics.reading(
-    { name: 'ottla_raft_learners', help: 'Members without a vote: nodes that are only brokers, and new members.' },
+    { name: 'ottla_raft_learners', help: 'Non-voting members: broker-only nodes and new members.' },
     (report) => {
       const node = member();
       if (node !== undefined) report(node.status().membership.learners.length);
@@ -123,7 +131,7 @@ function declareCounts(metrics: Metrics, member: Member): void {
   });
   const snapshots = metrics.counter({
     name: 'ottla_raft_snapshots_total',
-    help: 'Snapshots of the metadata, by action: written on this node, sent to another node, installed from another node.',
+    help: 'Metadata snapshots, by action: written on this node, sent to another node, installed from another node.',
     labels: ['kind'],
   });
   const drops = metrics.counter({

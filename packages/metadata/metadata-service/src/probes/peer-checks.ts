@@ -69,7 +69,7 @@ export class PeerChecks {
     options.platform.metrics.reading(
       {
         name: 'ottla_peer_port_reachable',
-        help: '0 if all other nodes that respond fail to connect to the peer port of this node, otherwise 1. /readyz has the reason.',
+        help: "0 if every other node that responds fails to connect to this node's peer port, otherwise 1. /readyz gives the reason.",
       },
       (report) => report(Number(this.#unreachableBecause === undefined)),
     );

@@ -2,7 +2,7 @@
 
 /** Live readers with the same token on one node. Additional ones are told to try again. */
 export const liveReadersPerTokenMax = 100;
-/** Topics with live readers on one node. Above this limit, the readers of additional ones are told to try again. */
+/** Topics with live readers on one node. Above this limit, readers of additional topics are told to try again. */
 export const liveTopicsMax = 64;
 /**
  * Distinct logins among the live readers of one topic on one node. A token counts as the login and address of its issuer. Additional
@@ -19,7 +19,10 @@ export const liveLookUpMsMax = 10_000;
 export const livePageRecordsMax = 200;
 /** Bytes of events buffered for one live reader. Above this limit, the reader gets later events from the index, at its own pace. */
 export const liveQueueBytesMax: number = 128 * 1024;
-/** Bytes of events that wait for all live readers of a node. Above this limit, the reader that has paused longest is disconnected. */
+/**
+ * Total bytes of events buffered for all live readers on a node. Above this limit, the reader that has paused longest
+ * is disconnected.
+ */
 export const liveUnsentBytesMax: number = 64 * 1024 * 1024;
 /** Bytes that the node takes for one reader at once, and holds while that reader pauses. */
 export const livePartBytesMax: number = 16 * 1024;
@@ -35,5 +38,5 @@ export const liveCheckMs = 500;
 export const liveRetryMs = { min: 1_000, max: 5_000 } as const;
 /** Bytes of a key that is followed over HTTP, and of the key or prefix of a token. Exceeding it returns status 400. */
 export const liveKeyBytesMax = 1_024;
-/** Milliseconds for which a token for keys can be valid. Exceeding it returns status 400. */
+/** The longest lifetime of a token for following keys, in milliseconds. Exceeding it returns status 400. */
 export const keyTokenMsMax: number = 24 * 60 * 60 * 1000;

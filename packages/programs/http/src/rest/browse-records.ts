@@ -32,7 +32,7 @@ export const browseRecords: Operation = {
   method: 'get',
   path: '/topics/{topic}/browse',
   rights: ['read topic'],
-  rightsNote: 'Decoding needs read on a subject that has the schema, or on the topology topic of a stream application.',
+  rightsNote: "Decoding needs `read` on a subject that has the schema, or on a stream application's topology topic.",
   summary:
     'Reads committed records before or behind a position, merged by time and decoded with their schemas. A search answers within about a second; continue at `to` while `remaining` is above 0.',
   query: {

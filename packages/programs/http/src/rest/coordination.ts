@@ -64,7 +64,7 @@ const putKey: Operation = {
   method: 'put',
   path: '/key',
   rights: ['write key'],
-  rightsNote: 'With modRevision also read.',
+  rightsNote: 'A request with `modRevision` also needs `read`.',
   summary: 'Creates or replaces a key.',
   body: members({
     path: text(),
@@ -152,7 +152,7 @@ const endSession: Operation = {
   method: 'delete',
   path: '/sessions/{session}',
   rights: ['alter cluster'],
-  rightsNote: 'Not for a session of the caller.',
+  rightsNote: "Not needed for the caller's own sessions.",
   summary: 'Ends the session of a coordination client, with its keys, candidacies and locks.',
   run: ({ c, param }) => c.var.clients.coordination.endSession(Number(param('session'))),
 };

@@ -21,7 +21,7 @@ export const followKey: Operation = {
   method: 'get',
   path: '/topics/{topic}/key/events',
   rights: ['read topic'],
-  rightsNote: 'With a token, its issuer needs the permission.',
+  rightsNote: 'If the request uses a token, the user who issued the token needs the permission.',
   summary:
     'The committed records of a key, and then each new one. `Last-Event-ID` resumes on any node. An event named `live` follows the stored records, `deleted` says that older ones may be missing, and `failure` ends the stream.',
   query: {

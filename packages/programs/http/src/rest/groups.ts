@@ -22,7 +22,7 @@ const describeGroup: Operation = {
   method: 'get',
   path: '/groups/{group}',
   rights: ['describe group'],
-  rightsNote: 'Offsets need describe on their topic.',
+  rightsNote: 'Seeing offsets needs `describe` on their topic.',
   summary: 'Describes the members, offsets and lag of a group. Unknown numbers are -1.',
   answer: members({
     ...summary,

@@ -171,7 +171,8 @@ const append: Operation = {
   method: 'post',
   path: '/topics/{topic}/key/records',
   rights: ['write topic'],
-  rightsNote: 'Also read, to search the key, if the topic has several partitions and the request names none.',
+  rightsNote:
+    'If the topic has several partitions and the request specifies none, `read` is also needed to find the key.',
   summary:
     'Stores all records or none, if the key has the expected position. Otherwise the code is `CONFLICT`, and the failure has the current `position`. A failure has `mayBeStored` if the result is unknown.',
   body: members({

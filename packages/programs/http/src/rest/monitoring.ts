@@ -99,7 +99,7 @@ const listConsumers: Operation = {
   method: 'get',
   path: '/topics/{topic}/consumers',
   rights: ['describe topic'],
-  rightsNote: 'Groups without describe are left out.',
+  rightsNote: 'Groups that the user may not describe are omitted.',
   summary: 'Lists the consumer groups that have offsets or members in a topic, each with its lag in this topic.',
   answer: lags,
   run: async ({ c, param }) => {
@@ -187,7 +187,8 @@ const describeHistory: Operation = {
   method: 'get',
   path: '/cluster/history',
   rights: ['describe topic', 'describe group'],
-  rightsNote: 'Only for those that it names. The sums leave out others without describe.',
+  rightsNote:
+    'Needed only for the topics and groups in the request. Totals omit any others that the user may not describe.',
   summary: 'Returns throughput and lag in the last hour.',
   query: {
     'topic?': name('Only the writes to this topic, and the lag in it.'),

@@ -30,7 +30,7 @@ const previewOperation: Operation = {
   method: 'post',
   path: '/topics/{topic}/consequences',
   rights: ['describe topic'],
-  rightsNote: 'For `configure`, also describeConfigs.',
+  rightsNote: 'The `configure` operation also needs `describeConfigs`.',
   summary: 'Says what an operation would do to the uses of a topic, and changes nothing.',
   body: members({
     kind: choice(['delete', 'replace', 'deleteRecords', 'addPartitions', 'configure']),

@@ -49,11 +49,11 @@ export function declareLiveMetrics(metrics: Metrics): NodeAccess['reportLive'] {
   const readers = metrics.gauge({ name: 'ottla_live_readers', help: 'Readers that follow a key over HTTP.' });
   const topics = metrics.gauge({
     name: 'ottla_live_topics',
-    help: 'Topics that this node reads for its live readers, each once.',
+    help: 'Topics that this node reads for its live readers. Each topic is read once, however many readers it has.',
   });
   const cutOffs = metrics.counter({
     name: 'ottla_live_cutoffs_total',
-    help: 'Streams of live readers that the node has ended: slow (the reader stopped reading), memory (too many events waited), expired (its token), or failure.',
+    help: 'Live readers that the node has disconnected, by reason: slow (the reader stopped reading), memory (too many events were buffered), expired (its token expired), or failure.',
     labels: ['reason'],
   });
   return (report) => {

@@ -43,7 +43,7 @@ export function openLogs(
   platform.metrics.reading(
     {
       name: 'ottla_log_sendfile_enabled',
-      help: '1 if Kafka clients without TLS get stored batches by sendfile, 0 if all batches are copied. `ottla doctor` gives the reason.',
+      help: '1 if Kafka clients without TLS are sent stored batches with sendfile, 0 if all batches are copied. `ottla doctor` gives the reason.',
     },
     (report) => report(Number(usesSendfile)),
   );

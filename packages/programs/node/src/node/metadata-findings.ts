@@ -31,7 +31,7 @@ export async function watchMetadataCopy(
   metrics.reading(
     {
       name: 'ottla_metadata_stores_set_aside',
-      help: 'Damaged or differing metadata stores that this node has replaced, and keeps in metadata/set-aside-N until you delete them.',
+      help: 'Metadata stores that this node has replaced because they were damaged or differed from the cluster. They are kept in metadata/set-aside-N until you delete them.',
     },
     (report) => {
       report(paths.length);

@@ -1,9 +1,9 @@
 /** The bounds of the outbox, each with its effect. */
 
-/** Rows that the relay publishes in one transaction. The others follow at once in the next one. */
+/** Rows that the relay publishes in one transaction. The remaining rows follow immediately in the next transaction. */
 export const batchRowsMax = 1_000;
 
-/** Bytes of the rows of one batch. The row that exceeds them is its last one. */
+/** Total size of the rows in one batch. The batch ends with the row that exceeds this size. */
 export const batchBytesMax: number = 8 * 1024 * 1024;
 
 /** Milliseconds between two polls while rows are expected. A row waits half as long on average. */
@@ -15,7 +15,10 @@ export const steadyLoad = { rows: 8, pollMs: 60 };
 /** Milliseconds after the last row for which the relay polls at `busyPollMs`. Then it polls at `pollInterval`. */
 export const busyMs = 1_000;
 
-/** Milliseconds for one statement of the relay, or one of its requests to the cluster. Then it gives up its lock and starts again. */
+/**
+ * Milliseconds that the relay waits for one SQL statement, or for one request to the cluster. Then the relay releases
+ * its lock and restarts.
+ */
 export const stepMsMax = 15_000;
 
 /** Milliseconds after which a relay whose records cannot be sent checks that their topics still exist. */
@@ -39,7 +42,10 @@ export const stuckSeconds = 30;
 /** Milliseconds that `client.outbox` waits for the cluster. Then it resolves anyway, because rows can be added without it. */
 export const firstContactMsMax = 3_000;
 
-/** Milliseconds that `close` waits for the committed rows. The others stay in the table for the next relay. */
+/**
+ * Milliseconds that `close` waits for committed rows to be published. Any remaining rows stay in the table for the next
+ * relay.
+ */
 export const drainMsMax = 5_000;
 
 /** Queues, and other topics, that a relay keeps prepared. Above: it prepares them again. */
