@@ -232,7 +232,7 @@ function boundOf(setting: SettingDeclaration): string {
     case 'boolean':
       return 'true, false';
     case 'enum':
-      return setting.allowed.join(', ');
+      return setting.allowed.map((value) => (value === '' ? 'empty' : value)).join(', ');
     case 'list':
       return setting.allowed === undefined ? 'list' : `list of ${setting.allowed.join(', ')}`;
     case 'string':

@@ -2,7 +2,7 @@
  * One run of the `ottla` command. Loads only the given command, and converts errors to one sentence and an exit code.
  */
 import { printable, ottlaVersion as version } from '@ottla/base';
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, Help, type Option } from 'commander';
 import { namesExcessArguments } from './excess-arguments.ts';
 import { reportError } from './output/report-error.ts';
 import { UsageError } from './usage-error.ts';
@@ -66,10 +66,16 @@ export async function createProgram(name = ''): Promise<Command> {
         write(text.split('\n').map(printable).join('\n'));
       },
     })
+    .configureHelp({ optionDescription })
     .showHelpAfterError('(add --help for the commands and options)');
   const requested = loaders.get(name);
   for (const load of requested === undefined ? loaders.values() : [requested]) (await load())(program);
   return program;
+}
+
+/** An option that may be repeated starts as an empty list. Commander shows that as its default, even after a text that names the real one. */
+function optionDescription(this: Help, option: Option): string {
+  return Help.prototype.optionDescription.call(this, option).replace(' (default: [])', '');
 }
 
 function exitCodeOf(error: unknown, argv: readonly string[]): number {
