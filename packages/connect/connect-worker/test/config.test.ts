@@ -169,7 +169,7 @@ test('the keys of Debezium 1 are taken, and a real key that is missing is not ca
 
   expect(problems({ 'snapshot.mode': 'schema_only' })).toBe('');
   expect(problems({ 'snapshot.delay.ms': '1' })).toBe(
-    'snapshot.delay.ms is not supported. Ottla does not support this Debezium setting.',
+    'snapshot.delay.ms is not supported. Ottla has no equivalent of this Debezium setting.',
   );
   expect(problems({ 'value.converter': 'io.debezium.converters.CloudEventsConverter' })).not.toMatch(/spelling|mean/);
 });

@@ -56,7 +56,7 @@ export const cloudEventsConverter: ConverterPlugin = defineConverter({
   unsupported: Object.fromEntries(
     ['metadata.source', 'opentelemetry.*', 'schema.*', 'avro.*', 'json.*'].map((key) => [
       key,
-      'Ottla does not support this Debezium setting.',
+      'Ottla has no equivalent of this Debezium setting.',
     ]),
   ),
   validate: (config) =>

@@ -1,7 +1,7 @@
 /** The keys of Debezium and of Confluent's JDBC connectors that these connectors lack. They are no misspellings of others. */
 
 const lacking = (owner: string, keys: string): Record<string, string> =>
-  Object.fromEntries(keys.split(/\s+/).map((key) => [key, `Ottla does not support this ${owner} setting.`]));
+  Object.fromEntries(keys.split(/\s+/).map((key) => [key, `Ottla has no equivalent of this ${owner} setting.`]));
 
 export const debeziumKeys: Readonly<Record<string, string>> = lacking(
   'Debezium',
