@@ -14,5 +14,7 @@ export type NodeErrorCode =
   | 'stopped'
   | 'io';
 
-/** An error at the start or stop of a node. The message names the fault, the affected object, and the repair. */
+/**
+ * An error while starting or stopping a node. The message explains the problem, what is affected, and how to fix it.
+ */
 export class NodeError extends OttlaError<NodeErrorCode> {}

@@ -23,8 +23,8 @@ import { nodeSettings } from './settings/node-settings.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
 
 /**
- * Starts a cluster and resolves when all nodes are ready. After a failure it throws a `NodeError`, and no node is left
- * running.
+ * Starts a cluster and resolves when all nodes are ready. If the start fails, it throws a `NodeError`, and no node is
+ * left running.
  *
  * @example
  * await using cluster = await startCluster({ brokers: 3 });

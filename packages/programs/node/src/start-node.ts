@@ -68,7 +68,10 @@ export interface StartNodeOptions {
   readonly settings?: Readonly<Record<string, SettingValue>>;
   /** Requires TLS and a login, with a new CA and the super user `admin`. `Node.security` has what clients need. */
   readonly security?: boolean;
-  /** A file of `ottla apply`. Its topics, queues and other objects exist when the start resolves. */
+  /**
+   * A cluster file, as used by `ottla apply`. Its topics, queues and other objects are created before the start
+   * resolves.
+   */
   readonly apply?: string | URL;
   /** The logger of the node. Default: none. */
   readonly logger?: Logger;
@@ -84,11 +87,11 @@ export interface Node {
   readonly nodeId: number;
   /** The id of the cluster to which the node belongs. */
   readonly clusterId: string;
-  /** `host:port` for Kafka clients; empty if the node is no broker. */
+  /** `host:port` for Kafka clients; empty if the node is not a broker. */
   readonly kafkaBootstrap: string;
   /** `host:port` for the SDKs and other gRPC clients. */
   readonly grpcBootstrap: string;
-  /** Set with the option `security` of `startNode`. */
+  /** Present if you passed the `security` option to `startNode`. */
   readonly security?: TestSecurity;
   /** Remarks for the operator, one sentence each. */
   readonly remarks: readonly string[];
@@ -98,12 +101,13 @@ export interface Node {
   readonly failed: Promise<Error>;
   /** Stops the node: finishes requests in flight, syncs, closes. May be called more than once. */
   stop(): Promise<void>;
-  /** The same, for `await using node = await startNode(…)`. */
+  /** Same as `stop`, for `await using node = await startNode(…)`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
- * Starts a node and resolves when it is ready. Throws a `NodeError` whose message has the fault and the repair.
+ * Starts a node and resolves when it is ready. If the start fails, it throws a `NodeError` that explains the problem
+ * and how to fix it.
  *
  * @example
  * await using node = await startNode({ memory: true });

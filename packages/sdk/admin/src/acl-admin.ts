@@ -35,7 +35,10 @@ export class AclAdmin {
     this.#call = call;
   }
 
-  /** Creates ACLs; existing ones are no error. Rejects if one of them is refused; the others may exist then. */
+  /**
+   * Creates ACLs. It is not an error if one already exists. Rejects if the cluster rejects one of them; the others may
+   * still have been created.
+   */
   create(acls: readonly NewAcl[], options?: AbortOptions): Promise<void> {
     return this.#guard.run('create', options, async () => {
       const all = listArgument('acls', acls).map((acl) => withDefaults(wireAcl(acl)));
@@ -84,7 +87,7 @@ export class AclAdmin {
     });
   }
 
-  /** Whether a node allows a user an operation, and which rule decides that. */
+  /** Checks whether a user is allowed to perform an operation, and reports which rule decides. */
   check(question: AccessQuestion, options?: AbortOptions): Promise<AccessDecision> {
     return this.#guard.run('check', options, async () => {
       const { allowed, reason, acl } = await this.#call(aclsService.checkAccess, wireAcl(question), 'check a right');

@@ -53,10 +53,10 @@ export interface AclFilter extends Partial<Omit<Acl, 'pattern'>> {
   readonly pattern?: Acl['pattern'] | 'match';
 }
 
-/** A request of a user. */
+/** A user's request, whose access you want to check. */
 export interface AccessQuestion extends Pick<Acl, 'principal' | 'resourceType' | 'resourceName'> {
   readonly operation: Exclude<AclOperation, 'all'>;
-  /** Default: an address that no ACL names. */
+  /** The client's IP address. Default: an address that appears in no ACL. */
   readonly host?: string;
 }
 

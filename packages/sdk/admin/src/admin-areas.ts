@@ -6,9 +6,12 @@ import type { AdminParts } from './admin-parts.ts';
  * @inline
  */
 export class AdminAreas {
-  /** Moves of replicas with throttle and progress: rebalance, decommission, replacement, replication factor. */
+  /**
+   * Moves replicas, with throttling and progress reports, to rebalance, decommission or replace nodes, or change a
+   * replication factor.
+   */
   readonly moves: AdminParts['moves'];
-  /** The automatic moves of replicas: status, pause and mode. */
+  /** Shows the status of the automatic balancer, pauses it, and sets its mode. */
   readonly balancer: AdminParts['balancer'];
   /** Lists, describes and aborts transactions. */
   readonly transactions: AdminParts['transactions'];
@@ -16,7 +19,7 @@ export class AdminAreas {
   readonly users: AdminParts['users'];
   /** Lists, creates and deletes ACLs, and explains decisions. */
   readonly acls: AdminParts['acls'];
-  /** The history of throughput and lag, and the examination of one node. */
+  /** Reports throughput and lag history, and examines individual nodes. */
   readonly nodes: AdminParts['nodes'];
   /** Lists, pauses and redrives queues. */
   readonly queues: AdminParts['queues'];
@@ -24,7 +27,7 @@ export class AdminAreas {
   readonly schedules: AdminParts['schedules'];
   /** Tiered storage and the backup. */
   readonly storage: AdminParts['storage'];
-  /** Links that copy topics from Kafka or another Ottla. */
+  /** Manages mirrors, which copy topics from Kafka or another Ottla cluster. */
   readonly mirrors: AdminParts['mirrors'];
   /** The standby cluster, a copy of the whole cluster at another site. */
   readonly standby: AdminParts['standby'];

@@ -77,7 +77,7 @@ export class Admin extends AdminAreas {
   readonly #coordinationFor: (purpose: string) => Coordination;
   #coordination: Coordination | undefined;
 
-  /** Throws an `InvalidOptionError`. Connects at the first use. */
+  /** Connects on first use. Throws an `InvalidOptionError` if an option is invalid. */
   constructor(options: ClientOptions<Duration> = {}) {
     const settings = resolveClientOptions(options);
     const connection = new Connection(settings, platformOf(options), { usesOnlyReachableSite: true });
@@ -111,7 +111,7 @@ export class Admin extends AdminAreas {
     return this.#guard.run('deleteTopics', options, () => this.#parts.topics.delete(names));
   }
 
-  /** All topics that the caller may see, by name. */
+  /** Lists all topics that the caller may see, sorted by name. */
   listTopics(options: { readonly includeInternal?: boolean } & AbortOptions = {}): Promise<readonly TopicListing[]> {
     return this.#guard.run({ method: 'listTopics', names: { includeInternal: true } }, options, () =>
       this.#parts.topics.list(options.includeInternal ?? false),
@@ -119,8 +119,8 @@ export class Admin extends AdminAreas {
   }
 
   /**
-   * Describes topics with their partitions and own configs. Without names, all topics are included. Rejects if one of
-   * them does not exist. The leader of each partition is asked for offsets and size. If it does not answer in time,
+   * Describes topics with their partitions and config overrides. Without names, all topics are included. Rejects if one
+   * of them does not exist. The leader of each partition is asked for offsets and size. If it does not respond in time,
    * `unknownBecause` contains the reason. With `sizes: false` the leaders are not asked.
    */
   describeTopics(
@@ -132,7 +132,7 @@ export class Admin extends AdminAreas {
     );
   }
 
-  /** Adds partitions to a topic. `totalCount` is the number afterwards. */
+  /** Adds partitions to a topic. `totalCount` is the new total number of partitions. */
   createPartitions(topic: string, totalCount: number, options: AlterOptions & AbortOptions = {}): Promise<void> {
     return this.#guard.run({ method: 'createPartitions', names: { validateOnly: true } }, options, () =>
       this.#parts.topics.grow(topic, totalCount, options.validateOnly ?? false),
@@ -148,7 +148,7 @@ export class Admin extends AdminAreas {
     return this.#guard.run('describeConfigs', options, () => this.#parts.configs.describe(resource, names));
   }
 
-  /** Changes single configs and keeps the others. Either all changes are made or none. */
+  /** Changes individual configs and keeps the others. Either all changes are made or none. */
   alterConfigs(
     resource: ConfigResource,
     changes: readonly ConfigChange[],
@@ -184,7 +184,9 @@ export class Admin extends AdminAreas {
     return this.#guard.run('listOffsets', options, () => Promise.all(this.listOffsetsEach(partitions, at)));
   }
 
-  /** The same with a promise for each partition. Each settles as soon as its leader has answered, whatever happens to the others. */
+  /**
+   * Like `listOffsets`, with a promise for each partition. Each settles independently, as soon as its leader responds.
+   */
   listOffsetsEach(
     partitions: readonly TopicPartition[],
     at: OffsetQuestion,
@@ -202,7 +204,7 @@ export class Admin extends AdminAreas {
     });
   }
 
-  /** The same for many partitions, with a promise for each. */
+  /** Like `deleteRecords` for many partitions, with a promise for each. */
   deleteRecordsEach(
     partitions: readonly RecordsBefore[],
     timeoutMs: Duration = leadersTimeoutMsDefault,
@@ -238,7 +240,7 @@ export class Admin extends AdminAreas {
 
   /**
    * Sets committed offsets of a group without members, and keeps the others. A group that does not exist is created.
-   * Rejects if one of the offsets is refused; the others may be set then.
+   * Rejects if one of the offsets is rejected; the others may still have been set.
    */
   setGroupOffsets(groupId: string, offsets: readonly NewGroupOffset[], options?: AbortOptions): Promise<void> {
     return this.#guard.run('setGroupOffsets', options, () => this.#parts.groups.setOffsets(groupId, offsets));
@@ -249,7 +251,9 @@ export class Admin extends AdminAreas {
     return this.#guard.run('previewOffsetReset', options, () => planOffsetReset(this, groupId, reset, 'preview'));
   }
 
-  /** Sets where a group without members continues. After an abort or an `OffsetResetError`, nothing was changed. */
+  /**
+   * Resets the offsets of a group that has no members. After an abort or an `OffsetResetError`, nothing was changed.
+   */
   resetOffsets(groupId: string, reset: OffsetReset, options: AbortOptions = {}): Promise<OffsetResetPlan> {
     return this.#guard.run({ method: 'resetOffsets', readsSignal: true }, options, async ({ signal }) => {
       const plan = await abortable(signal, () => planOffsetReset(this, groupId, reset, 'reset'));
@@ -277,14 +281,15 @@ export class Admin extends AdminAreas {
     return this.#guard.run('electLeaders', options, () => this.#parts.replicas.elect(election, partitions));
   }
 
-  /** Computes which replicas to move for an aim, and moves nothing. Pass the result to `reassignPartitions`. */
+  /** Computes which replicas to move to reach a goal, but moves nothing. Pass the result to `reassignPartitions`. */
   proposeMoves(aim: MoveAim, options?: AbortOptions): Promise<readonly ProposedMove[]> {
     return this.#guard.run('proposeMoves', options, () => this.#parts.replicas.propose(aim));
   }
 
   /**
-   * Begins to move replicas: `[{ topic, partition, replicaIds }]`. `replicaIds: undefined` cancels a move. Resolves before the
-   * replicas are copied; see `listReassignments`. The partitions then count as placed by hand, and the balancer leaves them alone.
+   * Starts moving replicas: `[{ topic, partition, replicaIds }]`. `replicaIds: undefined` cancels a move. Resolves
+   * before the replicas are copied; see `listReassignments`. The partitions then count as manually placed, and the
+   * balancer leaves them alone.
    */
   reassignPartitions(partitions: readonly Reassignment[], options?: AbortOptions): Promise<void> {
     return this.#guard.run('reassignPartitions', options, () => this.#parts.replicas.reassign(partitions));
@@ -295,12 +300,15 @@ export class Admin extends AdminAreas {
     return this.#guard.run('listReassignments', options, () => this.#parts.replicas.list());
   }
 
-  /** The id of the cluster, its nodes with their gRPC addresses, the id of the metadata leader, and the version of the asked node. */
+  /**
+   * The id of the cluster, its nodes with their gRPC addresses, the id of the metadata leader, and the responding
+   * node's version.
+   */
   describeCluster(options?: AbortOptions): Promise<ClusterDescription> {
     return this.#guard.run('describeCluster', options, () => describeCluster(this.#connection));
   }
 
-  /** Describes the quorum of the metadata service, as its leader and the asked node see it, and the brokers. */
+  /** Describes the brokers, and the metadata quorum as its leader and the responding node see it. */
   describeQuorum(options?: AbortOptions): Promise<ClusterHealth> {
     return this.#guard.run('describeQuorum', options, () => this.#parts.quorum.describe());
   }
@@ -313,12 +321,12 @@ export class Admin extends AdminAreas {
     return this.#guard.run('changeMembers', options, () => this.#parts.quorum.change(change));
   }
 
-  /** Transfers the leadership of the metadata to a member. Resolves when that member leads. */
+  /** Transfers the metadata leadership to a member. Resolves when that member is the leader. */
   transferLeader(id: number, options?: AbortOptions): Promise<void> {
     return this.#guard.run('transferLeader', options, () => this.#parts.quorum.transferTo(id));
   }
 
-  /** Makes the asked node write a snapshot of its metadata. */
+  /** Makes the node that receives the request write a snapshot of its metadata. */
   takeSnapshot(options?: AbortOptions): Promise<SnapshotTaken> {
     return this.#guard.run('takeSnapshot', options, () => this.#parts.quorum.takeSnapshot());
   }
@@ -333,7 +341,7 @@ export class Admin extends AdminAreas {
   }
 
   /**
-   * Asks each active broker to examine its machine and its partitions. A node with only the metadata is examined if its
+   * Asks each active broker to examine its machine and its partitions. A metadata-only node is examined only if its
    * `host:port` is one of `servers`, because the cluster does not list it for clients.
    */
   examineNodes(servers: readonly string[] = [], options?: AbortOptions): Promise<readonly ExaminedNode[]> {
@@ -344,8 +352,8 @@ export class Admin extends AdminAreas {
   }
 
   /**
-   * Runs the checks of `ottla doctor`. Addresses and clocks are judged from this machine. `servers` is as for
-   * `examineNodes`; default: the bootstrap servers.
+   * Runs the checks of `ottla doctor`. Addresses and clocks are checked from this machine. `servers` works as in
+   * `examineNodes`. Default: the bootstrap servers.
    */
   diagnose(options: AbortOptions & { readonly servers?: readonly string[] } = {}): Promise<readonly Finding[]> {
     return this.#guard.run({ method: 'diagnose', names: { servers: true } }, options, () => {
@@ -360,8 +368,9 @@ export class Admin extends AdminAreas {
   }
 
   /**
-   * After an upgrade of all nodes: raises the feature levels to the highest ones that all brokers support, which makes the new
-   * functions available. Earlier versions cannot run in the cluster afterwards. `validateOnly` only returns the levels.
+   * Call this after upgrading all nodes. It raises the feature levels to the highest ones that all brokers support,
+   * which makes the new features available. Earlier versions cannot run in the cluster afterwards. `validateOnly` only
+   * returns the levels.
    */
   raiseFeatureLevels(
     options: { readonly validateOnly?: boolean } & AbortOptions = {},

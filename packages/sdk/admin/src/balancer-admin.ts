@@ -7,41 +7,47 @@ import type { ConfigAdmin } from './config-admin.ts';
 /** `repair`: replaces lost replicas, relieves full disks, and spreads replicas over racks. `balance`: also evens out the brokers. */
 export type BalancerMode = 'off' | 'repair' | 'balance';
 
-/** A lost broker, a full disk, two replicas on one rack, an uneven topic, or uneven bytes. */
+/**
+ * Why a replica is moved: a lost broker, a full disk, two replicas on one rack, an unevenly spread topic, or uneven
+ * disk usage.
+ */
 export type BalancerReason = 'repair' | 'disk' | 'rack' | 'topic' | 'bytes';
 
-/** What the balancer does and plans. */
+/** What the balancer is doing, and what it plans to do. */
 export interface BalancerStatus {
   readonly mode: BalancerMode;
   /** False if the mode is the default of this cluster. */
   readonly modeChosen: boolean;
   readonly paused: boolean;
   /**
-   * `stopped`: an upgrade runs, or many brokers are out of service. `blocked`: only obstacles are left. `waiting`: for a broker to
-   * return, or for the cluster to settle.
+   * `stopped`: an upgrade is in progress, or many brokers are out of service. `blocked`: all remaining moves have an
+   * obstacle. `waiting`: the balancer is waiting for a broker to return, or for the cluster to settle.
    */
   readonly state: 'off' | 'paused' | 'stopped' | 'moving' | 'blocked' | 'waiting' | 'idle';
   /** The state in a sentence. */
   readonly summary: string;
   /** The metadata leader, on which the balancer runs. */
   readonly leaderId: number;
-  /** The running moves, and then the planned ones in their order. A balancer that is off, paused or stopped plans too. */
+  /**
+   * The running moves, followed by the planned ones in order. The balancer makes a plan even while it is off, paused or
+   * stopped.
+   */
   readonly moves: readonly BalancerMove[];
-  /** Whether the plan has more moves than the list. */
+  /** Whether more moves are planned than `moves` lists. */
   readonly morePlanned: boolean;
   readonly obstacles: readonly BalancerObstacle[];
   readonly brokers: readonly BalancedBroker[];
   /** Replicas on lost brokers. */
   readonly lostReplicas: number;
-  /** Those of them whose replacement cannot proceed. 0 in the mode `off`. */
+  /** The number of lost replicas that cannot be replaced at the moment. Always 0 in `off` mode. */
   readonly blockedRepairs: number;
-  /** Partitions that were placed by hand. Only their lost replicas are moved. */
+  /** The number of manually placed partitions. Only their lost replicas are moved. */
   readonly manualPartitions: number;
-  /** The first 100 of their topics. */
+  /** The first 100 topics that have manually placed partitions. */
   readonly manualTopics: readonly string[];
 }
 
-/** One replica goes to another broker. */
+/** A move of one replica to another broker. */
 export interface BalancerMove {
   readonly topic: string;
   readonly partition: number;
@@ -51,7 +57,7 @@ export interface BalancerMove {
   /** The reason in a sentence. */
   readonly why: string;
   readonly state: 'copying' | 'stalled' | 'planned';
-  /** From the last reports of the brokers, like `copiedBytes`. */
+  /** The replica's size. Like `copiedBytes`, it comes from the brokers' latest reports. */
   readonly sizeBytes: number;
   readonly copiedBytes: number;
 }
@@ -60,7 +66,7 @@ export interface BalancerMove {
 export interface BalancerObstacle {
   readonly reason: BalancerReason;
   readonly nodeId: number;
-  /** Their number; 0 if the obstacle concerns the node as a whole. */
+  /** The number of affected partitions, or 0 if the obstacle concerns the whole node. */
   readonly partitions: number;
   readonly found: string;
   readonly remedy: string;
@@ -79,7 +85,7 @@ export interface BalancedBroker {
   readonly awayMs?: number | undefined;
 }
 
-/** `admin.balancer`. */
+/** Controls the automatic balancer. Available as `admin.balancer`. */
 export class BalancerAdmin {
   readonly #call: Call;
   readonly #configs: ConfigAdmin;
@@ -92,7 +98,7 @@ export class BalancerAdmin {
     this.#configs = configs;
   }
 
-  /** Asks the metadata leader, which makes a plan for this. */
+  /** Gets the balancer's status from the metadata leader, which computes a plan for this request. */
   status(options?: AbortOptions): Promise<BalancerStatus> {
     return this.#guard.run(
       'status',
@@ -101,12 +107,15 @@ export class BalancerAdmin {
     );
   }
 
-  /** No move begins until `resume`, also after restarts. Moves that have begun continue; `admin.moves.cancel` ends them. */
+  /**
+   * Stops the balancer from starting moves until `resume`, even across restarts. Running moves continue; use
+   * `admin.moves.cancel` to cancel them.
+   */
   pause(options?: AbortOptions): Promise<void> {
     return this.#guard.run('pause', options, () => this.#set('balancer.paused', 'true'));
   }
 
-  /** Ends a pause. The mode stays as it is. */
+  /** Resumes a paused balancer. The mode does not change. */
   resume(options?: AbortOptions): Promise<void> {
     return this.#guard.run('resume', options, () => this.#set('balancer.paused', 'false'));
   }
@@ -118,7 +127,7 @@ export class BalancerAdmin {
     });
   }
 
-  /** Lets the balancer move the partitions of a topic that were placed by hand. Resolves with their number. */
+  /** Lets the balancer move a topic's manually placed partitions. Resolves with the number of those partitions. */
   adopt(topic: string, options?: AbortOptions): Promise<number> {
     return this.#guard.run('adopt', options, async () => {
       const request = { topic: textArgument('topic', topic) };

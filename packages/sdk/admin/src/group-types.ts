@@ -39,7 +39,7 @@ export interface GroupOffset extends TopicPartition {
   readonly metadata: string;
   /** One after the last record that can be read. */
   readonly endOffset: number;
-  /** The offsets from the first record that is not consumed to the end. */
+  /** The number of offsets from the first unconsumed record to the end. */
   readonly lag: number;
   /** The age of the first record that is not consumed, in milliseconds; 0 if there is none. */
   readonly lagMs: number;

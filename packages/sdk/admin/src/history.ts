@@ -5,11 +5,14 @@ import type { DescribeHistoryResponse } from '@ottla/rpc';
 export interface History {
   /** The time between two points. */
   readonly stepMs: number;
-  /** The oldest first, by the clock of this process. `lag` counts offsets, so also markers and removed records. */
+  /**
+   * The data points, oldest first, timed by this process's clock. `lag` counts offsets, so it includes transaction
+   * markers and removed records.
+   */
   readonly points: readonly { readonly timeMs: number; readonly recordsPerSecond: number; readonly lag: number }[];
-  /** The topics that were written most in the last step, the busiest first. */
+  /** The topics with the most writes in the last step, busiest first. */
   readonly busiestTopics: readonly { readonly topic: string; readonly recordsPerSecond: number }[];
-  /** Why points may be too low. */
+  /** Set if data is missing, so that the values may be too low. Contains the reason. */
   readonly incompleteBecause: string | undefined;
 }
 

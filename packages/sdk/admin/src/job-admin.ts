@@ -52,7 +52,10 @@ export interface JobAdminOptions {
 
 const unfinishedStates: readonly string[] = ['ready', 'active', 'delayed', 'blocked'];
 
-/** `admin.queues.jobs(group, topic)`. The `id` of a job is its partition and offset, such as "0-42", or its `customId`. */
+/**
+ * Manages the jobs of one queue. Returned by `admin.queues.jobs(group, topic)`. The `id` of a job is its partition and
+ * offset, such as "0-42", or its `customId`.
+ */
 export class JobAdmin {
   readonly #access: LeaderAccess;
   readonly #group: string;
@@ -74,7 +77,10 @@ export class JobAdmin {
     this.#topic = textArgument('topic', topic);
   }
 
-  /** Undefined if there is no such job. With `record: false` the fields from the record may be missing, which saves a read of the log. */
+  /**
+   * Returns a job, or undefined if there is no such job. With `record: false` the fields from the record may be
+   * missing, which saves a read of the log.
+   */
   get(id: string, options: { readonly record?: boolean } & AbortOptions = {}): Promise<JobDescription | undefined> {
     return this.#guard.run({ method: 'get', names: { record: true } }, options, async ({ record = true }) => {
       const found = await Promise.all(
@@ -97,7 +103,7 @@ export class JobAdmin {
     });
   }
 
-  /** A page of the jobs in one state, with why and until when they wait. */
+  /** A page of the jobs in one state, with the reason that each is waiting and until when. */
   list(state: ListableJobState, options: ListJobsOptions & AbortOptions = {}): Promise<JobPage> {
     return this.#guard.run({ method: 'list', names: { cursor: true, limit: true } }, options, async () => {
       const { cursor = '0-0', limit = 100 } = objectArgument(
@@ -126,19 +132,25 @@ export class JobAdmin {
     });
   }
 
-  /** Ends a ready, delayed, blocked or dead job, and with `active` also an active one. False if it is in another state, or if there is none. */
+  /**
+   * Cancels a ready, delayed, blocked or dead job, or an active one if `active` is set. Resolves with false if the job
+   * is in another state or does not exist.
+   */
   cancel(id: string, options?: CancelJobOptions & AbortOptions): Promise<boolean> {
     return this.#guard.run({ method: 'cancel', names: { active: true } }, options, () =>
       this.#change(id, 'cancel', flagOption('active', options?.active ?? false)),
     );
   }
 
-  /** Ends the delay or back-off of a job. False if it is not delayed. */
+  /** Skips a job's remaining delay or backoff. Resolves with false if the job is not delayed. */
   promote(id: string, options?: AbortOptions): Promise<boolean> {
     return this.#guard.run('promote', options, () => this.#change(id, 'promote'));
   }
 
-  /** Cancels the ready and blocked jobs that were added before this call, and with `delayed` those too. Resolves with their number. */
+  /**
+   * Cancels the ready and blocked jobs that were added before this call, and also delayed ones if `delayed` is set.
+   * Resolves with the number cancelled.
+   */
   drain(
     options: {
       readonly delayed?: boolean | undefined;
@@ -159,7 +171,9 @@ export class JobAdmin {
     );
   }
 
-  /** Ends all dead jobs, so that they cannot be redriven. Their letters stay. Resolves with their number. */
+  /**
+   * Removes all dead jobs, so they cannot be redriven, and resolves with the count. Their dead-letter records are kept.
+   */
   removeDead(options: AbortOptions = {}): Promise<number> {
     return this.#guard.run('removeDead', options, async () => {
       // An id or a filter that is ignored would remove the jobs that the caller wants to keep.
@@ -217,14 +231,17 @@ export class JobAdmin {
     });
   }
 
-  /** Rejects unless the feature level of the cluster has priorities, ids and attempts of single jobs. */
+  /** Rejects unless the cluster's feature level supports per-job priorities, ids and attempts. */
   checkOptions(options?: AbortOptions): Promise<void> {
     return this.#guard.run('checkOptions', options, async () => {
       await this.#access.connection.readAny(jobsService.checkJobOptions, {}, `use options of jobs on ${this.#topic}`);
     });
   }
 
-  /** The age at which the topic deletes an unfinished job, or Infinity. Undefined without the right `write`, and from nodes before 0.6.0. */
+  /**
+   * The age at which the topic deletes an unfinished job, or Infinity. Undefined if the user lacks the `write`
+   * permission, or the node is older than 0.6.0.
+   */
   retentionMs(options?: AbortOptions): Promise<number | undefined> {
     return this.#guard.run('retentionMs', options, async () => {
       const topic = this.#topic;
@@ -242,17 +259,20 @@ export class JobAdmin {
     return this.#guard.run('partitionCount', options, async () => (await this.#currentTopic()).partitions.length);
   }
 
-  /** The life of the topic at the last call. */
+  /** The topic's incarnation as of the last call. */
   get knownLife(): TopicLife | undefined {
     return this.#access.metadata.view.topics.get(this.#topic)?.life;
   }
 
-  /** The current life of the topic. */
+  /** The topic's current incarnation. */
   life(options?: AbortOptions): Promise<TopicLife> {
     return this.#guard.run('life', options, async () => (await this.#currentTopic()).life);
   }
 
-  /** A sentence if this is the id of a job that a restore or a deletion of the topic has removed; otherwise undefined. */
+  /**
+   * If this job was removed by a restore or by deleting the topic, returns a sentence that explains it. Otherwise
+   * undefined.
+   */
   whyGone(id: string, options?: AbortOptions): Promise<string | undefined> {
     return this.#guard.run('whyGone', options, async () => {
       const position = parseJobId(id);

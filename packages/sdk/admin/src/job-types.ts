@@ -5,11 +5,14 @@ import type { JobDetails, JobEventDetails } from '@ottla/rpc';
 export const listedJobStates = ['ready', 'active', 'delayed', 'blocked', 'dying', 'dead'] as const;
 export type ListedJobState = (typeof listedJobStates)[number];
 
-/** What a listing can ask for. Completed jobs are listed while the queue keeps their results. */
+/** The states that you can pass to a job listing. Completed jobs are listed while the queue keeps their results. */
 export const listableJobStates: readonly ListableJobState[] = [...listedJobStates, 'completed'];
 export type ListableJobState = ListedJobState | 'completed';
 
-/** `failed`: for good, and it cannot be redriven. `finished`: the job has ended, and the queue does not know how any more. */
+/**
+ * The state of a job. `failed`: it failed permanently, and cannot be redriven. `finished`: it has ended, but the queue
+ * no longer knows the outcome.
+ */
 export type JobState = ListedJobState | 'completed' | 'failed' | 'cancelled' | 'duplicate' | 'finished';
 
 /** The reasons why a job is not delivered now, each with the words that follow "waits for". */
@@ -34,37 +37,43 @@ export const jobWaitReasons = {
 
 /** An attempt that has failed, or whose worker did not respond. */
 export interface JobFailure {
-  /** From 1, and again from 1 after a redrive. */
+  /** The attempt number, starting at 1. It restarts at 1 after a redrive. */
   readonly attempt: number;
   /** When the cluster learned of the failure. */
   readonly at: Date;
-  /** Its `clientId`, host and process id, such as "shop@web-1:4711". */
+  /** The worker's `clientId`, host and process id, such as "shop@web-1:4711". */
   readonly worker: string | undefined;
-  /** At most 200 characters. */
+  /** The error message, at most 200 characters. */
   readonly error: string;
 }
 
 /** A job as one group sees it. */
 export interface JobStatus {
-  /** Partition and offset, such as "0-42". A job that was added after a restore also names the life of its topic: "0-42@1a2b3c4d5e6f". */
+  /**
+   * Partition and offset, such as "0-42". A job that was added after a restore also includes the topic's incarnation:
+   * "0-42@1a2b3c4d5e6f".
+   */
   readonly id: string;
-  /** The option of `add`. */
+  /** The `customId` that was passed to `add`. */
   readonly customId: string | undefined;
-  /** The option of `add`, or the name of the job's schedule. */
+  /** The `name` that was passed to `add`, or the name of the job's schedule. */
   readonly name: string | undefined;
   /** From 'urgent' to 'background'. */
   readonly priority: string;
-  /** One of the counts of the queue, or how the job has ended. */
+  /** One of the states in `QueueCounts`, or the job's outcome if it has finished. */
   readonly state: JobState;
   /** Why the job is not delivered now; `jobWaitReasons` has a text for each. */
   readonly waitsFor: keyof typeof jobWaitReasons | undefined;
-  /** The end of that wait if it is known, of the lock of an active job, or of the time in which a dead one can be redriven. */
+  /**
+   * For a waiting job, when the wait ends, if that is known. For an active job, when its lock expires. For a dead job,
+   * the deadline for redriving it.
+   */
   readonly until: Date | undefined;
-  /** The attempts so far, with an active one. */
+  /** The number of attempts so far, including a running one. */
   readonly attempts: number;
   /** The job's own limit, or that of the queue. */
   readonly attemptsMax: number;
-  /** Of the last failed attempt. For a completed job: why its result is missing. */
+  /** The error of the last failed attempt. For a completed job, the reason that its result is missing. */
   readonly error: string | undefined;
   /** The stack trace of the last failed attempt, with its causes. At most 4,096 characters. */
   readonly stack?: string | undefined;
@@ -74,22 +83,22 @@ export interface JobStatus {
   readonly failuresOmitted?: string | undefined;
   /** The last value of `job.progress`, until the job has ended. */
   readonly progress: unknown;
-  /** What the handler has returned, if the queue keeps results. */
+  /** The handler's return value, if the queue keeps results. */
   readonly result: unknown;
   /** The id of the job that runs in place of a duplicate. */
   readonly duplicateOf: string | undefined;
-  /** Undefined if the topic does not have the record any more. */
+  /** When the job was added. Undefined if its record is no longer in the topic. */
   readonly addedAt: Date | undefined;
-  /** Known while the queue keeps the outcome. */
+  /** When the job finished. Available as long as the queue keeps the outcome. */
   readonly finishedAt: Date | undefined;
 }
 
 export interface JobDescription extends JobStatus {
-  /** Undefined if the topic does not have it any more, or if it cannot be read. */
+  /** The job's record. Undefined if it is no longer in the topic, or cannot be read. */
   readonly record:
     | {
         readonly key: Uint8Array | null;
-        /** A listing has only its first 1,024 bytes. */
+        /** The record's value. A listing contains only the first 1,024 bytes. */
         readonly value: Uint8Array | null;
         readonly valueBytes: number;
         readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[];
@@ -103,20 +112,20 @@ export interface CancelJobOptions {
 }
 
 export interface ListJobsOptions {
-  /** `cursor` of the last page. */
+  /** The `cursor` from the previous page. */
   readonly cursor?: string | undefined;
   /** From 1 to 1,000. Default: 100. A page also ends after about 4 MiB. */
   readonly limit?: number | undefined;
 }
 
 export interface JobPage<Job = JobDescription> {
-  /** By partition, and there in the order in which they were added. */
+  /** The jobs, sorted by partition and then in the order in which they were added. */
   readonly jobs: readonly Job[];
-  /** For the next page, which may be empty. Undefined at the end. */
+  /** The cursor for the next page, which may be empty. Undefined on the last page. */
   readonly cursor: string | undefined;
 }
 
-/** The end or the progress of a job. `failed` means for good. */
+/** Reports that a job has finished or made progress. `failed` means that it failed permanently. */
 export interface JobEvent
   extends Pick<JobStatus, 'id' | 'customId' | 'attempts' | 'error' | 'progress' | 'result' | 'duplicateOf'> {
   readonly type: 'completed' | 'failed' | 'cancelled' | 'duplicate' | 'progress';
@@ -125,9 +134,11 @@ export interface JobEvent
 
 export interface JobEventPage {
   readonly events: readonly JobEvent[];
-  /** For the next call. */
+  /** The sequence number to pass to the next call. */
   readonly sequence: number;
-  /** The life of the topic. A sequence of another life may have skipped events. */
+  /**
+   * The topic's incarnation. If you passed a sequence number from another incarnation, events may have been skipped.
+   */
   readonly lifeId: string;
   /** Events were dropped before they were read. */
   readonly hasMissed: boolean;

@@ -16,7 +16,7 @@ import { type History, type NodeHistory, sumOfHistories } from './history.ts';
 import { sizesTimeoutMsMax } from './limits.ts';
 import type { ExaminedNode, NodeDescription } from './types.ts';
 
-/** The part of the cluster whose history is wanted. */
+/** Selects the part of the cluster to get the history for. */
 export interface HistoryQuestion {
   /** Only the writes to this topic, and the lag in it. */
   readonly topic?: string | undefined;
@@ -26,7 +26,7 @@ export interface HistoryQuestion {
   readonly nodeId?: number | undefined;
 }
 
-/** `admin.nodes`. */
+/** Examines nodes and reports their history. Available as `admin.nodes`. */
 export class NodeAdmin {
   readonly #connection: Connection;
   readonly #guard: CallGuard;

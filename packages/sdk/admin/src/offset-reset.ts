@@ -13,7 +13,7 @@ import type { GroupDescription, NewGroupOffset } from './group-types.ts';
 import type { QueueAdmin } from './queue-admin.ts';
 import type { OffsetAnswer, OffsetQuestion, TopicDescription, TopicPartition } from './types.ts';
 
-/** Where a group shall continue. Each new offset is limited to the records that can be read. */
+/** Where a group should continue reading. Each new offset is clamped to the range of readable records. */
 export type OffsetReset =
   | {
       /** A position or time, an offset, or a distance from the committed offset, which is negative for earlier records. */
@@ -24,7 +24,7 @@ export type OffsetReset =
   /** An offset for each partition, for example those of a preview. */
   | { readonly offsets: readonly NewGroupOffset[] };
 
-/** A topic whose offsets are reset. The partitions of a topic that is given several times are added up. */
+/** A topic whose offsets are reset. If a topic is listed several times, its partitions are combined. */
 export interface ResetTopic {
   readonly topic: string;
   /** Default: all. */
@@ -36,7 +36,7 @@ export interface ResetOffset extends TopicPartition {
   /** The committed offset; -1 if there is none. */
   readonly offset: number;
   readonly newOffset: number;
-  /** Offsets from the new one to the end. */
+  /** The lag that the group has at the new offset. */
   readonly newLag: number;
 }
 

@@ -19,27 +19,30 @@ export interface QueueCounts {
   readonly ready: number;
   /** Held by workers. */
   readonly active: number;
-  /** Waiting for their time, or for the end of a back-off. */
+  /** Waiting for their scheduled time, or for a backoff to finish. */
   readonly delayed: number;
-  /** Waiting for an earlier record with their key or id, or for a limit of their key. */
+  /** Waiting for an earlier record with the same key or id, or held back by a per-key limit. */
   readonly blocked: number;
-  /** Offsets from the first record of an open transaction on. They wait for its end, and are in no other count. */
+  /**
+   * The offsets from the first record of an open transaction onwards. They wait for it to finish, and are not included
+   * in any other count.
+   */
   readonly uncommitted: number;
-  /** Failed for good, and their dead letter is not written yet. */
+  /** Failed permanently, and being copied to the dead-letter topic. */
   readonly dying: number;
-  /** Failed for good. They can be redriven. */
+  /** Failed permanently. They can be redriven. */
   readonly dead: number;
-  /** Accepted, and their outcome is still kept. Undefined without `keepResults`. */
+  /** Completed, with an outcome that is still kept. Undefined without `keepResults`. */
   readonly completed?: number | undefined;
-  /** Removed from the topic while they were unfinished, since the offsets of the group were last set. */
+  /** Deleted from the topic before they were finished. Counted since the group's offsets were last set. */
   readonly lost: number;
   /** The time since the first ready record was added or due; 0 if none is ready. */
   readonly oldestReadyMs: number;
   /** A node has no memory for more unfinished records, so newer ones are not delivered. */
   readonly full: boolean;
-  /** Jobs of further keys wait, because a partition has too many keys in a window of `keyRateLimit`. */
+  /** Jobs with new keys have to wait, because a partition has too many keys in the current `keyRateLimit` window. */
   readonly tooManyKeys?: boolean | undefined;
-  /** The retention of the topic may delete unfinished jobs before their turn. */
+  /** The topic's retention may delete unfinished jobs before they run. */
   readonly expiring?: boolean | undefined;
 }
 
@@ -63,12 +66,18 @@ export interface QueueDescription extends QueueCounts {
   /** A job waits for the earlier ones with its key. */
   readonly ordersByKey?: boolean | undefined;
   readonly deadLetterTopic: string | undefined;
-  /** That topic deletes its letters, by a retention that is not set on the topic itself. */
+  /**
+   * Whether dead-letter records expire because of a default retention, rather than one that is set on the dead-letter
+   * topic itself.
+   */
   readonly deadLettersExpire?: boolean | undefined;
   readonly partitions: readonly QueuePartition[];
 }
 
-/** `admin.queues`: share groups, whether their members are workers of `ottla/queue` or Kafka's share consumers. */
+/**
+ * Manages share groups, whether their members are `ottla/queue` workers or Kafka share consumers. Available as
+ * `admin.queues`.
+ */
 export class QueueAdmin {
   readonly #call: Call;
   readonly #configs: ConfigAdmin;
@@ -82,7 +91,7 @@ export class QueueAdmin {
     this.#configs = configs;
   }
 
-  /** The single jobs of a queue: look them up, list, cancel and promote them. */
+  /** Returns an object for looking up, listing, cancelling and promoting a queue's jobs. */
   jobs(group: string, topic: string, options?: JobAdminOptions): JobAdmin {
     return new JobAdmin(this.#guard, this.#leaders, group, topic, options);
   }
@@ -119,21 +128,24 @@ export class QueueAdmin {
     });
   }
 
-  /** No member of the group gets further records until `resume`. */
+  /** Stops delivering records to all members of the group until `resume`. */
   pause(group: string, options?: AbortOptions): Promise<void> {
     return this.#guard.run('pause', options, () =>
       this.#configs.alter({ type: 'group', name: group }, [{ name: 'share.paused', operation: 'set', value: 'true' }]),
     );
   }
 
-  /** Ends a pause. */
+  /** Resumes a paused group. */
   resume(group: string, options?: AbortOptions): Promise<void> {
     return this.#guard.run('resume', options, () =>
       this.#configs.alter({ type: 'group', name: group }, [{ name: 'share.paused', operation: 'delete' }]),
     );
   }
 
-  /** Gives the dead records to this group again, or only the one with an id such as "0-42". Resolves with their number. */
+  /**
+   * Delivers the dead records to this group again, or only the one with the given id, such as "0-42". Resolves with the
+   * number of records.
+   */
   redrive(group: string, topic: string, jobId?: string, options?: AbortOptions): Promise<number> {
     return this.#guard.run('redrive', options, async () => {
       const one = jobId === undefined ? undefined : parseJobId(jobId);

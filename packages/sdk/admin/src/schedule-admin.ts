@@ -20,17 +20,17 @@ export interface NewSchedule<Time extends Duration = number> {
   readonly topic: string;
   /** Unique among the schedules of the topic. */
   readonly name: string;
-  /** Five fields, or six that begin with the seconds. */
+  /** A cron expression with five fields, or six if the first is for seconds. */
   readonly cron?: string | undefined;
-  /** For `cron`, such as 'Europe/Berlin'. Default: UTC. */
+  /** The time zone for `cron`, such as 'Europe/Berlin'. Default: UTC. */
   readonly timeZone?: string | undefined;
-  /** At least 1 000. */
+  /** The interval between runs in milliseconds, at least 1 000. */
   readonly everyMs?: Time | undefined;
   /** The key of each record. */
   readonly key?: string | Uint8Array | undefined;
   /** The value of each record; JSON for workers of `ottla/queue`. */
   readonly value?: string | Uint8Array | undefined;
-  /** Further headers of each record, as text. */
+  /** Additional headers for each record, as text. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Whether a queue drops a run as a duplicate while an earlier one is unfinished. Default: false. */
   readonly skipIfUnfinished?: boolean | undefined;
@@ -44,7 +44,7 @@ export interface ScheduleDescription extends NewSchedule {
   readonly lastRun: Date | undefined;
 }
 
-/** `admin.schedules`. */
+/** Manages schedules. Available as `admin.schedules`. */
 export class ScheduleAdmin {
   readonly #call: Call;
   readonly #guard: CallGuard;
@@ -54,7 +54,10 @@ export class ScheduleAdmin {
     this.#call = call;
   }
 
-  /** Creates or replaces a schedule, and resolves with its next run. That stays the same if its times do. */
+  /**
+   * Creates or replaces a schedule, and resolves with its next run. If the schedule's timing is unchanged, so is the
+   * next run.
+   */
   put(given: NewSchedule<Duration>, options?: AbortOptions): Promise<Date> {
     return this.#guard.run('put', options, async () => {
       const {
@@ -84,7 +87,7 @@ export class ScheduleAdmin {
     });
   }
 
-  /** Resolves with whether the schedule existed. */
+  /** Deletes a schedule. Resolves with true if it existed. */
   delete(topic: string, name: string, options?: AbortOptions): Promise<boolean> {
     return this.#guard.run('delete', options, async () => {
       const request = { topic: textArgument('topic', topic), name: textArgument('the name of a schedule', name) };

@@ -45,7 +45,7 @@ export class StandbyAdmin {
     connections.set(this, connection);
   }
 
-  /** The phase of this site, and the age of the standby's newest point. */
+  /** The phase of this site, and the age of the standby's latest recovery point. */
   status(options?: AbortOptions): Promise<StandbyStatus> {
     return this.#guard.run('status', options, async () => {
       const { otherPhase, ...status } = await this.#connection.callAny(
@@ -58,8 +58,9 @@ export class StandbyAdmin {
   }
 
   /**
-   * Makes this empty cluster the standby of another one, and resolves when each reaches the other. Its users and rights become those of the
-   * primary. For an existing pair, it replaces the addresses and the secret.
+   * Makes this empty cluster the standby of another one, and resolves when the two can reach each other. This cluster's
+   * users and permissions are replaced by the primary's. For an existing pair, it replaces the addresses and the
+   * secret.
    *
    * @example
    * const first = await (await connect({ bootstrapServers: 'a1:9093' })).admin();
@@ -108,7 +109,10 @@ export class StandbyAdmin {
     });
   }
 
-  /** Closes the primary, copies its last writes, opens this site, and makes the other one its standby. Nothing is lost. */
+  /**
+   * Performs a planned switchover: the primary stops serving clients, its last writes are copied, and the two sites
+   * swap roles. Nothing is lost.
+   */
   switchOver(options: StandbySwitchOptions = {}): Promise<StandbyStatus> {
     return this.#guard.run(
       { method: 'switchOver', names: { onProgress: true, acceptIncomplete: true } },
@@ -128,7 +132,10 @@ export class StandbyAdmin {
     );
   }
 
-  /** After a disaster: opens this site at its newest point. The writes after that point are given up. */
+  /**
+   * Fails over after a disaster: this site starts serving clients from its latest recovery point. Writes after that
+   * point are lost.
+   */
   promote(options: StandbyPromotionOptions = {}): Promise<StandbyStatus> {
     return this.#guard.run(
       { method: 'promote', names: { onProgress: true, force: true, acceptIncomplete: true } },
@@ -138,8 +145,8 @@ export class StandbyAdmin {
   }
 
   /**
-   * Makes a stopped standby follow a primary that has gone backwards. The records that only the standby has are set aside. Resolves when
-   * it has a complete point again.
+   * Makes a stopped standby follow a primary that was reverted. Records that only the standby has are set aside.
+   * Resolves when the standby has a complete recovery point again.
    */
   rewind(options: StandbyWaitOptions = {}): Promise<StandbyStatus> {
     return this.#guard.run({ method: 'rewind', names: { onProgress: true } }, options, async (options) => {
@@ -148,21 +155,24 @@ export class StandbyAdmin {
     });
   }
 
-  /** Opens this site for a test. It copies nothing until `endDrill`. */
+  /** Opens this site to clients for a failover test. Nothing is copied until `endDrill`. */
   startDrill(options: StandbyWaitOptions = {}): Promise<StandbyStatus> {
     return this.#guard.run({ method: 'startDrill', names: { onProgress: true } }, options, (options) =>
       this.#change('startDrill', 'drill', options),
     );
   }
 
-  /** Discards all writes of the drill, and follows the primary again. */
+  /** Discards everything that was written during the drill, and resumes copying from the primary. */
   endDrill(options: StandbyWaitOptions = {}): Promise<StandbyStatus> {
     return this.#guard.run({ method: 'endDrill', names: { onProgress: true } }, options, (options) =>
       this.#change('endDrill', 'following', options),
     );
   }
 
-  /** Makes this site forget the other one. `force` is for a replaced primary, and for a standby without a point. */
+  /**
+   * Makes this site forget the other one. Use `force` for a primary that was replaced, or for a standby that has no
+   * recovery point.
+   */
   unpair(options: { readonly force?: boolean | undefined } & AbortOptions = {}): Promise<StandbyStatus> {
     return this.#guard.run({ method: 'unpair', names: { force: true } }, options, () =>
       this.#change('unpair', 'unpaired', options),

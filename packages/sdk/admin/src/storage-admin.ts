@@ -13,15 +13,18 @@ import {
   topicRestoreOf,
 } from './topic-restore.ts';
 
-/** A state of the whole cluster that `ottla restore` can bring back. */
+/** A recovery point: a state of the whole cluster that `ottla restore` can restore. */
 export interface BackupPoint {
   readonly id: number;
   readonly takenAt: Date;
   /** The name under which it is kept until it is released. */
   readonly name?: string | undefined;
-  /** When a node last finished reading it, and found it whole. */
+  /** When a node last verified this recovery point and found it intact. */
   readonly provedAt?: Date | undefined;
-  /** That proof has read each object after this time. Those that earlier points have too were read for them. */
+  /**
+   * That verification found every object intact at this time or later. It can be earlier than `provedAt`, because an
+   * object that earlier recovery points share is read only once.
+   */
   readonly readSince?: Date | undefined;
   /** One of its objects that is missing or damaged. */
   readonly damage?: string | undefined;
@@ -31,7 +34,7 @@ export interface BackupPoint {
 export interface PartitionStorage {
   readonly topic: string;
   readonly partition: number;
-  /** False: the bucket has it only for the backup. */
+  /** Whether the partition uses tiered storage. If false, it is in the bucket only for the backup. */
   readonly tiered: boolean;
   readonly startOffset: number;
   /** The first offset on the disk of the leader. */
@@ -48,40 +51,43 @@ export interface PartitionStorage {
 }
 
 export interface StorageDescription {
-  /** Empty if the node that has answered has no bucket. */
+  /** The bucket's URL. Empty if the responding node has no bucket. */
   readonly url: string;
   readonly backup: {
     readonly enabled: boolean;
     readonly intervalMs: number;
-    /** The age of the newest complete point; undefined if there is none. */
+    /** The age of the latest complete recovery point. Undefined if there is none. */
     readonly ageMs: number | undefined;
-    /** Why the last attempt at a point has failed, or what it waits for. */
+    /** Why the last attempt to create a recovery point failed, or what it is waiting for. */
     readonly problem: string | undefined;
-    /** The records that new points lack too, because their objects are lost. */
+    /** Describes the records that are also missing from new recovery points, because their objects are lost. */
     readonly damage: string | undefined;
-    /** The time after which a node reads the whole backup again, to prove its points. */
+    /** How often a node reads the whole backup again to verify its recovery points. */
     readonly proofIntervalMs?: number | undefined;
-    /** Why no node does so. */
+    /** Why no node is verifying the backup. */
     readonly whyNoProofs?: string | undefined;
-    /** The complete points, the newest first. */
+    /** The complete recovery points, newest first. */
     readonly points: readonly BackupPoint[];
   };
-  /** The brokers, each with the reason why it cannot use the bucket. */
+  /** The brokers. If a broker cannot use the bucket, `problem` contains the reason. */
   readonly nodes: readonly { readonly id: number; readonly problem: string | undefined }[];
-  /** The tiered partitions, and with a backup all others. Those whose leader does not answer are missing. */
+  /**
+   * The tiered partitions, or all partitions if the backup is enabled. Partitions whose leader does not respond are
+   * omitted.
+   */
   readonly partitions: readonly PartitionStorage[];
   /** The topics that are being restored. */
   readonly restores: readonly TopicRestore[];
 }
 
 export interface BackUpOptions {
-  /** Ends the wait. The cluster still takes a point that was requested. */
+  /** Cancels the wait. If the recovery point was already requested, the cluster still creates it. */
   readonly signal?: AbortSignal | undefined;
-  /** Gets each new reason for which the point is delayed. */
+  /** Called with each new reason that the recovery point is delayed. */
   readonly onProblem?: ((problem: string) => void) | undefined;
 }
 
-/** `admin.storage`. */
+/** Manages tiered storage and the backup. Available as `admin.storage`. */
 export class StorageAdmin {
   readonly #call: Call;
   readonly #timers: Timers;
@@ -120,8 +126,8 @@ export class StorageAdmin {
   }
 
   /**
-   * Takes a backup point with everything that was acknowledged before the call, and resolves when it is complete. Throws a `TimedOutError`
-   * with the reason if the attempts fail for a minute.
+   * Creates a recovery point with everything that was acknowledged before the call, and resolves when it is complete.
+   * Throws a `TimedOutError` with the reason if the attempts fail for a minute.
    */
   backUp(options: BackUpOptions = {}): Promise<BackupPoint> {
     return this.#guard.run({ method: 'backUp', names: { onProblem: true } }, options, async ({ signal, onProblem }) => {
@@ -144,14 +150,20 @@ export class StorageAdmin {
     });
   }
 
-  /** Keeps a complete point under a name until it is released, whatever `backup.retention.ms` says. A restore takes the name for the id. */
+  /**
+   * Keeps a complete recovery point under a name until it is released, regardless of `backup.retention.ms`. You can
+   * pass the name to a restore instead of the id.
+   */
   keepPoint(id: number, name: string, options?: AbortOptions): Promise<void> {
     return this.#guard.run('keepPoint', options, async () => {
       await this.#call(storageService.keepBackupPoint, { id: integerArgument('id', id, 1), name }, `keep point ${id}`);
     });
   }
 
-  /** Takes a point and keeps it. A refused name takes none, because each new point lets an earlier one expire. */
+  /**
+   * Creates a recovery point and keeps it under a name. If the name is rejected, no point is created, because each new
+   * point lets an earlier one expire.
+   */
   keepNewPoint(name: string, options: BackUpOptions = {}): Promise<BackupPoint> {
     return this.#guard.run({ method: 'keepNewPoint', names: { onProblem: true } }, options, async (options) => {
       await this.#call(storageService.keepBackupPoint, { id: 0, name }, 'keep a new point');
@@ -161,7 +173,10 @@ export class StorageAdmin {
     });
   }
 
-  /** Lets a kept point expire like any other. Resolves with its id, or with undefined if no point has this name. */
+  /**
+   * Lets a kept recovery point expire like any other. Resolves with its id, or with undefined if no point has this
+   * name.
+   */
   releasePoint(name: string, options?: AbortOptions): Promise<number | undefined> {
     return this.#guard.run(
       'releasePoint',
@@ -172,9 +187,9 @@ export class StorageAdmin {
   }
 
   /**
-   * Brings one topic back from a backup point, with its offsets and configs, and resolves when clients can use it. The cluster continues if
-   * this client ends, and the same call then waits again. Deleting the new topic cancels the restore. Throws a `TimedOutError` with the
-   * reason if it makes no progress for a minute.
+   * Restores one topic from a recovery point, with its offsets and configs, and resolves when clients can use it. The
+   * restore continues if this client exits; repeat the call to wait for it again. Deleting the new topic cancels the
+   * restore. Throws a `TimedOutError` with the reason if it makes no progress for a minute.
    */
   restoreTopic(topic: string, options: RestoreTopicOptions = {}): Promise<RestoreTopicResult> {
     return this.#guard.run(

@@ -6,41 +6,53 @@ import type { Call } from './call.ts';
 import { restorePollMs, restoreProblemMsMax, restoreRetries, restoreUnseenMsMax } from './limits.ts';
 
 export interface RestoreTopicOptions {
-  /** The name of the new topic. Default: the old one. */
+  /** The name of the new topic. Default: the original name. */
   readonly as?: string | undefined;
-  /** The id or the name of a point. Default: the newest one that has the topic. */
+  /** The id or name of a recovery point. Default: the latest one that contains the topic. */
   readonly point?: number | string | undefined;
-  /** Whether consumer groups and queues get their positions from the point. Default: false. */
+  /** Whether to also restore the positions of consumer groups and queues. Default: false. */
   readonly groups?: boolean | undefined;
-  /** Whether an existing topic of the new name is deleted, with all its records. Default: false. */
+  /** Whether to delete an existing topic with the new name, including all its records. Default: false. */
   readonly replace?: boolean | undefined;
-  /** Whether `replace` first takes a point of the present, from which the deleted topic can be restored. Default: true. */
+  /**
+   * Whether `replace` first creates a recovery point of the current state, from which you can restore the deleted
+   * topic. Default: true.
+   */
   readonly undo?: boolean | undefined;
   /** Whether `replace` also deletes a topic that was restored from the same point. Default: false, so a repeated call changes nothing. */
   readonly again?: boolean | undefined;
-  /** Whether a partition with lost objects begins after the last of them. Default: false. */
+  /** Whether a partition with lost objects is restored starting after the last lost object. Default: false. */
   readonly skipLost?: boolean | undefined;
-  /** Default: as in the point. */
+  /** The replication factor of the new topic. Default: the same as in the recovery point. */
   readonly replicationFactor?: number | undefined;
-  /** They replace those in the point. With `retention.ms` or `retention.paused`, the restore does not pause the retention. */
+  /**
+   * Configs that override those in the recovery point. If you set `retention.ms` or `retention.paused`, the restore
+   * does not pause retention.
+   */
   readonly configs?: Readonly<Record<string, string | number | boolean>> | undefined;
-  /** Ends the wait, but not a restore that has begun. */
+  /** Cancels the wait, but not a restore that has already started. */
   readonly signal?: AbortSignal | undefined;
-  /** With `replace` or `skipLost`, a node reads all records before the restore begins. This gets its bytes so far, and an estimate of all. */
+  /**
+   * With `replace` or `skipLost`, a node reads all records before the restore starts. This is called with the bytes
+   * read so far and the estimated total.
+   */
   readonly onCheck?: ((bytes: number, allBytes: number) => void) | undefined;
-  /** Called while the point of the present is taken. A call that is repeated after an abort should name this `point`. */
+  /**
+   * Called while the undo point is being created. If you repeat the call after an abort, pass `chosenPoint` as the
+   * `point` option.
+   */
   readonly onUndoPoint?: ((chosenPoint: number) => void) | undefined;
-  /** Called when this call has begun the restore. A repeated call does not get these facts again. */
+  /** Called when this call has started the restore. It is not called again if you repeat the call. */
   readonly onBegin?: ((safeguards: RestoreSafeguards) => void) | undefined;
   /** Called repeatedly with the state of the restore. */
   readonly onProgress?: ((restore: TopicRestore) => void) | undefined;
 }
 
-/** A topic that comes from a backup point. */
+/** A topic that is restored from a recovery point. */
 export interface TopicRestore {
   readonly topic: string;
   readonly topicId: string;
-  /** Its name in the point. */
+  /** The topic's name in the recovery point. */
   readonly sourceTopic: string;
   readonly point: { readonly id: number; readonly takenAt: Date };
   /** Whether clients can use the topic. */
@@ -48,39 +60,54 @@ export interface TopicRestore {
   /** The sum of the offset ranges of its partitions. A compacted topic has fewer records. */
   readonly offsets: number;
   readonly copiedOffsets: number;
-  /** The offsets that `skipLost` has given up. Those of internal topics had positions of groups, or decisions about transactions. */
+  /**
+   * The offsets that were skipped because of `skipLost`. In internal topics, they contained group positions or
+   * transaction outcomes.
+   */
   readonly skipped: readonly {
     readonly topic: string;
     readonly partition: number;
     readonly startOffset: number;
     readonly endOffset: number;
   }[];
-  /** The markers that were added for transactions which were open at the point: one for each partition of each. */
+  /**
+   * The number of markers that were added for transactions that were open at the recovery point: one per transaction
+   * and partition.
+   */
   readonly markers: number;
-  /** The groups that have got their positions. */
+  /** The number of groups whose positions were restored. */
   readonly groups: number;
-  /** Groups whose id belongs to another kind of group by now. Nodes log them as `topic.restore.group.skipped`. */
+  /**
+   * The number of groups that were skipped because their id now belongs to another kind of group. Nodes log them as
+   * `topic.restore.group.skipped`.
+   */
   readonly skippedGroups: number;
-  /** Why a step fails. The cluster repeats it. */
+  /** Why a step is failing. The cluster keeps retrying it. */
   readonly problem: string | undefined;
 }
 
-/** What keeps a restore from losing records. Only the call that begins the restore gets it. */
+/** The measures that keep a restore from losing records. Only the call that starts the restore receives them. */
 export interface RestoreSafeguards {
-  /** The point that has the replaced topic. Undefined if none was replaced, if the backup is off, and with `undo: false`. */
+  /**
+   * The recovery point that contains the replaced topic. Undefined if no topic was replaced, if the backup is off, or
+   * with `undo: false`.
+   */
   readonly undoPoint?: { readonly id: number; readonly takenAt: Date; readonly keptUntil: Date } | undefined;
   /** Set if records were about to expire: the retention of the topic, and the configs that were set to pause it. */
   readonly pausedRetention?:
     | { readonly retentionMs: number; readonly configs: Readonly<Record<string, string>> }
     | undefined;
-  /** Sentences about the chosen point and the undo point. Absent if there are none. */
+  /** Warnings about the chosen recovery point and the undo point. Absent if there are none. */
   readonly warnings?: readonly string[];
 }
 
 export interface RestoreTopicResult extends TopicRestore, RestoreSafeguards {
-  /** False: an earlier request has begun this restore, and the options of that one count. */
+  /** False if an earlier request started this restore. That request's options then apply. */
   readonly begun: boolean;
-  /** At least this many offsets are older than `retention.ms`, and stay only with `pausedRetention`. Only the request that begins the restore counts them. */
+  /**
+   * At least this many offsets are older than `retention.ms`, and are kept only with `pausedRetention`. Only the
+   * request that starts the restore counts them.
+   */
   readonly expiredOffsets: number;
 }
 

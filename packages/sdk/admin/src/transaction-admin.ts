@@ -114,8 +114,8 @@ export class TransactionAdmin {
   }
 
   /**
-   * Aborts a transaction in one partition. Rejects unless it is certain that no coordinator will end it, because that could commit its
-   * other partitions.
+   * Aborts a transaction in one partition. Rejects unless it is certain that no coordinator will finish the
+   * transaction, because a coordinator could still commit it in its other partitions.
    */
   abortHanging(start: TransactionStart, options?: AbortOptions): Promise<void> {
     return this.#guard.run('abortHanging', options, async () => {

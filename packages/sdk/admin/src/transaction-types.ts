@@ -27,7 +27,7 @@ export interface TransactionStart extends TopicPartition {
 export interface BlockingTransaction extends TransactionStart {
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** For how long the partition leader has seen it, in milliseconds. It may be older. */
+  /** How long the partition leader has known about the transaction, in milliseconds. The transaction may be older. */
   readonly blockingMs: number;
   /** Undefined if no coordinator that has answered knows the producer. */
   readonly transactionalId: string | undefined;

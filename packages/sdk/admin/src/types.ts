@@ -3,19 +3,19 @@ import type { TopicLife } from '@ottla/base';
 
 /** A topic to create. */
 export interface NewTopic {
-  /** The name of the topic, of ASCII letters, digits, `.`, `_` and `-`. */
+  /** The topic's name. It may contain ASCII letters, digits, `.`, `_` and `-`. */
   readonly name: string;
   /** Default: `num.partitions`. */
   readonly partitions?: number;
   /** Default: `default.replication.factor`. If that is not set: 3 with brokers on three or more hosts, otherwise 1. */
   readonly replicationFactor?: number;
-  /** Kafka's names: `{ 'retention.ms': '60000' }`. */
+  /** Topic configs, by their Kafka names: `{ 'retention.ms': '60000' }`. */
   readonly configs?: Readonly<Record<string, string>>;
 }
 
 /** The options of a change. */
 export interface AlterOptions {
-  /** The cluster checks the change and the right to it, and does not make it. Default: false. */
+  /** Checks the change and your permission to make it, without applying it. Default: false. */
   readonly validateOnly?: boolean;
 }
 
@@ -36,7 +36,7 @@ export interface TopicListing extends CreatedTopic {
 export interface TopicDescription {
   readonly name: string;
   readonly topicId: string;
-  /** Store its id beside a position, and check that position with `isValidPosition`. */
+  /** The topic's incarnation. Store its id with a position, and check that position later with `isValidPosition`. */
   readonly life: TopicLife;
   readonly internal: boolean;
   readonly partitions: readonly PartitionDescription[];
@@ -99,7 +99,10 @@ export interface NodeDescription {
 /** The cluster. */
 export interface ClusterDescription {
   readonly clusterId: string;
-  /** Set if the cluster has been a standby, or has left a pair: the id of the cluster in which its data began. Store positions under this one. */
+  /**
+   * Set if the cluster has been a standby, or has left a pair: the id of the cluster in which its data originated. Use
+   * this id when you store positions.
+   */
   readonly originClusterId?: string;
   /** -1 if there is no controller. */
   readonly controllerId: number;
@@ -114,9 +117,10 @@ export interface TopicPartition {
 }
 
 /**
- * The requested offset: the first one, the one behind the last record, that of the record with the largest timestamp,
- * or that of a timestamp in milliseconds. `removedTombstonesEnd` is behind the last tombstone or transaction marker that compaction
- * has removed, so a reader that continues below it may miss the deletion of a key. It is -1 if the topic is not compacted.
+ * The requested offset: the first one, the one after the last record, that of the record with the largest timestamp, or
+ * that of a timestamp in milliseconds. `removedTombstonesEnd` is the offset after the last tombstone or transaction
+ * marker that compaction has removed, so a reader that continues below it may miss the deletion of a key. It is -1 if
+ * the topic is not compacted.
  */
 export type OffsetQuestion =
   'earliest' | 'latest' | 'maxTimestamp' | 'removedTombstonesEnd' | { readonly timestampMs: number };
@@ -133,8 +137,8 @@ export interface OffsetAnswer extends TopicPartition {
 }
 
 /**
- * The entity of a quota: a user, a client id, or a client id of a user. A part that is omitted does not matter. Null
- * means all clients without a quota of their own.
+ * The entity of a quota: a user, a client id, or a client id of a user. An omitted field is ignored. Null means all
+ * clients without a quota of their own.
  */
 export interface QuotaEntity {
   readonly user?: string | null;
@@ -158,7 +162,10 @@ export type QuorumRole = 'leader' | 'follower' | 'candidate' | 'learner' | 'outs
 /** `outgoing`: it votes until the current membership change is complete. `learner`: it does not vote. */
 export type QuorumMemberRole = 'voter' | 'outgoing' | 'learner' | 'unknown';
 
-/** What the asked node knows itself. Positions are those of entries in the metadata log, inclusive; 0: none. */
+/**
+ * What the responding node itself knows. Positions refer to entries in the metadata log and are inclusive; 0 means
+ * none.
+ */
 export interface QuorumNode {
   readonly nodeId: number;
   readonly role: QuorumRole;
@@ -199,7 +206,10 @@ export interface BrokerHealth {
   readonly fenced: boolean;
   readonly shuttingDown: boolean;
   readonly rack: string | undefined;
-  /** The first node of its host, for an additional broker of `ottla start --brokers`. So its host is `hostId ?? id`. */
+  /**
+   * For an additional broker of `ottla start --brokers`, the id of the first node on its host. Use `hostId ?? id` to
+   * identify any broker's host.
+   */
   readonly hostId?: number;
 }
 
@@ -208,7 +218,7 @@ export interface ClusterHealth {
   readonly asked: QuorumNode;
   /** Undefined if no leader could be reached. */
   readonly quorum: QuorumView | undefined;
-  /** The reason for that. */
+  /** Why `quorum` is undefined. */
   readonly noQuorumBecause: string | undefined;
   readonly brokers: readonly BrokerHealth[];
 }
@@ -221,14 +231,14 @@ export interface MemberChange {
 
 /** The result of an election. */
 export interface ElectedPartition extends TopicPartition {
-  /** Undefined if the partition has the requested leader now. */
+  /** Why the election was rejected. Undefined if the partition now has the requested leader. */
   readonly refusedBecause: string | undefined;
 }
 
-/** The aim of moves of replicas. */
+/** The goal of a set of replica moves. */
 export type MoveAim =
   | { readonly kind: 'replicationFactor'; readonly topic: string; readonly replicationFactor: number }
-  /** The node shall have no replicas. With `wholeHost`, no broker on its host shall have any. */
+  /** Moves all replicas off the node or, with `wholeHost`, off all brokers on its host. */
   | { readonly kind: 'decommission'; readonly nodeId: number; readonly wholeHost?: boolean }
   /** Replicas and preferred leaders are distributed evenly. */
   | { readonly kind: 'rebalance' };
@@ -238,7 +248,7 @@ export interface Reassignment extends TopicPartition {
   readonly replicaIds: readonly number[] | undefined;
 }
 
-/** A partition with its present and its proposed replicas. */
+/** A partition with its current and its proposed replicas. */
 export interface ProposedMove extends TopicPartition {
   readonly presentReplicaIds: readonly number[];
   readonly replicaIds: readonly number[];
@@ -246,7 +256,7 @@ export interface ProposedMove extends TopicPartition {
 
 export type { OngoingReassignment } from '@ottla/client-core';
 
-/** A feature level, which only rises: it controls which functions all nodes must have. */
+/** A feature level, which controls the features that all nodes must support. It can only be raised. */
 export interface FeatureLevel {
   /** For example `metadata.version`. */
   readonly name: string;
@@ -255,11 +265,11 @@ export interface FeatureLevel {
   /** The highest level that all nodes support. */
   readonly highest: number;
   /**
-   * The nodes whose version does not have the highest level of the asked node, and nodes with only the role `metadata` that do not
+   * The nodes whose version does not support the responding node's highest level, and metadata-only nodes that do not
    * respond.
    */
   readonly olderBrokerIds: readonly number[];
-  /** What the levels above `level` up to `highest` enable, in words for people. */
+  /** Human-readable descriptions of what the levels above `level`, up to `highest`, enable. */
   readonly enables?: readonly string[];
 }
 
@@ -282,14 +292,14 @@ export interface SnapshotPart {
 /** What a node found out about its machine and its partitions. */
 export interface NodeExamination {
   readonly version: string;
-  /** The difference of its clock to the clock of this process in milliseconds, at most `clockErrorMs` wrong. */
+  /** How far the node's clock is ahead of this process's clock, in milliseconds, accurate to within `clockErrorMs`. */
   readonly clockAheadMs: number;
   readonly clockErrorMs: number;
-  /** Why nothing expires by time on this node. Missing while its clock counts as right. */
+  /** Why time-based expiry is paused on this node. Absent while its clock is considered correct. */
   readonly expiryPausedBecause?: string;
-  /** The most files and connections that the process may open; undefined if unknown. */
+  /** The maximum number of files and connections that the process may open; undefined if unknown. */
   readonly openFilesMax: number | undefined;
-  /** Results that the node has judged itself, as rows of `diagnose`. Missing if there are none. */
+  /** Findings that the node has evaluated itself, in the format of `diagnose`. Absent if there are none. */
   readonly findings?: readonly Readonly<Record<'level' | 'check' | 'found' | 'remedy', string>>[];
   /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. Missing if there are none. */
   readonly openPorts?: readonly string[];
@@ -304,11 +314,11 @@ export interface NodeExamination {
     readonly volumeBytes: number;
     /** Clients cannot write while fewer bytes are free. */
     readonly minFreeBytes: number;
-    /** The times of some syncs of a small file, in milliseconds. */
+    /** The durations of several test syncs of a small file, in milliseconds. */
     readonly syncMs: readonly number[];
   };
   readonly partitions: {
-    /** In the whole cluster, by the metadata of the node. */
+    /** The number of partitions without a leader in the whole cluster, according to this node's metadata. */
     readonly withoutLeader: number;
     readonly leading: number;
     readonly underReplicated: number;
@@ -329,7 +339,7 @@ export interface NodeExamination {
     readonly path: string;
     readonly reason: string;
   }[];
-  /** The number of further ones. */
+  /** The number of additional damaged replicas that are not listed. */
   readonly damagedReplicasOmitted?: number;
   /** The disk of this node if it does not answer, and those that other brokers have reported to it. Missing if there are none. */
   readonly hungDisks?: readonly { readonly nodeId: number; readonly problem: string }[];

@@ -7,11 +7,14 @@ import { isNotHere } from './not-here.ts';
 /** A user that logs in with a password. */
 export interface UserListing {
   readonly name: string;
-  /** `SCRAM-SHA-256`, `SCRAM-SHA-512` or both. Each of them also serves PLAIN and the SDKs, unless only the other one is enabled. */
+  /**
+   * `SCRAM-SHA-256`, `SCRAM-SHA-512` or both. Either one also works for PLAIN and the SDKs, unless only the other
+   * mechanism is enabled.
+   */
   readonly mechanisms: readonly string[];
 }
 
-/** `admin.users`. The cluster stores only hashes of the passwords. */
+/** Manages users. The cluster stores only password hashes. Available as `admin.users`. */
 export class UserAdmin {
   readonly #call: Call;
   readonly #guard: CallGuard;
@@ -39,7 +42,7 @@ export class UserAdmin {
     );
   }
 
-  /** Creates a user without rights. Rejects if it exists. */
+  /** Creates a user with no permissions. Rejects if the user already exists. */
   create(name: string, password: string, options?: AbortOptions): Promise<void> {
     return this.#guard.run('create', options, () => this.#setPassword(name, password, true));
   }
@@ -49,7 +52,7 @@ export class UserAdmin {
     return this.#guard.run('changePassword', options, () => this.#setPassword(name, password, false));
   }
 
-  /** Deletes a user, and ends its connections and streams. Its ACLs and quotas stay. */
+  /** Deletes a user, and closes the user's connections and streams. The user's ACLs and quotas are kept. */
   delete(name: string, options?: AbortOptions): Promise<void> {
     return this.#guard.run('delete', options, async () => {
       const user = textArgument('the name of a user', name);

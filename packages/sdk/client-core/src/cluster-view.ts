@@ -95,9 +95,9 @@ export function leaderOf(view: ClusterView, topic: string, partition: number): L
 export interface UnreachablePartition {
   readonly topic: string;
   readonly partition: number;
-  /** Its leader when the last request failed. Without a leader: the nodes with a replica. */
+  /** The partition's leader when the last request failed. If it has no leader, the nodes that have a replica. */
   readonly nodeIds: readonly number[];
-  /** How long this has lasted, in milliseconds. */
+  /** How long the partition has been unreachable, in milliseconds. */
   readonly forMs: number;
   readonly reason: string;
 }

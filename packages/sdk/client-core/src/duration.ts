@@ -6,9 +6,11 @@ import { InvalidOptionError } from './errors/errors.ts';
 import { delayMsMax, timerMsMax } from './limits.ts';
 
 /**
- * Milliseconds, or text with a unit such as '30s', '15m' or '7d'. Calls take both. The `…Ms` fields of a type of options have its parameter
- * `Time`, which is `number` by default, because programs compute with them. `QueueOptions<Duration>` allows text.
- * The sizes among the options of a producer or a stream application use `Time` in the same way.
+ * A number of milliseconds, or text with a unit, such as '30s', '15m' or '7d'. Calls accept both forms.
+ *
+ * In an options type, the `…Ms` fields have the type of its `Time` parameter. That is `number` by default, so that you
+ * can calculate with them. To allow text too, write `QueueOptions<Duration>`. The size options of a producer or a
+ * stream application use `Time` in the same way.
  */
 export type Duration = number | string;
 

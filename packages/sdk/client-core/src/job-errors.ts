@@ -4,13 +4,16 @@ import { type Duration, jobMsOf } from './duration.ts';
 import { OttlaClientError } from './errors/client-error.ts';
 import { delayMsMax } from './limits.ts';
 
-/** Thrown by a handler if another attempt would not help. The message goes into the dead letter. */
+/** Throw this from a handler if retrying would not help. The message is stored in the dead-letter record. */
 export class RejectJobError extends PortableError {
   static override readonly ottlaName: string = 'RejectJobError';
   override readonly name: string = 'RejectJobError';
 }
 
-/** Thrown by a handler to get the job again after a delay. That uses no attempt, and is no error for `onError`. */
+/**
+ * Throw this from a handler to run the job again after a delay. It does not use up an attempt, and is not reported to
+ * `onError`.
+ */
 export class RetryLaterError extends PortableError {
   static override readonly ottlaName: string = 'RetryLaterError';
   override readonly name: string = 'RetryLaterError';
@@ -22,11 +25,14 @@ export class RetryLaterError extends PortableError {
   }
 }
 
-/** `result` has no value for the job. */
+/** Thrown by `queue.result` when the job has no result to return. */
 export class JobFailedError extends OttlaClientError<'jobFailed'> {
   static override readonly ottlaName: string = 'JobFailedError';
   override readonly name: string = 'JobFailedError';
-  /** `completed`: the result was too large, or no JSON. `finished`: the queue does not know the outcome. `missing`: there is no such job. */
+  /**
+   * `completed`: the result was too large, or was not JSON. `finished`: the queue does not know the outcome. `missing`:
+   * there is no such job.
+   */
   readonly state: 'failed' | 'cancelled' | 'completed' | 'finished' | 'missing';
 
   constructor(state: JobFailedError['state'], message: string) {

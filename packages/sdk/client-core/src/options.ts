@@ -14,45 +14,52 @@ import { type TlsOptions, tlsClientOf } from './tls-options.ts';
 /** Options of every client. */
 export interface ClientOptions<Time extends Duration = number> {
   /**
-   * The result of `connect`. This object then uses the connections, the login and the options of that client, and closes with it.
-   * Default: it has its own.
+   * A client from `connect`. If set, this object uses that client's connections, login and options, and closes with it.
+   * Default: it opens its own connections.
    */
   readonly client?: SharingClient | undefined;
   /**
-   * Some nodes of the cluster, with the `host:port` of their gRPC listeners: a list, or one string with commas. With nodes of both a
-   * primary and its standby, the client uses the primary and follows a switch. Default: `127.0.0.1:9093`.
+   * The gRPC `host:port` addresses of one or more nodes, as a list or a comma-separated string. If you list nodes of
+   * both a primary cluster and its standby, the client uses the primary, and follows a switchover. Default:
+   * `127.0.0.1:9093`.
    */
   readonly bootstrapServers?: string | readonly string[];
-  /** Encrypts all connections. `true` trusts the CAs of Node. Default: plain text. */
+  /** Encrypts all connections. `true` trusts Node's default CAs. Default: plain text. */
   readonly tls?: boolean | TlsOptions | undefined;
   /** A name for the server's logs. Default: `ottla-client`. */
   readonly clientId?: string;
   /** The login: `{ username, password }`, or `{ token }` with a token or a function that returns one. Default: none. */
   readonly sasl?: SaslOptions | undefined;
-  /** The timeout of one request. Default: 30 000. */
+  /** The timeout for each request. Default: 30 000. */
   readonly requestTimeoutMs?: Time;
   /** The maximum age of the metadata about topics and leaders. Default: 300 000. */
   readonly metadataMaxAgeMs?: Time;
-  /** The pause before the first retry. Default: 100. */
+  /** The delay before the first retry. Default: 100. */
   readonly retryBackoffMs?: Time;
-  /** The longest pause between retries. Default: 1 000. */
+  /** The maximum delay between retries. Default: 1 000. */
   readonly retryBackoffMaxMs?: Time;
   /** Receives the client's log events. Default: warnings and errors are printed on standard error. */
   readonly logger?: Logger;
   /**
-   * The module `@opentelemetry/api`. With it, producers, consumers, queues and streams make spans, and pass their context on in the
-   * headers of records. Default: no traces.
+   * The `@opentelemetry/api` module. If set, producers, consumers, queues and streams create spans, and propagate the
+   * trace context in record headers. Default: no tracing.
    */
   readonly openTelemetry?: OpenTelemetryApi | undefined;
-  /** The ports of the client. Default: the real ones. */
+  /** The clock, network and other system services that the client uses. Default: the real ones. */
   readonly platform?: ClientPlatform;
 }
 
-/** The limits that the errors of a write advise to raise. Those of `connect` are defaults for all parts that write. */
+/**
+ * Size limits for writes. An error tells you which one to raise. The limits that you pass to `connect` are the defaults
+ * for everything that writes through that client.
+ */
 export interface WriteLimits {
   /** The maximum size of a record or job, and of a request, in bytes or as text such as '6MB'. The topic's `max.message.bytes` applies too. Default: 1 048 576. */
   readonly maxRequestSize?: number | string | undefined;
-  /** The maximum size of the records or jobs of one part that wait or are in flight, in bytes or as text such as '64MB'. Default: 33 554 432. */
+  /**
+   * The maximum total size of the records or jobs that one producer, queue or other writer has buffered or in flight,
+   * in bytes or as text such as '64MB'. Default: 33 554 432.
+   */
   readonly bufferMemory?: number | string | undefined;
 }
 

@@ -1,9 +1,12 @@
 /** What producers and queues need from the outbox of their client. Its code is in `@ottla/client`, which loads it at its first use. */
 import { InvalidOptionError, InvalidStateError } from './errors/errors.ts';
 
-/** The option of the calls that can join a transaction of PostgreSQL. */
+/** The option for calls that can join a PostgreSQL transaction. */
 export interface InDatabase {
-  /** An open transaction of `pg`, Drizzle, Kysely or Prisma. The write takes effect only if that commits. Needs `client.outbox`. */
+  /**
+   * An open `pg`, Drizzle, Kysely or Prisma transaction. The write takes effect only if it commits. Requires
+   * `client.outbox`.
+   */
   readonly db: object;
 }
 

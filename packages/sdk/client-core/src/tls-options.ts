@@ -6,19 +6,22 @@ import { InvalidOptionError } from './errors/errors.ts';
 
 type PemText = string | Uint8Array;
 
-/** Certificates and keys are in PEM. Files are read again for each new connection, so they can be replaced. */
+/**
+ * TLS settings. Certificates and keys are in PEM format. Files are read again for each new connection, so you can
+ * replace them without a restart.
+ */
 export interface TlsOptions {
-  /** The certificates of the CAs to trust. Default: those of Node. */
+  /** The certificates of the CAs to trust. Default: Node's default CAs. */
   readonly ca?: PemText | readonly PemText[] | undefined;
-  /** The path of a file with `ca`. */
+  /** Like `ca`, but the path of a file. */
   readonly caFile?: string | undefined;
   /** The client's certificate, for a listener with `ssl.client.auth`. It may contain the key too. */
   readonly cert?: PemText | undefined;
-  /** The path of a file with `cert`. */
+  /** Like `cert`, but the path of a file. */
   readonly certFile?: string | undefined;
   /** The private key of the client's certificate. */
   readonly key?: PemText | undefined;
-  /** The path of a file with `key`. */
+  /** Like `key`, but the path of a file. */
   readonly keyFile?: string | undefined;
   /** The password of an encrypted key. */
   readonly passphrase?: string | undefined;

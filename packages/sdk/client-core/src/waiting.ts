@@ -3,9 +3,12 @@ import { onAbort, type Timers } from '@ottla/base';
 import { shown } from './arguments.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 
-/** The option of a call that waits. */
+/** The option for cancelling a call. */
 export interface AbortOptions {
-  /** Ends the wait: the call rejects with the reason of the signal. A write that has begun may still take effect. */
+  /**
+   * Cancels the call, which then rejects with the signal's reason. A write that has already started may still take
+   * effect.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -31,9 +31,10 @@ import type { Outbox } from './outbox/outbox.ts';
 import { Resources } from './resources.ts';
 
 /**
- * The result of `connect`. Its parts share connections, metadata and login. Each call makes a new part, so keep the part.
+ * The client that `connect` returns. The producers, consumers, queues and other objects that it creates share its
+ * connections, metadata and login. Each call creates a new object, so create it once and reuse it.
  *
- * open → closing → closed.
+ * States: open → closing → closed.
  */
 export class Client implements SharingClient {
   readonly [Symbol.toStringTag] = 'OttlaClient' as const;
@@ -45,7 +46,10 @@ export class Client implements SharingClient {
   #hasOutbox = false;
   #closing: Promise<void> | undefined;
 
-  /** Unlike `connect`, this reads no variable or profile, and contacts no node. Throws an `InvalidOptionError`. */
+  /**
+   * Creates a client. Unlike `connect`, this does not read environment variables or a profile, and does not contact a
+   * node. Throws an `InvalidOptionError` if an option is invalid.
+   */
   constructor(options: NewClientOptions = {}) {
     this.#resources = new Resources(options);
     if (this.#resources.settings.shared !== undefined)
@@ -58,7 +62,7 @@ export class Client implements SharingClient {
   }
 
   /**
-   * Makes a producer.
+   * Creates a producer.
    *
    * @example
    * const producer = await client.producer({ compressionType: 'lz4' });
@@ -72,7 +76,7 @@ export class Client implements SharingClient {
   }
 
   /**
-   * Makes a consumer.
+   * Creates a consumer.
    *
    * @example
    * const consumer = await client.consumer({ groupId: 'shipping' });
@@ -87,7 +91,7 @@ export class Client implements SharingClient {
   }
 
   /**
-   * Makes a queue of jobs, from a name or a typed topic.
+   * Creates a job queue from a topic name or a typed topic.
    *
    * @example
    * const emails = await client.queue<{ to: string }>('emails', { attempts: 3 });
@@ -102,7 +106,7 @@ export class Client implements SharingClient {
   }
 
   /**
-   * Makes a part that reads and appends the records of single keys.
+   * Creates a `KeyedTopic`, which reads and appends the records of individual keys.
    *
    * @example
    * const ledger = await client.keyedTopic<number>('ledger');
@@ -116,21 +120,22 @@ export class Client implements SharingClient {
     return new KeyedTopic(topic, this.#forPart(options));
   }
 
-  /** Makes a part that manages topics, groups, users and nodes. */
+  /** Creates an admin client, which manages topics, groups, users and nodes. */
   async admin(options: PartOptions<ClientOptions<Duration>> = {}): Promise<Admin> {
     const { Admin } = await load.admin();
     return new Admin(this.#forPart(options));
   }
 
-  /** Makes a part for keys, locks and elections. */
+  /** Creates a client for coordination keys, locks and elections. */
   async coordination(options: PartOptions<ClientOptions<Duration>> = {}): Promise<Coordination> {
     const { Coordination } = await load.coordination();
     return new Coordination(this.#forPart(options));
   }
 
   /**
-   * Lets the queues and producers of this client join a transaction of PostgreSQL, with the option `db`. It creates a table for
-   * their rows, and starts the relay that publishes them. A client has one outbox.
+   * Sets up a transactional outbox, so that this client's queues and producers can join a PostgreSQL transaction
+   * through the `db` option. It creates the outbox table, and starts the relay that publishes its rows. A client can
+   * have only one outbox.
    *
    * @example
    * await client.outbox({ pool });
@@ -157,8 +162,9 @@ export class Client implements SharingClient {
   }
 
   /**
-   * Commits the records, events and jobs of `work` together, or none if it throws. Many calls can run at once. `work` runs again if
-   * another transaction held one of its keys, so it must have no other effects.
+   * Commits the records, events and jobs that `work` writes in one transaction. If `work` throws, nothing is committed.
+   * Many calls can run at once. `work` runs again if another transaction held one of its keys, so it must have no other
+   * side effects.
    *
    * @example
    * const receipts = await client.queue<string>('receipts');
@@ -177,7 +183,8 @@ export class Client implements SharingClient {
   }
 
   /**
-   * Gets a token with which a web page follows one key, or the keys with a prefix. The client must have the right to read the topic.
+   * Gets a token that lets a web page follow one key, or all keys with a given prefix. The client needs the `read`
+   * permission on the topic.
    *
    * @example
    * const { token } = await client.keyToken('ledger', { key: 'ada', expiresIn: '10m' });
@@ -187,12 +194,18 @@ export class Client implements SharingClient {
     return abortable(signal, () => this.#tokens.issue(topic, options));
   }
 
-  /** The HTTP addresses of the cluster, as `followKey` takes them. Throws an `InvalidOptionError` if they are not known. */
+  /**
+   * Returns the cluster's HTTP addresses, in the form that `followKey` expects. Throws an `InvalidOptionError` if they
+   * are not known.
+   */
   httpUrls(): readonly string[] {
     return this.#resources.httpUrls();
   }
 
-  /** Resolves when a node has responded and accepted the login. It needs no rights, so it suits a readiness probe. */
+  /**
+   * Resolves when a node has responded and accepted the login. It needs no permissions, so you can use it in a
+   * readiness probe.
+   */
   async ping(options: AbortOptions = {}): Promise<void> {
     checkCallOptions(this.#resources.platform.logger, options, {
       event: newClientOptionNames.event,
@@ -204,8 +217,9 @@ export class Client implements SharingClient {
   }
 
   /**
-   * Closes all parts: first streams, consumers and workers, then transactions, then queues and producers, and last admin and
-   * coordination. So running handlers can still write; do not await this in one. Default timeout: 30 seconds.
+   * Closes everything that this client created: first streams, consumers and workers, then transactions, then queues
+   * and producers, and finally admin and coordination clients. This order lets running handlers finish their writes. Do
+   * not await this call inside a handler. Default timeout: 30 seconds.
    */
   async close(timeout: Duration = closeMsDefault): Promise<void> {
     const timeoutMs = timeoutArgument('timeout', timeout);

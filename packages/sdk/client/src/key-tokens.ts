@@ -26,18 +26,21 @@ import type { Resources } from './resources.ts';
 export interface KeyTokenOptions {
   /** The key that the page may follow. */
   readonly key?: string | Uint8Array;
-  /** In place of `key`: all keys that begin with it. End it with a separator, because `user-1` also opens `user-12`. */
+  /**
+   * Use instead of `key` to allow all keys that start with this prefix. End it with a separator, because `user-1` also
+   * matches `user-12`.
+   */
   readonly prefix?: string | Uint8Array;
-  /** At most `'24h'`. Default: `'15m'`. */
+  /** How long the token is valid, at most `'24h'`. Default: `'15m'`. */
   readonly expiresIn?: Duration;
-  /** Ends the wait. */
+  /** Cancels the call. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface KeyToken {
-  /** For the option `token` of `followKey`. */
+  /** The token that the `token` option of `followKey` should return. */
   readonly token: string;
-  /** Milliseconds since 1970. */
+  /** When the token expires, in milliseconds since 1970. */
   readonly expiresAtMs: number;
 }
 

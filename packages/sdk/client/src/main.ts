@@ -22,8 +22,9 @@ import { loadAll } from './modules.ts';
 import { type ConnectOptions, connectOptionNames, type NewClientOptions, newClientOptionNames } from './options.ts';
 
 /**
- * Connects to a cluster. Address, TLS and login come from the options, or else from the `OTTLA_*` variables and the profile of the
- * command `ottla`. Rejects with an `OttlaClientError` if no node responds, or if the login is refused.
+ * Connects to a cluster. The address, TLS settings and login come from the options, or else from the `OTTLA_*`
+ * environment variables and the profile that the `ottla` command uses. Rejects with an `OttlaClientError` if no node
+ * responds, or if the login is rejected.
  *
  * @example
  * await using client = await connect();

@@ -13,29 +13,43 @@ import {
 } from '@ottla/client-core';
 import type { TransactionPoolOptions } from '@ottla/producer';
 
-/** The options of a part, without those that all parts share. */
+/**
+ * The options of a producer, consumer or other object that a client creates, without those that it shares with the
+ * client.
+ */
 export type PartOptions<Options> = Omit<Options, 'client' | 'bootstrapServers' | 'tls' | 'sasl' | 'platform'>;
 
-/** The common options and the limits in it are defaults for all parts. */
+/**
+ * The options of `new Client`. The common options and write limits are the defaults for everything that the client
+ * creates.
+ */
 export interface NewClientOptions extends Omit<ClientOptions<Duration>, 'client'>, WriteLimits {
   /**
-   * The HTTP addresses of some nodes, for `keyToken` and the schema registry: a list, or one string with commas. Default: port 9095 of
-   * the bootstrap servers that have port 9093.
+   * The HTTP addresses of one or more nodes, for `keyToken` and the schema registry, as a list or a comma-separated
+   * string. Default: port 9095 on each bootstrap server whose port is 9093.
    */
   readonly httpUrl?: string | readonly string[] | undefined;
   /** The options of the producers behind `transaction`, such as `transactionalIdPrefix` and `concurrency`. */
   readonly transactions?: PartOptions<TransactionPoolOptions>;
 }
 
-/** An option has priority over its variable, and a variable over the profile. */
+/**
+ * The options of `connect`. An option overrides its environment variable, and an environment variable overrides the
+ * profile.
+ */
 export interface ConnectOptions extends NewClientOptions {
-  /** The path of a profile, as `ottla security init` writes it. Default: `OTTLA_PROFILE`, or none. */
+  /**
+   * The path of a profile file, such as the one that `ottla security init` writes. Default: `OTTLA_PROFILE`, or none.
+   */
   readonly profile?: string | undefined;
-  /** The source of the `OTTLA_*` variables. `{}` ignores them. Default: `process.env`. */
+  /** Where to read the `OTTLA_*` variables from. Pass `{}` to ignore them. Default: `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>>;
-  /** True: contacts no node before a part needs one, so that a service can start while the cluster is down. Default: false. */
+  /**
+   * If true, the client does not contact a node until it needs one, so your service can start while the cluster is
+   * down. Default: false.
+   */
   readonly lazy?: boolean;
-  /** Ends the wait for the first response. */
+  /** Cancels the wait for the cluster's first response. */
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -3,7 +3,10 @@
 import { formatDecimal, fromTwosComplement, parseDecimal, rescaled, toTwosComplement } from '@ottla/base';
 import { DataError } from './errors.ts';
 
-/** Throws a `DataError` if the text is no plain decimal number, or if digits would be lost. */
+/**
+ * Encodes a decimal as bytes. Throws a `DataError` if the text is not a plain decimal number, or if digits would be
+ * lost.
+ */
 export function decimalToBytes(text: string, scale: number): Uint8Array {
   const decimal = parseDecimal(text, 'plain');
   if (decimal === undefined) throw new DataError('A decimal must be digits with an optional sign and point.');

@@ -7,7 +7,7 @@ import { isError, OttlaError } from '@ottla/base';
 /** The same call may succeed later. The worker repeats `poll`, `put`, `flush` or a conversion without a restart. */
 export class RetriableError extends OttlaError<'CONNECT_RETRIABLE'> {
   static override readonly ottlaName: string = 'RetriableError';
-  /** The least pause before the next attempt. */
+  /** The minimum delay before the next attempt. */
   readonly retryAfterMs: number | undefined;
 
   constructor(message: string, options: { readonly cause?: unknown; readonly retryAfterMs?: number | undefined } = {}) {
@@ -25,7 +25,9 @@ export class DataError extends OttlaError<'CONNECT_DATA'> {
   }
 }
 
-/** A person must change a setting of the connector or of the other system. `ottla connect run` ends with the message. */
+/**
+ * The user must change a setting of the connector or the external system. `ottla connect run` exits with this message.
+ */
 export class ConnectConfigError extends OttlaError<'CONNECT_CONFIG'> {
   static override readonly ottlaName: string = 'ConnectConfigError';
 

@@ -3,7 +3,10 @@
 /** The longest delay of one timer in Node. Longer delays end after this time. */
 export const timerMsMax = 2_147_483_647;
 
-/** The records in one `put`, unless the sink asks for another number. More records make more calls. */
+/**
+ * The maximum number of records in one `put`, unless the sink sets another limit. Additional records are passed in
+ * later calls.
+ */
 export const sinkBatchRecordsDefault = 2_000;
 
 /** The time that a harness waits for a condition. It then throws. */

@@ -13,7 +13,7 @@ export interface ContextOptions {
   readonly signal?: AbortSignal | undefined;
   /** Default: no log. */
   readonly logger?: Logger | undefined;
-  /** The allowed directories. Relative paths begin at the first. Default: none. */
+  /** The allowed directories. Relative paths are resolved from the first one. Default: none. */
   readonly directories?: readonly string[] | undefined;
   /** Called with all current warnings when they change. */
   readonly warned?: ((warnings: readonly string[]) => void) | undefined;
@@ -51,7 +51,10 @@ type Warn = NonNullable<PluginContext['warn']>;
 /** For contexts without `warn`. */
 const loggedWarnings = new WeakMap<Logger, Warn>();
 
-/** Calls `context.warn`. With a context that lacks it, the message is only logged, once. The result takes the warning back. */
+/**
+ * Calls `context.warn`, or just logs the message once if the context has no such method. Call the returned function to
+ * clear the warning.
+ */
 export function warn(context: PluginContext, message: string): () => void {
   if (context.warn !== undefined) return context.warn(message);
   const logged = loggedWarnings.get(context.logger) ?? warningsIn(context.logger, undefined);

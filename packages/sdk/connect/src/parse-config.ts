@@ -6,11 +6,14 @@ import type { ConfigOf, ConfigProblem, Configurable, RawConfig, Setting, Setting
 export interface ParseOptions {
   /** Makes a path absolute, and throws if it is not allowed. Default: paths stay as they are. */
   readonly resolvePath?: (path: string) => string;
-  /** Precedes the keys in problems, for example `transforms.unwrap.`. */
+  /** A prefix for the keys in reported problems, for example `transforms.unwrap.`. */
   readonly prefix?: string;
 }
 
-/** `config` is complete only if there are no problems. An empty text is the same as a missing key, except for a `string`. */
+/**
+ * Parses a raw config. `config` is complete only if there are no problems. An empty string is the same as a missing
+ * key, except for a `string`.
+ */
 export function parseConfig<Declared extends Settings>(
   plugin: Configurable<Declared>,
   raw: RawConfig,

@@ -30,7 +30,7 @@ export interface PluginBase<Declared extends Settings> extends Configurable<Decl
 export interface PluginContext {
   /** The name of the connector. */
   readonly connector: string;
-  /** Aborts when the task must stop. Calls that wait must then return or throw. */
+  /** Aborted when the task must stop. Calls that wait must then return or throw. */
   readonly signal: AbortSignal;
   /** Writes events to the worker's log. */
   readonly logger: Logger;
@@ -39,8 +39,9 @@ export interface PluginContext {
   /** Runs a function after a delay, or in a later turn of the event loop. */
   readonly timers: Timers;
   /**
-   * Names something that the connector cannot carry, once in the log, and in the task's status until the result is called or the
-   * task starts again. A context that a program has made itself may lack it; the function `warn` works with every context.
+   * Reports unsupported data. The message is logged once, and stays in the task's status until you call the returned
+   * function or the task restarts. A context that you create yourself may not have this method; the `warn` function
+   * works with every context.
    */
   warn?(message: string): () => void;
   /** Resolves after the delay, or at once when `signal` aborts. */
@@ -63,7 +64,10 @@ export interface Finding {
 }
 
 export interface CheckContext extends PluginContext {
-  /** Set if the check precedes a start, and the user has not asked for it. It must then write nothing, not even a test object. */
+  /**
+   * Set if the check runs automatically before a start, rather than at the user's request. It must then write nothing,
+   * not even a test object.
+   */
   readonly isStart?: boolean;
   /** The committed positions of a source. */
   storedPositions?(): Promise<readonly SourcePosition[]>;
@@ -72,20 +76,25 @@ export interface CheckContext extends PluginContext {
 export interface ConnectorBase<Declared extends Settings> extends PluginBase<Declared> {
   /** The number of tasks, from 1 to `tasksMax`. Default: 1 for a source, `tasksMax` for a sink. */
   taskCount?(config: ConfigOf<Declared>, tasksMax: number): number;
-  /** Tests the connection and the settings of the other system, and leaves it as it was. A thrown error is a finding. */
+  /**
+   * Tests the connection and the settings of the external system, and leaves it unchanged. A thrown error is reported
+   * as a finding.
+   */
   check?(config: ConfigOf<Declared>, context: CheckContext): Promise<readonly Finding[]>;
 }
 
 export interface SourceConnector<Declared extends Settings = Settings> extends ConnectorBase<Declared> {
   /** Tells the kinds of plug-ins apart. `defineSource` sets it. */
   readonly kind: 'source';
-  /** Whether its tasks serve `SourceContext.snapshotRequests`. */
+  /** Whether its tasks handle `SourceContext.snapshotRequests`. */
   readonly takesSnapshots?: boolean;
-  /** If it throws, it must have released what it opened. */
+  /** Starts a task. If it throws, it must first release anything that it opened. */
   start(config: ConfigOf<Declared>, context: SourceContext): Awaitable<SourceTask>;
-  /** For `ottla connect verify`: a task that returns all present rows as records, is then done, and changes nothing. */
+  /**
+   * For `ottla connect verify`: a task that returns all current rows as records, then finishes, and changes nothing.
+   */
   scan?(config: ConfigOf<Declared>, context: SourceContext): Awaitable<SourceTask>;
-  /** Called before a user changes or deletes positions of the stopped connector. Throws to refuse. */
+  /** Called before a user changes or deletes positions of the stopped connector. Throw to reject the change. */
   alterOffsets?(
     config: ConfigOf<Declared>,
     changes: readonly SourcePosition[],
@@ -104,19 +113,20 @@ export interface SourceContext extends TaskContext {
    */
   reject(record: ConnectRecord, error: unknown): void;
   /**
-   * The committed records of the topic that a record like this one goes to, with keys that fit its `keySchema`. A record of another
-   * writer has the value null. Throws a `DataError` if the topic has records, and transforms or converters hide their keys.
-   * With `withFormerKeys`, it also returns the records from before the table got another key, instead of throwing.
+   * The committed records of the topic that a record like this one goes to, with keys that fit its `keySchema`. A
+   * record from another writer has the value null. Throws a `DataError` if the topic has records, and transforms or
+   * converters hide their keys. With `withFormerKeys`, it also returns the records from before the table changed its
+   * key, instead of throwing.
    */
   published?(
     sample: ConnectRecord,
     options?: { readonly withFormerKeys?: boolean },
   ): AsyncIterable<readonly PublishedRecord[]>;
-  /** The present end of the topic that a record like this one goes to. Undefined if that topic does not exist. */
+  /** The current end of the topic that a record like this one goes to. Undefined if that topic does not exist. */
   endOf?(sample: ConnectRecord): Promise<CopyStart | undefined>;
   /** The other connectors that have declared to write the topic of a record like this one, each as `GROUP/NAME`. */
   otherWriters?(sample: ConnectRecord): Promise<readonly string[]>;
-  /** Whether the transform `outbox` turns the rows into events, which must not be published again unasked. */
+  /** Whether the `outbox` transform turns the rows into events, which must not be republished unless the user asks. */
   readonly isOutbox?: boolean;
   /**
    * For a connector with `takesSnapshots`: the last request of `ottla connect snapshot` for each table. The task answers with the
@@ -129,12 +139,15 @@ export interface SourceContext extends TaskContext {
 export interface PublishedRecord extends Pick<ConnectRecord, 'key' | 'keySchema' | 'value'> {
   /** Identifies the writer of a change event that has another `source.name` or `source.db`. */
   readonly otherSource?: string | undefined;
-  /** Whether the key has other fields than that of the sample, a number or bytes where that has text, or text where that has bytes. */
+  /**
+   * Whether the key's shape differs from the sample's: it has different fields, a number or bytes instead of text, or
+   * text instead of bytes.
+   */
   readonly hasFormerKey?: boolean;
 }
 
 export interface SnapshotProgress {
-  /** That of the request. */
+  /** The id of the snapshot request. */
   readonly id: string;
   readonly state: 'deleting' | 'copying' | 'done' | 'refused';
   readonly copied: number;
@@ -152,8 +165,9 @@ export interface SourceTask {
   /** The topics that earlier tasks may have written, by their names before the transforms. The worker watches them while they are idle too. */
   topics?(): readonly string[];
   /**
-   * For a source that can publish its data again. The topic, named as before the transforms, lacks records: it was deleted or `replaced`, or
-   * it is compacted and cannot take `keyless` ones. Called between two polls; the result is committed with the last batch.
+   * For a source that can publish its data again. Called when a topic is missing records, because it was deleted or
+   * `replaced`, or because it is compacted and cannot accept `keyless` records. `topic` is the name before the
+   * transforms. It is called between two polls, and the result is committed with the last batch.
    */
   topicLacksRecords?(topic: string, cause: 'replaced' | 'keyless'): readonly SourcePosition[];
   /** Releases everything. It is called once, after `signal` aborted; a `poll` may still be waiting. */
@@ -166,24 +180,30 @@ export interface SourceBatch {
   readonly records: readonly ConnectRecord[];
   /** The positions after these records. A batch without records may have them too. */
   readonly positions?: readonly SourcePosition[] | undefined;
-  /** Called after the commit, in the order of the batches, possibly during a `poll`. A crash may omit it. */
+  /**
+   * Called after the commit, in the order of the batches, possibly during a `poll`. After a crash, it may never be
+   * called.
+   */
   readonly committed?: (() => Awaitable<void>) | undefined;
-  /** The task cannot resume after this batch. It is committed with the next one, if the transaction is younger than 45 seconds. */
+  /**
+   * Set this if the task cannot resume after this batch. The batch is then committed with the next one, if the
+   * transaction is younger than 45 seconds.
+   */
   readonly continues?: boolean | undefined;
-  /** The source has no more data, ever. `ottla connect run` ends when all its tasks have said so. */
+  /** Set this if the source will never have more data. `ottla connect run` exits when all its tasks are done. */
   readonly done?: boolean | undefined;
 }
 
 export interface SinkConnector<Declared extends Settings = Settings> extends ConnectorBase<Declared> {
   /** Tells the kinds of plug-ins apart. `defineSink` sets it. */
   readonly kind: 'sink';
-  /** If it throws, it must have released what it opened. */
+  /** Starts a task. If it throws, it must first release anything that it opened. */
   start(config: ConfigOf<Declared>, context: SinkContext): Awaitable<SinkTask>;
   /** For `ottla connect verify`. It changes nothing. */
   compare?(config: ConfigOf<Declared>, context: PluginContext): Promise<SinkComparison>;
   /**
-   * For `ottla connect rebuild`: empties the table of a topic, and stores the offsets from which it is filled again. Resolves with a
-   * sentence for each change. Throws a `ConnectConfigError` to refuse.
+   * For `ottla connect rebuild`: empties the table of a topic, and stores the offsets from which it is filled again.
+   * Resolves with a sentence for each change. Throw a `ConnectConfigError` to reject the rebuild.
    */
   rebuild?(
     config: ConfigOf<Declared>,
@@ -200,9 +220,9 @@ export interface SinkConnector<Declared extends Settings = Settings> extends Con
 
 /** A row in a form that is equal for equal values. */
 export interface ComparedRow {
-  /** Of its table or topic. */
+  /** The name of the row's table or topic. */
   readonly name: string;
-  /** As it is shown to the user. Undefined stands for all rows, which a `TRUNCATE` has deleted. */
+  /** The row's key, as it is shown to the user. Undefined stands for all rows, which a `TRUNCATE` has deleted. */
   readonly key?: string;
   /** Null for a deleted row. */
   readonly values: readonly (readonly [column: string, text: string | null])[] | null;
@@ -213,38 +233,44 @@ export interface ComparedRow {
 export interface SinkComparison {
   /** The row that the record leaves behind. Undefined if it changes nothing. Throws a `DataError` for a bad record. */
   rowOf(record: SinkRecord): Promise<ComparedRow | undefined>;
-  /** The rows of the tables that the records so far have named. */
+  /** Yields the rows of all tables that the records so far refer to. */
   scan(): AsyncIterable<readonly ComparedRow[]>;
   close(): Promise<void>;
 }
 
-/** What the offsets of a sink belong to. Names are not enough: other clusters and later topics have the same ones. */
+/**
+ * Identifies what a sink's offsets belong to. Names are not enough, because other clusters and recreated topics can
+ * have the same names.
+ */
 export interface OffsetScope {
   /** The id of the cluster and the consumer group of the connector. */
   readonly reader: string;
-  /** The id of the topic's life. A topic that is restored, or deleted and created again, has another one. */
+  /** The id of the topic's incarnation. It changes when the topic is restored, or deleted and recreated. */
   topicIdOf(topic: string): Promise<string>;
-  /** That life, with the offsets that it shares with earlier ones. */
+  /** The topic's incarnation, with the offsets that it shares with earlier ones. */
   lifeOf?(topic: string): Promise<TopicLife>;
 }
 
 export interface SinkContext extends TaskContext, OffsetScope {
   /**
-   * Reports a record that the other system refuses. With `errors.tolerance: all` it resolves when the record is in the
-   * dead-letter topic, if there is one. Otherwise it rejects, and the task must let that error pass.
+   * Reports a record that the external system rejects. With `errors.tolerance: all` it resolves when the record is in
+   * the dead-letter topic, if there is one. Otherwise it rejects, and the task must let that error propagate.
    */
   reject(record: SinkRecord, error: unknown): Promise<void>;
   /** The bytes that the task may keep between its calls. It is a share of the worker's budget, and changes when tasks start or stop. */
   bufferBytesMax?(): number;
-  /** The present number of partitions of a topic, including those of other tasks. */
+  /** The current number of partitions of a topic, including those of other tasks. */
   partitionCountOf?(topic: string): Promise<number>;
-  /** For advice: the command that rebuilds the table of a topic. Undefined if the connector has no `rebuild`. */
+  /**
+   * The command that rebuilds a topic's table, for use in messages to the user. Undefined if the connector has no
+   * `rebuild`.
+   */
   rebuildCommandOf?(topic: string): string | undefined;
 }
 
 /** The worker never makes two of these calls at once, except `stop`. All offsets are those of the next record to read. */
 export interface SinkTask {
-  /** The most records in one `put`. Default: 2,000. */
+  /** The maximum number of records in one `put`. Default: 2,000. */
   readonly batchRecordsMax?: number;
   /**
    * Set it if the last record of a key wins. The worker then merges the partitions of each topic by timestamp, so that a key keeps its order
@@ -255,19 +281,23 @@ export interface SinkTask {
   readonly needsWholeTopics?: boolean;
   /** Partitions were assigned. A sink that stores offsets returns them; other partitions start at the group's offsets. */
   open?(partitions: readonly TopicPartition[]): Awaitable<readonly PartitionOffset[] | void>;
-  /** For a sink that stores offsets: those from earlier lives, of partitions for which `open` has returned none. */
+  /**
+   * For a sink that stores offsets: returns the offsets from earlier incarnations of a topic, for partitions for which
+   * `open` returned none.
+   */
   earlierOffsets?(partitions: readonly TopicPartition[]): Awaitable<readonly EarlierOffset[]>;
-  /** Writes or buffers records, which are in order within each partition. No more are read than fit into a few batches. */
+  /** Writes or buffers records, which are in order within each partition. The worker reads only a few batches ahead. */
   put(records: readonly SinkRecord[]): Awaitable<void>;
   /**
-   * Called about once a second, also without new records, with the offsets after all records so far. Returns the offsets
-   * that may be committed; nothing means all. With `closing`, partitions are about to be revoked or the task stops.
-   * Without this method, records count as stored when `put` resolves.
+   * Called about once a second, also without new records, with the offsets after all records so far. Returns the
+   * offsets that may be committed; if it returns nothing, all may be committed. With `closing`, partitions are about to
+   * be revoked or the task stops. Without this method, records count as stored when `put` resolves.
    */
   flush?(offsets: readonly PartitionOffset[], closing: boolean): Awaitable<readonly PartitionOffset[] | void>;
   /**
-   * For a sink that goes on while it cannot write one topic, and drops the records of that topic. Called after each `flush`; returns the first
-   * dropped offset of each partition since the last call. The worker pauses those topics, and then reads them again from there.
+   * For a sink that continues while it cannot write one topic, and drops the records of that topic. Called after each
+   * `flush`; returns the first dropped offset of each partition since the last call. The worker pauses those topics,
+   * and then reads them again from there.
    */
   takePostponed?(): readonly PartitionOffset[];
   /** Partitions were revoked or lost. Drop their buffered records; the next owner reads them again. */
@@ -296,7 +326,7 @@ export interface SchemaAndValue {
 
 /**
  * Return a promise only if a schema must be fetched or registered, and cache it: the worker waits only then. An error
- * concerns the one record, unless it is a `RetriableError` or a `ConnectConfigError`.
+ * affects only that record, unless it is a `RetriableError` or a `ConnectConfigError`.
  */
 export interface Converter {
   /** `value` is null for a missing key and for a tombstone. A string result is sent as UTF-8. */
@@ -312,7 +342,9 @@ export interface Converter {
   ): Awaitable<SchemaAndValue>;
 }
 
-/** Returns the record, a changed copy (`{ ...record, topic }`), or null to drop it. An error concerns the one record. */
+/**
+ * Returns the record, a changed copy (`{ ...record, topic }`), or null to drop it. An error affects only that record.
+ */
 export type Transform = (record: ConnectRecord) => ConnectRecord | null;
 
 export interface TransformPlugin<Declared extends Settings = Settings> extends PluginBase<Declared> {
@@ -329,7 +361,10 @@ export interface PredicatePlugin<Declared extends Settings = Settings> extends P
 
 export type Plugin = SourceConnector | SinkConnector | ConverterPlugin | TransformPlugin | PredicatePlugin;
 
-/** These functions infer the type of `config` from the settings. Their results fit into one list of plug-ins. */
+/**
+ * Defines a source connector, and infers the type of its config. The results of all `define…` functions fit into one
+ * list of plug-ins.
+ */
 export function defineSource<const Declared extends Settings>(
   plugin: Omit<SourceConnector<Declared>, 'kind'>,
 ): SourceConnector {

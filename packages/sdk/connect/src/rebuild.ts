@@ -4,7 +4,7 @@ import type { PartitionOffset, SinkRecord } from './record.ts';
 /** Where a copy of a table begins in its topic. */
 export type CopyStart = {
   readonly topic: string;
-  /** The life of the topic to which the offsets belong. */
+  /** The incarnation of the topic to which the offsets belong. */
   readonly lifeId: string;
   /** By partition. */
   readonly offsets: readonly number[];

@@ -17,7 +17,10 @@ export interface ConnectRecord {
   readonly key?: unknown;
   /** The type of the key. Undefined: it has no schema. */
   readonly keySchema?: Schema | undefined;
-  /** For a source's record without a key: the key that it gets if its topic is compacted, and would refuse it. */
+  /**
+   * For a source record without a key: the key to use if its topic is compacted, because such a topic rejects records
+   * without a key.
+   */
   readonly compactionKey?: { readonly key: unknown; readonly keySchema: Schema | undefined } | undefined;
   /** Null: a tombstone. */
   readonly value: unknown;
@@ -39,7 +42,7 @@ export interface PartitionOffset extends TopicPartition {
 }
 
 export interface SinkRecord extends ConnectRecord {
-  /** The place of the record in the log. Transforms may change `topic` and `partition`, but not this. */
+  /** The position of the record in the log. Transforms may change `topic` and `partition`, but not this. */
   readonly origin: PartitionOffset;
 }
 
@@ -55,7 +58,7 @@ export interface SourcePosition {
   readonly offset: JsonObject | null;
 }
 
-/** A text that is equal for equal source partitions, whatever the order of their fields. */
+/** Returns a string that is the same for equal source partitions, regardless of the order of their fields. */
 export function sourcePartitionKey(partition: JsonObject): string {
   return JSON.stringify(partition, (_name, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -64,7 +67,7 @@ export function sourcePartitionKey(partition: JsonObject): string {
   );
 }
 
-/** Whether a key that was read back is from before its table got another one. See `PublishedRecord.hasFormerKey`. */
+/** Whether a key that was read back was written before its table's key changed. See `PublishedRecord.hasFormerKey`. */
 export function isFormerKey(key: unknown, present: Schema | undefined, stored?: Schema): boolean {
   if (typeof key !== 'object' || key === null || ArrayBuffer.isView(key) || present?.type !== 'struct') return false;
   const parts = new Map<string, unknown>(Object.entries(key));

@@ -2,8 +2,8 @@
 
 /**
  * `password` is a string that appears in no response or log. `path` becomes an absolute path in an allowed directory.
- * `duration` is milliseconds or `30s`, `size` is bytes or `8MiB`. `list` has commas. A `map` named `a` collects all keys
- * `a.NAME`.
+ * `duration` is milliseconds or `30s`, `size` is bytes or `8MiB`. `list` is comma-separated. A `map` named `a` collects
+ * all keys `a.NAME`.
  */
 export type SettingType =
   | 'string'
@@ -26,11 +26,11 @@ export interface Setting {
   readonly doc: string;
   /** Without a default and without `required`, the value may be undefined. A `list` or `map` is then empty. */
   readonly default?: string | number | boolean | readonly string[];
-  /** Whether a config without this key is refused. Default: false. */
+  /** Whether a config without this key is rejected. Default: false. */
   readonly required?: boolean;
   /** Other keys with the same meaning. */
   readonly aliases?: readonly string[];
-  /** The words of an `enum` or a `list`. Case is ignored. */
+  /** The allowed values of an `enum` or a `list`. Case is ignored. */
   readonly allowed?: readonly string[];
   /** The smallest allowed value of a number, a duration in milliseconds or a size in bytes. */
   readonly min?: number;
@@ -38,7 +38,7 @@ export interface Setting {
   readonly max?: number;
   /** Treats another type like a `password`, for example a `map` of HTTP headers. A password in a URL is always masked. */
   readonly secret?: boolean;
-  /** Masks everything after the host of a URL, because web hooks have their keys there. */
+  /** Masks everything after the host of a URL, because webhook URLs contain their secret there. */
   readonly secretPath?: boolean;
 }
 
@@ -80,15 +80,21 @@ export interface ConfigProblem {
   readonly message: string;
 }
 
-/** The keys that a plug-in knows. Any other key is refused by name. Keys of `ignored` and `unsupported` may end in `*`. */
+/**
+ * The keys that a plug-in knows. Any other key is rejected, and the error includes its name. Keys of `ignored` and
+ * `unsupported` may end in `*`.
+ */
 export interface Configurable<Declared extends Settings = Settings> {
   /** The settings by their keys. The types of the parsed config follow from them. */
   readonly settings: Declared;
   /** Keys of the Java original that cannot change a result here, such as the sizes of its queues. */
   readonly ignored?: readonly string[];
-  /** Keys of the Java original that are accepted only with one of these values, because that is how this one behaves. */
+  /**
+   * Keys of the Java original that are accepted only with one of these values, because that is how this plug-in
+   * behaves.
+   */
   readonly fixed?: Readonly<Record<string, readonly string[]>>;
-  /** Keys that are refused, each with a sentence that says what to do instead. */
+  /** Keys that are rejected, each with a sentence that says what to do instead. */
   readonly unsupported?: Readonly<Record<string, string>>;
   /** Checks rules between settings, without I/O. It is called only if each setting is valid. */
   validate?(config: ConfigOf<Declared>): readonly ConfigProblem[];

@@ -36,7 +36,7 @@ import { pollTraced, withTracedHandlers } from './running/traced-reads.ts';
 import { transactionalReader } from './transactional.ts';
 
 /**
- * open → closed. One poll, iteration or run at a time.
+ * Reads records, alone or in a group. Only one poll, loop or `run` can be active at a time. States: open → closed.
  *
  * @example
  * const client = await connect();
@@ -49,7 +49,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   readonly #guard: CallGuard;
   #closing: Promise<void> | undefined;
 
-  /** Throws an `InvalidOptionError`. */
+  /** Throws an `InvalidOptionError` if an option is invalid. */
   constructor(options: ConsumerOptions<Key, Value, Duration> = {}) {
     this.#parts = consumerParts(options);
     this.#guard = new CallGuard(this.#parts.connection.platform, 'consumer.option.unknown');
@@ -58,8 +58,9 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /**
-   * Joins the group and reads its share of these topics: a list, or a pattern for the whole name, in the syntax of RE2. Partitions
-   * start at their committed offset, else according to `autoOffsetReset`. Those that are added later start at their first record.
+   * Joins the group and reads this member's share of the topics. Pass a list, or an RE2 pattern that matches whole
+   * names. Partitions start at their committed offset, or else at `autoOffsetReset`. Partitions added later start at
+   * their first record.
    */
   subscribe(topics: readonly string[] | RegExp, listener: RebalanceListener = {}): void {
     this.#assertOpen();
@@ -70,7 +71,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     group.subscribe(subscriptionOf(topics, listener, this.#parts.connection.platform.logger));
   }
 
-  /** Leaves the group. Records that the application has not finished are returned again to the next member. */
+  /** Leaves the group. Unfinished records are delivered again to the next member. */
   unsubscribe(options?: AbortOptions): Promise<void> {
     return this.#guard.run('unsubscribe', options, async () => {
       const group = this.#ofGroup('unsubscribe');
@@ -81,8 +82,8 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /**
-   * Reads exactly these partitions from now on, without membership in a group. Partitions that were already assigned keep their
-   * positions. With a `groupId`, new ones start at their committed offset.
+   * Reads exactly these partitions from now on, without joining a group. Partitions that were already assigned keep
+   * their positions. With a `groupId`, new ones start at their committed offset.
    */
   assign(partitions: readonly TopicPartition[]): void {
     this.#assertOpen();
@@ -104,9 +105,9 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /**
-   * Commits the position after all returned records, or after those whose handler in `run` is done. With an argument: commits these
-   * offsets, each that of the next record to read. If the member has lost partitions of the records meanwhile, it commits the offsets of the
-   * others and rejects with UNKNOWN_MEMBER_ID.
+   * Commits the position after all returned records or, in `run`, after those whose handler has finished. If you pass
+   * `offsets`, it commits those instead; each is the offset of the next record to read. If the member has lost some of
+   * the partitions in the meantime, it commits the others and rejects with UNKNOWN_MEMBER_ID.
    */
   commit(offsets?: readonly OffsetToCommit[], options?: AbortOptions): Promise<void> {
     return this.#guard.run('commit', options, () => commitOffsets(this.#parts, this.#ofGroup('commit'), offsets));
@@ -141,8 +142,9 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
 
   /**
    * Returns at most `maxPollRecords` records, and waits up to `timeoutMs` for the first one. The positions advance
-   * after the returned records. The next call finishes them: then their offsets can be committed. If a record cannot be read, it
-   * rejects with a `DeserializationError` or `CorruptBatchError`. It does so each time until you call `skip()` or seek past it.
+   * after the returned records. The next call marks them as finished, so their offsets can be committed. If a record
+   * cannot be read, it rejects with a `DeserializationError` or `CorruptBatchError`. It keeps rejecting until you call
+   * `skip()` or seek past it.
    *
    * @example
    * for (const record of await consumer.poll('1s')) console.log(record.offset, record.value);
@@ -167,17 +169,17 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /**
-   * Iterates over all records without end. Ends when the consumer is closed. A record is finished when the next one is requested. In a
-   * group, the record at which a loop is left is returned again, unless `commit` was called.
+   * Iterates over records until the consumer is closed. A record is finished when the next one is requested. In a
+   * group, if you exit the loop, the current record is delivered again unless you called `commit`.
    */
   [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord<Key, Value>, void> {
     return iterateRecords(this.#parts, () => this.#closing);
   }
 
   /**
-   * Processes records until the consumer is closed, up to `concurrency` at a time. It ends after `close` has committed and left the group.
-   * Offsets are never committed past a record that is not finished. If a handler fails, it rejects with that error; the next run begins
-   * with the first record that is not finished.
+   * Processes records until the consumer is closed, up to `concurrency` at a time. It resolves after `close` has
+   * committed and left the group. Offsets are never committed past a record that is not finished. If a handler fails,
+   * it rejects with that error; the next run starts at the first unfinished record.
    */
   async run(options: RunOptions<Key, Value>): Promise<void> {
     this.#assertOpen();
@@ -188,8 +190,8 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /**
-   * Calls `work` in a span that continues the trace of a record from `poll`, a loop or `eachBatch`, and returns its result. Without the
-   * option `openTelemetry` it only calls `work`.
+   * Calls `work` in a span that continues the trace of a record from `poll`, a loop or `eachBatch`, and returns its
+   * result. Without the `openTelemetry` option, it just calls `work`.
    */
   traceRecord<Result>(record: ConsumerRecord<Key, Value>, work: () => Result): Result {
     const { tracing } = this.#parts;
@@ -202,7 +204,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     return startAt === undefined ? reader.position : undefined;
   }
 
-  /** The offsets between the position and the readable end, by the last response of the node. Undefined before the first one. */
+  /** How far the position is behind the last readable offset, as of the latest fetch. Undefined before the first. */
   currentLag(place: TopicPartition): number | undefined {
     const { position, readableEndOffset } = this.#owner(place).state;
     return position === undefined || readableEndOffset < 0
@@ -222,8 +224,8 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /**
-   * Sets the position to an offset. With `orderBy: 'key'`, a handler can seek to its own record to get it again: earlier records that wait
-   * for other keys are still processed.
+   * Sets the position to an offset. With `orderBy: 'key'`, a handler can seek to its own record to receive it again.
+   * Earlier records that are waiting under other keys are still processed.
    */
   seek(place: TopicPartition, offset: number): void {
     if (!Number.isSafeInteger(offset) || offset < 0)
@@ -249,19 +251,22 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     this.#change(places, (owner) => owner.restart('latest'));
   }
 
-  /** Skips the record or batch at which the last `poll` failed. Has no effect if the partition has moved to another member since. */
+  /**
+   * Skips the record or batch that made the last `poll` fail. Has no effect if the partition has moved to another
+   * member since.
+   */
   skip(): void {
     this.#assertOpen();
     this.#parts.source.skip();
     this.#parts.changed();
   }
 
-  /** Returns no further record of these partitions, also in a loop or in `run`. They keep their positions. */
+  /** Stops returning records from these partitions, including in a loop or `run`. They keep their positions. */
   pause(places: readonly TopicPartition[]): void {
     this.#change(places, ({ state }) => (state.paused = true));
   }
 
-  /** Continues paused partitions at their positions. */
+  /** Resumes paused partitions from their current positions. */
   resume(places: readonly TopicPartition[]): void {
     this.#change(places, ({ state }) => (state.paused = false));
   }
@@ -320,8 +325,8 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
   }
 
   /**
-   * The assigned partitions that cannot be read at the moment, with the reason. They are retried, with pauses, without
-   * a limit. Meanwhile `poll` returns the records of the others.
+   * The assigned partitions that cannot be read at the moment, with the reason. They are retried indefinitely, with a
+   * backoff. Meanwhile `poll` returns the records of the others.
    */
   unreachable(): UnreachablePartition[] {
     const nowMs = this.#parts.connection.platform.clock.monotonicMs();
@@ -331,17 +336,18 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     );
   }
 
-  /** Ends the waiting `poll`, or else the next one, with a `WakeupError`. */
+  /** Makes the pending `poll`, or else the next one, reject with a `WakeupError`. */
   wakeup(): void {
     this.#parts.source.wakeup();
   }
 
   /**
-   * Disconnects. A waiting `poll` fails with a `ClosedError`. A member of a group first waits for the running handlers of `run`
-   * (so do not await this in a handler), commits, and leaves. Returned records that are not finished go to the next member,
-   * unless you commit. With `orderBy: 'key'`, a record may still wait although a later one of its partition has started. It is
-   * processed too, so that the commit can pass both and neither is repeated. `timeout` limits the wait for handlers,
-   * and leaves one more second for the commit. Default: `requestTimeoutMs`, and five seconds.
+   * Disconnects. A waiting `poll` fails with a `ClosedError`. A group member first waits for the running handlers of
+   * `run` (so do not await this in a handler), commits, and leaves. Unfinished records go to the next member, unless
+   * you commit. With `orderBy: 'key'`, a record may still be waiting when a later one in its partition has started. It
+   * is processed too, so that both can be committed and neither is repeated. `timeout` limits the wait for handlers,
+   * and leaves one more second for the commit. By default, it waits `requestTimeoutMs` for handlers, and five more
+   * seconds for the commit.
    */
   close(timeout?: Duration): Promise<void> {
     this.#closing ??= closeParts(this.#parts, timeout);

@@ -19,25 +19,26 @@ import { fetchBytesMax } from './limits.ts';
 import type { MissedOffsets } from './record.ts';
 
 export interface ConsumerOptions<Key, Value, Time extends Duration = number> extends ClientOptions<Time> {
-  /** Default: returns the bytes. */
+  /** Converts keys from bytes. Default: returns the bytes unchanged. */
   readonly keyDeserializer?: Deserializer<Key>;
-  /** Default: returns the bytes. */
+  /** Converts values from bytes. Default: returns the bytes unchanged. */
   readonly valueDeserializer?: Deserializer<Value>;
   /**
-   * Where to start if there is no position, or if the log does not contain it any more. `none`: fail. Default:
-   * `latest`. Partitions that are added while a group reads the topic always begin with their first record.
+   * Where to start if there is no position, or if the log no longer contains it. With `none`, the consumer fails
+   * instead. Default: `latest`. Partitions that are added while a group is reading the topic always start at their
+   * first record.
    */
   readonly autoOffsetReset?: 'earliest' | 'latest' | 'none';
   /** Called when `autoOffsetReset` skips records that were deleted before they were read. If it throws, the poll rejects. Default: a warning. */
   readonly onMissed?: (missed: MissedOffsets) => void;
   /**
-   * The rack or zone of this consumer. It then reads from an in-sync replica with the same `broker.rack`, if the brokers have
-   * `replica.selector.class`. Default: it reads from the leaders.
+   * The rack or zone of this consumer. It then reads from an in-sync replica with the same `broker.rack`, if
+   * `replica.selector.class` is set on the brokers. Default: it reads from the leaders.
    */
   readonly rack?: string;
-  /** A node responds when this many bytes are available … Default: 1. */
+  /** A node responds to a fetch once this many bytes are available, or after `fetchMaxWaitMs`. Default: 1. */
   readonly fetchMinBytes?: number;
-  /** … or after this time. Default: 500. */
+  /** The maximum time that a node waits for `fetchMinBytes` before it responds. Default: 500. */
   readonly fetchMaxWaitMs?: Time;
   /** The maximum size of a response in bytes. Default: 33 554 432. */
   readonly fetchMaxBytes?: number;
@@ -49,8 +50,8 @@ export interface ConsumerOptions<Key, Value, Time extends Duration = number> ext
   /** The maximum number of records that `poll` returns. Default: 500. */
   readonly maxPollRecords?: number;
   /**
-   * `poll` opens no further batch when its batches have this many bytes after decompression. The other limits count compressed bytes,
-   * which may be a thousand times fewer. Default: no limit.
+   * `poll` stops decompressing batches once it has this many decompressed bytes. The other limits count compressed
+   * bytes, which can be a thousand times smaller. Default: no limit.
    */
   readonly maxPollBytes?: number;
   /** The maximum size of buffered records over all partitions that are not paused, in bytes. Default: 67 108 864. */
@@ -58,32 +59,33 @@ export interface ConsumerOptions<Key, Value, Time extends Duration = number> ext
   /** `read_committed` skips records of open and aborted transactions. Default: `read_uncommitted`. */
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed';
   /**
-   * The maximum decompressed size of a batch in bytes. A larger one causes a `CorruptBatchError` that names the
-   * necessary size. Default: 134 217 728.
+   * The maximum decompressed size of a batch in bytes. A larger one causes a `CorruptBatchError` that reports the
+   * required size. Default: 134 217 728.
    */
   readonly maxDecompressedBatchBytes?: number;
   /** Whether the checksum of each batch is verified. Default: true. */
   readonly checkCrcs?: boolean;
-  /** The consumer group. It is necessary for `subscribe` and `commit`. */
+  /** The consumer group. Required for `subscribe` and `commit`. */
   readonly groupId?: string;
   /**
-   * The name of a static member, unique in its group. The member has the same partitions if it is closed and started again within the
-   * session timeout.
+   * The name of a static member, unique in its group. The member keeps its partitions if it is closed and restarted
+   * within the session timeout.
    */
   readonly groupInstanceId?: string;
   /**
-   * How the coordinator spreads the partitions; the choice of most members applies. `uniform` balances and moves few partitions. `range`
-   * gives each member a range of each topic. `copartitioned` keeps equal partition numbers together and moves few. Default: `uniform`.
+   * How the coordinator assigns partitions. If members disagree, the most common choice applies. `uniform` balances the
+   * partitions and moves few of them. `range` gives each member a range of each topic. `copartitioned` keeps partitions
+   * with the same number together, and also moves few. Default: `uniform`.
    */
   readonly assignor?: 'uniform' | 'range' | 'copartitioned';
   /**
-   * The member loses its partitions if the coordinator receives nothing from it for this time, for example because the process was
-   * killed. The setting `group.consumer.session.timeout.ms` of the nodes limits it. Default: 45 000.
+   * The member loses its partitions if the coordinator receives nothing from it for this long, for example because the
+   * process was killed. It is limited by the nodes' `group.consumer.session.timeout.ms` setting. Default: 45 000.
    */
   readonly sessionTimeoutMs?: Time;
   /**
-   * The member loses its partitions if the application finishes no record and does not poll for this time. After two thirds of it,
-   * the logger gets the warning `consumer.handler.slow`. Default: 300 000.
+   * The member loses its partitions if the application neither finishes a record nor polls for this long. After two
+   * thirds of this time, a `consumer.handler.slow` warning is logged. Default: 300 000.
    */
   readonly maxPollIntervalMs?: Time;
   /**
@@ -91,7 +93,7 @@ export interface ConsumerOptions<Key, Value, Time extends Duration = number> ext
    * ones are requested, or when their handler in `run` is done. Default: true.
    */
   readonly enableAutoCommit?: boolean;
-  /** The pause between two such commits. Default: 5 000. */
+  /** The interval between automatic commits. Default: 5 000. */
   readonly autoCommitIntervalMs?: Time;
 }
 

@@ -15,7 +15,7 @@ export interface ConsumerRecord<Key, Value> extends TopicPartition {
   readonly key: Key;
   readonly value: Value;
   readonly headers: readonly RecordHeader[];
-  /** The epoch of the leader that has stored the record. `commit` can save it, see `OffsetToCommit`. */
+  /** The epoch of the leader that stored the record. You can pass it to `commit`; see `OffsetToCommit`. */
   readonly leaderEpoch?: number | undefined;
 }
 
@@ -30,24 +30,26 @@ export interface PartitionPosition extends TopicPartition {
   readonly offset: number;
 }
 
-/** The offsets from `offset` up to `continuesAt`, which a consumer has skipped because the log did not have `offset` any more. */
+/**
+ * The offsets from `offset` up to `continuesAt`, which a consumer skipped because the log no longer contained `offset`.
+ */
 export interface MissedOffsets extends PartitionPosition {
   readonly continuesAt: number;
 }
 
-/** A position behind a record. */
+/** The position after a record. */
 export interface ReadPosition extends PartitionPosition {
-  /** The leader epoch of that record, if it is known. With it, the next reader notices a truncated log. */
+  /** The leader epoch of that record, if it is known. It lets the next reader detect a truncated log. */
   readonly leaderEpoch?: number | undefined;
 }
 
-/** An offset to commit, with any text. */
+/** An offset to commit, with optional metadata text. */
 export interface OffsetToCommit extends ReadPosition {
   readonly metadata?: string;
 }
 
 /**
- * The requested offset of a partition: the first one, the one behind the last record, or that of the first record at or
+ * The requested offset of a partition: the first one, the one after the last record, or that of the first record at or
  * after a timestamp.
  */
 export type OffsetAt = 'earliest' | 'latest' | { readonly timestamp: number };

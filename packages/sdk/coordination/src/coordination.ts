@@ -83,7 +83,7 @@ export class Coordination {
   readonly #closing = abortController();
   readonly #sessions = new Set<Session>();
 
-  /** Throws an `InvalidOptionError`. Connects at the first use. */
+  /** Connects on first use. Throws an `InvalidOptionError` if an option is invalid. */
   constructor(options: ClientOptions<Duration> = {}) {
     this.#connection = new Connection(resolveClientOptions(options), platformOf(options), { silenceMsMax });
     this.#connection.closeWithClient('control', this);
@@ -97,7 +97,7 @@ export class Coordination {
     onFault(timers, () => detach(timers, this.close()));
   }
 
-  /** Whether `close` has finished. A fault of its background work closes the client too. */
+  /** Whether `close` has finished. A failure in background work also closes the client. */
   get isClosed(): boolean {
     return this.#connection.isClosed;
   }
@@ -188,9 +188,9 @@ export class Coordination {
   }
 
   /**
-   * Deletes all keys whose paths begin with `prefix` (`/a/` for everything below `/a`). Returns their number. The keys
-   * are deleted in groups, not at one revision. So keys that are created meanwhile may remain, and after an error some
-   * may already be deleted; then repeat the call.
+   * Deletes all keys whose paths begin with `prefix` (`/a/` for everything below `/a`). Returns the count. The keys are
+   * deleted in batches, not at one revision. So keys that are created meanwhile may remain, and after an error some may
+   * already be deleted; then repeat the call.
    */
   deletePrefix(prefix: string, options?: AbortOptions): Promise<number> {
     return this.#guard.run('deletePrefix', options, async () => {
@@ -329,8 +329,8 @@ export class Coordination {
   }
 
   /**
-   * Removes another client's candidacy: its leadership, its lock or its place in the queue. The client is not notified. Only the end of its
-   * session, or a resource that refuses its fencing token, stops it.
+   * Removes another client's candidacy: its leadership, its lock or its place in the queue. The client is not notified.
+   * Only the end of its session, or a resource that rejects its fencing token, stops it.
    */
   removeCandidate(
     { name, isLock }: ElectionInfo,

@@ -23,10 +23,11 @@ export interface ListOptions extends ReadOptions {
 /** The options of a session. */
 export interface SessionOptions<Time extends Duration = number> {
   /**
-   * The session timeout: how long the session lives without a keep-alive, from 1 000 to 3 600 000. Default: 10 000.
+   * The session timeout: how long the session stays alive without a keep-alive, from 1 000 to 3 600 000. Default:
+   * 10 000.
    */
   readonly timeoutMs?: Time;
-  /** The owner's name, for people. Default: the client id. */
+  /** A human-readable name for the session's owner. Default: the client id. */
   readonly owner?: string;
 }
 
@@ -34,6 +35,6 @@ export interface SessionOptions<Time extends Duration = number> {
 export interface ElectionOptions {
   /** Whether `name` is a lock. Default: an election. */
   readonly lock?: boolean;
-  /** Ends the observation. */
+  /** Stops observing. */
   readonly signal?: AbortSignal;
 }

@@ -24,7 +24,7 @@ export interface CampaignOptions {
 
 /** The options of a lock request. */
 export interface LockOptions<Time extends Duration = number> extends CampaignOptions {
-  /** The maximum wait; 0: no wait. Default: as long as the session lives. */
+  /** The maximum time to wait. With 0, the call does not wait. Default: as long as the session is alive. */
   readonly waitMs?: Time;
   /** The value that other clients see about the holder. */
   readonly value?: Value;
@@ -42,12 +42,12 @@ export class Session {
     this.#parts = parts;
   }
 
-  /** The number of the session, which the cluster never gives to another one. `ottla session close` takes it. */
+  /** The session id, which the cluster never reuses. You can pass it to `ottla session close`. */
   get id(): number {
     return this.#parts.life.id;
   }
 
-  /** How long the session lives without a keep-alive. */
+  /** How long the session stays alive without a keep-alive. */
   get timeoutMs(): number {
     return this.#parts.life.timeoutMs;
   }
@@ -60,20 +60,20 @@ export class Session {
     return this.#parts.life.signal;
   }
 
-  /** Resolves with the reason when the session is lost; never if it is closed. */
+  /** Resolves with the reason when the session is lost. Never resolves if the session is closed normally. */
   get lost(): Promise<SessionLostError> {
     return this.#parts.life.lost;
   }
 
-  /** Whether the session certainly lives at this moment, according to the clock. */
+  /** Whether the session is certain to be alive right now, according to the clock. */
   get isAlive(): boolean {
     return this.#parts.life.isAlive;
   }
 
   /**
-   * Takes part in an election and resolves when this session leads. Other clients see `value`, for example the leader's
-   * address. Rejects with a `SessionLostError` if the session is lost before, and with the signal's reason if it is
-   * aborted.
+   * Takes part in an election and resolves when this session becomes the leader. Other clients see `value`, for example
+   * the leader's address. Rejects with a `SessionLostError` if the session is lost first, and with the signal's reason
+   * if it is aborted.
    */
   campaign(name: string, value: Value = '', options: CampaignOptions = {}): Promise<Leadership> {
     return this.#guard.run(

@@ -18,33 +18,49 @@ export interface LiveRecord {
     readonly value: string | null;
     readonly valueEncoding?: 'base64';
   }[];
-  /** The option `cursor` continues after this record. */
+  /** Pass this as the `cursor` option to continue after this record. */
   readonly cursor: string;
 }
 
 /** Options of `followKey`. */
 export interface FollowKeyOptions {
-  /** The HTTP addresses of some nodes or of a proxy, such as `https://ottla.example.com`. After a break, the next one is used. */
+  /**
+   * The HTTP addresses of some nodes or of a proxy, such as `https://ottla.example.com`. If the connection drops, the
+   * next address is used.
+   */
   readonly urls: readonly string[];
   /** A topic with `key.index.enable=true`. */
   readonly topic: string;
-  /** Text, which is encoded as UTF-8. */
+  /** The key to follow. It is encoded as UTF-8. */
   readonly key: string;
-  /** Gets a token from your backend, at the start and after each expiry. If it rejects, it is called again after a pause. */
+  /**
+   * Gets a token from your backend, at the start and whenever the token expires. If it rejects, it is called again
+   * after a delay.
+   */
   readonly token: () => string | Promise<string>;
-  /** Only records after this position. Default, and null: all that are stored. */
+  /** Returns only records after this position. If it is omitted or null, all stored records are returned. */
   readonly after?: number | null | undefined;
-  /** The `lifeId` that came with `after`. Default: the present life of the topic. */
+  /** The `lifeId` that came with `after`. Default: the topic's current incarnation. */
   readonly lifeId?: string | undefined;
-  /** Continues after the record with this cursor, which names its position and its life. */
+  /**
+   * Continues after the record with this cursor. A cursor contains the record's position and the topic's incarnation.
+   */
   readonly cursor?: string | undefined;
-  /** Follows only this partition, for a key that several have. Default: the partition of the key. */
+  /** Follows only this partition, if the key has records in several. Default: the key's partition. */
   readonly partition?: number | undefined;
-  /** Continues if retention has deleted offsets after `after` or the cursor. Default: the loop throws `OFFSET_OUT_OF_RANGE`. */
+  /**
+   * Continues even if retention has deleted offsets after `after` or the cursor. Default: the loop throws
+   * `OFFSET_OUT_OF_RANGE`.
+   */
   readonly skipDeleted?: boolean | undefined;
-  /** Called if the records may be incomplete, because older ones are deleted. Default: a warning on the console. */
+  /**
+   * Called if the records may be incomplete, because older ones have been deleted. Default: a warning on the console.
+   */
   readonly onDeleted?: (() => unknown) | undefined;
-  /** Called with `live` when the stored records have arrived, and with `reconnecting` and the reason after each break. */
+  /**
+   * Called with `live` when the stored records have arrived, and with `reconnecting` and the reason whenever the
+   * connection drops.
+   */
   readonly onStatus?: ((status: 'live' | 'reconnecting', reason?: string) => unknown) | undefined;
   /** Ends the loop without an error. */
   readonly signal?: AbortSignal | undefined;
@@ -56,10 +72,10 @@ const clientError = { [Symbol.for('ottla.clientError')]: true, retriable: false,
 const invalidOption = (message: string): TypeError =>
   Object.assign(new TypeError(message), clientError, { code: 'invalidOption' });
 
-/** A node has refused to continue, and another attempt would not help. */
+/** A node rejected the request, and retrying would not help. */
 export class FollowKeyError extends Error {
   override readonly name = 'FollowKeyError';
-  /** Such as `FORBIDDEN` or `OFFSET_OUT_OF_RANGE`. */
+  /** The error code, such as `FORBIDDEN` or `OFFSET_OUT_OF_RANGE`. */
   readonly code: string;
   declare readonly retriable: false;
   declare readonly outcome: 'definitelyFailed';
@@ -70,7 +86,7 @@ export class FollowKeyError extends Error {
     Object.assign(this, clientError, { [Symbol.for('ottla.followKeyError')]: true });
   }
 
-  /** A bundle may contain several copies of this class. */
+  /** Makes `instanceof` work even if a bundle contains several copies of this class. */
   static override [Symbol.hasInstance](value: unknown): boolean {
     // biome-ignore lint/complexity/noThisInStatic: a subclass is compared as usual
     if (this !== FollowKeyError) return Function.prototype[Symbol.hasInstance].call(this, value);
@@ -114,7 +130,8 @@ const optionNames: Record<keyof FollowKeyOptions, true> = {
 };
 
 /**
- * The stored records of a key, and then each new one, once and in order. The loop throws a `FollowKeyError`.
+ * Yields a key's stored records and then each new one, once and in order. If it cannot continue, the loop throws a
+ * `FollowKeyError`.
  *
  * @example
  * const token = async () => (await fetch('/token')).text();

@@ -58,8 +58,8 @@ import type {
 import { updateKey } from './update.ts';
 
 /**
- * Reads and writes single keys of a topic with `key.index.enable=true`. It connects at its first use. All calls reject with an
- * `OttlaClientError`.
+ * Reads and writes individual keys of a topic with `key.index.enable=true`. It connects on first use. Calls that fail
+ * reject with an `OttlaClientError`.
  */
 export class KeyedTopic<Value = unknown> {
   readonly #link: TopicLink;
@@ -71,7 +71,7 @@ export class KeyedTopic<Value = unknown> {
   #onIdle: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
-  /** Throws an `InvalidOptionError`. */
+  /** Throws an `InvalidOptionError` if an option is invalid. */
   constructor(topic: string, options: KeyedTopicOptions<Value, Duration> = {}) {
     textArgument('topic', topic);
     const settings = resolveClientOptions(options);
@@ -114,7 +114,7 @@ export class KeyedTopic<Value = unknown> {
     return decodeRecord(this.#serde, { topic: this.#link.name, partition, key: bytes, lifeId: life.id }, record);
   }
 
-  /** The stored records of a key, the oldest first. They are requested in pages while the loop runs. */
+  /** Yields a key's stored records, oldest first. They are fetched in pages as you iterate. */
   history(key: Key, options: HistoryOptions = {}): AsyncGenerator<KeyRecord<Value>, void> {
     const bytes = bytesOfKey(key);
     this.#checkNames(options, historyNames);
@@ -122,7 +122,9 @@ export class KeyedTopic<Value = unknown> {
     return options.signal === undefined ? records : untilAborted(records, options.signal);
   }
 
-  /** The history of a key, and then each new record once. The loop ends with `signal` or `close`. */
+  /**
+   * Yields a key's history, and then each new record once. The loop ends when `signal` is aborted or you call `close`.
+   */
   follow(key: Key, options: FollowOptions = {}): AsyncGenerator<KeyRecord<Value>, void> {
     const bytes = bytesOfKey(key);
     this.#checkNames(options, followNames);
@@ -130,8 +132,9 @@ export class KeyedTopic<Value = unknown> {
   }
 
   /**
-   * Stores all records or none, if the key has the expected position. Resolves when all in-sync replicas have them. Otherwise it rejects
-   * with a `ConflictError`, which has the current position. In a transaction, each rejection fails the whole transaction.
+   * Appends the records atomically if the key is at the expected position, and resolves when all in-sync replicas have
+   * them. If the position differs, it rejects with a `ConflictError` that contains the current position. In a
+   * transaction, any rejection fails the whole transaction.
    *
    * @example
    * ```ts
@@ -148,9 +151,10 @@ export class KeyedTopic<Value = unknown> {
   }
 
   /**
-   * Calls `decide` with the whole history of a key, and appends the records that it returns. After a conflict it reads the new records and
-   * decides again, for up to `timeoutMs`. Each call of `decide` gets new objects, which it may change.
-   * Resolves with undefined if `decide` returns no record, and rejects with what `decide` throws.
+   * Calls `decide` with the whole history of a key, and appends the records that it returns. After a conflict it reads
+   * the new records and calls `decide` again, for up to `timeoutMs`. Each call of `decide` gets new objects, which it
+   * may modify. Resolves with undefined if `decide` returns no records, and rejects with any error that `decide`
+   * throws.
    *
    * @example
    * ```ts
@@ -194,7 +198,7 @@ export class KeyedTopic<Value = unknown> {
     return partitionsWithKey(await abortable(options.signal, () => this.#reader.search(bytesOfKey(key))));
   }
 
-  /** Waits up to `timeout` for the appends and updates in flight, and ends all reads. */
+  /** Waits up to `timeout` for the appends and updates in flight, and stops all reads. */
   async close(timeout: Duration = 30_000): Promise<void> {
     const timeoutMs = timeoutArgument('timeout', timeout);
     this.#closing ??= new Promise((resolve) => {

@@ -38,7 +38,10 @@ export function InjectQueue(name: string): PropertyDecorator & ParameterDecorato
   return Inject(getQueueToken(name));
 }
 
-/** Runs `process` of this provider, which extends `WorkerHost`, for the jobs of a registered queue. */
+/**
+ * Marks a provider that extends `WorkerHost` as a processor. Its `process` method runs for each job of a registered
+ * queue.
+ */
 export function Processor(
   queue: string | ({ readonly name: string } & ScopeOptions),
   options: ProcessorOptions = {},
@@ -57,13 +60,19 @@ export function Processor(
   };
 }
 
-/** Calls a method of a processor for its own attempts: `active` (job), `completed` (job, result), `failed` (job, error) or `error` (error, job). */
+/**
+ * Calls the decorated method for this processor's own attempts: `active` (job), `completed` (job, result), `failed`
+ * (job, error) or `error` (error, job).
+ */
 export function OnWorkerEvent(event: WorkerEvent): MethodDecorator {
   wordArgument('the event of @OnWorkerEvent', event, workerEvents);
   return (prototype, method) => addMethod(prototype, 'workerEvents', { event, method });
 }
 
-/** Passes the events of all workers of a registered queue to the `@OnQueueEvent` methods of this provider. Needs `keepResults`. */
+/**
+ * Passes the events of all workers of a registered queue to the `@OnQueueEvent` methods of this provider. Requires
+ * `keepResults`.
+ */
 export function QueueEventsListener(queue: string): ClassDecorator {
   const listenedQueue = textArgument('the queue of @QueueEventsListener', queue);
   return (target) => declare(target.prototype as object, { listenedQueue });

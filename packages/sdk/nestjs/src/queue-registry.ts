@@ -13,13 +13,19 @@ import {
 } from '@ottla/client-core';
 import { Queue, type QueueOptions, type QueueTopic } from '@ottla/queue';
 
-/** The options of `new Queue` in it are defaults for all queues. */
+/** The options of `QueueModule.forRoot`. Any `Queue` options here are the defaults for all queues. */
 export interface QueueModuleOptions<Time extends Duration = number> extends Omit<QueueOptions<Time>, 'group'> {
-  /** The result of `connect`, which the module closes at the shutdown. Default: a client with the options beside this one. */
+  /**
+   * A client from `connect`, which the module closes on shutdown. Default: a new client, created from the other options
+   * in this object.
+   */
   readonly client?: Client | undefined;
-  /** False for a process that only adds jobs: its processors get no workers. Default: true. */
+  /** Set to false in a process that only adds jobs, so that its processors start no workers. Default: true. */
   readonly workers?: boolean;
-  /** How long a shutdown waits for active jobs. Then they go to other workers, without using an attempt. Default: 30 000. */
+  /**
+   * How long a shutdown waits for active jobs. Then they go to other workers, without using up an attempt. Default:
+   * 30 000.
+   */
   readonly closeTimeoutMs?: Time;
 }
 

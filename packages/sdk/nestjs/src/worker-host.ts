@@ -6,7 +6,7 @@ export const workerOf: WeakMap<object, Worker> = weakMapOfAllCopies('nestWorkers
 
 /** The base class of a `@Processor`. */
 export abstract class WorkerHost {
-  /** For `pause`, `resume` and `concurrency`. It exists from `onApplicationBootstrap` on. */
+  /** The worker, for `pause`, `resume` and `concurrency`. It is available from `onApplicationBootstrap` onwards. */
   get worker(): Worker {
     const worker = workerOf.get(this);
     if (worker !== undefined) return worker;

@@ -19,16 +19,17 @@ import {
 import { idempotentInFlightMax } from './limits.ts';
 import type { Partitioner } from './partitioner.ts';
 
-/** The compression of batches. */
+/** The compression codec for record batches. */
 export type CompressionType = keyof typeof CodecId;
 
 export interface ProducerOptions<Key, Value, Time extends Duration = number> extends ClientOptions<Time> {
-  /** Default: strings are encoded as UTF-8, bytes stay unchanged. */
+  /** Converts keys to bytes. Default: strings are encoded as UTF-8, and bytes are sent unchanged. */
   readonly keySerializer?: Serializer<Key>;
-  /** Default: strings are encoded as UTF-8, bytes stay unchanged. */
+  /** Converts values to bytes. Default: strings are encoded as UTF-8, and bytes are sent unchanged. */
   readonly valueSerializer?: Serializer<Value>;
   /**
-   * Default: like Kafka's Java client. Records with a key use its hash; the others visit the partitions in turn, at most 64 KiB at a time.
+   * Chooses the partition of each record. By default, as in Kafka's Java client, records with a key are partitioned by
+   * its hash. Records without a key go to each partition in turn, at most 64 KiB at a time.
    */
   readonly partitioner?: Partitioner;
   /**
@@ -37,7 +38,7 @@ export interface ProducerOptions<Key, Value, Time extends Duration = number> ext
    */
   readonly acks?: 'all' | -1 | 0 | 1;
   /**
-   * The maximum size of a batch before compression, in bytes. A batch that is too large for its topic is split.
+   * The maximum size of a batch before compression, in bytes. A batch that exceeds its topic's size limit is split.
    * Default: 1 048 576.
    */
   readonly batchSize?: number;
@@ -46,15 +47,21 @@ export interface ProducerOptions<Key, Value, Time extends Duration = number> ext
    * event loop.
    */
   readonly lingerMs?: Time;
-  /** The maximum size of records that wait or are in flight, in bytes or as text such as '64MB'. Default: 33 554 432. */
+  /**
+   * The maximum total size of the records that are buffered or in flight, in bytes or as text such as '64MB'. Default:
+   * 33 554 432.
+   */
   readonly bufferMemory?: Time;
-  /** How long `send` waits for free memory and for metadata, and a transaction for a coordinator. Default: 60 000. */
+  /**
+   * How long `send` waits for buffer space and metadata, and how long a transaction waits for its coordinator. Default:
+   * 60 000.
+   */
   readonly maxBlockMs?: Time;
-  /** The number of retries; prefer `deliveryTimeoutMs` as a limit. Default: 2 147 483 647. */
+  /** The maximum number of retries. Prefer `deliveryTimeoutMs` to limit retries. Default: 2 147 483 647. */
   readonly retries?: number;
-  /** The maximum time from `send` to the result of a record. Default: 120 000. */
+  /** The maximum time from calling `send` until the record succeeds or fails. Default: 120 000. */
   readonly deliveryTimeoutMs?: Time;
-  /** Requests in flight to one node. Default: 5. */
+  /** The maximum number of requests in flight to one node. Default: 5. */
   readonly maxInFlightRequestsPerConnection?: number;
   /** The maximum size of a request and of a record, in bytes or as text such as '6MB'. Default: 1 048 576. */
   readonly maxRequestSize?: Time;
@@ -63,20 +70,22 @@ export interface ProducerOptions<Key, Value, Time extends Duration = number> ext
   /** How batches are compressed: `none`, `gzip`, `snappy`, `lz4` or `zstd`. Default: `none`. */
   readonly compressionType?: CompressionType;
   /**
-   * Whether missing topics are created, if the cluster allows that. The logger gets the event `producer.topic.created` for each,
-   * because its name may be misspelled. Default: true.
+   * Whether to create missing topics, if the cluster allows it. Each new topic is logged as `producer.topic.created`,
+   * in case its name is a typo. Default: true.
    */
   readonly allowAutoTopicCreation?: boolean;
   /**
-   * Makes the producer transactional: it sends only in transactions. Keep the id over restarts, and use it for one producer at a time. A new
-   * producer aborts the open transaction of the id, and fences its predecessor. Default: none.
+   * Makes the producer transactional, so that it can send only inside transactions. Keep the same id across restarts,
+   * and use it for one producer at a time. A new producer with the same id aborts any open transaction and fences the
+   * previous producer. Default: none.
    */
   readonly transactionalId?: string;
   /** The coordinator aborts a transaction this long after its first write. At most `transaction.max.timeout.ms`. Default: 60 000. */
   readonly transactionTimeoutMs?: Time;
   /**
-   * A commit resolves when all its partitions have the outcome, so the next read sees it. With `false` it resolves when the outcome is
-   * stored, which is a moment earlier. A transaction with appends always waits. Default: true.
+   * If true, a commit resolves once the outcome has reached all of the transaction's partitions, so the next read sees
+   * it. If false, it resolves slightly earlier, as soon as the outcome is stored. A transaction that appends to a keyed
+   * topic always waits. Default: true.
    */
   readonly awaitVisibility?: boolean;
 }

@@ -6,7 +6,10 @@ import type { RecordMetadata, SentMany } from './record.ts';
 
 /** The options of `send` and `sendMany`. */
 export interface SendOptions extends AbortOptions {
-  /** An open transaction of `pg`, Drizzle, Kysely or Prisma. The records are sent only if it commits. Needs `client.outbox`. */
+  /**
+   * An open `pg`, Drizzle, Kysely or Prisma transaction. The records are sent only if it commits. Requires
+   * `client.outbox`.
+   */
   readonly db?: object | undefined;
 }
 

@@ -3,7 +3,7 @@ import type { Randomness } from '@ottla/base';
 import { partitionOfKey } from '@ottla/client-core';
 import { keylessTurnBytesMax } from './limits.ts';
 
-/** The information for a partitioner. */
+/** The information that a partitioner receives about a record. */
 export interface PartitionInput {
   readonly topic: string;
   /** The serialized key, or null. */
@@ -11,16 +11,16 @@ export interface PartitionInput {
   /** The serialized value, or null. */
   readonly value: Uint8Array | null;
   readonly partitionCount: number;
-  /** Partitions with a leader, in order. Prefer them for records without a key. */
+  /** The partitions that currently have a leader, in order. Prefer these for records without a key. */
   readonly led: readonly number[];
-  /** Whether the partition has a batch that is not sent yet and takes more records. */
+  /** Whether the partition has an unsent batch that still accepts records. */
   readonly hasOpenBatch?: (topic: string, partition: number) => boolean;
 }
 
 /** Returns a partition from 0 to `partitionCount - 1`. */
 export interface Partitioner {
   partition(input: PartitionInput): number;
-  /** A batch for this partition is full. Records without a key may now go to another partition. */
+  /** Called when a batch for this partition is full. Records without a key may now go to another partition. */
   batchFull?(topic: string, partition: number): void;
 }
 
@@ -34,8 +34,9 @@ interface Turn {
 const recordBytesMin = 16;
 
 /**
- * Records with a key go to the same partition as with Kafka's Java client. Records without a key visit the partitions
- * with a leader in turn, beginning with a random one. They move on after 64 KiB, and when their batch is full or sent.
+ * Records with a key go to the same partition as with Kafka's Java client. Records without a key go to each partition
+ * that has a leader in turn, starting with a random one. The partitioner switches partitions after 64 KiB, or when the
+ * current batch is full or sent.
  */
 export class DefaultPartitioner implements Partitioner {
   readonly #randomness: Randomness;
@@ -70,7 +71,7 @@ function nearest(partition: number, partitionCount: number, led: readonly number
   return led.find((one) => one >= partition) ?? led[0] ?? partition;
 }
 
-/** Distributes records over the partitions with a leader in turn, whether they have a key or not. */
+/** Distributes records round-robin over the partitions that have a leader, whether or not the records have a key. */
 export class RoundRobinPartitioner implements Partitioner {
   readonly #next = new Map<string, number>();
 

@@ -40,7 +40,7 @@ import type { Transaction } from './transactions/transaction.ts';
 import { Transactions } from './transactions/transactions.ts';
 
 /**
- * open → closing → closed. It connects with the first send.
+ * Sends records to topics. It connects on the first send. States: open → closing → closed.
  *
  * @example
  * await using client = await connect();
@@ -67,7 +67,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   #settled: (() => void)[] = [];
   #closing: Promise<void> | undefined;
 
-  /** Throws an `InvalidOptionError`. */
+  /** Throws an `InvalidOptionError` if an option is invalid. */
   constructor(options: ProducerOptions<Key, Value, Duration> = {}) {
     const settings = resolveProducerOptions(options);
     const platform = platformOf(options);
@@ -127,7 +127,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   }
 
   /**
-   * Sends one record. Resolves when the record has the durability that `acks` demands. Rejects with an
+   * Sends one record. Resolves when the record is acknowledged as `acks` requires, or rejects with an
    * `OttlaClientError`. With `db`, it resolves when the record is in the outbox, and its offset is -1.
    *
    * @example
@@ -162,9 +162,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
 
   /**
    * Sends many records with a single promise, which is much cheaper than one promise for each. Resolves when all are
-   * stored. If a record fails, it waits for the results of all and then rejects with the first error; other records may
-   * have been stored, and `settleMany` tells which. If a record cannot be serialized, the call fails before anything is
-   * sent. With `db`, the records have no offsets yet, and the result is empty.
+   * stored. If a record fails, the call waits for the other records and then rejects with the first error. Some records
+   * may have been stored; use `settleMany` to find out which. If a record cannot be serialized, the call fails before
+   * anything is sent. With `db`, the records have no offsets yet, and the result is empty.
    */
   sendMany(records: readonly ProducerRecord<Key, Value>[], options?: SendOptions): Promise<SentRange[]> {
     const sent = this.#sendMany(records, options).then(allStored);
@@ -182,8 +182,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   }
 
   /**
-   * Runs `work` in a transaction. It commits when `work` returns, and aborts when `work` throws or the signal is aborted. Rejects with that error, a
-   * `TransactionFailedError`, a `ProducerFencedError` or a `CommitUnknownError`. Needs `transactionalId`.
+   * Runs `work` in a transaction. It commits when `work` returns, and aborts when `work` throws or the signal is
+   * aborted. Rejects with that error, a `TransactionFailedError`, a `ProducerFencedError` or a `CommitUnknownError`.
+   * Requires `transactionalId`.
    *
    * @example
    * await producer.transaction((transaction) => transaction.send({ topic: 'payments', value: 'order 7' }));
@@ -198,14 +199,17 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     return this.#tracing?.startInternal('transaction', this.#tracing.active).run(run) ?? run();
   }
 
-  /** Begins a transaction that you end with `commit` or `abort`. Until then, `send` of this producer belongs to it. */
+  /**
+   * Starts a transaction, which you finish with `commit` or `abort`. Until then, every `send` on this producer is part
+   * of it.
+   */
   async beginTransaction(options?: AbortOptions): Promise<Transaction<Key, Value>> {
     return this.#transactional().begin(this.#checks.signalOf('beginTransaction', options));
   }
 
   /**
-   * Fences the previous producer of the `transactionalId` and aborts its open transaction, as the first transaction would. Call it before
-   * a consumer reads, because the consumer waits for the end of that transaction.
+   * Fences the previous producer with this `transactionalId` and aborts its open transaction, as the first transaction
+   * would. Call it before a consumer starts reading, because the consumer waits for that open transaction to finish.
    */
   async initTransactions(options?: AbortOptions): Promise<void> {
     await abortable(this.#checks.signalOf('initTransactions', options), () => this.#transactional().init());
@@ -243,18 +247,15 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     });
   }
 
-  /**
-   * Resolves when the buffer has room for more records. Await it between calls of `send` if you check their results
-   * later.
-   */
+  /** Resolves when the buffer has room for more records. If you don't await each `send`, await this between sends. */
   ready(options?: AbortOptions): Promise<void> {
     const admitted = (): Promise<void> => this.#admission.whenEmpty();
     return abortable(options?.signal, () => this.#loads?.whenEmpty().then(admitted) ?? admitted());
   }
 
   /**
-   * Resolves when the results of all records that were sent so far are known, successful or not. Meanwhile batches are
-   * sent without `lingerMs`.
+   * Resolves when every record sent so far has succeeded or failed. Until then, batches are sent without waiting for
+   * `lingerMs`.
    */
   async flush(options?: AbortOptions): Promise<void> {
     this.#sender.flushing(1);
@@ -268,8 +269,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   }
 
   /**
-   * The partitions whose records wait because the partition cannot be written at the moment, with the reason. The
-   * records are retried until `deliveryTimeoutMs` is over. Records for other partitions are not affected.
+   * Returns the partitions that have records waiting but cannot be written to right now, each with the reason. These
+   * records are retried until `deliveryTimeoutMs` expires. Records for other partitions are not affected.
    */
   unreachable(): UnreachablePartition[] {
     const nowMs = this.#connection.platform.clock.monotonicMs();
@@ -277,7 +278,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   }
 
   /**
-   * Sends the remaining records for at most `timeoutMs`, rejects the others, and disconnects. Further calls of `send`
+   * Sends the buffered records for up to `timeoutMs`, rejects any that remain, and disconnects. Later calls to `send`
    * fail. An open transaction is aborted.
    */
   async close(timeoutMs: Duration = closeTimeoutMsDefault): Promise<void> {

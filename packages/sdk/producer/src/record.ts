@@ -11,35 +11,41 @@ export type HeadersInput =
 export interface ProducerRecord<Key, Value> {
   /** The name of the topic. */
   readonly topic: string;
-  /** Undefined or null: no key. */
+  /** The record's key. Undefined or null means no key. */
   readonly key?: Key | null;
-  /** Null: no value, which deletes the key in a compacted topic. */
+  /** The record's value. Null means no value, which deletes the key in a compacted topic. */
   readonly value: Value | null;
-  /** Undefined: the partitioner chooses it. */
+  /** The partition to write to. Default: the partitioner chooses one. */
   readonly partition?: number;
   /** An object, or a list of `[name, value]` pairs if a name repeats. Strings are encoded as UTF-8. Default: none. */
   readonly headers?: HeadersInput;
-  /** Milliseconds since 1970. Undefined: the current time. */
+  /** Milliseconds since 1970. Default: the current time. */
   readonly timestamp?: number;
-  /** An object that gets the position of this record when it is stored, also with `sendMany`. */
+  /** An object that receives this record's position once the record is stored. It also works with `sendMany`. */
   readonly [receiptKey]?: Receipt | undefined;
 }
 
-/** A symbol, because a program may send objects with any further fields. */
+/**
+ * The key of a record's `Receipt`. It is a symbol so that it cannot collide with extra fields in the objects that you
+ * send.
+ */
 export const receiptKey: unique symbol = Symbol.for('ottla.receipt');
 
 /** Empty until its record is stored. */
 export interface Receipt {
-  /** `offset` is -1 as in `RecordMetadata`. It belongs to this life of the topic. */
+  /** `offset` is -1 in the same cases as in `RecordMetadata`. It belongs to this incarnation of the topic. */
   position?: { readonly partition: number; readonly offset: number; readonly life: TopicLife };
 }
 
 /** The position of a record in the log. */
 export interface RecordMetadata {
   readonly topic: string;
-  /** -1 with `db`, unless the record has its own. */
+  /** The record's partition. With `db`, it is -1 unless the record specifies a partition. */
   readonly partition: number;
-  /** -1 with `acks: 0` or `db`, and for a duplicate batch whose offset the broker does not remember. */
+  /**
+   * The record's offset. It is -1 with `acks: 0` or `db`, and for a duplicate batch whose offset the broker no longer
+   * knows.
+   */
   readonly offset: number;
   /**
    * Milliseconds since 1970: the append time if the topic is configured for that, otherwise the record's timestamp.
@@ -47,11 +53,13 @@ export interface RecordMetadata {
   readonly timestamp: number;
 }
 
-/** Successive records of one `sendMany` call in the same batch. */
+/** Consecutive records from one `sendMany` call that were sent in the same batch. */
 export interface SentRange {
   readonly topic: string;
   readonly partition: number;
-  /** The offset of the first record; the others follow without gaps. -1 as in `RecordMetadata`. */
+  /**
+   * The offset of the first record; the others follow without gaps. It is -1 in the same cases as in `RecordMetadata`.
+   */
   readonly baseOffset: number;
   readonly recordCount: number;
 }
@@ -60,6 +68,9 @@ export interface SentRange {
 export interface SentMany {
   /** The records that were stored. */
   readonly stored: SentRange[];
-  /** The first error of the other records. Some of them may still have been stored. Undefined: all were stored. */
+  /**
+   * The first error among the remaining records, some of which may still have been stored. Undefined if all records
+   * were stored.
+   */
   readonly error: OttlaClientError | undefined;
 }

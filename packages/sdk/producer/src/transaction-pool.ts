@@ -34,14 +34,22 @@ import { type ProducerOptions, resolveProducerOptions } from './options.ts';
 import { Producer } from './producer.ts';
 import type { Transaction } from './transactions/transaction.ts';
 
-/** Options of `new TransactionPool`. Each of its producers gets the other options of a `Producer`. */
+/** The options of `new TransactionPool`. Any other `Producer` options are passed to each producer in the pool. */
 export interface TransactionPoolOptions<Key = string | Uint8Array, Value = string | Uint8Array>
   extends Omit<ProducerOptions<Key, Value, Duration>, 'transactionalId' | 'transactionTimeoutMs'> {
-  /** The transactional ids begin with it, so the user needs the right to write the ids with this prefix. Default: `ottla-tx-`. */
+  /**
+   * The prefix of the pool's transactional ids. The user needs the `write` permission on ids with this prefix. Default:
+   * `ottla-tx-`.
+   */
   readonly transactionalIdPrefix?: string;
-  /** Transactions that are open at once. Further ones wait up to `maxBlockMs`. Default: 16. */
+  /**
+   * The maximum number of transactions that are open at once. Additional ones wait for up to `maxBlockMs`. Default: 16.
+   */
   readonly concurrency?: number;
-  /** A transaction is aborted this long after its first write. So long, a killed process holds its keys. Default: 10 000. */
+  /**
+   * A transaction is aborted this long after its first write. If a process is killed, its transactions hold their keys
+   * until then. Default: 10 000.
+   */
   readonly transactionTimeoutMs?: Duration;
 }
 
@@ -56,7 +64,7 @@ const callNames: KnownOptions<AbortOptions> = { event: optionNames.event, of: 't
 const rerunPauses = { firstMs: 20, maxMs: 1000 };
 
 /**
- * Transactions for a server that handles many requests at once. `client.transaction` uses such a pool.
+ * Runs transactions for a server that handles many requests at once. `client.transaction` uses such a pool.
  *
  * @example
  * ```ts
@@ -82,7 +90,7 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
   readonly #leaveClient: () => void;
   #closing: Promise<void> | undefined;
 
-  /** Throws an `InvalidOptionError`. */
+  /** Throws an `InvalidOptionError` if an option is invalid. */
   constructor(options: TransactionPoolOptions<Key, Value> = {}) {
     const {
       transactionalIdPrefix = 'ottla-tx-',
@@ -107,9 +115,10 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
   }
 
   /**
-   * Like `Producer.transaction`. If another transaction holds a key that `work` appends to, this one is aborted, and `work` runs again, for up
-   * to `maxBlockMs`. So `work` should have no effects outside of its transaction. The signal aborts the transaction. A commit that has begun
-   * is awaited, so a rejection with the reason of the signal means that nothing is stored.
+   * Like `Producer.transaction`. If another transaction holds a key that `work` appends to, this one is aborted, and
+   * `work` runs again, for up to `maxBlockMs`. So `work` should have no side effects outside its transaction. The
+   * signal aborts the transaction. Once the commit has started, the call waits for it, so if the call rejects with the
+   * signal's reason, nothing was stored.
    */
   async transaction<Result>(work: Work<Key, Value, Result>, options: AbortOptions = {}): Promise<Result> {
     if (typeof work !== 'function') throw new InvalidOptionError('transaction needs a function');
@@ -124,7 +133,10 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
     return running.finally(() => this.#running.delete(running));
   }
 
-  /** Refuses new transactions, and waits up to `timeout` for those that run or wait. The coordinator aborts any others at their timeout. */
+  /**
+   * Rejects new transactions, and waits up to `timeout` for running and queued ones. The coordinator aborts any that
+   * remain when they time out.
+   */
   async close(timeout: Duration = closeTimeoutMsDefault): Promise<void> {
     this.#closing ??= this.#close(timeoutArgument('timeout', timeout));
     return this.#closing;

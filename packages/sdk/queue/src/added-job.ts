@@ -5,7 +5,7 @@ import { leaderCheckMs } from './limits.ts';
 /** The result of `addUnique`. */
 export interface AddedJob {
   readonly id: string;
-  /** The id of the job that runs in its place; undefined if it is no duplicate. */
+  /** If the job is a duplicate, the id of the job that runs instead. Otherwise undefined. */
   readonly duplicateOf: string | undefined;
 }
 

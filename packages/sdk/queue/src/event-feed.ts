@@ -4,7 +4,10 @@ import { type ClientPlatform, detach } from '@ottla/client-core';
 import { leaderCheckMs, partitionCountAgeMsMax } from './limits.ts';
 import { reasonOf } from './thrown.ts';
 
-/** `missed`: the queue has dropped events before this process has read them, or its topic was restored. */
+/**
+ * An event from a queue. `missed` means that the queue dropped events before this process read them, or that its topic
+ * was restored.
+ */
 export type QueueEvent<Result = unknown> =
   (JobEvent & { readonly result: Result | undefined }) | { readonly type: 'missed' };
 export type QueueListener<Result = unknown> = (event: QueueEvent<Result>) => unknown;

@@ -20,11 +20,11 @@ export interface QueueTopic<Data, Key, Received, ReceivedKey> {
 
 /** A job with its state. */
 export interface JobInfo<Data = unknown, Key = string | null, Result = unknown> extends JobStatus {
-  /** What the handler has returned, if the queue keeps results. */
+  /** The handler's return value, if the queue keeps results. */
   readonly result: Result | undefined;
-  /** Undefined if the topic does not have the record any more, or if it cannot be deserialized. */
+  /** The job's data. Undefined if the record is no longer in the topic, or cannot be deserialized. */
   readonly data: Data | undefined;
-  /** Undefined in the same cases. */
+  /** The job's key. Undefined in the same cases as `data`. */
   readonly key: Key | undefined;
 }
 

@@ -1,20 +1,26 @@
 /** One attempt at a job, as its handler sees it. */
 export interface Job<Data = unknown, Key = string | null> {
-  /** Partition and offset, such as "0-42", after a restore also the life of the topic. It is the same in all attempts. Without `uniqueIds`, other topics have it too. */
+  /**
+   * The job's partition and offset, such as "0-42". After a restore, it also includes the topic's incarnation. The id
+   * is the same for all attempts. Without `uniqueIds`, jobs in other topics can have the same id.
+   */
   readonly id: string;
-  /** The option of `add`. */
+  /** The `customId` that was passed to `add`. */
   readonly customId?: string | undefined;
-  /** The option of `add`, or the name of the job's schedule. */
+  /** The `name` that was passed to `add`, or the name of the job's schedule. */
   readonly name?: string | undefined;
-  /** What was added. */
+  /** The data that was passed to `add`. */
   readonly data: Data;
   /** Null for a job without a key. */
   readonly key: Key;
-  /** From 1. */
+  /** The attempt number, starting at 1. */
   readonly attempt: number;
-  /** If this attempt fails, the job fails for good. */
+  /** True if the job will not be retried when this attempt fails. */
   readonly isLastAttempt: boolean;
-  /** Aborted when the job is cancelled, or may be given to another worker: its lock is lost, its time limit is over, or `close` has stopped waiting. */
+  /**
+   * Aborted when the job is cancelled, or when it may be given to another worker because its lock was lost, it timed
+   * out, or `close` stopped waiting.
+   */
   readonly signal: AbortSignal;
   /** The last value of each header, as text. */
   readonly headers: Readonly<Record<string, string>>;
@@ -24,11 +30,17 @@ export interface Job<Data = unknown, Key = string | null> {
   readonly partition: number;
   /** The offset of the job's record. */
   readonly offset: number;
-  /** Reports any JSON value to `getJob` and `listen`. Of several calls in one turn of the event loop, the last one counts. */
+  /**
+   * Reports progress, as any JSON value, to `getJob` and `listen`. If you call it several times in one turn of the
+   * event loop, only the last value is reported.
+   */
   readonly progress: (value: unknown) => void;
 }
 
-/** Returning completes the job, with the value as its result. Throwing fails the attempt; a `RejectJobError` fails the job for good. */
+/**
+ * Processes a job. Returning completes the job, with the return value as its result. Throwing fails the attempt.
+ * Throwing a `RejectJobError` fails the job permanently.
+ */
 export type JobHandler<Data = unknown, Key = string | null, Result = unknown> = (
   job: Job<Data, Key>,
 ) => Result | PromiseLike<Result>;

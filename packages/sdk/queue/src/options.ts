@@ -25,84 +25,116 @@ import { activeJobsMax, delayMsMax } from './limits.ts';
 export const priorities = ['urgent', 'high', 'normal', 'low', 'background'] as const;
 export type Priority = (typeof priorities)[number];
 
-/** At most `max` attempts begin in a window, on all workers together. */
+/** Allows at most `max` attempts to start in each window, across all workers. */
 export interface RateLimit {
-  /** From 1. */
+  /** The maximum number of attempts per window, at least 1. */
   readonly max: number;
-  /** The length of a window, from 10 ms. */
+  /** The length of a window, at least 10 ms. */
   readonly per: Duration;
 }
 
-/** The wait between the attempts of a job. */
+/** The delay between a job's attempts. */
 export interface Backoff {
-  /** 'exponential' doubles the wait after each attempt. Default: 'exponential'. */
+  /** 'exponential' doubles the delay after each attempt. Default: 'exponential'. */
   readonly type?: 'fixed' | 'exponential';
-  /** The wait after the first attempt. Default: 1 s. */
+  /** The delay after the first attempt. Default: 1 s. */
   readonly delay?: Duration;
-  /** The wait at which it stops growing. Default: 1 h. */
+  /** The maximum delay. Default: 1 h. */
   readonly maxDelay?: Duration;
-  /** Up to this share of each wait is left out at random, from 0 to 1. Default: 0.2. */
+  /** Each delay is randomly shortened by up to this fraction, from 0 to 1. Default: 0.2. */
   readonly jitter?: number;
 }
 
-/** The options from `attempts` on are configs of the group. A worker stores those that it names, for all workers. */
+/**
+ * The options of a queue. `attempts` and the options declared after it are stored as configs of the share group. When a
+ * worker sets one of them, it applies to all workers.
+ */
 export interface QueueOptions<Time extends Duration = number> extends ClientOptions<Time>, WriteLimits {
   /** The share group. Each group gets every job. Default: the name of the topic. */
   readonly group?: string;
-  /** For a topic that the queue creates. Any number of workers can share one partition. Default: that of the cluster. */
+  /**
+   * The number of partitions, if the queue creates the topic. Any number of workers can share one partition. Default:
+   * the cluster's default.
+   */
   readonly partitions?: number;
-  /** How long `add` and `schedule` try while the cluster does not answer. Default: 30 s. */
+  /** How long `add` and `schedule` keep retrying if the cluster does not respond. Default: 30 s. */
   readonly addTimeout?: Duration;
-  /** Whether ids always name the life of the topic, as in "0-42@1a2b3c4d5e6f". A topic that is created again then has other ids. Default: false. */
+  /**
+   * Whether job ids always include the topic's incarnation, as in "0-42@1a2b3c4d5e6f". If the topic is recreated, its
+   * jobs then get different ids. Default: false.
+   */
   readonly uniqueIds?: boolean;
-  /** How often a job is tried, from 1 to 255. Default: 5. */
+  /** The maximum number of attempts for a job, from 1 to 255. Default: 5. */
   readonly attempts?: number;
-  /** Default: exponential, from 1 s. */
+  /** The delay between attempts. Default: exponential, starting at 1 s. */
   readonly backoff?: Backoff;
-  /** How long the job of a silent worker stays locked. Locks of running handlers are renewed, and a handler may block the event loop for this long. Default: 30 s. */
+  /**
+   * How long a job stays locked after its worker stops responding. Locks are renewed while handlers run, and a handler
+   * may block the event loop for up to this long. Default: 30 s.
+   */
   readonly lockDuration?: Duration;
-  /** Whether a job with a key waits until the previous one with that key is accepted or dead. Default: true. */
+  /** Whether a job with a key waits until the previous job with that key is completed or dead. Default: true. */
   readonly orderByKey?: boolean;
-  /** The topic for jobs that have failed for good; false drops and counts them. Default: "dlq." and the group. */
+  /**
+   * The topic for jobs that have failed permanently. With false, these jobs are counted and dropped. Default: "dlq."
+   * followed by the group name.
+   */
   readonly deadLetterTopic?: string | false;
-  /** For all workers and partitions together. `false` removes it. Default: none. */
+  /** A rate limit shared by all workers and partitions. `false` removes the limit. Default: none. */
   readonly rateLimit?: RateLimit | false;
-  /** The same for each key. Jobs with other keys pass those that wait. Add `orderByKey: false` unless those of one key must run in order. */
+  /**
+   * A separate rate limit for each key. A key that has reached its limit does not hold up other keys. Also set
+   * `orderByKey: false`, unless jobs with the same key must run in order.
+   */
   readonly keyRateLimit?: RateLimit | false;
-  /** How many jobs with one key run at once. Above 1, it turns `orderByKey` off. `false` removes it. */
+  /**
+   * How many jobs with the same key can run at once. A value above 1 turns `orderByKey` off. `false` removes the limit.
+   */
   readonly keyConcurrency?: number | false;
-  /** How long outcomes and results are kept, which `result` and `listen` need. Default: false. */
+  /** How long to keep job outcomes and results. Required for `result` and `listen`. Default: false. */
   readonly keepResults?: Duration | false;
 }
 
-/** The options of a job that a schedule can have too. */
+/** Job options that also apply to schedules. */
 export interface JobOptions {
-  /** Tells a handler the kind of the job. */
+  /** A name that tells the handler what kind of job this is. */
   readonly name?: string | undefined;
-  /** A job passes all ready ones of a lower priority, but never an earlier one with its key. Default: 'normal'. */
+  /**
+   * A job runs before all ready jobs with a lower priority, but never before an earlier job with the same key. Default:
+   * 'normal'.
+   */
   readonly priority?: Priority | undefined;
-  /** In place of the queue's. */
+  /** Overrides the queue's `attempts`. */
   readonly attempts?: number | undefined;
-  /** In place of the queue's, as a whole. */
+  /** Replaces the queue's entire `backoff` option. */
   readonly backoff?: Backoff | undefined;
-  /** In place of the worker's. */
+  /** Overrides the worker's `timeout`. */
   readonly timeout?: Duration | undefined;
 }
 
 export interface AddOptions<Key = string> extends JobOptions {
-  /** An id of your own. The job is dropped as a duplicate while another one with this id is unfinished. Give both the same key, or none. */
+  /**
+   * Your own id for the job. If another job with this id is still unfinished, the new job is dropped as a duplicate.
+   * Give both jobs the same key, or no key.
+   */
   readonly customId?: string | undefined;
-  /** If the job with this `customId` is active, this one runs after it. Of several such jobs, the last one is kept. */
+  /**
+   * If a job with this `customId` is running, run the new job afterwards instead of dropping it. If you add several
+   * such jobs, only the last is kept.
+   */
   readonly keepOneMore?: boolean | undefined;
   /** Jobs with the same key run one at a time, in the order in which they were added. */
   readonly key?: Key | undefined;
-  /** No attempt begins before this time has passed; up to a year. Later jobs with the same key wait too. */
+  /** How long to wait before the first attempt, up to a year. Later jobs with the same key wait too. */
   readonly delay?: Duration | undefined;
-  /** The same as a point in time. */
+  /** Like `delay`, but as a point in time. */
   readonly at?: Date | number | undefined;
   /** Headers of the job's record, as text. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** The job exists only if this transaction commits. Its producer must have the default serializers. Await `add`. */
+  /**
+   * Adds the job only if this transaction commits. The transaction's producer must use the default serializers, and you
+   * must await `add`.
+   */
   readonly transaction?: Transaction | undefined;
 }
 
@@ -114,23 +146,26 @@ export interface NewJob<Data = unknown, Key = string> extends Omit<AddOptions<Ke
 export interface WorkOptions<Data = unknown, Key = string | null> {
   /** How many handlers run at once. Default: 1. */
   readonly concurrency?: number;
-  /** After this time an attempt fails, and its signal is aborted. Default: no limit. */
+  /** If an attempt takes longer than this, it fails and its signal is aborted. Default: no limit. */
   readonly timeout?: Duration;
-  /** Receives the error of each failed attempt with its job, and problems of the worker without one. Default: a warning in the log. */
+  /**
+   * Called with the error and the job for each failed attempt, and without a job for errors of the worker itself.
+   * Default: logs a warning.
+   */
   readonly onError?: (error: unknown, job: Job<Data, Key> | undefined) => unknown;
 }
 
-/** Either `cron` or `every`. */
+/** When a schedule runs. Set either `cron` or `every`. */
 export interface ScheduleTimes<Key = string> extends JobOptions {
-  /** Five fields, or six that begin with the seconds. */
+  /** A cron expression with five fields, or six if the first is for seconds. */
   readonly cron?: string;
-  /** For `cron`, such as 'Europe/Berlin'. Default: UTC. */
+  /** The time zone for `cron`, such as 'Europe/Berlin'. Default: UTC. */
   readonly timeZone?: string;
-  /** At least 1 s. */
+  /** The interval between runs, at least 1 s. */
   readonly every?: Duration;
-  /** With a key, a run waits for the previous one. */
+  /** The key of the scheduled jobs. With a key, each run waits for the previous one. */
   readonly key?: Key;
-  /** Whether a run is dropped while an earlier one is unfinished. Default: false. */
+  /** Whether to skip a run while an earlier one is unfinished. Default: false. */
   readonly skipIfUnfinished?: boolean;
 }
 

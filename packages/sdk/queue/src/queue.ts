@@ -64,7 +64,7 @@ import { SetUp } from './set-up.ts';
 import { Worker } from './worker.ts';
 
 /**
- * Jobs for any number of workers. The topic and its share group are created at the first use.
+ * A job queue for any number of workers. The topic and its share group are created on first use.
  *
  * @example
  * const emails = await client.queue<{ to: string }>('emails');
@@ -97,7 +97,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   #closing: Promise<void> | undefined;
   #isClosed = false;
 
-  /** With a name, jobs are JSON and keys are text. Throws an `InvalidOptionError`. Connects at the first use. */
+  /** With a topic name, jobs are JSON and keys are text. Connects on first use. Throws an `InvalidOptionError`. */
   constructor(topic: string | QueueTopic<Data, Key, Received, ReceivedKey>, options: QueueOptions<Duration> = {}) {
     const settings = resolveQueueSettings(topic, options);
     const { group, partitions, chosen, uniqueIds, addTimeoutMs: timeoutMs } = settings;
@@ -133,7 +133,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     this.#leaveClient = closeWithClient(options, 'queue', this);
   }
 
-  /** Adds the job if this transaction of PostgreSQL commits. It has no id before that, so the result is its `customId`, if it has one. */
+  /** Adds the job if the PostgreSQL transaction commits. The job has no id until then, so this resolves with its `customId`, if any. */
   add(
     data: Data,
     options: Omit<AddOptions<Key>, 'transaction'> & InDatabase & AbortOptions,
@@ -161,7 +161,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return jobIdOf(receipt.position?.life ?? (await this.#jobs.life()), partition, offset, this.#hasUniqueIds);
   }
 
-  /** Like `add` with a `customId`, and also tells whether the job was dropped as a duplicate. Needs `keepResults`. */
+  /** Like `add` with a `customId`, but also reports whether the job was dropped as a duplicate. Requires `keepResults`. */
   async addUnique(
     data: Data,
     options: Omit<AddOptions<Key>, 'transaction'> & AbortOptions & { readonly customId: string },
@@ -179,7 +179,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
 
   /** With `ids: true`, it resolves with the ids in the order of the jobs. */
   addMany(jobs: readonly NewJob<Data, Key>[], options: AddManyOptions & { readonly ids: true }): Promise<string[]>;
-  /** Adds many jobs with one promise, which is much cheaper. After a rejection some may be stored, unless they are in a transaction. */
+  /** Adds many jobs, much more cheaply than `add`. If it rejects, some jobs may have been stored, unless they are in a transaction. */
   addMany(jobs: readonly NewJob<Data, Key>[], options?: AddManyOptions): Promise<void>;
   async addMany(
     jobs: readonly NewJob<Data, Key>[],
@@ -201,7 +201,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     });
   }
 
-  /** Returns this queue with the type of its results, which are JSON. Nothing is checked at run time. */
+  /** Returns this queue, typed with the given result type. Results are JSON, and are not checked at run time. */
   withResult<Declared>(): Queue<Data, Key, Received, ReceivedKey, Declared> {
     return this as unknown as Queue<Data, Key, Received, ReceivedKey, Declared>;
   }
@@ -233,7 +233,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return worker;
   }
 
-  /** The job with this id or `customId`: its state, failed attempts and stack trace, and why it waits. Undefined if there is none. */
+  /** Returns the job with this id or `customId`, with its state, failed attempts, stack trace and wait reason. Undefined if not found. */
   getJob(id: string, options?: AbortOptions): Promise<JobInfo<Received, ReceivedKey, Result> | undefined> {
     return this.#guard.run('getJob', options, async () => {
       const job = await this.#withJobs((jobs) => jobs.get(id));
@@ -253,19 +253,19 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     });
   }
 
-  /** Ends a ready, delayed, blocked or dead job, and with `active: true` also a running one. Otherwise resolves with false. */
+  /** Cancels a ready, delayed, blocked or dead job, or a running one with `active: true`. Otherwise resolves with false. */
   cancel(id: string, options?: CancelJobOptions & AbortOptions): Promise<boolean> {
     return this.#guard.run({ method: 'cancel', names: { active: true } }, options, () =>
       this.#withJobs((jobs) => jobs.cancel(id, options)),
     );
   }
 
-  /** Ends the delay or back-off of a job. It still waits for its key. Resolves with false if it is not delayed. */
+  /** Skips a job's remaining delay or backoff. The job still waits for its key. Resolves with false if it is not delayed. */
   promote(id: string, options?: AbortOptions): Promise<boolean> {
     return this.#guard.run('promote', options, () => this.#withJobs((jobs) => jobs.promote(id, options)));
   }
 
-  /** Cancels all ready and blocked jobs, and with `delayed` those too. Resolves with their number. */
+  /** Cancels all ready and blocked jobs, and also delayed ones if `delayed` is set. Resolves with the number cancelled. */
   drain(options: { readonly delayed?: boolean } & AbortOptions = {}): Promise<number> {
     return this.#guard.run({ method: 'drain', names: { delayed: true } }, options, () =>
       this.#withJobs((jobs) => jobs.drain(options)),
@@ -273,8 +273,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /**
-   * Waits for the end of a job, in any process, and resolves with what its handler has returned. For a duplicate it waits for
-   * the job that runs in its place. Rejects with a `JobFailedError`, or after `timeout`. Needs `keepResults`.
+   * Waits for a job to finish in any process, and resolves with its handler's return value. For a duplicate, it waits for the job that runs instead.
+   * Rejects with a `JobFailedError`, or after `timeout`. Requires `keepResults`.
    *
    * @example
    * const receipt = await queue.result(await queue.add({ order: 7 }), { timeout: '30s' });
@@ -288,7 +288,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return this.#results.wait(id, timeLimitMsOf(timeout), signal) as Promise<Result>;
   }
 
-  /** Calls the listener for the ends and the progress of jobs on all workers. Resolves, once it listens, with the function that ends that. Needs `keepResults`. */
+  /** Calls the listener when a job finishes or reports progress on any worker. Resolves, once listening, with a stop function. Requires `keepResults`. */
   listen(listener: QueueListener<Result>, options?: AbortOptions): Promise<() => void> {
     return this.#guard.run('listen', options, async () => {
       if (typeof listener !== 'function') throw new InvalidOptionError('listen needs a function that takes an event');
@@ -300,8 +300,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /**
-   * Makes the cluster add this job at the planned times, also while no program runs. It replaces the schedule with this
-   * name, so a program can call it at each start. Resolves with the time of the next run.
+   * Makes the cluster add this job on a schedule, even while your program isn't running. It replaces any schedule with this name, so you can call it on
+   * every startup. Resolves with the time of the next run.
    */
   async schedule(name: string, times: ScheduleTimes<Key> & AbortOptions, data: Data): Promise<Date> {
     // biome-ignore lint/complexity/noArguments: a rest parameter would be part of the published signature
@@ -313,7 +313,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return putSchedule(parts, name, times, data);
   }
 
-  /** Deletes a schedule. Resolves with whether it existed. */
+  /** Deletes a schedule. Resolves with true if it existed. */
   unschedule(name: string, options?: AbortOptions): Promise<boolean> {
     return this.#guard.run('unschedule', options, () =>
       this.#setUp.retry(() => this.#admin.schedules.delete(this.name, name), ['UNKNOWN_TOPIC_OR_PARTITION']),
@@ -325,7 +325,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return this.#guard.run('schedules', options, () => this.#setUp.retry(() => this.#admin.schedules.list(this.name)));
   }
 
-  /** The numbers of jobs in each state. Rejects before the queue exists. */
+  /** The number of jobs in each state. Rejects if the queue does not exist yet. */
   describe(options?: AbortOptions): Promise<QueueDescription> {
     return this.#guard.run('describe', options, () => this.#admin.queues.describeTopic(this.group, this.name));
   }
@@ -335,12 +335,12 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     return this.#guard.run('counts', options, () => this.#withJobs(() => this.describe()));
   }
 
-  /** Ends all dead jobs, so that they cannot be redriven. Their letters stay. Resolves with their number. */
+  /** Removes all dead jobs, so they cannot be redriven, and resolves with the count. Their dead-letter records are kept. */
   removeDead(options?: AbortOptions): Promise<number> {
     return this.#guard.run('removeDead', options, () => this.#withJobs((jobs) => jobs.removeDead(options)));
   }
 
-  /** No worker of the group gets further jobs until `resume`. Those that workers hold continue. Rejects before the queue exists. */
+  /** Stops delivering jobs to the group until `resume`. Jobs that workers already hold still run. Rejects if the queue does not exist yet. */
   pause(options?: AbortOptions): Promise<void> {
     return this.#guard.run('pause', options, async () => {
       // A misspelled name must not look like a success.
@@ -349,7 +349,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     });
   }
 
-  /** Ends a pause. */
+  /** Resumes a paused queue. */
   resume(options?: AbortOptions): Promise<void> {
     return this.#guard.run('resume', options, async () => {
       await this.describe();
@@ -357,12 +357,12 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     });
   }
 
-  /** Gives all dead jobs, or the one with this id, to the group again with all attempts. Resolves with their number. */
+  /** Retries all dead jobs, or the one with this id, with a full set of attempts. Resolves with the number of jobs. */
   redrive(jobId?: string, options?: AbortOptions): Promise<number> {
     return this.#guard.run('redrive', options, () => this.#admin.queues.redrive(this.group, this.name, jobId));
   }
 
-  /** Closes the workers like `Worker.close`, waits within the same time for jobs that are being added, and disconnects. */
+  /** Closes the workers like `Worker.close`, waits for pending `add` calls within the same timeout, and disconnects. */
   async close(timeoutMs: Duration = closeMs.handlers): Promise<void> {
     this.#closing ??= this.#close(timeoutArgument('timeoutMs', timeoutMs));
     return this.#closing;

@@ -56,8 +56,8 @@ interface WorkerParts {
 }
 
 /**
- * Runs a handler for jobs, and renews their locks meanwhile. With quick handlers it holds some jobs in advance. It
- * returns those that it does not begin soon, so no job waits behind a slow one.
+ * Runs a handler for each job, and renews the job's lock while it runs. If the handler is fast, the worker prefetches
+ * some jobs. It releases any that it cannot start soon, so no job waits behind a slow one.
  */
 export class Worker {
   readonly #parts: WorkerParts;
@@ -87,7 +87,7 @@ export class Worker {
   #isPaused = false;
   #closing: Promise<void> | undefined;
 
-  /** Use `work` of a queue. */
+  /** To create a worker, call `queue.work`. */
   constructor(parts: WorkerParts) {
     this.#parts = parts;
     this.#concurrency = parts.concurrency;
@@ -112,7 +112,7 @@ export class Worker {
     this.#start();
   }
 
-  /** How many handlers run at once. It can be set; running handlers finish after a decrease. */
+  /** How many handlers run at once. You can change it. If you lower it, running handlers still finish. */
   get concurrency(): number {
     return this.#concurrency;
   }
@@ -128,7 +128,10 @@ export class Worker {
     return this.#isPaused;
   }
 
-  /** This worker begins no further job until `resume`; others continue. Resolves when its running handlers have ended. */
+  /**
+   * Stops this worker from starting jobs until `resume`; other workers continue. Resolves when its running handlers
+   * have finished.
+   */
   pause(options?: AbortOptions): Promise<void> {
     this.#isPaused = true;
     this.#putBack(Infinity);
@@ -139,15 +142,15 @@ export class Worker {
     );
   }
 
-  /** Ends a pause of this worker. */
+  /** Resumes this worker after a pause. */
   resume(): void {
     this.#isPaused = false;
     this.#streams?.flushSoon();
   }
 
   /**
-   * Takes no further jobs, and waits up to `timeoutMs` for running handlers. Default: 30 000. Then it aborts their
-   * signals and releases their jobs, which uses no attempt. It resolves at most 500 ms later, also if no node answers.
+   * Stops taking jobs, and waits up to `timeoutMs` (default: 30 000) for running handlers. It then aborts their signals
+   * and releases their jobs, without using up an attempt. It resolves at most 500 ms later, even if no node responds.
    */
   async close(timeoutMs: Duration = closeMs.handlers): Promise<void> {
     const ms = timeoutArgument('timeoutMs', timeoutMs);

@@ -23,7 +23,7 @@ export function protobuf<Value = unknown>(schema: string, options: OwnSchemaOpti
   return own('PROTOBUF', schema, options, 'protobuf');
 }
 
-/** Takes the schema from the registry, in any of the formats. It registers nothing. */
+/** Uses the schema from the registry, in any format. It never registers a schema. */
 export function fromRegistry<Value = unknown>(options: RegisteredSchemaOptions = {}): SchemaSerde<Value> {
   checkSerdeOptions(options, 'fromRegistry');
   return new SchemaSerde(undefined, options);

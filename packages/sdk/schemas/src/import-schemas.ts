@@ -7,7 +7,10 @@ export interface ImportedVersion {
   readonly subject: string;
   readonly version: number;
   readonly id: number;
-  /** It was deleted at the source, but not permanently. It is copied and deleted again, because records may use it. */
+  /**
+   * Whether it was soft-deleted at the source. It is copied and then soft-deleted again, because records may still use
+   * it.
+   */
   readonly deleted: boolean;
 }
 
@@ -21,11 +24,11 @@ export interface ImportOptions {
 }
 
 /**
- * Copies subjects, the subjects that they reference, and their configs. It can be repeated, and it stops at an id or version that means
- * another schema at the target. After `signal`, it stops and restores the modes.
+ * Copies subjects, the subjects that they reference, and their configs. You can safely repeat it. It stops if an id or
+ * version refers to a different schema at the target. If `signal` is aborted, it stops and restores the previous modes.
  *
- * Global configs become those of the target if all subjects are copied and the target has no others. Otherwise they are set on each
- * copied subject, so that it keeps its rules and no other subject changes.
+ * If all subjects are copied and the target has no others, the source's global configs become the target's. Otherwise
+ * they are set on each copied subject, so that it keeps its rules and no other subject changes.
  */
 export async function importSchemas(
   source: SchemaRegistry,

@@ -31,9 +31,12 @@ export interface RegistryOptions<Time extends Duration = number>
     ClientOptions<Time>,
     'client' | 'tls' | 'sasl' | 'requestTimeoutMs' | 'retryBackoffMs' | 'retryBackoffMaxMs' | 'logger' | 'platform'
   > {
-  /** The HTTP addresses of some nodes: a list, or one string with commas. Default: those of `client`, or `http://127.0.0.1:9095`. */
+  /**
+   * The HTTP addresses of one or more nodes, as a list or a comma-separated string. Default: those of `client`, or
+   * `http://127.0.0.1:9095`.
+   */
   readonly url?: string | readonly string[] | undefined;
-  /** How often a call tries all addresses again. Producers and consumers go on retrying after that. Default: 2. */
+  /** How many times a call retries all addresses. Producers and consumers keep retrying after that. Default: 2. */
   readonly retries?: number;
 }
 

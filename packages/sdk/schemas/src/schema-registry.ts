@@ -15,16 +15,20 @@ import { RegistryError, type Schema, type SchemaId, type SubjectVersion } from '
 export interface RegistryConfig {
   readonly compatibility?: CompatibilityLevel | undefined;
   readonly normalize?: boolean | undefined;
-  /** `LENIENT` lets an open JSON object gain and lose optional properties. */
+  /** `LENIENT` allows adding and removing optional properties in an open JSON object. */
   readonly compatibilityPolicy?: 'STRICT' | 'LENIENT' | undefined;
-  /** False accepts Avro names and defaults that break the specification. Default: only after a version that has such. */
+  /**
+   * If false, Avro names and defaults that violate the specification are accepted. By default, they are accepted only
+   * if an earlier version already has such mistakes.
+   */
   readonly validateNewSchemas?: boolean | undefined;
 }
 
 type Stored = Omit<SubjectVersion, 'type'> & { readonly schemaType?: SchemaType };
 
 /**
- * Calls reject with a `RegistryError` or a `ConnectionFailedError`. An idle client does not keep the process alive.
+ * A schema registry client. Calls that fail reject with a `RegistryError` or a `ConnectionFailedError`. An idle client
+ * does not keep the process alive.
  *
  * @example
  * const registry = new SchemaRegistry({ client: await connect() });
@@ -34,13 +38,16 @@ export class SchemaRegistry {
   readonly #calls: RegistryCalls;
   readonly #guard: CallGuard;
 
-  /** Throws an `InvalidOptionError`. */
+  /** Throws an `InvalidOptionError` if an option is invalid. */
   constructor(options: RegistryOptions<Duration> | string = {}) {
     this.#calls = new RegistryCalls(typeof options === 'string' ? { url: options } : options);
     this.#guard = this.#calls.guard;
   }
 
-  /** Adds a version, unless the subject has this schema. `id`, `guid` and `version` need the mode `IMPORT`. */
+  /**
+   * Registers a new version, unless the subject already has this schema. `id`, `guid` and `version` require `IMPORT`
+   * mode.
+   */
   register(
     subject: string,
     schema: Schema,
@@ -70,7 +77,9 @@ export class SchemaRegistry {
     );
   }
 
-  /** The reasons why `register` would refuse the schema as incompatible; none if it would not. */
+  /**
+   * Returns the reasons why `register` would reject the schema as incompatible. The list is empty if it is compatible.
+   */
   check(
     subject: string,
     schema: Schema,
@@ -97,14 +106,14 @@ export class SchemaRegistry {
     });
   }
 
-  /** `deleted` includes what was deleted, but not permanently. */
+  /** Lists the subjects. Set `deleted` to include soft-deleted ones. */
   subjects(options: { readonly deleted?: boolean | undefined } & AbortOptions = {}): Promise<string[]> {
     return this.#guard.run({ method: 'subjects', names: { deleted: true } }, options, () =>
       this.#calls.call('GET', `/subjects${query(options)}`),
     );
   }
 
-  /** The numbers of the versions of a subject. `deleted` includes those that were deleted, but not permanently. */
+  /** Lists a subject's version numbers. Set `deleted` to include soft-deleted versions. */
   versions(
     subject: string,
     options: { readonly deleted?: boolean | undefined } & AbortOptions = {},
@@ -125,7 +134,10 @@ export class SchemaRegistry {
     );
   }
 
-  /** Deletes a version or all, and returns their numbers. Records stay readable until a second call with `permanent`. */
+  /**
+   * Deletes one version or all versions, and returns their numbers. Records stay readable until you call it again with
+   * `permanent`.
+   */
   delete(
     subject: string,
     options: {
@@ -169,7 +181,7 @@ export class SchemaRegistry {
     });
   }
 
-  /** Undefined removes the subject's own mode. */
+  /** Sets a subject's mode. Pass undefined to remove the subject's own mode. */
   setMode(subject: string, mode: string | undefined, options?: AbortOptions): Promise<void> {
     return this.#guard.run('setMode', options, async () => {
       if (mode === undefined) await this.#calls.call('DELETE', `/mode${below(subject)}`);
@@ -177,12 +189,15 @@ export class SchemaRegistry {
     });
   }
 
-  /** Parses a schema with all that it references. Rejects with a `SchemaError` if it is invalid. */
+  /** Parses a schema with all the schemas that it references. Rejects with a `SchemaError` if it is invalid. */
   parse(schema: Schema, options?: AbortOptions): Promise<ParsedSchema> {
     return this.#guard.run('parse', options, () => parseWith(this, schema));
   }
 
-  /** Waits up to `timeout` for the calls in flight. Default: 0. No request is sent after that, also not by serializers that use this client. */
+  /**
+   * Waits up to `timeout` for the calls in flight. Default: 0. No request is sent after that, not even by serializers
+   * that use this client.
+   */
   close(timeout?: Duration): Promise<void> {
     return this.#calls.close(timeout);
   }

@@ -40,7 +40,7 @@ const noHeaders: DeserializerContext = { part: 'value', headers: [] };
 /** Confluent's code for an unknown id or GUID. */
 const schemaNotFound = 40403;
 
-/** Null stands for a record without a key or value. */
+/** A serializer and deserializer that uses a schema. Null represents a missing key or value. */
 export class SchemaSerde<Value> implements Serde<Value | null> {
   readonly #schema: Schema | undefined;
   readonly #options: OwnSchemaOptions & RegisteredSchemaOptions;
@@ -58,7 +58,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     this.#registry = typeof registry === 'object' ? registry : new SchemaRegistry({ url: registry });
   }
 
-  /** This serializer with a registry, unless its options name one. */
+  /** Returns this serializer with the given registry, unless its options already specify one. */
   withRegistry(registry: SchemaRegistry | string): SchemaSerde<Value> {
     return this.#options.registry === undefined ? new SchemaSerde(this.#schema, { ...this.#options, registry }) : this;
   }

@@ -27,23 +27,26 @@ export interface SerdeOptions {
   readonly subjectStrategy?: SubjectStrategy | undefined;
   /** The Protobuf message to write. Default: the first one of the file. */
   readonly message?: string | undefined;
-  /** `prefix`: the id precedes the bytes. `header`: the GUID is in a header of the record. Both are always read. Default: `prefix`. */
+  /**
+   * `prefix`: the id precedes the bytes. `header`: the GUID is in a header of the record. Reading always supports both.
+   * Default: `prefix`.
+   */
   readonly schemaIdIn?: 'prefix' | 'header' | undefined;
   /** Values are JSON text instead of objects. Default: false. */
   readonly jsonText?: boolean | undefined;
 }
 
-/** For a schema that the program contains. */
+/** The options for a schema that is defined in your program. */
 export interface OwnSchemaOptions extends SerdeOptions {
   /** The registered schemas that this one uses: for each the name in this schema, the subject and the version. Default: none. */
   readonly references?: readonly SchemaReference[] | undefined;
-  /** False: the subject must already have the schema. Default: true. */
+  /** Whether to register the schema automatically. If false, the subject must already have it. Default: true. */
   readonly autoRegister?: boolean | undefined;
   /** Registers and looks up the normalized form. Default: false. */
   readonly normalize?: boolean | undefined;
 }
 
-/** For a schema that the registry has. */
+/** The options for a schema that is loaded from the registry. */
 export interface RegisteredSchemaOptions extends SerdeOptions {
   /** The version for writing and reading. Default: it writes the version that is the latest at first use, and reads each record as it was written. */
   readonly version?: number | 'latest' | undefined;

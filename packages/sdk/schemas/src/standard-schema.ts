@@ -16,7 +16,7 @@ interface Issue {
 
 type Result<Output> = { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
 
-/** The part of the standard that is used here. */
+/** The part of the Standard Schema interface that Ottla uses. */
 export interface StandardSchema<Input = unknown, Output = Input> {
   readonly '~standard': {
     readonly vendor?: string;

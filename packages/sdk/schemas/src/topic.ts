@@ -27,11 +27,11 @@ import { type StandardSchema, standardSerde } from './standard-schema.ts';
 /** Describes keys or values: a serializer such as `avro(…)` or `serdes.string`, or a Standard Schema. */
 export type PartDefinition = StandardSchema | (Serializer<never> & Deserializer<unknown>);
 
-/** What a producer takes. */
+/** The type that a producer accepts. */
 export type InputOf<Part> =
   Part extends StandardSchema<infer Input, unknown> ? Input : Part extends Serializer<infer Value> ? Value : never;
 
-/** What a consumer returns. Null: the record has no key or no value. */
+/** The type that a consumer returns. Null means that the record has no key or no value. */
 export type OutputOf<Part> =
   Part extends StandardSchema<unknown, infer Output>
     ? Output | null
@@ -44,29 +44,31 @@ export interface TopicDefinition<Key, Value> {
   readonly key?: Key;
   /** The format of the values: a serializer such as `avro(…)` or `serdes.json`, or a Standard Schema such as one of Zod. */
   readonly value: Value;
-  /** For serializers without a registry of their own. With it, a Standard Schema is registered as JSON Schema. */
+  /**
+   * The registry for serializers that have none of their own. If set, a Standard Schema is registered as JSON Schema.
+   */
   readonly registry?: SchemaRegistry | string | undefined;
 }
 
 export interface Topic<Key extends PartDefinition, Value extends PartDefinition> {
   /** The name of the topic. */
   readonly name: string;
-  /** Encodes and decodes the keys, for a client that this object has not made. */
+  /** Encodes and decodes the keys, for a client that you create yourself. */
   readonly key: Serializer<InputOf<Key>> & Deserializer<OutputOf<Key>>;
-  /** Encodes and decodes the values, for a client that this object has not made. */
+  /** Encodes and decodes the values, for a client that you create yourself. */
   readonly value: Serializer<InputOf<Value>> & Deserializer<OutputOf<Value>>;
   /** A producer whose records need no `topic`. */
   producer(
     options?: Omit<ProducerOptions<never, never, Duration>, 'keySerializer' | 'valueSerializer'>,
   ): TopicProducer<InputOf<Key>, InputOf<Value>>;
-  /** With a `groupId`, the consumer has subscribed to the topic. */
+  /** Creates a consumer. With a `groupId`, it is already subscribed to the topic. */
   consumer(
     options?: Omit<ConsumerOptions<never, never, Duration>, 'keyDeserializer' | 'valueDeserializer'>,
   ): Consumer<OutputOf<Key>, OutputOf<Value>>;
 }
 
 /**
- * Gives the producers and consumers of a topic their serializers and types.
+ * Defines a typed topic, which gives its producers and consumers their serializers and types.
  *
  * @example
  * const orders = defineTopic('orders', { value: z.object({ total: z.number() }) });
@@ -107,14 +109,14 @@ function serdeOf(part: string, given: unknown, registry: SchemaRegistry | string
   );
 }
 
-/** A record whose topic is that of its producer, unless it names another. */
+/** A record that goes to the producer's topic, unless it specifies another one. */
 export type TopicRecord<Key, Value> = Omit<ProducerRecord<Key, Value>, 'topic'> & { readonly topic?: string };
 
 /** A `Producer` whose records need no `topic`. */
 export class TopicProducer<Key, Value> extends Producer<Key, Value> {
   readonly #topic: string;
 
-  /** Use `producer` of a typed topic. */
+  /** To create one, call `producer` on a typed topic. */
   constructor(topic: string, options: ProducerOptions<Key, Value, Duration>) {
     super(options);
     this.#topic = topic;

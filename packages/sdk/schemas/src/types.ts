@@ -18,7 +18,7 @@ export interface Schema {
   readonly metadata?: unknown;
 }
 
-/** The names of a schema in records. Older registries have no GUIDs. */
+/** The ids that identify a schema in records. Older registries have no GUIDs. */
 export interface SchemaId {
   readonly id: number;
   readonly guid?: string | undefined;
@@ -30,7 +30,7 @@ export interface SubjectVersion extends Schema, SchemaId {
   readonly version: number;
 }
 
-/** The registry has refused a request. */
+/** The registry rejected a request. */
 export class RegistryError extends OttlaClientError<'requestFailed'> {
   static override readonly ottlaName: string = 'RegistryError';
   /** The status of the HTTP response: 409 for an incompatible schema. */

@@ -6,27 +6,34 @@ import { Topology } from './dsl/topology.ts';
 import type { View } from './queries/views.ts';
 import { Streams } from './streams.ts';
 
-/** Reads throw the error that has stopped it, for example at a record that cannot be decoded. */
+/**
+ * A map of a topic's latest values that stays up to date. If an error stops it, such as a record that cannot be
+ * decoded, reads throw that error.
+ */
 export interface LiveMap<Key, Value> extends View<Key, Value>, Iterable<[Key, Value]>, AsyncDisposable {
   /** Whether the key has a value. */
   has(key: Key): boolean;
-  /** Resolves when the map contains this result of `producer.send`. */
+  /** Takes the result of `producer.send`, and resolves when the map includes that record. */
   waitFor(written: PartitionPosition, options?: { readonly signal?: AbortSignal }): Promise<void>;
   /** Stops reading, and disconnects. */
   close(timeout?: Duration): Promise<void>;
 }
 
 export interface LiveMapOptions<Time extends Duration = number> extends ClientOptions<Time> {
-  /** Ends the wait for the first load, which then rejects with the reason of the signal. */
+  /** Cancels the initial load, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** A directory of this program alone. The map is then on disk, and a restart reads only new records. Default: it is in memory. */
+  /**
+   * A directory that only this program uses. The map is then on disk, and a restart reads only new records. Default: it
+   * is in memory.
+   */
   readonly stateDirectory?: string;
-  /** What happens at a record that cannot be decoded. Default: `stop`. */
+  /** What to do with a record that cannot be decoded. Default: `stop`. */
   readonly onError?: 'stop' | 'skip';
 }
 
 /**
- * Resolves when the map has all records that the topic had at the call. It needs no group and creates no topic.
+ * Creates a `LiveMap`, and resolves when it has loaded all records that the topic had when you called it. It needs no
+ * consumer group and creates no topic.
  *
  * @example
  * await using client = await connect();

@@ -3,11 +3,14 @@ import type { StreamsCounts } from './runtime/parts.ts';
 
 /** A task of this instance. */
 export interface TaskStatus {
-  /** As in `describe`. */
+  /** The task's stage, as shown by `Topology.describe`. */
   readonly stage: number;
   readonly partition: number;
   readonly state: 'restoring' | 'running';
-  /** The offsets that are left: of its changelogs while it restores, else of its inputs. Undefined if that is not known yet. */
+  /**
+   * The number of offsets left to read: in the task's changelogs while it is restoring, and otherwise in its inputs.
+   * Undefined if not known yet.
+   */
   readonly lag: number | undefined;
 }
 

@@ -18,31 +18,49 @@ import type { CompressionType } from '@ottla/producer';
 import type { ErrorPolicy } from './task/task.ts';
 
 export interface StreamsOptions<Time extends Duration = number> extends ClientOptions<Time> {
-  /** The same for all instances. It is the name of their consumer group, and begins the names of their internal topics. */
+  /**
+   * The application's id, which must be the same for all instances. It is the name of their consumer group, and the
+   * prefix of their internal topics.
+   */
   readonly applicationId: string;
-  /** `atLeastOnce` uses no transactions, so a crash may repeat records, also in the state. Default: `exactlyOnce`. */
+  /**
+   * `atLeastOnce` uses no transactions, so a crash may cause duplicates, in the output and in the state. Default:
+   * `exactlyOnce`.
+   */
   readonly guarantee?: 'exactlyOnce' | 'atLeastOnce';
-  /** A directory of this instance alone. State is then on disk, and a restart replays only its tail. Default: state is in memory. */
+  /**
+   * A directory that only this instance uses. State is then on disk, and a restart replays only the latest changes.
+   * Default: state is in memory.
+   */
   readonly stateDirectory?: string;
-  /** State on disk is removed when its task has run elsewhere for this time, or its store is retired. Default: 600 000. */
+  /**
+   * State on disk is removed when its task has run elsewhere for this long, or its store is retired. Default: 600 000.
+   */
   readonly stateCleanupDelayMs?: Time;
-  /** The memory for cached objects in front of all stores, roughly. Default: 33 554 432. */
+  /** The approximate amount of memory for the object cache that all stores share. Default: 33 554 432. */
   readonly cacheBytes?: number;
   /** The time from a record to the commit that makes its results visible. Default: 100, and up to 500 while a backlog delays the results anyway. */
   readonly commitIntervalMs?: Time;
   /**
-   * What happens to a record whose decoding, function or encoding throws, or whose result its topic refuses: `'stop'`, `'skip'` or `{ deadLetterTopic }`. With the last two,
-   * its changes of state and its results are taken back. Default: `'stop'`.
+   * What to do if decoding, processing or encoding a record throws, or if the output topic rejects the result:
+   * `'stop'`, `'skip'` or `{ deadLetterTopic }`. With the last two, the record's state changes and results are rolled
+   * back. Default: `'stop'`.
    */
   readonly onError?: ErrorPolicy;
   /**
-   * Event time waits for the slowest input partition. A partition stops holding it back when it is processed to its end and has had no
-   * record for this wall-clock time. Default: 5 000.
+   * Event time waits for the slowest input partition. A partition stops holding it back once it is fully processed and
+   * has had no new record for this long in wall-clock time. Default: 5 000.
    */
   readonly partitionIdleMs?: Time;
-  /** A record whose time is further ahead of the clock does not advance event time. `Infinity` lifts the limit. Default: 3 600 000. */
+  /**
+   * A record whose time is more than this far ahead of the clock does not advance event time. `Infinity` removes the
+   * limit. Default: 3 600 000.
+   */
   readonly maxAheadMs?: Time;
-  /** Whether such a record is processed nevertheless, or fails so that `onError` applies. It is counted in both cases. Default: `process`. */
+  /**
+   * Whether a record that exceeds `maxAheadMs` is processed anyway, or fails so that `onError` applies. It is counted
+   * in both cases. Default: `process`.
+   */
   readonly onAhead?: 'process' | 'fail';
   /** What happens if input was deleted before it was read, for example by retention. Default: `warn`. */
   readonly onMissedInput?: 'warn' | 'stop';
@@ -50,18 +68,27 @@ export interface StreamsOptions<Time extends Duration = number> extends ClientOp
   readonly standbys?: number;
   /** How other instances reach this one, for example its URL. `locate` returns it. Default: none. */
   readonly address?: string;
-  /** Stores that an earlier topology had and this one replaces, or `NAME-repartition` for a topic whose unprocessed records may be left. Default: none. */
+  /**
+   * The stores from an earlier topology that you have removed or replaced. List `NAME-repartition` to abandon a
+   * repartition topic's unprocessed records. Default: none.
+   */
   readonly retired?: readonly string[];
-  /** The ids of restored or newly created topics with which the application keeps its state, and continues at the offsets of its group. Default: none. */
+  /**
+   * The ids of restored or recreated topics to accept. The application then keeps its state, and continues from its
+   * group's offsets. Default: none.
+   */
   readonly acceptedTopicIds?: readonly string[];
-  /** Makes the instance a static member, which keeps its tasks over a restart within the session timeout. Default: none. */
+  /**
+   * Makes the instance a static member, which keeps its tasks across a restart within the session timeout. Default:
+   * none.
+   */
   readonly groupInstanceId?: string;
   /**
-   * The tasks of a silent instance move after this time. If the coordinator of the group fails too, they move after
-   * `group.consumer.session.timeout.ms` of the nodes. Default: 10 000.
+   * If an instance stops responding for this long, its tasks move to other instances. If the group coordinator fails
+   * too, they move after the nodes' `group.consumer.session.timeout.ms`. Default: 10 000.
    */
   readonly sessionTimeoutMs?: Time;
-  /** The open transaction of a killed instance blocks readers for this time. Default: 10 000. */
+  /** If an instance is killed, its open transaction blocks readers for this long. Default: 10 000. */
   readonly transactionTimeoutMs?: Time;
   /** The number of replicas of internal topics. Default: that of the cluster. */
   readonly replicationFactor?: number;

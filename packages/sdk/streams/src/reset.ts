@@ -22,7 +22,10 @@ export interface ApplicationReset {
   readonly topics: readonly string[];
   /** The input topics that are read from their beginning again. */
   readonly inputs: readonly string[];
-  /** The inputs whose first records are deleted, as by retention. The new results lack those records. */
+  /**
+   * The input topics whose first records have been deleted, for example by retention. The new results will not include
+   * those records.
+   */
   readonly cutInputs: readonly { readonly topic: string; readonly deletedOffsets: number }[];
 }
 

@@ -43,18 +43,22 @@ import { newCounts } from './task/task.ts';
 export interface KeyLocation {
   readonly partition: number;
   readonly isLocal: boolean;
-  /** Its option `address`. Undefined without one, and while the partition moves. */
+  /** The instance's `address` option. Undefined if it has none, or while the partition is moving. */
   readonly address: string | undefined;
 }
 
 /** The second argument of `waitFor`. */
 export interface WaitOptions {
-  /** Ends the wait with its reason, for example `AbortSignal.timeout(5_000)`. Default: it waits until the application is closed. */
+  /**
+   * Cancels the wait with the signal's reason, for example `AbortSignal.timeout(5_000)`. Default: it waits until the
+   * application is closed.
+   */
   readonly signal?: AbortSignal;
 }
 
 /**
- * Instances with the same `applicationId` share the partitions. new → running → closed.
+ * Runs a topology on a cluster. Instances with the same `applicationId` share the partitions. States: new → running →
+ * closed.
  *
  * @example
  * const client = await connect();
@@ -91,9 +95,9 @@ export class Streams {
   }
 
   /**
-   * Processes records until `close`. Failures of nodes and of other instances only delay it. It rejects if a record fails and `onError` is
-   * `stop`, or if the topology does not fit the cluster. Further calls have the same result. The signal closes
-   * the application.
+   * Processes records until `close`. Failures of nodes and of other instances only delay it. It rejects if a record
+   * fails and `onError` is `stop`, or if the topology is incompatible with the cluster. Later calls have the same
+   * result. The signal closes the application.
    */
   run(options?: AbortOptions): Promise<void> {
     return this.#guard.run({ method: 'run', readsSignal: true }, options, () => {
@@ -162,9 +166,11 @@ export class Streams {
   }
 
   /**
-   * Resolves when the results of a record are committed, also after repartition topics, and the views of this instance contain them. Pass
-   * the result of `producer.send`. Without it: for all records that the inputs of streams and tables have now, and for the windows and
-   * timers that their times make due, which can take `partitionIdleMs`.
+   * Pass the result of `producer.send`. Resolves when that record's results are committed, including those after
+   * repartition topics, and this instance's views contain them.
+   *
+   * Without an argument, it waits for all records that are currently in the input topics of streams and tables. It also
+   * waits for the windows and timers that become due with those records, which can take `partitionIdleMs`.
    */
   waitFor(written?: PartitionPosition, options: WaitOptions = {}): Promise<void> {
     return this.#guard.run('waitFor', options, async ({ signal }) => {
@@ -202,12 +208,15 @@ export class Streams {
     return { ...this.#input.counts, tasks, standbys };
   }
 
-  /** `metrics` in the text format of Prometheus, for the route `/metrics` of your program. */
+  /** Returns `metrics` in the Prometheus text format, for your program's `/metrics` route. */
   metricsText(): string {
     return prometheusText(this.#input.plan.applicationId, this.metrics());
   }
 
-  /** Commits within `timeout`, leaves the group and disconnects. Default: `transactionTimeoutMs`. Do not await it in a function of the topology. */
+  /**
+   * Commits within `timeout`, leaves the group and disconnects. Default: `transactionTimeoutMs`. Do not await it inside
+   * one of the topology's functions.
+   */
   async close(timeout?: Duration): Promise<void> {
     this.#isClosed = true;
     this.#instance?.stop(closeTimeoutOf(this.#input.platform.logger, timeout));

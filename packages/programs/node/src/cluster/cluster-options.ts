@@ -5,28 +5,42 @@ import { NodeError } from '../node-error.ts';
 
 /** The options of `startCluster`. Without a `dataDir` the data is in memory and is lost when the cluster stops. */
 export interface StartClusterOptions {
-  /** The number of nodes that keep the metadata. More than half of them must run. Default: the number of brokers. */
+  /**
+   * The number of nodes that store the metadata. More than half of them must be running. Default: the number of
+   * brokers.
+   */
   readonly metadataNodes?: number;
-  /** The number of brokers. The first `metadataNodes` of them keep the metadata too. Default: `metadataNodes`, or 3. */
+  /**
+   * The number of brokers. The first `metadataNodes` of them also store the metadata. Default: `metadataNodes`, or 3.
+   */
   readonly brokers?: number;
-  /** The directory for all durable data, with one directory per node. An existing cluster is started again. */
+  /**
+   * The directory for all durable data, with one directory per node. If it already contains a cluster, that cluster is
+   * restarted.
+   */
   readonly dataDir?: string;
   /**
    * `virtual`: time passes only through `Cluster.clock`, and the same calls give the same run. The data is in memory,
    * and only the SDK's clients can use the cluster, with `platform: cluster.clientPlatform`. Default: `real`.
    */
   readonly clock?: 'real' | 'virtual';
-  /** Determines all random numbers of a cluster with a virtual clock. Default: 1. */
+  /** The seed for all random numbers in a cluster with a virtual clock. Default: 1. */
   readonly seed?: number;
   /** Address to listen on. Default: 127.0.0.1. */
   readonly host?: string;
-  /** The HTTP port of the first node, which serves the console and the registry. Default: a free port, like all others. */
+  /**
+   * The HTTP port of the first node, which serves the console and the registry. Default: a free port, as for all other
+   * listeners.
+   */
   readonly httpPort?: number | undefined;
   /** Any other setting by its name, for all nodes: `{ 'log.retention.ms': 60_000 }`. */
   readonly settings?: Readonly<Record<string, SettingValue>>;
   /** Requires TLS and a login, with a new CA and the super user `admin`. `Cluster.security` has what clients need. */
   readonly security?: boolean;
-  /** A file of `ottla apply`. Its topics, queues and other objects exist when the start resolves. */
+  /**
+   * A cluster file, as used by `ottla apply`. Its topics, queues and other objects are created before the start
+   * resolves.
+   */
   readonly apply?: string | URL;
   /** The logger of all nodes. Default: none. */
   readonly logger?: Logger;

@@ -9,8 +9,8 @@ export interface ClusterClock {
   /** Lets this much time pass. A virtual clock jumps from event to event, a real one waits. */
   advance(durationMs: number): Promise<void>;
   /**
-   * Sets the wall clock forward, and lets two seconds pass in which delayed jobs and schedules notice it. The time between
-   * costs nothing, and no timeout sees it. A real clock rejects.
+   * Moves the wall clock forward, and then lets two seconds pass so that delayed jobs and schedules notice. The skipped
+   * time is not simulated, and does not count towards timeouts. Rejects with a real clock.
    */
   jump(durationMs: number): Promise<void>;
   /**

@@ -17,7 +17,10 @@ import type { FailingApi, PlannedErrors } from './planned-errors.ts';
 export interface Cluster {
   /** The id of the cluster, which all its nodes share. */
   readonly clusterId: string;
-  /** Node `index + 1` of the cluster. A stopped node remains in the list until it is restarted. */
+  /**
+   * The cluster's nodes. The node at `index` has the id `index + 1`. A stopped node stays in the list until it is
+   * restarted.
+   */
   readonly nodes: readonly Node[];
   /**
    * All brokers, for Kafka clients: `host:port,host:port`. Throws with a virtual clock, because these clients use real
@@ -26,42 +29,51 @@ export interface Cluster {
   readonly kafkaBootstrap: string;
   /** All nodes, for the SDKs and other gRPC clients. */
   readonly grpcBootstrap: string;
-  /** The option `platform` of the SDK's clients. Required with a virtual clock. */
+  /** Pass this as the `platform` option of the SDK's clients. Required with a virtual clock. */
   readonly clientPlatform: ClusterClientPlatform;
   /**
-   * The time of the cluster. `advance(ms)` lets time pass, and `settle(promise)` does so until the promise settles. A virtual
-   * clock moves only in these calls.
+   * The cluster's clock. `advance(ms)` lets time pass, and `settle(promise)` does so until the promise settles. A
+   * virtual clock moves only in these calls.
    */
   readonly clock: ClusterClock;
-  /** Set with the option `security`. */
+  /** Present if you passed the `security` option. */
   readonly security?: TestSecurity;
-  /** The options of `connect` for this cluster, for an application that makes its own client. They ignore the `OTTLA_*` variables. */
+  /**
+   * The `connect` options for this cluster, for an application that creates its own client. With these options, the
+   * client ignores the `OTTLA_*` variables.
+   */
   readonly clientOptions: ConnectOptions;
-  /** Makes a client that `stop` closes. With `security` it is the super user, unless you give `sasl`. It needs no `clock.settle`. */
+  /**
+   * Creates a client, which `stop` closes for you. With `security`, it logs in as the super user unless you pass
+   * `sasl`. You don't need to wrap this call in `clock.settle`.
+   */
   connect(options?: ConnectOptions): Promise<Client>;
   /** Restarts a node with its data and ports. A running node is stopped first. */
   restart(index: number): Promise<Node>;
-  /** Ends a node as SIGKILL does. Its data remains, and `restart` starts it again. */
+  /** Kills a node, like SIGKILL. Its data remains, and `restart` starts it again. */
   kill(index: number): Promise<void>;
-  /** Stops a node as SIGSTOP does: its connections remain, and it does not respond. */
+  /** Freezes a node, like SIGSTOP. Its connections stay open, but it does not respond. */
   pause(index: number): void;
-  /** Continues a paused node. */
+  /** Resumes a paused node. */
   resume(index: number): void;
   /**
-   * Separates groups of nodes from each other: `partition([0], [1, 2])`. The nodes that are in no group form another
-   * one. Clients still reach all nodes.
+   * Creates a network partition between groups of nodes: `partition([0], [1, 2])`. Any nodes that you don't list form
+   * one more group. Clients can still reach all nodes.
    */
   partition(...groups: readonly (readonly number[])[]): void;
-  /** Ends all partitions. */
+  /** Removes all network partitions. */
   heal(): void;
   /**
-   * The next requests of this API fail with this error, on any node: `failNext('Produce', 'NOT_LEADER_OR_FOLLOWER', 3)`.
-   * Default: one request.
+   * Makes the next requests to this API fail with this error, on any node:
+   * `failNext('Produce', 'NOT_LEADER_OR_FOLLOWER', 3)`. Default: one request.
    */
   failNext(api: FailingApi, error: ErrorName, times?: number): void;
-  /** Closes the clients of `connect`, and stops all nodes. Those in memory end at once, so close other clients first. May be called more than once. */
+  /**
+   * Closes the clients from `connect`, and stops all nodes. In-memory nodes stop immediately, so close any other
+   * clients first. May be called more than once.
+   */
   stop(): Promise<void>;
-  /** The same, for `await using cluster = await startCluster(…)`. */
+  /** Same as `stop`, for `await using cluster = await startCluster(…)`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 

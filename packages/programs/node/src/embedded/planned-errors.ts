@@ -19,7 +19,7 @@ const groupApis = {
 
 const otherApis = ['Produce', 'Fetch', 'ListOffsets', 'FindCoordinator', 'InitProducerId', 'CreateTopics'] as const;
 
-/** The APIs that can fail on request, by their names in the Kafka protocol. */
+/** The APIs that `failNext` can make fail, by their names in the Kafka protocol. */
 export type FailingApi = (typeof otherApis)[number] | (typeof groupApis)[keyof typeof groupApis];
 
 const apis: readonly string[] = [...otherApis, ...Object.values(groupApis)];

@@ -9,9 +9,12 @@ import { isWildcard } from '../settings/client-listeners.ts';
 import { fileSource } from '../settings/sources.ts';
 import { initSecurity, issueCertificates } from './security-directory.ts';
 
-/** What clients need for a node or cluster with the option `security`. */
+/** What clients need to connect to a node or cluster that was started with the `security` option. */
 export interface TestSecurity {
-  /** The files of `ottla security init`: `<dataDir>-security`, or a temporary directory that the stop removes. */
+  /**
+   * The directory with the files that `ottla security init` would write: `<dataDir>-security`, or a temporary directory
+   * that `stop` removes.
+   */
   readonly directory: string;
   /** The certificate of the CA, in PEM. */
   readonly ca: string;

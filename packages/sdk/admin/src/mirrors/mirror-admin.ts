@@ -1,4 +1,4 @@
-/** The part of the admin client about links to other clusters. */
+/** The part of the admin client that manages mirrors. */
 import {
   type AbortOptions,
   type CallGuard,
@@ -26,7 +26,10 @@ import type {
 import { promoteMirror } from './promote-mirror.ts';
 import { verifyMirror } from './verify-mirror.ts';
 
-/** `admin.mirrors`. A link copies topics from Kafka or another Ottla, at the same offsets. */
+/**
+ * Manages mirrors. A mirror copies topics from Kafka or another Ottla cluster, and keeps their offsets. Available as
+ * `admin.mirrors`.
+ */
 export class MirrorAdmin {
   readonly #calls: LinkCalls;
   readonly #guard: CallGuard;
@@ -37,7 +40,7 @@ export class MirrorAdmin {
     this.#calls = new LinkCalls(connection);
   }
 
-  /** Says what a link would copy and what it would not. Changes nothing. */
+  /** Reports what a mirror would and would not copy. Changes nothing. */
   check(options: MirrorOptions<Duration> & AbortOptions): Promise<MirrorPlan> {
     return this.#guard.run({ method: 'check', names: linkOptionNames }, options, async () => {
       const request = { options: wireOptions(options) };
@@ -46,7 +49,10 @@ export class MirrorAdmin {
     });
   }
 
-  /** Resolves when the mirror topics exist. Rejects, and creates nothing, if the check finds a topic or schema that cannot be copied. */
+  /**
+   * Creates a mirror, and resolves when the mirror topics exist. Rejects, and creates nothing, if the check finds a
+   * topic or schema that cannot be copied.
+   */
   create(
     name: string,
     options: MirrorOptions<Duration> & AbortOptions,
@@ -58,31 +64,37 @@ export class MirrorAdmin {
     });
   }
 
-  /** Changes the given options. `source` replaces all properties but the two addresses, and only if the login with it works. */
+  /**
+   * Changes the given options. `source` replaces all source properties except the two addresses, and is applied only if
+   * the mirror can log in with it.
+   */
   update(name: string, options: Partial<MirrorOptions<Duration>> & AbortOptions): Promise<MirrorStatus> {
     return this.#guard.run({ method: 'update', names: linkOptionNames }, options, () =>
       this.#update(name, { options: wireOptions(options) }),
     );
   }
 
-  /** The names of all links. Any broker knows them, also while the one that coordinates the links is away. */
+  /**
+   * Returns the names of all mirrors. Any broker can answer, even while the one that coordinates mirrors is
+   * unavailable.
+   */
   names(options?: AbortOptions): Promise<readonly string[]> {
     return this.#guard.run('names', options, () => this.#calls.names());
   }
 
-  /** All links, by name. */
+  /** Returns the status of all mirrors, sorted by name. */
   list(options?: AbortOptions): Promise<readonly MirrorStatus[]> {
     return this.#guard.run('list', options, async () =>
       Promise.all((await this.#calls.names()).map((name) => this.#calls.status(name))),
     );
   }
 
-  /** The lag of each partition, and the things that are not copied. */
+  /** Returns the lag of each partition, and reports anything that is not being copied. */
   status(name: string, options?: AbortOptions): Promise<MirrorStatus> {
     return this.#guard.run('status', options, () => this.#calls.status(nameOf(name)));
   }
 
-  /** Compares all copied batches with those of the source. It reads them again, at the rate of the link. */
+  /** Compares all copied batches with the source. It reads them again, within the mirror's rate limit. */
   verify(name: string, options: VerifyMirrorOptions = {}): Promise<MirrorVerification> {
     return this.#guard.run(
       { method: 'verify', names: { topics: true, onProgress: true } },
@@ -94,17 +106,17 @@ export class MirrorAdmin {
     );
   }
 
-  /** Nothing is copied until `resume`. The topics stay readable. */
+  /** Pauses copying until `resume`. The mirror topics stay readable. */
   pause(name: string, options?: AbortOptions): Promise<MirrorStatus> {
     return this.#guard.run('pause', options, () => this.#update(name, { paused: true }));
   }
 
-  /** Ends a pause, and tries stopped topics again. */
+  /** Resumes a paused mirror, and retries any stopped topics. */
   resume(name: string, options?: AbortOptions): Promise<MirrorStatus> {
     return this.#guard.run('resume', options, () => this.#update(name, { paused: false }));
   }
 
-  /** Names the things that would stay behind or not work after this promotion. Promotes nothing. */
+  /** Reports what would be left behind or would not work after this promotion. Promotes nothing. */
   previewPromotion(
     name: string,
     options: Pick<PromoteMirrorOptions, 'topics' | 'force'> & AbortOptions = {},
@@ -117,8 +129,9 @@ export class MirrorAdmin {
   }
 
   /**
-   * Waits for the last records, commits and schemas, ends the copy for good, and resolves when every partition takes writes. Rejects while
-   * the source gets records. It can be repeated after any error.
+   * Waits for the last records, committed offsets and schemas, and then stops copying permanently. Resolves when every
+   * partition accepts writes. Rejects if the source is still receiving records. You can repeat the call after any
+   * error.
    */
   promote(name: string, options: PromoteMirrorOptions<Duration> = {}): Promise<MirrorPromotion> {
     return this.#guard.run(
@@ -143,7 +156,10 @@ export class MirrorAdmin {
     );
   }
 
-  /** Promoted topics, ACLs and schemas stay. Rejects while the link has mirror topics, unless `deleteTopics` deletes them here. */
+  /**
+   * Deletes a mirror. Promoted topics, ACLs and schemas are kept. Rejects if the mirror still has mirror topics, unless
+   * you set `deleteTopics` to delete them from this cluster.
+   */
   delete(name: string, options: { readonly deleteTopics?: boolean | undefined } & AbortOptions = {}): Promise<void> {
     return this.#guard.run(
       { method: 'delete', names: { deleteTopics: true } },

@@ -1,47 +1,56 @@
 /** The options and results of `admin.mirrors`. */
 import type { AbortOptions, Duration } from '@ottla/client-core';
 
-/** The source of a link, and the things that it copies. A pattern is a regular expression for whole names. */
+/** A mirror's source, and what it copies. Each pattern is a regular expression that must match the whole name. */
 export interface MirrorOptions<Time extends Duration = number> {
-  /** Kafka's client properties, such as `bootstrap.servers`, `sasl.jaas.config` and `schema.registry.url`. Certificates are PEM texts. */
+  /**
+   * Kafka's client properties, such as `bootstrap.servers`, `sasl.jaas.config` and `schema.registry.url`. Pass
+   * certificates as PEM text.
+   */
   readonly source: Readonly<Record<string, string>>;
-  /** Default: all but internal topics. */
+  /** A pattern for the topics to copy. Default: all except internal topics. */
   readonly topics?: string | undefined;
-  /** Topics that are left out although `topics` matches them. Default: none. */
+  /** A pattern for topics to exclude, even if `topics` matches them. Default: none. */
   readonly excludeTopics?: string | undefined;
   /** The groups whose offsets in these topics are copied; false for none. Default: all. */
   readonly groups?: string | false | undefined;
   /** Subjects whose schemas are not copied. Default: none. */
   readonly excludeSubjects?: string | undefined;
-  /** Default: true. */
+  /** Whether to copy ACLs. Default: true. */
   readonly acls?: boolean | undefined;
-  /** For all brokers together. Default: 0, which is no limit. */
+  /** The rate limit for copying, shared by all brokers. Default: 0, which means no limit. */
   readonly bytesPerSecond?: number | undefined;
-  /** Of new mirror topics. Default: that of this cluster. */
+  /** The replication factor of new mirror topics. Default: this cluster's default. */
   readonly replicationFactor?: number | undefined;
   /** How often topics, configs, offsets, ACLs and schemas are read. Records are copied as they arrive. Default: 10,000. */
   readonly syncIntervalMs?: Time | undefined;
-  /** The limit for requests to the registry of the source. Default: 50. */
+  /** The rate limit for requests to the source's schema registry. Default: 50. */
   readonly registryRequestsPerSecond?: number | undefined;
 }
 
-/** Something that is not copied, or that needs the operator. */
+/** Something that is not being copied, or that needs your attention. */
 export interface MirrorNotice {
-  /** `write`: the source has records of a promoted topic that this cluster lacks. */
+  /**
+   * What the notice is about. `write` means that the source has records of a promoted topic that are missing from this
+   * cluster.
+   */
   readonly kind: 'source' | 'topic' | 'config' | 'group' | 'acl' | 'user' | 'quota' | 'schema' | 'write';
-  /** Empty if the notice is about all things of its kind. */
+  /** The name of the affected object. Empty if the notice applies to all objects of its kind. */
   readonly name: string;
   readonly message: string;
-  /** Whether records, offsets, rights or schemas are missing here until the cause is removed. */
+  /** Whether records, offsets, permissions or schemas will be missing from this cluster until you fix the cause. */
   readonly blocks: boolean;
-  /** Whether something stays behind or will not work here, although a promotion is not refused for it. */
+  /** Whether something will be left behind or will not work in this cluster. This does not prevent a promotion. */
   readonly warns?: boolean;
 }
 
-/** The things that a link copies at its start. */
+/** What a mirror copies when it starts. */
 export interface MirrorPlan {
   readonly sourceClusterId: string;
-  /** `records` is a difference of offsets, and undefined if a leader of the source has not responded. */
+  /**
+   * The topics to copy. `records` is estimated from offsets, and is undefined if a leader in the source did not
+   * respond.
+   */
   readonly topics: readonly {
     readonly name: string;
     readonly partitions: number;
@@ -49,30 +58,36 @@ export interface MirrorPlan {
   }[];
   readonly groups: readonly string[];
   readonly acls: number;
-  /** Versions of subjects. */
+  /** The number of schema versions, across all subjects. */
   readonly schemas: number;
   readonly notices: readonly MirrorNotice[];
 }
 
-/** Both are undefined while the lag of one partition is unknown. */
+/** How far a mirror is behind its source. Both fields are undefined if any partition's lag is unknown. */
 export interface MirrorLag {
-  /** A difference of offsets, so it includes markers and the gaps of compaction. */
+  /** The lag in offsets, which includes transaction markers and gaps left by compaction. */
   readonly lagRecords?: number | undefined;
-  /** The copy has all records that the source had this long ago. It grows while the source does not respond. */
+  /**
+   * The replication lag: how many milliseconds of the source's writes have not been copied yet. It grows while the
+   * source does not respond.
+   */
   readonly lagMs?: number | undefined;
 }
 
-/** A link. It contains no secret. */
+/** The status of a mirror. It contains no secrets. */
 export interface MirrorStatus extends MirrorLag {
   readonly name: string;
-  /** The bootstrap servers. */
+  /** The source's bootstrap servers. */
   readonly source: string;
   readonly registry?: string | undefined;
   readonly options: Omit<MirrorOptions<Duration>, 'source'>;
   readonly paused: boolean;
-  /** `failing`: a partition has a problem, or a notice blocks. */
+  /** `failing` means that a partition has a problem, or that a notice has `blocks` set. */
   readonly state: 'mirroring' | 'paused' | 'failing' | 'promoted';
-  /** Since the offsets of all groups were last copied; undefined if the present coordinator has not done that. */
+  /**
+   * The time since the offsets of all groups were last copied. Undefined if the current coordinator has not copied them
+   * yet.
+   */
   readonly syncedAgoMs?: number | undefined;
   readonly topics: readonly MirroredTopic[];
   readonly groups: number;
@@ -97,7 +112,7 @@ export interface MirroredPartition extends MirrorLag {
 }
 
 export interface VerifyMirrorOptions extends AbortOptions {
-  /** Default: all of the link. */
+  /** The topics to include. Default: all of the mirror's topics. */
   readonly topics?: readonly string[] | undefined;
   /** Called while the records are read. */
   readonly onProgress?:
@@ -106,7 +121,7 @@ export interface VerifyMirrorOptions extends AbortOptions {
 }
 
 export interface MirrorVerification {
-  /** Whether no partition has a difference. */
+  /** Whether all partitions match the source. */
   readonly equal: boolean;
   readonly partitions: readonly VerifiedPartition[];
 }
@@ -118,34 +133,43 @@ export interface VerifiedPartition {
   readonly startOffset: number;
   readonly endOffset: number;
   readonly batches: number;
-  /** Records of a compacted topic that only one side has. They are no difference, because each side compacts at its own time. */
+  /**
+   * Records of a compacted topic that only one side has. They don't count as a difference, because each side compacts
+   * at its own time.
+   */
   readonly compactedRecords: number;
-  /** Offsets of the source behind the end that the copy had when the comparison began. They are no difference. */
+  /**
+   * The number of source offsets that had not been copied yet when the comparison started. They don't count as a
+   * difference.
+   */
   readonly uncopiedOffsets: number;
-  /** The first one. */
+  /** The first difference that was found. */
   readonly difference?: string | undefined;
-  /** Some ids in the records that this cluster's registry lacks. Empty if the link has no registry. */
+  /**
+   * Some of the schema ids that appear in the records but are missing from this cluster's registry. Empty if the mirror
+   * has no source registry.
+   */
   readonly unknownSchemaIds: readonly string[];
 }
 
 export interface PromoteMirrorOptions<Time extends Duration = number> extends AbortOptions {
-  /** Default: all of the link. */
+  /** The topics to include. Default: all of the mirror's topics. */
   readonly topics?: readonly string[] | undefined;
-  /** Promotes whatever has been copied, also without the source. */
+  /** Promotes whatever has been copied so far, even if the source is unreachable. */
   readonly force?: boolean | undefined;
-  /** Does not wait until the groups of these topics have no members at the source. */
+  /** Does not wait for the consumer groups of these topics to become empty at the source. */
   readonly ignoreMembers?: boolean | undefined;
-  /** Accepts groups that were used in this cluster, and have other offsets here than at the source. */
+  /** Accepts groups that were already used in this cluster, and whose offsets here differ from the source. */
   readonly keepOffsets?: boolean | undefined;
-  /** For how long the source must get no records and commits. Default: 5,000. */
+  /** How long the source must go without new records or offset commits. Default: 5,000. */
   readonly quietMs?: Time | undefined;
   /** How long to wait while the lag does not shrink. Default: 90,000, which is enough for Kafka to abort a transaction. */
   readonly timeoutMs?: Time | undefined;
-  /** Gets the reason of each wait. */
+  /** Called with what the promotion is currently waiting for. */
   readonly onProgress?: ((waitingFor: string) => void) | undefined;
 }
 
-/** All these topics take writes. */
+/** The result of a promotion. All of these topics now accept writes. */
 export interface MirrorPromotion {
   readonly topics: readonly string[];
   readonly alreadyPromoted: readonly string[];
@@ -161,7 +185,7 @@ export interface PromotedPartition {
   readonly partition: number;
   /** The end of the copied records. */
   readonly endOffset: number;
-  /** The last end of the source that is known. A source that was lost may have had more. */
+  /** The source's last known end offset. If the source was lost, it may have had more records. */
   readonly sourceEndOffset?: number | undefined;
   readonly missingRecords?: number | undefined;
   readonly abortedTransactions: number;

@@ -3,8 +3,8 @@ import type { AbortOptions } from '@ottla/client-core';
 import type { OngoingReassignment } from '../types.ts';
 
 /**
- * The options of moves. After an abort or an error, moves that have begun continue with their throttle. The same call
- * resumes the others, and `cancel` cancels all.
+ * The options of moves. After an abort or an error, moves that have started continue, still throttled. Repeat the call
+ * to resume the others, or call `cancel` to cancel all moves.
  */
 export interface MoveOptions extends AbortOptions {
   /**
@@ -16,24 +16,24 @@ export interface MoveOptions extends AbortOptions {
   readonly onEvent?: ((event: MoveEvent) => void) | undefined;
 }
 
-/** Something that has happened during moves. */
+/** An event that is reported while replicas are being moved. */
 export type MoveEvent =
-  /** Numbers of partitions, about twice a second. `total` grows if topics are created meanwhile. */
+  /** Partition counts, reported about twice a second. `total` grows if topics are created meanwhile. */
   | { readonly kind: 'progress'; readonly total: number; readonly moved: number; readonly copying: number }
   /** A step has failed, and will be repeated. */
   | { readonly kind: 'retrying'; readonly error: unknown }
-  /** Before the first move of a decommission. */
+  /** Reported before the first move of a decommission. */
   | { readonly kind: 'cordon'; readonly nodeId: number; readonly outcome: CordonOutcome }
   /** These new nodes of a replacement have not become brokers, so other nodes get the replicas. */
   | { readonly kind: 'brokersMissing'; readonly nodeIds: readonly number[] };
 
 /**
- * `cordoned`: the node gets no new replicas until its config `cordoned.log.dirs` is deleted. `unsupported`: the metadata
- * leader has an earlier version without this config.
+ * `cordoned`: the node gets no new replicas until its `cordoned.log.dirs` config is deleted. `unsupported`: the
+ * metadata leader runs an older version that does not support this config.
  */
 export type CordonOutcome = 'cordoned' | 'notRegistered' | 'unsupported';
 
-/** The result of complete moves. */
+/** The result of completed moves. */
 export interface MovesDone {
   /** The number of partitions in the first plan. */
   readonly moved: number;
@@ -54,7 +54,7 @@ export interface NodeReplicas {
 /** The moves of the whole cluster. */
 export interface MovesStatus {
   readonly ongoing: readonly OngoingReassignment[];
-  /** Whether a call has set a throttle that has not ended. */
+  /** Whether a throttle that a call has set is still in effect. */
   readonly throttled: boolean;
 }
 
@@ -62,7 +62,7 @@ export interface MovesStatus {
 export interface MovesCancelled {
   /** The number of partitions. */
   readonly cancelled: number;
-  /** False if there was no throttle, or if a running call still needs it. */
+  /** Whether the throttle was removed. False if there was none, or if a running call still needs it. */
   readonly throttleEnded: boolean;
 }
 
@@ -83,7 +83,7 @@ export interface Distribution {
   /** The active brokers that are not cordoned. */
   readonly brokers: readonly BrokerShare[];
   readonly unevenTopics: readonly string[];
-  /** The number of partitions that their first replica does not lead. */
+  /** The number of partitions whose leader is not their first (preferred) replica. */
   readonly notPreferred: number;
   /** Brokers that a rebalance leaves out, because they are out of service. */
   readonly outOfServiceIds: readonly number[];

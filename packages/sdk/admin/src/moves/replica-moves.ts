@@ -43,14 +43,17 @@ export class ReplicaMoves {
     this.#parts = parts;
   }
 
-  /** The moves that `run` would begin. A partition that is being moved counts with its new replicas. Changes nothing. */
+  /**
+   * Returns the moves that `run` would start. A partition that is already being moved is treated as if it had its new
+   * replicas. Changes nothing.
+   */
   plan(aim: MoveAim, options?: AbortOptions): Promise<readonly ProposedMove[]> {
     return this.#guard.run('plan', options, () => proposedMoves(this.#parts, [aim]));
   }
 
   /**
-   * Moves replicas, and resolves when the aim is reached. A decommission first cordons its node, and a rebalance ends with
-   * the election of the preferred leaders. Rejects before any change if the aim is impossible, and with a
+   * Moves replicas, and resolves when the goal is reached. A decommission first cordons its node, and a rebalance ends
+   * with the election of the preferred leaders. Rejects before any change if the goal is impossible, and with a
    * `MovesStalledError` if the remaining moves need nodes that stay out of service.
    */
   run(aim: MoveAim, options: MoveOptions = {}): Promise<MovesDone> {
@@ -69,8 +72,9 @@ export class ReplicaMoves {
   }
 
   /**
-   * After `changeMembers`: copies the replicas of the removed nodes to the other brokers. Returns the removed nodes that had
-   * replicas. The client must not be connected to a removed node, because that answers with old metadata.
+   * Call this after `changeMembers`. It copies the replicas of the removed nodes to the other brokers. Returns the
+   * removed nodes that had replicas. The client must not be connected to a removed node, because such a node returns
+   * outdated metadata.
    */
   replace(replacement: Replacement, options: MoveOptions = {}): Promise<readonly NodeReplicas[]> {
     return this.#guard.run(
@@ -100,7 +104,7 @@ export class ReplicaMoves {
     });
   }
 
-  /** Those of the nodes that have replicas. */
+  /** Returns those of the given nodes that have replicas. */
   replicasOn(nodeIds: readonly number[], options?: AbortOptions): Promise<readonly NodeReplicas[]> {
     return this.#guard.run('replicasOn', options, async () => {
       for (const id of listArgument('nodes', nodeIds)) integerOption('the id of a node', id, 0);
@@ -122,7 +126,7 @@ export class ReplicaMoves {
     });
   }
 
-  /** The present distribution of replicas and leaders, for example after a rebalance. */
+  /** The current distribution of replicas and leaders, for example after a rebalance. */
   distribution(options?: AbortOptions): Promise<Distribution> {
     return this.#guard.run('distribution', options, async () => {
       const cordoned = await this.cordonedBrokers();
@@ -142,8 +146,8 @@ export class ReplicaMoves {
   }
 
   /**
-   * Cancels the moves of these partitions, by default of all, and ends a throttle that no move needs. The partitions keep
-   * their earlier replicas. A `run` that is not aborted begins its moves again.
+   * Cancels the moves of these partitions, or of all partitions by default, and removes the throttle if no move needs
+   * it. The partitions keep their earlier replicas. Unless you abort a pending `run`, it starts its moves again.
    */
   cancel(partitions?: readonly TopicPartition[], options?: AbortOptions): Promise<MovesCancelled> {
     return this.#guard.run('cancel', options, async () => {

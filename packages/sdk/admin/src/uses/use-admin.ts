@@ -18,7 +18,10 @@ import type { Consequences, TopicOperation, TopicUse, TopicUses, UseDeclaration 
 
 const operationKinds: readonly string[] = ['delete', 'replace', 'deleteRecords', 'addPartitions', 'configure'];
 
-/** `admin.uses`: the queues, schedules, key indexes, links, stream applications and connectors that depend on topics. */
+/**
+ * Reports the queues, schedules, key indexes, mirrors, stream applications and connectors that depend on topics.
+ * Available as `admin.uses`.
+ */
 export class UseAdmin {
   readonly #call: Call;
   readonly #configs: ConfigAdmin;
@@ -86,9 +89,10 @@ export class UseAdmin {
   }
 
   /**
-   * Replaces the topics of an application. They stay declared while it is stopped, because its state still depends on them. The role
-   * `reads` needs the right to read the topic, and the others the right to write it. Resolves with false if the cluster is below feature
-   * level 11, or if a right is missing; the topics with their right are declared then.
+   * Declares the topics that an application uses, replacing any earlier declaration. They stay declared while the
+   * application is stopped, because its state still depends on them. The `reads` role needs the `read` permission on
+   * the topic, and the other roles need `write`. Resolves with false if the cluster is below feature level 11, or if a
+   * permission is missing. In the second case, the permitted topics are still declared.
    *
    * @example
    * await admin.uses.declare({ kind: 'streams', name: 'totals', topics: [{ topic: 'orders', role: 'reads' }] });

@@ -4,7 +4,10 @@ export interface TopicUse {
   readonly kind: 'queue' | 'schedule' | 'keyIndex' | 'link' | 'streams' | 'connector';
   /** Empty for the key index, and if the user may not see the name. */
   readonly name: string;
-  /** An owner decides on the records and configs, as an application does for its changelog. A queue `writes` its dead letters. */
+  /**
+   * An owner controls the records and configs, as an application does for its changelog. A queue `writes` its
+   * dead-letter topic.
+   */
   readonly role: 'reads' | 'writes' | 'owns';
 }
 
@@ -38,14 +41,17 @@ export type TopicOperation =
 /** What an operation does to one use of its topic. */
 export interface Consequence {
   readonly use: TopicUse;
-  /** A sentence that begins with the use, and says what to do if there is a remedy. */
+  /** A sentence that starts with the affected use, and says what to do if there is a remedy. */
   readonly message: string;
-  /** Whether the operation destroys what this use owns. The commands refuse it without `--force`; the SDK and Kafka's calls do not. */
+  /**
+   * Whether the operation destroys what this use owns. The `ottla` commands then require `--force`, but the SDK and
+   * Kafka's APIs do not prevent the operation.
+   */
   readonly needsForce: boolean;
 }
 
 export interface Consequences {
   readonly consequences: readonly Consequence[];
-  /** Why some may be missing. */
+  /** Why some consequences may be missing. */
   readonly incompleteBecause: string | undefined;
 }

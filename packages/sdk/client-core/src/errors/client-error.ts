@@ -48,7 +48,10 @@ export type ClientErrorCode =
 /** An error that cannot extend the class has its fields and this property, such as those of `ottla/browser`, which imports nothing. */
 const clientErrorMark = Symbol.for('ottla.clientError');
 
-/** `code` is a literal for programs. `message` is for people: what happened, to what, and what to do. */
+/**
+ * The base class of the SDK's errors. Check `code` in your program. `message` explains what happened, what was
+ * affected, and what to do.
+ */
 export abstract class OttlaClientError<Code extends ClientErrorCode = ClientErrorCode> extends OttlaError<Code> {
   static override readonly ottlaName: string = 'OttlaClientError';
   readonly kafkaError: string | undefined;

@@ -1,7 +1,7 @@
 /** The client errors. */
 import { type ClientErrorDetails, OttlaClientError } from './client-error.ts';
 
-/** The server refused the request; `kafkaError` contains the reason. */
+/** The server rejected the request; `kafkaError` contains the reason. */
 export class RequestFailedError extends OttlaClientError<'requestFailed'> {
   static override readonly ottlaName: string = 'RequestFailedError';
 
@@ -46,7 +46,7 @@ export class ClosedError extends OttlaClientError<'closed'> {
   }
 }
 
-/** `wakeup()` ended a waiting poll. */
+/** `wakeup()` interrupted a pending poll. */
 export class WakeupError extends OttlaClientError<'wakeup'> {
   static override readonly ottlaName: string = 'WakeupError';
 
@@ -71,7 +71,7 @@ export interface RecordPlace {
   readonly offset: number;
 }
 
-/** A key or value could not be deserialized. To continue, call `skip()` or seek behind `offset`. */
+/** A key or value could not be deserialized. To continue, call `skip()` or seek past `offset`. */
 export class DeserializationError extends OttlaClientError<'deserialization'> {
   static override readonly ottlaName: string = 'DeserializationError';
   readonly topic: string;
@@ -120,7 +120,7 @@ export class CorruptBatchError extends OttlaClientError<'corruptBatch'> {
   }
 }
 
-/** The log does not contain the offset (any more), and `autoOffsetReset` is `none`. */
+/** The log does not contain the offset, or no longer does, and `autoOffsetReset` is `none`. */
 export class OffsetOutOfRangeError extends OttlaClientError<'offsetOutOfRange'> {
   static override readonly ottlaName: string = 'OffsetOutOfRangeError';
   readonly topic: string;

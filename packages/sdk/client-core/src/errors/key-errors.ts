@@ -3,8 +3,9 @@ import { type FailureOutcome, OttlaClientError } from './client-error.ts';
 import { OffsetOutOfRangeError } from './errors.ts';
 
 /**
- * The key has another position than the append expected. Read the records after the expected position, and decide again. `outcome` is
- * `unknown` only if an earlier attempt may have been stored, and compaction or retention may have removed its records since.
+ * The key is not at the position that the append expected. Read the records after the expected position, and decide
+ * again. `outcome` is `unknown` only if an earlier attempt may have been stored, and compaction or retention may have
+ * removed its records since.
  */
 export class ConflictError extends OttlaClientError<'conflict'> {
   static override readonly ottlaName: string = 'ConflictError';
@@ -24,7 +25,10 @@ export class ConflictError extends OttlaClientError<'conflict'> {
   }
 }
 
-/** Another open transaction holds the key. This transaction has failed, so that two never wait for each other. A pool runs it again. */
+/**
+ * Another open transaction holds the key. This transaction has failed, so that two transactions never wait for each
+ * other. A `TransactionPool` retries it automatically.
+ */
 export class KeyHeldError extends ConflictError {
   static override readonly ottlaName: string = 'KeyHeldError';
   override readonly retriable: boolean = true;
@@ -35,7 +39,7 @@ export class KeyHeldError extends ConflictError {
   }
 }
 
-/** An earlier append of the key has this id and other records. Nothing was stored. */
+/** An earlier append to this key used the same id with different records. Nothing was stored. */
 export class IdReusedError extends OttlaClientError<'idReused'> {
   static override readonly ottlaName: string = 'IdReusedError';
   /** The position of the last record of the earlier append. */
@@ -50,7 +54,7 @@ export class IdReusedError extends OttlaClientError<'idReused'> {
   }
 }
 
-/** Several partitions have records of the key, so these have no common order. */
+/** The key has records in several partitions, so their order is undefined. */
 export class SplitKeyError extends OttlaClientError<'splitKey'> {
   static override readonly ottlaName: string = 'SplitKeyError';
   readonly partitions: readonly number[];
@@ -65,8 +69,8 @@ export class SplitKeyError extends OttlaClientError<'splitKey'> {
 }
 
 /**
- * The topic was restored or created again, so a position may name another record than it did. Discard what you have read of the key, and
- * read it from its beginning. The client stays usable.
+ * The topic was restored or recreated, so a position may now refer to a different record. Discard what you have read
+ * for the key, and read it again from the start. You can keep using the client.
  */
 export class StalePositionError extends OffsetOutOfRangeError {
   static override readonly ottlaName: string = 'StalePositionError';

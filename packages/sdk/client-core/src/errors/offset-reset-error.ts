@@ -4,9 +4,12 @@ import { InvalidStateError } from './errors.ts';
 /** A reset is not possible, and nothing was changed. */
 export class OffsetResetError extends InvalidStateError {
   static override readonly ottlaName: string = 'OffsetResetError';
-  /** `noGroup`, `noOffsets`: the topics must be named. `notCommitted`: a distance needs a committed offset. */
+  /**
+   * With `noGroup` or `noOffsets`, you must specify the topics. With `notCommitted`, a relative reset has no committed
+   * offset to start from.
+   */
   readonly reason: 'noGroup' | 'noOffsets' | 'hasMembers' | 'noPartition' | 'notCommitted';
-  /** The partition of `notCommitted`. */
+  /** The affected partition, if `reason` is `notCommitted`. */
   readonly partition: { readonly topic: string; readonly partition: number } | undefined;
 
   constructor(reason: OffsetResetError['reason'], message: string, partition?: OffsetResetError['partition']) {

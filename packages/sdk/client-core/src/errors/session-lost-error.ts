@@ -2,7 +2,7 @@
 import { OttlaClientError } from './client-error.ts';
 
 /**
- * The session has ended, or may have. Its keys, leaderships and locks count as lost. Open another session and start
+ * The session has ended, or may have. Treat its keys, leaderships and locks as lost. Open another session and start
  * again.
  */
 export class SessionLostError extends OttlaClientError<'sessionLost'> {

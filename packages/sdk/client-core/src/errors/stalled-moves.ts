@@ -10,7 +10,7 @@ import { InvalidStateError } from './errors.ts';
 export interface OngoingReassignment {
   readonly topic: string;
   readonly partition: number;
-  /** With the replicas that are being added and removed. */
+  /** All replicas, including those that are being added or removed. */
   readonly replicaIds: readonly number[];
   readonly addingReplicaIds: readonly number[];
   readonly removingReplicaIds: readonly number[];
@@ -19,9 +19,9 @@ export interface OngoingReassignment {
 
 /** The moves that cannot continue. */
 export interface StalledMoves {
-  /** All replicas with all records are out of service, so nothing can be copied. */
+  /** Moves that have nothing to copy from, because every complete replica is out of service. */
   readonly withoutSource: readonly OngoingReassignment[];
-  /** Only replicas on nodes that are out of service are missing. */
+  /** Moves whose only missing replicas are on nodes that are out of service. */
   readonly withoutTarget: readonly OngoingReassignment[];
 }
 

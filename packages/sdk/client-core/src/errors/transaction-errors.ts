@@ -17,8 +17,9 @@ const ofOneTransaction: ReadonlySet<string | undefined> = new Set([
 ]);
 
 /**
- * Nothing of the transaction is committed. Abort it, unless `transaction` or `commit` has thrown this error: they have aborted. If the
- * error is `retriable`, run the transaction again. A consumer is rewound, so poll again and drop the records that you hold.
+ * Nothing in the transaction was committed. Abort it, unless the error came from `transaction` or `commit`, which have
+ * already done so. If the error is `retriable`, run the transaction again. If you use `sendOffsets`, the consumer is
+ * rewound, so drop the records that you hold and poll again.
  */
 export class TransactionFailedError extends OttlaClientError<'transactionFailed'> {
   static override readonly ottlaName: string = 'TransactionFailedError';
@@ -33,7 +34,10 @@ export class TransactionFailedError extends OttlaClientError<'transactionFailed'
   }
 }
 
-/** Another producer has the `transactionalId`, or it has expired. Close this one. `outcome` is `unknown` if its last commit may have succeeded. */
+/**
+ * Another producer has taken over the `transactionalId`, or the id has expired. Close this producer. `outcome` is
+ * `unknown` if its last commit may have succeeded.
+ */
 export class ProducerFencedError extends OttlaClientError<'producerFenced'> {
   static override readonly ottlaName: string = 'ProducerFencedError';
 
@@ -56,7 +60,10 @@ export class CommitUnknownError extends OttlaClientError<'commitUnknown'> {
   }
 }
 
-/** The command of a transaction was stored before. This transaction was aborted, because it would store its other writes a second time. */
+/**
+ * The transaction repeats a command that was already stored. It was aborted, because it would have stored its other
+ * writes a second time.
+ */
 export class RepeatedCommandError extends OttlaClientError<'repeatedCommand'> {
   static override readonly ottlaName: string = 'RepeatedCommandError';
 

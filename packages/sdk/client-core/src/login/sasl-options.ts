@@ -1,7 +1,9 @@
 /** The option `sasl`. No message of this file contains a value, because any of them may be a secret. */
 import { InvalidOptionError } from '../errors/errors.ts';
 
-/** Returns a token (a JWT) for the cluster. It is called again before the token expires, and after a refusal. */
+/**
+ * Returns a token (a JWT) for the cluster. It is called again before the token expires, and if the token is rejected.
+ */
 export type TokenProvider = () => string | Promise<string>;
 
 /** A login with a password or with a token. `mechanism` is ignored, because all mechanisms have the same users. */

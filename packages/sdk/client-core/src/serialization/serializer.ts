@@ -29,8 +29,9 @@ export interface Serializer<Value> {
   /** The producer calls this instead of `serialize`, if it exists. */
   serializeWith?(value: Value, topic: string, context: SerializerContext): Uint8Array | null;
   /**
-   * Loads what is needed for a topic, such as a schema id. Returns undefined if that is there, so that a record costs no promise.
-   * Records wait in order meanwhile. An error with `retriable: true` is retried within `maxBlockMs`; any other rejects the send.
+   * Loads anything that the serializer needs for a topic, such as a schema id. Return undefined if it is already
+   * loaded, to avoid a promise for each record. Records wait in order while it loads. An error with `retriable: true`
+   * is retried for up to `maxBlockMs`; any other error rejects the send.
    */
   loadToSerialize?(topic: string, part: RecordPart): Promise<void> | undefined;
 }
@@ -48,12 +49,13 @@ export interface Deserializer<Value> {
   /** The consumer calls this instead of `deserialize`, if it exists. */
   deserializeWith?(bytes: Uint8Array | null, topic: string, context: DeserializerContext): Value;
   /**
-   * Loads what is needed for these bytes, such as their schema. Returns undefined if that is there, so that a record costs no promise.
-   * The partition waits meanwhile. A failure is never a `DeserializationError`: an error with `retriable: true` is retried without a limit,
-   * and any other rejects the poll.
+   * Loads anything that is needed to deserialize these bytes, such as their schema. Return undefined if it is already
+   * loaded, to avoid a promise for each record. The partition waits while it loads. A failure never becomes a
+   * `DeserializationError`. An error with `retriable: true` is retried indefinitely, and any other error rejects the
+   * poll.
    */
   loadToDeserialize?(bytes: Uint8Array | null, topic: string, context: DeserializerContext): Promise<void> | undefined;
 }
 
-/** Both directions. */
+/** A serializer and a deserializer in one object. */
 export interface Serde<Value> extends Serializer<Value>, Deserializer<Value> {}

@@ -18,15 +18,21 @@ export interface OutboxPool {
 
 /** The options of `client.outbox`. */
 export interface OutboxOptions {
-  /** A `pg.Pool` for the database of your transactions. You may share it with the application; end it after the client has closed. */
+  /**
+   * A `pg.Pool` for the database in which your transactions run. You can share it with your application. End the pool
+   * only after the client has closed.
+   */
   readonly pool: OutboxPool;
-  /** The schema of the tables. Default: `ottla`. */
+  /** The PostgreSQL schema that contains the outbox tables. Default: `ottla`. */
   readonly schema?: string;
-  /** Whether a missing schema and missing tables are created. Default: true. */
+  /** Whether to create the schema and tables if they are missing. Default: true. */
   readonly createTables?: boolean;
-  /** Whether this process may run the relay. With false it only adds rows, and another process must publish them. Default: true. */
+  /**
+   * Whether this process may run the relay. If false, it only adds rows, and another process must publish them.
+   * Default: true.
+   */
   readonly relay?: boolean;
-  /** How often an idle relay looks for the rows of other processes. Default: 100 ms. */
+  /** How often an idle relay checks for rows that other processes have added. Default: 100 ms. */
   readonly pollInterval?: Duration;
   /** How long a relay keeps its lock after its process has died. Then another process takes over. Default: 10 s. */
   readonly lockDuration?: Duration;

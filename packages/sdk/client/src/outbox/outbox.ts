@@ -55,7 +55,7 @@ interface OutboxParts {
 
 const flushNames = { event: outboxOptionNames.event, of: 'flush', names: { timeout: true, signal: true } } as const;
 
-/** The result of `client.outbox`. open → closing → closed. */
+/** The outbox that `client.outbox` returns. States: open → closing → closed. */
 export class Outbox {
   readonly #parts: OutboxParts;
   readonly #platform: ClientPlatform;
@@ -100,8 +100,8 @@ export class Outbox {
   }
 
   /**
-   * Resolves when the relay, in any process, has published all rows that were committed before this call. Rejects if the cluster has
-   * rejected one of them, or after `timeout` (30 seconds).
+   * Resolves when the relay, in any process, has published all rows that were committed before this call. Rejects if
+   * the cluster has rejected one of them, or after `timeout` (default: 30 seconds).
    *
    * @example
    * await outbox.flush();
@@ -126,8 +126,8 @@ export class Outbox {
   }
 
   /**
-   * Rejects new rows, waits up to five seconds for the committed ones, and hands the relay to another process. It does not end the
-   * pool. `client.close` calls it.
+   * Stops accepting new rows, waits up to five seconds for the committed ones to be published, and hands the relay over
+   * to another process. It does not end the pool. `client.close` calls this for you.
    */
   async close(timeout: Duration = drainMsMax): Promise<void> {
     this.#closing ??= this.#close(Math.min(timeoutArgument('timeout', timeout), drainMsMax));

@@ -12,7 +12,7 @@ import type { Subscription } from './subscription.ts';
 /** The identity of a member, for transactional producers and for logs. */
 export interface GroupMetadata {
   readonly groupId: string;
-  /** The epoch of the member; -1 outside of the group. */
+  /** The member's epoch, or -1 if it is not in the group. */
   readonly generationId: number;
   readonly memberId: string;
   readonly groupInstanceId: string | undefined;

@@ -20,11 +20,14 @@ import type { TopicPartition } from '../record.ts';
  * partition only after `revoked` is done, and records are returned only after `assigned` is done.
  */
 export interface RebalanceListener {
-  /** New partitions. `seek` sets another position than the committed offset. */
+  /** Called with newly assigned partitions. Call `seek` here to start somewhere other than the committed offset. */
   readonly assigned?: (partitions: readonly TopicPartition[]) => void | Promise<void>;
-  /** All returned records of these partitions are finished. `commit` still works. */
+  /** Called before partitions are taken away. All records returned from them are finished, and `commit` still works. */
   readonly revoked?: (partitions: readonly TopicPartition[]) => void | Promise<void>;
-  /** Others may already read these partitions, so `commit` fails. Default: `revoked` is called. */
+  /**
+   * Called when partitions are lost. Other members may already be reading them, so `commit` fails. Default: `revoked`
+   * is called.
+   */
   readonly lost?: (partitions: readonly TopicPartition[]) => void | Promise<void>;
 }
 

@@ -12,25 +12,30 @@ import {
 import { consumerOptionNames } from '../option-names.ts';
 import type { ConsumerRecord, TopicPartition } from '../record.ts';
 
-/** Successive records of one partition. */
+/** Consecutive records from one partition. */
 export interface RecordBatch<Key, Value> extends TopicPartition {
   readonly records: readonly ConsumerRecord<Key, Value>[];
 }
 
-/** How `run` processes records. Either `eachRecord` or `eachBatch` is necessary. */
+/** How `run` processes records. Either `eachRecord` or `eachBatch` is required. */
 export interface RunOptions<Key, Value> {
-  /** Processes one record, which is finished when the function is done. Give either this or `eachBatch`. */
+  /**
+   * Processes one record. The record counts as finished when the function completes. Pass either this or `eachBatch`.
+   */
   readonly eachRecord?: (record: ConsumerRecord<Key, Value>) => void | Promise<void>;
-  /** Processes several records of one partition, which are all finished when the function is done. */
+  /** Processes several records from one partition. They all count as finished when the function completes. */
   readonly eachBatch?: (batch: RecordBatch<Key, Value>) => void | Promise<void>;
-  /** The maximum number of handlers at the same time. Default: 1. */
+  /** The maximum number of handlers that run at once. Default: 1. */
   readonly concurrency?: number;
   /**
-   * Which records are processed in order: those of a partition, or only those with the same key in a partition. `key` needs
-   * `eachRecord`. Default: `partition`.
+   * Which records are processed in order: those of a partition, or only those with the same key in a partition. `key`
+   * requires `eachRecord`. Default: `partition`.
    */
   readonly orderBy?: 'partition' | 'key';
-  /** Ends the run: no further handler starts, and it rejects with the reason of the signal when the running ones are done. */
+  /**
+   * Stops the run. No new handlers start, and `run` rejects with the signal's reason once the running handlers have
+   * finished.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 

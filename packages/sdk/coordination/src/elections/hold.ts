@@ -44,7 +44,7 @@ export class Hold implements HeldName {
   }
 }
 
-/** The leadership of this session. */
+/** A leadership that this session holds. */
 export class Leadership implements HeldName {
   readonly #hold: Hold;
 
@@ -64,8 +64,8 @@ export class Leadership implements HeldName {
   }
 
   /**
-   * The fencing token. It is larger than that of every earlier leader. Whatever is led must refuse tokens that are
-   * lower than the highest one it has seen.
+   * The fencing token. It is larger than that of every earlier leader. The protected resource must reject tokens that
+   * are lower than the highest one it has seen.
    */
   get token(): number {
     return this.#hold.token;
@@ -79,7 +79,7 @@ export class Leadership implements HeldName {
     return this.#hold.signal;
   }
 
-  /** Whether this session certainly leads at this moment, according to the clock. */
+  /** Whether this session is certain to be the leader right now, according to the clock. */
   get isLeading(): boolean {
     return this.#hold.isHeld;
   }
@@ -90,7 +90,7 @@ export class Leadership implements HeldName {
   }
 }
 
-/** The lock of this session. */
+/** A lock that this session holds. */
 export class Lock implements HeldName {
   readonly #hold: Hold;
 
@@ -110,7 +110,7 @@ export class Lock implements HeldName {
   }
 
   /**
-   * The fencing token. It is larger than that of every earlier holder. The protected resource must refuse tokens that
+   * The fencing token. It is larger than that of every earlier holder. The protected resource must reject tokens that
    * are lower than the highest one it has seen.
    */
   get token(): number {
@@ -125,7 +125,7 @@ export class Lock implements HeldName {
     return this.#hold.signal;
   }
 
-  /** Whether this session certainly has the lock at this moment, according to the clock. */
+  /** Whether this session is certain to hold the lock right now, according to the clock. */
   get isHeld(): boolean {
     return this.#hold.isHeld;
   }

@@ -6,7 +6,7 @@ import { KeyEventKind, type Key as WireKey, type KeyEvent as WireKeyEvent } from
 export interface Key {
   readonly path: string;
   readonly value: Uint8Array;
-  /** The revision that created the key. A recreated key has another one. */
+  /** The revision that created the key. A recreated key gets a new one. */
   readonly createRevision: number;
   /** The revision of the last write. Compare it to change a key only if it is unchanged. */
   readonly modRevision: number;

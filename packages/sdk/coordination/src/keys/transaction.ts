@@ -9,7 +9,7 @@ import {
 } from '@ottla/rpc';
 import { bytesOf, type Key, keyOf, type Value } from './key.ts';
 
-/** A condition. A missing key has the numbers 0 and no value. */
+/** A transaction condition. For a missing key, all numbers are 0 and there is no value. */
 export type Condition =
   | {
       readonly kind: 'version' | 'createRevision' | 'modRevision' | 'sessionId';

@@ -4,7 +4,10 @@ import type { Age, CandidateDetails, ElectionDetails, SessionDetails } from '@ot
 import type { AnswerOf, Ask, Caller } from '../calls/caller.ts';
 import { isInvalid } from '../calls/invalid.ts';
 
-/** The time since an event. `atLeast`: it is a lower bound, because the event was before the start of the node that answered. */
+/**
+ * The time since an event. If `atLeast` is true, this is a lower bound, because the event happened before the
+ * responding node started.
+ */
 export interface KnownAge {
   readonly ms: number;
   readonly atLeast: boolean;
@@ -17,9 +20,9 @@ export interface SessionInfo {
   readonly owner: string;
   readonly timeoutMs: number;
   readonly age: KnownAge;
-  /** The time until the session ends without another keep-alive; undefined if unknown, as in a stale answer. */
+  /** The time until the session ends without another keep-alive; undefined if unknown, as in a stale read. */
   readonly remainingMs: number | undefined;
-  /** The number of keys that end with the session. */
+  /** The number of keys that are deleted when the session ends. */
   readonly keys: number;
   /** The number of elections and locks in which it is a candidate. */
   readonly candidacies: number;
@@ -56,7 +59,7 @@ export interface ElectionInfo {
 export interface SessionListOptions {
   /** Only sessions with larger ids. */
   readonly after?: number;
-  /** Answer from the state of the node, which may be older, and without the remaining times. */
+  /** Reads from the connected node's own state, which may be outdated and does not include the remaining times. */
   readonly stale?: boolean;
 }
 
@@ -68,7 +71,7 @@ export interface ElectionListOptions {
   readonly prefix?: string;
   /** The number of waiting candidates to return for each election, up to 99. Default: 0. */
   readonly waiting?: number;
-  /** Answer from the state of the node, which may be older, and without the remaining times. */
+  /** Reads from the connected node's own state, which may be outdated and does not include the remaining times. */
   readonly stale?: boolean;
 }
 

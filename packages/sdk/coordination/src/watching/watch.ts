@@ -7,9 +7,9 @@ import type { WatchUpdate } from './follow.ts';
 export interface WatchOptions {
   /** Prefixes of the paths to watch: `/a/` for everything below `/a`, `/` for all keys. */
   readonly prefixes: readonly string[];
-  /** The last known revision. Default: 0, which begins with a snapshot. */
+  /** The last known revision. Default: 0, which starts with a snapshot. */
   readonly afterRevision?: number;
-  /** Ends the watch. */
+  /** Stops the watch. */
   readonly signal?: AbortSignal;
 }
 
@@ -24,7 +24,7 @@ export type WatchEvent =
 /** The leader of an election or the holder of a lock. */
 export interface Leader {
   readonly sessionId: number;
-  /** The value that it set about itself. */
+  /** The value that the leader has published, such as its address. */
   readonly value: Uint8Array;
   /** Its fencing token. */
   readonly token: number;

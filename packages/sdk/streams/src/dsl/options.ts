@@ -1,7 +1,10 @@
 /** Topics, windows and the options of operators. Durations are in milliseconds of event time, unless they say otherwise. */
 import type { Deserializer, Duration, Serde, Serializer } from '@ottla/client-core';
 
-/** A topic to read, with its serdes. Typed topics of `ottla/schemas` fit. A name alone means text keys and values. */
+/**
+ * A topic to read, with its serdes. You can also pass a typed topic from `ottla/schemas`. A name alone means text keys
+ * and values.
+ */
 export interface InputTopic<Key, Value> {
   readonly name: string;
   readonly key: Deserializer<Key> & Serializer<never>;
@@ -23,24 +26,24 @@ export interface SourceOptions<Key, Value> {
 export interface TableOptions<Key, Value, Time extends Duration = number> extends SourceOptions<Key, Value> {
   /** The name of its store. Default: the name of the topic. */
   readonly name?: string;
-  /** A key is deleted when event time is this much beyond its last change. Default: never. */
+  /** Deletes a key that has not changed for this long in event time. Default: never. */
   readonly ttlMs?: Time;
 }
 
 export interface StoreOptions<Value> {
-  /** Names the state and its internal topics. The state remains as long as the name does. */
+  /** The name of the store and its internal topics. The state is kept as long as the name stays the same. */
   readonly name: string;
   /** The serde of the stored values. Without one, a value may be anything that `structuredClone` copies, and instances of classes come back as plain objects. */
   readonly value?: Serde<Value> | Serde<Value | null>;
 }
 
 export interface ExpiringStoreOptions<Value, Time extends Duration = number> extends StoreOptions<Value> {
-  /** A key is deleted when event time is this much beyond its last change. Default: never. */
+  /** Deletes a key that has not changed for this long in event time. Default: never. */
   readonly ttlMs?: Time;
 }
 
 export interface GroupOptions<Key> {
-  /** Default: text as UTF-8, other keys in a format of their own. */
+  /** The serde for keys. Default: UTF-8 for strings, and an internal format for other keys. */
   readonly key?: Serde<Key> | Serde<Key | null>;
 }
 
@@ -49,34 +52,41 @@ export interface LatenessOptions<Late, Time extends Duration = number> {
   /** How long a window stays open after its end, in event time, for records that are out of order. Default: 0. */
   readonly graceMs?: Time;
   /**
-   * Closes all open windows when the input topics have had no record for this wall-clock time, unless a record is on its way. Later records
-   * for these windows are late. A quiet partition of a busy topic follows the event time of the others. Default: only records close windows.
+   * Closes all open windows when the input topics have had no record for this long in wall-clock time, unless a record
+   * is on its way. Later records for these windows are late. A quiet partition of a busy topic follows the event time
+   * of the others. Default: only records close windows.
    */
   readonly idleTimeoutMs?: Time;
-  /** A function that gets the stream of the records that came after all their windows had closed. They are counted in any case. */
+  /**
+   * A function that receives the stream of records that arrived after all their windows had closed. Late records are
+   * counted even without it.
+   */
   readonly late?: (records: Late) => void;
 }
 
 /** Give one of `sizeMs`, `slidingMs` and `gapMs`. */
 export type WindowShape<Time extends Duration = number> =
-  /** Tumbling windows, or hopping ones that begin every `advanceMs`. They are aligned to 1970, and exclude their end. */
+  /**
+   * Tumbling windows, or hopping ones that start every `advanceMs`. They are aligned to the Unix epoch, and exclude
+   * their end.
+   */
   | { readonly sizeMs: Time; readonly advanceMs?: Time }
   /** A window for each distinct set of records whose times differ by at most this. */
   | { readonly slidingMs: Time }
-  /** Sessions, which end at a pause longer than this. */
+  /** Session windows, which end after a gap longer than this. */
   | { readonly gapMs: Time };
 
 export type WindowResults<Time extends Duration = number> = Pick<WindowOptions<Time>, 'emit' | 'retentionMs'>;
 
 /** The argument of `windowedBy`, together with `LatenessOptions`. It needs one of `sizeMs`, `slidingMs` and `gapMs`. */
 export interface WindowOptions<Time extends Duration = number> {
-  /** The length of tumbling or hopping windows. They are aligned to 1970, and exclude their end. */
+  /** The length of tumbling or hopping windows. They are aligned to the Unix epoch, and exclude their end. */
   readonly sizeMs?: Time;
-  /** Hopping windows begin so often. Default: `sizeMs`, for tumbling windows. */
+  /** The interval at which hopping windows start. Default: `sizeMs`, which gives tumbling windows. */
   readonly advanceMs?: Time;
   /** A window for each distinct set of records whose times differ by at most this. */
   readonly slidingMs?: Time;
-  /** Sessions, which end at a pause longer than this. */
+  /** Session windows, which end after a gap longer than this. */
   readonly gapMs?: Time;
   /** `updates`: a result after each record. `final`: one result when the window closes. Default: `updates`. */
   readonly emit?: 'updates' | 'final';
@@ -92,7 +102,10 @@ export interface Windowed<Key> {
 }
 
 export interface StreamJoinOptions<Late, Time extends Duration = number> extends LatenessOptions<Late, Time> {
-  /** Names the state and its internal topics. The join also takes the `LatenessOptions`: `graceMs`, `idleTimeoutMs` and `late`. */
+  /**
+   * The name of the state and its internal topics. The join also takes the `LatenessOptions`: `graceMs`,
+   * `idleTimeoutMs` and `late`.
+   */
   readonly name: string;
   /** Records join if their times differ by at most this. */
   readonly withinMs?: Time;
@@ -102,9 +115,15 @@ export interface StreamJoinOptions<Late, Time extends Duration = number> extends
   readonly afterMs?: Time;
 }
 
-/** With `graceMs`, a record waits that long for delayed rows, and then meets the row that was valid at its own time. */
+/**
+ * With `graceMs`, a record waits that long for delayed rows, and is then joined with the row that was valid at the
+ * record's time.
+ */
 export interface TableJoinOptions<Late, Time extends Duration = number> extends LatenessOptions<Late, Time> {
-  /** Names the internal topics. Default: the name of the table with `-join`. The join also takes the `LatenessOptions`: `graceMs`, `idleTimeoutMs` and `late`. */
+  /**
+   * The name for the internal topics. Default: the name of the table with `-join`. The join also takes the
+   * `LatenessOptions`: `graceMs`, `idleTimeoutMs` and `late`.
+   */
   readonly name?: string;
 }
 

@@ -19,38 +19,41 @@ import type {
 
 type Some<Type> = NonNullable<Type>;
 
-/** Records, each a fact of its own. */
+/** A stream of records, each of which is an independent event. */
 export interface Stream<Key, Value> {
-  /** Tells a stream from a table at run time. */
+  /** Distinguishes a stream from a table at run time. */
   readonly kind: 'stream';
-  /** Keeps the records that pass. A type guard narrows the values. */
+  /** Keeps the records that match the predicate. A type guard narrows the values. */
   filter<Kept extends Value>(passes: (key: Key, value: Value) => value is Kept): Stream<Key, Kept>;
   filter(passes: (key: Key, value: Value) => boolean): Stream<Key, Value>;
   /** Drops the records without a value. */
   dropNulls(): Stream<Key, Some<Value>>;
-  /** Replaces each record by a pair of key and value. */
+  /** Replaces each record with a new key-value pair. */
   map<NewKey, NewValue>(map: (key: Key, value: Value) => readonly [NewKey, NewValue]): Stream<NewKey, NewValue>;
   /** Replaces each value. It keeps the keys, so later operators need no repartition topic. */
   mapValues<NewValue>(map: (value: Value, key: Key) => NewValue): Stream<Key, NewValue>;
   /**
-   * Like `mapValues`, for calls of services. Up to `concurrency` (default: 16) calls of an instance run at a time, one for each key. The
-   * records keep their order. A call may be repeated after a crash.
+   * Like `mapValues`, but asynchronous, for calling other services. Each instance runs up to `concurrency` (default:
+   * 16) calls at a time, and at most one per key. The records keep their order. A call may be repeated after a crash.
    */
   mapAsync<NewValue>(
     map: (value: Value, key: Key) => PromiseLike<NewValue>,
     options?: { readonly concurrency?: number },
   ): Stream<Key, NewValue>;
-  /** Replaces each record by any number of pairs. */
+  /** Replaces each record with any number of key-value pairs. */
   flatMap<NewKey, NewValue>(
     map: (key: Key, value: Value) => Iterable<readonly [NewKey, NewValue]>,
   ): Stream<NewKey, NewValue>;
-  /** Replaces each value by any number of values. */
+  /** Replaces each value with any number of values. */
   flatMapValues<NewValue>(map: (value: Value, key: Key) => Iterable<NewValue>): Stream<Key, NewValue>;
-  /** Gives each record another key. */
+  /** Changes the key of each record. */
   selectKey<NewKey>(select: (key: Key, value: Value) => NewKey): Stream<NewKey, Value>;
-  /** Shows each record to a function. After a crash it may see a record again. */
+  /** Calls a function for each record, without changing it. After a crash, the function may see a record again. */
   peek(action: (key: Key, value: Value) => void): Stream<Key, Value>;
-  /** A stream for each name. A record goes to the first one whose test it passes, or else to `rest`. */
+  /**
+   * Splits the stream into named branches. A record goes to the first branch whose predicate it matches, or else to
+   * `rest`.
+   */
   branch<Name extends string>(
     tests: Readonly<Record<Name, (key: Key, value: Value) => boolean>>,
   ): Record<Name | 'rest', Stream<Key, Value>>;
@@ -62,7 +65,7 @@ export interface Stream<Key, Value> {
   ): Stream<Key, Value>;
   /** Groups by key. Records without one are dropped. */
   groupByKey(): GroupedStream<Some<Key>, Value>;
-  /** Groups by a new key, through a repartition topic. The option `key` is a serde for the new keys. */
+  /** Groups by a new key, through a repartition topic. The `key` option is a serde for the new keys. */
   groupBy<NewKey>(
     select: (key: Key, value: Value) => NewKey,
     options?: GroupOptions<Some<NewKey>>,
@@ -86,7 +89,10 @@ export interface Stream<Key, Value> {
     join: (value: Some<Value>, row: Row, key: Key) => Result,
     options?: GlobalJoinOptions<Key, Some<Value>, RowKey>,
   ): Stream<Key, Result>;
-  /** Like `join`. A record without a partner is joined with null. In a join of streams, that happens when its window closes. */
+  /**
+   * Like `join`. A record without a match is joined with null. In a join of streams, that happens when its window
+   * closes.
+   */
   leftJoin<Other, Result>(
     other: Stream<Key, Other> | Stream<Key | null, Other> | Stream<Some<Key>, Other>,
     join: (value: Some<Value>, other: NoInfer<Other> | null, key: Key) => Result,
@@ -118,16 +124,22 @@ export interface Stream<Key, Value> {
   to(topic: string | OutputTopic<Key, Value>): void;
 }
 
-/** Without windows, records without a value are dropped. */
+/** A stream that is grouped by key. Without windows, records that have no value are dropped. */
 export interface GroupedStream<Key, Value> {
   /** A table with the number of records of each key. `store` is the name of its store, or `StoreOptions` with an optional `ttlMs`. */
   count(store: string | ExpiringStoreOptions<number, Duration>): StoredTable<Key, number>;
-  /** A table that starts with the first value of each key, and combines it with each further one. A result of null deletes the key. */
+  /**
+   * A table that starts with the first value of each key, and combines it with each later one. A result of null deletes
+   * the key.
+   */
   reduce(
     reduce: (result: Some<Value>, value: Some<Value>) => Some<Value> | null,
     store: string | ExpiringStoreOptions<Some<Value>, Duration>,
   ): StoredTable<Key, Some<Value>>;
-  /** A table that starts with `initial()` for each key. `add` returns the next result, and may change the present one. Null deletes the key. */
+  /**
+   * A table that starts with `initial()` for each key. `add` returns the next result, and may modify the current one.
+   * Null deletes the key.
+   */
   aggregate<Result>(
     initial: () => Result,
     add: (key: Key, value: Some<Value>, result: Result) => Result | null,
@@ -142,12 +154,15 @@ export interface GroupedStream<Key, Value> {
 export interface WindowedStream<Key, Value> {
   /** A table with the number of records in each window. Its keys are `{ key, start, end }`. */
   count(store: string | StoreOptions<number>): WindowedTable<Key, number>;
-  /** Like `count`, but it starts with the first value of each window and combines it with each further one. */
+  /** Like `count`, but it starts with the first value of each window and combines it with each later one. */
   reduce(
     reduce: (result: Some<Value>, value: Value) => Value,
     store: string | StoreOptions<Some<Value>>,
   ): WindowedTable<Key, Some<Value>>;
-  /** Like `reduce`, but each window starts with `initial()`. Sessions need the option `merge`, which combines the results of two of them. */
+  /**
+   * Like `reduce`, but each window starts with `initial()`. Session windows require the `merge` option, which combines
+   * the results of two sessions.
+   */
   aggregate<Result>(
     initial: () => Result,
     add: (key: Key, value: Value, result: Result) => Result,
@@ -157,9 +172,9 @@ export interface WindowedStream<Key, Value> {
 
 /** The current row of each key. */
 export interface Table<Key, Value> {
-  /** Tells a table from a stream at run time. */
+  /** Distinguishes a table from a stream at run time. */
   readonly kind: 'table';
-  /** The rows that pass. */
+  /** Keeps the rows that match the predicate. */
   filter(passes: (key: Key, value: Value) => boolean): Table<Key, Value>;
   /** Replaces the value of each row. Null removes the row. The function runs again whenever the row is read. */
   mapValues<NewValue>(map: (value: Value, key: Key) => NewValue): Table<Key, Some<NewValue>>;
@@ -178,7 +193,7 @@ export interface Table<Key, Value> {
     join: (value: Value, row: Row, key: Key) => Result,
     options: ForeignKeyOptions<Key, Value, RowKey, Result>,
   ): StoredTable<Key, Some<Result>>;
-  /** Like `join`. A row without a partner is joined with null. */
+  /** Like `join`. A row without a match is joined with null. */
   leftJoin<Row, Result>(
     other: Table<Key, Row>,
     join: (value: Value, row: NoInfer<Row> | null, key: Key) => Result,
@@ -193,7 +208,10 @@ export interface Table<Key, Value> {
     other: Table<Key, Row>,
     join: (value: Value | null, row: NoInfer<Row> | null, key: Key) => Result,
   ): Table<Key, Some<Result>>;
-  /** A record for each change. A deleted row has the value null. With `coalesce`, only for the last change of each key in a commit. */
+  /**
+   * A record for each change. A deleted row has the value null. With `coalesce`, only the last change of each key in a
+   * commit is emitted.
+   */
   toStream(options?: { readonly coalesce?: boolean }): Stream<Key, Value | null>;
 }
 
@@ -215,7 +233,7 @@ export interface GroupedTable<Key, Value> {
     subtract: (result: Value, value: Value) => Value | null,
     store: string | StoreOptions<Value>,
   ): StoredTable<Key, Value>;
-  /** Like `reduce`, but each group starts with `initial()`, so the result may have another type than the rows. */
+  /** Like `reduce`, but each group starts with `initial()`, so the result may have a different type from the rows. */
   aggregate<Result>(
     initial: () => Result,
     add: (key: Key, value: Value, result: Result) => Result,
@@ -224,7 +242,7 @@ export interface GroupedTable<Key, Value> {
   ): StoredTable<Key, Result>;
 }
 
-/** A table of which each instance has all rows. It follows its topic regardless of event time. */
+/** A table that is fully copied to every instance. It follows its topic regardless of event time. */
 export interface GlobalTable<Key, Value> extends Queryable<Key, Value> {
   readonly kind: 'globalTable';
 }

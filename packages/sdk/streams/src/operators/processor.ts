@@ -16,7 +16,10 @@ export interface StoreDefinition<Key, Value> extends Queryable<Key, Value> {
   readonly kind: 'store';
 }
 
-/** Both bounds are included. Keys are in the order of their bytes, and numbers without a serde in that of their values. */
+/**
+ * A range of keys that includes both bounds. Keys are sorted by their bytes, but numbers without a serde are sorted by
+ * value.
+ */
 export interface KeyRange<Key> {
   readonly from?: Key;
   readonly to?: Key;
@@ -37,9 +40,12 @@ export interface KeyValueStore<Key, Value> {
 export interface ProcessorContext<Key, KeyOut, ValueOut> {
   /** The partition of the task that runs the processor. */
   readonly partition: number;
-  /** The event time of the record or timer. In `tick` and `wallTimer`, the latest event time so far, or the time of day if there is none. */
+  /**
+   * The event time of the record or timer. In `tick` and `wallTimer`, the latest event time so far, or the wall-clock
+   * time if there is none.
+   */
   readonly timestamp: number;
-  /** The time of day, in milliseconds since 1970. `TestDriver` has its own. */
+  /** The wall-clock time, in milliseconds since 1970. `TestDriver` has its own clock. */
   readonly wallMs: number;
   /** The headers of the input record. */
   readonly headers: readonly Header[];
@@ -51,19 +57,25 @@ export interface ProcessorContext<Key, KeyOut, ValueOut> {
   setTimer(key: NonNullable<Key>, atMs: number): void;
   /** Removes the timer that was set with this key and time, if there is one. */
   cancelTimer(key: NonNullable<Key>, atMs: number): void;
-  /** Calls `wallTimer` when the time of day reaches `atMs`, even if no record comes. It survives restarts too. */
+  /** Calls `wallTimer` when the wall-clock time reaches `atMs`, even if no record arrives. It survives restarts too. */
   setWallTimer(key: NonNullable<Key>, atMs: number): void;
   /** Removes the wall-clock timer that was set with this key and time, if there is one. */
   cancelWallTimer(key: NonNullable<Key>, atMs: number): void;
 }
 
-/** Its functions are synchronous. It gets all records of a key, and keeps its state only in stores. */
+/**
+ * A custom processor. Its functions must be synchronous. It receives all records of a key, and must keep its state only
+ * in stores.
+ */
 export interface Processor<Key, Value, KeyOut, ValueOut, Time extends Duration = number> {
-  /** Names its timers and internal topics. */
+  /** The name for the processor's timers and internal topics. */
   readonly name: string;
   /** The stores that it uses, from `topology.store`. Default: none. */
   readonly stores?: readonly StoreDefinition<unknown, unknown>[];
-  /** Set it if `forward` gets only the keys of the records. Later operators then need no repartition topic. */
+  /**
+   * Set this if the processor only forwards records with their original keys. Later operators then need no repartition
+   * topic.
+   */
   readonly keepsKeys?: boolean;
   /** Called for each record. It passes results on with `context.forward`. */
   readonly record: (key: Key, value: Value, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
@@ -73,6 +85,6 @@ export interface Processor<Key, Value, KeyOut, ValueOut, Time extends Duration =
   readonly wallTimer?: (key: NonNullable<Key>, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
   /** Called for each partition every `tickMs` of wall-clock time. */
   readonly tick?: (wallMs: number, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
-  /** The interval of `tick`, which needs it. */
+  /** The interval between `tick` calls. Required if you define `tick`. */
   readonly tickMs?: Time;
 }

@@ -11,7 +11,10 @@ import type { Row, Shelf } from '../state/storage.ts';
 
 /** The rows of a table or store. */
 export interface View<Key, Value> {
-  /** Throws a `StreamsError` with the code `notHere` unless this instance runs the partition of the key. */
+  /**
+   * Returns the value of a key. Throws a `StreamsError` with the code `notHere` unless this instance runs the partition
+   * of the key.
+   */
   get(key: Key): Value | undefined;
   /** The rows of the partitions that this instance runs. Number keys are in the order of their values, and others in that of their bytes. */
   range(range?: KeyRange<Key>): Iterable<[Key, Value]>;

@@ -18,7 +18,7 @@ export interface NoticeCounts {
   ahead: number;
   /** Input records of an operator with state that are not in the partition of their key. */
   misplaced: number;
-  /** Keys and values of which `jsonTopic` or `serdes.json` has lost a part, such as a `Set` or `NaN`. */
+  /** Keys and values that lost data in `jsonTopic` or `serdes.json`, such as a `Set` or `NaN`. */
   lossy: number;
   /** Offsets of input topics that were deleted before they were read. */
   missed: number;

@@ -31,7 +31,7 @@ export type ErrorPolicy = 'stop' | 'skip' | { readonly deadLetterTopic: string }
 export interface Counts extends NoticeCounts {
   /** Records read from input and repartition topics. */
   processed: number;
-  /** Records whose decoding, function or encoding has thrown. */
+  /** Records for which decoding, processing or encoding threw an error. */
   failed: number;
 }
 
