@@ -1880,7 +1880,7 @@ interface BalancerMove {
   /** The reason in a sentence. */
   readonly why: string;
   readonly state: 'copying' | 'stalled' | 'planned';
-  /** From the last reports of the brokers, like `copiedBytes`. */
+  /** The replica's size. Like `copiedBytes`, it comes from the brokers' latest reports. */
   readonly sizeBytes: number;
   readonly copiedBytes: number;
 }
@@ -1888,7 +1888,7 @@ interface BalancerMove {
 interface BalancerObstacle {
   readonly reason: BalancerReason;
   readonly nodeId: number;
-  /** Their number; 0 if the obstacle concerns the node as a whole. */
+  /** The number of affected partitions, or 0 if the obstacle concerns the whole node. */
   readonly partitions: number;
   readonly found: string;
   readonly remedy: string;
@@ -1900,27 +1900,30 @@ interface BalancerStatus {
   readonly modeChosen: boolean;
   readonly paused: boolean;
   /**
-   * `stopped`: an upgrade runs, or many brokers are out of service. `blocked`: only obstacles are left. `waiting`: for a broker to
-   * return, or for the cluster to settle.
+   * `stopped`: an upgrade is in progress, or many brokers are out of service. `blocked`: all remaining moves have an
+   * obstacle. `waiting`: the balancer is waiting for a broker to return, or for the cluster to settle.
    */
   readonly state: 'off' | 'paused' | 'stopped' | 'moving' | 'blocked' | 'waiting' | 'idle';
   /** The state in a sentence. */
   readonly summary: string;
   /** The metadata leader, on which the balancer runs. */
   readonly leaderId: number;
-  /** The running moves, and then the planned ones in their order. A balancer that is off, paused or stopped plans too. */
+  /**
+   * The running moves, followed by the planned ones in order. The balancer makes a plan even while it is off, paused or
+   * stopped.
+   */
   readonly moves: readonly BalancerMove[];
-  /** Whether the plan has more moves than the list. */
+  /** Whether more moves are planned than `moves` lists. */
   readonly morePlanned: boolean;
   readonly obstacles: readonly BalancerObstacle[];
   readonly brokers: readonly BalancedBroker[];
   /** Replicas on lost brokers. */
   readonly lostReplicas: number;
-  /** Those of them whose replacement cannot proceed. 0 in the mode `off`. */
+  /** The number of lost replicas that cannot be replaced at the moment. Always 0 in `off` mode. */
   readonly blockedRepairs: number;
-  /** Partitions that were placed by hand. Only their lost replicas are moved. */
+  /** The number of manually placed partitions. Only their lost replicas are moved. */
   readonly manualPartitions: number;
-  /** The first 100 of their topics. */
+  /** The first 100 topics that have manually placed partitions. */
   readonly manualTopics: readonly string[];
 }
 
@@ -1930,7 +1933,10 @@ interface BrokerHealth {
   readonly fenced: boolean;
   readonly shuttingDown: boolean;
   readonly rack: string | undefined;
-  /** The first node of its host, for an additional broker of `ottla start --brokers`. So its host is `hostId ?? id`. */
+  /**
+   * For an additional broker of `ottla start --brokers`, the id of the first node on its host. Use `hostId ?? id` to
+   * identify any broker's host.
+   */
   readonly hostId?: number;
 }
 
@@ -1938,63 +1944,75 @@ interface ClusterHealth {
   readonly asked: QuorumNode;
   /** Undefined if no leader could be reached. */
   readonly quorum: QuorumView | undefined;
-  /** The reason for that. */
+  /** Why `quorum` is undefined. */
   readonly noQuorumBecause: string | undefined;
   readonly brokers: readonly BrokerHealth[];
 }
 
 interface MirrorLag {
-  /** A difference of offsets, so it includes markers and the gaps of compaction. */
+  /** The lag in offsets, which includes transaction markers and gaps left by compaction. */
   readonly lagRecords?: number | undefined;
-  /** The copy has all records that the source had this long ago. It grows while the source does not respond. */
+  /**
+   * The replication lag: how many milliseconds of the source's writes have not been copied yet. It grows while the
+   * source does not respond.
+   */
   readonly lagMs?: number | undefined;
 }
 
 interface MirrorNotice {
-  /** `write`: the source has records of a promoted topic that this cluster lacks. */
+  /**
+   * What the notice is about. `write` means that the source has records of a promoted topic that are missing from this
+   * cluster.
+   */
   readonly kind: 'source' | 'topic' | 'config' | 'group' | 'acl' | 'user' | 'quota' | 'schema' | 'write';
-  /** Empty if the notice is about all things of its kind. */
+  /** The name of the affected object. Empty if the notice applies to all objects of its kind. */
   readonly name: string;
   readonly message: string;
-  /** Whether records, offsets, rights or schemas are missing here until the cause is removed. */
+  /** Whether records, offsets, permissions or schemas will be missing from this cluster until you fix the cause. */
   readonly blocks: boolean;
-  /** Whether something stays behind or will not work here, although a promotion is not refused for it. */
+  /** Whether something will be left behind or will not work in this cluster. This does not prevent a promotion. */
   readonly warns?: boolean;
 }
 
 interface MirrorOptions<Time extends Duration = number> {
-  /** Kafka's client properties, such as `bootstrap.servers`, `sasl.jaas.config` and `schema.registry.url`. Certificates are PEM texts. */
+  /**
+   * Kafka's client properties, such as `bootstrap.servers`, `sasl.jaas.config` and `schema.registry.url`. Pass
+   * certificates as PEM text.
+   */
   readonly source: Readonly<Record<string, string>>;
-  /** Default: all but internal topics. */
+  /** A pattern for the topics to copy. Default: all except internal topics. */
   readonly topics?: string | undefined;
-  /** Topics that are left out although `topics` matches them. Default: none. */
+  /** A pattern for topics to exclude, even if `topics` matches them. Default: none. */
   readonly excludeTopics?: string | undefined;
   /** The groups whose offsets in these topics are copied; false for none. Default: all. */
   readonly groups?: string | false | undefined;
   /** Subjects whose schemas are not copied. Default: none. */
   readonly excludeSubjects?: string | undefined;
-  /** Default: true. */
+  /** Whether to copy ACLs. Default: true. */
   readonly acls?: boolean | undefined;
-  /** For all brokers together. Default: 0, which is no limit. */
+  /** The rate limit for copying, shared by all brokers. Default: 0, which means no limit. */
   readonly bytesPerSecond?: number | undefined;
-  /** Of new mirror topics. Default: that of this cluster. */
+  /** The replication factor of new mirror topics. Default: this cluster's default. */
   readonly replicationFactor?: number | undefined;
   /** How often topics, configs, offsets, ACLs and schemas are read. Records are copied as they arrive. Default: 10,000. */
   readonly syncIntervalMs?: Time | undefined;
-  /** The limit for requests to the registry of the source. Default: 50. */
+  /** The rate limit for requests to the source's schema registry. Default: 50. */
   readonly registryRequestsPerSecond?: number | undefined;
 }
 
 interface MirrorStatus extends MirrorLag {
   readonly name: string;
-  /** The bootstrap servers. */
+  /** The source's bootstrap servers. */
   readonly source: string;
   readonly registry?: string | undefined;
   readonly options: Omit<MirrorOptions<Duration>, 'source'>;
   readonly paused: boolean;
-  /** `failing`: a partition has a problem, or a notice blocks. */
+  /** `failing` means that a partition has a problem, or that a notice has `blocks` set. */
   readonly state: 'mirroring' | 'paused' | 'failing' | 'promoted';
-  /** Since the offsets of all groups were last copied; undefined if the present coordinator has not done that. */
+  /**
+   * The time since the offsets of all groups were last copied. Undefined if the current coordinator has not copied them
+   * yet.
+   */
   readonly syncedAgoMs?: number | undefined;
   readonly topics: readonly MirroredTopic[];
   readonly groups: number;
@@ -2020,14 +2038,14 @@ interface MirroredTopic extends MirrorLag {
 
 interface NodeExamination {
   readonly version: string;
-  /** The difference of its clock to the clock of this process in milliseconds, at most `clockErrorMs` wrong. */
+  /** How far the node's clock is ahead of this process's clock, in milliseconds, accurate to within `clockErrorMs`. */
   readonly clockAheadMs: number;
   readonly clockErrorMs: number;
-  /** Why nothing expires by time on this node. Missing while its clock counts as right. */
+  /** Why time-based expiry is paused on this node. Absent while its clock is considered correct. */
   readonly expiryPausedBecause?: string;
-  /** The most files and connections that the process may open; undefined if unknown. */
+  /** The maximum number of files and connections that the process may open; undefined if unknown. */
   readonly openFilesMax: number | undefined;
-  /** Results that the node has judged itself, as rows of `diagnose`. Missing if there are none. */
+  /** Findings that the node has evaluated itself, in the format of `diagnose`. Absent if there are none. */
   readonly findings?: readonly Readonly<Record<'level' | 'check' | 'found' | 'remedy', string>>[];
   /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. Missing if there are none. */
   readonly openPorts?: readonly string[];
@@ -2042,11 +2060,11 @@ interface NodeExamination {
     readonly volumeBytes: number;
     /** Clients cannot write while fewer bytes are free. */
     readonly minFreeBytes: number;
-    /** The times of some syncs of a small file, in milliseconds. */
+    /** The durations of several test syncs of a small file, in milliseconds. */
     readonly syncMs: readonly number[];
   };
   readonly partitions: {
-    /** In the whole cluster, by the metadata of the node. */
+    /** The number of partitions without a leader in the whole cluster, according to this node's metadata. */
     readonly withoutLeader: number;
     readonly leading: number;
     readonly underReplicated: number;
@@ -2067,7 +2085,7 @@ interface NodeExamination {
     readonly path: string;
     readonly reason: string;
   }[];
-  /** The number of further ones. */
+  /** The number of additional damaged replicas that are not listed. */
   readonly damagedReplicasOmitted?: number;
   /** The disk of this node if it does not answer, and those that other brokers have reported to it. Missing if there are none. */
   readonly hungDisks?: readonly { readonly nodeId: number; readonly problem: string }[];
