@@ -145,8 +145,8 @@ export class StandbyAdmin {
   }
 
   /**
-   * Makes a stopped standby follow a primary that was reverted. Records that only the standby has are set aside.
-   * Resolves when the standby has a complete recovery point again.
+   * Makes a stopped standby follow a primary that was reverted or has lost records. Records that only the standby has
+   * are set aside. Resolves when the standby has a complete recovery point again.
    */
   rewind(options: StandbyWaitOptions = {}): Promise<StandbyStatus> {
     return this.#guard.run({ method: 'rewind', names: { onProgress: true } }, options, async (options) => {

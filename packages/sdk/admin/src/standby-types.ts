@@ -46,8 +46,8 @@ export interface StandbyStatus {
   /** Descriptions of any problems that keep the sites from working. */
   readonly problems: readonly string[];
   /**
-   * Whether the standby has stopped following because its primary was reverted. Call `promote` with `force`, or
-   * `rewind`.
+   * Whether the standby has stopped following because its primary was reverted or has lost records. Call `promote` with
+   * `force`, or `rewind`.
    */
   readonly isStopped: boolean;
   /**

@@ -339,7 +339,7 @@ export interface NodeExamination {
     readonly path: string;
     readonly reason: string;
   }[];
-  /** The number of additional damaged replicas that are not listed. */
+  /** The number of additional damaged or repaired replicas that are not listed. */
   readonly damagedReplicasOmitted?: number;
   /** The disk of this node if it does not answer, and those that other brokers have reported to it. Missing if there are none. */
   readonly hungDisks?: readonly { readonly nodeId: number; readonly problem: string }[];

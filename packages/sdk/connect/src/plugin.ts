@@ -39,9 +39,9 @@ export interface PluginContext {
   /** Runs a function after a delay, or in a later turn of the event loop. */
   readonly timers: Timers;
   /**
-   * Reports unsupported data. The message is logged once, and stays in the task's status until you call the returned
-   * function or the task restarts. A context that you create yourself may not have this method; the `warn` function
-   * works with every context.
+   * Reports a problem that does not stop the task, such as unsupported data. The message is logged once, and stays in
+   * the task's status until you call the returned function or the task restarts. A context that you create yourself may
+   * not have this method; the `warn` function works with every context.
    */
   warn?(message: string): () => void;
   /** Resolves after the delay, or at once when `signal` aborts. */

@@ -204,7 +204,7 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
     return startAt === undefined ? reader.position : undefined;
   }
 
-  /** How far the position is behind the last readable offset, as of the latest fetch. Undefined before the first. */
+  /** The number of readable offsets from the position on, as of the latest fetch. Undefined before the first fetch. */
   currentLag(place: TopicPartition): number | undefined {
     const { position, readableEndOffset } = this.#owner(place).state;
     return position === undefined || readableEndOffset < 0

@@ -68,7 +68,7 @@ export interface MirrorLag {
   /** The lag in offsets, which includes transaction markers and gaps left by compaction. */
   readonly lagRecords?: number | undefined;
   /**
-   * The replication lag: how many milliseconds of the source's writes have not been copied yet. It grows while the
+   * The lag in time: the mirror has all records that the source had this many milliseconds ago. It grows while the
    * source does not respond.
    */
   readonly lagMs?: number | undefined;

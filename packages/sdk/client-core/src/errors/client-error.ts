@@ -49,8 +49,8 @@ export type ClientErrorCode =
 const clientErrorMark = Symbol.for('ottla.clientError');
 
 /**
- * The base class of the SDK's errors. Check `code` in your program. `message` explains what happened, what was
- * affected, and what to do.
+ * The base class of the errors that the SDK's clients throw. Check `code` in your program. `message` explains what
+ * happened, what was affected, and what to do.
  */
 export abstract class OttlaClientError<Code extends ClientErrorCode = ClientErrorCode> extends OttlaError<Code> {
   static override readonly ottlaName: string = 'OttlaClientError';
