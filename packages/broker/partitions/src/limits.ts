@@ -89,7 +89,7 @@ export const repairPauseMs = 60_000;
 export const repairShownMs: number = 3 * 24 * 60 * 60 * 1000;
 
 /**
- * Produce and fetch requests that can be waiting on one broker, regardless of how much memory it has. Beyond it,
+ * Produce and fetch requests that can be waiting on one broker, even if it has memory for more. Above this limit,
  * produce requests are rejected with a retriable error.
  */
 export const parkedRequestsMax = 100_000;

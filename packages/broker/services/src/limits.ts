@@ -223,7 +223,7 @@ export const schedulesMax = 10_000;
 export const scheduleRunsPerSecondMax = 100;
 /** The share of `schedulesMax` and `scheduleRunsPerSecondMax` that one topic's schedules may use. Exceeding it fails with POLICY_VIOLATION. */
 export const schedulesOfTopicShare = 0.5;
-/** Bytes in the key and the value of a schedule's record. Exceeding it fails with INVALID_REQUEST. */
+/** Total bytes in the key, value and headers of a schedule's record. Exceeding it fails with INVALID_REQUEST. */
 export const scheduleRecordBytesMax: number = 8 * 1024;
 /**
  * The shortest interval of a schedule in milliseconds, because each run changes the metadata. A lower value fails with

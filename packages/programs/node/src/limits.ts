@@ -75,7 +75,7 @@ export const heapMemoryFactor = 2;
 export const tokenClockSkewSeconds = 30;
 /**
  * Milliseconds after which the token issuer's keys are reloaded. A key that the issuer has removed is still accepted
- * for up to this long.
+ * for up to this long, or longer if the reload fails.
  */
 export const tokenKeysAgeMsMax = 600_000;
 /** Milliseconds between two loads of the keys. A token that no known key has signed waits for the next one. */
