@@ -167,7 +167,7 @@ const clockSkewMsMax: NumberSetting = {
   kind: 'duration',
   name: 'clock.skew.max.ms',
   documentation:
-    "If a broker's clock differs from the other brokers' clocks by more than this, the broker pauses all time-based expiry, such as retention. A sudden change of more than this in its own clock counts as a clock jump.",
+    "If a broker's clock differs from most other brokers' clocks by more than this, the broker pauses all time-based expiry, such as retention. A sudden change of more than this in its own clock counts as a clock jump.",
   default: 60_000,
   min: 1000,
   applies: 'restart',

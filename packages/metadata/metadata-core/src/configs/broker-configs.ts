@@ -176,7 +176,7 @@ function synonymDeclarations(): SettingDeclaration[] {
     const topicName = topic.name;
     const synonyms = topicConfigSynonyms.get(topicName) ?? [];
     for (const { name, factor } of synonyms) {
-      const documentation = `The default ${topicName} for topics that do not set their own. ${topic.documentation}`;
+      const documentation = `The default value of ${topicName} for topics that do not set it. ${topic.documentation}`;
       if (factor === 1) declarations.push({ ...topic, name, documentation });
       else if (topic.kind === 'long') declarations.push(inUnit(topic, name, { factor, documentation }));
     }

@@ -55,7 +55,7 @@ export function addRestoreCommand(program: Command): void {
     )
     .option(
       '--force',
-      'take over even if the old cluster used the bucket very recently, or if the bucket has later recovery points or records written long after the chosen one',
+      'take over even if the old cluster used the bucket very recently, or if the bucket has recovery points newer than the chosen one, or records written long after it',
     )
     .option(
       '--skip-lost',

@@ -34,7 +34,7 @@ export function addSnapshotCommands(program: Command): void {
       pathOption('--data-dir'),
     )
     .option('--node-id <id>', 'the id of the node', wholeNumber(0), 1)
-    .option('--host', "also restore this node's additional brokers; copy their logs in afterwards too")
+    .option('--host', "also restore this node's additional brokers; you then copy in their logs as well")
     .option('--json', 'print the output as JSON')
     .action(restore);
 }

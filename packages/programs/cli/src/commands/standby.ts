@@ -72,7 +72,7 @@ export function addStandbyCommands(program: Command): void {
     'fail over after a disaster: make this standby the primary, starting from its newest complete recovery point',
   )
     .option('--force', 'promote even if the primary is still responding')
-    .option('--accept-incomplete', 'promote even if some data is being copied again, so that records are missing')
+    .option('--accept-incomplete', 'promote even if records are missing because some data is being copied again')
     .action(changing('promote', promotionText));
   command(
     'rewind',

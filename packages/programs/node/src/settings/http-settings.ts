@@ -47,7 +47,7 @@ export const httpSettings: HttpSettingDeclarations = {
   httpTokenSecrets: {
     name: 'http.token.secrets',
     documentation:
-      'Random secrets for signing the tokens that web pages use to follow record keys. Use the same list on all nodes. You can generate a secret with `openssl rand -hex 32`. New tokens are signed with the first secret, and tokens signed with any of the secrets are accepted. Set this in an environment variable or a file, because other users of the machine can see flags. If empty, tokens are disabled.',
+      'Random secrets for encrypting the tokens that web pages use to follow record keys. Use the same list on all nodes. You can generate a secret with `openssl rand -hex 32`. New tokens are encrypted with the first secret, and tokens made with any of the secrets are accepted. Set this in an environment variable or a file, because other users of the machine can see flags. If empty, tokens are disabled.',
     kind: 'list',
     default: [],
     sensitive: true,
