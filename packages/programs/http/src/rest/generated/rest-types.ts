@@ -1953,7 +1953,7 @@ interface MirrorLag {
   /** The lag in offsets, which includes transaction markers and gaps left by compaction. */
   readonly lagRecords?: number | undefined;
   /**
-   * The replication lag: how many milliseconds of the source's writes have not been copied yet. It grows while the
+   * The lag in time: the mirror has all records that the source had this many milliseconds ago. It grows while the
    * source does not respond.
    */
   readonly lagMs?: number | undefined;
@@ -2085,7 +2085,7 @@ interface NodeExamination {
     readonly path: string;
     readonly reason: string;
   }[];
-  /** The number of additional damaged replicas that are not listed. */
+  /** The number of additional damaged or repaired replicas that are not listed. */
   readonly damagedReplicasOmitted?: number;
   /** The disk of this node if it does not answer, and those that other brokers have reported to it. Missing if there are none. */
   readonly hungDisks?: readonly { readonly nodeId: number; readonly problem: string }[];
