@@ -75,6 +75,8 @@ metadata:
   initialVoters: 3
   # Without `dedicated`, allows more pods than initial voters. Each further pod waits for `ottla cluster members add`.
   addVotersByHand: false
+  # If the cluster began with one voter: how many pods you have added as voters. Otherwise, the first pod starts a second cluster if it loses its volume.
+  addedVoters: 0
   # The rest applies only with `dedicated`.
   storage: { size: 20Gi, className: '' }
   resources:

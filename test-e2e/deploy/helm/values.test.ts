@@ -133,3 +133,21 @@ test.for([
 ] as const)('%j is rejected with "%s"', async ([values, advice], { helm }) => {
   await expect(render(helm, values)).rejects.toThrow(advice);
 });
+
+test('added voters get into metadata.nodes, and leave the volumes as they are', async ({ helm }) => {
+  const grown = (addedVoters: number): Values => ({
+    metadata: { initialVoters: 1, addVotersByHand: true, addedVoters },
+  });
+  const claimsOf = (lines: readonly string[]): string[] =>
+    lines.filter((line) => line.includes('volumeClaimTemplates'));
+
+  const [before, after] = [await render(helm, grown(0)), await render(helm, grown(2))];
+
+  const setting = 'ConfigMap/shop.data.OTTLA_METADATA_NODES';
+  expect(before).toContain(`${setting} = "10@shop-0.shop-nodes:9094"`);
+  expect(after).toContain(
+    `${setting} = "10@shop-0.shop-nodes:9094,11@shop-1.shop-nodes:9094,12@shop-2.shop-nodes:9094"`,
+  );
+  expect(claimsOf(after)).toEqual(claimsOf(before));
+  await expect(render(helm, grown(3))).rejects.toThrow('only 2 pods can have been added');
+});

@@ -42,6 +42,7 @@ metadata:
   dedicated: false
   initialVoters: 3
   addVotersByHand: false
+  addedVoters: 0
   storage:
     size: 20Gi
     className: ""

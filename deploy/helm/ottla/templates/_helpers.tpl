@@ -26,11 +26,17 @@ metadata: {{ .FullName }}-metadata
 {{ ternary 2 1 .Values.metadata.dedicated }}
 {{- end }}
 
-{{- define "ottla.initialVoters" -}}
-{{- $set := print .FullName (ternary "-metadata" "" .Values.metadata.dedicated) }}
-{{- range until (int .Values.metadata.initialVoters) }}
-{{- if . }},{{ end }}1{{ . }}@{{ $set }}-{{ . }}.{{ $.FullName }}-nodes:9094
+{{/* Takes the root and a number of voters. Lists them as `metadata.nodes` does. */}}
+{{- define "ottla.voters" -}}
+{{- $root := first . }}
+{{- $set := print $root.FullName (ternary "-metadata" "" $root.Values.metadata.dedicated) }}
+{{- range until (int (last .)) }}
+{{- if . }},{{ end }}1{{ . }}@{{ $set }}-{{ . }}.{{ $root.FullName }}-nodes:9094
 {{- end }}
+{{- end }}
+
+{{- define "ottla.initialVoters" -}}
+{{ include "ottla.voters" (list . .Values.metadata.initialVoters) }}
 {{- end }}
 
 {{/* The number of brokers in a pod whose ports are open. */}}
@@ -80,7 +86,8 @@ imagePullPolicy: {{ . }}
 
 {{/* The variables that all nodes share. */}}
 {{- define "ottla.settings" -}}
-{{- $all := dict "OTTLA_CLUSTER_ID" .Values.clusterId "OTTLA_METADATA_NODES" (include "ottla.initialVoters" .) }}
+{{- $voters := add .Values.metadata.initialVoters .Values.metadata.addedVoters }}
+{{- $all := dict "OTTLA_CLUSTER_ID" .Values.clusterId "OTTLA_METADATA_NODES" (include "ottla.voters" (list . $voters)) }}
 {{- $own := include "ottla.variables" (list "OTTLA" .Values.settings) | fromYaml }}
 {{- $copies := get $own "OTTLA_DEFAULT_REPLICATION_FACTOR" | default (min 3 .Values.broker.replicas) | int }}
 {{- /* Topics are refused until that many brokers have registered. They would get one replica otherwise. */}}

@@ -31,6 +31,10 @@
     {{- fail (printf "broker.replicas is %d, but only the %d initial voters would join by themselves. For a new cluster, set metadata.dedicated=true. For a running one, set metadata.addVotersByHand=true, omit --wait, and run the command that Helm prints." $pods $voters) }}
   {{- end }}
 {{- end }}
+{{- $further := ternary 0 (sub $pods $voters | int) .Values.metadata.dedicated }}
+{{- if gt (int .Values.metadata.addedVoters) $further }}
+  {{- fail (printf "metadata.addedVoters is %v, but only %d pods can have been added as voters. Lower it." .Values.metadata.addedVoters $further) }}
+{{- end }}
 {{- if and .Values.external.enabled (or (gt $pods 10) (gt (int (include "ottla.openBrokers" .)) 8)) }}
   {{- fail "external.enabled has ports for 10 pods with 8 brokers each. Lower broker.replicas, broker.perPod or broker.portsFor, or turn it off." }}
 {{- end }}

@@ -58,10 +58,13 @@ export function refusalError(
   silent: readonly string[],
 ): BootstrapError {
   const evidence = [...refusals.map(({ sentence }) => sentence), ...silent].join('; ');
-  const codes = new Set(refusals.map(({ code }) => code));
-  const first = codes.has('otherDirectory') ? otherDirectoryText(nodeId, evidence) : `${evidence}.`;
+  const wasHere = refusals.some(({ code }) => code === 'otherDirectory');
+  const first = wasHere ? otherDirectoryText(nodeId, evidence) : `${evidence}.`;
   const todo = new Set(refusals.flatMap(repairOf));
-  return new BootstrapError(refusals[0].code, [first, ...todo].join(' '));
+  if (!wasHere) return new BootstrapError(refusals[0].code, [first, ...todo].join(' '));
+  // In a cluster that has grown from one voter, that voter refuses with `otherFounders`. Its log is right, and a readmission must work.
+  todo.delete(earlierLogRepair);
+  return new BootstrapError('otherDirectory', [first, ...todo].join(' '));
 }
 
 function repairOf({ code, sentence }: BootstrapRefusal): string[] {

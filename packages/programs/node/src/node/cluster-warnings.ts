@@ -1,9 +1,11 @@
 /** Warnings about settings that are valid but may be a mistake. */
 import type { Logger } from '@ottla/base';
+import type { Membership } from '@ottla/raft-core';
 import { peerPlaceOf } from '@ottla/raft-node';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { openPorts } from '../settings/security.ts';
 import type { NodeIdentity } from './identity.ts';
+import type { NodeAmongOthers } from './not-ready-text.ts';
 
 export function logClusterWarnings(
   logger: Logger,
@@ -26,6 +28,19 @@ export function logClusterWarnings(
   if (own === undefined || peerPlaceOf(own)?.port === peerPort) return;
   logger.warn('cluster.other_port', {
     message: `metadata.nodes says that this node is at ${own}, but its peer port is ${peerPort}: this works only if that address is forwarded to this port`,
+  });
+}
+
+/** A node that lists only itself bootstraps without asking anybody, so after the loss of its disk it would start a second cluster (FAULT-27). */
+export function logSoleInitialVoter(
+  logger: Logger,
+  { nodeId, initialVoters }: NodeAmongOthers,
+  { voters, labels }: Membership,
+): void {
+  if (initialVoters.length !== 1 || initialVoters[0]?.id !== nodeId || voters.length < 2) return;
+  const list = voters.map((id) => `${id}@${labels.get(id)}`).join();
+  logger.warn('cluster.sole_initial_voter', {
+    message: `metadata.nodes lists only this node, although the cluster has more voters; if this node lost its data directory, it would start a second cluster with the same id; set metadata.nodes=${list} on all voters, and restart them one at a time`,
   });
 }
 

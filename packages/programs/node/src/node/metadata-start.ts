@@ -1,6 +1,7 @@
 /** The steps of a node's start from its closed metadata store to metadata that the cluster has confirmed. */
 import type { Platform } from '@ottla/base';
 import type { NodeTls } from '../security/node-tls.ts';
+import { logSoleInitialVoter } from './cluster-warnings.ts';
 import { duplicateError } from './copied-directory.ts';
 import type { NodeIdentity } from './identity.ts';
 import {
@@ -59,6 +60,7 @@ export async function startAndJoin(platform: Platform, context: StartContext, un
   });
   await joinWithEqualMetadata(platform, context);
   undo.add(() => service.handOver());
+  logSoleInitialVoter(platform.logger, made.self, made.log.node.status().membership);
 }
 
 /** No log is opened and no client is served before this resolves. A difference that shows later leads back here, by a restart. */
