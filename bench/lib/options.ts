@@ -99,7 +99,7 @@ export const isChosen = ({ only }: BenchOptions, label: string): boolean => labe
 export const usage = `npm run bench -- [options] [scenario …]
 
   --quick            tiny sizes: tests that everything runs; its figures are meaningless
-  --published        all sets of docs/performance, or the named ones, each with its own options; less than an hour
+  --published        all sets of docs/performance, or the named ones, each with its own options; about an hour
   --write-docs       with --published: stores each set in bench/figures and generates the pages
   --resume           with --write-docs: leaves out the sets that are stored for the present source
   --pairs N          pairs that count, after one that does not (default 5)
