@@ -13,6 +13,7 @@ export const releases = [
   { commit: '82a4cde7', level: 9, replicates: true, hasConnect: true },
   { commit: 'd50174db', level: 10, replicates: true, hasConnect: true },
   { commit: 'a37aec40', level: 11, replicates: true, hasConnect: true },
+  { commit: '135b1ef9', level: 12, replicates: true, hasConnect: true },
 ] as const;
 
 /** The file of the command `ottla`, which loads `dist/main.js`. */

@@ -65,6 +65,7 @@ const capabilities = {
   leaderSuccessors: { level: 12, words: 'Hand-overs that spread the leaders during an outage' },
   jobAttempts: { level: 12, words: 'Cancellations of active jobs, stored stack traces and grace periods of locks' },
   directoryMarks: { level: 12, words: 'Checks for older copies of data directories' },
+  bootstrapIds: { level: 13, words: 'Ids of bootstraps and of the data directories of voters' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */
