@@ -14,7 +14,7 @@ Without options, runs the short tier. A part fails if it skips anything.
 
   --full        run the full tier, with all cases of all suites
   --only PART…  run only these parts, of either tier
-  --resume      leave out the parts that have passed with the same commit and the same uncommitted changes
+  --resume      leave out the parts that have passed for this version, at any commit; the report lists the commit of each
   --no-install  install no packages of the system
   --list        print the chosen parts and their commands, and run nothing
   --names       print only their names, as JSON, for the matrix of a workflow
@@ -35,14 +35,19 @@ if (options.list) {
   process.exit(0);
 }
 
-const folder = join(root, '.cache', 'ci', sourceId());
+const source = sourceId();
+const folder = join(root, '.cache', 'ci', source);
+// A pass outlasts later commits, so that a fix need not repeat every part. It does not count for the next release.
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const passesFolder = join(root, '.cache', 'ci', `passed-${version}`);
 const logOf = (name) => join(folder, `${name}.log`);
-const markOf = (name) => join(folder, `${name}.passed`);
+const markOf = (name) => join(passesFolder, `${name}.json`);
 const startedMs = performance.now();
 const results = new Map();
 let isInterrupted = false;
 
 mkdirSync(folder, { recursive: true });
+mkdirSync(passesFolder, { recursive: true });
 process.env.OTTLA_E2E_STRICT = '1';
 // Suites start thousands of nodes and commands.
 if (options.full) process.env.NODE_COMPILE_CACHE ??= join(root, '.cache', 'compile-cache');
@@ -53,9 +58,12 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
   });
 process.on('exit', endEngine);
 
-for (const { name } of chosen)
-  if (options.resume && existsSync(markOf(name)))
-    results.set(name, { ...JSON.parse(readFileSync(markOf(name), 'utf8')), isEarlier: true });
+for (const { name, command } of chosen) {
+  if (!options.resume || !existsSync(markOf(name))) continue;
+  const pass = JSON.parse(readFileSync(markOf(name), 'utf8'));
+  // A part that has gained a suite since its pass has another command.
+  if (pass.command === command) results.set(name, { ...pass, isEarlier: true });
+}
 const open = chosen.filter(({ name }) => !results.has(name));
 const installedFor = options['install-tier'] ? [...open, ...(options.full ? fullParts : shortParts)] : open;
 const system = options['no-install'] ? 'true' : systemInstallation(installedFor.flatMap(({ needs }) => needs));
@@ -142,7 +150,8 @@ async function runPart({ name, command, needs, uses, reportsSkips }) {
   const isFailure = (line = '') => /^\s*(WRONG|FAIL) /.test(line);
   const failures = lines.filter((line, at) => isFailure(line) || (isFailure(lines[at - 1]) && /Error\b/.test(line)));
   const problems = passed ? [] : [...skips, ...failures];
-  const result = { ...ran, passed, problems, seconds: Math.round((performance.now() - partStartedMs) / 1000) };
+  const seconds = Math.round((performance.now() - partStartedMs) / 1000);
+  const result = { ...ran, passed, problems, seconds, command, commit: source };
   results.set(name, result);
   if (passed) writeFileSync(markOf(name), JSON.stringify(result));
   console.log(`\n[${clock()}] ${name} ${passed ? 'passed' : 'FAILED'}\n${output}`);
@@ -152,11 +161,13 @@ async function runPart({ name, command, needs, uses, reportsSkips }) {
 /** Returns whether all chosen parts have passed. */
 function report() {
   const names = [installation, ...chosen].map(({ name }) => name).filter((name) => results.has(name));
-  console.log(`\n     ${'part'.padEnd(24)} seconds  processor seconds`);
+  console.log(`\n     ${'part'.padEnd(24)} seconds  processor seconds  commit`);
   for (const name of names) {
-    const { passed, seconds, processorSeconds = 0, isEarlier } = results.get(name);
+    const { passed, seconds, processorSeconds = 0, commit, isEarlier } = results.get(name);
     const times = `${String(seconds).padStart(7)}  ${String(processorSeconds).padStart(17)}`;
-    console.log(`${passed ? 'ok  ' : 'FAIL'} ${name.padEnd(24)} ${times}${isEarlier ? '  (earlier run)' : ''}`);
+    console.log(
+      `${passed ? 'ok  ' : 'FAIL'} ${name.padEnd(24)} ${times}  ${commit}${isEarlier ? '  (earlier run)' : ''}`,
+    );
   }
   for (const name of names.filter((each) => !results.get(each).passed)) {
     console.log(`\n${name} failed; its output is in ${logOf(name)}`);
