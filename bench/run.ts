@@ -10,8 +10,8 @@ import { cleanUpAtEnd } from './lib/cleanup.ts';
 import { describeMachine } from './lib/machine.ts';
 import { type BenchOptions, readOptions, usage } from './lib/options.ts';
 import { runPublished } from './published/run-published.ts';
+import { currentCommit } from './report/commit.ts';
 import type { BenchRun } from './report/result.ts';
-import { currentCommit, sourceDigest } from './report/sources.ts';
 import { resultText } from './report/text.ts';
 import { balancerScenario } from './scenarios/balancer.ts';
 import { commitsScenario } from './scenarios/commits.ts';
@@ -161,12 +161,11 @@ async function runAll(chosen: readonly Scenario[], options: BenchOptions): Promi
   for (const scenario of chosen) {
     console.log(`\n== ${scenario.name}: ${scenario.about}`);
     const { name, part, peer } = scenario;
-    const source = sourceDigest(name);
     const started = performance.now();
     try {
       const result = await scenario.run({ options, progress: (line) => console.log(`  … ${line}`) });
       const seconds = (performance.now() - started) / 1_000;
-      found.push({ name, part, peer, source, seconds, result });
+      found.push({ name, part, peer, seconds, result });
       console.log(`\n${resultText(result)}\n\n${scenario.name}: ${seconds.toFixed(0)} s`);
     } catch (error) {
       failed.push(scenario.name);

@@ -1,6 +1,6 @@
 /**
- * Checks the repository for problems that no compiler finds: dependencies and references agree, imports run one way, files are
- * not too long, forbidden words are absent, every package has a README, and the documents pass `tidy-documents.mjs`.
+ * Checks the repository for problems that no compiler finds: dependencies and references agree, imports run one way,
+ * forbidden words are absent, every package has a README, and the documents pass `tidy-documents.mjs`.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -21,7 +21,7 @@ const read = (path) => readFileSync(join(root, path), 'utf8');
 const generated = (path) => path.includes('/generated/') || path.endsWith('package-lock.json');
 
 checkPackages();
-checkLengths();
+adviseOnLengths();
 checkWords();
 checkRealms();
 checkPauses();
@@ -48,12 +48,12 @@ function checkPackages() {
   }
 }
 
-/** A source file has at most 400 lines. A longer one should be split. */
-function checkLengths() {
+/** A long file often has a second job. This is only advice, because a hard limit leads to squeezed code. */
+function adviseOnLengths() {
   for (const path of files.filter((file) => /\.(tsx?|mjs|cjs)$/.test(file) && !generated(file))) {
     const lines = read(path).split('\n').length - 1;
     const most = path.includes('/test/') || path.startsWith('test-e2e/') ? 700 : 400;
-    if (lines > most) problems.push(`${path}: ${lines} lines, at most ${most}; split it by its nouns`);
+    if (lines > most) console.log(`advice: ${path} has ${lines} lines; split it if it has more than one job`);
   }
 }
 

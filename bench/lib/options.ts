@@ -101,7 +101,7 @@ export const usage = `npm run bench -- [options] [scenario …]
   --quick            tiny sizes: tests that everything runs; its figures are meaningless
   --published        all sets of docs/performance, or the named ones, each with its own options; about an hour
   --write-docs       with --published: stores each set in bench/figures and generates the pages
-  --resume           with --write-docs: leaves out the sets that are stored for the present source
+  --resume           with --write-docs: leaves out the sets that are stored for the current commit
   --pairs N          pairs that count, after one that does not (default 5)
   --seconds N        seconds of one measurement (default 2)
   --partitions N     for the scenarios partitions and failover (default 10000)

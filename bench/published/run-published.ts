@@ -7,9 +7,9 @@ import { root } from '../../test-e2e/support/processes.ts';
 import { asError } from '../lib/as-error.ts';
 import { makeFolder } from '../lib/cleanup.ts';
 import type { BenchOptions } from '../lib/options.ts';
+import { currentCommit } from '../report/commit.ts';
 import { readSection, sectionOf, storeSection, writeDocuments } from '../report/documents.ts';
 import type { BenchRun } from '../report/result.ts';
-import { isOutdated } from '../report/section.ts';
 import { commandOf, type PublishedSet, publishedSets } from '../report/sets.ts';
 import { missingRows } from '../report/summary.ts';
 import { prepare } from './needs.ts';
@@ -18,7 +18,7 @@ import { prepare } from './needs.ts';
 export async function runPublished(options: BenchOptions): Promise<number> {
   const chosen = choose(options.names);
   const due = chosen.filter((set) => !(options.resume && isStored(set)));
-  if (options.resume) console.log(`${chosen.length - due.length} of ${chosen.length} sets are stored for this source`);
+  if (options.resume) console.log(`${chosen.length - due.length} of ${chosen.length} sets are stored for this commit`);
   const missing = await prepare(due.flatMap(({ needs }) => needs));
   const startedMs = performance.now();
   const failures: string[] = [];
@@ -55,7 +55,7 @@ function choose(names: readonly string[]): readonly PublishedSet[] {
 
 function isStored(set: PublishedSet): boolean {
   const section = readSection(set.name);
-  return section?.command === commandOf(set) && !isOutdated(section) && missingRows(section).length === 0;
+  return section?.command === commandOf(set) && section.commit === currentCommit() && missingRows(section).length === 0;
 }
 
 async function measure(set: PublishedSet, { quick, writeDocs }: BenchOptions): Promise<void> {

@@ -57,7 +57,7 @@ function generatePages(): ReadonlyMap<string, string> {
 /** `run` is the output of `--json` for the command of this set. */
 export function sectionOf(set: PublishedSet, { machine, commit, scenarios: [scenario] }: BenchRun): Section {
   if (scenario?.name !== set.name) throw new Error(`${commandOf(set)} does not run the scenario ${set.name}`);
-  const { name, peer, source, seconds, result } = scenario;
+  const { name, peer, seconds, result } = scenario;
   const figures = result.measures.length === 0 ? [] : [{ ...measuresTable(result.measures), title: '' }];
   return {
     name,
@@ -65,7 +65,6 @@ export function sectionOf(set: PublishedSet, { machine, commit, scenarios: [scen
     machine: Object.values(machine).join(', '),
     ...(peer === undefined ? {} : { peer }),
     commit,
-    source,
     seconds: Math.round(seconds),
     tables: [...figures, ...result.tables],
     pictures: result.figures.map(({ id, title }) => ({ id, title })),

@@ -1,6 +1,6 @@
 /**
  * `npx tsx bench/report/render.ts`: generates the pages from `bench/figures`. With `--check` it writes nothing, and fails
- * if a page differs, for example because it lacks the mark of figures that are older than their source.
+ * if a page differs.
  */
 import { changedPages, writeDocuments } from './documents.ts';
 

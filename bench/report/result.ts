@@ -63,8 +63,6 @@ export interface BenchRun {
     readonly name: string;
     readonly part?: string | undefined;
     readonly peer?: string | undefined;
-    /** The digest of the measured source. */
-    readonly source: string;
     readonly seconds: number;
     readonly result: ScenarioResult;
   }>;

@@ -1,6 +1,5 @@
 /** The stored figures of one scenario, and how a page finds one of them. */
 import type { Figure, Table } from './result.ts';
-import { sourceDigest } from './sources.ts';
 
 export interface Section {
   readonly name: string;
@@ -10,8 +9,6 @@ export interface Section {
   /** The compared server with its version. */
   readonly peer?: string;
   readonly commit: string;
-  /** The digest of the measured source, if it is known. */
-  readonly source?: string;
   /** The duration of the whole set, if it is known. */
   readonly seconds?: number;
   readonly tables: readonly Table[];
@@ -35,6 +32,3 @@ export function findCell({ tables }: Section, { table = '', row, column }: Cell)
     .map(({ columns, rows }) => rows.find(([label]) => row === undefined || label === row)?.[columns.indexOf(column)])
     .find((text) => text !== undefined);
 }
-
-/** Whether the source that a section measures has changed after the measurement. */
-export const isOutdated = ({ name, source }: Section): boolean => source !== sourceDigest(name);

@@ -2,7 +2,7 @@
 
 import { type Comparison, type ComparisonGroup, comparisonGroups, headlineLabels } from './comparisons.ts';
 import { generatedNote, markdownTable, page } from './markdown.ts';
-import { findCell, isOutdated, type Section } from './section.ts';
+import { findCell, type Section } from './section.ts';
 import { publishedSets } from './sets.ts';
 
 /** A comparison with its stored figures. */
@@ -39,13 +39,10 @@ export function summaryPage(sections: readonly Section[]): string {
     '## All sets',
     '`npm run bench -- --published` measures them all. [Benchmarks](../../bench/README.md) says what it needs, and has further scenarios.',
     markdownTable(
-      ['question', 'figures', 'commit', 'Node', 'source changed since'],
+      ['question', 'figures', 'commit', 'Node'],
       publishedSets.map(({ name, question }) => {
         const section = sections.find((stored) => stored.name === name);
-        const origin =
-          section === undefined
-            ? ['not measured', '', '']
-            : [section.commit, nodeVersionOf(section), isOutdated(section) ? 'yes' : 'no'];
+        const origin = section === undefined ? ['not measured', ''] : [section.commit, nodeVersionOf(section)];
         return [question, `[${name}](tables.md#${name})`, ...origin];
       }),
     ),

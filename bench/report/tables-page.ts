@@ -2,7 +2,7 @@
 
 import { generatedNote, markdownTable, page } from './markdown.ts';
 import type { Table } from './result.ts';
-import { isOutdated, type Section } from './section.ts';
+import type { Section } from './section.ts';
 import { commandOf, publishedSets } from './sets.ts';
 
 export function tablesPage(sections: readonly Section[]): string {
@@ -30,9 +30,8 @@ function bodyOf(section: Section): string[] {
 }
 
 function originOf(section: Section): string {
-  const mark = isOutdated(section) ? ' **Older than the source that it measures.**' : '';
   const peer = section.peer === undefined ? '' : ` beside ${section.peer}`;
-  return `\`${section.command}\` at commit ${section.commit}${peer} on ${section.machine}.${mark}`;
+  return `\`${section.command}\` at commit ${section.commit}${peer} on ${section.machine}.`;
 }
 
 /** Targets are for contributors, who see them in the output of the benchmark. */
