@@ -18,7 +18,17 @@ import {
   type Timers,
 } from '@ottla/base';
 import { type Authentication, type Caller, type Client, type Principal, refused, type TrackedCall } from '@ottla/login';
-import { asRpcError, coordinationService, notPrimaryRefusal, otherClusterRefusal } from '@ottla/rpc';
+import {
+  asRpcError,
+  coordinationService,
+  keysService,
+  logService,
+  messagesService,
+  notPrimaryRefusal,
+  otherClusterRefusal,
+  queuesService,
+  transactionsService,
+} from '@ottla/rpc';
 import { expiredCallsMsMax } from './limits.ts';
 import type { SiteChecks } from './site-checks.ts';
 
@@ -80,7 +90,17 @@ interface MethodParts {
   readonly siteChecks: SiteChecks | undefined;
 }
 
-/** waiting for the login → open → over. */
+/** The streams whose requests change something. Those that only read end immediately with their token. */
+const writingPaths: ReadonlySet<string> = new Set([
+  coordinationService.call.path,
+  keysService.appendToKeys.path,
+  logService.produce.path,
+  messagesService.publish.path,
+  queuesService.work.path,
+  transactionsService.transact.path,
+]);
+
+/** waiting for the login → open → (draining) → over. */
 class AuthenticatedCall implements RpcStreamHandler<unknown> {
   readonly #admission: Admission;
   readonly #registration: RpcRegistration;
@@ -93,6 +113,8 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
   #inner: RpcStreamHandler<unknown> | undefined;
   #tracked: TrackedCall | undefined;
   #grace: Timer | undefined;
+  /** The status with which a draining stream ends. It tells the client to get a new token. */
+  #drainStatus: RpcError | undefined;
   /** It is checked again with the request, because a client can delay that. */
   #unaryPrincipal: Principal | undefined;
   #hasEnded = false;
@@ -183,24 +205,33 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
       resume: () => stream.resume(),
       end: () => {
         this.#release();
-        stream.end();
+        if (this.#drainStatus === undefined) stream.end();
+        else stream.abort(this.#drainStatus);
       },
       abort: (error) => {
         this.#release();
-        stream.abort(error);
+        stream.abort(this.#drainStatus ?? error);
       },
     };
   }
 
   /**
-   * The login or a right has ended, or the site has closed. Clients cannot repeat a change of a key whose result is unknown. So at a
-   * switch or the expiry of a token, which have no Kafka code, that stream begins no further request and answers the begun ones.
+   * The login or a right has ended, or the site has closed. The expiry of a token, which has no Kafka code, is routine. So a stream
+   * that writes is drained as at a shutdown: it begins no more requests, and answers the begun ones. Otherwise a worker, for example,
+   * could not tell whether the outcomes of its jobs were stored.
+   *
+   * Clients cannot repeat a change of a coordination key whose result is unknown. That stream is also drained at a switch of sites,
+   * and it ends with success, which tells them that the remaining requests had no effect.
    */
   #lose(error: RpcError): void {
-    if (error.kafkaCode !== undefined || this.#registration.method.path !== coordinationService.call.path) {
+    const { path } = this.#registration.method;
+    const isCoordination = path === coordinationService.call.path;
+    const drains = error.code === 'unauthenticated' ? writingPaths.has(path) : isCoordination;
+    if (error.kafkaCode !== undefined || !drains) {
       this.#abort(error);
       return;
     }
+    if (!isCoordination) this.#drainStatus = error;
     this.#grace = this.#timers.after(expiredCallsMsMax, () => this.#abort(error));
     this.#inner?.closing?.();
   }

@@ -80,7 +80,7 @@ export const adminWaitMsDefault = 30_000;
 /** ACLs in one response of ListAcls. Further ones are on the next page. */
 export const aclsPerListMax = 1_000;
 
-/** Milliseconds after the expiry of a token in which begun coordination requests are answered. Then the stream fails. */
+/** Milliseconds after the expiry of a token in which begun writes are answered. Then the stream fails. */
 export const expiredCallsMsMax = 1000;
 
 /**

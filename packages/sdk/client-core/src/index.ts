@@ -9,6 +9,7 @@ export * from './connection/connection.ts';
 export * from './connection/request-stream.ts';
 export * from './connection/streamed-call.ts';
 export * from './duration.ts';
+export * from './errors/call-failure.ts';
 export * from './errors/client-error.ts';
 export * from './errors/errors.ts';
 export * from './errors/from-server.ts';

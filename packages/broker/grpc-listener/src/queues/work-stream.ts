@@ -116,7 +116,9 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
 
   /** The worker continues with its records at the next leader, so they are not released. */
   closing(): void {
-    void this.#end('kept');
+    // After the expiry of a token, this node still leads, and the worker returns as after a lost connection.
+    const hasExpired = this.#parts.admission.authenticator.endOf(this.#caller.principal) !== undefined;
+    void this.#end(hasExpired ? 'lost' : 'kept');
     const failure = failureOf(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'The node is stopping.');
     this.#run(this.#confirmed.then(() => this.#stream.abort(failure)));
   }

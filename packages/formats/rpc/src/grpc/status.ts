@@ -63,12 +63,25 @@ function isHalf(char: string): boolean {
 
 /** The error for a status other than success. */
 export function errorOf(outcome: StatusObject, about: string): RpcError {
+  if (outcome.details === bodyTooLarge || streamReset.test(outcome.details))
+    return new RpcError('unavailable', `${about} was interrupted (${outcome.details}); ${proxyAdvice}`);
   const code = nameByStatus.get(outcome.code) ?? 'unknown';
   return new RpcError(code, explained(code, outcome.details, about), {
     kafkaCode: kafkaCodeOf(outcome.metadata),
     isUnprocessed: code === 'unavailable' && unprocessed.test(outcome.details),
   });
 }
+
+/**
+ * The library's texts for a stream that ended without a status from the node. It reports them as `INTERNAL`, `CANCELLED` or
+ * `RESOURCE_EXHAUSTED`, as if the node had judged the request. They mean the same as a lost connection.
+ */
+const streamReset =
+  /^(Received RST_STREAM with code |Call cancelled$|Bandwidth exhausted or memory|Received HTTP status code (408|500)$)/;
+/** A proxy counts all requests of a stream as one body, so the earlier ones may have reached the node. */
+const bodyTooLarge = 'Received HTTP status code 413';
+const proxyAdvice =
+  'if a proxy is in front of the node, it may limit the size or duration of a stream (nginx needs "client_max_body_size 0" for requests above 1 MB)';
 
 /** The library's text for HTTP/2's `REFUSED_STREAM`. */
 const streamRefused = 'Stream refused by server';

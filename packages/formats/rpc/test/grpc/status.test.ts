@@ -34,3 +34,16 @@ it('a long message is truncated between two characters, and characters that head
   expect(details('half \ud83d of one')).toBe('half \ufffd of one');
   expect(() => encodeURI(details('é😀'.repeat(3_000)))).not.toThrow();
 });
+
+it.each([
+  [status.INTERNAL, 'Received RST_STREAM with code 2 (Internal server error)'],
+  [status.INTERNAL, 'Received RST_STREAM with code 0 (Call ended without gRPC status)'],
+  [status.CANCELLED, 'Call cancelled'],
+  [status.RESOURCE_EXHAUSTED, 'Bandwidth exhausted or memory limit exceeded'],
+  [status.UNKNOWN, 'Received HTTP status code 413'],
+])('a stream that a proxy ends with %i "%s" counts as a lost connection', (code, details) => {
+  const error = errorOf({ code, details, metadata: new Metadata() }, '/ottla.v1.Log/Produce');
+
+  expect(error).toMatchObject({ code: 'unavailable', isUnprocessed: false });
+  expect(error.message).toContain('client_max_body_size');
+});

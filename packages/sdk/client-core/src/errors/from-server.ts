@@ -1,23 +1,9 @@
 /** Creates client errors from errors of the server or the network. */
 import { ErrorCode, errorByCode, isError, RpcError } from '@ottla/base';
 import type { ItemError } from '@ottla/rpc';
-import { type FailureOutcome, isMarkedError, OttlaClientError } from './client-error.ts';
+import { classifyFailure, outcomeOfCode } from './call-failure.ts';
+import { isMarkedError, OttlaClientError } from './client-error.ts';
 import { ConnectionFailedError, RequestFailedError, TimedOutError } from './errors.ts';
-
-/** Error codes after which it is unknown whether a write took effect. */
-const unknownOutcomes: ReadonlySet<number> = new Set([
-  ErrorCode.UNKNOWN_SERVER_ERROR,
-  ErrorCode.REQUEST_TIMED_OUT,
-  ErrorCode.NETWORK_EXCEPTION,
-  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-  // After a disk failure, the data may still be on the disk after a restart.
-  ErrorCode.KAFKA_STORAGE_ERROR,
-]);
-
-/** Whether a write with this error code certainly had no effect. */
-export function outcomeOfCode(code: number): FailureOutcome {
-  return unknownOutcomes.has(code) ? 'unknown' : 'definitelyFailed';
-}
 
 /** The error of one item in a response. `about` names it: `topic orders`, `partition orders-3`. */
 export function errorOfItem(item: ItemError, about: string): OttlaClientError {
@@ -31,39 +17,19 @@ export function errorOfItem(item: ItemError, about: string): OttlaClientError {
 /** The error of a failed call. `about` says what was requested. */
 export function errorOfRpc(error: RpcError, about: string): OttlaClientError {
   const message = `${about}: ${error.message}`;
-  if (error.kafkaCode !== undefined) {
-    const known = errorByCode(error.kafkaCode);
-    return new RequestFailedError(message, {
-      cause: error,
-      kafkaError: known?.name,
-      retriable: known?.retriable ?? false,
-      outcome: outcomeOfCode(error.kafkaCode),
-    });
-  }
-  switch (error.code) {
-    case 'deadlineExceeded':
-      return new TimedOutError(message, { cause: error, outcome: 'unknown' });
-    case 'unavailable':
-    case 'cancelled':
-    case 'aborted':
-      return new ConnectionFailedError(message, {
-        cause: error,
-        outcome: error.isUnprocessed ? 'definitelyFailed' : 'unknown',
-      });
-    case 'unknown':
-    case 'internal':
-    case 'dataLoss':
-      return new RequestFailedError(message, { cause: error, outcome: 'unknown' });
-    case 'unimplemented':
-      return new RequestFailedError(
-        `${message}; is this the gRPC port of a node (9093 unless set otherwise), and is its version new enough?`,
-        { cause: error },
-      );
-    case 'resourceExhausted':
-      return new RequestFailedError(message, { cause: error, retriable: true });
-    default:
-      return new RequestFailedError(message, { cause: error });
-  }
+  const { kind, isRetriable, outcome } = classifyFailure(error);
+  const details = { cause: error, outcome };
+  if (kind === 'broken') return new ConnectionFailedError(message, details);
+  if (kind === 'timedOut') return new TimedOutError(message, details);
+  // The application is not invited to repeat a call that has met a bug.
+  if (kind === 'fault') return new RequestFailedError(message, details);
+  const { code, kafkaCode } = error;
+  const kafkaError = kafkaCode === undefined ? undefined : errorByCode(kafkaCode)?.name;
+  const advice =
+    code === 'unimplemented' && kafkaCode === undefined
+      ? '; is this the gRPC port of a node (9093 unless set otherwise), and is its version new enough?'
+      : '';
+  return new RequestFailedError(message + advice, { ...details, kafkaError, retriable: isRetriable });
 }
 
 /** Whether the server has refused the client's login. Waiting does not help then. */

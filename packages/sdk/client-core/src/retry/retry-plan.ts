@@ -1,9 +1,9 @@
 /**
  * Decides what follows a failure: a retry after a pause, or an error with what is known about the effect. It is pure.
  */
-import { backoffMs, chanceOf, clientJitter, ErrorCode, errorByCode, type Randomness, type RpcError } from '@ottla/base';
+import { backoffMs, chanceOf, clientJitter, errorByCode, type Randomness, type RpcError } from '@ottla/base';
+import { classifyFailure, outcomeOfCode } from '../errors/call-failure.ts';
 import type { FailureOutcome } from '../errors/client-error.ts';
-import { outcomeOfCode } from '../errors/from-server.ts';
 
 /** The failure: the server's error code for an item, or an error of the whole call. */
 export type Failure =
@@ -65,37 +65,12 @@ export function retryPauseMs({ settings, platform }: RetryingClient, attempts: n
 /** What this failure alone says about the effect. */
 export function outcomeOf(failure: Failure): FailureOutcome {
   if (failure.kind === 'code') return outcomeOfCode(failure.code);
-  if (!failure.sent || failure.error.isUnprocessed) return 'definitelyFailed';
-  const definite = failure.error.kafkaCode === undefined ? definiteStatus.has(failure.error.code) : undefined;
-  if (definite !== undefined) return definite ? 'definitelyFailed' : 'unknown';
-  return outcomeOfCode(failure.error.kafkaCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+  return failure.sent ? classifyFailure(failure.error).outcome : 'definitelyFailed';
 }
 
-const definiteStatus: ReadonlySet<string> = new Set([
-  'invalidArgument',
-  'notFound',
-  'alreadyExists',
-  'permissionDenied',
-  'resourceExhausted',
-  'failedPrecondition',
-  'outOfRange',
-  'unimplemented',
-  'unauthenticated',
-]);
-
-const retriableStatus: ReadonlySet<string> = new Set([
-  'unavailable',
-  'deadlineExceeded',
-  'aborted',
-  'cancelled',
-  'resourceExhausted',
-  'internal',
-]);
-
 function isRetriable(failure: Failure): boolean {
-  const code = failure.kind === 'code' ? failure.code : failure.error.kafkaCode;
-  if (code !== undefined) return errorByCode(code)?.retriable ?? false;
-  return failure.kind === 'call' && retriableStatus.has(failure.error.code);
+  if (failure.kind === 'call') return classifyFailure(failure.error).isRetriable;
+  return errorByCode(failure.code)?.retriable ?? false;
 }
 
 function needsMetadata(failure: Failure): boolean {

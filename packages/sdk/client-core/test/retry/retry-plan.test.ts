@@ -70,7 +70,10 @@ describe('a retry plan', () => {
 
   it('does not retry an invalid request', () => {
     expect(planRetry(call('invalidArgument'), state)).toEqual({ kind: 'fail', outcome: 'definitelyFailed' });
-    expect(planRetry(call('unauthenticated'), state)).toEqual({ kind: 'fail', outcome: 'definitelyFailed' });
+  });
+
+  it('does not retry after a fixed token has expired, and a write in flight may be stored', () => {
+    expect(planRetry(call('unauthenticated'), state)).toEqual({ kind: 'fail', outcome: 'unknown' });
   });
 
   it('doubles its pauses up to the maximum, with a jitter of a fifth', () => {
