@@ -18,6 +18,7 @@ export * from './groups/topics-view.ts';
 export { groupIdCharsMax, transactionalIdCharsMax } from './limits.ts';
 export * from './machine.ts';
 export { type EndingMarker, FormerProducers } from './transactions/former-producers.ts';
+export { idExpirationMsOf } from './transactions/id-lifetime.ts';
 export * from './transactions/messages.ts';
 export { type ProducerEpoch, type Transaction, transactionStates } from './transactions/transaction.ts';
 export * from './transactions/transaction-coordinator.ts';

@@ -145,6 +145,33 @@ export const abortRetryMs = 1_000;
  */
 export const newTransactionalIdsShare = 0.75;
 
+/**
+ * Milliseconds after which an unused id of `client.transaction` expires, unless `transactional.id.expiration.ms` is shorter. A client that
+ * is still running takes a new id.
+ */
+export const pooledIdExpirationMs = 3_600_000;
+
+/** The share of the memory for transactions above which each new transactional id evicts the oldest unused ids of `client.transaction`. */
+export const evictionShare = 0.5;
+
+/**
+ * Milliseconds after its last use during which an id of `client.transaction` is never evicted. If such ids fill the memory for transactions,
+ * new producers wait.
+ */
+export const evictionIdleMsMin = 15_000;
+
+/** Ids that one new id evicts. With more than one, the memory returns to `evictionShare` after a burst. */
+export const evictionsPerIdMax = 2;
+
+/** Milliseconds between two checks of a coordinator whether the other coordinators of its node need the memory of its unused ids. */
+export const evictionCheckMs = 5_000;
+
+/** Such a check evicts ids above this share of the memory for transactions. */
+export const evictionCheckShare = 0.7;
+
+/** Ids that one such check evicts, so that other work is not delayed. */
+export const evictionsPerCheckMax = 2_000;
+
 /** The estimated bytes of a transactional id, without its text and its partitions. */
 export const transactionBytes = 800;
 

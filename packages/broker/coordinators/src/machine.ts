@@ -52,7 +52,7 @@ export type CoordinatorEffect<Reply, Message = never> =
   | { readonly kind: 'send'; readonly message: Message }
   /** Write a warning to the log of the node. */
   | { readonly kind: 'warn'; readonly event: string; readonly fields: Readonly<Record<string, string>> }
-  /** Call `expired` with this key at `atMs` on the monotonic clock. Replaces the earlier timer of the key. */
+  /** Call `expired` with this key at `atMs` on the monotonic clock. Replaces the earlier timer of the key; Infinity only removes it. */
   | { readonly kind: 'timer'; readonly key: string; readonly atMs: number };
 
 /** A coordinator, as the runtime sees it. */

@@ -31,6 +31,7 @@ export * from './name-of-value.ts';
 export * from './pace.ts';
 export * from './parse-time.ts';
 export * from './partition-numbers.ts';
+export { isPooledId, pooledId } from './pooled-ids.ts';
 export * from './ports/byte-network.ts';
 export * from './ports/changed-files.ts';
 export * from './ports/checksum.ts';

@@ -41,6 +41,12 @@ export const keylessTurnBytesMax: number = 64 * 1024;
  */
 export const idRenewalMsMax = 86_400_000;
 
+/**
+ * Milliseconds without a call after which a pool renews an id before it begins a transaction. A coordinator that is short of memory may
+ * evict the id after 15 seconds, which leaves 10 for the first write.
+ */
+export const pooledIdTrustMs = 5_000;
+
 /** Transactions that run or wait in one pool. An additional one fails with a `BufferFullError`. */
 export const pooledTransactionsMax = 10_000;
 

@@ -1,5 +1,5 @@
 /** Runs many transactions at once. A producer has one at a time, so the pool keeps several, and gives each a random transactional id. */
-import { Budget, backoffMs, chanceOf, randomHex } from '@ottla/base';
+import { Budget, backoffMs, chanceOf, isPooledId, pooledId, randomHex } from '@ottla/base';
 import {
   type AbortOptions,
   abortable,
@@ -21,6 +21,7 @@ import {
   ProducerFencedError,
   platformOf,
   TimedOutError,
+  TransactionFailedError,
   textArgument,
   timeoutArgument,
   wait,
@@ -211,8 +212,8 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
       }
       this.#producers.delete(producer);
       await producer.close(0);
-      // An idle producer has lost its id, for example by a restore of the cluster.
-      if (hasBegun || idle === undefined) throw error;
+      if (hasBegun || idle === undefined) throw withoutFencing(error);
+      // An idle producer has lost its id, by expiry, eviction or a restore of the cluster.
       return this.#runOnce(work, signal);
     }
   }
@@ -220,11 +221,21 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
   #newProducer(): Producer<Key, Value> {
     const producer = new Producer({
       ...this.#options,
-      transactionalId: this.#prefix + randomHex(this.#platform.randomness),
+      transactionalId: pooledId(this.#prefix, randomHex(this.#platform.randomness)),
     });
     this.#producers.add(producer);
     return producer;
   }
+}
+
+/** A pool has no rival, and stays usable when it loses an id. Its caller only needs the outcome of the transaction. */
+function withoutFencing(error: OttlaClientError): OttlaClientError {
+  // The callback may have used a producer of its own.
+  if (!(error instanceof ProducerFencedError) || !isPooledId(error.transactionalId)) return error;
+  if (error.outcome === 'unknown') return new CommitUnknownError(undefined);
+  return new TransactionFailedError(
+    'the cluster has dropped its transactional id, for example after a long pause or a restore',
+  );
 }
 
 /** Each later abort of that producer would rewind the consumer. It throws, so that a call without `await` also aborts. */

@@ -18,6 +18,8 @@ interface Request {
 export interface InitInput extends Request, ProducerEpoch {
   readonly kind: 'init';
   readonly timeoutMs: number;
+  /** Whether no other producer ever has this id. Then the request fences nobody. */
+  readonly isOnlyProducer?: boolean;
 }
 
 /** AddPartitionsToTxn and AddOffsetsToTxn, or the first write to a partition. */

@@ -35,8 +35,11 @@ const noProducerId = refuse(ErrorCode.CONCURRENT_TRANSACTIONS);
 /** Gives the transactional id to the producer, in an epoch in which no record was written. */
 export function decideInit(known: Transaction | undefined, input: InitInput, context: RuleContext): Decision {
   if (known === undefined) return withNewProducerId(undefined, input, context);
-  if (isEnding(known)) return { kind: 'wait', next: known };
   const isNewProducer = input.producerId < 0;
+  // After a broken connection, the first attempt may arrive after its repetition. A new epoch would fence the producer that sent both.
+  if (isNewProducer && input.isOnlyProducer === true)
+    return known.state === 'Empty' ? { kind: 'accept', next: known } : refuse(ErrorCode.PRODUCER_FENCED);
+  if (isEnding(known)) return { kind: 'wait', next: known };
   if (!isNewProducer && missesEpoch(known, input)) return { kind: 'accept', next: emptied(known, input, context) };
   if (!isNewProducer && identityProblem(known, input) !== undefined) return refuse(ErrorCode.PRODUCER_FENCED);
   // Only the producer that asks may learn the next epoch from its present one. A replaced producer stays fenced.

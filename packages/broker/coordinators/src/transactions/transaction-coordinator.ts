@@ -4,8 +4,19 @@
  * (INV-TXN-1).
  */
 import { ErrorCode } from '@ottla/base';
-import { abortRetryMs, markerWaitersMax, markerWaitMsMax, pausedExpiryRetryMs } from '../limits.ts';
+import {
+  abortRetryMs,
+  evictionCheckMs,
+  evictionCheckShare,
+  evictionShare,
+  evictionsPerCheckMax,
+  evictionsPerIdMax,
+  markerWaitersMax,
+  markerWaitMsMax,
+  pausedExpiryRetryMs,
+} from '../limits.ts';
 import type { CoordinatorEffect, CoordinatorMachine, CoordinatorRecord, Moment, RequestId } from '../machine.ts';
+import { idExpirationMsOf } from './id-lifetime.ts';
 import type {
   ProducerInput,
   TransactionInput,
@@ -20,6 +31,9 @@ import { type TransactionEntry, type TransactionMemory, TransactionTable } from 
 
 type Effect = CoordinatorEffect<TransactionReply, TransactionMarkers>;
 
+/** The key of the timer for evictions. No transactional id is empty. */
+const evictionTimer = '';
+
 /** One step of the coordinator: its moment, and the effects so far. */
 interface Turn extends RuleContext {
   readonly monotonicMs: number;
@@ -33,6 +47,7 @@ export class TransactionCoordinator
   readonly #table: TransactionTable;
   readonly #settings: TransactionSettings;
   readonly #newProducerId: () => number | undefined;
+  #hasEvictionTimer = false;
 
   constructor(settings: TransactionSettings, newProducerId: () => number | undefined, memory: TransactionMemory) {
     this.#table = new TransactionTable(memory);
@@ -58,6 +73,7 @@ export class TransactionCoordinator
       if (isEnding(entry.transaction)) this.#finish(turn, entry.transaction);
       this.#setTimer(turn, entry);
     }
+    this.#checkEvictionLater(turn);
     return turn.effects;
   }
 
@@ -81,6 +97,7 @@ export class TransactionCoordinator
 
   expired(transactionalId: string, now: Moment): readonly Effect[] {
     const turn = this.#turn(now);
+    if (transactionalId === evictionTimer) return this.#checkEviction(turn);
     const entry = this.#table.get(transactionalId);
     if (entry === undefined) return [];
     entry.timerMs = Infinity;
@@ -110,10 +127,13 @@ export class TransactionCoordinator
       return;
     }
     const decision = this.#decide(turn, known, input);
+    if (known === undefined && decision.kind === 'accept') this.#evict(turn, evictionShare, evictionsPerIdMax);
     if (decision.kind === 'refuse') {
       refuse(turn, input, decision.error);
     } else if (!this.#table.hasRoomFor(decision.next)) {
-      refuse(turn, input, ErrorCode.POLICY_VIOLATION);
+      // All clients repeat a request after CONCURRENT_TRANSACTIONS.
+      const isPassing = known === undefined && this.#table.willHaveRoomFor(decision.next);
+      refuse(turn, input, isPassing ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.POLICY_VIOLATION);
     } else {
       if (decision.next !== known) this.#store(turn, decision.next);
       if (decision.kind === 'wait') this.#wait(turn, input, untilMs);
@@ -163,6 +183,29 @@ export class TransactionCoordinator
     turn.effects.push({ kind: 'append', records: [transactionRecord({ transactionalId, transaction })] });
     if (isEnding(transaction)) this.#finish(turn, transaction);
     this.#setTimer(turn, entry);
+    this.#checkEvictionLater(turn);
+  }
+
+  #evict(turn: Turn, share: number, countMax: number): void {
+    for (const transactionalId of this.#table.evict(turn.nowMs, share, countMax))
+      turn.effects.push(
+        { kind: 'append', records: [transactionRecord({ transactionalId, transaction: undefined })] },
+        { kind: 'timer', key: transactionalId, atMs: Infinity },
+      );
+  }
+
+  /** The coordinators of a node share their memory, and a new id may wait at one that has nothing to evict. */
+  #checkEviction(turn: Turn): readonly Effect[] {
+    this.#hasEvictionTimer = false;
+    this.#evict(turn, evictionCheckShare, evictionsPerCheckMax);
+    this.#checkEvictionLater(turn);
+    return turn.effects;
+  }
+
+  #checkEvictionLater(turn: Turn): void {
+    if (this.#hasEvictionTimer || !this.#table.hasEvictable) return;
+    this.#hasEvictionTimer = true;
+    turn.effects.push({ kind: 'timer', key: evictionTimer, atMs: turn.monotonicMs + evictionCheckMs });
   }
 
   #finish(turn: Turn, transaction: Transaction): void {
@@ -197,7 +240,8 @@ export class TransactionCoordinator
   #deadlineMs(turn: Turn, { transaction, waiting, abortAtMs }: TransactionEntry): number {
     if (isEnding(transaction)) return waiting[0]?.untilMs ?? Infinity;
     if (transaction.state === 'Ongoing') return abortAtMs;
-    return turn.monotonicMs + (transaction.updatedMs + this.#settings.idExpirationMs - turn.nowMs);
+    const expirationMs = idExpirationMsOf(transaction.transactionalId, this.#settings.idExpirationMs);
+    return turn.monotonicMs + (transaction.updatedMs + expirationMs - turn.nowMs);
   }
 
   /** Sets the timer if the deadline is earlier. A timer that is too early finds nothing and is set again. */

@@ -1,16 +1,20 @@
 import {
+  evictionIdleMsMin,
   newTransactionalIdsShare,
   transactionBytes,
   transactionPartitionBytes,
   transactionTopicBytes,
 } from '../limits.ts';
+import { isEvictable } from './id-lifetime.ts';
 import type { ProducerInput } from './messages.ts';
-import type { Transaction } from './transaction.ts';
+import { isEnding, type Transaction } from './transaction.ts';
 
-/** The memory of the transactions that all coordinators of a node have. They change `usedBytes`. */
+/** The memory of the transactions that all coordinators of a node have. They change the counts. */
 export interface TransactionMemory {
   readonly bytesMax: number;
   usedBytes: number;
+  /** The part of `usedBytes` for evictable ids without an open transaction. */
+  evictableBytes: number;
 }
 
 /** A transactional id with what is not stored. Times are on the monotonic clock. */
@@ -27,6 +31,8 @@ export interface TransactionEntry {
 /** The transactional ids of a coordinator. It estimates their memory. */
 export class TransactionTable {
   readonly #entries = new Map<string, TransactionEntry>();
+  /** The evictable ids without an open transaction, in the order of their last change. */
+  readonly #evictable = new Set<TransactionEntry>();
   readonly #memory: TransactionMemory;
 
   constructor(memory: TransactionMemory) {
@@ -50,24 +56,59 @@ export class TransactionTable {
     return moreBytes <= 0 || usedBytes + moreBytes <= bytesMax;
   }
 
+  /** Whether a new id will fit when the node has evicted all ids that it can. */
+  willHaveRoomFor(next: Transaction): boolean {
+    const { usedBytes, evictableBytes, bytesMax } = this.#memory;
+    return usedBytes - evictableBytes + bytesOf(next) <= bytesMax * newTransactionalIdsShare;
+  }
+
+  get hasEvictable(): boolean {
+    return this.#evictable.size > 0;
+  }
+
+  /** Deletes the oldest evictable ids while the node uses more than `share` of its memory, and returns them. */
+  evict(nowMs: number, share: number, countMax: number): string[] {
+    const evicted: string[] = [];
+    for (const { transaction } of this.#evictable) {
+      if (evicted.length >= countMax || this.#memory.usedBytes <= this.#memory.bytesMax * share) break;
+      // A time in the future is from a clock that was ahead, and must not keep all later ids.
+      if (Math.abs(nowMs - transaction.updatedMs) < evictionIdleMsMin) break;
+      this.delete(transaction.transactionalId);
+      evicted.push(transaction.transactionalId);
+    }
+    return evicted;
+  }
+
   set(transaction: Transaction): TransactionEntry {
     const known = this.#entries.get(transaction.transactionalId);
-    this.#memory.usedBytes += bytesOf(transaction) - (known === undefined ? 0 : bytesOf(known.transaction));
+    if (known !== undefined) this.#release(known);
     const entry = known ?? { transaction, abortAtMs: Infinity, timerMs: Infinity, waiting: [] };
     entry.transaction = transaction;
     this.#entries.set(transaction.transactionalId, entry);
+    const bytes = bytesOf(transaction);
+    this.#memory.usedBytes += bytes;
+    if (transaction.state !== 'Ongoing' && !isEnding(transaction) && isEvictable(transaction.transactionalId)) {
+      this.#evictable.add(entry);
+      this.#memory.evictableBytes += bytes;
+    }
     return entry;
   }
 
   delete(transactionalId: string): void {
     const known = this.#entries.get(transactionalId);
-    if (known !== undefined) this.#memory.usedBytes -= bytesOf(known.transaction);
+    if (known !== undefined) this.#release(known);
     this.#entries.delete(transactionalId);
   }
 
   /** The coordinator is not needed any more. */
   clear(): void {
     for (const transactionalId of this.#entries.keys()) this.delete(transactionalId);
+  }
+
+  #release(entry: TransactionEntry): void {
+    const bytes = bytesOf(entry.transaction);
+    this.#memory.usedBytes -= bytes;
+    if (this.#evictable.delete(entry)) this.#memory.evictableBytes -= bytes;
   }
 }
 

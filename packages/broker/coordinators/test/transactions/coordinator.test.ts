@@ -210,7 +210,7 @@ describe('time', () => {
   });
 
   test('an unused id stays while the clock may be wrong', () => {
-    const memory = { bytesMax: Infinity, usedBytes: 0 };
+    const memory = { bytesMax: Infinity, usedBytes: 0, evictableBytes: 0 };
     const rig = new TransactionRig(memory);
     init(rig);
     rig.pausesExpiry = true;
@@ -224,7 +224,7 @@ describe('time', () => {
   });
 
   test('an unused id expires with its memory and its record, and its producer can begin again', () => {
-    const memory = { bytesMax: Infinity, usedBytes: 0 };
+    const memory = { bytesMax: Infinity, usedBytes: 0, evictableBytes: 0 };
     const rig = new TransactionRig(memory);
     const producer = init(rig);
 
@@ -238,7 +238,7 @@ describe('time', () => {
 });
 
 test('full memory refuses new ids first, then partitions, and never the end of a transaction', () => {
-  const memory = { bytesMax: 20_000, usedBytes: 0 };
+  const memory = { bytesMax: 20_000, usedBytes: 0, evictableBytes: 0 };
   const rig = new TransactionRig(memory);
   const producer = init(rig);
   const errors = Array.from(

@@ -35,7 +35,7 @@ export class TransactionRig {
   #requests = 0;
   #producerIds = 100;
 
-  constructor(memory: TransactionMemory = { bytesMax: Infinity, usedBytes: 0 }) {
+  constructor(memory: TransactionMemory = { bytesMax: Infinity, usedBytes: 0, evictableBytes: 0 }) {
     this.#memory = memory;
     this.#coordinator = this.#create();
   }
@@ -88,6 +88,10 @@ export class TransactionRig {
     return this.#receivers.size;
   }
 
+  get timerCount(): number {
+    return this.#timers.size;
+  }
+
   /** Reports that all markers are written, and returns them. */
   mark(): TransactionMarkers[] {
     const markers = this.markers.splice(0);
@@ -121,6 +125,7 @@ export class TransactionRig {
   #run(effects: ReturnType<TransactionCoordinator['handle']>): void {
     for (const effect of effects) {
       if (effect.kind === 'append') this.log.push(...effect.records);
+      else if (effect.kind === 'timer' && effect.atMs === Infinity) this.#timers.delete(effect.key);
       else if (effect.kind === 'timer') this.#timers.set(effect.key, effect.atMs);
       else if (effect.kind === 'send') this.markers.push(effect.message);
     }

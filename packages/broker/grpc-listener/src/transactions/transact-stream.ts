@@ -1,5 +1,5 @@
 /** `Transactions.Transact`: the calls of transactional producers, many on one stream. */
-import { ErrorCode, type ProtocolOutcome, type RpcServerHandler } from '@ottla/base';
+import { ErrorCode, isPooledId, type ProtocolOutcome, type RpcServerHandler } from '@ottla/base';
 import {
   type CommitOffsetsRequest,
   type TransactRequest,
@@ -56,8 +56,14 @@ async function resultOf(call: TransactCall, request: TransactRequest): Promise<R
   const producer = { transactionalId, producerId, producerEpoch };
   // The first transactional producer of the cluster creates the topic.
   if (asked.kind === 'init') await transactions.findCoordinator(call.caller, transactionalId);
+  // The stream may have ended during that wait. The producer has then repeated its `init` on another one, and this one would fence it.
+  if (asked.kind === 'init' && call.isOver) return nothing;
   const { outcome: result, ...identity } = await (asked.kind === 'init'
-    ? transactions.init(call.caller, { ...producer, timeoutMs: asked.value.timeoutMs })
+    ? transactions.init(call.caller, {
+        ...producer,
+        timeoutMs: asked.value.timeoutMs,
+        isOnlyProducer: isPooledId(transactionalId),
+      })
     : transactions.end(call.caller, {
         ...producer,
         commit: asked.value.commit,
@@ -65,7 +71,7 @@ async function resultOf(call: TransactCall, request: TransactRequest): Promise<R
         raisesEpoch: true,
       }));
   return result.code === ErrorCode.NONE
-    ? { ...nothing, ...identity, idExpirationMs: transactions.idExpirationMs }
+    ? { ...nothing, ...identity, idExpirationMs: transactions.idExpirationMs(transactionalId) }
     : refusal(call, result, transactionalId, 'transactions');
 }
 

@@ -309,6 +309,10 @@ export class ActiveCoordinator<Input, Reply, Message = never> implements AppendW
     const { deadlines } = this.#context;
     const earlier = this.#timers.get(key);
     if (earlier !== undefined) deadlines.remove(earlier);
+    if (atMs === Infinity) {
+      this.#timers.delete(key);
+      return;
+    }
     const deadline: Deadline = {
       atMs,
       place: -1,

@@ -71,7 +71,11 @@ export class TransactionCoordinators {
 
   constructor(context: TransactionCoordinatorsContext) {
     this.#context = context;
-    this.#memory = { bytesMax: (context.heapBytesMax ?? Infinity) * transactionHeapShare, usedBytes: 0 };
+    this.#memory = {
+      bytesMax: (context.heapBytesMax ?? Infinity) * transactionHeapShare,
+      usedBytes: 0,
+      evictableBytes: 0,
+    };
     this.#problems = new ThrottledLog(context.logger, context.clock);
     const settings = transactionSettings(context.settings);
     this.idExpirationMs = settings.idExpirationMs;

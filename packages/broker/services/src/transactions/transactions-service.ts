@@ -4,6 +4,7 @@ import {
   type EndInput,
   type IdentityReply,
   type InitInput,
+  idExpirationMsOf,
   type ProducerEpoch,
   partitionOfGroup,
   type TransactionPartition,
@@ -44,9 +45,9 @@ export class TransactionsService {
     this.#context = context;
   }
 
-  /** `transactional.id.expiration.ms` of this broker. */
-  get idExpirationMs(): number {
-    return this.#context.coordinators.idExpirationMs;
+  /** The time without a transaction after which this broker lets the id expire. */
+  idExpirationMs(transactionalId: string): number {
+    return idExpirationMsOf(transactionalId, this.#context.coordinators.idExpirationMs);
   }
 
   /** The broker that coordinates a transactional id. The first call creates the topic, and waits until it is ready. */

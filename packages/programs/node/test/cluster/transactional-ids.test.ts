@@ -1,7 +1,7 @@
 /** A producer of the SDK whose transactional id expires, or that loses the right to it. The clock is virtual. */
 import { Admin } from '@ottla/admin';
 import { Consumer, serdes } from '@ottla/consumer';
-import { Producer } from '@ottla/producer';
+import { Producer, TransactionPool } from '@ottla/producer';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../src/index.ts';
 
@@ -109,5 +109,34 @@ test('a commit without the right fails for good, also when the right returns', a
     outcome: 'definitelyFailed',
     retriable: false,
   });
+  expect(await committed()).toEqual(['next']);
+});
+
+test('a pool whose id has expired during its sleep runs the next callback once', async () => {
+  const pool = kept(new TransactionPool({ ...options(), transactionTimeoutMs: 1_000 }));
+  const { transactions } = kept(new Admin(options()));
+  await settle(pool.transaction((tx) => tx.send({ topic: 't', value: 'a' })));
+  await cluster.clock.jump(2 * expiryMs);
+  expect((await settle(transactions.list())).transactions).toEqual([]);
+  let runs = 0;
+
+  await settle(pool.transaction((tx) => tx.send({ topic: 't', value: `run ${++runs}` })));
+
+  expect(await committed()).toEqual(['a', 'run 1']);
+});
+
+test('a pool that loses its id in a transaction stores none of it, and reports a retriable failure', async () => {
+  const pool = kept(new TransactionPool({ ...options(), transactionTimeoutMs: 1_000 }));
+
+  const error = await failureOf(
+    pool.transaction(async (tx) => {
+      await tx.send({ topic: 't', value: 'early' });
+      await new Promise<void>((resolve) => cluster.clientPlatform.timers.after(2 * expiryMs, resolve));
+      await tx.send({ topic: 't', value: 'late' });
+    }),
+  );
+  await settle(pool.transaction((tx) => tx.send({ topic: 't', value: 'next' })));
+
+  expect(error).toMatchObject({ code: 'transactionFailed', retriable: true, outcome: 'definitelyFailed' });
   expect(await committed()).toEqual(['next']);
 });

@@ -40,10 +40,13 @@ export class TransactionFailedError extends OttlaClientError<'transactionFailed'
  */
 export class ProducerFencedError extends OttlaClientError<'producerFenced'> {
   static override readonly ottlaName: string = 'ProducerFencedError';
+  /** The id that the producer has lost. */
+  readonly transactionalId: string;
 
   constructor(transactionalId: string, outcome: FailureOutcome) {
     const message = `another producer has taken the transactionalId ${transactionalId}, or the id has expired (transactional.id.expiration.ms); close this one, and give producers that run at the same time different ids`;
     super('producerFenced', message, { kafkaError: 'PRODUCER_FENCED', outcome });
+    this.transactionalId = transactionalId;
   }
 }
 

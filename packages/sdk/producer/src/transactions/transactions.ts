@@ -1,6 +1,6 @@
 /** The transactions of one producer, one at a time. It makes the calls that transaction-state.ts decides. */
 
-import type { ProducerId, Timer } from '@ottla/base';
+import { isPooledId, type ProducerId, type Timer } from '@ottla/base';
 import {
   type AbortOptions,
   abortable,
@@ -20,7 +20,7 @@ import {
   withTransactionalWriter,
 } from '@ottla/client-core';
 import type { Accumulator } from '../batching/accumulator.ts';
-import { idRenewalMsMax } from '../limits.ts';
+import { idRenewalMsMax, pooledIdTrustMs } from '../limits.ts';
 import type { ProducerSettings } from '../options.ts';
 import { type SendChecks } from '../send-checks.ts';
 import type { HeldIdentity } from '../sending/identity.ts';
@@ -72,6 +72,8 @@ export class Transactions<Key, Value> {
   #isClosing = false;
   #renewal: Timer | undefined;
   #renewalMs = idRenewalMsMax;
+  /** Wall time of the last response of the coordinator. The monotonic clock may stand still while the machine sleeps. */
+  #renewedAtMs = 0;
 
   constructor(parts: TransactionParts<Key, Value>) {
     this.#parts = parts;
@@ -159,6 +161,7 @@ export class Transactions<Key, Value> {
       throw new InvalidStateError(
         'a transaction is in progress; await its end, or use a second producer with another transactionalId',
       );
+    if (this.#mayHaveLostPooledId()) this.#step({ kind: 'renewing' });
     this.#step({ kind: 'beginning' });
     try {
       await abortable(signal, () => this.init());
@@ -172,6 +175,13 @@ export class Transactions<Key, Value> {
     this.#parts.opened(this.#identity);
     this.#last = { identity: this.#identity, pending: new Set(), offsets: Promise.resolve(), hasRecords: false };
     return this.#last;
+  }
+
+  /** A pool replaces a lost id unnoticed, but only before the application's callback has run. */
+  #mayHaveLostPooledId(): boolean {
+    const { connection, transactionalId } = this.#parts;
+    const idleMs = Math.abs(connection.platform.clock.wallMs() - this.#renewedAtMs);
+    return idleMs >= Math.min(pooledIdTrustMs, this.#renewalMs) && isPooledId(transactionalId);
   }
 
   #handleOf(begun: Begun): Transaction<Key, Value> {
@@ -332,6 +342,7 @@ export class Transactions<Key, Value> {
         call.succeeded();
         this.#identity = { producerId: response.producerId as ProducerId, producerEpoch: response.producerEpoch };
         this.#renewalMs = Math.min(idRenewalMsMax, response.idExpirationMs / 4 || Infinity);
+        this.#renewedAtMs = this.#parts.connection.platform.clock.wallMs();
         this.#step({ kind: 'answered' });
       } catch (thrown) {
         error = asClientError(thrown, about);
