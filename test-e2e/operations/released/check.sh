@@ -63,6 +63,9 @@ jobs_of() { # jobs_of STEP DIR
 keys_of() { # keys_of STEP DIR [SOURCE…]
   node "$here/keys.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")" "${@:3}"
 }
+failures_of() { # failures_of STEP DIR
+  node "$here/failures.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" "$(grpc "$2")"
+}
 sites_of() { # sites_of STEP
   node "$here/sites.mjs" "$1" "$project/packages/programs/cli/bin/ottla.js" 127.0.0.1:39693 127.0.0.1:39793
 }
@@ -90,6 +93,7 @@ if [ -n "$write" ]; then
       source=$work/source-$kind; mkdir "$source"; start "$source" --peer-port 0; ready "$source"
       keys_of write "$dir" "127.0.0.1:$(port "$source" kafka)" "127.0.0.1:$(port "$source" grpc)"
       apps write "$dir"
+      failures_of write "$dir"
       jobs_of write "$dir"
     fi
     [[ $kind = killed || $kind = sites ]] && stop KILL || stop TERM
@@ -109,7 +113,8 @@ check() { # check ARCHIVE [FOLDER]: without this folder of the archive
   elif { [ ! -d "$dir/bucket" ] || restored "$dir"; } &&
     start_kind "$kind" "$dir" && contents "$kind" "$dir" >"$dir.json" && diff -U 2 "${1%.tar.xz}.json" "$dir.json" >"$dir.diff" &&
     { [ ! -d "$dir/apps" ] || apps continue "$dir"; } && { [ ! -d "$dir/bucket" ] || jobs_of continue "$dir"; } &&
-    { [ "${name%/*}" -lt 5 ] || [ "$kind" = streams ] || keys_of continue "$dir"; }; then echo "$name: whole"
+    { [ "${name%/*}" -lt 5 ] || [ "$kind" = streams ] || keys_of continue "$dir"; } &&
+    { [ "${name%/*}" -lt 7 ] || [ "$kind" = streams ] || failures_of continue "$dir"; }; then echo "$name: whole"
   else echo "$name: DIFFERS"; head -n 30 "$dir.diff" 2>/dev/null || true; failed=1; fi
   stop TERM
 }
