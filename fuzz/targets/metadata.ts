@@ -97,6 +97,7 @@ function laterRecords(chance: SeededRandomness, id: number): MetadataRecord[] {
     { kind: 'revisionReached', revision },
     { kind: 'aclSet', acl: { ...acl, operation: 3, permission: chance.pick([2, 3]) }, present: chance.chance(0.5) },
     { kind: 'credentialSet', credential },
+    { kind: 'protectionsSet', protections: { required: ['acls'], nodes: [{ nodeId: 1, names: ['acls'] }] } },
     { kind: 'credentialDeleted', user: 'u', mechanism: 2 },
   ];
 }

@@ -54,7 +54,8 @@ export async function checkChanges(helm: Helm, plane: ControlPlane): Promise<voi
   );
   await plane.mustKubectl(inNamespace, 'delete', 'statefulset', 'events', '--cascade=orphan');
   await helm.must(...upgrade, '--set=broker.storage.size=1Ti,settings.security.allow.plaintext=true');
-  await helm.must(...upgrade, '--set=security.secret=');
+  await helm.expectRefusal('security.drop.protections=all', ...upgrade, '--set=security.secret=');
+  await helm.must(...upgrade, '--set=security.secret=,settings.security.drop.protections=all');
 
   // FAULT-503: the volumes outlast the release.
   await helm.must('uninstall', 'events', inNamespace);

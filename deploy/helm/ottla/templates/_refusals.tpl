@@ -183,6 +183,9 @@
 {{- if and $wasSecure (not $root.Values.security.secret) (ne (get $before "OTTLA_SECURITY_ALLOW_PLAINTEXT") "true") }}
   {{- fail "security.secret is empty, which would turn off TLS and logins. Name the Secret again. To open the cluster on purpose, first upgrade with the setting security.allow.plaintext=true." }}
 {{- end }}
+{{- if and $wasSecure (not $root.Values.security.secret) (not (get $after "OTTLA_SECURITY_DROP_PROTECTIONS")) }}
+  {{- fail "security.secret is empty, and the nodes would refuse to start without TLS and logins. To open the cluster on purpose, add the setting security.drop.protections=all for this upgrade." }}
+{{- end }}
 {{- if and (not $wasSecure) $root.Values.security.secret (ne (get $after "OTTLA_SECURITY_ALLOW_PLAINTEXT") "true") }}
   {{- fail "A running cluster is secured in two upgrades. Add the settings security.allow.plaintext=true and super.users=User:admin;User:ANONYMOUS now, and remove them when all clients log in." }}
 {{- end }}

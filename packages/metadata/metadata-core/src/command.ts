@@ -19,6 +19,7 @@ import type {
   UnregisterBroker,
   UnregisterBrokerReply,
 } from './brokers/commands.ts';
+import type { ReportProtections, ReportProtectionsReply } from './cluster/plan-protections.ts';
 import type { AlterConfigs, AlterConfigsReply, IncrementalAlterConfigs } from './config-changes/commands.ts';
 import type { AlterCredentials, AlterCredentialsReply } from './credentials/commands.ts';
 import type { Campaign, CampaignReply, Resign, ResignReply } from './elections/commands.ts';
@@ -80,6 +81,7 @@ export type MetadataCommand =
   | Resign
   | CreateAcls
   | DeleteAcls
+  | ReportProtections
   | AlterCredentials
   | UpdateFeatures
   | ChangeArchive
@@ -122,6 +124,7 @@ export interface RepliesByKind {
   readonly resign: ResignReply;
   readonly createAcls: CreateAclsReply;
   readonly deleteAcls: DeleteAclsReply;
+  readonly reportProtections: ReportProtectionsReply;
   readonly alterCredentials: AlterCredentialsReply;
   readonly updateFeatures: UpdateFeaturesReply;
   readonly changeArchive: ArchiveReply;

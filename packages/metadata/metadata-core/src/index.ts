@@ -14,6 +14,7 @@ export {
   type ReachableLevel,
   reachableLevels,
 } from './cluster/plan-features.ts';
+export * from './cluster/plan-protections.ts';
 export * from './collections/ordered-map.ts';
 export * from './collections/persistent-map.ts';
 export * from './command.ts';

@@ -9,6 +9,7 @@ import { planAdvanceTopicRestore, planBeginTopicRestore, planSealTopic } from '.
 import { planRegisterBroker, planReportMark, planSetBrokerState, planUnregisterBroker } from './brokers/plan.ts';
 import { planInitialiseCluster } from './cluster/plan.ts';
 import { planUpdateFeatures } from './cluster/plan-features.ts';
+import { planReportProtections } from './cluster/plan-protections.ts';
 import type { MetadataCommand, RepliesByKind, ReplyTo } from './command.ts';
 import { planAlterConfigs, planIncrementalAlterConfigs } from './config-changes/plan.ts';
 import { planAlterCredentials } from './credentials/plan.ts';
@@ -83,6 +84,7 @@ const planners: Planners = {
   resign: planResign,
   createAcls: planCreateAcls,
   deleteAcls: planDeleteAcls,
+  reportProtections: planReportProtections,
   alterCredentials: planAlterCredentials,
   updateFeatures: planUpdateFeatures,
   changeArchive: planChangeArchive,

@@ -4,7 +4,7 @@
  */
 import type { BrokerEpoch, BrokerId, PartitionIndex, ProducerId, TopicId } from '@ottla/base';
 import type { FeatureLevelSet } from './features/feature.ts';
-import type { AclSet } from './records/acls.ts';
+import type { AclSet, ProtectionsSet } from './records/acls.ts';
 import type {
   ArchiveSet,
   BucketSet,
@@ -43,6 +43,7 @@ export type MetadataRecord =
   | FeatureLevelSet
   | CoordinationRecord
   | AclSet
+  | ProtectionsSet
   | CredentialSet
   | CredentialDeleted
   | RegistryRecord

@@ -73,6 +73,8 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
       return replayQuotaSet(image, record);
     case 'featureLevelSet':
       return replayFeatureLevel(image, record);
+    case 'protectionsSet':
+      return { ...image, cluster: { ...image.cluster, protections: record.protections } };
     case 'aclSet':
       return replayAclSet(image, record);
     case 'credentialSet':

@@ -43,6 +43,7 @@ export function* snapshotRecords(image: MetadataImage): IterableIterator<Metadat
     yield { kind: 'featureLevelSet', name, level: image.features.get(name) ?? 0 };
   yield* coordinationRecords(image.coordination);
   for (const acl of image.acls.values()) yield { kind: 'aclSet', acl, present: true };
+  if (image.cluster.protections !== undefined) yield { kind: 'protectionsSet', protections: image.cluster.protections };
   if (image.cluster.wasFirstUserDeleted === true)
     yield { kind: 'credentialDeleted', user: firstUser, mechanism: ScramMechanism.sha256 };
   for (const key of sorted(image.credentials.keys())) yield* credentialRecords(image, key);

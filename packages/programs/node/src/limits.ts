@@ -180,3 +180,6 @@ export const lossNamesMax = 1000;
 
 /** The newest of these names that one row of `ottla doctor` shows. */
 export const lossNamesShownMax = 10;
+
+/** The pause before a node reports its protections again, if the metadata had no leader. */
+export const protectionsRetryMs = 250;

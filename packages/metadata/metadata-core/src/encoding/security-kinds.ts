@@ -1,11 +1,11 @@
-/** The formats of the records of ACLs and credentials. The rules are in record-kinds.ts. */
+/** The formats of the records of ACLs, credentials and protections. The rules are in record-kinds.ts. */
 import { type Acl, AclOperation, AclPattern, AclPermission, AclResourceType } from '../state/acl.ts';
 import { ScramMechanism } from '../state/credential.ts';
-import type { FieldReader } from './fields.ts';
+import { type FieldReader, FieldWriter } from './fields.ts';
 import type { RecordFormats } from './record-format.ts';
 import { RecordFormatError } from './record-format-error.ts';
 
-export const securityFormats: RecordFormats<'aclSet' | 'credentialSet' | 'credentialDeleted'> = {
+export const securityFormats: RecordFormats<'aclSet' | 'credentialSet' | 'credentialDeleted' | 'protectionsSet'> = {
   aclSet: {
     number: 20,
     write({ acl, present }, fields) {
@@ -40,7 +40,26 @@ export const securityFormats: RecordFormats<'aclSet' | 'credentialSet' | 'creden
     write: (record, fields) => void fields.text(1, record.user).number(2, record.mechanism),
     read: (fields) => ({ kind: 'credentialDeleted', user: fields.text(1), mechanism: readMechanism(fields) }),
   },
+  protectionsSet: {
+    number: 125,
+    write({ protections }, fields) {
+      fields.text(1, protections.required.join());
+      for (const { nodeId, names } of protections.nodes)
+        fields.nested(2, new FieldWriter().number(1, nodeId).text(2, names.join()));
+    },
+    read: (fields) => ({
+      kind: 'protectionsSet',
+      protections: {
+        required: namesIn(fields.text(1)),
+        nodes: fields.nested(2).map((node) => ({ nodeId: node.number(1), names: namesIn(node.text(2)) })),
+      },
+    }),
+  },
 };
+
+function namesIn(text: string): string[] {
+  return text === '' ? [] : text.split(',');
+}
 
 function readAcl(fields: FieldReader): Acl {
   return {

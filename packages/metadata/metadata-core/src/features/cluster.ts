@@ -11,10 +11,20 @@ export interface ClusterState {
   readonly originClusterId?: string;
   /** Set once a credential of the user `admin` was deleted. No node creates this user again. */
   readonly wasFirstUserDeleted?: true;
+  /** Set once a node has reported a protection. */
+  readonly protections?: ClusterProtections;
   /** Set if a version with the balancer has created the cluster. */
   readonly balancesByDefault?: true;
   /** Set if a version that replaces dead voters has created the cluster. */
   readonly replacesVotersByDefault?: true;
+}
+
+/** Logins, TLS and enforced ACLs, by names such as `kafka.login`. Nodes define the names, which have no comma. */
+export interface ClusterProtections {
+  /** A node without one of these does not serve. */
+  readonly required: readonly string[];
+  /** The last report of each node that has any. */
+  readonly nodes: readonly { readonly nodeId: number; readonly names: readonly string[] }[];
 }
 
 /** The state before the initialisation. */

@@ -66,6 +66,7 @@ const capabilities = {
   jobAttempts: { level: 12, words: 'Cancellations of active jobs, stored stack traces and grace periods of locks' },
   directoryMarks: { level: 12, words: 'Checks for older copies of data directories' },
   bootstrapIds: { level: 13, words: 'Ids of bootstraps and of the data directories of voters' },
+  protections: { level: 13, words: 'Checks for nodes that have lost logins, TLS or ACLs' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -221,6 +221,13 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
     { kind: 'credentialSet', credential },
     { kind: 'credentialSet', credential: { ...credential, userId: 'id', isPaired: true } },
   ],
+  protectionsSet: [
+    { kind: 'protectionsSet', protections: { required: [], nodes: [] } },
+    {
+      kind: 'protectionsSet',
+      protections: { required: ['acls'], nodes: [{ nodeId: 0, names: ['acls', 'peer.tls'] }] },
+    },
+  ],
   credentialDeleted: [{ kind: 'credentialDeleted', user: 'alice', mechanism: ScramMechanism.sha512 }],
   requestDone: [
     { kind: 'requestDone', requestId: 'r', reply: Uint8Array.of(1), group: 9, atMs: 2 ** 41, keptFrom: 2 },

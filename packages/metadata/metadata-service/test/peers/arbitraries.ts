@@ -100,6 +100,7 @@ const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
     features: maybe(list(fc.record({ name: text, min: int, max: int }))),
   }),
   unregisterBroker: fc.record({ brokerId: int }),
+  reportProtections: fc.record({ nodeId: int, names: list(text), dropped: list(text), members: list(int) }),
   reportMark: fc.record({ brokerId: int, mark: fc.record({ brokerEpoch: int, count: int }) }),
   setBrokerState: fc.record({ brokerId: int, brokerEpoch: int, fenced: fc.boolean(), shuttingDown: fc.boolean() }),
   createTopics: fc.record({
@@ -332,6 +333,7 @@ const replies: { readonly [Of in Kind]: Arbitrary<FieldsOf<RepliesByKind[Of]>> }
   initialiseCluster: fc.record({ outcome }),
   registerBroker: fc.record({ outcome, brokerEpoch: int }),
   unregisterBroker: fc.record({ outcome }),
+  reportProtections: fc.record({ outcome }),
   reportMark: fc.record({ outcome }),
   setBrokerState: fc.record({ outcome }),
   createTopics: fc.record({

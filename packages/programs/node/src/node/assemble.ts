@@ -30,6 +30,7 @@ import {
   type MetadataPlanner,
 } from '@ottla/metadata-core';
 import type { MetadataService, PeerChecks } from '@ottla/metadata-service';
+import { membersOf } from '@ottla/raft-core';
 import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
 import { BehalfServer } from '../http/calls-on-behalf.ts';
 import { stopGraceMs } from '../limits.ts';
@@ -57,6 +58,7 @@ import { watchMetadataCopy } from './metadata-findings.ts';
 import { startAndJoin } from './metadata-start.ts';
 import { mirroringOf } from './mirroring.ts';
 import { nodeFindings } from './node-findings.ts';
+import { ProtectionGuard } from './protection-guard.ts';
 import { RecentLosses } from './recent-losses.ts';
 import { explainedStorageError, mustNeedNoBucket, remoteStorageOf } from './remote-storage.ts';
 import { checkRestoredSecurity } from './restored-security.ts';
@@ -174,6 +176,7 @@ async function assemble(
     hasOthers ? createKnownDirectoriesFile(platform.files, directory) : Promise.resolve();
   const identity = await takeIdentity(platform.files, platform.randomness, directory, wanted, prepare);
   const hasOldProtections = checkRestoredSecurity(platform, settings, identity);
+  const protections = await ProtectionGuard.open(platform, { settings, directory, identity });
   const memory = hasOthers ? await openKnownDirectoriesFile(platform.files, directory) : undefined;
   logClusterWarnings(platform.logger, settings, identity);
   measureCertificate(platform.metrics, options.tls);
@@ -202,6 +205,8 @@ async function assemble(
   undo.add(() => peer.close());
   await startAndJoin(platform, { ...options, identity, watch, made }, undo);
   const metadata = made.service;
+  const joined = { metadata, members: () => membersOf(made.log.node.status().membership) };
+  protections.check(metadata.image());
   mustHaveNoReplicas(metadata.image(), settings, identity.nodeId);
   if (remoteStorage === undefined && isBroker(settings)) mustNeedNoBucket(metadata.image());
 
@@ -271,6 +276,7 @@ async function assemble(
     probeDisk: platform.files.isVolatile === true ? undefined : (calling) => probeDisk(platform.files, probed, calling),
     findings: (mayDescribe) => [
       ...nodeFindings({ logs, otherVolumes: volumes.others, ignoredVariables: options.ignoredVariables ?? [] }),
+      ...protections.findings(joined),
       ...losses.findings(mayDescribe),
     ],
     openPorts: openPorts(settings),
@@ -291,6 +297,7 @@ async function assemble(
   if (isBroker(settings)) await watch.waitFor(() => 'the broker is not registered', register(broker, endpoints));
   // A broker with wrong metadata must not go on serving while it waits for others to take its partitions.
   undo.add(() => (made.comparison?.difference === undefined ? broker.prepareStop() : Promise.resolve()));
+  undo.add(await protections.remember(joined, watch));
   // From its first complete start on, a restored node follows its settings like any other.
   if (hasOldProtections) await amendIdentity(platform.files, directory, { protections: undefined });
   const parts = {

@@ -19,6 +19,7 @@ interface TlsSettingDeclarations {
   readonly httpProtocol: StringSetting;
   readonly peerProtocol: StringSetting;
   readonly allowPlaintext: BooleanSetting;
+  readonly dropProtections: ListSetting;
   readonly peerName: StringSetting;
   readonly keystore: StringSetting;
   readonly keystoreType: EnumSetting<'PEM'>;
@@ -50,6 +51,14 @@ export const tlsSettings: TlsSettingDeclarations = {
       'Use this while you secure a running cluster. If true, TLS ports also accept plaintext connections without a login, and the node can connect to nodes that do not use TLS yet. The cluster is open to everyone while this is true.',
     kind: 'boolean',
     default: false,
+    applies: 'restart',
+  },
+  dropProtections: {
+    name: 'security.drop.protections',
+    documentation:
+      'The protections that you are turning off on purpose, such as `acls` or `http.tls`, or `all`. A node refuses to start without a protection that it or its cluster had, and its error lists the names. Remove this setting once every node has started with it.',
+    kind: 'list',
+    default: [],
     applies: 'restart',
   },
   peerName: text(

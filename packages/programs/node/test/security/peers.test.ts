@@ -144,6 +144,7 @@ test('the certificate of node 7 is not valid for a node 100007 that is a host of
       'node.id': 100_007,
       'cluster.id': clusterId,
       roles: 'broker',
+      'super.users': 'User:admin',
       'metadata.nodes': `1@127.0.0.1:${cluster.nodes[0]!.ports.peer}`,
       'security.protocol': 'SASL_SSL',
       'ssl.keystore.location': join(directory, file),

@@ -46,6 +46,7 @@ import type {
   ReplicaAssignment,
   ReportedLog,
   ReportMark,
+  ReportProtections,
   Resign,
   Revision,
   SessionId,
@@ -321,6 +322,13 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
   resign: fields<Resign>({ kind: one('resign'), purpose, name: text, sessionId: integer, campaigned: integer }),
   createAcls: fields<CreateAcls>({ kind: one('createAcls'), acls: list(acl) }),
   deleteAcls: fields<DeleteAcls>({ kind: one('deleteAcls'), filters: list(aclFilter) }),
+  reportProtections: fields<ReportProtections>({
+    kind: one('reportProtections'),
+    nodeId: integer,
+    names: list(text),
+    dropped: list(text),
+    members: list(integer<number>),
+  }),
   alterCredentials: fields<AlterCredentials>({
     kind: one('alterCredentials'),
     changes: list(credentialChange),

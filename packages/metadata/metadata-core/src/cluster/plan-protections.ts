@@ -1,0 +1,46 @@
+/**
+ * Plans the report of a node's protections. The cluster requires a protection once all its nodes have reported it. If one report were
+ * enough, a trial of ACLs on one node would keep all others from restarting.
+ */
+import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
+import { levelProblem } from '../features/levels.ts';
+import type { MetadataImage } from '../image.ts';
+import type { Plan } from '../plan-context.ts';
+
+export interface ReportProtections {
+  readonly kind: 'reportProtections';
+  readonly nodeId: number;
+  readonly names: readonly string[];
+  /** The protections that the operator has given up. */
+  readonly dropped: readonly string[];
+  /** The members of the quorum. The image knows only brokers, and only after their first start. */
+  readonly members: readonly number[];
+}
+
+export interface ReportProtectionsReply {
+  readonly outcome: ProtocolOutcome;
+}
+
+/** Has no records if the report tells nothing new. */
+export function planReportProtections(image: MetadataImage, report: ReportProtections): Plan<ReportProtectionsReply> {
+  const problem = levelProblem(image, 'protections') ?? reportProblem(report);
+  if (problem !== undefined) return { records: [], reply: { outcome: problem } };
+  const { nodeId, names, dropped } = report;
+  const before = image.cluster.protections ?? { required: [], nodes: [] };
+  const reported = new Map(before.nodes.map((node) => [node.nodeId, node.names]));
+  const isRepeated = (reported.get(nodeId) ?? []).join() === names.join();
+  reported.set(nodeId, names);
+  const members = [...new Set([nodeId, ...report.members, ...image.brokers.keys()])].sort((a, b) => a - b);
+  const nodes = members.map((id) => ({ nodeId: id, names: reported.get(id) ?? [] }));
+  const common = names.filter((name) => nodes.every((node) => node.names.includes(name)));
+  const required = [...new Set([...before.required.filter((name) => !dropped.includes(name)), ...common])].sort();
+  if (isRepeated && required.join() === before.required.join()) return { records: [], reply: { outcome: success } };
+  const protections = { required, nodes: nodes.filter((node) => node.names.length > 0) };
+  return { records: [{ kind: 'protectionsSet', protections }], reply: { outcome: success } };
+}
+
+function reportProblem({ nodeId, names }: ReportProtections): ProtocolOutcome | undefined {
+  return nodeId >= 0 && names.every((name) => /^[\w.-]+$/.test(name))
+    ? undefined
+    : outcome(ErrorCode.INVALID_REQUEST, 'A report of protections has a node id, and names such as kafka.login.');
+}
