@@ -4,7 +4,7 @@ import type { MetadataRecord } from './record.ts';
 
 /** The inputs of a plan besides the command and the image: random values, and the settings of the leader. */
 export interface PlanContext {
-  /** A new topic id; 128 random bits, so that it was never used before. */
+  /** A new id for a topic or a bootstrap; 128 random bits, so that it was never used before. */
   randomTopicId(): TopicId;
   /** A random integer from 0 on. The placement of replicas begins at this broker, so that topics are spread. */
   placementStart(): number;

@@ -64,6 +64,7 @@ export interface ClusterInitialised {
   readonly kind: 'clusterInitialised';
   readonly clusterId: string;
   readonly metadataLevel: number;
+  readonly bootstrapId?: string;
   readonly balancesByDefault?: true;
   /** Set if a version that replaces dead voters has created the cluster. */
   readonly replacesVotersByDefault?: true;

@@ -22,12 +22,13 @@ import { requestRecords } from './state/request-names.ts';
  * in parts.
  */
 export function* snapshotRecords(image: MetadataImage): IterableIterator<MetadataRecord> {
-  const { clusterId, metadataLevel, balancesByDefault, replacesVotersByDefault } = image.cluster;
+  const { clusterId, metadataLevel, bootstrapId, balancesByDefault, replacesVotersByDefault } = image.cluster;
   if (clusterId !== '')
     yield {
       kind: 'clusterInitialised',
       clusterId,
       metadataLevel,
+      ...(bootstrapId && { bootstrapId }),
       ...(balancesByDefault && { balancesByDefault }),
       ...(replacesVotersByDefault && { replacesVotersByDefault }),
     };

@@ -9,12 +9,16 @@ import {
   type UpdateFeaturesReply,
   unreportedFeatures,
 } from '../features/feature.ts';
-import { enabledBetween, metadataFeature } from '../features/levels.ts';
+import { enabledBetween, levelOf, metadataFeature } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
-import type { Plan } from '../plan-context.ts';
+import type { Plan, PlanContext } from '../plan-context.ts';
 import type { BrokerRegistration } from '../state/broker.ts';
 
-export function planUpdateFeatures(image: MetadataImage, command: UpdateFeatures): Plan<UpdateFeaturesReply> {
+export function planUpdateFeatures(
+  image: MetadataImage,
+  command: UpdateFeatures,
+  context: PlanContext,
+): Plan<UpdateFeaturesReply> {
   const seen = new Set<string>();
   const updates = command.updates.map((update) => {
     const twice = seen.has(update.name);
@@ -28,7 +32,10 @@ export function planUpdateFeatures(image: MetadataImage, command: UpdateFeatures
     return { records: [], reply: { updates } };
   const records = command.updates
     .filter(({ name, level }) => featureLevel(image, name) !== level)
-    .map(({ name, level }): FeatureLevelSet => ({ kind: 'featureLevelSet', name, level }));
+    .map(({ name, level }): FeatureLevelSet => {
+      const needsId = name === metadataFeature && level >= levelOf('bootstrapIds') && !image.cluster.bootstrapId;
+      return { kind: 'featureLevelSet', name, level, ...(needsId && { bootstrapId: context.randomTopicId() }) };
+    });
   return { records, reply: { updates } };
 }
 

@@ -3,9 +3,13 @@ import { ErrorCode, outcome, success } from '@ottla/base';
 import type { InitialiseCluster, InitialiseClusterReply } from '../features/cluster.ts';
 import { metadataLevel } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
-import type { Plan } from '../plan-context.ts';
+import type { Plan, PlanContext } from '../plan-context.ts';
 
-export function planInitialiseCluster(image: MetadataImage, command: InitialiseCluster): Plan<InitialiseClusterReply> {
+export function planInitialiseCluster(
+  image: MetadataImage,
+  command: InitialiseCluster,
+  context: PlanContext,
+): Plan<InitialiseClusterReply> {
   const { clusterId } = command;
   const present = image.cluster.clusterId;
   if (clusterId === '' || clusterId.length > 64)
@@ -20,6 +24,7 @@ export function planInitialiseCluster(image: MetadataImage, command: InitialiseC
     kind: 'clusterInitialised',
     clusterId,
     metadataLevel,
+    bootstrapId: context.randomTopicId(),
     balancesByDefault: true,
     replacesVotersByDefault: true,
   } as const;

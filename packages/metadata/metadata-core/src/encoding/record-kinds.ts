@@ -34,9 +34,10 @@ export const recordFormats: RecordFormats<RecordKind> = {
   ...standbyFormats,
   clusterInitialised: {
     number: 1,
-    write({ clusterId, metadataLevel, balancesByDefault = false, replacesVotersByDefault }, fields) {
+    write({ clusterId, metadataLevel, bootstrapId, balancesByDefault = false, replacesVotersByDefault }, fields) {
       fields.text(1, clusterId).number(2, metadataLevel).flag(3, balancesByDefault);
       if (replacesVotersByDefault) fields.flag(4, true);
+      fields.text(5, bootstrapId ?? '');
     },
     read: (fields) => ({
       kind: 'clusterInitialised',
@@ -44,6 +45,7 @@ export const recordFormats: RecordFormats<RecordKind> = {
       metadataLevel: fields.number(2),
       ...(fields.flag(3) ? { balancesByDefault: true } : {}),
       ...(fields.flag(4) ? { replacesVotersByDefault: true } : {}),
+      ...(fields.text(5) && { bootstrapId: fields.text(5) }),
     }),
   },
   brokerRegistered: {
@@ -165,8 +167,17 @@ export const recordFormats: RecordFormats<RecordKind> = {
   },
   featureLevelSet: {
     number: 12,
-    write: (record, fields) => void fields.text(1, record.name).number(2, record.level),
-    read: (fields) => ({ kind: 'featureLevelSet', name: fields.text(1), level: fields.number(2) }),
+    write: (record, fields) =>
+      void fields
+        .text(1, record.name)
+        .number(2, record.level)
+        .text(3, record.bootstrapId ?? ''),
+    read: (fields) => ({
+      kind: 'featureLevelSet',
+      name: fields.text(1),
+      level: fields.number(2),
+      ...(fields.text(3) && { bootstrapId: fields.text(3) }),
+    }),
   },
   quotaSet: {
     number: 11,

@@ -5,6 +5,11 @@ import type { ProtocolOutcome } from '@ottla/base';
 export interface ClusterState {
   /** Empty until the cluster was initialised. */
   readonly clusterId: string;
+  /**
+   * Random for each bootstrap and each restore. The operator chooses `clusterId`, so a node that has lost its disk can create a second
+   * cluster with the same one. Missing below the level `bootstrapIds`.
+   */
+  readonly bootstrapId?: string;
   /** The feature level of metadata records. */
   readonly metadataLevel: number;
   /** Set once the cluster has followed another one, or has left a pair: the id of the cluster in which its data began. It outlasts the pair. */

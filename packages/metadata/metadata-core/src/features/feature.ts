@@ -30,6 +30,8 @@ export interface FeatureLevelSet {
   readonly kind: 'featureLevelSet';
   readonly name: string;
   readonly level: number;
+  /** Set by the record with which an upgraded cluster reaches the level `bootstrapIds`. */
+  readonly bootstrapId?: string;
 }
 
 /** Sets levels of features, either all or none. */

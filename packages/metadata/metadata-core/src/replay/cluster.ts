@@ -7,12 +7,13 @@ import type { MetadataImage } from '../image.ts';
 import type { ClusterInitialised, ProducerIdsReserved } from '../record.ts';
 
 export function replayCluster(image: MetadataImage, record: ClusterInitialised): MetadataImage {
-  const { clusterId, metadataLevel, balancesByDefault, replacesVotersByDefault } = record;
+  const { clusterId, metadataLevel, bootstrapId, balancesByDefault, replacesVotersByDefault } = record;
   return {
     ...image,
     cluster: {
       clusterId,
       metadataLevel,
+      ...(bootstrapId && { bootstrapId }),
       ...(balancesByDefault && { balancesByDefault }),
       ...(replacesVotersByDefault && { replacesVotersByDefault }),
     },
@@ -23,9 +24,10 @@ export function replayCluster(image: MetadataImage, record: ClusterInitialised):
  * Sets a level. Levels of unknown features are kept, because a newer version may have written them. Ignored if the
  * cluster is not initialised, because it has no level then.
  */
-export function replayFeatureLevel(image: MetadataImage, { name, level }: FeatureLevelSet): MetadataImage {
+export function replayFeatureLevel(image: MetadataImage, { name, level, bootstrapId }: FeatureLevelSet): MetadataImage {
   if (name === metadataFeature && image.cluster.clusterId === '') return image;
-  if (name === metadataFeature) return { ...image, cluster: { ...image.cluster, metadataLevel: level } };
+  if (name === metadataFeature)
+    return { ...image, cluster: { ...image.cluster, metadataLevel: level, ...(bootstrapId && { bootstrapId }) } };
   return { ...image, features: level === 0 ? image.features.delete(name) : image.features.set(name, level) };
 }
 

@@ -124,7 +124,10 @@ const setting = { kind: 'configSet', name: 'retention.ms', value: '1' } as const
 
 /** Samples of every record kind, and of every branch in its decoder. A kind without a sample does not compile. */
 const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<MetadataRecord, { kind: Kind }>[] } = {
-  clusterInitialised: [{ kind: 'clusterInitialised', clusterId: 'x', metadataLevel: 1 }],
+  clusterInitialised: [
+    { kind: 'clusterInitialised', clusterId: 'x', metadataLevel: 1 },
+    { kind: 'clusterInitialised', clusterId: 'x', metadataLevel: 13, bootstrapId: 'b' },
+  ],
   brokerRegistered: [
     { kind: 'brokerRegistered', broker },
     {

@@ -4,6 +4,7 @@ import {
   decodeRecords,
   emptyImage,
   encodeRecords,
+  hasCapability,
   type MetadataImage,
   type MetadataRecord,
   RecordFormatError,
@@ -23,6 +24,8 @@ export interface RestoredLogOptions {
   readonly crc32c: Crc32c;
   readonly clusterId: string;
   readonly nodeId: number;
+  /** A random id, which tells the restored cluster from the nodes of the earlier one. */
+  readonly bootstrapId: string;
   /** The brokers of its host, the voter first. Each needs a log from the same options. Default: only this node. */
   readonly host?: readonly number[];
   /** The last saved position. */
@@ -46,7 +49,12 @@ export async function foundRestoredLog(options: RestoredLogOptions): Promise<voi
   const { stores, path, crc32c, clusterId, position, nowMs } = options;
   const nodeId = options.nodeId as NodeId;
   const [voter = options.nodeId, ...learners] = options.host ?? [];
-  const image = soleMemberImage(savedImageOf(options), voter as BrokerId, nowMs, learners as BrokerId[]);
+  const image = soleMemberImage(
+    withBootstrapId(savedImageOf(options), options.bootstrapId),
+    voter as BrokerId,
+    nowMs,
+    learners as BrokerId[],
+  );
   const pieces = framePieces(partsOf(options.amend?.(image) ?? image));
   const last = { index: Math.max(1, position) as LogIndex, term: 1 as Term };
   const opening = await openRaftStorage({
@@ -89,6 +97,10 @@ export function savedImageOf({
       `The saved metadata is of cluster "${cluster.clusterId}", not of ${clusterId}; nothing was written to ${path}.`,
     );
   return image;
+}
+
+function withBootstrapId(image: MetadataImage, bootstrapId: string): MetadataImage {
+  return hasCapability(image, 'bootstrapIds') ? { ...image, cluster: { ...image.cluster, bootstrapId } } : image;
 }
 
 function partsOf(image: MetadataImage): readonly Uint8Array[] {

@@ -14,7 +14,7 @@ import {
 } from '@ottla/platform-node';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { brokerDirectoryAt, furtherBrokersIn } from '../node/further-brokers.ts';
-import { amendIdentity, matchingIdentity, type NodeIdentity, takeIdentity } from '../node/identity.ts';
+import { amendIdentity, matchingIdentity, type NodeIdentity, randomId, takeIdentity } from '../node/identity.ts';
 import { beforeRecoveryName } from '../node/kept-directories.ts';
 import { NodeError } from '../node-error.ts';
 import { brokerIdAt } from '../settings/host-settings.ts';
@@ -88,7 +88,17 @@ async function recovered(files: FileSystem, recovery: Recovery): Promise<Recover
   const brokers = further.size === 0 ? {} : { brokers: host };
   const found = { nodeId, clusterId, ...brokers, ...place, ...partitionsOf(image, host) };
   if (!execute) return { ...found, oldMetadata: undefined };
-  const log = { stores, crc32c, clusterId, host, position: place.position, saved: { image }, nowMs: Date.now() };
+  const bootstrapId = randomId(createNodeRandomness());
+  const log = {
+    stores,
+    crc32c,
+    clusterId,
+    bootstrapId,
+    host,
+    position: place.position,
+    saved: { image },
+    nowMs: Date.now(),
+  };
   // The first broker comes last, so that an interrupted recovery can be repeated from its old log.
   for (const [id, subdirectory] of further) await replaceLog(files, subdirectory, { ...log, nodeId: id });
   return { ...found, oldMetadata: await replaceLog(files, directory, { ...log, nodeId }) };

@@ -12,7 +12,7 @@ import {
 import { brokersPerHostMax } from '../limits.ts';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { brokerDirectoryAt } from '../node/further-brokers.ts';
-import { markInitialised, takeIdentity } from '../node/identity.ts';
+import { markInitialised, randomId, takeIdentity } from '../node/identity.ts';
 import { NodeError } from '../node-error.ts';
 import { brokerIdAt } from '../settings/host-settings.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
@@ -68,7 +68,16 @@ export async function restoreSnapshotOn(
     );
     const further = isWholeHost ? indexes : [];
     const host = [0, ...further].map((index) => brokerIdAt(nodeId, index));
-    const log = { stores: keyValueStores, crc32c, clusterId, host, position, saved: { image }, nowMs: clock.wallMs() };
+    const log = {
+      stores: keyValueStores,
+      crc32c,
+      clusterId,
+      bootstrapId: randomId(randomness),
+      host,
+      position,
+      saved: { image },
+      nowMs: clock.wallMs(),
+    };
     await restoreBroker({ files, randomness }, directory, { ...log, nodeId }, async () => {
       for (const index of further) {
         const subdirectory = brokerDirectoryAt(directory, index);
