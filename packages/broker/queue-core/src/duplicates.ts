@@ -5,7 +5,8 @@ import type { Records } from './records.ts';
 /** Finishes the record and returns true, if it is a duplicate. All earlier records with an id must be read. */
 export function dropIfDuplicate(records: Records, offset: number, customId: string): boolean {
   const { table, ids } = records;
-  const offsets = ids.offsetsOf(customId);
+  // A cancelled record that is still held stands for no other one. The new record only waits for its handler to stop.
+  const offsets = ids.offsetsOf(customId).filter((other) => !records.cancellations.has(other));
   const [first, ...waiting] = offsets;
   const keepsOneMore = table.has(offset, Trait.keepsOneMore);
   const drop = (dropped: number, duplicateOf: number): void => {

@@ -187,9 +187,11 @@ export class Records {
 
   /** The record must have no lock. */
   cancel(offset: number): void {
-    this.cancellations.delete(offset);
     this.totals.cancelled += 1;
     this.addEvent(offset, { kind: 'cancelled' });
+    // An unread record with this id may have been added after the cancellation, while the handler was still running.
+    this.#releaseId(offset, this.cancellations.has(offset));
+    this.cancellations.delete(offset);
     this.finish(offset);
   }
 

@@ -52,7 +52,7 @@ class Model {
   }
 
   add(job: Job): void {
-    const [first, ...waiting] = this.withId(job);
+    const [first, ...waiting] = this.withId(job).filter(({ isCancelled }) => isCancelled !== true);
     if (first?.state === 'active' && job.keepsOneMore === true) {
       for (const other of waiting) if (other.keepsOneMore === true) other.state = 'duplicate';
     } else if (first !== undefined) job.state = 'duplicate';

@@ -129,7 +129,7 @@ export const peerCallMsMax = 3000;
 /** Calls in flight from one broker to another one. Further ones fail immediately, and are repeated. */
 export const peerCallsMax = 10_000;
 /** Bytes of a message with calls between brokers, or with their results. A larger one ends the stream. */
-export const peerCallMessageBytesMax: number = 16 * 1024 * 1024;
+export const peerCallMessageBytesMax: number = 48 * 1024 * 1024;
 /** Milliseconds before markers that were not written are sent again. The pause doubles with each attempt. */
 export const markerRetryMsMin = 10;
 /** Milliseconds of the longest pause between two attempts to write markers. They are repeated without end. */
@@ -202,8 +202,10 @@ export const lockGrace = { share: 0.1, ms: 1_000 } as const;
 export const workerNameCharsMax = 100;
 /** Dead letters that a queue writes at once. */
 export const deadLettersAtOnceMax = 500;
-/** Bytes of a batch of dead-letter records, if the topic allows that size. A single record that is too large is written with only the cause of its failure. */
-export const deadLetterBytesMax: number = 8 * 1024 * 1024;
+/** Bytes of a batch with several dead-letter records. Further ones follow in the next batch. */
+export const deadLetterBatchBytesMax: number = 8 * 1024 * 1024;
+/** Bytes of a dead-letter record, which is enough for the largest job of the SDK. A larger one is written with only the cause of its failure. */
+export const deadLetterBytesMax: number = 33 * 1024 * 1024;
 
 /**
  * Topic uses that stream applications and connectors have declared in a cluster. Exceeding it fails with POLICY_VIOLATION, and the

@@ -44,6 +44,21 @@ export interface ScheduleDescription extends NewSchedule {
   readonly lastRun: Date | undefined;
 }
 
+/** A description is a valid schedule too. */
+const scheduleNames: Readonly<Record<keyof ScheduleDescription, true>> = {
+  topic: true,
+  name: true,
+  cron: true,
+  timeZone: true,
+  everyMs: true,
+  key: true,
+  value: true,
+  headers: true,
+  skipIfUnfinished: true,
+  nextRun: true,
+  lastRun: true,
+};
+
 /** Manages schedules. Available as `admin.schedules`. */
 export class ScheduleAdmin {
   readonly #call: Call;
@@ -69,6 +84,8 @@ export class ScheduleAdmin {
         key,
         value,
       } = objectArgument('the schedule', given, 'an object');
+      // With `timezone` in place of `timeZone`, the schedule would run in UTC.
+      this.#guard.checkFields('put', given, scheduleNames);
       if (typeof cron !== 'string' || typeof timeZone !== 'string')
         throw new InvalidOptionError('cron and timeZone must be text');
       const schedule = {
@@ -124,7 +141,9 @@ function optionsOf({
   headers: texts = {},
   skipIfUnfinished = false,
 }: NewSchedule<Duration>): ScheduleOptions | undefined {
-  const headers = Object.entries(texts).map(([key, text]) => ({ key, value: bytesOf(`header ${key}`, text) }));
+  const entries =
+    Symbol.iterator in Object(texts) ? [...(texts as unknown as Map<string, string>)] : Object.entries(texts);
+  const headers = entries.map(([key, text]) => ({ key, value: bytesOf(`header ${key}`, text) }));
   return flagOption('skipIfUnfinished', skipIfUnfinished) || headers.length > 0
     ? { headers, skipIfUnfinished }
     : undefined;

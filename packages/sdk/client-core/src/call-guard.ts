@@ -86,6 +86,11 @@ export class CallGuard {
     return signal === undefined ? items : untilAborted(items, signal);
   }
 
+  /** Reports the unknown fields of an argument, like unknown options. */
+  checkFields(method: string, argument: object, names: Readonly<Record<string, true>>): void {
+    checkCallOptions(this.#platform.logger, argument, { event: this.#event, of: method, names });
+  }
+
   /** Resolves when the calls that are in flight now have ended, or after the timeout. */
   async settled(timeoutMs: number): Promise<void> {
     await within<unknown>(this.#platform.timers, timeoutMs, Promise.all(this.#inFlight), () => undefined);

@@ -1,6 +1,7 @@
 /** Checks the arguments of the calls that add jobs. */
 import type { Logger } from '@ottla/base';
 import { InvalidOptionError, listArgument, objectArgument } from '@ottla/client-core';
+import { headerEntries, jobHeaders } from './job-headers.ts';
 import { placedIdsMax } from './limits.ts';
 import { type AddOptions, checkNames, jobOptionNames } from './options.ts';
 
@@ -35,6 +36,20 @@ export function dataFirstCheck(logger: Logger, queue: string): (data: unknown, o
       advice:
         'add stores its first argument, a text, as the data of the job, and reads the second as options; the call is add(data, { name }), not add(name, data). If the text is the data, addMany([{ data, name }]) adds it without this warning',
     });
+  };
+}
+
+/** The returned function warns, once, that `add` leaves out an id in the `headers` option, in case the caller has put it there. */
+export function idHeaderCheck(logger: Logger, queue: string): (options: AddOptions<unknown>) => void {
+  let hasWarned = false;
+  return ({ headers, customId }) => {
+    if (headers === undefined || customId !== undefined || hasWarned) return;
+    hasWarned = headerEntries(headers).some(([name]) => name === jobHeaders.customId);
+    if (hasWarned)
+      logger.warn('queue.header.omitted', {
+        topic: queue,
+        advice: `the job is added without the header ${jobHeaders.customId}, which would make it a duplicate of the job that the header came from; to give it an id, use the customId option`,
+      });
   };
 }
 

@@ -42,6 +42,7 @@ export type {
   AddManyOptions,
   AddOptions,
   Backoff,
+  CommonJobOptions,
   JobOptions,
   NewJob,
   Priority,

@@ -26,9 +26,7 @@ export function needsJobOptions({ priority, customId, attempts, backoff }: AddOp
 /** Throws an `InvalidOptionError`. */
 export function headersOf(options: AddOptions<unknown>, dueMs: number | undefined): [string, string][] {
   const { headers, name, timeout, customId, keepOneMore = false } = options;
-  const texts = headers === undefined ? [] : Object.entries(headers);
-  for (const [header, text] of texts)
-    if (typeof text !== 'string') throw new InvalidOptionError(`the header ${header} must be text`);
+  const texts = headers === undefined ? [] : headerEntries(headers).filter(([header]) => isPassedOn(header, options));
   if (dueMs !== undefined) texts.push([jobHeaders.dueMs, String(Math.ceil(dueMs))]);
   if (name !== undefined) texts.push([jobHeaders.name, textArgument('name', name)]);
   if (timeout !== undefined) texts.push([jobHeaders.timeoutMs, String(msOf('timeout', timeout, 1, timeoutMsMax))]);
@@ -44,6 +42,28 @@ export function headersOf(options: AddOptions<unknown>, dueMs: number | undefine
     ...given(jobHeaders.attempts, options.attempts, checkAttempts),
     ...given(jobHeaders.backoff, options.backoff, backoffText),
   ];
+}
+
+/** Takes an object, or a collection of pairs such as a `Map` or the `Headers` of a request. Throws an `InvalidOptionError`. */
+export function headerEntries(headers: NonNullable<AddOptions['headers']>): [string, string][] {
+  if (typeof headers !== 'object' || (headers as unknown) === null)
+    throw new InvalidOptionError(`headers is ${shown(headers)}; it must be an object or a Map`);
+  const entries = Symbol.iterator in headers ? [...headers] : Object.entries(headers);
+  for (const entry of entries) {
+    if (!Array.isArray(entry) || typeof entry[0] !== 'string')
+      throw new InvalidOptionError('each header must be a name and its text');
+    if (typeof entry[1] !== 'string') throw new InvalidOptionError(`the header ${entry[0]} must be text`);
+  }
+  return entries;
+}
+
+const idHeaders: readonly string[] = [jobHeaders.customId, jobHeaders.keepOneMore];
+
+/** In `add(next, { headers: job.headers })`, the id of the running job would make the next one its duplicate. */
+function isPassedOn(header: string, options: AddOptions<unknown>): boolean {
+  // Nodes and workers ignore the options of a record with this header, because it marks a dead letter.
+  if (header === '__dlq.errors.topic') return !needsJobOptions(options) && options.timeout === undefined;
+  return !idHeaders.includes(header);
 }
 
 function checkCustomId(id: string): string {

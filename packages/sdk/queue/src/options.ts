@@ -88,7 +88,8 @@ export interface QueueOptions<Time extends Duration = number> extends ClientOpti
    */
   readonly keyRateLimit?: RateLimit | false;
   /**
-   * How many jobs with the same key can run at once. A value above 1 turns `orderByKey` off. `false` removes the limit.
+   * How many jobs with the same key can run at once. `false` removes the limit. A value above 1 turns `orderByKey`
+   * off. Any other value turns it on, unless you also pass `orderByKey: false`.
    */
   readonly keyConcurrency?: number | false;
   /** How long to keep job outcomes and results. Required for `result` and `listen`. Default: false. */
@@ -129,8 +130,8 @@ export interface AddOptions<Key = string> extends JobOptions {
   readonly delay?: Duration | undefined;
   /** Like `delay`, but as a point in time. */
   readonly at?: Date | number | undefined;
-  /** Headers of the job's record, as text. */
-  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** Headers of the job's record, as text. You can pass those of another job; its `customId` is left out. */
+  readonly headers?: Readonly<Record<string, string>> | ReadonlyMap<string, string> | undefined;
   /**
    * Adds the job only if this transaction commits. The transaction's producer must use the default serializers, and you
    * must await `add`.
@@ -216,10 +217,27 @@ export const workOptionNames: KnownOptions<WorkOptions> = {
 /** The options of `addMany`. */
 export type AddManyOptions = Pick<AddOptions, 'transaction'> & Partial<InDatabase> & AbortOptions;
 
-export const addManyNames: KnownOptions<AddManyOptions & { ids: true }> = {
+/** The job options that `addMany` takes for all its jobs. A job's own options take precedence. */
+export type CommonJobOptions<Key = string> = Omit<AddOptions<Key>, 'transaction' | 'customId'>;
+
+export const commonJobNames: Readonly<Record<keyof CommonJobOptions, true>> = {
+  key: true,
+  delay: true,
+  at: true,
+  headers: true,
+  keepOneMore: true,
+  name: true,
+  priority: true,
+  attempts: true,
+  backoff: true,
+  timeout: true,
+};
+
+export const addManyNames: KnownOptions<AddManyOptions & CommonJobOptions & { ids: true }> = {
   event,
   of: 'addMany',
-  names: { transaction: true, db: true, ids: true, signal: true },
+  names: { transaction: true, db: true, ids: true, signal: true, ...commonJobNames },
+  advice: { customId: 'jobs with one id are duplicates, so give each job its own' },
 };
 
 export const jobOptionNames: readonly string[] = ['name', 'priority', 'attempts', 'backoff', 'timeout'];
@@ -313,7 +331,7 @@ export function chosenConfigs(options: QueueOptions<Duration>): Record<string, s
   const { attempts, backoff = {}, lockDuration, deadLetterTopic, keyConcurrency, keepResults } = options;
   const { type, delayMs, maxDelayMs, jitterPercent } = checkBackoff(backoff);
   const runsKeysTogether = Number(keyConcurrency) > 1;
-  const { orderByKey = runsKeysTogether ? false : undefined } = options;
+  const { orderByKey = keyConcurrency === undefined ? undefined : !runsKeysTogether } = options;
   if (runsKeysTogether && orderByKey === true)
     throw new InvalidOptionError('orderByKey runs one job of a key at a time; leave it out to use keyConcurrency');
   return Object.fromEntries([

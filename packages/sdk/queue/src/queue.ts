@@ -28,7 +28,8 @@ import {
 } from '@ottla/client-core';
 import type { Receipt } from '@ottla/producer';
 import { type AddedJob, addedJob } from './added-job.ts';
-import { checkNewJobs, dataFirstCheck } from './call-checks.ts';
+import { checkNewJobs, dataFirstCheck, idHeaderCheck } from './call-checks.ts';
+import { withCommonOptions } from './common-options.ts';
 import { type Duration, timeLimitMsOf } from './duration.ts';
 import { EventFeed, type QueueListener } from './event-feed.ts';
 import type { JobHandler } from './job.ts';
@@ -48,6 +49,7 @@ import {
   type AddManyOptions,
   type AddOptions,
   addManyNames,
+  type CommonJobOptions,
   checkNames,
   checkNoSurplus,
   type NewJob,
@@ -88,6 +90,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   readonly #outbox: OutboxJobs;
   readonly #jobs: JobAdmin;
   readonly #checkDataFirst: (data: unknown, options: AddOptions<Key>) => void;
+  readonly #checkHeaders: (options: AddOptions<Key>) => void;
   readonly #feed: EventFeed;
   readonly #results: JobResults;
   readonly #leaveClient: () => void;
@@ -110,6 +113,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     warnOfUnknownOptions(this.#platform.logger, options, queueOptionNames);
     this.#guard = new CallGuard(this.#platform, queueOptionNames.event);
     this.#checkDataFirst = dataFirstCheck(this.#platform.logger, this.name);
+    this.#checkHeaders = idHeaderCheck(this.#platform.logger, this.name);
     this.#admin = new Admin(this.#client);
     const isClosed = (): boolean => this.#isClosed;
     this.#setUp = new SetUp({
@@ -150,6 +154,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     checkNoSurplus(arguments.length - 2, 'add has no third argument; the call is add(data, { name, delay, … })');
     objectArgument('options', options, "an object, for example { delay: '5m' }");
     this.#checkDataFirst(data, options);
+    this.#checkHeaders(options);
     if (this.#outbox.takes(options)) return this.#outbox.add(data, options);
     const receipt: Receipt = {};
     const job = options.signal === undefined ? { ...options, data } : { ...options, data, signal: undefined };
@@ -178,15 +183,20 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   }
 
   /** With `ids: true`, it resolves with the ids in the order of the jobs. */
-  addMany(jobs: readonly NewJob<Data, Key>[], options: AddManyOptions & { readonly ids: true }): Promise<string[]>;
-  /** Adds many jobs, much more cheaply than `add`. If it rejects, some jobs may have been stored, unless they are in a transaction. */
-  addMany(jobs: readonly NewJob<Data, Key>[], options?: AddManyOptions): Promise<void>;
-  async addMany(
+  addMany(
     jobs: readonly NewJob<Data, Key>[],
-    options: AddManyOptions & { readonly ids?: true } = {},
+    options: AddManyOptions & CommonJobOptions<Key> & { readonly ids: true },
+  ): Promise<string[]>;
+  /** Adds many jobs, much more cheaply than `add`. If it rejects, some jobs may have been stored, unless they are in a transaction. */
+  addMany(jobs: readonly NewJob<Data, Key>[], options?: AddManyOptions & CommonJobOptions<Key>): Promise<void>;
+  async addMany(
+    given: readonly NewJob<Data, Key>[],
+    options: AddManyOptions & CommonJobOptions<Key> & { readonly ids?: true } = {},
   ): Promise<unknown> {
-    checkNewJobs(jobs);
+    checkNewJobs(given);
     checkCallOptions(this.#platform.logger, options, addManyNames);
+    const jobs = withCommonOptions(given, options);
+    for (const job of jobs) this.#checkHeaders(job);
     if (this.#outbox.takes(options)) return this.#outbox.addMany(jobs, options);
     const receipts = options.ids === true ? jobs.map((): Receipt => ({})) : undefined;
     await this.#sender.send(jobs, options, (records) =>

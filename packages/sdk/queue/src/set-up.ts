@@ -12,6 +12,7 @@ import {
 } from '@ottla/client-core';
 import { activeJobsMax } from './limits.ts';
 import { baseConfigs, deadLetterConfig, defaultConfigs, orderConfig } from './options.ts';
+import { checkSharedGroup, inheritedRisks } from './shared-group.ts';
 
 interface SetUpParts {
   readonly admin: Admin;
@@ -140,6 +141,7 @@ export class SetUp {
       try {
         const configs = await this.#configure(defaults, chosen);
         await this.#allowConcurrency(concurrency, configs);
+        await this.#checkOtherQueues(configs);
         this.#checkKeyOrder(configs);
         return Object.keys({ ...defaults, ...chosen });
       } catch (error) {
@@ -162,6 +164,18 @@ export class SetUp {
     } catch (error) {
       warn(messageOf(error));
     }
+  }
+
+  async #checkOtherQueues(configs: readonly ConfigDescription[]): Promise<void> {
+    const { admin, topic, group, chosen, platform } = this.#parts;
+    // Two queues that start together both find the group empty. Once both belong to it, the overwritten one notices the other.
+    if (group !== topic && Object.keys(chosen).length > 0) {
+      await admin.queues.create(group, topic);
+      await this.#configure({}, chosen);
+    }
+    const inherited = (await inheritedRisks(this.#parts, configs)).join(' ');
+    const hint = 'all queues of a group have the same options; pass them to this queue too, or give it its own group';
+    if (inherited !== '') platform.logger.warn('queue.option.inherited', { topic, group, inherited, hint });
   }
 
   /** Keys for a limit are often tenants, whose jobs need no order. */
@@ -277,6 +291,7 @@ export class SetUp {
     );
     const wanted = { ...defaults, ...Object.fromEntries(own), ...chosen };
     const changed = Object.entries(wanted).filter(([name, value]) => own.get(name) !== value);
+    await checkSharedGroup(this.#parts, described, new Map(changed.filter(([name]) => name in this.#parts.chosen)));
     const deadLetterTopic = changed.find(([name]) => name === deadLetterConfig)?.[1] ?? '';
     if (deadLetterTopic !== '') await this.#ensureDeadLetterTopic(deadLetterTopic);
     const lettersTopic = wanted[deadLetterConfig] ?? '';

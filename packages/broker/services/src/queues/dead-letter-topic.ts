@@ -9,6 +9,7 @@ import {
   wasNameUsed,
 } from '@ottla/metadata-core';
 import type { ShareRules } from '../groups/share-rules.ts';
+import { deadLetterBytesMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
 
 const takesLetters = topicConfigDeclarations.errorsDeadletterqueueGroupEnable.name;
@@ -31,6 +32,25 @@ export async function keepDeadLetters({ metadata, defaults, logger }: QueuesCont
   // After a failure the next worker tries again, and `ottla doctor` warns until then.
   if (result.kind === 'committed' && result.reply.resources.every(({ outcome }) => succeeded(outcome)))
     logger.info('queue.retention.set', { topic: name, config: 'retention.ms=-1' });
+}
+
+/**
+ * Raises the size limit of a topic for a letter that exceeds it, if it is the limit that `Queue` has set. Any other limit was chosen
+ * by somebody, and stays. Resolves with the limit afterwards.
+ */
+export async function allowLargeLetters(
+  { metadata, logger }: QueuesContext,
+  name: string,
+  allowedBytes: number,
+): Promise<number> {
+  if (allowedBytes !== messageBytesMax) return allowedBytes;
+  const changes = [{ name: 'max.message.bytes', operation: 'set' as const, value: String(deadLetterBytesMax) }];
+  const resources = [{ type: ConfigResourceType.topic, name, changes }];
+  const result = await metadata.submit({ kind: 'incrementalAlterConfigs', resources, validateOnly: false });
+  if (result.kind !== 'committed' || !result.reply.resources.every(({ outcome }) => succeeded(outcome)))
+    throw new Error(`max.message.bytes of topic ${name} cannot be raised for a large job`);
+  logger.info('queue.dead_letters.size_raised', { topic: name, config: `max.message.bytes=${deadLetterBytesMax}` });
+  return deadLetterBytesMax;
 }
 
 /**

@@ -7,9 +7,9 @@ import type { DeadLetterIntent, RecordFailures } from '@ottla/queue-core';
 import { type BatchRecord, type NewRecord, RecordBatchBuilder } from '@ottla/record-batch';
 import { peerSharesService } from '@ottla/rpc';
 import type { ShareRules } from '../groups/share-rules.ts';
-import { deadLetterBytesMax, deliveryBytesMax, peerCallMsMax } from '../limits.ts';
+import { deadLetterBatchBytesMax, deadLetterBytesMax, deliveryBytesMax, peerCallMsMax } from '../limits.ts';
 import type { QueuesContext } from './context.ts';
-import { replaceDeletedLetterTopic } from './dead-letter-topic.ts';
+import { allowLargeLetters, replaceDeletedLetterTopic } from './dead-letter-topic.ts';
 import { readRanges } from './read-ranges.ts';
 import { recordsIn } from './scan-log.ts';
 
@@ -85,7 +85,7 @@ async function lettersOf(
   context: QueuesContext,
   source: LetterSource,
   intents: readonly DeadLetterIntent[],
-  batchBytesMax: number,
+  allowedBytes: number,
 ): Promise<{ readonly batch: Uint8Array; readonly offsets: number[] }> {
   const { partition } = source;
   const { startOffset } = partition.records;
@@ -98,6 +98,7 @@ async function lettersOf(
   try {
     const originals = await recordsIn(context, read.batches, new Set(copied.map(({ offset }) => offset)));
     const timestampMs = context.clock.wallMs();
+    const batchBytesMax = Math.min(allowedBytes, deadLetterBatchBytesMax);
     let builder = new RecordBatchBuilder({ batchBytesMax });
     const offsets: number[] = [];
     // A record in a damaged batch gets a letter without its bytes.
@@ -107,6 +108,11 @@ async function lettersOf(
       const original = originals.get(intent.offset);
       const omitted = original === undefined && source.rules.copiesDeadRecords ? 'unreadable' : undefined;
       if (!builder.tryAppend({ ...letterOf(source, intent, original, omitted), timestampMs })) break;
+      const topic = source.rules.deadLetterTopic;
+      const bytesMax =
+        builder.estimatedSizeBytes > allowedBytes
+          ? await allowLargeLetters(context, topic, allowedBytes)
+          : allowedBytes;
       // Only the first letter of a batch can be too large. Its job matters more than its stack trace.
       const withoutFailures = { ...intent, failures: intent.failures && ('too-large' as const) };
       const smallerLetters = [
@@ -115,7 +121,7 @@ async function lettersOf(
         () => letterOf(source, withoutFailures, undefined, 'too-large'),
       ];
       for (const smaller of smallerLetters) {
-        if (builder.estimatedSizeBytes <= batchBytesMax) break;
+        if (builder.estimatedSizeBytes <= bytesMax) break;
         builder = new RecordBatchBuilder({ batchBytesMax });
         builder.tryAppend({ ...smaller(), timestampMs });
       }

@@ -9,8 +9,8 @@ import { topicsOf } from './resources.ts';
 export function* planSchedules(file: ClusterFile, state: ClusterState): Generator<PlanItem> {
   const topics = topicsOf(file, state);
   const existing = new Map(state.schedules.map((schedule) => [scheduleName(schedule), schedule]));
-  for (const schedule of file.schedules) {
-    const { topic, line } = schedule;
+  for (const { line, ...schedule } of file.schedules) {
+    const { topic } = schedule;
     const name = scheduleName(schedule);
     const present = existing.get(name);
     const before: Values = present === undefined ? {} : valuesOf(scheduleFields(present));

@@ -1,0 +1,24 @@
+import { headerEntries } from './job-headers.ts';
+import { type CommonJobOptions, commonJobNames, type NewJob } from './options.ts';
+
+/** These options exclude each other, so a job's own `at` also replaces a common `delay`. */
+const timeNames: readonly string[] = ['delay', 'at'];
+
+/** Gives each job of `addMany` the options of the call that it does not have itself. */
+export function withCommonOptions<Data, Key>(
+  jobs: readonly NewJob<Data, Key>[],
+  options: CommonJobOptions<Key>,
+): readonly NewJob<Data, Key>[] {
+  const common = Object.entries<unknown>(options).filter(
+    ([name, value]) => name in commonJobNames && value !== undefined,
+  );
+  if (common.length === 0) return jobs;
+  return jobs.map((job) => {
+    const merged: NewJob<Data, Key> & Record<string, unknown> = { ...job };
+    const hasTime = timeNames.some((name) => merged[name] !== undefined);
+    for (const [name, value] of common)
+      if (merged[name] === undefined && !(hasTime && timeNames.includes(name))) merged[name] = value;
+    if (job.headers === undefined || options.headers === undefined) return merged;
+    return { ...merged, headers: new Map([...headerEntries(options.headers), ...headerEntries(job.headers)]) };
+  });
+}
