@@ -11,7 +11,8 @@ export interface AddOptions {
   readonly backoff?: { readonly type: 'fixed' | 'exponential'; readonly delay: number; readonly jitter: 0 };
   /** An id by which the job can be found. */
   readonly jobId?: string;
-  readonly deduplication?: { readonly id: string; readonly keepLastIfActive?: boolean };
+  readonly deduplication?: { readonly id: string; readonly keepLastIfActive?: boolean; readonly ttl?: number };
+  readonly debounce?: { readonly id: string; readonly ms: number };
 }
 
 export interface JobStatus {

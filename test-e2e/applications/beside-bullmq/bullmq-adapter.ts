@@ -1,5 +1,5 @@
 import type { loadBullMq } from '../../support/programs/bullmq.ts';
-import type { Attempt, JobStatus, OpenQueue } from './adapter.ts';
+import type { AddOptions, Attempt, JobStatus, OpenQueue } from './adapter.ts';
 
 type Untyped = Awaited<ReturnType<typeof loadBullMq>>;
 
@@ -17,8 +17,14 @@ export function bullMqAdapter(bullmq: Untyped, port: number): OpenQueue {
     const limiter = rateLimit && { max: rateLimit.max, duration: rateLimit.per };
     const workers: Untyped[] = [];
     return {
-      add: async (data, { name = 'job', priority, ...options } = {}) =>
-        (await queue.add(name, data, { ...options, priority: priority && priorities[priority] })).id,
+      add: async (data, { name = 'job', priority, debounce, ...options } = {}) =>
+        (
+          await queue.add(name, data, {
+            ...options,
+            ...debounceOptions(debounce),
+            priority: priority && priorities[priority],
+          })
+        ).id,
       get: async (id) => statusOf(await queue.getJob(id)),
       list: async (state) => (await queue.getJobs(states[state], 0, -1, true)).map((job: Untyped) => job.data),
       cancel: async (id) => (await queue.remove(id)) === 1,
@@ -42,6 +48,11 @@ export function bullMqAdapter(bullmq: Untyped, port: number): OpenQueue {
         ),
     };
   };
+}
+
+function debounceOptions(debounce: AddOptions['debounce']): object {
+  if (debounce === undefined) return {};
+  return { delay: debounce.ms, deduplication: { id: debounce.id, ttl: debounce.ms, extend: true, replace: true } };
 }
 
 async function statusOf(job: Untyped): Promise<JobStatus | undefined> {

@@ -1,5 +1,5 @@
 /** The known differences. Each stands in docs/guides/from-bullmq.md, under "Differences from BullMQ". */
-import { type Case, collect, failAttempt, fixedBackoff, hold, untilLength, untilState } from './steps.ts';
+import { type Case, collect, failAttempt, fixedBackoff, hold, hourMs, untilLength, untilState } from './steps.ts';
 
 export const differingCases: Readonly<Record<string, Case>> = {
   'a job without a priority': {
@@ -48,6 +48,30 @@ export const differingCases: Readonly<Record<string, Case>> = {
     },
     outcome: false,
     outcomeOfBullMq: true,
+  },
+
+  'the period of an id ends while its job is unfinished': {
+    run: async (queue, other) => {
+      const options = { delay: hourMs, deduplication: { id: 'twin', ttl: 50 } };
+      await queue.add('first', options);
+      collect(other);
+      await queue.result(await queue.add('passes the time', { delay: 200 }));
+      await queue.add('second', options);
+      return queue.list('delayed');
+    },
+    outcome: ['first'],
+    outcomeOfBullMq: ['first', 'second'],
+  },
+
+  'a debounced job is added while its twin is ready': {
+    run: async (queue) => {
+      const options = { debounce: { id: 'twin', ms: hourMs } };
+      await queue.promote(await queue.add('first', options));
+      await queue.add('second', options);
+      return [await queue.list('ready'), await queue.list('delayed')];
+    },
+    outcome: [[], ['second']],
+    outcomeOfBullMq: [['first'], []],
   },
 
   'a ready job is promoted, and a cancelled one is looked up': {

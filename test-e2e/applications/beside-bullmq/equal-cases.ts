@@ -132,6 +132,41 @@ export const equalCases: Readonly<Record<string, Case>> = {
     outcome: ['first', 'unrelated', 'third', 'last'],
   },
 
+  'an id with a period stays taken after its job has completed or failed, but not after it was cancelled': {
+    run: async (queue, other) => {
+      const add = (data: string, id: string) => queue.add(data, { attempts: 1, deduplication: { id, ttl: hourMs } });
+      await queue.cancel(await add('first', 'cancelled'));
+      const begun: string[] = [];
+      other.work((attempt) => (attempt.data === 'bad' ? failAttempt(attempt) : begun.push(attempt.data)));
+      await queue.result(await add('good', 'completed'));
+      await untilState(queue, await add('bad', 'failed'), 'dead');
+      for (const id of ['completed', 'failed', 'cancelled']) await add(`${id} again`, id);
+      await queue.result(await queue.add('last'));
+      return begun;
+    },
+    outcome: ['good', 'cancelled again', 'last'],
+  },
+
+  'an id is free after its period': {
+    run: async (queue, other) => {
+      const options = { delay: 200, deduplication: { id: 'twin', ttl: 50 } };
+      other.work(({ data }) => data);
+      await queue.result(await queue.add('first', options));
+      return queue.result(await queue.add('second', options));
+    },
+    outcome: 'second',
+  },
+
+  'debounce keeps the newest data, and restarts the delay': {
+    run: async (queue) => {
+      await queue.add('first', { debounce: { id: 'twin', ms: hourMs } });
+      const dueMsMin = Date.now() + 2 * hourMs - 1_000;
+      const id = await queue.add('second', { debounce: { id: 'twin', ms: 2 * hourMs } });
+      return [await queue.list('delayed'), Number((await queue.get(id))?.dueMs) >= dueMsMin];
+    },
+    outcome: [['second'], true],
+  },
+
   'a rate limit holds for two workers together': {
     rateLimit: { max: 2, per: 1_000 },
     run: async (queue, other) => {

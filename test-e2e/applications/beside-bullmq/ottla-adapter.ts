@@ -15,10 +15,12 @@ export function ottlaAdapter(bootstrapServers: string): OpenQueue {
       rateLimit: rateLimit ?? false,
     });
     return {
-      add: (data, { jobId, deduplication, ...options } = {}) =>
+      add: (data, { jobId, deduplication, debounce, ...options } = {}) =>
         queue.add(data, {
           ...options,
-          customId: jobId ?? deduplication?.id,
+          customId: jobId ?? deduplication?.id ?? debounce?.id,
+          deduplicateFor: deduplication?.ttl,
+          debounce: debounce?.ms,
           keepOneMore: deduplication?.keepLastIfActive,
         }),
       get: async (id) => {

@@ -112,6 +112,25 @@ export const behaviourCases: Cases = {
     equal(once?.partition, partitionOfKey(Buffer.from('once'), 4));
   },
 
+  'deduplicateFor and debounce apply to the jobs of the outbox': async (trial) => {
+    const client = await trial.connect();
+    const outbox = await client.outbox({ pool: trial.pool });
+    const queue = await client.queue<number>(trial.name, { keepResults: '1h', partitions: 3 });
+    queue.work(({ data }) => data);
+
+    for (const data of [1, 2]) {
+      await trial.commit(async (db) => {
+        await queue.add(data, { db, customId: 'hook', deduplicateFor: '1h' });
+        await queue.add(data, { db, customId: 'draft', debounce: '1h' });
+      });
+      await outbox.flush();
+      equal(await queue.result('hook'), 1);
+    }
+
+    equal((await queue.getJob('draft'))?.data, 2);
+    equal((await queue.describe()).delayed, 1);
+  },
+
   'add returns the customId, by which the job and its result are found': async (trial) => {
     const client = await trial.connect();
     const outbox = await client.outbox({ pool: trial.pool });

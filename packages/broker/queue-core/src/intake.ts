@@ -149,7 +149,8 @@ export class Intake {
   }
 
   /** False if the record has ended as a duplicate. */
-  #applyOptions(offset: number, { priority = 0, deliveriesMax = 0, customId, keepsOneMore }: RecordOptions): boolean {
+  #applyOptions(offset: number, options: RecordOptions): boolean {
+    const { priority = 0, deliveriesMax = 0, customId, keepsOneMore } = options;
     const records = this.#records;
     const { table } = records;
     const before = table.traits(offset);
@@ -161,7 +162,7 @@ export class Intake {
     if (customId === undefined || table.phase(offset) === Phase.dying) return true;
     // An undecided record has deliveries if the group has not read options for a while. A worker may hold it.
     const isNew = (before & Trait.undecided) !== 0 && table.deliveries(offset) === 0;
-    if (isNew && dropIfDuplicate(records, offset, customId)) return false;
+    if (isNew && dropIfDuplicate(records, offset, customId, options)) return false;
     records.ids.add(offset, customId);
     return true;
   }

@@ -132,6 +132,7 @@ export class Jobs {
     const { table, cancellations } = this.#parts.records;
     if (!this.isRead(offset) || table.phase(offset) !== Phase.held) return false;
     cancellations.add(offset);
+    this.#parts.records.takenIds.release(offset);
     table.markDirty(pageOf(offset));
     return true;
   }
@@ -177,6 +178,7 @@ export class Jobs {
     for (; offset < untilOffset && count < recordsPerStepMax && this.isRead(offset); count += 1) {
       const id = records.ids.idOf(offset);
       if (id !== undefined && records.history.endOf(id) !== undefined) records.addEvent(offset, { kind: 'cancelled' });
+      records.takenIds.release(offset);
       records.finish(offset);
       offset = table.first(offset + 1, isDrained, untilOffset);
     }

@@ -55,6 +55,7 @@ export const estimatedBytes = {
   key: 72,
   cause: 150,
   customId: 200,
+  takenId: 100,
   entry: 250,
   parkedKey: 500,
 } as const;
@@ -70,6 +71,18 @@ export const readAheadMemoryShare = 0.5;
 
 /** Ids of finished jobs that are remembered to detect duplicates later in the backlog. Above this limit, such a duplicate runs. */
 export const endedIdsMax = 100_000;
+
+/** Ids per partition that stay taken for their `deduplicateFor` period. Above it, the ids that would expire next are freed early. */
+export const takenIdsMax = 200_000;
+
+/** The share of the memory for queues that those ids may use. Above it, the ids that would expire next are freed early. */
+export const takenIdsMemoryShare = 0.25;
+
+/** The number of those ids that a partition keeps while memory is short. */
+export const takenIdsMin = 1_000;
+
+/** The share of those ids that is freed between two writes while the store is full. */
+export const evictedPerWriteShare = 0.05;
 
 /**
  * Estimated memory per partition for each of three kinds of history: events and results, last errors, and stack traces with failed

@@ -16,6 +16,7 @@ import { Jobs } from './jobs.ts';
 import {
   deadMemoryShare,
   deadRecordsMin,
+  evictedPerWriteShare,
   forgottenPerWriteMax,
   historyBytesMax,
   historyBytesMin,
@@ -24,6 +25,9 @@ import {
   readAheadMemoryShare,
   reclaimMs,
   recordsPerStepMax,
+  takenIdsMax,
+  takenIdsMemoryShare,
+  takenIdsMin,
   unfinishedRecordsMin,
 } from './limits.ts';
 import { Locks, newLock, nobody, unknownWorker } from './locks.ts';
@@ -77,9 +81,10 @@ export class Queue {
   readonly #locks = new Locks();
   readonly #parts: QueueParts;
   readonly #memory: QueueMemory;
-  #counted = { bytes: 0, deadBytes: 0, historyBytes: 0 };
+  #counted = { bytes: 0, deadBytes: 0, historyBytes: 0, takenIdBytes: 0 };
   /** Only a write shows whether the store has gained enough memory from forgotten records. */
   #mayForget = true;
+  #mayEvictIds = true;
   /** No unfinished record is below this offset. */
   #startOffset = 0;
   /** The last step has left records to park. */
@@ -170,12 +175,20 @@ export class Queue {
   }
 
   /**
-   * Whether the queue has work also without workers: records are held or wait for their dead letter, or results and windows
+   * Whether the queue has work also without workers: records are held or wait for their dead letter, or results, ids and windows
    * must expire. Those of a queue that is not loaded would stay in the memory of the store for good.
    */
   get isBusy(): boolean {
-    const { causes, history, limiter } = this.#records;
-    return this.#locks.size + causes.size + limiter.keyWindows.list.size > 0 || history.hasEvents;
+    const { causes, history, limiter, takenIds } = this.#records;
+    return this.#locks.size + causes.size + limiter.keyWindows.list.size + takenIds.list.size > 0 || history.hasEvents;
+  }
+
+  /** How close the taken ids are to the limit of this partition or of this node, from 0 to 1. */
+  get takenIdsRatio(): number {
+    const { size } = this.#records.takenIds.list;
+    const { takenIdBytes, bytesMax } = this.#memory;
+    const ofMemory = this.isStoreFull ? 1 : takenIdBytes / (takenIdsMemoryShare * bytesMax);
+    return Math.min(1, size / takenIdsMin, Math.max(size / takenIdsMax, ofMemory));
   }
 
   /** Whether `acquire` may return records. */
@@ -194,7 +207,9 @@ export class Queue {
 
   /** The next read below `endOffset`, which is the end of what the group may see. */
   nextRead(endOffset: number): WantedRead | undefined {
-    this.#records.ids.setUnreadBelow(this.jobs.knowsIds(endOffset) ? 0 : endOffset);
+    const knowsIds = this.jobs.knowsIds(endOffset);
+    this.#records.takenIds.isLogRead = knowsIds;
+    this.#records.ids.setUnreadBelow(knowsIds ? 0 : endOffset);
     const hasNew = this.nextOffset < endOffset;
     return this.#intake.nextRead(hasNew && (this.readsAhead || this.readyCount < this.rules.locksMax) && !this.isFull);
   }
@@ -276,6 +291,7 @@ export class Queue {
       (now.expiryMs ?? now.wallMs) - this.rules.resultsMs,
       Math.max(historyBytesMin, Math.min(historyBytesMax, history.largestListBytes + spareBytes)),
     );
+    this.#trimTakenIds(now);
     const mustForget = this.isStoreFull || (this.#isShort && deadBytes > deadMemoryShare * bytesMax);
     const excess = this.#mayForget && mustForget ? this.#records.table.count(isDead) - deadRecordsMin : 0;
     if (excess > 0) {
@@ -356,6 +372,7 @@ export class Queue {
   written(write: QueueWrite): void {
     this.#pages.written(write);
     this.#mayForget = true;
+    this.#mayEvictIds = true;
   }
 
   /** The write may be stored or not. Its pages are part of the next one. */
@@ -365,7 +382,7 @@ export class Queue {
 
   /** Returns the queue's share of the memory. No input may follow. */
   close(): void {
-    this.#measure({ bytes: 0, deadBytes: 0 }, 0);
+    this.#measure({ bytes: 0, deadBytes: 0 }, 0, 0);
   }
 
   get #isShort(): boolean {
@@ -378,6 +395,16 @@ export class Queue {
     this.#records.retry(offset, { cause: unanswered, isSuspect: true, workerName, delayMs });
   }
 
+  #trimTakenIds({ wallMs, expiryMs = wallMs }: Moment): void {
+    const { takenIds, totals } = this.#records;
+    const { bytesMax, takenIdBytes } = this.#memory;
+    const ofOthers = takenIdBytes - this.#counted.takenIdBytes;
+    // A full store gets its memory back in small steps, each after a write has shown that it still needs some.
+    const forStore = this.isStoreFull && this.#mayEvictIds ? (1 - evictedPerWriteShare) * takenIds.bytes : Infinity;
+    if (this.isStoreFull) this.#mayEvictIds = false;
+    totals.evicted += takenIds.trim(expiryMs, Math.min(forStore, takenIdsMemoryShare * bytesMax - ofOthers));
+  }
+
   #firstOffset(mayBegin: boolean): number {
     const { ready } = this.#records;
     return ready.levels.reduce((first, level) => Math.min(first, ready.firstOffset(level, mayBegin)), Infinity);
@@ -386,10 +413,12 @@ export class Queue {
   #measure(
     { bytes, deadBytes }: Pick<Records, 'bytes' | 'deadBytes'> = this.#records,
     historyBytes = this.#records.history.bytes,
+    takenIdBytes = this.#records.takenIds.bytes,
   ): void {
     this.#memory.usedBytes += bytes - this.#counted.bytes;
     this.#memory.deadBytes += deadBytes - this.#counted.deadBytes;
     this.#memory.historyBytes += historyBytes - this.#counted.historyBytes;
-    this.#counted = { bytes, deadBytes, historyBytes };
+    this.#memory.takenIdBytes += takenIdBytes - this.#counted.takenIdBytes;
+    this.#counted = { bytes, deadBytes, historyBytes, takenIdBytes };
   }
 }

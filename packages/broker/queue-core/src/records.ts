@@ -8,6 +8,7 @@ import { estimatedBytes, reasonBytesMax, recordsPerStepMax } from './limits.ts';
 import { PairHeap } from './pair-heap.ts';
 import { ReadyRecords } from './ready-records.ts';
 import { Flag, Phase, phaseMask, RecordTable, Trait } from './record-table.ts';
+import { TakenIds } from './taken-ids.ts';
 import type { Backoff, Cause, JobEvent, Moment, QueueRules, QueueTotals } from './types.ts';
 import { decoder } from './utf8.ts';
 
@@ -43,6 +44,7 @@ export class Records {
   readonly chains: KeyChains = new KeyChains(this.table);
   readonly ready: ReadyRecords = new ReadyRecords(this.table);
   readonly ids: CustomIds = new CustomIds();
+  readonly takenIds: TakenIds = new TakenIds();
   readonly history: History = new History((offset) => this.table.phase(offset) === Phase.finished);
   readonly cancellations: Cancellations = new Cancellations();
   readonly limiter: Limiter;
@@ -57,6 +59,7 @@ export class Records {
     forgotten: 0,
     cancelled: 0,
     duplicate: 0,
+    evicted: 0,
   };
   rules: QueueRules;
   /** The moment of the last input. */
@@ -83,6 +86,7 @@ export class Records {
       heaps +
       this.#causeBytes +
       this.ids.bytes +
+      this.takenIds.bytes +
       this.history.bytes +
       this.limiter.bytes
     );
@@ -188,6 +192,7 @@ export class Records {
   /** The record must have no lock. */
   cancel(offset: number): void {
     this.totals.cancelled += 1;
+    this.takenIds.release(offset);
     this.addEvent(offset, { kind: 'cancelled' });
     // An unread record with this id may have been added after the cancellation, while the handler was still running.
     this.#releaseId(offset, this.cancellations.has(offset));
@@ -198,6 +203,7 @@ export class Records {
   /** The log does not have the record any more. */
   lose(offset: number): void {
     this.totals.lost += 1;
+    this.takenIds.release(offset);
     this.#releaseId(offset, true);
     this.finish(offset);
   }

@@ -23,6 +23,7 @@ export class StoredPages {
       history.failures.list,
       limiter.rate.windows.list,
       limiter.keyWindows.list,
+      parts.records.takenIds.list,
     ];
     this.#storedOffset = parts.intake.nextOffset;
   }
@@ -50,6 +51,8 @@ export class StoredPages {
         return limiter.rate.windows.restore(page, now);
       case ListKind.keyWindows:
         return limiter.keyWindows.restore(page, now);
+      case ListKind.takenIds:
+        return this.#parts.records.takenIds.restore(page, this.#parts.intake.nextOffset);
       default:
         return false;
     }

@@ -72,6 +72,8 @@ export interface QueueMemory {
   deadBytes: number;
   /** The part of it for last errors, events and results. */
   historyBytes: number;
+  /** The part of it for ids that stay taken for a period. */
+  takenIdBytes: number;
 }
 
 /** A connection or stream that holds records. The shell assigns the number. */
@@ -174,6 +176,12 @@ export interface RecordOptions {
   readonly customId?: string | undefined;
   /** If the record with that id is held, this one is kept, and replaces an earlier one that was kept so. */
   readonly keepsOneMore?: boolean | undefined;
+  /** The record replaces the unfinished ones with its id, and runs after a held one. */
+  readonly debounces?: boolean | undefined;
+  /** The id stays taken for this long from `addedMs` on, also after the record has ended. */
+  readonly periodMs?: number | undefined;
+  /** The timestamp of a record with an id. Default: the time of the read. */
+  readonly addedMs?: number | undefined;
 }
 
 /** Successive records of the log. A record with a key or options is a run of its own. */
@@ -240,6 +248,8 @@ export interface QueueTotals {
   forgotten: number;
   cancelled: number;
   duplicate: number;
+  /** Ids that were freed before the end of their period, because of a limit. */
+  evicted: number;
 }
 
 /** The states of the records that a queue still has. */

@@ -44,7 +44,7 @@ export class Rig {
   /** By offset; undefined where the log has no record. */
   readonly log: (LoggedRecord | undefined)[] = [];
   readonly pages = new Map<number, Uint8Array>();
-  readonly memory = { bytesMax: Infinity, usedBytes: 0, deadBytes: 0, historyBytes: 0 };
+  readonly memory = { bytesMax: Infinity, usedBytes: 0, deadBytes: 0, historyBytes: 0, takenIdBytes: 0 };
   storedOffset = 0;
   nowMs = 0;
   /** The wall clock minus the monotonic one. */

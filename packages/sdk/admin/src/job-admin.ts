@@ -238,6 +238,14 @@ export class JobAdmin {
     });
   }
 
+  /** Like `checkOptions`, but also resolves with whether the feature level supports `deduplicateFor` and `debounce`. */
+  hasIdPeriods(options?: AbortOptions): Promise<boolean> {
+    return this.#guard.run('hasIdPeriods', options, async () => {
+      const about = `use options of jobs on ${this.#topic}`;
+      return (await this.#access.connection.readAny(jobsService.checkJobOptions, {}, about)).hasIdPeriods === true;
+    });
+  }
+
   /**
    * The age at which the topic deletes an unfinished job, or Infinity. Undefined if the user lacks the `write`
    * permission, or the node is older than 0.6.0.

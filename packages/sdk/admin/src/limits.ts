@@ -51,6 +51,8 @@ export const findingUsersMax = 50;
 export const queueWaitWarningMs = 900_000;
 /** Milliseconds for which `diagnose` warns after a queue has lost records. */
 export const queueLossWarningMs: number = 7 * 86_400_000;
+/** `doctor` warns when the ids that `deduplicateFor` keeps reach this percentage of their limit. */
+export const takenIdsWarningPercent = 80;
 
 /** How often `storage.backUp` asks whether its point is complete. */
 export const backupPollMs = 250;

@@ -52,6 +52,8 @@ export interface QueuePartition extends QueueCounts {
   readonly startOffset: number;
   /** The time since the last of the `lost` records was counted; 0 if there is none. */
   readonly lostAgoMs: number;
+  /** How close the ids that `deduplicateFor` keeps are to their limit. At 100, ids are freed early. Undefined if there are none. */
+  readonly takenIdsPercent?: number | undefined;
   /** Why the numbers of this partition are unknown. */
   readonly error: string | undefined;
 }

@@ -2,7 +2,7 @@ import { headerEntries } from './job-headers.ts';
 import { type CommonJobOptions, commonJobNames, type NewJob } from './options.ts';
 
 /** These options exclude each other, so a job's own `at` also replaces a common `delay`. */
-const timeNames: readonly string[] = ['delay', 'at'];
+const timeNames: readonly string[] = ['delay', 'at', 'debounce'];
 
 /** Gives each job of `addMany` the options of the call that it does not have itself. */
 export function withCommonOptions<Data, Key>(

@@ -12,6 +12,8 @@ export const jobHeaders = {
   name: 'ottla-job-name',
   customId: 'ottla-job-id',
   keepOneMore: 'ottla-keep-one-more',
+  periodMs: 'ottla-deduplicate-ms',
+  debounce: 'ottla-debounce',
   priority: 'ottla-priority',
   attempts: 'ottla-attempts',
   backoff: 'ottla-backoff',
@@ -25,15 +27,13 @@ export function needsJobOptions({ priority, customId, attempts, backoff }: AddOp
 
 /** Throws an `InvalidOptionError`. */
 export function headersOf(options: AddOptions<unknown>, dueMs: number | undefined): [string, string][] {
-  const { headers, name, timeout, customId, keepOneMore = false } = options;
+  const { headers, name, timeout, customId } = options;
   const texts = headers === undefined ? [] : headerEntries(headers).filter(([header]) => isPassedOn(header, options));
   if (dueMs !== undefined) texts.push([jobHeaders.dueMs, String(Math.ceil(dueMs))]);
   if (name !== undefined) texts.push([jobHeaders.name, textArgument('name', name)]);
   if (timeout !== undefined) texts.push([jobHeaders.timeoutMs, String(msOf('timeout', timeout, 1, timeoutMsMax))]);
-  if (flagOption('keepOneMore', keepOneMore)) {
-    if (customId === undefined) throw new InvalidOptionError('keepOneMore needs a customId');
-    texts.push([jobHeaders.keepOneMore, 'true']);
-  }
+  const duplicates = duplicatesHeaderOf(options);
+  if (duplicates !== undefined) texts.push(duplicates);
   if (!needsJobOptions(options)) return texts;
   return [
     ...texts,
@@ -57,13 +57,34 @@ export function headerEntries(headers: NonNullable<AddOptions['headers']>): [str
   return entries;
 }
 
-const idHeaders: readonly string[] = [jobHeaders.customId, jobHeaders.keepOneMore];
+const idHeaders: readonly string[] = [
+  jobHeaders.customId,
+  jobHeaders.keepOneMore,
+  jobHeaders.periodMs,
+  jobHeaders.debounce,
+];
 
 /** In `add(next, { headers: job.headers })`, the id of the running job would make the next one its duplicate. */
 function isPassedOn(header: string, options: AddOptions<unknown>): boolean {
   // Nodes and workers ignore the options of a record with this header, because it marks a dead letter.
   if (header === '__dlq.errors.topic') return !needsJobOptions(options) && options.timeout === undefined;
   return !idHeaders.includes(header);
+}
+
+/** The header that says what happens to jobs with one id. `debounce` includes the effect of `keepOneMore`. */
+function duplicatesHeaderOf(options: AddOptions<unknown>): [string, string] | undefined {
+  const { customId, keepOneMore = false, deduplicateFor, debounce } = options;
+  const keepsLater = flagOption('keepOneMore', keepOneMore) || debounce !== undefined;
+  if (!keepsLater && deduplicateFor === undefined) return undefined;
+  const option = debounce === undefined ? 'keepOneMore' : 'debounce';
+  if (customId === undefined)
+    throw new InvalidOptionError(`${keepsLater ? option : 'deduplicateFor'} needs a customId`);
+  if (deduplicateFor === undefined) return [jobHeaders[option], 'true'];
+  if (keepsLater)
+    throw new InvalidOptionError(
+      `deduplicateFor drops later jobs with the id, and ${option} keeps them; leave one out`,
+    );
+  return [jobHeaders.periodMs, String(Math.ceil(msOf('deduplicateFor', deduplicateFor, 1, delayMsMax)))];
 }
 
 function checkCustomId(id: string): string {

@@ -21,7 +21,7 @@ import { type AnyTopic, encodeJob, type JobRecord } from './job-codec.ts';
 import { headersOf, needsJobOptions } from './job-headers.ts';
 import { partitionCountAgeMsMax, stalledAddMs } from './limits.ts';
 import { type AddManyOptions, dueMsOf, type NewJob } from './options.ts';
-import type { SetUp } from './set-up.ts';
+import type { OptionSupport, SetUp } from './set-up.ts';
 
 interface SenderParts {
   readonly client: ClientOptions<Duration>;
@@ -34,8 +34,8 @@ interface SenderParts {
 interface Prepared {
   /** The time for which the topic keeps a job. */
   readonly retentionMs: number;
-  /** The number of partitions, once a job has had options. A failure concerns only such jobs. */
-  readonly partitions?: PromiseSettledResult<number>;
+  /** Known once a job has had options. A failure concerns only such jobs. */
+  readonly support?: PromiseSettledResult<OptionSupport>;
 }
 
 /** Turns jobs into records, and sends them once their topic exists. */
@@ -45,7 +45,7 @@ export class JobSender {
   #producer: Producer | undefined;
   /** Each call waits for this promise, and a later one follows the earlier one. That keeps the order of the calls. */
   #prepared: Promise<Prepared> | undefined;
-  /** When `partitions` of `#prepared` was requested; Infinity until it has its result. */
+  /** When `support` of `#prepared` was requested; Infinity until it has its result. */
   #partitionsAskedMs = -Infinity;
   /** False until serializers have loaded their schemas. */
   #canSerialize: boolean;
@@ -117,18 +117,21 @@ export class JobSender {
     const records = this.#canSerialize ? encode() : undefined;
     this.#prepared ??= this.#prepare();
     const hasOptions = jobs.some(needsJobOptions);
+    const needsIdPeriods = hasOptions && jobs.some((job) => (job.deduplicateFor ?? job.debounce) !== undefined);
     if (hasOptions) this.#prepared = this.#withPartitions(this.#prepared);
     const prepared = this.#prepared;
     this.#pending += 1;
     if (this.#pending === 1) this.#watchForStall();
     let producer: Producer | undefined;
     try {
-      const { retentionMs, partitions } = await prepared;
+      const { retentionMs, support } = await prepared;
       if (delayMs > 0) checkDelay(topic.name, delayMs, retentionMs);
       let placed = records ?? encode();
-      if (hasOptions && partitions !== undefined) {
-        if (partitions.status === 'rejected') throw partitions.reason;
-        placed = placed.map((record, index) => this.#placeById(record, checked[index]?.customId, partitions.value));
+      if (hasOptions && support !== undefined) {
+        if (support.status === 'rejected') throw support.reason;
+        const { partitions, hasIdPeriods } = support.value;
+        if (needsIdPeriods && !hasIdPeriods) throw noIdPeriods();
+        placed = placed.map((record, index) => this.#placeById(record, checked[index]?.customId, partitions));
       }
       const writing = write(placed);
       producer = this.#producer;
@@ -185,9 +188,9 @@ export class JobSender {
     if (nowMs - this.#partitionsAskedMs < partitionCountAgeMsMax) return prepared;
     this.#partitionsAskedMs = Infinity;
     return prepared.then(async ({ retentionMs }) => {
-      const [partitions] = await Promise.allSettled([this.#parts.setUp.forOptions()]);
+      const [support] = await Promise.allSettled([this.#parts.setUp.forOptions()]);
       if (this.#partitionsAskedMs === Infinity) this.#partitionsAskedMs = nowMs;
-      return { retentionMs, partitions };
+      return { retentionMs, support };
     });
   }
 
@@ -221,6 +224,13 @@ function nameOwnTimeout(error: unknown, timeoutMs: number): void {
   if (!(error instanceof OttlaClientError)) return;
   for (const option of ['maxBlockMs', 'deliveryTimeoutMs'])
     error.message = error.message.replace(`${option} (${timeoutMs} ms)`, `addTimeout (${timeoutMs} ms)`);
+}
+
+function noIdPeriods(): Error {
+  return new RequestFailedError(
+    'deduplicateFor and debounce need feature level 13, so the job is not stored; upgrade the nodes to 0.8.0, and run "ottla cluster upgrade --execute"',
+    { kafkaError: 'UNSUPPORTED_VERSION', outcome: 'definitelyFailed' },
+  );
 }
 
 function topicDeleted(topic: string): Error {

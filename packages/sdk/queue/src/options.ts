@@ -124,6 +124,22 @@ export interface AddOptions<Key = string> extends JobOptions {
    * such jobs, only the last is kept.
    */
   readonly keepOneMore?: boolean | undefined;
+  /**
+   * Keeps the `customId` taken for this long after the job was added, up to a year, even if the job finishes sooner.
+   * Cancelling the job frees the id.
+   *
+   * @example
+   * await queue.add(event, { customId: event.id, deduplicateFor: '3d' });
+   */
+  readonly deduplicateFor?: Duration | undefined;
+  /**
+   * Delays the job by this long, and replaces any waiting job with the same `customId`. So only the last job of a burst
+   * runs. If a job with that id is already running, the new job runs after it.
+   *
+   * @example
+   * await queue.add(draft, { customId: draft.id, debounce: '5s' });
+   */
+  readonly debounce?: Duration | undefined;
   /** Jobs with the same key run one at a time, in the order in which they were added. */
   readonly key?: Key | undefined;
   /** How long to wait before the first attempt, up to a year. Later jobs with the same key wait too. */
@@ -226,6 +242,8 @@ export const commonJobNames: Readonly<Record<keyof CommonJobOptions, true>> = {
   at: true,
   headers: true,
   keepOneMore: true,
+  deduplicateFor: true,
+  debounce: true,
   name: true,
   priority: true,
   attempts: true,
@@ -250,6 +268,8 @@ const addOptionNames = [
   'transaction',
   'customId',
   'keepOneMore',
+  'deduplicateFor',
+  'debounce',
   ...jobOptionNames,
 ];
 
@@ -259,7 +279,7 @@ const jobAdvice: Readonly<Record<string, string>> = {
   trx: 'the transaction of a database is the option db',
   id: 'use customId',
   jobId: 'use customId',
-  deduplication: 'use customId and keepOneMore',
+  deduplication: 'use customId, with deduplicateFor, debounce or keepOneMore',
   removeOnComplete: 'see keepResults of new Queue',
   repeat: 'use the method schedule',
 };
@@ -291,7 +311,12 @@ const atMsMin = 1e11;
 /** The time of the job's first attempt; undefined if it need not wait. */
 export function dueMsOf(options: AddOptions<unknown>, nowMs: number): number | undefined {
   checkNames(options, addOptionNames, 'a job', adviceForJob);
-  const { delay, at } = options;
+  const { delay, at, debounce } = options;
+  if (debounce !== undefined) {
+    if ((delay ?? at) !== undefined)
+      throw new InvalidOptionError('debounce is the delay of the job; leave out delay and at');
+    return nowMs + msOf('debounce', debounce, 0, delayMsMax);
+  }
   if (at === undefined) return delay === undefined ? undefined : nowMs + msOf('delay', delay, 0, delayMsMax);
   if (delay !== undefined) throw new InvalidOptionError('a job has either delay or at');
   const atMs = typeof at === 'string' ? Number.NaN : Math.ceil(Number(at));

@@ -124,6 +124,7 @@ export class OutboxJobs {
       at: dueMs > this.#parts.platform.clock.wallMs() ? dueMs : undefined,
       // Any of these options makes the sender check that the cluster supports them.
       priority: hasOptions ? 'normal' : undefined,
+      deduplicateFor: (textOf(jobHeaders.periodMs) ?? textOf(jobHeaders.debounce)) === undefined ? undefined : 1,
     };
     return this.#parts.sender.send([job], {}, ([record]) => Promise.resolve(record?.partition));
   }

@@ -26,6 +26,13 @@ interface SetUpParts {
   readonly timeoutMs: number;
 }
 
+/** What a sender must know for jobs with options. */
+export interface OptionSupport {
+  readonly partitions: number;
+  /** Whether the cluster follows `deduplicateFor` and `debounce`. */
+  readonly hasIdPeriods: boolean;
+}
+
 /** How a topic treats unfinished jobs. */
 interface Keeping {
   readonly retentionMs: number;
@@ -118,16 +125,17 @@ export class SetUp {
     }
   }
 
-  /** Resolves with the number of partitions. Rejects if the cluster would ignore the options of jobs. */
-  forOptions(): Promise<number> {
+  /** Rejects if the cluster would ignore the options of jobs. */
+  forOptions(): Promise<OptionSupport> {
     const jobs = this.#parts.admin.queues.jobs(this.#parts.group, this.#parts.topic);
     return this.retry(async () => {
-      await jobs.checkOptions();
-      return jobs.partitionCount().catch(async (error: unknown) => {
+      const hasIdPeriods = await jobs.hasIdPeriods();
+      const partitions = await jobs.partitionCount().catch(async (error: unknown) => {
         // The topic may have been deleted since the first job.
         await this.#ensureTopic();
         throw error;
       });
+      return { partitions, hasIdPeriods };
     });
   }
 

@@ -1,7 +1,7 @@
 /** The headers of a record that its queue follows. Their values are text. */
 import type { RecordOptions } from '@ottla/queue-core';
 import type { BatchRecord } from '@ottla/record-batch';
-import { customIdBytesMax } from '../limits.ts';
+import { customIdBytesMax, delayMsMax } from '../limits.ts';
 
 type Headers = BatchRecord['headers'];
 
@@ -49,6 +49,12 @@ function optionOf(name: string, value: Uint8Array | null): RecordOptions | strin
     }
     case 'ottla-keep-one-more':
       return textOf(value) === 'true' ? { keepsOneMore: true } : '"true"';
+    case 'ottla-debounce':
+      return textOf(value) === 'true' ? { debounces: true } : '"true"';
+    case 'ottla-deduplicate-ms': {
+      const periodMs = numberOf(value);
+      return periodMs >= 1 && periodMs <= delayMsMax ? { periodMs } : `from 1 to ${delayMsMax}`;
+    }
     default:
       return undefined;
   }

@@ -1,6 +1,6 @@
 import { describeError, ErrorCode, nextTurn, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { Caller } from '@ottla/login';
-import { levelProblem, topicByName } from '@ottla/metadata-core';
+import { hasCapability, levelProblem, topicByName } from '@ottla/metadata-core';
 import { findPartition, type Submitted, topicNamed } from '@ottla/partitions';
 import { type JobStatus, listedStates, type Queue } from '@ottla/queue-core';
 import {
@@ -77,13 +77,14 @@ export class JobsService {
     const { metadata, admission } = this.#host;
     const problem = levelProblem(metadata.image(), 'jobOptions');
     if (problem !== undefined) return refusedWith(problem);
+    const hasIdPeriods = hasCapability(metadata.image(), 'jobIdPeriods');
     if (topic === undefined || !admission.permits(caller, 'write', { kind: 'topic', name: topic }))
-      return { ok: true, reply: {} };
+      return { ok: true, reply: { hasIdPeriods } };
     // The topic may have been created a moment ago, at another node.
     if (topicByName(metadata.image(), topic) === undefined) await metadata.caughtUp();
     if (topicByName(metadata.image(), topic) === undefined)
       return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${topic}.`);
-    return { ok: true, reply: { retentionMs: jobRetentionMs(this.#host, topic) ?? -1 } };
+    return { ok: true, reply: { hasIdPeriods, retentionMs: jobRetentionMs(this.#host, topic) ?? -1 } };
   }
 
   async get(caller: Caller, request: GetJobRequest): Promise<Submitted<GetJobResponse>> {

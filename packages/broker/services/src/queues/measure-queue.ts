@@ -74,6 +74,7 @@ async function measure(host: SessionHost, address: ShareAddress): Promise<QueueP
     lostAgoMs: lost === 0 ? 0 : Math.max(0, Math.floor(host.clock.wallMs()) - lostAtMs),
     full: (core.isFull && backlog > 0) || (!core.mayBegin && ready > 0),
     completed: rules.resultsMs === 0 ? undefined : core.jobs.completed,
+    takenIdsPercent: Math.ceil(100 * core.takenIdsRatio) || undefined,
     tooManyKeys: core.jobs.hasTooManyKeys,
     oldestReadyMs: firstOffset === Infinity ? 0 : await ageOf(host, partition, firstOffset, rules.readsDelays),
     expiring: await isExpiring(host, queue),

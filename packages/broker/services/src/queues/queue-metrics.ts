@@ -26,7 +26,7 @@ export class QueueMetrics {
     const of = 'of a share group that this node coordinates';
     this.#events = metrics.counter({
       name: 'ottla_queue_events_total',
-      help: 'Records of share groups on partitions that this node leads, by event: accepted, retried, expired (the lock timed out), failed (permanently), lost (deleted before it was finished), forgotten (dead, with no memory left to keep it for a redrive), cancelled, duplicate.',
+      help: 'Records of share groups on partitions that this node leads, by event: accepted, retried, expired (the lock timed out), failed (permanently), lost (deleted before it was finished), forgotten (dead, with no memory left to keep it for a redrive), cancelled, duplicate, evicted (a limit freed its id before the end of deduplicateFor).',
       labels: ['group', 'topic', 'event'],
     });
     const stateHelp = `Records ${of}, by state: ${states.join(', ')}.`;
@@ -38,6 +38,10 @@ export class QueueMetrics {
     const ageHelp = `Time since the first ready record ${of} was added or became due; 0 if no record is ready or the group is paused.`;
     metrics.reading({ name: 'ottla_queue_oldest_ready_seconds', help: ageHelp, labels }, (report) =>
       this.#each(({ oldestReadyMs }, names, paused) => report(paused ? 0 : oldestReadyMs / 1000, ...names)),
+    );
+    const idsHelp = `How close the ids that deduplicateFor keeps for a partition ${of} are to their limit. At 1, ids are freed early.`;
+    metrics.reading({ name: 'ottla_queue_taken_ids_ratio', help: idsHelp, labels }, (report) =>
+      this.#each(({ takenIdsPercent = 0 }, names) => report(takenIdsPercent / 100, ...names)),
     );
     const memoryHelp = 'Estimated memory used by the unfinished records of share groups on this node.';
     metrics.reading({ name: 'ottla_queue_memory_bytes', help: memoryHelp }, (report) => report(host.memory.usedBytes));

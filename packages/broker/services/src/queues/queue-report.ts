@@ -28,6 +28,7 @@ export class QueueReport {
     forgotten: 0,
     cancelled: 0,
     duplicate: 0,
+    evicted: 0,
   };
 
   constructor(host: ReportHost, names: QueueNames) {
@@ -44,6 +45,7 @@ export class QueueReport {
       this.#host.count(this.names, event, records);
       if (event === 'lost') this.warn('queue.records.lost', { records, hint: lostHint });
       if (event === 'forgotten') this.warn('queue.records.forgotten', { records, hint: forgottenHint });
+      if (event === 'evicted') this.warn('queue.ids.evicted', { ids: records, hint: evictedHint });
       if (event === 'failed' && !core.rules.hasDeadLetters)
         this.warn('queue.records.dropped', { records, hint: droppedHint });
     }
@@ -62,6 +64,7 @@ const largerHeap = 'give the nodes a larger heap (NODE_OPTIONS=--max-old-space-s
 const lostHint =
   'unfinished records were deleted from the topic; set retention.keep.unfinished=true on it, and do not compact it';
 const forgottenHint = `the oldest dead records cannot be redriven any more, but their letters stay; lower share.redrive.window.ms, or ${largerHeap}`;
+const evictedHint = `ids were freed before the end of their period, so their duplicates can run; shorten deduplicateFor, use more partitions, or ${largerHeap}`;
 const droppedHint =
   'records have failed for good; to keep such records, set errors.deadletterqueue.topic.name on the group';
 const unreadHint = `the priorities and ids of the newest records apply only when the backlog is shorter; ${largerHeap}`;

@@ -46,6 +46,7 @@ export class Queues implements HostedCoordinator {
         usedBytes: 0,
         deadBytes: 0,
         historyBytes: 0,
+        takenIdBytes: 0,
       },
       scannedMemory: { bytes: 0 },
       count: (names, event, records) => this.metrics.count(names, event, records),

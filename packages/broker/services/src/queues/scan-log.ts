@@ -1,6 +1,7 @@
 /** Finds the records of a group in the log. It opens batches only for groups that ask for keys or delays. */
 import { CodecId, type Offset, releaseAll } from '@ottla/base';
 import type { ReadDamaged } from '@ottla/log';
+import { levelProblem } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import { type FinishedRead, type RecordRun, readsKeys, type WantedRead } from '@ottla/queue-core';
 import {
@@ -145,15 +146,21 @@ async function runsOf(
     context.problems.warn(`${event}:${topic}`, event, { topic, partition: index, offset, reason });
   const runs: (Omit<RecordRun, 'endOffset'> & { endOffset: number })[] = [];
   if (batchRecordCount(batch, 0) === 0) return runs;
+  const lowLevel = levelProblem(context.metadata.image(), 'jobIdPeriods');
   try {
     for (const cursor = await openBatch(context, batch); cursor.next(); ) {
       const { offset, timestampMs } = cursor;
       const key = readsKeys(rules) && cursor.hasKey ? hashOf(cursor.key() as Uint8Array) : undefined;
       const headers = rules.readsDelays ? cursor.headers() : [];
       const hasOptions = rules.readsOptions && headers.length > 0;
-      const options = hasOptions
+      let options = hasOptions
         ? optionsOf(headers, (reason) => warn('queue.option.invalid', offset, reason))
         : undefined;
+      if (options?.customId !== undefined && timestampMs >= 0) options = { ...options, addedMs: timestampMs };
+      if (lowLevel !== undefined && (options?.periodMs ?? options?.debounces) !== undefined) {
+        warn('queue.option.invalid', offset, lowLevel.message);
+        options = { ...options, periodMs: undefined, debounces: undefined };
+      }
       let dueMs = dueMsOf(headers);
       if (dueMs !== undefined && !(dueMs <= timestampMs + delayMsMax)) {
         const latestMs = Math.max(timestampMs, context.clock.wallMs()) + delayMsMax;

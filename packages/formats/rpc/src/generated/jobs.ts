@@ -503,6 +503,8 @@ export function readCheckJobOptionsRequest(reader: ProtoReader): CheckJobOptions
 export interface CheckJobOptionsResponse {
   /** The age at which the topic deletes an unfinished job; -1 if it does not. */
   readonly retentionMs?: number | undefined;
+  /** Whether the cluster follows the headers `ottla-deduplicate-ms` and `ottla-debounce`. */
+  readonly hasIdPeriods?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link CheckJobOptionsResponse}. */
@@ -512,6 +514,10 @@ export const CheckJobOptionsResponse: MessageCodec<CheckJobOptionsResponse> = {
 };
 
 export function writeCheckJobOptionsResponse(writer: ProtoWriter, message: CheckJobOptionsResponse): void {
+  if (message.hasIdPeriods !== undefined) {
+    writer.bool(message.hasIdPeriods);
+    writer.tag(16);
+  }
   if (message.retentionMs !== undefined) {
     writer.int64(message.retentionMs);
     writer.tag(8);
@@ -520,17 +526,21 @@ export function writeCheckJobOptionsResponse(writer: ProtoWriter, message: Check
 
 export function readCheckJobOptionsResponse(reader: ProtoReader): CheckJobOptionsResponse {
   let retentionMs: number | undefined;
+  let hasIdPeriods: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
       case 8:
         retentionMs = reader.int64();
         break;
+      case 16:
+        hasIdPeriods = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { retentionMs };
+  return { retentionMs, hasIdPeriods };
 }
 
 /** The message GetJobRequest. */

@@ -1069,6 +1069,8 @@ export interface QueuePartition {
   readonly expiring?: boolean | undefined;
   /** Accepted records whose outcome is still kept. Absent if the group keeps none. */
   readonly completed?: number | undefined;
+  /** How close the ids that stay taken for a period are to their limit. At 100, ids are freed early. Absent without such ids. */
+  readonly takenIdsPercent?: number | undefined;
 }
 
 /** Encodes and decodes {@link QueuePartition}. */
@@ -1078,6 +1080,10 @@ export const QueuePartition: MessageCodec<QueuePartition> = {
 };
 
 export function writeQueuePartition(writer: ProtoWriter, message: QueuePartition): void {
+  if (message.takenIdsPercent !== undefined) {
+    writer.int32(message.takenIdsPercent);
+    writer.tag(144);
+  }
   if (message.completed !== undefined) {
     writer.int64(message.completed);
     writer.tag(136);
@@ -1168,6 +1174,7 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
   let tooManyKeys: boolean | undefined;
   let expiring: boolean | undefined;
   let completed: number | undefined;
+  let takenIdsPercent: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -1225,11 +1232,14 @@ export function readQueuePartition(reader: ProtoReader): QueuePartition {
       case 136:
         completed = reader.int64();
         break;
+      case 144:
+        takenIdsPercent = reader.int32();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full, lostAgoMs, uncommitted, tooManyKeys, expiring, completed };
+  return { partition, error, startOffset, ready, active, delayed, blocked, dying, dead, lost, oldestReadyMs, full, lostAgoMs, uncommitted, tooManyKeys, expiring, completed, takenIdsPercent };
 }
 
 /** The message RedriveRequest. */

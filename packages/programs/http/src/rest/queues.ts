@@ -40,6 +40,7 @@ const queues = members({
           startOffset: integer('The first unfinished job.'),
           ...counts,
           lostAgoMs: integer('The time since the last lost job was counted; 0 if there is none.'),
+          'takenIdsPercent?': integer('How close the ids that `deduplicateFor` keeps are to their limit.'),
           'error?': text('Why the numbers of this partition are unknown. The sums leave it out.'),
         }),
       ),

@@ -142,6 +142,23 @@ test('options of jobs are refused at level 9, and apply to a running queue after
   expect((await queue.listJobs('delayed')).jobs).toMatchObject([{ data: 'a' }]);
 });
 
+test('deduplicateFor and debounce are refused at level 12, and apply to a running queue after the upgrade', async () => {
+  const dataDir = join(root, 'level-12-jobs');
+  await restoreOld(dataDir, 12);
+  await using node = await startNode({ dataDir, settings: { 'offsets.topic.num.partitions': 1 } });
+  await using admin = new Admin({ bootstrapServers: node.grpcBootstrap });
+  await using queue = new Queue<string>('jobs', { bootstrapServers: node.grpcBootstrap });
+  const debounce = () => queue.add('new', { customId: 'same', debounce: '1h' });
+  await queue.add('old', { customId: 'same', delay: '1h' });
+
+  await expect(debounce()).rejects.toThrow('ottla cluster upgrade --execute');
+  await expect(queue.add('', { customId: 'other', deduplicateFor: '1h' })).rejects.toThrow('level 13');
+  await admin.raiseFeatureLevels();
+  await debounce();
+
+  expect((await queue.listJobs('delayed')).jobs).toMatchObject([{ data: 'new' }]);
+});
+
 test('below level 12 a failed job says why it has no stack trace, and an active one cannot be cancelled', async () => {
   const dataDir = join(root, 'level-11-jobs');
   await restoreOld(dataDir, 11);

@@ -1,6 +1,6 @@
 /** Share groups that have lost records, or cannot continue. */
 import { counted } from '@ottla/base';
-import { queueLossWarningMs, queueWaitWarningMs } from '../limits.ts';
+import { queueLossWarningMs, queueWaitWarningMs, takenIdsWarningPercent } from '../limits.ts';
 import type { QueueDescription } from '../queue-admin.ts';
 import { type Finding, fine } from './finding.ts';
 
@@ -70,6 +70,13 @@ export function queueRisks(queue: QueueDescription): Finding[] {
       'problem',
       `gets no records of ${topic} with further keys, because a partition has too many keys in a window of keyRateLimit`,
       `shorten the window with "ottla config set group ${group} share.key.rate.window.ms=…" and in the workers, or use fewer keys`,
+    );
+  const idsPercent = queue.partitions.reduce((most, { takenIdsPercent = 0 }) => Math.max(most, takenIdsPercent), 0);
+  if (idsPercent >= takenIdsWarningPercent)
+    add(
+      'warning',
+      `uses ${idsPercent}% of the room for the ids of ${topic} that deduplicateFor keeps; at 100%, ids are freed early and their duplicates can run`,
+      'shorten deduplicateFor, or use more partitions and a larger heap (NODE_OPTIONS=--max-old-space-size)',
     );
   if (queue.expiring === true)
     add(
