@@ -145,7 +145,7 @@ export class Authenticator {
     return this.attempt({ client, mechanism: 'OAUTHBEARER' }, async () => {
       const found = (await this.#parts.verifyToken?.(token)) ?? refused('This node accepts no tokens.');
       if (found.refusal !== undefined) return found;
-      if (actsAs !== '' && actsAs !== found.user) return refused(impersonation);
+      if (actsAs !== '' && actsAs !== found.user && actsAs !== found.subject) return refused(impersonation);
       return {
         principal: { kind: 'user', name: found.user, mechanism: 'OAUTHBEARER', expiresAtMs: found.expiresAtMs },
       };

@@ -54,6 +54,18 @@ const audiences: ListSetting = {
   applies: 'restart',
 };
 const userClaim = text('sasl.oauthbearer.sub.claim.name', 'The token claim that contains the user name.', 'sub');
+const userPrefix: StringSetting = {
+  ...text(
+    'sasl.oauthbearer.user.prefix',
+    'A prefix for the user names from tokens, such as `sso:`. It keeps the issuer from naming a local user: its `admin` is then `User:sso:admin` in ACLs and `super.users`. With a prefix, a name from the `email` claim also requires `email_verified`.',
+  ),
+  charsMax: 64,
+};
+const audienceClaim = text(
+  'sasl.oauthbearer.audience.claim.name',
+  'The token claim that contains the audience. Use `client_id` for access tokens of Amazon Cognito that have no `aud`.',
+  'aud',
+);
 const sessionMsMax: NumberSetting = {
   kind: 'duration',
   name: 'connections.max.reauth.ms',
@@ -84,6 +96,8 @@ export const loginSettingDeclarations: readonly SettingDeclaration[] = [
   issuer,
   audiences,
   userClaim,
+  userPrefix,
+  audienceClaim,
   sessionMsMax,
   failureDelayMs,
 ];
@@ -96,6 +110,8 @@ export interface TokenSettings {
   readonly issuer: string;
   readonly audiences: readonly string[];
   readonly userClaim: string;
+  readonly userPrefix: string;
+  readonly audienceClaim: string;
 }
 
 export interface LoginSettings {
@@ -117,6 +133,8 @@ export function loginSettings(resolved: ResolvedSettings): LoginSettings {
     issuer: settingValue(resolved, issuer),
     audiences: settingValue(resolved, audiences),
     userClaim: settingValue(resolved, userClaim),
+    userPrefix: settingValue(resolved, userPrefix),
+    audienceClaim: settingValue(resolved, audienceClaim),
   };
   const listed = [...settingValue(resolved, users).matchAll(userPattern)];
   const named = settingValue(resolved, mechanisms);
@@ -149,6 +167,9 @@ export function loginSettingProblems(resolved: ResolvedSettings): string[] {
     ...(tokens.keysTruststore === '' || url?.protocol === 'https:'
       ? []
       : [`${keysTruststore.name} needs an https:// URL in ${keysUrl.name}.`]),
+    ...(/^User:|[;\s]/.test(tokens.userPrefix)
+      ? [`${userPrefix.name} must look like sso:, without User:, semicolons or spaces.`]
+      : []),
     ...(tokens.issuer === '' ? [needed(issuer.name, 'of all issuers with these keys')] : []),
     ...(tokens.audiences.length === 0 ? [needed(audiences.name, 'for other services')] : []),
   ];

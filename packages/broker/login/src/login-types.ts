@@ -45,10 +45,14 @@ export type Authentication =
   | { readonly caller?: undefined; readonly refusal: LoginRefusal };
 
 /** Checks the signature and the claims of a bearer token. Never rejects. */
-export type VerifyToken = (
-  token: string,
-) => Promise<
-  | { readonly user: string; readonly expiresAtMs: number; readonly refusal?: undefined }
+export type VerifyToken = (token: string) => Promise<
+  | {
+      readonly user: string;
+      /** The name in the token, without the prefix that `user` may have. */
+      readonly subject?: string;
+      readonly expiresAtMs: number;
+      readonly refusal?: undefined;
+    }
   | { readonly refusal: LoginRefusal }
 >;
 

@@ -183,3 +183,9 @@ export const lossNamesShownMax = 10;
 
 /** The pause before a node reports its protections again, if the metadata had no leader. */
 export const protectionsRetryMs = 250;
+
+/** The log has only this much of the issuer or audience of a rejected token. */
+export const loggedClaimCharsMax = 300;
+
+/** `ottla doctor` names this many of the local users that a token could log in as, and counts the rest. */
+export const claimableUsersListedMax = 5;

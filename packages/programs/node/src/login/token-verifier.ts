@@ -1,8 +1,9 @@
 /** Verifies JSON Web Tokens against the public keys of their issuer. The library is loaded with the first token. */
+import { ThrottledLog } from '@ottla/base';
 import { refused, type TokenSettings, type VerifyToken } from '@ottla/broker';
 import { credentialUserCharsMax } from '@ottla/metadata-core';
 import type * as Jose from 'jose';
-import { tokenClockSkewSeconds } from '../limits.ts';
+import { loggedClaimCharsMax, tokenClockSkewSeconds } from '../limits.ts';
 import { IssuerKeys, type KeysPlatform } from './issuer-keys.ts';
 
 /** Only signatures with a private key. With a shared secret, everyone who knows the public keys could sign. */
@@ -24,10 +25,11 @@ const faultsOfKeys: ReadonlySet<unknown> = new Set([
 /** A token is refused for its key only after the keys were loaded for it. Throws a `NodeError` for a wrong trust store. */
 export function createTokenVerifier(settings: TokenSettings, platform: KeysPlatform): VerifyToken {
   const keys = new IssuerKeys(settings, platform);
+  const log = new ThrottledLog(platform.logger, platform.clock);
   return async (token) => {
     const jose = await import('jose');
     const verify = (key: Jose.JWTVerifyGetKey): Promise<Verdict> =>
-      verified(jose, { token, key, nowMs: platform.clock.wallMs() }, settings);
+      verified(jose, { token, key, nowMs: platform.clock.wallMs() }, settings, log);
     const loaded = keys.isOutdated ? keys.load() : undefined;
     await loaded;
     const tried = keys.known;
@@ -49,26 +51,38 @@ export function createTokenVerifier(settings: TokenSettings, platform: KeysPlatf
 async function verified(
   jose: typeof Jose,
   { token, key, nowMs }: { readonly token: string; readonly key: Jose.JWTVerifyGetKey; readonly nowMs: number },
-  { issuer, audiences, userClaim }: TokenSettings,
+  { issuer, audiences, audienceClaim, userClaim, userPrefix }: TokenSettings,
+  log: ThrottledLog,
 ): Promise<Verdict> {
   const { payload } = await jose.jwtVerify(token, key, {
-    issuer,
-    audience: [...audiences],
     algorithms: [...algorithms, 'EdDSA', 'Ed25519'],
     requiredClaims: ['exp'],
     currentDate: new Date(nowMs),
     clockTolerance: tokenClockSkewSeconds,
   });
-  const user = payload[userClaim];
+  // The signature is valid, so the logged value comes from the issuer. The client must not learn the expected one.
+  const mismatch = (claim: string, expected: string, fault: string): Verdict => {
+    const received = JSON.stringify(payload[claim] ?? null).slice(0, loggedClaimCharsMax);
+    log.warn(`${claim} ${received}`, 'login.token_mismatch', { claim, expected, received });
+    return refusedToken(fault);
+  };
+  if (payload.iss !== issuer)
+    return mismatch('iss', issuer, 'is from another issuer than sasl.oauthbearer.expected.issuer');
+  const received: unknown[] = [payload[audienceClaim]].flat();
+  if (!audiences.some((audience) => received.includes(audience)))
+    return mismatch(audienceClaim, audiences.join(), 'is for another audience than sasl.oauthbearer.expected.audience');
   const expiresAtMs = Math.min((payload.exp ?? 0) * 1000, Number.MAX_SAFE_INTEGER);
   if (expiresAtMs <= nowMs) return refusedToken('has expired');
-  if (typeof user === 'string' && user !== '' && user.length <= credentialUserCharsMax) return { user, expiresAtMs };
-  return refusedToken(`has no user name in its claim "${userClaim}"`);
+  const subject = payload[userClaim];
+  if (typeof subject !== 'string' || subject === '' || userPrefix.length + subject.length > credentialUserCharsMax)
+    return refusedToken(`has no user name in its claim "${userClaim}"`);
+  // Many issuers let a user enter any address. Released configurations have no prefix, and must keep their logins.
+  if (userPrefix !== '' && userClaim === 'email' && String(payload['email_verified']) !== 'true')
+    return refusedToken('has an e-mail address that its issuer has not verified ("email_verified")');
+  return { user: userPrefix + subject, subject, expiresAtMs };
 }
 
 const claimFaults = new Map<unknown, string>([
-  ['iss', 'is from another issuer than sasl.oauthbearer.expected.issuer'],
-  ['aud', 'is for another audience than sasl.oauthbearer.expected.audience'],
   ['exp', 'has no expiry'],
   ['nbf', 'is not valid yet'],
 ]);

@@ -35,6 +35,7 @@ import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener,
 import { BehalfServer } from '../http/calls-on-behalf.ts';
 import { stopGraceMs } from '../limits.ts';
 import { loginOptions } from '../login/login-options.ts';
+import { tokenFindings } from '../login/token-findings.ts';
 import { NodeError } from '../node-error.ts';
 import type { SchemaThreads } from '../schemas/schema-workers.ts';
 import { requiringSecret } from '../security/host-secret.ts';
@@ -277,6 +278,7 @@ async function assemble(
     findings: (mayDescribe) => [
       ...nodeFindings({ logs, otherVolumes: volumes.others, ignoredVariables: options.ignoredVariables ?? [] }),
       ...protections.findings(joined),
+      ...tokenFindings(resolved, metadata.image()),
       ...losses.findings(mayDescribe),
     ],
     openPorts: openPorts(settings),

@@ -35,6 +35,8 @@ const recordedSettings: readonly string[] = [
   'sasl.oauthbearer.expected.issuer',
   'sasl.oauthbearer.expected.audience',
   'sasl.oauthbearer.sub.claim.name',
+  'sasl.oauthbearer.user.prefix',
+  'sasl.oauthbearer.audience.claim.name',
   'super.users',
   'authorizer.class.name',
   'allow.everyone.if.no.acl.found',

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createServer as createPlainServer, type RequestListener } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { Admin } from '@ottla/admin';
 import { Consumer } from '@ottla/consumer';
 import { Producer } from '@ottla/producer';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
@@ -35,10 +36,10 @@ async function startIssuer(scheme: 'http' | 'https' = 'http') {
     'connection.failed.authentication.delay.ms': '0',
     'offsets.topic.num.partitions': '1',
   };
-  const token = (sub = 'service'): string => {
+  const token = (sub = 'service', claims: object = {}): string => {
     const parts = [
       { alg: 'EdDSA', kid: issuer.kid },
-      { iss: 'issuer', aud: 'ottla', sub, exp: Date.now() / 1000 + 600 },
+      { iss: 'issuer', aud: 'ottla', sub, exp: Date.now() / 1000 + 600, ...claims },
     ];
     const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
     return `${signed}.${sign(null, Buffer.from(signed), issuer.keys.privateKey).toString('base64url')}`;
@@ -101,3 +102,51 @@ test('the log names the setting for the CA of the issuer, and that setting helps
 
   expect(await statusOf(node, token())).toBe(200);
 });
+
+test("doctor reports that the issuer's admin is the super user, and a prefix ends that", async () => {
+  const { settings, token } = await startIssuer();
+  const common = {
+    ...settings,
+    'sasl.users': 'admin="secret" shop="secret"',
+    'super.users': 'User:admin;User:sso:root',
+  };
+  await using shared = await startNode({ memory: true, settings: common });
+  await using apart = await startNode({
+    memory: true,
+    settings: { ...common, 'sasl.oauthbearer.user.prefix': 'sso:' },
+  });
+  await using before = new Admin({ bootstrapServers: shared.grpcBootstrap, sasl: { token: token('admin') } });
+  await using after = new Admin({ bootstrapServers: apart.grpcBootstrap, sasl: { token: token('admin') } });
+  await using root = new Admin({ bootstrapServers: apart.grpcBootstrap, sasl: { token: token('root') } });
+  const findings = async (admin: Admin) => (await admin.diagnose()).filter(({ check }) => check === 'token names');
+
+  expect(await findings(before)).toMatchObject([{ found: expect.stringMatching(/admin \(super user\).*shop/) }]);
+  expect(await findings(root)).toEqual([]);
+  await expect(after.users.list()).rejects.toThrow('sso:admin');
+  await root.acls.create([
+    { principal: 'sso:admin', operation: 'describe', resourceType: 'cluster', resourceName: 'kafka-cluster' },
+  ]);
+  expect(await after.users.list()).toHaveLength(2);
+}, 60_000);
+
+test('audience and user come from the configured claims, and the log explains a mismatch', async () => {
+  const { settings, token } = await startIssuer();
+  const log = new Log();
+  const claimNames = {
+    'sasl.oauthbearer.audience.claim.name': 'client_id',
+    'sasl.oauthbearer.sub.claim.name': 'email',
+    'sasl.oauthbearer.user.prefix': 'sso:',
+  };
+  await using node = await startNode({ memory: true, settings: { ...settings, ...claimNames }, logger: log.logger });
+  const valid = { aud: undefined, client_id: 'ottla', email: 'a@example.com', email_verified: true };
+  const statusWith = (claims: object): Promise<number> => statusOf(node, token('a', { ...valid, ...claims }));
+
+  expect(await statusWith({})).toBe(200);
+  expect(await statusWith({ client_id: ['shop', 'ottla'] })).toBe(200);
+  expect(await statusWith({ client_id: undefined, aud: 'ottla' })).toBe(401);
+  expect(await statusWith({ client_id: 'ottla-shop' })).toBe(401);
+  expect(await statusWith({ iss: 'issuer/' })).toBe(401);
+  expect(await statusWith({ email_verified: false })).toBe(401);
+  expect(log.text).toMatch(/login.token_mismatch.*"expected":"ottla".*ottla-shop/);
+  expect(log.text).toMatch(/login.token_mismatch.*"expected":"issuer".*issuer\//);
+}, 60_000);
