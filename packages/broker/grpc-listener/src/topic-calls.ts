@@ -110,11 +110,14 @@ export async function describeTopics(
 }
 
 function described(parts: GrpcListenerParts, caller: Caller, topic: TopicDescription): WireTopic {
+  // A caller who may not describe the topic gets no partitions.
+  const source = topic.partitions.length > 0 ? parts.services.topics.replicationSourceOf(topic.topicId) : undefined;
   return {
     error: itemError(topic.outcome.code, topic.outcome.message),
     name: topic.name ?? '',
     topicId: topic.topicId,
     life: topic.life,
+    defaultReplication: source && source === 'default',
     internal: topic.internal,
     partitions: topic.partitions.map((partition) => {
       const storage = parts.services.topics.storageOf(topic.topicId, partition.index);

@@ -24,6 +24,7 @@ import type { ConfigResource } from './state/config-resource.ts';
 import type { PartitionState } from './state/partition.ts';
 import type { QuotaEntity } from './state/quota-entity.ts';
 import type { RequestDone } from './state/request-names.ts';
+import type { ReplicationSource } from './state/topic.ts';
 
 export type MetadataRecord =
   | ClusterInitialised
@@ -34,6 +35,7 @@ export type MetadataRecord =
   | LeadershipsSuspended
   | LeadershipsResumed
   | TopicCreated
+  | ReplicationChosen
   | TopicDeleted
   | PartitionSet
   | PartitionReassigning
@@ -117,6 +119,13 @@ export interface TopicCreated {
   readonly kind: 'topicCreated';
   readonly topicId: TopicId;
   readonly name: string;
+  readonly replicationSource?: ReplicationSource;
+}
+
+/** An operator has chosen the replication factor of a topic that had the default. */
+export interface ReplicationChosen {
+  readonly kind: 'replicationChosen';
+  readonly topicId: TopicId;
 }
 
 /** Deletes a topic with its partitions and configs. */

@@ -25,6 +25,7 @@ import { replayQuotaSet } from './replay/quotas.ts';
 import { replayRegistry } from './replay/schemas.ts';
 import { replayStandby } from './replay/standby.ts';
 import {
+  replayReplicationChosen,
   replayTopicCreated,
   replayTopicDeleted,
   replayTopicLife,
@@ -53,6 +54,8 @@ export function replay(image: MetadataImage, record: MetadataRecord): MetadataIm
       return replayResumed(image, record);
     case 'topicCreated':
       return replayTopicCreated(image, record);
+    case 'replicationChosen':
+      return replayReplicationChosen(image, record);
     case 'topicDeleted':
       return replayTopicDeleted(image, record);
     case 'topicLifeSet':

@@ -85,7 +85,8 @@ function* brokerRecords(image: MetadataImage): IterableIterator<MetadataRecord> 
 function* topicRecords(image: MetadataImage, topicId: TopicId): IterableIterator<MetadataRecord> {
   const topic = image.topics.get(topicId);
   if (topic === undefined) return;
-  yield { kind: 'topicCreated', topicId, name: topic.name };
+  const { name, replicationSource } = topic;
+  yield { kind: 'topicCreated', topicId, name, ...(replicationSource && { replicationSource }) };
   if (topic.life !== undefined) yield { kind: 'topicLifeSet', topicId, life: topic.life };
   if (topic.seal !== undefined) yield { kind: 'topicSealSet', topicId, seal: topic.seal };
   if (topic.restore !== undefined) yield { kind: 'topicRestoreSet', topicId, restore: topic.restore };

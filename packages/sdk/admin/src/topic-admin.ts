@@ -72,10 +72,12 @@ export class TopicAdmin {
     const answer = await this.#call(this.#methods.describeTopics, request, 'describe topics');
     const topics = answer.topics.map((topic) => {
       if (topic.error !== undefined) throw errorOfItem(topic.error, `describe topic ${topic.name}`);
+      const replicationSource: TopicDescription['replicationSource'] = topic.defaultReplication ? 'default' : 'chosen';
       return {
         name: topic.name,
         topicId: topic.topicId,
         life: topic.life ?? firstLife(topic.topicId),
+        ...(topic.defaultReplication !== undefined && { replicationSource }),
         internal: topic.internal,
         partitions: topic.partitions.map(({ awaitedReplicaIds, ...partition }) =>
           awaitedReplicaIds.length === 0 ? partition : { ...partition, awaitedReplicaIds },

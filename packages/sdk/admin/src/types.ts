@@ -38,6 +38,11 @@ export interface TopicDescription {
   readonly topicId: string;
   /** The topic's incarnation. Store its id with a position, and check that position later with `isValidPosition`. */
   readonly life: TopicLife;
+  /**
+   * `default`: the topic gets three replicas when the cluster has three hosts. `chosen`: it keeps its replication factor. Missing if
+   * that is unknown, as for a topic that was created below feature level 13.
+   */
+  readonly replicationSource?: 'default' | 'chosen';
   readonly internal: boolean;
   readonly partitions: readonly PartitionDescription[];
   /** The configs that are set on the topic itself. */

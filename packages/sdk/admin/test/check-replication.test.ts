@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkReplication } from '../src/doctor/check-replication.ts';
-import type { TopicDescription } from '../src/index.ts';
+import type { OngoingReassignment, TopicDescription } from '../src/index.ts';
 
 type Configs = Readonly<Record<string, string>>;
 
@@ -86,4 +86,17 @@ test('a limit for batches above the limit for requests is a warning', () => {
     expect.stringContaining('message.max.bytes=6000 on node 1 is above socket.request.max.bytes=5000'),
     expect.stringContaining('max.message.bytes of topic a is above'),
   ]);
+});
+
+test('a topic that lists three replicas is reported until their copies are complete', () => {
+  const replicaIds = [1, 2, 3];
+  const grown = { ...topic('a', 3), partitions: [{ partition: 0, replicaIds }] } as unknown as TopicDescription;
+  const move = { topic: 'a', partition: 0, replicaIds, addingReplicaIds: [2, 3], removingReplicaIds: [] };
+  const brokers = replicaIds.map((id) => ({ id }));
+
+  const [during] = checkReplication(brokers, [grown], new Map(), [move as unknown as OngoingReassignment]);
+  const [after] = checkReplication(brokers, [grown], new Map(), []);
+
+  expect(during).toMatchObject({ level: 'warning', found: 'copies are incomplete for 1 partition of topic a' });
+  expect(after).toMatchObject({ level: 'ok' });
 });

@@ -5,6 +5,7 @@ import {
   type DiskReport,
   hasCapability,
   isActive,
+  isGrowthDue,
   type MetadataAccess,
   type MetadataDelta,
   type NodeDefaults,
@@ -41,7 +42,10 @@ export class DiskReporter {
   /** The first change contains everything, and begins the reports. */
   follow({ configs, brokers }: MetadataDelta): void {
     const { metadata, defaults, nodeId } = this.#options;
-    const hasReturned = brokers.some(({ id, before, after }) => id === nodeId && isActive(after) && !isActive(before));
+    const arrivals = brokers.filter(({ before, after }) => isActive(after) && !isActive(before));
+    const hasReturned = arrivals.some(({ id }) => id === nodeId);
+    // Topics get their additional replicas only when the sizes of their logs and the room on the new brokers are known.
+    if (!this.#isClosed && arrivals.length > 0 && isGrowthDue(metadata.image(), defaults)) this.#reportOnce();
     if (this.#isClosed || (this.#timer !== undefined && configs.length === 0 && !hasReturned)) return;
     const { intervalMs, mode } = balancerSettings(metadata.image(), defaults);
     // The balancer must learn at once if this broker runs another version now.

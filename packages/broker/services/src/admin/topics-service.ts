@@ -11,6 +11,8 @@ import {
   type NewTopic,
   type NodeDefaults,
   type PartitionGrowth,
+  type ReplicationSource,
+  replicationSourceOf,
   type TopicReference,
   topicNameProblem,
 } from '@ottla/metadata-core';
@@ -71,6 +73,13 @@ export class TopicsService {
     );
   }
 
+  /** Undefined if it is not known whether somebody chose the topic's replication factor. */
+  replicationSourceOf(topicId: TopicId): ReplicationSource | undefined {
+    const image = this.#context.metadata.image();
+    const topic = image.topics.get(topicId);
+    return topic && replicationSourceOf(image, topic, this.#context.defaults);
+  }
+
   /** Those of the items whose topics the caller may see. */
   visible<Item extends { readonly topic: string }>(caller: Caller, items: readonly Item[]): Item[] {
     return items.filter(({ topic }) => this.#maySee(caller, topic));
@@ -119,7 +128,8 @@ export class TopicsService {
   ): Promise<readonly CreatedTopic[]> {
     const { topics, validateOnly, timeoutMs } = request;
     const denied = new Set(topics.filter((topic) => !this.#mayCreate(caller, topic.name)));
-    const allowed = topics.filter((topic) => !denied.has(topic));
+    const wantsSafeMinimum = caller.listener !== 'kafka';
+    const allowed = topics.filter((topic) => !denied.has(topic)).map((topic) => ({ ...topic, wantsSafeMinimum }));
     const result = await submit(this.#context.metadata, { kind: 'createTopics', topics: allowed, validateOnly });
     const created = result.ok ? result.reply.topics : allowed.map((topic) => uncreated(topic.name, result.outcome));
     for (const { name, outcome: result, partitions, replicationFactor } of validateOnly ? [] : created)

@@ -69,7 +69,7 @@ export async function replaceDeletedLetterTopic(
     ['max.message.bytes', String(messageBytesMax)],
     ...retentionConfigs.map((config) => [config, '-1'] as const),
   ]);
-  const topic = { name, partitions: 1, replicationFactor: -1, assignments: [], configs };
+  const topic = { name, partitions: 1, replicationFactor: -1, assignments: [], configs, wantsSafeMinimum: true };
   const result = await metadata.submit({ kind: 'createTopics', topics: [topic], validateOnly: false });
   if (result.kind === 'committed' && result.reply.topics.every(({ outcome }) => succeeded(outcome)))
     logger.warn('queue.dead_letters.topic_created', {

@@ -252,7 +252,10 @@ function newTopic({ open, topic }: Source, request: RestoreTopicRequest): NewTop
   // They belong to a move that was running at the point.
   for (const { name } of Object.values(throttledReplicas)) configs.delete(name);
   for (const { name, value } of request.configs) configs.set(name, value);
-  const replicationFactor = request.replicationFactor || Math.max(...topic.partitions.map(replicaCountOf));
+  const replicas = Math.max(...topic.partitions.map(replicaCountOf));
+  // A single replica that nobody chose must not become a choice, or the restored topic would not grow with the cluster.
+  const inherited = replicas === 1 && topic.replicationSource === 'default' ? -1 : replicas;
+  const replicationFactor = request.replicationFactor || inherited;
   return { name: request.name, partitions: topic.partitions.length, replicationFactor, assignments: [], configs };
 }
 

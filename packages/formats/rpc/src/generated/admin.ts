@@ -857,6 +857,8 @@ export interface TopicDescription {
   readonly configs: readonly ConfigEntry[];
   /** Absent: the topic continues no other life, and the id of its life is topic_id. */
   readonly life?: TopicLife | undefined;
+  /** True: the topic gets more replicas when the cluster grows. False: its replication factor was chosen. Absent: unknown. */
+  readonly defaultReplication?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link TopicDescription}. */
@@ -866,6 +868,10 @@ export const TopicDescription: MessageCodec<TopicDescription> = {
 };
 
 export function writeTopicDescription(writer: ProtoWriter, message: TopicDescription): void {
+  if (message.defaultReplication !== undefined) {
+    writer.bool(message.defaultReplication);
+    writer.tag(64);
+  }
   if (message.life !== undefined) {
     const mark7 = writer.written;
     writeTopicLife(writer, message.life);
@@ -912,6 +918,7 @@ export function readTopicDescription(reader: ProtoReader): TopicDescription {
   const partitions: PartitionDescription[] = [];
   const configs: ConfigEntry[] = [];
   let life: TopicLife | undefined;
+  let defaultReplication: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -950,11 +957,14 @@ export function readTopicDescription(reader: ProtoReader): TopicDescription {
         reader.leave(outer);
         break;
       }
+      case 64:
+        defaultReplication = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { error, name, topicId, internal, partitions, configs, life };
+  return { error, name, topicId, internal, partitions, configs, life, defaultReplication };
 }
 
 /** The message PartitionDescription. */

@@ -66,6 +66,12 @@ function activityOf({ draft, running, delay }: Outline): Pick<BalancerStatus, 's
     const summary = `node ${away.id} is out of service; its replicas are replaced in ${left} unless it returns`;
     return { state: 'waiting', summary };
   }
+  const growing = layout.moving.filter(({ state }) => state.reassignment?.origin === 'growth').length;
+  if (growing > 0)
+    return {
+      state: 'moving',
+      summary: `it adds replicas to ${counted(growing, 'partition')}; "ottla cluster moves" shows that`,
+    };
   const foreign = layout.moving.length - running.length;
   if (foreign > 0)
     return {

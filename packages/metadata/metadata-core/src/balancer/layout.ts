@@ -144,6 +144,18 @@ export class Layout {
     to.volume.peakBytes += placed.bytes;
   }
 
+  /** The partition gets further replicas. `brokers` is its whole new list. */
+  grow(placed: Placed, brokers: readonly BrokerLoad[]): void {
+    for (const { volume } of brokers.filter((broker) => !placed.brokers.includes(broker))) {
+      volume.usedBytes += placed.bytes;
+      volume.peakBytes += placed.bytes;
+    }
+    this.#count(placed, -1);
+    placed.brokers = brokers;
+    placed.isFree = false;
+    this.#count(placed, 1);
+  }
+
   #add(spread: Spread, index: number, state: PartitionState): void {
     const { replicas, reassignment } = state;
     const present = replicas.map((id) => this.broker(id));

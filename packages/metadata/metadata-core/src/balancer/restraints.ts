@@ -63,6 +63,7 @@ export function delayOf({ brokers, receivers, moving, input }: Layout): string |
   if (!input.observed.isSettled) return 'brokers have just come or gone';
   const silent = receivers.filter(({ disk }) => disk === undefined);
   if (silent.length > 0) return `the report about the disk of ${idsText(silent)} is missing`;
+  if (moving.some(({ state }) => state.reassignment?.origin === 'growth')) return 'topics are getting more replicas';
   const foreign = moving.filter(({ state }) => (state.reassignment?.origin ?? 'hand') === 'hand').length;
   return foreign > 0 ? `a command moves ${counted(foreign, 'partition')}` : undefined;
 }

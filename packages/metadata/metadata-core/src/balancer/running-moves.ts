@@ -16,7 +16,7 @@ export function* runningMoves(draft: Draft): Steps<readonly RunningMove[]> {
   const moves: RunningMove[] = [];
   for (const placed of draft.layout.moving) {
     const reason = placed.state.reassignment?.origin;
-    if (reason === undefined || reason === 'hand') noteBlockingMove(draft, placed);
+    if (reason === undefined || reason === 'hand' || reason === 'growth') noteBlockingMove(draft, placed);
     else moves.push(...judged(draft, placed, reason));
     yield placed.brokers.length;
   }

@@ -4,7 +4,7 @@ import type { BrokerEpoch, BrokerId, LeaderEpoch, PartitionIndex, ProducerId, To
 import type { FeatureRange } from '../features/feature.ts';
 import type { BrokerEndpoint } from '../state/broker.ts';
 import { type ConfigResource, ConfigResourceType } from '../state/config-resource.ts';
-import { moveReasons, type PartitionState, type Reassignment } from '../state/partition.ts';
+import type { PartitionState, Reassignment } from '../state/partition.ts';
 import type { QuotaEntity, QuotaPart } from '../state/quota-entity.ts';
 import { archiveFormats } from './archive-kinds.ts';
 import { readComparison, writeComparison } from './comparison-fields.ts';
@@ -21,7 +21,9 @@ import { topicRestoreFormats } from './topic-restore-kinds.ts';
 
 const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 
-const origins = [undefined, 'hand', ...moveReasons] as const;
+// Positions in these lists are stored.
+const origins = [undefined, 'hand', 'repair', 'disk', 'rack', 'topic', 'bytes', 'growth'] as const;
+const replicationSources = [undefined, 'default', 'chosen'] as const;
 
 export const recordFormats: RecordFormats<RecordKind> = {
   ...coordinationFormats,
@@ -109,8 +111,20 @@ export const recordFormats: RecordFormats<RecordKind> = {
   },
   topicCreated: {
     number: 5,
-    write: (record, fields) => void fields.text(1, record.topicId).text(2, record.name),
-    read: (fields) => ({ kind: 'topicCreated', topicId: fields.text(1) as TopicId, name: fields.text(2) }),
+    write({ topicId, name, replicationSource }, fields) {
+      fields.text(1, topicId).text(2, name);
+      if (replicationSource !== undefined) fields.number(3, replicationSources.indexOf(replicationSource));
+    },
+    read(fields) {
+      const replicationSource = replicationSources[fields.number(3)];
+      const topicId = fields.text(1) as TopicId;
+      return { kind: 'topicCreated', topicId, name: fields.text(2), ...(replicationSource && { replicationSource }) };
+    },
+  },
+  replicationChosen: {
+    number: 124,
+    write: (record, fields) => void fields.text(1, record.topicId),
+    read: (fields) => ({ kind: 'replicationChosen', topicId: fields.text(1) as TopicId }),
   },
   topicDeleted: {
     number: 6,

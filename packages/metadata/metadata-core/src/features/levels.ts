@@ -68,6 +68,7 @@ const capabilities = {
   bootstrapIds: { level: 13, words: 'Ids of bootstraps and of the data directories of voters' },
   protections: { level: 13, words: 'Checks for nodes that have lost logins, TLS or ACLs' },
   jobIdPeriods: { level: 13, words: 'Debounced jobs and ids of jobs that stay taken for a period' },
+  replicaGrowth: { level: 13, words: 'Replicas that follow the growth of the cluster' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -14,6 +14,7 @@ import { isActive } from '../state/broker.ts';
 import { sharedHostProblem } from '../state/broker-hosts.ts';
 import { completeReplicas, type PartitionState, type Reassignment } from '../state/partition.ts';
 import type { TopicState } from '../state/topic.ts';
+import { growthProblem, topicRecordOf } from './default-factor-moves.ts';
 import { ElectionRules } from './election-rules.ts';
 import { nextState, type PartitionChangeWanted, type PartitionRules } from './next-state.ts';
 import { partitionRecord } from './partition-records.ts';
@@ -27,6 +28,7 @@ export function planReassignPartitions(
 ): Plan<ReassignPartitionsReply> {
   const rules = new ElectionRules(image, context);
   const records: MetadataRecord[] = [];
+  const topicRecords = new Map<string, MetadataRecord>();
   const seen = new Set<string>();
   const placement = hasCapability(image, 'balancer') ? command.placement : undefined;
   const partitions = command.partitions.map((item, index) => {
@@ -39,8 +41,10 @@ export function planReassignPartitions(
     if (problem !== undefined) return { topic, partition, outcome: problem };
     if (found === undefined || state === undefined)
       return { topic, partition, outcome: outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) };
+    const move = { command, item, topic: found, state };
     const wanted =
       outdated(item, found, state) ??
+      growthProblem(image, context, move) ??
       balancerProblem(image, context, item, state) ??
       wantedChange(image, state, { item, mayResize: command.allowReplicationFactorChange, placement });
     if ('code' in wanted) return { topic, partition, outcome: wanted };
@@ -50,9 +54,11 @@ export function planReassignPartitions(
       rules.of(topic),
     );
     if (next !== state) records.push(partitionRecord(found.id, partition, next));
+    const topicRecord = topicRecordOf(image, context, move);
+    if (topicRecord !== undefined) topicRecords.set(topic, topicRecord);
     return { topic, partition, outcome: success };
   });
-  return { records, reply: { partitions } };
+  return { records: [...topicRecords.values(), ...records], reply: { partitions } };
 }
 
 function itemProblem(image: MetadataImage, index: number, isRepeated: boolean): ProtocolOutcome | undefined {
@@ -116,7 +122,8 @@ function wantedChange(
   const adding = target.filter((id) => !original.includes(id));
   // A command such as a decommission changes a move by hand, which stays one.
   const isManual = placement === 'manual' || (placement === undefined && state.reassignment?.origin === 'hand');
-  const origin = isManual ? 'hand' : item.reason;
+  const reason = placement === 'growth' ? placement : item.reason;
+  const origin = isManual ? 'hand' : reason;
   const reassignment: Reassignment | null =
     adding.length + removing.length === 0 ? null : { adding, removing, ...(origin && { origin }) };
   // A move by hand marks the partition at its end, so that a cancelled one leaves no mark.
@@ -129,7 +136,8 @@ function wantedChange(
 function originalReplicas({ replicas, reassignment }: PartitionState): readonly BrokerId[] {
   if (reassignment === undefined) return replicas;
   const { adding, removing, origin } = reassignment;
-  if (origin === undefined || origin === 'hand') return replicas.filter((id) => !adding.includes(id));
+  if (origin === undefined || origin === 'hand' || origin === 'growth')
+    return replicas.filter((id) => !adding.includes(id));
   // The balancer has put the new replica at the position of the old one, which may be the preferred leader.
   return replicas.filter((id) => !removing.includes(id)).map((id) => removing[adding.indexOf(id)] ?? id);
 }

@@ -12,6 +12,7 @@ import { BrokerLoads } from './broker-loads.ts';
 import type { PartitionName } from './election-commands.ts';
 import { rebalance } from './rebalance.ts';
 import { replicaBrokers } from './replica-brokers.ts';
+import { safeReplicas } from './safe-minimum.ts';
 
 /** The aim of the moves. */
 export type MoveAim =
@@ -76,6 +77,11 @@ function resize(
     while (to.length > replicationFactor) to = loads.replace(to, withoutLeastUseful(state, to));
     if (to !== from) moves.push({ topic: name, partition, from, to });
   }
+  // A topic that has the wanted replicas by default would still grow. A move that changes nothing records the choice.
+  const partition = topic.partitions.findIndex(({ reassignment }) => reassignment === undefined);
+  const from = topic.partitions[partition]?.replicas;
+  if (moves.length === 0 && from && topic.replicationSource === 'default' && replicationFactor < safeReplicas)
+    moves.push({ topic: name, partition, from, to: from });
   return { ok: true, moves };
 }
 

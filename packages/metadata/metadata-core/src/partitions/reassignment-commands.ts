@@ -13,8 +13,11 @@ export interface ReassignPartitions {
   readonly partitions: readonly ReassignedPartition[];
   /** If false, a different number of replicas is refused (KIP-860). */
   readonly allowReplicationFactorChange: boolean;
-  /** Whether the partitions count as `placedByHand` afterwards. Undefined: as before, because a program has chosen the replicas. */
-  readonly placement?: 'manual' | 'automatic' | undefined;
+  /**
+   * Whether the partitions count as `placedByHand` afterwards. Undefined: as before, because a program has chosen the replicas.
+   * `growth`: likewise, and that program is `planGrowth`.
+   */
+  readonly placement?: 'manual' | 'automatic' | 'growth' | undefined;
 }
 
 export interface ReassignedPartition extends PartitionName {

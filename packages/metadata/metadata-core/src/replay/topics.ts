@@ -1,5 +1,5 @@
 import type { MetadataImage } from '../image.ts';
-import type { TopicCreated, TopicDeleted } from '../record.ts';
+import type { ReplicationChosen, TopicCreated, TopicDeleted } from '../record.ts';
 import type { TopicLifeSet, TopicRestoreAdvanced, TopicRestoreSet, TopicSealSet } from '../records/archives.ts';
 import { archiveKey } from '../state/archive.ts';
 import { ConfigResourceType, configKey } from '../state/config-resource.ts';
@@ -9,11 +9,16 @@ import { foldTopicName } from '../state/topic-name.ts';
 
 /** Adds a topic. Ignored if its id or name exists. Plans never create such a record. */
 export function replayTopicCreated(image: MetadataImage, record: TopicCreated): MetadataImage {
-  const { topicId, name } = record;
+  const { topicId, name, replicationSource } = record;
   if (image.topics.has(topicId) || image.topicIds.has(name)) return image;
   return {
     ...image,
-    topics: image.topics.set(topicId, { id: topicId, name, partitions: [] }),
+    topics: image.topics.set(topicId, {
+      id: topicId,
+      name,
+      partitions: [],
+      ...(replicationSource && { replicationSource }),
+    }),
     topicIds: image.topicIds.set(name, topicId),
     topicNamesFolded: image.topicNamesFolded.set(foldTopicName(name), name),
   };
@@ -35,6 +40,12 @@ export function replayTopicDeleted(image: MetadataImage, record: TopicDeleted): 
     replicaCount: topic.partitions.reduce((count, { replicas }) => count - replicas.length, image.replicaCount),
     configs: image.configs.delete(configKey({ type: ConfigResourceType.topic, name: topic.name })),
   };
+}
+
+export function replayReplicationChosen(image: MetadataImage, { topicId }: ReplicationChosen): MetadataImage {
+  const topic = image.topics.get(topicId);
+  if (topic === undefined) return image;
+  return { ...image, topics: image.topics.set(topicId, { ...topic, replicationSource: 'chosen' }) };
 }
 
 export function replayTopicLife(image: MetadataImage, { topicId, life }: TopicLifeSet): MetadataImage {

@@ -70,7 +70,7 @@ export function completeReplicas({
   return eligibleLeaders.length === 0 ? isr : [...isr, ...eligibleLeaders];
 }
 
-/** Why the balancer moves a replica, the most urgent first. The position of a reason is stored in records. */
+/** Why the balancer moves a replica, the most urgent first. */
 export const moveReasons = ['repair', 'disk', 'rack', 'topic', 'bytes'] as const;
 export type MoveReason = (typeof moveReasons)[number];
 
@@ -80,8 +80,8 @@ export interface Reassignment {
   readonly adding: readonly BrokerId[];
   /** The replicas that are removed at the end. A new replica that leads when its move is cancelled is in both lists. */
   readonly removing: readonly BrokerId[];
-  /** `hand`: the partition is `placedByHand` at the end. A reason: the balancer has begun it. Missing: another command. */
-  readonly origin?: 'hand' | MoveReason;
+  /** `hand`: the partition is `placedByHand` at the end. `growth`: see `planGrowth`. A reason: the balancer has begun it. Missing: another command. */
+  readonly origin?: 'hand' | 'growth' | MoveReason;
 }
 
 /**

@@ -2,11 +2,16 @@ import type { BrokerId, TopicId, TopicLife } from '@ottla/base';
 import type { TopicMirror } from './mirror.ts';
 import type { PartitionState } from './partition.ts';
 
+/** Where the replication factor of a topic comes from. With `default`, it grows with the cluster. */
+export type ReplicationSource = 'default' | 'chosen';
+
 /** A topic. The index of a partition is its position in the list. */
 export interface TopicState {
   readonly id: TopicId;
   readonly name: string;
   readonly partitions: readonly PartitionState[];
+  /** Missing for an internal topic, one from below the level of `replicaGrowth`, and one that a standby has copied. */
+  readonly replicationSource?: ReplicationSource;
   /** Missing in the first life of a topic. Read it with `lifeOf`. */
   readonly life?: TopicLife;
   /** Missing unless a restore is about to replace the topic. */

@@ -18,6 +18,8 @@ export interface NewTopic {
   readonly assignments: readonly ReplicaAssignment[];
   /** The Kafka protocol allows a null value. It is refused with INVALID_CONFIG. */
   readonly configs: ReadonlyMap<string, string | null>;
+  /** Also a chosen factor of 3 or more gets `min.insync.replicas=2`. Kafka's clients expect Kafka's default of 1 instead. */
+  readonly wantsSafeMinimum?: boolean | undefined;
   /** Set only by a link. The topic is read-only from its first moment. */
   readonly mirror?: { readonly link: string; readonly sourceTopicId: TopicId } | undefined;
 }

@@ -1,36 +1,78 @@
-/** The replication of topics whose request has neither a replication factor nor an assignment. */
+/** The replication that topics get unless their request or the operator chooses another. */
 
 import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { brokerConfigValue, isBrokerConfigSet, type NodeDefaults } from '../configs/effective-config.ts';
-import { topicConfigDeclarations } from '../configs/topic-configs.ts';
 import { hasCapability } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { replicaBrokers } from '../partitions/replica-brokers.ts';
+import { safeMinimum, safeReplicas } from '../partitions/safe-minimum.ts';
 import { onePerHost } from '../state/broker-hosts.ts';
+import type { ReplicationSource, TopicState } from '../state/topic.ts';
+import { isInternalTopic } from '../state/topic-name.ts';
 import type { NewTopic } from './commands.ts';
 
-const replicas = 3;
-const minInsyncReplicas = 2;
+const { defaultReplicationFactor } = clusterConfigDeclarations;
 
 /**
  * The topic with a replication factor. With brokers on three or more hosts, that is 3, and `min.insync.replicas=2` is
- * stored with the topic. So the topic keeps both when brokers come or go, and existing topics keep theirs. The values
- * that the request or the operator sets have precedence.
+ * stored with the topic. So the topic keeps both when brokers go. The values that the request or the operator sets have precedence.
  */
 export function withReplication(
   image: MetadataImage,
   topic: NewTopic,
   { node }: { readonly node: NodeDefaults },
 ): NewTopic {
-  if (topic.replicationFactor !== -1 || topic.assignments.length > 0) return topic;
-  const { defaultReplicationFactor } = clusterConfigDeclarations;
-  const isAutomatic =
+  const replicationFactor = namesReplicas(topic) ? topic.replicationFactor : defaultFactor(image, node);
+  const getsMinimum =
+    isAutomatic(image, topic, node) || (topic.wantsSafeMinimum === true && hasCapability(image, 'replicaGrowth'));
+  const replicas = topic.assignments[0]?.replicas.length ?? replicationFactor;
+  const minimum = getsMinimum ? safeMinimum(image, node, { replicas, configs: topic.configs }) : undefined;
+  const configs = minimum === undefined ? topic.configs : new Map([...topic.configs, [minimum.name, minimum.value]]);
+  return { ...topic, replicationFactor, configs };
+}
+
+/** For the record of a new topic. Internal topics have settings of their own, see `replicationUpgrade`. */
+export function sourceOfNewTopic(
+  image: MetadataImage,
+  topic: NewTopic,
+  node: NodeDefaults,
+): ReplicationSource | undefined {
+  if (!hasCapability(image, 'replicaGrowth') || isInternalTopic(topic.name)) return undefined;
+  return isAutomatic(image, topic, node) ? 'default' : 'chosen';
+}
+
+/** For clients. An operator who has set `default.replication.factor=1` since has chosen that for the topic, which will not grow. */
+export function replicationSourceOf(
+  image: MetadataImage,
+  topic: TopicState,
+  node: NodeDefaults,
+): ReplicationSource | undefined {
+  const isHeld = isBrokerConfigSet(image, node, defaultReplicationFactor) && defaultFactor(image, node) === 1;
+  return isHeld && topic.replicationSource === 'default' ? 'chosen' : topic.replicationSource;
+}
+
+/** The replicas up to which a topic with the default factor grows. A default of 5 for new topics must not copy all existing ones. */
+export function grownFactor(image: MetadataImage, node: NodeDefaults): number {
+  const factor = Math.min(safeReplicas, defaultFactor(image, node));
+  return factor <= hostCount(image) ? factor : 1;
+}
+
+function namesReplicas({ replicationFactor, assignments }: NewTopic): boolean {
+  return replicationFactor !== -1 || assignments.length > 0;
+}
+
+function isAutomatic(image: MetadataImage, topic: NewTopic, node: NodeDefaults): boolean {
+  return !namesReplicas(topic) && !isBrokerConfigSet(image, node, defaultReplicationFactor);
+}
+
+function defaultFactor(image: MetadataImage, node: NodeDefaults): number {
+  const isReplicated =
     hasCapability(image, 'replication') &&
     !isBrokerConfigSet(image, node, defaultReplicationFactor) &&
-    onePerHost(replicaBrokers(image)).length >= replicas;
-  if (!isAutomatic) return { ...topic, replicationFactor: brokerConfigValue(image, node, defaultReplicationFactor) };
-  const declaration = topicConfigDeclarations.minInsyncReplicas;
-  const isSet = topic.configs.has(declaration.name) || isBrokerConfigSet(image, node, declaration);
-  const configs = isSet ? topic.configs : new Map([...topic.configs, [declaration.name, String(minInsyncReplicas)]]);
-  return { ...topic, replicationFactor: replicas, configs };
+    hostCount(image) >= safeReplicas;
+  return isReplicated ? safeReplicas : brokerConfigValue(image, node, defaultReplicationFactor);
+}
+
+function hostCount(image: MetadataImage): number {
+  return onePerHost(replicaBrokers(image)).length;
 }

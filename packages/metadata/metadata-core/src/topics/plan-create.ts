@@ -29,11 +29,12 @@ import { replayAll } from '../replay.ts';
 import { ConfigResourceType } from '../state/config-resource.ts';
 import { wasNameUsed } from '../state/deleted-topics.ts';
 import type { PartitionState } from '../state/partition.ts';
+import type { ReplicationSource } from '../state/topic.ts';
 import { recreatedLife } from '../state/topic-life.ts';
 import { foldTopicName, isInternalTopic, repeatedNames, topicNameProblem } from '../state/topic-name.ts';
 import { weighConfig, weighTopic } from '../state/weights.ts';
 import type { CreatedTopic, CreateTopics, CreateTopicsReply, NewTopic } from './commands.ts';
-import { withReplication } from './default-replication.ts';
+import { sourceOfNewTopic, withReplication } from './default-replication.ts';
 
 export function planTopicsAsGiven(
   image: MetadataImage,
@@ -64,7 +65,7 @@ export function planTopicsAsGiven(
     }
     const topicId = context.randomTopicId();
     assert(!working.topics.has(topicId), 'a random topic id was never used before');
-    const topicRecords = recordsOf(topic, topicId, planned.partitions);
+    const topicRecords = recordsOf(topic, topicId, planned.partitions, sourceOfNewTopic(image, given, context.node));
     // A mirror has the offsets of its source, whatever had its name before.
     if (topic.mirror === undefined && wasNameUsed(image.deletedTopics, topic.name))
       topicRecords.push({ kind: 'topicLifeSet', topicId, life: recreatedLife(topicId) });
@@ -179,7 +180,12 @@ function byHand(image: MetadataImage, topic: NewTopic): Assigned {
   return assignByHand(image, { lists, replicationFactor: lists[0]?.length ?? 0 });
 }
 
-function recordsOf(topic: NewTopic, topicId: TopicId, partitions: readonly PartitionState[]): MetadataRecord[] {
+function recordsOf(
+  topic: NewTopic,
+  topicId: TopicId,
+  partitions: readonly PartitionState[],
+  replicationSource: ReplicationSource | undefined,
+): MetadataRecord[] {
   const resource = { type: ConfigResourceType.topic, name: topic.name };
   const configs = [...topic.configs].flatMap(([name, value]): MetadataRecord[] =>
     value === null ? [] : [{ kind: 'configSet', resource, name, value: value.trim() }],
@@ -189,7 +195,7 @@ function recordsOf(topic: NewTopic, topicId: TopicId, partitions: readonly Parti
       ? []
       : [{ kind: 'topicMirrorSet', topicId, ...topic.mirror, phase: 'copying', reason: '' }];
   return [
-    { kind: 'topicCreated', topicId, name: topic.name },
+    { kind: 'topicCreated', topicId, name: topic.name, ...(replicationSource && { replicationSource }) },
     ...mirror,
     ...partitions.map(
       (state, index): MetadataRecord => ({ kind: 'partitionSet', topicId, index: index as PartitionIndex, state }),

@@ -11,7 +11,9 @@ import {
   type MetadataImage,
   Observations,
   type PartitionState,
+  planGrowth,
   planRound,
+  type ReassignPartitions,
   type ReplyTo,
   type Round,
   reassignmentsIn,
@@ -149,6 +151,21 @@ export class World {
       if (step.done === true) return step.value;
       this.longestStep = Math.max(this.longestStep, step.value);
     }
+  }
+
+  /** The command that adds the next replicas to topics with the default factor. */
+  growth(): ReassignPartitions {
+    const settings = balancerSettings(this.image, node);
+    const observed = this.observations.at(this.nowMs, settings.intervalMs);
+    const steps = planGrowth({ image: this.image, settings, observed, leaderId: node.brokerId, version: 'this' }, node);
+    let step = steps.next();
+    while (step.done !== true) step = steps.next();
+    return {
+      kind: 'reassignPartitions',
+      partitions: step.value,
+      allowReplicationFactorChange: true,
+      placement: 'growth',
+    };
   }
 
   /** Returns the names of the errors, and NONE for each change that is made. */

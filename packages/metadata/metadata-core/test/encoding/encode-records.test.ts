@@ -335,6 +335,7 @@ const samples: { readonly [Kind in MetadataRecord['kind']]: readonly Extract<Met
     partition: 5,
     counts: { offsets: 1, markers: 2, groups: 3, skippedGroups: 4 },
   })),
+  replicationChosen: [{ kind: 'replicationChosen', topicId }],
   topicSealSet: [
     { kind: 'topicSealSet', topicId, seal: { id: 'a', brokerId: 2 as BrokerId } },
     { kind: 'topicSealSet', topicId, seal: undefined },

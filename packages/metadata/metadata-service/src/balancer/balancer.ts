@@ -20,6 +20,7 @@ import {
 } from '@ottla/base';
 import {
   type BalancerAccess,
+  type BalancerInput,
   type BalancerPlanner,
   type BalancerSettings,
   type BalancerStatus,
@@ -42,6 +43,7 @@ import { balancerFollowUpMs, balancerStatusMs } from '../limits.ts';
 import type { BalancerCommand } from '../peers/wire/leader-command.ts';
 import type { Result } from '../result.ts';
 import { inTurns } from './in-turns.ts';
+import { ReplicaGrowth } from './replica-growth.ts';
 
 export interface BalancerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers'>;
@@ -67,6 +69,7 @@ interface Planning {
 
 /** The state for one leadership of this node. */
 interface Term {
+  readonly growth: ReplicaGrowth;
   timer: Timer | undefined;
   dueMs: number;
   /** Whether the first round has begun. */
@@ -102,6 +105,7 @@ export class Balancer implements BalancerAccess {
   /** Called when this node has become the leader. */
   begin(): void {
     const term: Term = {
+      growth: new ReplicaGrowth({ ...this.#options, input: () => this.#input() }),
       timer: undefined,
       dueMs: Number.POSITIVE_INFINITY,
       isWarm: false,
@@ -116,6 +120,7 @@ export class Balancer implements BalancerAccess {
   /** Called when this node is no longer the leader, or stops. */
   end(): void {
     this.#term?.timer?.cancel();
+    this.#term?.growth.end();
     this.#term = undefined;
     this.#observations.leadershipEnded();
   }
@@ -146,13 +151,16 @@ export class Balancer implements BalancerAccess {
       return this.#term === term && now?.epoch === broker?.epoch && now?.fenced === broker?.fenced;
     };
     if (broker !== undefined) await inTurns(this.#observations.reported(report, this.#nowMs()), platform, isWanted);
+    term.growth.planSoon();
     return replyOf({});
   }
 
-  #follow({ brokers, partitions, configs }: MetadataDelta): void {
+  #follow(delta: MetadataDelta): void {
+    const { brokers, partitions, configs } = delta;
     this.#observations.brokersChanged(brokers, this.#nowMs(), this.#settings().awayMs);
     const term = this.#term;
     if (term === undefined) return;
+    term.growth.follow(delta);
     const hasMoveEnded = partitions.some(
       ({ before, after }) => before?.reassignment?.origin !== undefined && after?.reassignment === undefined,
     );
@@ -192,7 +200,7 @@ export class Balancer implements BalancerAccess {
 
   /** Callers share a plan, because each one takes the time of the leader. Undefined if the term has ended or the planner has failed. */
   async #plan(term: Term, ageMsMax: number): Promise<Round | undefined> {
-    const { committed, platform, node, logger, balancerPlanner = planRound } = this.#options;
+    const { committed, platform, logger, balancerPlanner = planRound } = this.#options;
     const wanted = committed.image;
     const earlier = term.planning;
     if (earlier !== undefined) {
@@ -204,10 +212,8 @@ export class Balancer implements BalancerAccess {
       );
       if (isSame && this.#nowMs() - (earlier.endedMs ?? 0) < ageMsMax) return round;
     }
-    const settings = this.#settings();
     const { image } = committed;
-    const observed = this.#observations.at(this.#nowMs(), settings.intervalMs);
-    const steps = balancerPlanner({ image, settings, observed, leaderId: node.brokerId, version: ottlaVersion });
+    const steps = balancerPlanner(this.#input());
     const round = inTurns(steps, platform, () => this.#term === term)
       // The cluster works without the balancer, so a mistake in a plan must not stop the metadata leader.
       .catch((error: unknown): undefined => {
@@ -252,6 +258,13 @@ export class Balancer implements BalancerAccess {
     for (const { reason, nodeId, found, remedy } of obstacles)
       if (before?.obstacles.some((known) => known.reason === reason && known.nodeId === nodeId) !== true)
         logger.warn('balancer.blocked', { reason: found, hint: remedy });
+  }
+
+  #input(): BalancerInput {
+    const { committed, node } = this.#options;
+    const settings = this.#settings();
+    const observed = this.#observations.at(this.#nowMs(), settings.intervalMs);
+    return { image: committed.image, settings, observed, leaderId: node.brokerId, version: ottlaVersion };
   }
 
   #settings(): BalancerSettings {

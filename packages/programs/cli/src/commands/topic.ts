@@ -22,6 +22,7 @@ import { type ClientFlags, clientCommand, counted, print, repeated, say, withAdm
 import { forEachName, reportFailure } from './each-name.ts';
 import { addElectLeaders } from './elect-leaders.ts';
 import { addThrottle, type MoveFlags, withProgress } from './moves.ts';
+import { addReplicate } from './topic-replicate.ts';
 import { addTopicRestore } from './topic-restore.ts';
 import { addResumeRetention } from './topic-retention.ts';
 import {
@@ -56,7 +57,7 @@ export function addTopicCommands(program: Command): void {
     .option('--partitions <count>', 'the number of partitions (default: the num.partitions setting)', wholeNumber(1))
     .option(
       '--replication-factor <count>',
-      'the number of replicas per partition (default: default.replication.factor if it is set; otherwise 3 on three or more hosts, and 1 on fewer)',
+      'the number of replicas per partition (default: default.replication.factor if it is set; otherwise 1, and 3 as soon as the cluster has three hosts)',
       wholeNumber(1),
     )
     .option('--config <name=value>', 'a topic setting; may be repeated', repeated, [])
@@ -83,6 +84,7 @@ export function addTopicCommands(program: Command): void {
     .option('--config <name=value>', 'change a topic setting; may be repeated', repeated, [])
     .option('--delete-config <name>', 'reset a setting to its default; may be repeated', repeated, [])
     .action(alter);
+  addReplicate(topic);
   addTopicRestore(topic);
   addResumeRetention(topic);
   addForgetUses(topic);
@@ -267,7 +269,7 @@ async function warnOfMinIsr(admin: Admin, name: string, replicas: number): Promi
   const required = Number(config?.value ?? 1);
   if (replicas >= 3 && required === 1 && config?.source !== 'topic')
     notice(
-      `topic ${name} has ${replicas} replicas and min.insync.replicas=1, so acks=all is acknowledged with one copy while the others are away; only a topic without a replication factor gets 2 by itself; "ottla topic alter ${name} --config min.insync.replicas=2" changes that`,
+      `topic ${name} has ${replicas} replicas and min.insync.replicas=1, so acks=all is acknowledged with one copy while the others are away; "ottla topic alter ${name} --config min.insync.replicas=2" changes that`,
     );
   if (replicas === 1 || required < replicas) return;
   notice(

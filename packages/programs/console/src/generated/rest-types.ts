@@ -697,6 +697,8 @@ export interface RestTypes {
     readonly answer: {
       readonly name: string;
       readonly topicId: string;
+      /** `default` if the topic gets more replicas when the cluster grows, otherwise `chosen`. Missing if unknown. */
+      readonly replicationSource?: string;
       readonly life: {
         /** A restore or a new creation uses offsets again, and begins another life. */
         readonly id: string;

@@ -68,6 +68,9 @@ const describeTopic: Operation = {
   answer: members({
     name: text(),
     topicId: text(),
+    'replicationSource?': text(
+      '`default` if the topic gets more replicas when the cluster grows, otherwise `chosen`. Missing if unknown.',
+    ),
     life: members({
       id: text('A restore or a new creation uses offsets again, and begins another life.'),
       originId: text(),

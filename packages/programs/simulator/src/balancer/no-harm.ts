@@ -98,7 +98,7 @@ export class NoHarm implements ClusterInvariant {
       violate('INV-BALANCE-1', `the end of a move has reduced the ISR ${before.isr.join()} to ${after.isr.join()}`);
     if (countOf(after) !== countOf(before)) violate('INV-BALANCE-1', `the replicas are ${after.replicas.join()} now`);
     const { origin, adding = [], removing = [] } = after.reassignment ?? {};
-    if (origin === undefined || origin === 'hand' || before.reassignment !== undefined) return;
+    if (origin === undefined || origin === 'hand' || origin === 'growth' || before.reassignment !== undefined) return;
     this.begun += 1;
     this.#copying.set(key, after);
     view.history.tally.add(`move for ${origin}`);

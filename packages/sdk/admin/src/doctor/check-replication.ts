@@ -1,6 +1,6 @@
 /** Topics that one lost node would destroy, and settings that the cluster cannot fulfil. Pure. */
 import { counted, nodesText, topicsText } from '@ottla/base';
-import type { BrokerHealth, TopicDescription } from '../types.ts';
+import type { BrokerHealth, OngoingReassignment, TopicDescription } from '../types.ts';
 import { type Finding, fine } from './finding.ts';
 
 /** The effective configs of each broker that has answered, by its id. */
@@ -32,6 +32,7 @@ export function checkReplication(
   registered: readonly Pick<BrokerHealth, 'id' | 'hostId'>[],
   topics: readonly TopicDescription[],
   configs: BrokerConfigs,
+  moves: readonly OngoingReassignment[] = [],
 ): readonly Finding[] {
   const uncordoned = registered.filter(({ id }) => (configs.get(id)?.get('cordoned.log.dirs') ?? '') === '');
   const usable = new Set(uncordoned.map(({ id, hostId }) => hostId ?? id)).size;
@@ -40,30 +41,86 @@ export function checkReplication(
     unit: usable < uncordoned.length ? 'host' : 'broker',
     cordoned: registered.length - uncordoned.length,
   };
+  const growing = growingTopics(brokers, topics, moves);
+  const settled = topics.filter(({ name }) => !growing.has(name));
+  const replicas = [...checkGrowth(growing, configs), ...checkSingleReplicas(brokers, settled)];
   const settings = [
     ...checkFactors(brokers, topics, configs),
-    ...checkMinInsync(brokers, topics, configs),
+    ...checkMinInsync(brokers, settled, configs),
     ...checkSingleCopies(topics, configs),
     ...checkBatchSizes(topics, configs),
     ...checkLocalRetention(topics, configs),
     ...checkKeyHistories(topics, configs),
   ];
   return [
-    checkSingleReplicas(brokers, topics),
+    ...(replicas.length > 0 ? replicas : [fine('replicas', undefined, 'no topic has only one')]),
     ...(settings.length > 0
       ? settings
       : [fine('settings', undefined, configs.size > 0 ? 'fit the cluster' : 'unknown')]),
   ];
 }
 
-function checkSingleReplicas({ usable, unit }: Capacity, topics: readonly TopicDescription[]): Finding {
+/** For each topic that is getting more replicas, the number of its partitions that are being copied or wait for their turn. */
+function growingTopics(
+  { usable }: Capacity,
+  topics: readonly TopicDescription[],
+  moves: readonly OngoingReassignment[],
+): ReadonlyMap<string, number> {
+  const moving = new Map(moves.map((move) => [`${move.partition}:${move.topic}`, move]));
+  const counts = topics.map(({ name, partitions, replicationSource }) => {
+    const isDue = replicationSource === 'default' && usable >= replicatingHostsMin;
+    const incomplete = partitions.filter(({ partition, replicaIds }) => {
+      const move = moving.get(`${partition}:${name}`);
+      if (move === undefined) return isDue && replicaIds.length === 1;
+      const added = move.addingReplicaIds.length;
+      return added > move.removingReplicaIds.length || (isDue && move.replicaIds.length - added === 1);
+    });
+    return [name, incomplete.length] as const;
+  });
+  return new Map(counts.filter(([, count]) => count > 0));
+}
+
+function checkGrowth(growing: ReadonlyMap<string, number>, configs: BrokerConfigs): readonly Finding[] {
+  if (growing.size === 0) return [];
+  const partitions = [...growing.values()].reduce((sum, count) => sum + count, 0);
+  const found = `copies are incomplete for ${counted(partitions, 'partition')} of ${topicsText([...growing.keys()])}`;
+  const isPaused = [...configs.values()].some((own) => own.get('balancer.paused') === 'true');
+  const advice = isPaused
+    ? 'the balancer is paused, so run "ottla cluster balancer resume"'
+    : '"ottla cluster moves" shows the copies, which need three hosts in service with enough disk space';
+  const remedy = `until they are complete, one lost node can lose records; ${advice}`;
+  return [{ level: 'warning', check: 'replicas', node: undefined, found, remedy }];
+}
+
+function checkSingleReplicas({ usable, unit }: Capacity, topics: readonly TopicDescription[]): readonly Finding[] {
   const check = 'replicas';
-  const single = topics.filter((topic) => replicasOf(topic) === 1).map(({ name }) => name);
-  if (single.length === 0) return fine(check, undefined, 'no topic has only one');
-  const found = `only one for ${topicsText(single)}`;
-  if (usable < replicatingHostsMin) return fine(check, undefined, `${found}, with ${counted(usable, unit)}`);
-  const remedy = `one lost node loses their records; for each topic run "ottla topic alter ${single.length === 1 ? single.join() : 'TOPIC'} --replication-factor 3 --config min.insync.replicas=2"`;
-  return { level: 'warning', check, node: undefined, found, remedy };
+  const single = topics.filter((topic) => replicasOf(topic) === 1);
+  const foundFor = (some: readonly TopicDescription[]): string =>
+    `only one for ${topicsText(some.map(({ name }) => name))}`;
+  if (single.length === 0) return [];
+  if (usable < replicatingHostsMin)
+    return [fine(check, undefined, `${foundFor(single)}, with ${counted(usable, unit)}`)];
+  const warning = (some: readonly TopicDescription[], advice: string): Finding[] =>
+    some.length === 0
+      ? []
+      : [
+          {
+            level: 'warning',
+            check,
+            node: undefined,
+            found: foundFor(some),
+            remedy: `one lost node loses their records; ${advice}`,
+          },
+        ];
+  const isOlder = (topic: TopicDescription): boolean => !topic.internal && topic.replicationSource === undefined;
+  const chosen = single.filter((topic) => !isOlder(topic));
+  return [
+    ...warning(single.filter(isOlder), 'run "ottla topic replicate" once for all of them'),
+    ...warning(
+      chosen,
+      `for each topic run "ottla topic alter ${chosen.length === 1 ? chosen[0]?.name : 'TOPIC'} --replication-factor 3 --config min.insync.replicas=2"`,
+    ),
+  ];
 }
 
 function checkFactors(
@@ -115,7 +172,7 @@ function checkSingleCopies(topics: readonly TopicDescription[], configs: BrokerC
     .map((topic) => topic.name);
   if (weak.length === 0) return [];
   const found = `${name}=1 for ${topicsText(weak)}: while the other replicas are away, acks=all is acknowledged with one copy`;
-  const remedy = `only a topic without a replication factor gets 2 by itself; run "ottla topic alter ${weak.length === 1 ? weak.join() : 'TOPIC'} --config ${name}=2", or set 1 to accept that`;
+  const remedy = `run "ottla topic alter ${weak.length === 1 ? weak.join() : 'TOPIC'} --config ${name}=2", or set 1 to accept that`;
   return [finding('warning', found, remedy)];
 }
 

@@ -7,7 +7,14 @@ import type { QueueAdmin } from '../queue-admin.ts';
 import type { StandbyAdmin } from '../standby-admin.ts';
 import type { StorageAdmin } from '../storage-admin.ts';
 import type { TransactionAdmin } from '../transaction-admin.ts';
-import type { ClusterHealth, ConfigDescription, ConfigResource, ExaminedNode, TopicDescription } from '../types.ts';
+import type {
+  ClusterHealth,
+  ConfigDescription,
+  ConfigResource,
+  ExaminedNode,
+  OngoingReassignment,
+  TopicDescription,
+} from '../types.ts';
 import type { UserAdmin } from '../user-admin.ts';
 import type { UseAdmin } from '../uses/use-admin.ts';
 import { checkBalancer, replacedBrokers, withRepairs } from './check-balancer.ts';
@@ -40,6 +47,7 @@ interface Source {
   readonly standby: Pick<StandbyAdmin, 'status'>;
   readonly users: Pick<UserAdmin, 'listUnpaired'>;
   readonly uses: Pick<UseAdmin, 'list'>;
+  listReassignments(): Promise<readonly OngoingReassignment[]>;
   describeQuorum(): Promise<ClusterHealth>;
   describeConfigs(resource: ConfigResource): Promise<readonly ConfigDescription[]>;
   examineNodes(servers: readonly string[]): Promise<readonly ExaminedNode[]>;
@@ -64,7 +72,8 @@ export async function diagnose(
     ({ id, examination }) => examination !== undefined || !disks.some(({ node }) => node === id),
   );
   const perNode = await Promise.all(checked.map((node) => checkNode(node, tryAddress)));
-  const replication = checkReplication(health.brokers, topics, await configsOf(admin, health, nodes));
+  const moves = await admin.listReassignments().catch(() => []);
+  const replication = checkReplication(health.brokers, topics, await configsOf(admin, health, nodes), moves);
   const users = await admin.users.listUnpaired().then(checkUsers, () => []);
   const queues = await admin.queues.list().then(checkQueues, () => []);
   // A metadata leader of an earlier version has no balancer.

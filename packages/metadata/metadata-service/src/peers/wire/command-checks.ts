@@ -106,6 +106,7 @@ const newTopic = fields<NewTopic>({
   partitions: integer,
   replicationFactor: integer,
   assignments: list(assignment),
+  wantsSafeMinimum: maybe(flag),
   mirror: maybe(fields<NonNullable<NewTopic['mirror']>>({ link: text, sourceTopicId: named })),
   configs: map(orNull(text)),
 });
@@ -277,7 +278,7 @@ export const commandChecks: { readonly [Kind in MetadataCommand['kind']]: CheckO
       }),
     ),
     allowReplicationFactorChange: flag,
-    placement: maybe(one('manual', 'automatic')),
+    placement: maybe(one('manual', 'automatic', 'growth')),
   }),
   incrementalAlterConfigs: fields<IncrementalAlterConfigs>({
     kind: one('incrementalAlterConfigs'),

@@ -1,0 +1,76 @@
+/**
+ * Adds replicas to topics that were created with the default factor, once the cluster has the hosts for them. Like `planRound`, it is
+ * a pure function that remembers nothing, so a new metadata leader continues where the last one stopped.
+ *
+ * A partition gets all its new replicas in one reassignment. With a step from 1 to 2, `min.insync.replicas=2` would stop its writes
+ * whenever either node is away.
+ */
+import type { NodeDefaults } from '../configs/effective-config.ts';
+import type { MetadataImage } from '../image.ts';
+import type { ReassignedPartition } from '../partitions/reassignment-commands.ts';
+import { replicaCountOf } from '../state/partition.ts';
+import { isRestoring } from '../state/topic.ts';
+import { grownFactor } from '../topics/default-replication.ts';
+import { type BalancerInput, type BrokerLoad, countIn, Layout, type Placed, type Steps } from './layout.ts';
+import { cheapest, fits, isDamagedOn, isInService, leaderOf } from './rules.ts';
+
+/** Whether a partition is still due to get replicas, or is getting them. */
+export function isGrowthDue(image: MetadataImage, node: NodeDefaults): boolean {
+  const factor = grownFactor(image, node);
+  if (factor === 1) return false;
+  for (const { replicationSource, partitions } of image.topics.values())
+    if (replicationSource === 'default' && partitions.some((state) => replicaCountOf(state) < factor)) return true;
+  return false;
+}
+
+/** The reassignments to begin now. The mode of the balancer does not matter, because it is `off` in many clusters by default. */
+export function* planGrowth(input: BalancerInput, node: NodeDefaults): Steps<readonly ReassignedPartition[]> {
+  if (input.settings.isPaused) return [];
+  const factor = grownFactor(input.image, node);
+  const layout = new Layout(input);
+  yield* layout.addTopics();
+  const copying = layout.moving.filter((placed) => isGrowing(placed) && placed.brokers.every(isInService)).length;
+  const changes: ReassignedPartition[] = [];
+  for (const { topic, partitions } of layout.spreads) {
+    if (topic.replicationSource !== 'default' || isRestoring(topic)) continue;
+    for (const placed of partitions) {
+      // The limit counts replicas, and a partition copies `factor - 1` of them.
+      if ((copying + changes.length) * (factor - 1) >= input.settings.movesMax) return changes;
+      const brokers = grownReplicas(layout, placed, factor);
+      yield layout.receivers.length;
+      if (brokers === undefined) continue;
+      layout.grow(placed, brokers);
+      const basedOn = { topicId: topic.id, partitionEpoch: placed.state.partitionEpoch };
+      changes.push({ topic: topic.name, partition: placed.index, replicas: brokers.map(({ id }) => id), basedOn });
+    }
+  }
+  return changes;
+}
+
+function isGrowing({ state }: Placed): boolean {
+  return state.reassignment?.origin === 'growth';
+}
+
+/** Undefined if the partition needs no further replica, or cannot get all of them now. */
+function grownReplicas(layout: Layout, placed: Placed, factor: number): readonly BrokerLoad[] | undefined {
+  if (!placed.isFree && !isGrowing(placed)) return undefined;
+  // A reassignment would wait for ever for a new replica on a lost broker.
+  const adding = placed.state.reassignment?.adding ?? [];
+  const brokers = placed.brokers.filter(({ id, state }) => state !== 'lost' || !adding.includes(id));
+  const leader = leaderOf(layout, placed);
+  // Without the leader's report, the size of the partition is unknown.
+  if (brokers.length >= factor || leader?.disk === undefined || isDamagedOn(leader, placed)) return undefined;
+  const { diskPercentMax } = layout.input.settings;
+  while (brokers.length < factor) {
+    const added = cheapest(layout.receivers, (to) => {
+      if (to.disk === undefined || brokers.some(({ hostId }) => hostId === to.hostId)) return undefined;
+      // A copy is worth a fuller disk than the balancer likes, as long as clients can still write to it.
+      if (!fits(to, placed.bytes, 100)) return undefined;
+      const sharesRack = to.rack !== undefined && brokers.some(({ rack }) => rack === to.rack);
+      return [Number(!fits(to, placed.bytes, diskPercentMax)), Number(sharesRack), countIn(placed.spread, to), to.load];
+    });
+    if (added === undefined) return undefined;
+    brokers.push(added);
+  }
+  return brokers;
+}
