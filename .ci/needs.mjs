@@ -42,6 +42,7 @@ const needs = {
   kcat: { debian: ['kcat'] },
   faults: { debian: ['iptables', 'strace', 'faketime', 'gcc', 'libc6-dev'] },
   databases: { debian: ['postgresql', 'mariadb-server', 'pgbouncer'] },
+  nginx: { debian: ['nginx'] },
   namespaces: { debian: ['iproute2'] },
   redis: { debian: ['redis-server'], install: fetched('bullmq') },
   browser: { debian: ['chromium', 'fonts-dejavu-core'] },

@@ -209,6 +209,7 @@ const furtherParts = [
   suites('groups', 'clients/groups/ compatibility/tools/group-tool operations/mirror/mirror-maker', {
     needs: 'kcat python kafka',
   }),
+  suites('broken-streams', 'clients/broken-streams/', { needs: 'nginx' }),
   suites('beside-kafka', 'compatibility/beside-kafka/beside-kafka', { needs: 'kafka' }),
   // Five brokers and five groups under a steady load. Beside other suites they fall behind, and starve those too.
   suites('mirror', 'operations/mirror/mirror', { needs: 'kcat python kafka go', uses: onlySuite }),

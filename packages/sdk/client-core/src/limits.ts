@@ -1,5 +1,11 @@
 /** The bounds of this package, each with its effect. */
 
+/** Bytes of requests on a stream that must pass a proxy. Then the client waits for the responses, and opens another stream. */
+export const limitedStreamBytesMax = 1_000_000;
+
+/** Streams with that limit after one broke near it. The next one has none, because the cause may have been a node's crash. */
+export const limitedStreamsMax = 100;
+
 /** The maximum size of a message in either direction. A larger one fails its call with `resourceExhausted`. */
 export const messageBytesMax = 67_108_864;
 

@@ -15,6 +15,7 @@ import {
 } from '@ottla/client-core';
 import {
   type AppendTerms,
+  type AppendToKeysRequest,
   type ConditionalAppend,
   type ConditionalAppendResult,
   keysService,
@@ -146,9 +147,22 @@ export class Appender {
       partition,
       make: (correlationId, target) => ({ correlationId, target, appends }),
       errorOf: ({ results }) => results[0]?.error,
+      bytesOf: requestBytes,
     });
     return response.results;
   }
+}
+
+/** The ids, numbers and framing of a request, and the other fields of one append. */
+const fieldBytes = { request: 80, append: 32 };
+
+function requestBytes({ target, appends }: AppendToKeysRequest): number {
+  let bytes = fieldBytes.request + (target?.topic.length ?? 0);
+  for (const { key, id, records } of appends) {
+    bytes += fieldBytes.append + key.length + id.length;
+    for (const record of records) bytes += recordBytes(record);
+  }
+  return bytes;
 }
 
 function termsOf(

@@ -36,6 +36,8 @@ interface LeaderRequest<Request, Response> {
   readonly partition: number;
   readonly make: (correlationId: number, target: KeyedPartition) => Request;
   readonly errorOf: (response: Response) => ItemError | undefined;
+  /** The approximate size of a request, for a method that writes. */
+  readonly bytesOf?: (request: Request) => number;
 }
 
 /** A topic that was just created may be missing on the node that is asked first. */
@@ -47,7 +49,7 @@ export class TopicLink {
   readonly #timeoutMs: number;
   readonly #metadata: MetadataView;
   /** By method and node. */
-  readonly #streams = new Map<string, RequestStream<Correlated, Correlated>[]>();
+  readonly #streams = new Map<string, Pick<RequestStream<Correlated, Correlated>, 'inFlight' | 'close'>[]>();
   /** Ends the pauses at the close. */
   readonly #closing = new AbortController();
   /** The topic at the first use. */
@@ -123,7 +125,7 @@ export class TopicLink {
     request: LeaderRequest<Request, Response>,
   ): Promise<Response> {
     const { name: topic, connection } = this;
-    const { method, partition, make, errorOf } = request;
+    const { partition, make, errorOf } = request;
     return new Promise((resolve, reject) => {
       this.ensureOpen();
       const { topicId, life, partitions } = this.#topic();
@@ -134,7 +136,7 @@ export class TopicLink {
       const leader = leaderOf(this.#metadata.view, topic, partition);
       if (leader === undefined) throw leaderlessError(this.#metadata.view, topic, partition);
       const target = { topic, topicId, lifeId: life.id, partition, currentLeaderEpoch: leader.leaderEpoch };
-      const stream = this.#streamTo(leader.address, method);
+      const stream = this.#streamTo(leader.address, request);
       stream.send((correlationId) => make(correlationId, target), connection.settings.requestTimeoutMs, {
         answered: (response) => {
           const isRefused = errorOf(response)?.code === ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -175,17 +177,20 @@ export class TopicLink {
 
   #streamTo<Request extends Correlated, Response extends Correlated>(
     address: ServerAddress,
-    method: RpcMethod<Request, Response>,
+    { method, bytesOf }: LeaderRequest<Request, Response>,
   ): RequestStream<Request, Response> {
     const { channels, platform, settings } = this.connection;
     const name = `${method.path} ${address.nodeId} ${addressText(address)}`;
     const streams = this.#streams.get(name) ?? [];
-    let stream = streams.find(({ inFlight }) => inFlight < requestsPerStreamMax);
-    if (stream === undefined) {
-      const opens = channels.streams(address, method);
-      stream = new RequestStream(opens, { timers: platform.timers, clientId: settings.clientId });
-      this.#streams.set(name, [...streams, stream]);
-    }
+    const known = streams.find(({ inFlight }) => inFlight < requestsPerStreamMax);
+    // The name contains the method, so the stream has its types.
+    if (known !== undefined) return known as RequestStream<Request, Response>;
+    const stream = new RequestStream(channels.streams(address, method), {
+      timers: platform.timers,
+      clientId: settings.clientId,
+      budget: bytesOf && { bytesOf, applies: 'afterBreak' },
+    });
+    this.#streams.set(name, [...streams, stream]);
     return stream;
   }
 }

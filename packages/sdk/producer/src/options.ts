@@ -39,7 +39,7 @@ export interface ProducerOptions<Key, Value, Time extends Duration = number> ext
   readonly acks?: 'all' | -1 | 0 | 1;
   /**
    * The maximum size of a batch before compression, in bytes. A batch that exceeds its topic's size limit is split.
-   * Default: 1 048 576.
+   * Default: 1 040 000, so that a request with a full batch stays within 1 MiB.
    */
   readonly batchSize?: number;
   /**
@@ -124,7 +124,7 @@ export function resolveProducerOptions(options: ProducerOptions<never, never, Du
     ...client,
     ...resolveWriteLimits(options),
     codec,
-    batchSize: integerOption('batchSize', options.batchSize ?? 1_048_576, 1),
+    batchSize: integerOption('batchSize', options.batchSize ?? 1_040_000, 1),
     lingerMs: durationOption('lingerMs', options.lingerMs ?? 0, 0),
     maxBlockMs: durationOption('maxBlockMs', options.maxBlockMs ?? 60_000, 0),
     retries: integerOption('retries', options.retries ?? 2_147_483_647, 0),

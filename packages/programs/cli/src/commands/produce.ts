@@ -95,7 +95,7 @@ export function addProduceCommand(program: Command): void {
         .argParser(word(codecs))
         .default('none'),
     )
-    .option('--batch-size <bytes>', 'the batch size in bytes', size(1), 1_048_576)
+    .option('--batch-size <bytes>', 'the batch size in bytes', size(1), 1_040_000)
     .option('--linger-ms <ms>', 'how long a batch waits for more records', duration(0, 1), 5)
     .option('--max-request-size <bytes>', 'the maximum size of a record', size(1), 1_048_576)
     .option('--raw', 'keep the exact bytes of the input, including \\r before a newline and a byte-order mark')

@@ -11,7 +11,9 @@ import {
   type Timer,
   type Timers,
 } from '@ottla/base';
+import { classifyFailure } from '../errors/call-failure.ts';
 import { streamRequestsMax } from '../limits.ts';
+import { StreamBudget, type StreamBudgetOptions } from './stream-budget.ts';
 
 export interface Correlated {
   readonly correlationId: number;
@@ -26,6 +28,7 @@ export interface RequestEnd<Response> {
 interface Waiting<Response> {
   readonly end: RequestEnd<Response>;
   readonly timer: Timer;
+  readonly bytes: number;
 }
 
 /** Opens a stream for requests and responses. */
@@ -34,7 +37,11 @@ export type OpensStream<Request, Response> = (
   options: RpcCallOptions,
 ) => RpcStream<Request>;
 
-/** idle → open → (failed) idle; closed at the end. */
+/**
+ *   idle ──request──▶ open ──budget used up──▶ draining ──all sent requests answered──▶ open, on a new stream
+ *
+ * After a failure it is idle again. Draining keeps the order of requests, which a producer's sequence numbers need.
+ */
 export class RequestStream<Request extends Correlated, Response extends Correlated> {
   readonly #opens: OpensStream<Request, Response>;
   readonly #timers: Timers;
@@ -44,7 +51,13 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
   readonly #endsWhenAnswered: boolean;
   readonly #timesOutAlone: boolean;
   readonly #waiting = new Map<number, Waiting<Response>>();
+  /** The requests of `#waiting` that are held for the next stream, in order. Empty unless it is draining. */
+  readonly #held = new Map<number, Request>();
+  readonly #budget: StreamBudget;
+  readonly #bytesOf: ((request: Request) => number) | undefined;
   #stream: RpcStream<Request> | undefined;
+  /** Events of streams with a lower number are ignored: a drained stream ends after its successor has opened. */
+  #streamNumber = 0;
   #nextId = 1;
   #writable = true;
   #drained: (() => void) | undefined;
@@ -70,6 +83,8 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
       readonly lendsRequests?: boolean;
       /** The open stream has ended, even if no request was waiting. The next request opens another one. */
       readonly over?: () => void;
+      /** For streams that write. Without it, a stream is used until it fails. */
+      readonly budget?: StreamBudgetOptions<Request> | undefined;
     },
   ) {
     this.#opens = opens;
@@ -77,6 +92,8 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
     this.#metadata = new Map([['ottla-client-id', options.clientId]]);
     this.#drained = options.drained;
     this.#over = options.over;
+    this.#budget = new StreamBudget(options.budget?.applies === 'always');
+    this.#bytesOf = options.budget?.bytesOf;
     this.#onRequestRead = options.lendsRequests === true ? () => undefined : undefined;
     this.#endsWhenAnswered = options.endsWhenAnswered ?? false;
     this.#timesOutAlone = options.timesOutAlone ?? false;
@@ -105,15 +122,17 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
       return;
     }
     try {
-      this.#stream ??= this.#open();
+      const request = make(id);
+      const bytes = this.#bytesOf?.(request) ?? 0;
       const timer = this.#timers.after(timeoutMs, () => this.#timedOut(id, timeoutMs));
-      this.#waiting.set(id, { end, timer });
-      this.#writable = this.#stream.write(make(id), this.#onRequestRead);
+      const waiting = { end, timer, bytes };
+      this.#waiting.set(id, waiting);
+      if (this.#held.size === 0 && this.#budget.fits(bytes)) this.#write(id, request, waiting);
+      else this.#held.set(id, request);
     } catch (thrown) {
-      this.#forget(id);
-      const error = thrown instanceof RpcError ? thrown : new RpcError('internal', String(thrown), { cause: thrown });
-      this.#timers.soon(() => end.failed(error, false));
+      this.#rejectUnsent(id, end, thrown);
     }
+    this.#replaceIfDrained();
   }
 
   /** Rejects all waiting requests. */
@@ -122,24 +141,58 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
     this.#fail(error);
   }
 
+  #write(id: number, request: Request, { end, bytes }: Waiting<Response>): void {
+    try {
+      this.#stream ??= this.#open();
+      this.#writable = this.#stream.write(request, this.#onRequestRead);
+      this.#budget.sent(bytes);
+    } catch (thrown) {
+      this.#rejectUnsent(id, end, thrown);
+    }
+  }
+
+  #rejectUnsent(id: number, end: RequestEnd<Response>, thrown: unknown): void {
+    this.#forget(id);
+    const error = thrown instanceof RpcError ? thrown : new RpcError('internal', String(thrown), { cause: thrown });
+    this.#timers.soon(() => end.failed(error, false));
+  }
+
+  #replaceIfDrained(): void {
+    if (this.#held.size === 0 || this.#held.size < this.#waiting.size) return;
+    const drained = this.#stream;
+    this.#leaveStream();
+    drained?.end();
+    for (const [id, request] of this.#held) {
+      const waiting = this.#waiting.get(id) as Waiting<Response>;
+      if (!this.#budget.fits(waiting.bytes)) return;
+      this.#held.delete(id);
+      this.#write(id, request, waiting);
+    }
+  }
+
+  #leaveStream(): void {
+    this.#stream = undefined;
+    this.#streamNumber += 1;
+    this.#writable = true;
+    this.#budget.startNext();
+  }
+
   #open(): RpcStream<Request> {
-    let over = false;
-    const guard = (act: () => void) => (): void => {
-      if (!over) act();
-    };
+    const number = this.#streamNumber;
     const ends = (error: RpcError, mayHaveBegun = true): void => {
-      if (over) return;
-      over = true;
+      if (number !== this.#streamNumber) return;
+      if (!error.isUnprocessed && classifyFailure(error).kind === 'broken') this.#budget.broke();
       this.#fail(error, mayHaveBegun);
       this.#over?.();
     };
     return this.#opens(
       {
         message: (response) => this.#answered(response),
-        drained: guard(() => {
+        drained: () => {
+          if (number !== this.#streamNumber) return;
           this.#writable = true;
           this.#drained?.();
-        }),
+        },
         ended: () => ends(new RpcError('unavailable', 'the server ended the stream'), !this.#endsWhenAnswered),
         failed: (error) => ends(error),
       },
@@ -149,30 +202,37 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
 
   #answered(response: Response): void {
     const waiting = this.#forget(response.correlationId);
-    waiting?.end.answered(response);
+    if (waiting === undefined) return;
+    this.#budget.answered(waiting.bytes);
+    waiting.end.answered(response);
+    this.#replaceIfDrained();
   }
 
   #forget(id: number): Waiting<Response> | undefined {
     const waiting = this.#waiting.get(id);
     waiting?.timer.cancel();
     this.#waiting.delete(id);
+    this.#held.delete(id);
     return waiting;
   }
 
   #timedOut(id: number, timeoutMs: number): void {
     const error = new RpcError('deadlineExceeded', `no response within ${timeoutMs} ms`);
-    if (this.#timesOutAlone) this.#forget(id)?.end.failed(error, true);
+    const sent = !this.#held.has(id);
+    if (this.#timesOutAlone) this.#forget(id)?.end.failed(error, sent);
     else this.close(error);
+    this.#replaceIfDrained();
   }
 
   #fail(error: RpcError, sent = true): void {
-    this.#stream = undefined;
-    this.#writable = true;
-    const waiting = [...this.#waiting.values()];
+    this.#leaveStream();
+    const waiting = [...this.#waiting];
+    const held = new Set(this.#held.keys());
     this.#waiting.clear();
-    for (const { end, timer } of waiting) {
+    this.#held.clear();
+    for (const [id, { end, timer }] of waiting) {
       timer.cancel();
-      end.failed(error, sent);
+      end.failed(error, sent && !held.has(id));
     }
   }
 }

@@ -1,9 +1,10 @@
 /** Requests get their responses in any order, and a failed stream ends all of them as unknown. */
-import { type RpcError, RpcError as RpcFailure, type RpcStream, serve } from '@ottla/base';
+import { type RpcError, RpcError as RpcFailure, type RpcStream, type RpcStreamHandler, serve } from '@ottla/base';
 import { logService, type ProduceRequest, type ProduceResponse } from '@ottla/rpc';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Channels } from '../../src/connection/channels.ts';
 import { RequestStream } from '../../src/index.ts';
+import { limitedStreamsMax } from '../../src/limits.ts';
 import { limits, virtualPlatform } from '../virtual-client.ts';
 
 const platform = virtualPlatform();
@@ -109,5 +110,72 @@ describe('a request stream', () => {
     await platform.time.runUntil(() => outcomes.length === 2);
 
     expect(outcomes).toEqual(['a deadlineExceeded sent', 'b answered']);
+  });
+});
+
+describe('a request stream with a budget for two requests', () => {
+  function limited(applies: 'always' | 'afterBreak') {
+    const opened: { handler: RpcStreamHandler<ProduceResponse>; written: (number | 'end')[] }[] = [];
+    const ignore = (): void => undefined;
+    stream = new RequestStream<ProduceRequest, ProduceResponse>(
+      (handler) => {
+        const written: (number | 'end')[] = [];
+        opened.push({ handler, written });
+        const write = ({ correlationId }: ProduceRequest): boolean => written.push(correlationId) > 0;
+        return { write, end: () => void written.push('end'), pause: ignore, resume: ignore, abort: ignore };
+      },
+      { timers: platform.timers, clientId: 'c', timesOutAlone: true, budget: { bytesOf: () => 400_000, applies } },
+    );
+    return {
+      opened,
+      written: () => opened.map(({ written }) => written),
+      answer: (correlationId: number) => opened.at(-1)?.handler.message({ correlationId, partitions: [] }),
+      reset: () => opened.at(-1)?.handler.failed(new RpcFailure('unavailable', 'reset')),
+    };
+  }
+
+  it('continues in order on a new stream when all is answered, and held requests count as unsent', () => {
+    const { opened, written, answer, reset } = limited('always');
+    const outcomes: string[] = [];
+    for (const name of 'abcde') send(outcomes, name);
+
+    answer(2);
+    expect(written()).toEqual([[1, 2]]);
+    answer(1);
+    opened[0]?.handler.ended();
+    answer(3);
+    reset();
+
+    expect(written()).toEqual([
+      [1, 2, 'end'],
+      [3, 4],
+    ]);
+    expect(outcomes.slice(2)).toEqual(['c answered', 'd unavailable sent', 'e unavailable unsent']);
+  });
+
+  it('neither sends nor waits for a request that has timed out', async () => {
+    const { written } = limited('always');
+    const outcomes: string[] = [];
+    for (const timeoutMs of [20, 30, 10, 1000]) send(outcomes, String(timeoutMs), timeoutMs);
+
+    await platform.time.runUntil(() => outcomes.length === 3);
+
+    expect(outcomes[0]).toBe('10 deadlineExceeded unsent');
+    expect(written()).toEqual([[1, 2, 'end'], [4]]);
+  });
+
+  it.each([
+    [2, limitedStreamsMax],
+    [6, 0],
+  ])('after a break with %i responses, replaces %i streams', (responses, replaced) => {
+    const { written, answer, reset } = limited('afterBreak');
+
+    for (let id = 1; id <= 3 * limitedStreamsMax; id += 1) {
+      send([], '');
+      if (id === responses + 1) reset();
+      else answer(id);
+    }
+
+    expect(written().filter((one) => one.includes('end'))).toHaveLength(replaced);
   });
 });

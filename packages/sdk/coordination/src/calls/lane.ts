@@ -8,7 +8,7 @@ import { RpcError } from '@ottla/base';
 import { type Connection, RequestStream, type ServerAddress } from '@ottla/client-core';
 import { type CallRequest, type CallResponse, clusterService, type DescribeClusterResponse } from '@ottla/rpc';
 import { probeMsMax } from '../limits.ts';
-import { packedCalls } from './packed-calls.ts';
+import { bytesOfCall, packedCalls } from './packed-calls.ts';
 
 /** The result of a request. `sent`: the node may have begun it. */
 export type LaneEnd =
@@ -35,6 +35,7 @@ export class Lane {
       clientId: settings.clientId,
       endsWhenAnswered: true,
       timesOutAlone: true,
+      budget: { bytesOf: bytesOfCall, applies: 'always' },
       over: () => over(this),
     });
     const deadlineMs = Math.min(probeMsMax, settings.requestTimeoutMs);

@@ -5,6 +5,14 @@ import { asRpcError, type CallRequest, type CallResponse, coordinationService, P
 
 const { call } = coordinationService;
 
+/** The prefix of a gRPC message. */
+const framingBytes = 5;
+
+/** The size of a request that has a message of its own. Throws if it cannot be encoded. */
+export function bytesOfCall(request: CallRequest): number {
+  return call.request.encode({ requests: [request] }).byteLength + framingBytes;
+}
+
 export function packedCalls(channel: RpcChannel, timers: Timers): OpensStream<CallRequest, CallResponse> {
   return (handler, options) => {
     let isWritable = true;
@@ -32,7 +40,7 @@ export function packedCalls(channel: RpcChannel, timers: Timers): OpensStream<Ca
     const writer = new PackWriter<CallRequest>({
       timers,
       // A request that cannot be encoded is refused alone and does not affect the others.
-      bytesOf: (request) => call.request.encode({ requests: [request] }).byteLength,
+      bytesOf: bytesOfCall,
       write: (requests) => {
         isWritable = inner.write({ requests });
       },

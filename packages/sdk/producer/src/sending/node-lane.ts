@@ -31,6 +31,7 @@ export class NodeLanes {
       clientId: settings.clientId,
       drained: this.#drained,
       lendsRequests: true,
+      budget: { bytesOf, applies: 'afterBreak' },
     });
     this.#lanes.set(nodeId, { key, address, stream });
     return stream;
@@ -47,4 +48,14 @@ export class NodeLanes {
     for (const { stream } of this.#lanes.values()) stream.close();
     this.#lanes.clear();
   }
+}
+
+/** More than the topic id, the numbers and the framing of a request with one partition. */
+const fieldBytes = 80;
+
+function bytesOf({ partitions, transactionalId = '' }: ProduceRequest): number {
+  return partitions.reduce(
+    (sum, { topic, batches }) => sum + topic.length + batches.length + fieldBytes,
+    transactionalId.length,
+  );
 }

@@ -1,0 +1,53 @@
+/**
+ * Decides when a stream of requests is drained and replaced. A proxy counts all requests of a stream as one body, and nginx resets the
+ * stream after 1 MiB by default. Retries alone do not help: a producer with 5 MiB in flight would lose every response, on every stream.
+ */
+import { limitedStreamBytesMax, limitedStreamsMax } from '../limits.ts';
+
+export interface StreamBudgetOptions<Request> {
+  /** The encoded size of a request, or a little more. */
+  readonly bytesOf: (request: Request) => number;
+  /**
+   * Draining costs a round trip. So requests that can be repeated are limited only after a stream broke at about that size. The
+   * others are always limited, because a single reset would reach the application.
+   */
+  readonly applies: 'always' | 'afterBreak';
+}
+
+export class StreamBudget {
+  /** On the current stream. answered <= sent. */
+  #sentBytes = 0;
+  #answeredBytes = 0;
+  /** The number of streams that are still limited, including the current one. */
+  #limitedStreams: number;
+
+  constructor(isAlwaysLimited: boolean) {
+    this.#limitedStreams = isAlwaysLimited ? Infinity : 0;
+  }
+
+  /** The first request of a stream always fits. */
+  fits(bytes: number): boolean {
+    return this.#limitedStreams === 0 || this.#sentBytes === 0 || this.#sentBytes + bytes <= limitedStreamBytesMax;
+  }
+
+  sent(bytes: number): void {
+    this.#sentBytes += bytes;
+  }
+
+  answered(bytes: number): void {
+    this.#answeredBytes += bytes;
+  }
+
+  /** The stream failed, and the client did not cause that. Sizes are estimates, so only twice the limit rules out a proxy. */
+  broke(): void {
+    if (this.#sentBytes > limitedStreamBytesMax && this.#answeredBytes < 2 * limitedStreamBytesMax)
+      this.#limitedStreams = Math.max(this.#limitedStreams, limitedStreamsMax + 1);
+  }
+
+  /** The next request opens another stream. */
+  startNext(): void {
+    this.#limitedStreams = Math.max(0, this.#limitedStreams - 1);
+    this.#sentBytes = 0;
+    this.#answeredBytes = 0;
+  }
+}
