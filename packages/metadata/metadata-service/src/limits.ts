@@ -117,12 +117,22 @@ export const newMemberRetryMs = 200;
 export const introductionBytesMax: number = 64 * 1024;
 /** Characters of the id of another cluster in an error message. The rest is omitted. */
 export const clusterIdCharsShown = 64;
-/** Milliseconds in which a member must say whether it knows a node that has an empty log. Above: the request is repeated. */
-export const wipedDiskAnswerMsMax = 2_000;
-/** Milliseconds between two of these requests. They double with each request. */
-export const wipedDiskRetryMsMin = 50;
-/** The longest pause in milliseconds between two of these requests. */
-export const wipedDiskRetryMsMax = 500;
+/** Milliseconds between two rounds of probes of a node that waits for its first start. They double with each round. */
+export const identityRetryMsMin = 50;
+/** The longest pause in milliseconds between two of these rounds. */
+export const identityRetryMsMax = 500;
+/** Milliseconds in which an initial voter must store the directory id of another one. Above: the request is repeated. */
+export const bootstrapAnswerMsMax = 5_000;
+/** Milliseconds for which a refused initial voter still responds. Another one may need only that response to complete its bootstrap. */
+export const refusedLingerMs = 1_000;
+/** Milliseconds for which a node remembers the call of another one. A member repeats a refused call at least once a second. */
+export const callKeptMs = 3_000;
+/** The callers that a node remembers. Above: the oldest is forgotten. */
+export const callsKeptMax = 16;
+/** The ids that the leader keeps free for machines that are about to join. Above: the oldest can be assigned again. */
+export const reservedIdsMax = 256;
+/** The ids from this one on are those of the additional brokers of hosts, and are not assigned to a machine that joins. */
+export const assignedIdEnd = 100_000;
 /**
  * Milliseconds in which a member must say whether a node that is only a broker was added to the quorum. Above: the request is
  * repeated.
@@ -130,16 +140,12 @@ export const wipedDiskRetryMsMax = 500;
 export const quorumJoinAnswerMsMax = 15_000;
 /** Partitions that an error about the lost replicas of a broker names. The others are only counted. */
 export const partitionsNamedMax = 5;
-/** Milliseconds between two checks of such a node whether its own log has it as a learner at its current address. */
-export const quorumJoinPollMs = 500;
 /** Milliseconds between two checks of a restored node whether the other voters were restored too. */
 export const generationCheckMs = 500;
 /** Milliseconds between two checks of a node whether it is still a member. */
-export const removalCheckPollMs = 500;
+export const identityPollMs = 500;
 /** Milliseconds until the next check after the node has asked other members. */
-export const removalCheckRetryMs = 2_000;
-/** Milliseconds for the answer of another member in such a check. Above: the check ignores that member. */
-export const removalCheckAnswerMsMax = 2_000;
+export const identityRecheckMs = 2_000;
 /** Milliseconds for a transfer of the leadership. Above: REQUEST_TIMED_OUT. */
 export const transferMsMax = 10_000;
 /** Milliseconds for the transfer of the leadership before a node stops. Above: the others elect a leader. */
@@ -258,6 +264,3 @@ export const voterAnswerMsMax = 1_000;
 
 /** Milliseconds for which the only voter waits at its start for the contact of a leader. A leader reconnects at least once a second. */
 export const soleVoterWaitMs = 1_500;
-
-/** The contacts that it remembers meanwhile. Above: further ones are not asked. */
-export const soleVoterContactsMax = 16;

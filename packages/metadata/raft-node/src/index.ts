@@ -1,10 +1,9 @@
-export * from './bootstrap/bootstrap.ts';
-export { BootstrapError, type BootstrapErrorCode, wipedVoterError } from './bootstrap/bootstrap-error.ts';
-export { type InitialVoter, initialVotersText } from './bootstrap/initial-voter.ts';
+export { BootstrapResponder } from './bootstrap/bootstrap-responder.ts';
+export { type InitialVoter, initialVotersText, sortedInitialVoters } from './bootstrap/initial-voter.ts';
 export type { KnownDirectories } from './bootstrap/known-directories.ts';
 export { createKnownDirectoriesFile, openKnownDirectoriesFile } from './bootstrap/known-directories-file.ts';
 export * from './files/write-file.ts';
-export { initialVotersMax, leavingMs, nodeIdMax, peerAddressCharsMax, reconnectMsMax } from './limits.ts';
+export { initialVotersMax, nodeIdMax, peerAddressCharsMax } from './limits.ts';
 export type { ProposalBegun, ProposalOutcome, ReadAnswer } from './loop/open-requests.ts';
 export * from './loop/quorum-node.ts';
 export * from './loop/state-machine.ts';

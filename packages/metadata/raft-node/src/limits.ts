@@ -104,21 +104,3 @@ export const nodeIdMax = 2_147_483_647;
 export const peerAddressCharsMax = 300;
 /** Bootstrap requests that wait for the disk. Above: the sender is told to retry. */
 export const bootstrapRequestsWaitingMax = 64;
-/** Bytes of a bootstrap message. Above: the call ends. */
-export const bootstrapMessageBytesMax: number = 64 * 1024;
-/** Milliseconds for the response to a bootstrap request. Above: the request is repeated. */
-export const bootstrapAnswerMsMax = 5_000;
-/** Milliseconds before a bootstrap request is repeated. Each failure doubles them. */
-export const bootstrapRetryMsMin = 50;
-/** The longest wait in milliseconds before a bootstrap request is repeated. */
-export const bootstrapRetryMsMax = 1_000;
-/**
- * Milliseconds that an initial voter continues to wait for the others after a message from a member that is no initial
- * voter. Then it stops, because its cluster was bootstrapped without this directory.
- */
-export const memberHeardMs = 5_000;
-/**
- * Milliseconds for which a refused initial voter still answers bootstrap requests. Another initial voter may need only
- * this response to complete its bootstrap.
- */
-export const refusedLingerMs = 1_000;

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { Admin } from '@ottla/admin';
 import { type Node, startNode } from '@ottla/node';
 import { expect, onTestFinished, test } from 'vitest';
-import { createRecordingLogger } from '../../../foundation/platform-virtual/src/recording-logger.ts';
 import { freePort } from '../../node/test/support/free-port.ts';
 import { ottla } from './typed.ts';
 
@@ -25,12 +24,9 @@ async function grownCluster() {
   const placeOf = (id: number): string => `${id}@127.0.0.1:${ports.get(id)!.peer}`;
   const servers = ids.map((id) => `127.0.0.1:${ports.get(id)!.grpc}`).join();
 
-  /** Resolves with the advice that the node logs about its `metadata.nodes`. */
-  const start = async (id: number, list: string): Promise<unknown> => {
-    const logger = createRecordingLogger();
+  const start = async (id: number, list: string): Promise<void> => {
     const settings = { 'node.id': id, 'cluster.id': 'grown', 'metadata.nodes': list };
-    running.set(id, await startNode({ dataDir: join(folder, `n${id}`), ports: ports.get(id)!, settings, logger }));
-    return logger.events.find(({ event }) => event === 'cluster.sole_initial_voter')?.fields['message'];
+    running.set(id, await startNode({ dataDir: join(folder, `n${id}`), ports: ports.get(id)!, settings }));
   };
   const stop = (id: number): Promise<void> => running.get(id)!.stop();
   const members = (...args: readonly string[]) => ottla('cluster', 'members', ...args, '--bootstrap-server', servers);
@@ -57,16 +53,14 @@ async function grownCluster() {
   return { added, placeOf, start, stop, replaceDisk };
 }
 
-test('the cluster asks for the list of all voters, with which each can lose its disk', { timeout }, async () => {
+test('with the list of all voters, each can lose its disk', { timeout }, async () => {
   const { added, placeOf, start, stop, replaceDisk } = await grownCluster();
   const list = ids.map(placeOf).join();
 
-  expect(added).toMatchObject({ code: 0, err: expect.stringContaining(`metadata.nodes=${list} `) });
-  await stop(1);
-  expect(await start(1, placeOf(1))).toContain(`metadata.nodes=${list} `);
+  expect(added).toMatchObject({ code: 0 });
   for (const id of ids) {
     await stop(id);
-    expect(await start(id, list)).toBeUndefined();
+    await start(id, list);
   }
   // Node 2 is first, while node 1 still has the log with which the cluster began.
   for (const id of [2, 1]) await replaceDisk(id, list);

@@ -24,6 +24,7 @@ export { environmentWarnings } from './settings/environment-warnings.ts';
 export { hasDefaultMemory } from './settings/memory.ts';
 export { mirrorSettings } from './settings/mirror-settings.ts';
 export * from './settings/node-settings.ts';
+export { expectsPeers } from './settings/peer-port.ts';
 export * from './settings/resolve.ts';
 export * from './settings/sources.ts';
 export { hasBucket, storageSettings } from './settings/storage-settings.ts';

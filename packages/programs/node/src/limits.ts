@@ -189,3 +189,9 @@ export const loggedClaimCharsMax = 300;
 
 /** `ottla doctor` names this many of the local users that a token could log in as, and counts the rest. */
 export const claimableUsersListedMax = 5;
+
+/** Milliseconds for which an empty node listens for former peers before it creates a cluster alone. They call it every second. */
+export const firstNodeWaitMs = 2_500;
+
+/** Milliseconds between two attempts of an empty node to get its ids from the nodes in `join`. */
+export const enrolRetryMs = 500;

@@ -5,10 +5,11 @@ import { securityWarnings } from './node/cluster-warnings.ts';
 import { httpApiOffBecause } from './node/http-api.ts';
 import type { ClientListener } from './settings/client-listeners.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
+import { expectsPeers } from './settings/peer-port.ts';
 import type { Node } from './start-node.ts';
 
 /** A node, or the first broker of a host. */
-interface Started extends Pick<Node, 'nodeId' | 'clusterId' | 'host' | 'ports' | 'remarks'> {
+interface Started extends Pick<Node, 'nodeId' | 'clusterId' | 'host' | 'ports' | 'remarks' | 'hasCreatedCluster'> {
   /** All brokers of a supervisor. */
   readonly brokers?: readonly Pick<Node, 'nodeId' | 'ports'>[];
 }
@@ -54,6 +55,7 @@ function listenerOf(node: Started, settings: NodeSettings): object {
     ports,
     brokers,
     dataDir: settings.dataDir,
+    hasCreatedCluster: node.hasCreatedCluster,
     ...(remarks.length === 0 ? {} : { remarks }),
   };
 }
@@ -62,8 +64,7 @@ function listenerOf(node: Started, settings: NodeSettings): object {
 export function banner(node: Started, settings: NodeSettings): string {
   const { host, ports, remarks } = node;
   const http = `${usesTls(settings.security.http) ? 'https' : 'http'}://${hostAndPort(host, ports.http)}`;
-  const peer =
-    settings.initialVoters.size === 0 ? [] : [`  other nodes    ${hostAndPort(settings.peerHost ?? host, ports.peer)}`];
+  const peer = expectsPeers(settings) ? [`  other nodes    ${hostAndPort(settings.peerHost ?? host, ports.peer)}`] : [];
   return [
     `Ottla is ready: node ${node.nodeId} of cluster ${node.clusterId}, data in ${settings.dataDir}`,
     ...(ports.kafka === 0 ? [] : addresses('Kafka clients', hostAndPort(host, ports.kafka), settings.listeners.kafka)),
@@ -72,6 +73,7 @@ export function banner(node: Started, settings: NodeSettings): string {
     `  HTTP           ${http}/readyz`,
     ...(httpApiOffBecause(settings) === undefined ? [`  web console    ${http}/`] : []),
     ...(node.brokers ?? []).slice(1).map(furtherBrokerLine),
+    ...(node.hasCreatedCluster ? ['new: the data directory was empty, so this start has created a new cluster'] : []),
     ...remarks,
     ...securityWarnings(settings),
     ...(process.platform === 'win32'

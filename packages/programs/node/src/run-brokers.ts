@@ -1,5 +1,6 @@
 /** The two programs behind `ottla start`: what a user starts, and what a supervisor starts. One broker loads no supervisor. */
 import { existsSync } from 'node:fs';
+import { joinedSettings } from './joined-settings.ts';
 import { brokersFolderOf } from './node/further-brokers.ts';
 import type { StartOutput } from './process-io.ts';
 import { runNode } from './run-node.ts';
@@ -8,9 +9,10 @@ import type { NodeSettings } from './settings/node-settings.ts';
 
 /** Like `runNode`, with the setting `brokers`. `program` is the file of the command `ottla`. */
 export async function runBrokers(
-  settings: NodeSettings,
+  given: NodeSettings,
   options: StartOutput & { readonly program: string },
 ): Promise<number> {
+  const settings = await joinedSettings(given, true);
   // A forgotten flag must not begin to move all records. The node then refuses a directory with further brokers.
   const isGiven = settings.resolved.values.get(hostSettings.brokers.name)?.source !== undefined;
   if (!isGiven || (wantedBrokers(settings.resolved) === 1 && !existsSync(brokersFolderOf(settings.dataDir))))

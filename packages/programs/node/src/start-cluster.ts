@@ -144,6 +144,7 @@ function sourceOf(
   texts.set(nodeSettings.nodeId.name, String(id));
   texts.set(nodeSettings.clusterId.name, clusterId);
   texts.set(nodeSettings.metadataNodes.name, initialVoters.join());
+  texts.set(nodeSettings.bootstrapWaitMs.name, texts.get(nodeSettings.bootstrapWaitMs.name) ?? '0');
   texts.set(nodeSettings.roles.name, roles.join());
   texts.set(nodeSettings.host.name, host);
   texts.set(nodeSettings.kafkaPort.name, String(ports.kafka));

@@ -31,6 +31,7 @@ import { createGrpcNetwork } from '@ottla/rpc';
 import { startAndApply } from './apply-option.ts';
 import type { HttpListener } from './http/http-listener.ts';
 import { HttpSecurity } from './http/http-security.ts';
+import { joinedSettings } from './joined-settings.ts';
 import { type AssembledNode, assembleNode } from './node/assemble.ts';
 import { securityWarnings, singleNodeWarnings } from './node/cluster-warnings.ts';
 import { takeDataDirectory } from './node/data-directory.ts';
@@ -51,6 +52,7 @@ import { interBrokerListener } from './settings/client-listeners.ts';
 import { grantedMemory, withinGrantedMemory } from './settings/memory.ts';
 import type { NodeSettings } from './settings/node-settings.ts';
 import { nodeSettings } from './settings/node-settings.ts';
+import { closedBecause } from './settings/peer-port.ts';
 import { resolveNodeSettings } from './settings/resolve.ts';
 import { workerEntry } from './worker-entry.ts';
 
@@ -93,6 +95,8 @@ export interface Node {
   readonly grpcBootstrap: string;
   /** Present if you passed the `security` option to `startNode`. */
   readonly security?: TestSecurity;
+  /** Whether this start has created a new cluster, because the data directory was empty. */
+  readonly hasCreatedCluster?: boolean;
   /** Remarks for the operator, one sentence each. */
   readonly remarks: readonly string[];
   /**
@@ -162,7 +166,8 @@ export interface ProcessControl {
 }
 
 /** Starts a node from resolved settings. The command line program uses this function. */
-export async function startNodeWith(settings: NodeSettings, choice: PlatformChoice): Promise<Node> {
+export async function startNodeWith(given: NodeSettings, choice: PlatformChoice): Promise<Node> {
+  const settings = await joinedSettings(given, choice.memory === false);
   const metrics = createPrometheusMetrics();
   if (choice.supervisor === undefined)
     for (const message of securityWarnings(settings)) choice.logger.warn('security.open', { message });
@@ -227,7 +232,7 @@ async function startMeasured(
       ignoredVariables: choice.ignoredVariables,
     });
     state.node.broker.keepHistory();
-    if (settings.initialVoters.size > 0) state.node.peerChecks.begin();
+    if (closedBecause(settings) === undefined) state.node.peerChecks.begin();
     state.httpApi = new HttpApi(state.node, platform, settings);
     choice.process?.assembled(state.node);
     return await handleOf(state.node, { platform, settings, directory, failed, metrics, state, http, tls });
@@ -278,6 +283,8 @@ async function handleOf(
     http: http.port,
   };
   await writePortsFile(platform.files, directory, ports);
+  if (node.hasCreatedCluster)
+    platform.logger.info('cluster.created', { clusterId: node.identity.clusterId, directory });
   platform.logger.info('node.ready', { nodeId: node.identity.nodeId, clusterId: node.identity.clusterId, ...ports });
   const stopOnce = (): Promise<void> => {
     state.isStopping = true;
@@ -292,7 +299,8 @@ async function handleOf(
     clusterId: node.identity.clusterId,
     kafkaBootstrap: node.kafka === undefined ? '' : hostAndPort(hostOf(settings, 'kafka'), ports.kafka),
     grpcBootstrap: hostAndPort(hostOf(settings, 'grpc'), ports.grpc),
-    remarks: singleNodeWarnings(settings, !node.identity.initialised),
+    remarks: singleNodeWarnings(settings, node.hasCreatedCluster),
+    hasCreatedCluster: node.hasCreatedCluster,
     failed,
     stop: stopOnce,
     [Symbol.asyncDispose]: stopOnce,

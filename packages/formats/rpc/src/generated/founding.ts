@@ -148,6 +148,8 @@ export interface MeetResponse {
   readonly verdict: MeetVerdict;
   /** The reason of a refusal, in one sentence. */
   readonly reason: string;
+  /** With MEET_VERDICT_OTHER_FOUNDERS: the settings agree, but the log of the receiver was bootstrapped with other voters. */
+  readonly hasOtherLog?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link MeetResponse}. */
@@ -157,6 +159,10 @@ export const MeetResponse: MessageCodec<MeetResponse> = {
 };
 
 export function writeMeetResponse(writer: ProtoWriter, message: MeetResponse): void {
+  if (message.hasOtherLog !== undefined) {
+    writer.bool(message.hasOtherLog);
+    writer.tag(24);
+  }
   if (message.reason !== '') {
     writer.string(message.reason);
     writer.tag(18);
@@ -170,6 +176,7 @@ export function writeMeetResponse(writer: ProtoWriter, message: MeetResponse): v
 export function readMeetResponse(reader: ProtoReader): MeetResponse {
   let verdict: MeetVerdict = 0;
   let reason: string = '';
+  let hasOtherLog: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -179,11 +186,14 @@ export function readMeetResponse(reader: ProtoReader): MeetResponse {
       case 18:
         reason = reader.string();
         break;
+      case 24:
+        hasOtherLog = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { verdict, reason };
+  return { verdict, reason, hasOtherLog };
 }
 
 /** The methods of the service ottla.peer.v1.Founding. */

@@ -55,12 +55,15 @@ export {
   CompareMetadataResponse,
   IntroduceRequest,
   IntroduceResponse,
+  MemberInvitation,
   PeerStanding,
   ProbeBackRequest,
   ProbeBackResponse,
   introductionService,
 } from './introduction.ts';
 export {
+  AssignNodeIdRequest,
+  AssignNodeIdResponse,
   JoinQuorumRequest,
   JoinQuorumResponse,
   learnersService,

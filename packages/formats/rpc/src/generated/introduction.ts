@@ -8,7 +8,7 @@ export const PeerStanding = {
   unspecified: 0,
   /** Its log is not open yet, or it waits for other initial voters. */
   starting: 1,
-  /** It is a cluster of its own, because metadata.nodes is empty. */
+  /** It is a cluster of its own, which no other node can join. */
   alone: 2,
   /** It was never a member of a quorum, and waits until it is added to one. */
   waiting: 3,
@@ -270,6 +270,10 @@ export function readProbeBackResponse(reader: ProtoReader): ProbeBackResponse {
 
 /** The message IntroduceRequest. */
 export interface IntroduceRequest {
+  /** The caller, if it asks for `caller_directory_id`. */
+  readonly nodeId?: number | undefined;
+  /** Set by a leader that is about to add the receiver. A receiver with an empty directory then creates no cluster of its own. */
+  readonly invitation?: MemberInvitation | undefined;
 }
 
 /** Encodes and decodes {@link IntroduceRequest}. */
@@ -278,15 +282,100 @@ export const IntroduceRequest: MessageCodec<IntroduceRequest> = {
   decode: (bytes) => readIntroduceRequest(new ProtoReader(bytes)),
 };
 
-export function writeIntroduceRequest(_writer: ProtoWriter, _message: IntroduceRequest): void {
+export function writeIntroduceRequest(writer: ProtoWriter, message: IntroduceRequest): void {
+  if (message.invitation !== undefined) {
+    const mark2 = writer.written;
+    writeMemberInvitation(writer, message.invitation);
+    writer.lengthSince(mark2);
+    writer.tag(18);
+  }
+  if (message.nodeId !== undefined) {
+    writer.int64(message.nodeId);
+    writer.tag(8);
+  }
 }
 
 export function readIntroduceRequest(reader: ProtoReader): IntroduceRequest {
+  let nodeId: number | undefined;
+  let invitation: MemberInvitation | undefined;
   while (reader.more()) {
     const tag = reader.tag();
-    reader.skip(tag);
+    switch (tag) {
+      case 8:
+        nodeId = reader.int64();
+        break;
+      case 18: {
+        const outer = reader.enter();
+        invitation = readMemberInvitation(reader);
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
   }
-  return {};
+  return { nodeId, invitation };
+}
+
+/** The message MemberInvitation. */
+export interface MemberInvitation {
+  readonly clusterId: string;
+  readonly from: number;
+  readonly to: number;
+  /** The address of the leader's peer port, host:port. */
+  readonly address: string;
+}
+
+/** Encodes and decodes {@link MemberInvitation}. */
+export const MemberInvitation: MessageCodec<MemberInvitation> = {
+  encode: (message) => encodeWith(message, writeMemberInvitation, 0),
+  decode: (bytes) => readMemberInvitation(new ProtoReader(bytes)),
+};
+
+export function writeMemberInvitation(writer: ProtoWriter, message: MemberInvitation): void {
+  if (message.address !== '') {
+    writer.string(message.address);
+    writer.tag(34);
+  }
+  if (message.to !== 0) {
+    writer.int64(message.to);
+    writer.tag(24);
+  }
+  if (message.from !== 0) {
+    writer.int64(message.from);
+    writer.tag(16);
+  }
+  if (message.clusterId !== '') {
+    writer.string(message.clusterId);
+    writer.tag(10);
+  }
+}
+
+export function readMemberInvitation(reader: ProtoReader): MemberInvitation {
+  let clusterId: string = '';
+  let from: number = 0;
+  let to: number = 0;
+  let address: string = '';
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10:
+        clusterId = reader.string();
+        break;
+      case 16:
+        from = reader.int64();
+        break;
+      case 24:
+        to = reader.int64();
+        break;
+      case 34:
+        address = reader.string();
+        break;
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { clusterId, from, to, address };
 }
 
 /** The message IntroduceResponse. */
@@ -316,6 +405,16 @@ export interface IntroduceResponse {
   readonly processId: string;
   /** The term of the entry at `commit`, also if it is an earlier one. 0: nothing is committed, or its version does not report it. */
   readonly lastCommitTerm: number;
+  /** The id of the bootstrap of its cluster. Missing below feature level 13, and before the node has received it. */
+  readonly bootstrapId?: string | undefined;
+  /** The node was started with `join`, so the leader makes it a voter if the cluster needs one. */
+  readonly wantsVote?: boolean | undefined;
+  /** The address of the leader's peer port, host:port. */
+  readonly leaderAddress?: string | undefined;
+  /** The id of the caller's data directory in the membership. Only voters have one. */
+  readonly callerDirectoryId?: string | undefined;
+  /** With PEER_STANDING_ALONE: why no node can join, and what to change, as part of a sentence. */
+  readonly closedBecause?: string | undefined;
 }
 
 /** Encodes and decodes {@link IntroduceResponse}. */
@@ -325,6 +424,26 @@ export const IntroduceResponse: MessageCodec<IntroduceResponse> = {
 };
 
 export function writeIntroduceResponse(writer: ProtoWriter, message: IntroduceResponse): void {
+  if (message.closedBecause !== undefined) {
+    writer.string(message.closedBecause);
+    writer.tag(154);
+  }
+  if (message.callerDirectoryId !== undefined) {
+    writer.string(message.callerDirectoryId);
+    writer.tag(146);
+  }
+  if (message.leaderAddress !== undefined) {
+    writer.string(message.leaderAddress);
+    writer.tag(138);
+  }
+  if (message.wantsVote !== undefined) {
+    writer.bool(message.wantsVote);
+    writer.tag(128);
+  }
+  if (message.bootstrapId !== undefined) {
+    writer.string(message.bootstrapId);
+    writer.tag(122);
+  }
   if (message.lastCommitTerm !== 0) {
     writer.int64(message.lastCommitTerm);
     writer.tag(112);
@@ -404,6 +523,11 @@ export function readIntroduceResponse(reader: ProtoReader): IntroduceResponse {
   let generation: number | undefined;
   let processId: string = '';
   let lastCommitTerm: number = 0;
+  let bootstrapId: string | undefined;
+  let wantsVote: boolean | undefined;
+  let leaderAddress: string | undefined;
+  let callerDirectoryId: string | undefined;
+  let closedBecause: string | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -469,11 +593,26 @@ export function readIntroduceResponse(reader: ProtoReader): IntroduceResponse {
       case 112:
         lastCommitTerm = reader.int64();
         break;
+      case 122:
+        bootstrapId = reader.string();
+        break;
+      case 128:
+        wantsVote = reader.bool();
+        break;
+      case 138:
+        leaderAddress = reader.string();
+        break;
+      case 146:
+        callerDirectoryId = reader.string();
+        break;
+      case 154:
+        closedBecause = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, nodeId, standing, voters, members, settled, commit, leaderId, onlyBroker, metadataLevelMax, commitTerm, generation, processId, lastCommitTerm };
+  return { clusterId, nodeId, standing, voters, members, settled, commit, leaderId, onlyBroker, metadataLevelMax, commitTerm, generation, processId, lastCommitTerm, bootstrapId, wantsVote, leaderAddress, callerDirectoryId, closedBecause };
 }
 
 /** The methods of the service ottla.peer.v1.Introduction. */

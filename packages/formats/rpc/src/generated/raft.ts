@@ -108,6 +108,14 @@ export interface RaftHello {
   readonly to: number;
   /** The address of the sender's peer port, host:port. */
   readonly address: string;
+  /** The id of the bootstrap of the sender's cluster. Missing below feature level 13, and before the sender has received it. */
+  readonly bootstrapId?: string | undefined;
+  /** The id of the sender's data directory. Its votes and acknowledgements count only if the membership has no other id for it. */
+  readonly directoryId?: string | undefined;
+  /** When that directory was created, in milliseconds since 1970. Missing if a restore or an earlier version has created it. */
+  readonly directoryCreatedAtMs?: number | undefined;
+  /** The sender has the receiver's address from its settings or from an earlier hello, and not from its membership. */
+  readonly isGuess?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link RaftHello}. */
@@ -117,6 +125,22 @@ export const RaftHello: MessageCodec<RaftHello> = {
 };
 
 export function writeRaftHello(writer: ProtoWriter, message: RaftHello): void {
+  if (message.isGuess !== undefined) {
+    writer.bool(message.isGuess);
+    writer.tag(64);
+  }
+  if (message.directoryCreatedAtMs !== undefined) {
+    writer.int64(message.directoryCreatedAtMs);
+    writer.tag(56);
+  }
+  if (message.directoryId !== undefined) {
+    writer.string(message.directoryId);
+    writer.tag(50);
+  }
+  if (message.bootstrapId !== undefined) {
+    writer.string(message.bootstrapId);
+    writer.tag(42);
+  }
   if (message.address !== '') {
     writer.string(message.address);
     writer.tag(34);
@@ -140,6 +164,10 @@ export function readRaftHello(reader: ProtoReader): RaftHello {
   let from: number = 0;
   let to: number = 0;
   let address: string = '';
+  let bootstrapId: string | undefined;
+  let directoryId: string | undefined;
+  let directoryCreatedAtMs: number | undefined;
+  let isGuess: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -155,11 +183,23 @@ export function readRaftHello(reader: ProtoReader): RaftHello {
       case 34:
         address = reader.string();
         break;
+      case 42:
+        bootstrapId = reader.string();
+        break;
+      case 50:
+        directoryId = reader.string();
+        break;
+      case 56:
+        directoryCreatedAtMs = reader.int64();
+        break;
+      case 64:
+        isGuess = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { clusterId, from, to, address };
+  return { clusterId, from, to, address, bootstrapId, directoryId, directoryCreatedAtMs, isGuess };
 }
 
 /** The message RaftMessage. */
@@ -652,6 +692,8 @@ export interface RaftMembership {
   readonly outgoing: readonly number[];
   readonly learners: readonly number[];
   readonly labels: readonly RaftLabel[];
+  /** The ids of the voters' data directories. From feature level 13 on. */
+  readonly directories: readonly RaftLabel[];
 }
 
 /** Encodes and decodes {@link RaftMembership}. */
@@ -661,6 +703,12 @@ export const RaftMembership: MessageCodec<RaftMembership> = {
 };
 
 export function writeRaftMembership(writer: ProtoWriter, message: RaftMembership): void {
+  for (let index = message.directories.length - 1; index >= 0; index -= 1) {
+    const mark5 = writer.written;
+    writeRaftLabel(writer, message.directories[index] as RaftLabel);
+    writer.lengthSince(mark5);
+    writer.tag(42);
+  }
   for (let index = message.labels.length - 1; index >= 0; index -= 1) {
     const mark4 = writer.written;
     writeRaftLabel(writer, message.labels[index] as RaftLabel);
@@ -695,6 +743,7 @@ export function readRaftMembership(reader: ProtoReader): RaftMembership {
   const outgoing: number[] = [];
   const learners: number[] = [];
   const labels: RaftLabel[] = [];
+  const directories: RaftLabel[] = [];
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -744,14 +793,21 @@ export function readRaftMembership(reader: ProtoReader): RaftMembership {
         reader.leave(outer);
         break;
       }
+      case 42: {
+        const outer = reader.enter();
+        reader.element();
+        directories.push(readRaftLabel(reader));
+        reader.leave(outer);
+        break;
+      }
       default:
         reader.skip(tag);
     }
   }
-  return { voters, outgoing, learners, labels };
+  return { voters, outgoing, learners, labels, directories };
 }
 
-/** The address of a member's peer port, host:port. */
+/** The address of a member's peer port (host:port), or the id of its data directory. */
 export interface RaftLabel {
   readonly nodeId: number;
   readonly label: string;

@@ -15,11 +15,14 @@ import {
   introductionBytesMax,
 } from '../limits.ts';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
+import { isSameCluster } from '../probes/same-cluster.ts';
 import type { ChecksumHistory } from './checksum-history.ts';
 import { findOpponent, judge, type OwnView, type PeerView, type Verdict } from './verdict.ts';
 
 interface MetadataComparisonOptions {
   readonly clusterId: string;
+  /** The metadata of a cluster with another bootstrap id differs, but must never overrule that of this node. */
+  readonly bootstrapId?: () => string | undefined;
   readonly platform: Pick<Platform, 'rpc' | 'timers' | 'logger'>;
   readonly log: Pick<ReplicatedLog, 'member' | 'addressOf'>;
   readonly checksums: Pick<ChecksumHistory, 'latest' | 'at'>;
@@ -193,7 +196,7 @@ export class MetadataComparison {
     this.#channels.add(channel);
     try {
       const peer = await channel.unary(introductionService.introduce, {}, call);
-      if (peer.clusterId !== clusterId) return undefined;
+      if (!isSameCluster(peer, { clusterId, bootstrapId: this.#options.bootstrapId?.() })) return undefined;
       if (peer.metadataLevelMax < levelOf('metadataChecksums')) return { ...peer, compared: undefined };
       return {
         ...peer,

@@ -7,7 +7,7 @@
 import { nodesText } from '@ottla/base';
 import { isOfLaterGeneration, type RaftStatus } from '@ottla/raft-core';
 import type { CompareMetadataResponse, IntroduceResponse } from '@ottla/rpc';
-import { isKeptByMajority, isLeftBehindByRestore } from '../probes/removal-check.ts';
+import { isKeptByMajority, isLeftBehindByRestore } from '../probes/removal.ts';
 import type { PositionChecksum } from './checksum-history.ts';
 
 /** This node before it asked. */

@@ -37,6 +37,7 @@ import {
   type PeerTransport,
   type ProposalOutcome,
   QuorumNode,
+  type QuorumNodeOptions,
   RaftStorageError,
   type StateMachine,
   type StorageOpening,
@@ -47,7 +48,7 @@ import { readLegacyLog } from './legacy-log.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
 import type { Leadership, LogFollower, LogSnapshot, ProposalResult, ReplicatedLog } from './replicated-log.ts';
 
-/** Decides when a new store may be bootstrapped. An initial voter waits until all others know its directory id (`Bootstrap`). */
+/** Decides when a new store may be bootstrapped. `IdentityLoop` implements it. */
 export interface BootstrapGate {
   /** Starts the exchange of directory ids. The argument has the initial voters of an existing store, or is undefined. */
   begin(bootstrappedWith: readonly NodeId[] | undefined): void;
@@ -75,6 +76,7 @@ export interface QuorumLogOptions {
   /** `RaftOptions.joinedAt`, read after the gate and `checkStored`. With it, a new store has no initial voters. */
   readonly joinedAt?: () => Place | undefined;
   readonly transport: PeerTransport;
+  readonly directories?: QuorumNodeOptions['directories'];
   readonly raft?: Omit<RaftOptions, 'id' | 'randomness'>;
   readonly tickMs?: number;
 }
@@ -216,6 +218,7 @@ export class QuorumLog implements ReplicatedLog {
         raft: { ...raft, id: storage.owner.nodeId, joinedAt: this.#options.joinedAt?.(), generation },
         opened,
         transport,
+        directories: this.#options.directories,
         stateMachine: this.#stateMachine(),
         ...(tickMs === undefined ? {} : { tickMs }),
         peerChanged: (id, state) => this.#requireFollower().peerChanged(id, state),

@@ -63,7 +63,10 @@ export interface LogFollower {
 }
 
 /** This node as a member of the Raft quorum. */
-export type LogMember = Pick<QuorumNode, 'status' | 'applied' | 'tickMs' | 'changeMembership' | 'transferTo'>;
+export type LogMember = Pick<
+  QuorumNode,
+  'status' | 'applied' | 'tickMs' | 'changeMembership' | 'hasUnrecordedVoters' | 'transferTo'
+>;
 
 export interface ReplicatedLog {
   /** Undefined before the start. */

@@ -42,7 +42,7 @@ import {
   readBackMsMax,
 } from '../limits.ts';
 import type { Leadership } from '../log/replicated-log.ts';
-import type { Removal } from '../probes/removal-check.ts';
+import type { Removal } from '../probes/removal.ts';
 import type { Result } from '../result.ts';
 import { LeaderLink, PingLimit } from './leader-link.ts';
 import { type LeaderRequest, noLeaderResult, wasNotLeader } from './leader-request.ts';

@@ -2,7 +2,13 @@
 import type { RpcRegistration } from '@ottla/base';
 import { metadataLevel } from '@ottla/metadata-core';
 import { isVoter, membersOf, type RaftStatus } from '@ottla/raft-core';
-import { type IntroduceResponse, introductionService, PeerStanding, serveUnary } from '@ottla/rpc';
+import {
+  type IntroduceRequest,
+  type IntroduceResponse,
+  introductionService,
+  PeerStanding,
+  serveUnary,
+} from '@ottla/rpc';
 
 export interface IntroductionServerOptions {
   readonly clusterId: string;
@@ -15,11 +21,16 @@ export interface IntroductionServerOptions {
   readonly onlyBroker?: boolean;
   /** The generation that the node has, or would begin as the leader. Undefined: not known yet. */
   readonly generation?: () => number | undefined;
+  /** Gets each request, and returns more fields of the response. */
+  readonly details?: ((request: IntroduceRequest) => Partial<IntroduceResponse>) | undefined;
 }
 
 /** The service for the peer port. */
 export function introductionServer(options: IntroductionServerOptions): RpcRegistration {
-  return serveUnary(introductionService.introduce, () => introductionOf(options));
+  return serveUnary(introductionService.introduce, (request) => ({
+    ...introductionOf(options),
+    ...options.details?.(request),
+  }));
 }
 
 function introductionOf(options: IntroductionServerOptions): IntroduceResponse {

@@ -41,7 +41,9 @@ async function probe(newMember: NewMember, untilMs: number, options: ProbeOption
 
 async function ask(newMember: NewMember, deadlineMs: number, options: ProbeOptions): Promise<NewMemberVerdict> {
   try {
-    const found = await probePeer(options.rpc, newMember.address, deadlineMs);
+    const { clusterId, leaderId: from, leaderAddress: address } = options.quorum();
+    const invitation = { clusterId, from, to: newMember.id, address };
+    const found = await probePeer(options.rpc, newMember.address, deadlineMs, { invitation });
     return validateNewMember(newMember, found, options.quorum());
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;

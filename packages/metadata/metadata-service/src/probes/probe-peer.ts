@@ -1,19 +1,33 @@
 /** Asks the node at a peer port for its ids and its role in the quorum. */
-import { RpcError, type RpcNetwork } from '@ottla/base';
+import { type RpcChannel, RpcError, type RpcNetwork } from '@ottla/base';
 import { peerPlaceOf } from '@ottla/raft-node';
-import { type IntroduceResponse, introductionService } from '@ottla/rpc';
+import { type IntroduceRequest, type IntroduceResponse, introductionService } from '@ottla/rpc';
 import { introductionBytesMax } from '../limits.ts';
 
-/** Uses a connection of its own. Fails with an `RpcError`. */
-export async function probePeer(rpc: RpcNetwork, address: string, deadlineMs: number): Promise<IntroduceResponse> {
+/** Makes calls on a new connection, so that a broken one does not delay them. Fails with an `RpcError`. */
+export async function withPeer<Result>(
+  rpc: RpcNetwork,
+  address: string,
+  calls: (channel: RpcChannel) => Promise<Result>,
+): Promise<Result> {
   const place = peerPlaceOf(address);
   if (place === undefined) throw new RpcError('invalidArgument', `"${address}" is no address of a peer port`);
   const channel = rpc.channel({ ...place, messageBytesMax: introductionBytesMax });
   try {
-    return await channel.unary(introductionService.introduce, {}, { deadlineMs });
+    return await calls(channel);
   } finally {
     channel.close();
   }
+}
+
+/** Fails with an `RpcError`. */
+export function probePeer(
+  rpc: RpcNetwork,
+  address: string,
+  deadlineMs: number,
+  request: IntroduceRequest = {},
+): Promise<IntroduceResponse> {
+  return withPeer(rpc, address, (channel) => channel.unary(introductionService.introduce, request, { deadlineMs }));
 }
 
 /** The same, but undefined if the node does not respond. */

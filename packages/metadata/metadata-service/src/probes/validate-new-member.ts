@@ -3,6 +3,7 @@ import type { RpcError } from '@ottla/base';
 import { unreachedText } from '@ottla/raft-node';
 import { type IntroduceResponse, PeerStanding } from '@ottla/rpc';
 import { clusterIdCharsShown } from '../limits.ts';
+import { isOtherBootstrap } from './same-cluster.ts';
 
 /** A new member as the operator has named it. */
 export interface NewMember {
@@ -17,6 +18,8 @@ export interface NewMember {
 /** The quorum that adds the new member. */
 export interface ProbingQuorum {
   readonly clusterId: string;
+  readonly bootstrapId: string | undefined;
+  readonly leaderAddress: string;
   /** The voters in the format of the setting `metadata.nodes`. */
   readonly members: string;
   readonly commit: number;
@@ -31,7 +34,7 @@ export type NewMemberVerdict =
 export function validateNewMember(
   { id, address, votes, learns = false }: NewMember,
   found: IntroduceResponse,
-  { clusterId, members, commit, leaderId }: ProbingQuorum,
+  { clusterId, bootstrapId, leaderAddress, members, commit, leaderId }: ProbingQuorum,
 ): NewMemberVerdict {
   const who = `node ${found.nodeId} at ${address}`;
   const itsOwn = found.clusterId !== clusterId;
@@ -42,6 +45,10 @@ export function validateNewMember(
     );
   if (found.nodeId !== id)
     return refused(`the node at ${address} is node ${found.nodeId}, not node ${id}: correct the id or the address`);
+  if (found.standing !== PeerStanding.alone && isOtherBootstrap(found, { bootstrapId }))
+    return refused(
+      `${who} belongs to another cluster with the same id: stop it, move its data directory away, and start it with --join ${leaderAddress}`,
+    );
   if (found.onlyBroker && !learns)
     return refused(
       `${who} has only the role broker, so it receives the metadata without a vote: restart it with --roles metadata,broker to make it a voter`,

@@ -1,5 +1,5 @@
 /**
- * Decides on the leader whether a node that is only a broker may join the quorum as a learner.
+ * Decides on the leader whether a node may join the quorum as a learner.
  *
  * A broker with a new data directory has lost its replicas. So its earlier registration is removed first, and with it the
  * broker leaves all ISRs. It is refused if it was the last member of an ISR: it would lead that partition with an empty log, and
@@ -31,9 +31,8 @@ export async function admitLearner(node: JoiningNode, options: LearnerAdmissionO
   if (member === undefined) return outcome(ErrorCode.NOT_CONTROLLER);
   const refusal = refusalOf(node, member);
   if (refusal !== undefined) return refusal;
-  const freed = node.isNew
-    ? await withoutEarlierBroker(node.id as BrokerId, options)
-    : await withoutDuplicate(node, member, options);
+  const unique = await withoutDuplicate(node, member, options);
+  const freed = succeeded(unique) && node.isNew ? await withoutEarlierBroker(node.id as BrokerId, options) : unique;
   return succeeded(freed) ? await options.addLearner(node) : freed;
 }
 
@@ -50,7 +49,7 @@ function refusalOf({ id, isNew }: JoiningNode, member: LogMember): ProtocolOutco
 
 /** Two addresses can name one process, such as `localhost` and `127.0.0.1`. */
 async function withoutDuplicate(
-  { id, address }: JoiningNode,
+  { id, address, isNew }: JoiningNode,
   member: LogMember,
   { probe }: LearnerAdmissionOptions,
 ): Promise<ProtocolOutcome> {
@@ -59,7 +58,9 @@ async function withoutDuplicate(
   if (running?.nodeId !== id || running.processId === (await probe(address))?.processId) return success;
   return outcome(
     ErrorCode.DUPLICATE_BROKER_REGISTRATION,
-    `Node ${id} already runs at ${known}, so the process at ${address} has a copy of its data directory. Stop one of them.`,
+    isNew
+      ? `Node ${id} already runs at ${known}. Start the node at ${address} again, with an empty data directory and another id.`
+      : `Node ${id} already runs at ${known}, so the process at ${address} has a copy of its data directory. Stop one of them.`,
   );
 }
 

@@ -108,12 +108,14 @@ function addressTaken({ add, remove }: MemberChange, membership: Membership): Pr
 
 function votersAfter(
   { add, remove }: MemberChange,
-  { voters, labels }: Membership,
+  { voters, learners, labels }: Membership,
   [self, own]: readonly [NodeId, string | undefined],
 ): ReadonlyMap<NodeId, string> {
   const after = new Map<NodeId, string>();
   for (const id of voters) {
-    const address = labels.get(id) ?? (id === self ? own : undefined);
+    // The only member may have had another address at its first start, such as 127.0.0.1.
+    const isAlone = voters.length + learners.length === 1;
+    const address = (id === self && (isAlone || !labels.has(id)) ? own : undefined) ?? labels.get(id);
     if (!remove.includes(id)) after.set(id, address ?? '');
   }
   for (const { id, address } of add) after.set(id as NodeId, address);

@@ -164,9 +164,10 @@ export class MemberChanges {
 
   #taking({ clusterId, address }: NonNullable<MemberChangesOptions['peers']>) {
     const status = this.#options.leading()?.status();
-    if (status === undefined) return { clusterId, members: '', commit: 0, leaderId: -1 };
+    const own = { clusterId, bootstrapId: this.#options.image().cluster.bootstrapId, leaderAddress: address };
+    if (status === undefined) return { ...own, members: '', commit: 0, leaderId: -1 };
     return {
-      clusterId,
+      ...own,
       members: votersText(status.membership, status.id, address),
       commit: status.commit,
       leaderId: status.id,

@@ -27,7 +27,9 @@ import type { JoiningNode } from '../probes/learners-server.ts';
 import { tryProbePeer } from '../probes/probe-peer.ts';
 import { describeQuorum, localQuorum } from './describe-quorum.ts';
 import { admitLearner } from './learner-admission.ts';
+import { mistakeOf } from './member-change.ts';
 import { MemberChanges } from './member-changes.ts';
+import { NodeIds } from './node-ids.ts';
 import { VoterReplacer } from './voter-replacer.ts';
 
 export interface OwnQuorumOptions {
@@ -48,6 +50,7 @@ export class OwnQuorum implements QuorumAccess {
   readonly replacer: VoterReplacer | undefined;
   readonly #options: OwnQuorumOptions;
   readonly #changes: MemberChanges;
+  readonly #nodeIds = new NodeIds();
 
   constructor(options: OwnQuorumOptions) {
     this.#options = options;
@@ -69,7 +72,15 @@ export class OwnQuorum implements QuorumAccess {
   }
 
   changeMembers(change: MemberChange): Promise<ProtocolOutcome> {
+    // While `readmit 2` waits for the node, a machine that joins at that address must become node 2.
+    if (mistakeOf(change) === undefined) for (const { id, address } of change.add) this.#nodeIds.reserve(address, id);
     return this.#changes.change(change);
+  }
+
+  /** The id for an empty machine at this address. Undefined unless this node is the leader. */
+  assignNodeId(address: string): number | undefined {
+    const membership = this.#leading()?.status().membership;
+    return membership && this.#nodeIds.assign(address, membership, this.#options.image());
   }
 
   /** Handles the request of a node that is only a broker to join as a learner. */

@@ -1,5 +1,5 @@
 /**
- * Decides which learner gets the vote of a lost voter. Pure.
+ * Decides which learner gets the vote of a lost voter, or a vote that the cluster lacks. Pure.
  *
  * The exchange is one joint change (Raft §6), so a wrong suspicion is harmless, and a leader in a minority commits nothing. The rules
  * here protect the availability: a leader uses a membership as soon as it has appended it, so both majorities must be there.
@@ -49,8 +49,7 @@ export function nextStalls(before: Stalls, { followers, commit }: RaftStatus, el
 export function lostVoter(input: ReplacementInput): NodeId | undefined {
   const { status, tickMs, awayMs, stalls } = input;
   const { membership, followers } = status;
-  if (!status.isMembershipCommitted || isJoint(membership)) return undefined;
-  if (membership.voters.filter((id) => keepsUp(input, id)).length * 2 <= membership.voters.length) return undefined;
+  if (!mayChange(input)) return undefined;
   return followers.find(
     ({ id, ticksSinceContact }) =>
       membership.voters.includes(id) && Math.max(ticksSinceContact * tickMs, stalls.get(id)?.stalledMs ?? 0) >= awayMs,
@@ -66,7 +65,7 @@ export function keepsUp({ status, tickMs, stalls }: ReplacementInput, id: NodeId
   return follower.match > 0 && follower.match + successorLagEntriesMax >= status.commit;
 }
 
-/** `learners` are fresh responses, because only a node itself knows its roles. A successor on a rack with few voters is preferred. */
+/** `learners` are fresh responses, because only a node itself knows its roles. */
 export function planReplacement(
   input: ReplacementInput,
   learners: readonly IntroduceResponse[],
@@ -75,11 +74,7 @@ export function planReplacement(
   if (lost === undefined) return undefined;
   const { membership } = input.status;
   const staying = membership.voters.filter((id) => id !== lost);
-  const rackOf = (id: number): string | undefined => input.image.brokers.get(id as BrokerId)?.rack;
-  const votersBeside = (id: NodeId): number => staying.filter((voter) => rackOf(voter) === rackOf(id)).length;
-  const [successor] = membership.learners
-    .filter((id) => keepsUp(input, id) && learners.some((found) => found.nodeId === id && mayVote(input, found)))
-    .sort((one, other) => votersBeside(one) - votersBeside(other));
+  const [successor] = successorsOf(input, staying, learners);
   if (successor === undefined) return undefined;
   const target = {
     voters: [...staying, successor],
@@ -88,6 +83,43 @@ export function planReplacement(
   assert(new Set(target.voters).size === membership.voters.length, 'a replacement keeps the number of voters');
   assert(target.learners.length === membership.learners.length, 'a replacement removes no member');
   return { lost, successor, target };
+}
+
+/** The voters that are missing for the next size that tolerates one more failure. Two tolerate no more than one, so one voter needs two. */
+export function missingVoters({ membership: { voters } }: RaftStatus): number {
+  return voters.length === 1 ? 2 : 1 - (voters.length % 2);
+}
+
+/** Gives the missing votes to learners that were started with `join`. `learners` are fresh responses. */
+export function planPromotion(
+  input: ReplacementInput,
+  learners: readonly IntroduceResponse[],
+): MembershipTarget | undefined {
+  const { membership } = input.status;
+  const missing = missingVoters(input.status);
+  const willing = learners.filter(({ wantsVote }) => wantsVote);
+  const promoted = successorsOf(input, membership.voters, willing).slice(0, missing);
+  if (missing === 0 || promoted.length < missing || !mayChange(input)) return undefined;
+  return { voters: [...membership.voters, ...promoted], learners: membership.learners };
+}
+
+export function mayChange(input: ReplacementInput): boolean {
+  const { membership, isMembershipCommitted } = input.status;
+  if (!isMembershipCommitted || isJoint(membership)) return false;
+  return membership.voters.filter((id) => keepsUp(input, id)).length * 2 > membership.voters.length;
+}
+
+/** The learners that can get a vote. Those on a rack with few of the `staying` voters come first. */
+function successorsOf(
+  input: ReplacementInput,
+  staying: readonly NodeId[],
+  learners: readonly IntroduceResponse[],
+): readonly NodeId[] {
+  const rackOf = (id: number): string | undefined => input.image.brokers.get(id as BrokerId)?.rack;
+  const votersBeside = (id: NodeId): number => staying.filter((voter) => rackOf(voter) === rackOf(id)).length;
+  return input.status.membership.learners
+    .filter((id) => keepsUp(input, id) && learners.some((found) => found.nodeId === id && mayVote(input, found)))
+    .sort((one, other) => votersBeside(one) - votersBeside(other));
 }
 
 /** A learner that has just lost its disk is no `member` by its own log, although the leader still has its former position. */

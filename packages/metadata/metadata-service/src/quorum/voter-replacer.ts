@@ -1,13 +1,17 @@
-/** The shell of `planReplacement`. It runs while this node leads the metadata. */
+/** The shell of `planReplacement` and `planPromotion`. It runs while this node leads the metadata. */
 import type { Logger, RpcNetwork, Timer, Timers } from '@ottla/base';
-import { type MetadataImage, type NodeDefaults, voterAwayMs } from '@ottla/metadata-core';
+import { hasCapability, type MetadataImage, type NodeDefaults, voterAwayMs } from '@ottla/metadata-core';
+import type { IntroduceResponse } from '@ottla/rpc';
 import { voterCheckMs, voterSearchMsMax } from '../limits.ts';
 import type { LogMember } from '../log/replicated-log.ts';
 import { queryMembers } from '../probes/query-members.ts';
 import {
   keepsUp,
   lostVoter,
+  mayChange,
+  missingVoters,
   nextStalls,
+  planPromotion,
   planReplacement,
   type ReplacementInput,
   type Stalls,
@@ -30,6 +34,8 @@ export class VoterReplacer {
   #logged: number | undefined;
   /** Empty if this node does not lead. */
   #stalls: Stalls = new Map();
+  /** The learners that were last found to be mere brokers. A cluster with one voter and 100 brokers must not probe them every second. */
+  #searched = { learners: '', agoMs: 0 };
 
   constructor(options: VoterReplacerOptions) {
     this.#options = options;
@@ -52,16 +58,15 @@ export class VoterReplacer {
 
   /** Returns the time until the next check. */
   async #check(elapsedMs: number): Promise<number> {
-    const { peers, platform, idleLeader } = this.#options;
+    const { platform, idleLeader } = this.#options;
     const before = this.#observe(elapsedMs);
     const lost = before && lostVoter(before);
     if (before === undefined || lost === undefined) {
       this.#logged = undefined;
+      if (before !== undefined) await this.#completeVoters(before, elapsedMs);
       return voterCheckMs;
     }
-    const { learners, labels } = before.status.membership;
-    const addresses = learners.filter((id) => keepsUp(before, id)).flatMap((id) => labels.get(id) ?? []);
-    const { members } = await queryMembers(peers.rpc, peers.clusterId, addresses);
+    const members = await this.#probe(learnerAddresses(before));
     // The voter may have returned meanwhile. No `await` lies between this state and the proposal.
     const input = this.#observe(0);
     if (input === undefined || lostVoter(input) !== lost) return voterCheckMs;
@@ -79,11 +84,38 @@ export class VoterReplacer {
     return voterCheckMs;
   }
 
+  /** Records the directories of the voters, and promotes learners if voters are missing. */
+  async #completeVoters(before: ReplacementInput, elapsedMs: number): Promise<void> {
+    const { platform, idleLeader } = this.#options;
+    if (!hasCapability(before.image, 'bootstrapIds') || !mayChange(before)) return;
+    if (idleLeader()?.hasUnrecordedVoters) {
+      await idleLeader()?.changeMembership(before.status.membership);
+      return;
+    }
+    const addresses = learnerAddresses(before);
+    const missing = missingVoters(before.status);
+    this.#searched.agoMs += elapsedMs;
+    if (missing === 0 || addresses.length < missing) return;
+    if (this.#searched.learners === addresses.join() && this.#searched.agoMs < voterSearchMsMax) return;
+    const learners = await this.#probe(addresses);
+    if (learners.filter(({ onlyBroker }) => onlyBroker).length > addresses.length - missing)
+      this.#searched = { learners: addresses.join(), agoMs: 0 };
+    const input = this.#observe(0);
+    const target = input && planPromotion(input, learners);
+    if (target !== undefined && (await idleLeader()?.changeMembership(target))?.kind === 'committed')
+      platform.logger.info('metadata.voters_added', { voters: target.voters });
+  }
+
+  #probe(addresses: readonly string[]): Promise<readonly IntroduceResponse[]> {
+    const { rpc, clusterId } = this.#options.peers;
+    return queryMembers(rpc, clusterId, addresses);
+  }
+
   #observe(elapsedMs: number): ReplacementInput | undefined {
     const image = this.#options.image();
     const member = this.#options.idleLeader();
-    const awayMs = voterAwayMs(image, this.#options.node);
-    if (this.#timer === undefined || member === undefined || awayMs === undefined) return undefined;
+    const awayMs = voterAwayMs(image, this.#options.node) ?? Infinity;
+    if (this.#timer === undefined || member === undefined) return undefined;
     const status = member.status();
     this.#stalls = nextStalls(this.#stalls, status, elapsedMs);
     return { status, tickMs: member.tickMs, awayMs, image, stalls: this.#stalls };
@@ -98,4 +130,9 @@ export class VoterReplacer {
       hint: `start node ${lost} or check its disk, or start a new node with --metadata-standby true`,
     });
   }
+}
+
+function learnerAddresses(input: ReplacementInput): readonly string[] {
+  const { learners, labels } = input.status.membership;
+  return learners.filter((id) => keepsUp(input, id)).flatMap((id) => labels.get(id) ?? []);
 }

@@ -111,7 +111,7 @@ export class GenerationKeeper {
     if (status === undefined || log.leadership().kind === 'leader') return false;
     const voters = membersOf(status.membership).filter((id) => isVoter(status.membership, id));
     const others = voters.filter((id) => id !== status.id);
-    const { members } = await queryMembers(
+    const members = await queryMembers(
       rpc,
       clusterId,
       others.flatMap((id) => log.addressOf(id) ?? []),

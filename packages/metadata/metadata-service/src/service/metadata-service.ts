@@ -40,7 +40,7 @@ import { forwardServer } from '../peers/forward-server.ts';
 import { Forwarder } from '../peers/forwarder.ts';
 import { isBalancerCommand, isQuorumCommand, type LeaderCommand } from '../peers/wire/leader-command.ts';
 import { introductionServer } from '../probes/introduction-server.ts';
-import { learnersServer } from '../probes/learners-server.ts';
+import { learnersServer, nodeIdServer } from '../probes/learners-server.ts';
 import { ForwardedQuorum, runQuorumCommand } from '../quorum/forwarded-quorum.ts';
 import { OwnQuorum } from '../quorum/own-quorum.ts';
 import type { Result } from '../result.ts';
@@ -163,6 +163,7 @@ export class MetadataService implements MetadataAccess {
             this.#makeListener(peers, runAsLeader),
             this.#probeServer(peers),
             learnersServer({ clusterId: peers.clusterId, join: (joining) => forwarded.admit(joining) }),
+            nodeIdServer(peers.clusterId, (address) => own.assignNodeId(address)),
           ];
   }
 
@@ -299,10 +300,10 @@ export class MetadataService implements MetadataAccess {
     });
   }
 
-  #probeServer({ clusterId, processId, onlyBroker = false }: MetadataPeers): RpcRegistration {
+  #probeServer({ clusterId, processId, onlyBroker = false, details }: MetadataPeers): RpcRegistration {
     const { log, node } = this.#options;
     const [status, generation] = [() => log.member?.status(), () => this.#generations.wanted];
-    return introductionServer({ clusterId, nodeId: node.brokerId, processId, status, onlyBroker, generation });
+    return introductionServer({ clusterId, nodeId: node.brokerId, processId, status, onlyBroker, generation, details });
   }
 
   async #unregister(brokerId: BrokerId): Promise<ProtocolOutcome> {

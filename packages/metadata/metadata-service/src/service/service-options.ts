@@ -1,7 +1,8 @@
 import type { Platform, RpcNetwork } from '@ottla/base';
 import type { BalancerPlanner, MetadataPlanner, NodeDefaults } from '@ottla/metadata-core';
 import type { ReplicatedLog } from '../log/replicated-log.ts';
-import type { Removal } from '../probes/removal-check.ts';
+import type { IntroductionServerOptions } from '../probes/introduction-server.ts';
+import type { Removal } from '../probes/removal.ts';
 
 export interface MetadataServiceOptions {
   readonly log: ReplicatedLog;
@@ -37,4 +38,5 @@ export interface MetadataPeers {
   readonly removal?: () => Removal | undefined;
   /** Whether this node has only the role `broker`, so that it stays a learner. Default: false. */
   readonly onlyBroker?: boolean;
+  readonly details?: IntroductionServerOptions['details'];
 }

@@ -1,5 +1,5 @@
 /** A node that is only a broker: its peer port opens first, because the leader probes it before it creates its log. */
-import type { Platform, RpcRegistration } from '@ottla/base';
+import type { RpcRegistration } from '@ottla/base';
 import {
   openPeerListener,
   type PeerListener,
@@ -7,7 +7,9 @@ import {
   type PeerTransport,
   type RpcPeerTransport,
 } from '@ottla/raft-node';
-import { type BootstrapGate, QuorumJoin, type QuorumJoinOptions, WipedDiskCheck } from '../../src/index.ts';
+import { expect } from 'vitest';
+import type { BootstrapGate, IdentityLoopOptions, NodeFacts } from '../../src/index.ts';
+import { identityLoopOf } from '../identity/node-facts.ts';
 
 export interface JoiningNode {
   readonly gate: BootstrapGate;
@@ -16,27 +18,22 @@ export interface JoiningNode {
   listen(options: Omit<PeerListenerOptions, 'registrations'>, own: readonly RpcRegistration[]): Promise<void>;
 }
 
-export function joiningNode(
-  options: QuorumJoinOptions & { readonly platform: Pick<Platform, 'randomness'> },
-): JoiningNode {
-  const join = new QuorumJoin(options);
-  const check = new WipedDiskCheck({ ...options, join: (members) => join.join(members, true) });
+export function joiningNode(node: NodeFacts, options: Pick<IdentityLoopOptions, 'platform' | 'member'>): JoiningNode {
+  const loop = identityLoopOf(node, options);
   let listener: PeerListener | undefined;
   return {
-    gate: {
-      begin: () => join.begin(),
-      permitted: async () => {
-        await check.permitted();
-      },
-      close: () => check.close(),
-    },
+    gate: loop,
     around: (transport) => ({
-      start: (receiver) => transport.start(receiver),
+      start: (receiver) => {
+        loop.noteStarted();
+        loop.watch({ removed: () => undefined, refused: ({ message }) => expect.fail(message) });
+        return transport.start(receiver);
+      },
       send: (messages) => transport.send(messages),
       addressOf: (id) => transport.addressOf(id),
       retain: (membership) => transport.retain(membership),
       close: async () => {
-        join.stop();
+        loop.close();
         await transport.close();
         await listener?.close();
       },

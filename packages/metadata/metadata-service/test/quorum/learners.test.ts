@@ -167,7 +167,9 @@ test('a second process with the id of a running broker does not join', async () 
   const refused = await admit(cluster, leader, { id: 4, address: 'n7:9094', isNew: true });
 
   expect(refused.code).toBe(ErrorCode.DUPLICATE_BROKER_REGISTRATION);
-  expect(refused.message).toContain(`open session ${session}`);
+  expect(refused.message).toContain('Node 4 already runs at n4:9094');
+  const atSameAddress = await admit(cluster, leader, { id: 4, address: 'n4:9094', isNew: true });
+  expect(atSameAddress.message).toContain(`open session ${session}`);
   expect(cluster.service(leader).image().brokers.size).toBe(1);
 });
 

@@ -1,27 +1,12 @@
 /** A removed node detects its removal, also if it was down at that time, and does not disrupt the cluster. */
-import { silentLogger } from '@ottla/base';
 import type { NodeId, RaftStatus } from '@ottla/raft-core';
 import { type IntroduceResponse, PeerStanding } from '@ottla/rpc';
 import { expect, test } from 'vitest';
-import { type Removal, RemovalCheck } from '../../src/index.ts';
-import { isKeptByMajority, provesRemoval } from '../../src/probes/removal-check.ts';
+import { isKeptByMajority, provesRemoval } from '../../src/probes/removal.ts';
 import { create, ServiceCluster } from './service-cluster.ts';
+import { watched } from './watched-member.ts';
 
 const initialVoters = [1, 2, 3, 4];
-
-/** The state that node 4 detects from now on. */
-function watched(cluster: ServiceCluster): { readonly removalCheck: RemovalCheck; readonly reported: Removal[] } {
-  const reported: Removal[] = [];
-  const removalCheck = new RemovalCheck({
-    clusterId: 'cluster-a',
-    platform: { timers: cluster.time.timers, rpc: cluster.wires.of('n4'), logger: silentLogger },
-    member: () => cluster.member(4).log?.member,
-    hints: new Map(),
-    removed: (removal) => reported.push(removal),
-  });
-  removalCheck.begin();
-  return { removalCheck, reported };
-}
 
 async function without4(): Promise<{ cluster: ServiceCluster; leader: number }> {
   // Node 4 has a long election timeout, so that it does not become the leader.
@@ -34,15 +19,15 @@ const remove4 = (cluster: ServiceCluster, leader: number) =>
 
 test('a running member detects its removal within a second', async () => {
   const { cluster, leader } = await without4();
-  const { removalCheck } = watched(cluster);
+  const { loop } = watched(cluster);
   await cluster.time.advance(3_000);
-  const before = removalCheck.removal;
+  const before = loop.removal;
   await remove4(cluster, leader);
   await cluster.time.advance(1_000);
 
   expect(before).toBeUndefined();
-  expect(removalCheck.removal).toEqual({ members: [1, 2, 3] });
-  removalCheck.stop();
+  expect(loop.removal).toEqual({ members: [1, 2, 3] });
+  loop.close();
 });
 
 test('a member that was down during its removal learns it from the others, and the leader remains', async () => {
@@ -52,20 +37,20 @@ test('a member that was down during its removal learns it from the others, and t
   await cluster.submit(leader, create('t'));
   const { term } = cluster.service(leader).quorum.local();
   await cluster.start(4);
-  const { removalCheck, reported } = watched(cluster);
+  const { loop, reported } = watched(cluster);
   await cluster.time.advance(5_000);
   const itself = cluster.log(4).node.status().membership.voters;
 
   expect(itself).toEqual(initialVoters);
   expect(reported).toEqual([{ members: [1, 2, 3] }]);
-  expect(removalCheck.removal).toEqual({ members: [1, 2, 3] });
+  expect(loop.removal).toEqual({ members: [1, 2, 3] });
   expect(cluster.service(leader).quorum.local()).toMatchObject({ role: 'leader', term });
-  removalCheck.stop();
+  loop.close();
 });
 
 test('a node that is partitioned, or whose cluster has no leader, does not conclude that it was removed', async () => {
   const { cluster, leader } = await without4();
-  const { removalCheck, reported } = watched(cluster);
+  const { loop, reported } = watched(cluster);
   cluster.isolate(4);
   await cluster.time.advance(5_000);
   cluster.heal();
@@ -73,18 +58,18 @@ test('a node that is partitioned, or whose cluster has no leader, does not concl
   await cluster.time.advance(10_000);
 
   expect(cluster.service(4).quorum.local().leaderId).toBe(-1);
-  expect([removalCheck.removal, reported]).toEqual([undefined, []]);
-  removalCheck.stop();
+  expect([loop.removal, reported]).toEqual([undefined, []]);
+  loop.close();
 });
 
 test('a node that was never a member was not removed', async () => {
   const cluster = await ServiceCluster.started({ initialVoters: [1, 2, 3] });
   await cluster.start(4);
-  const { removalCheck } = watched(cluster);
+  const { loop } = watched(cluster);
   await cluster.time.advance(5_000);
 
-  expect(removalCheck.removal).toBeUndefined();
-  removalCheck.stop();
+  expect(loop.removal).toBeUndefined();
+  loop.close();
 });
 
 test('the response of a node that may lag behind, or belongs to another cluster, does not count', () => {

@@ -1,9 +1,10 @@
 /** A node that is removed from the quorum while it runs: its broker is fenced, and it forwards nothing. */
-import { type BrokerId, ErrorCode, silentLogger } from '@ottla/base';
+import { type BrokerId, ErrorCode } from '@ottla/base';
 import type { SessionId } from '@ottla/metadata-core';
 import { expect, test } from 'vitest';
-import { type Removal, RemovalCheck } from '../../src/index.ts';
+import type { IdentityLoop, Removal } from '../../src/index.ts';
 import { create, register, ServiceCluster } from './service-cluster.ts';
+import { watched } from './watched-member.ts';
 
 const initialVoters = [1, 2, 3, 4];
 const rest = [1, 2, 3];
@@ -97,23 +98,16 @@ test('a new member becomes a broker as soon as it is a member, and remains one w
 });
 
 /** Node 4 checks periodically whether it is still a member. */
-function looking({ cluster, known }: Awaited<ReturnType<typeof begun>>): RemovalCheck {
-  const removalCheck = new RemovalCheck({
-    clusterId: 'cluster-a',
-    platform: { timers: cluster.time.timers, rpc: cluster.wires.of('n4'), logger: silentLogger },
-    member: () => cluster.member(4).log?.member,
-    hints: new Map(),
-    removed: () => undefined,
-  });
-  known.removal = () => removalCheck.removal;
-  removalCheck.begin();
-  return removalCheck;
+function looking({ cluster, known }: Awaited<ReturnType<typeof begun>>): IdentityLoop {
+  const { loop } = watched(cluster);
+  known.removal = () => loop.removal;
+  return loop;
 }
 
 test('a removed node refuses commands immediately, with a sentence that names the other nodes', async () => {
   const all = await begun();
   const { cluster, leader } = all;
-  const removalCheck = looking(all);
+  const loop = looking(all);
   await change(cluster, leader, [4]);
   await cluster.time.advance(1_000);
   const beganMs = cluster.time.elapsedMs;
@@ -129,13 +123,13 @@ test('a removed node refuses commands immediately, with a sentence that names th
   expect(command).toEqual({ kind: 'refused', outcome: refusal });
   expect([description, again]).toEqual([refusal, refusal]);
   expect([isCaughtUp, sign]).toEqual([false, 'notLeader']);
-  removalCheck.stop();
+  loop.close();
 });
 
 test('commands that wait when a node is removed are refused as soon as the node knows it', async () => {
   const all = await begun();
   const { cluster, leader } = all;
-  const removalCheck = looking(all);
+  const loop = looking(all);
   const removed = cluster.service(leader).quorum.changeMembers({ add: [], remove: [4] });
   const ends: string[] = [];
   let isOver = false;
@@ -158,5 +152,5 @@ test('commands that wait when a node is removed are refused as soon as the node 
     ),
   ).toEqual([]);
   expect(ends.at(-1)).toMatch(/was removed/);
-  removalCheck.stop();
+  loop.close();
 });

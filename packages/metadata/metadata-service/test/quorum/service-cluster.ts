@@ -11,6 +11,7 @@ import { RpcPeerTransport, withOwnListener } from '@ottla/raft-node';
 import { createMemoryRpc } from '@ottla/rpc';
 import { createSeededRandomness, LossyRpc, VirtualKeyValueStores, VirtualTime } from '@ottla/testing';
 import { MetadataService, QuorumLog, type Removal } from '../../src/index.ts';
+import { nodeFacts } from '../identity/node-facts.ts';
 import { joiningNode } from './joining-node.ts';
 
 interface Member {
@@ -132,13 +133,9 @@ export class ServiceCluster {
     const listener = { rpc: peerPort, listen: { host: hostOf(id), port: 9094 } };
     const onlyBroker = onlyBrokers.includes(id);
     const joining = onlyBroker
-      ? joiningNode({
-          clusterId,
-          nodeId: id,
-          address,
+      ? joiningNode(nodeFacts(id, { joinsAs: 'broker', hints: [...labels.values()] }), {
           platform,
           member: () => log.member,
-          addresses: [...labels.values()],
         })
       : undefined;
     const transport = new RpcPeerTransport({

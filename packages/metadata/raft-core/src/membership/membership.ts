@@ -12,8 +12,13 @@ export interface Membership {
   /** The old voters in a joint membership, otherwise empty. One of them may be a learner of the new membership. */
   readonly outgoing: readonly NodeId[];
   readonly learners: readonly NodeId[];
-  /** Data of the caller about members (address, directory id). Raft does not interpret it. */
+  /** The addresses of the members. Raft does not interpret them. */
   readonly labels: ReadonlyMap<NodeId, string>;
+  /**
+   * The id of each voter's data directory, as in KIP-853; missing if none is known. INV-RAFT-MEM-2: it does not change while the node
+   * votes. A learner has none, so it may return with an empty disk.
+   */
+  readonly directories?: ReadonlyMap<NodeId, string>;
 }
 
 /** The requested membership. */
@@ -22,6 +27,8 @@ export interface MembershipTarget {
   readonly learners: readonly NodeId[];
   /** New or other labels; members keep those that they have. */
   readonly labels?: ReadonlyMap<NodeId, string>;
+  /** For the voters that have none yet. */
+  readonly directories?: ReadonlyMap<NodeId, string>;
 }
 
 /** The membership of a node that has not joined a cluster. */
@@ -29,18 +36,22 @@ export const emptyMembership: Membership = { voters: [], outgoing: [], learners:
 
 /**
  * Creates a membership that is not joint. Order and repetition in the target do not matter. A node that is listed as
- * voter and as learner becomes a voter. `known` are the existing labels.
+ * voter and as learner becomes a voter. Members keep their labels and directories of `known`.
  */
-export function membershipOf(target: MembershipTarget, known: Membership['labels'] = new Map()): Membership {
+export function membershipOf(target: MembershipTarget, known: Membership = emptyMembership): Membership {
   const voters = sorted(target.voters);
   const learners = sorted(target.learners.filter((id) => !voters.includes(id)));
-  return withOwnLabels({ voters, outgoing: [], learners, labels: new Map([...known, ...(target.labels ?? [])]) });
+  const labels = new Map([...known.labels, ...(target.labels ?? [])]);
+  const directories = new Map([...(target.directories ?? []), ...(known.directories ?? [])]);
+  return withOwnLabels({ voters, outgoing: [], learners, labels, directories });
 }
 
 /** The first step of a change: a joint membership if the voters differ, otherwise the new one. */
 export function towards(from: Membership, to: Membership): Membership {
   if (sameMembers(from.voters, to.voters)) return to;
-  return withOwnLabels({ ...to, outgoing: from.voters, labels: new Map([...from.labels, ...to.labels]) });
+  const labels = new Map([...from.labels, ...to.labels]);
+  const directories = new Map([...(to.directories ?? []), ...(from.directories ?? [])]);
+  return withOwnLabels({ ...to, outgoing: from.voters, labels, directories });
 }
 
 /** The final membership after a joint one. */
@@ -77,14 +88,20 @@ function sameMembers(one: readonly NodeId[], other: readonly NodeId[]): boolean 
   return one.length === other.length && one.every((id, place) => id === other[place]);
 }
 
-/** Keeps only the labels of members, in the order of their ids. */
-function withOwnLabels(membership: Membership): Membership {
-  const labels = new Map<NodeId, string>();
-  for (const id of membersOf(membership)) {
-    const label = membership.labels.get(id);
-    if (label !== undefined) labels.set(id, label);
+/** Keeps only the labels of members and the directories of voters, in the order of their ids. */
+function withOwnLabels({ directories: known, ...membership }: Membership): Membership {
+  const labels = valuesOf(membersOf(membership), membership.labels);
+  const directories = valuesOf(sorted([...membership.voters, ...membership.outgoing]), known);
+  return { ...membership, labels, ...(directories.size > 0 && { directories }) };
+}
+
+function valuesOf(ids: readonly NodeId[], all: ReadonlyMap<NodeId, string> | undefined): ReadonlyMap<NodeId, string> {
+  const values = new Map<NodeId, string>();
+  for (const id of ids) {
+    const value = all?.get(id);
+    if (value !== undefined) values.set(id, value);
   }
-  return { ...membership, labels };
+  return values;
 }
 
 function sorted(ids: readonly NodeId[]): readonly NodeId[] {

@@ -14,7 +14,7 @@ import {
 import type { LogIndex, NodeId } from '../ids.ts';
 import { plus } from '../ids.ts';
 import type { Snapshot } from '../log/snapshot.ts';
-import type { MembershipTarget } from '../membership/membership.ts';
+import type { Membership, MembershipTarget } from '../membership/membership.ts';
 import type { Message } from '../messages/message.ts';
 import { beginRead, type ReadResult } from '../reading/read.ts';
 import { advanceCommit } from '../replication/commit.ts';
@@ -135,6 +135,11 @@ export class RaftNode {
    */
   snapshotSaved(snapshot: Snapshot): LogIndex | undefined {
     return snapshotSaved(this.#raft, snapshot);
+  }
+
+  /** The latest membership in the log. Cheaper than `status`. */
+  get membership(): Membership {
+    return this.#raft.memberships.current;
   }
 
   status(): RaftStatus {

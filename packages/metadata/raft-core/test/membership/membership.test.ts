@@ -29,10 +29,19 @@ it('a configuration is joint only during a change of the voters', () => {
 
 it('members keep their labels, and outgoing voters have one until they are removed', () => {
   const from = membershipOf({ ...target([1, 2]), labels: new Map([...label(1, 'one'), ...label(2, 'two')]) });
-  const joint = towards(from, membershipOf({ ...target([1, 3]), labels: label(3, 'three') }, from.labels));
+  const joint = towards(from, membershipOf({ ...target([1, 3]), labels: label(3, 'three') }, from));
 
   expect([...joint.labels.values()]).toEqual(['one', 'two', 'three']);
   expect([...withoutOutgoing(joint).labels.values()]).toEqual(['one', 'three']);
+});
+
+it('INV-RAFT-MEM-2: a voter keeps its directory until it has lost its vote, and a learner has none', () => {
+  const directories = (name: string) => new Map([1, 2, 3].map((id) => [nodeId(id), `${name} ${id}`]));
+  const from = membershipOf({ ...target([1, 2], [3]), directories: directories('old') });
+  const joint = towards(from, membershipOf({ ...target([1, 3], [2]), directories: directories('new') }, from));
+
+  expect([...joint.directories!.values()]).toEqual(['old 1', 'old 2', 'new 3']);
+  expect([...withoutOutgoing(joint).directories!.values()]).toEqual(['old 1', 'new 3']);
 });
 
 it('there must be a voter, and limits apply', () => {

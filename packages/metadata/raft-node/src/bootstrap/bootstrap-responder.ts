@@ -8,7 +8,6 @@ import { type Logger, messageOf, RpcError, type RpcRegistration, SerialQueue } f
 import type { NodeId } from '@ottla/raft-core';
 import { foundingService, type MeetRequest, type MeetResponse, MeetVerdict, serveUnary } from '@ottla/rpc';
 import { bootstrapRequestsWaitingMax, directoryIdCharsMax, initialVotersMax, peerAddressCharsMax } from '../limits.ts';
-import { hasLogText } from './bootstrap-error.ts';
 import { type InitialVoter, initialVotersText } from './initial-voter.ts';
 import type { KnownDirectories } from './known-directories.ts';
 
@@ -87,12 +86,20 @@ export class BootstrapResponder {
     ];
     const verdict = MeetVerdict.otherFounders;
     if (theirs !== ours)
-      return { verdict, reason: `node ${id} was started with the initial voters ${ours}, not with ${theirs}` };
+      return {
+        verdict,
+        reason: `node ${id} was started with the initial voters ${ours || '(none)'}, not with ${theirs}`,
+      };
     const others = this.#bootstrappedWith;
     if (typeof others === 'string' || others.join() === initialVoters.map((voter) => voter.id).join()) return undefined;
     if (others.length === 0 && initialVoters.some((voter) => voter.id === id))
       return { verdict: MeetVerdict.otherDirectory, reason: `node ${id} has joined this cluster after its bootstrap` };
-    return { verdict, reason: `node ${id} ${hasLogText}, which was bootstrapped ${withWhom(others, id)}` };
+    // Versions up to 0.7.0 choose their advice by the words "has a log already".
+    return {
+      verdict,
+      hasOtherLog: true,
+      reason: `node ${id} has a log already, which was bootstrapped ${withWhom(others, id)}`,
+    };
   }
 
   #noMemory(): MeetResponse | undefined {

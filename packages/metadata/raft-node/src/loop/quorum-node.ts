@@ -11,6 +11,7 @@
 import { assert, type Platform, type Timer } from '@ottla/base';
 import {
   type LogIndex,
+  type Membership,
   type MembershipTarget,
   type NodeId,
   type ProposeResult,
@@ -38,6 +39,7 @@ import {
 } from './open-requests.ts';
 import { QuorumCounts } from './quorum-counts.ts';
 import type { StateMachine } from './state-machine.ts';
+import { VoterDirectories, type VoterDirectoriesOptions } from './voter-directories.ts';
 
 export interface QuorumNodeOptions {
   readonly platform: Pick<Platform, 'timers' | 'randomness' | 'logger'>;
@@ -47,6 +49,8 @@ export interface QuorumNodeOptions {
   readonly transport: PeerTransport;
   readonly stateMachine: StateMachine;
   readonly tickMs?: number;
+  /** Default: no directory is recorded. */
+  readonly directories?: VoterDirectoriesOptions | undefined;
   /** The connection to another node was opened or lost, or its process has ended. */
   readonly peerChanged?: (id: NodeId, state: PeerState) => void;
   /**
@@ -63,6 +67,7 @@ export class QuorumNode {
   readonly #reads = new OpenReads();
   readonly #applier: Applier;
   readonly #chunks: ChunkSender;
+  readonly #directories: VoterDirectories;
   /** Counters for metrics, since the start. */
   readonly counts: QuorumCounts;
   #phase: 'created' | 'running' | 'failed' | 'stopped' = 'created';
@@ -76,6 +81,7 @@ export class QuorumNode {
     const { platform, raft, opened, stateMachine } = options;
     this.#options = options;
     this.#storage = opened.storage;
+    this.#directories = new VoterDirectories(raft.id, options.directories ?? { own: '', mayRecord: () => false });
     this.counts = new QuorumCounts(raft.id, {
       term: opened.stored.hardState.term,
       snapshot: opened.stored.snapshot.index,
@@ -107,6 +113,11 @@ export class QuorumNode {
     return this.#applier.applied;
   }
 
+  /** The latest membership in the log. */
+  get membership(): Membership {
+    return this.#node.membership;
+  }
+
   /** The length of a tick. `status` has times in ticks. */
   get tickMs(): number {
     return this.#options.tickMs ?? tickMsDefault;
@@ -121,13 +132,17 @@ export class QuorumNode {
     assert(this.#phase === 'created', 'a node is started once');
     this.#phase = 'running';
     await this.#options.transport.start({
-      received: (messages) => this.#input(() => messages.forEach((message) => this.#node.step(message))),
+      received: (messages, directoryId) =>
+        this.#input(() => {
+          for (const message of messages)
+            if (this.#directories.accepts(message, directoryId, this.#node.membership)) this.#node.step(message);
+        }),
       unreachable: (id) => {
         this.counts.dropped(id);
         this.#input(() => this.#node.unreachable(id));
       },
       peerChanged: (id, state) => this.#peerChanged(id, state),
-      addressOf: (id) => this.#node.status().membership.labels.get(id),
+      addressOf: (id) => this.#node.membership.labels.get(id),
     });
     if (!this.#isRunning) {
       await this.#options.transport.close();
@@ -153,7 +168,14 @@ export class QuorumNode {
 
   /** As leader: begins a membership change. `committed` refers to its first entry. Never rejects. */
   changeMembership(target: MembershipTarget): Promise<ProposalOutcome> {
-    return outcomeOf(this.#begin(() => this.#node.changeMembership(target)));
+    const directories = this.#directories.recordable;
+    return outcomeOf(this.#begin(() => this.#node.changeMembership({ ...target, directories })));
+  }
+
+  /** Whether the next membership change would record the directory of a current voter, as after a bootstrap or an upgrade. */
+  get hasUnrecordedVoters(): boolean {
+    const { voters, directories } = this.#node.membership;
+    return voters.length > 1 && voters.some((id) => !directories?.has(id) && this.#directories.recordable.has(id));
   }
 
   /** Resolves when all entries that were acknowledged before the call are applied on this node. Never rejects. */

@@ -87,6 +87,10 @@ export class FieldReader {
     return this.#isWell && this.#at === this.#bytes.byteLength;
   }
 
+  get hasMore(): boolean {
+    return this.#at < this.#bytes.byteLength;
+  }
+
   byte(): number {
     return this.#has(1) ? (this.#bytes[this.#at++] ?? 0) : 0;
   }

@@ -118,22 +118,29 @@ function readEntry(reader: FieldReader, kind: number, place: Pick<Entry, 'index'
   return undefined;
 }
 
+/** A membership is the last field of its value. Without directories, it has the bytes that versions below feature level 13 read. */
 function writeMembership(writer: FieldWriter, membership: Membership): void {
-  const { voters, outgoing, learners, labels } = membership;
-  writer
-    .numbers(voters)
-    .numbers(outgoing)
-    .numbers(learners)
-    .numbers([...labels.keys()]);
-  for (const label of labels.values()) writer.text(label);
+  const { voters, outgoing, learners, labels, directories } = membership;
+  writer.numbers(voters).numbers(outgoing).numbers(learners);
+  writeTexts(writer, labels);
+  if (directories !== undefined) writeTexts(writer, directories);
+}
+
+function writeTexts(writer: FieldWriter, texts: ReadonlyMap<NodeId, string>): void {
+  writer.numbers([...texts.keys()]);
+  for (const text of texts.values()) writer.text(text);
 }
 
 function readMembership(reader: FieldReader): Membership {
   const voters = reader.numbers() as NodeId[];
   const outgoing = reader.numbers() as NodeId[];
   const learners = reader.numbers() as NodeId[];
-  const labelled = reader.numbers() as NodeId[];
-  return { voters, outgoing, learners, labels: new Map(labelled.map((id) => [id, reader.text()])) };
+  const labels = readTexts(reader);
+  return { voters, outgoing, learners, labels, ...(reader.hasMore && { directories: readTexts(reader) }) };
+}
+
+function readTexts(reader: FieldReader): ReadonlyMap<NodeId, string> {
+  return new Map(reader.numbers().map((id) => [id as NodeId, reader.text()]));
 }
 
 /** The state after a bootstrap. */

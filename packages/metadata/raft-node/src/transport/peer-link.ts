@@ -30,7 +30,9 @@ export interface PeerLinkOptions {
   readonly timers: Timers;
   /** A number from 0 to below 1, so that nodes do not reconnect at the same moment. */
   readonly chance: () => number;
-  readonly hello: RaftHello;
+  readonly hello: Pick<RaftHello, 'clusterId' | 'from' | 'to'>;
+  /** The rest of the hello, which can change between two attempts. */
+  readonly details: () => Omit<RaftHello, 'clusterId' | 'from' | 'to'>;
   /** Messages were dropped. */
   readonly dropped: () => void;
   /** The other node has accepted the stream. */
@@ -136,7 +138,7 @@ export class PeerLink {
   }
 
   #open(): void {
-    const { connect, hello } = this.#options;
+    const { connect, hello, details } = this.#options;
     this.#phase = 'opening';
     this.#isFull = false;
     this.#channel?.close();
@@ -153,7 +155,7 @@ export class PeerLink {
       failed: (error) => this.#onStreamFailure(stream, error),
     });
     this.#stream = stream;
-    stream.write({ hello, messages: [] });
+    stream.write({ hello: { ...hello, ...details() }, messages: [] });
     this.#expectHeartbeat(stream, []);
   }
 

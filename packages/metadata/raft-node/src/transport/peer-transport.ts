@@ -4,8 +4,8 @@ import type { PeerState } from './failure-detector.ts';
 
 /** The callbacks of the transport. They are called one at a time, and never during a call to the transport. */
 export interface PeerReceiver {
-  /** Messages from one node, in the order of sending. Cluster, sender and receiver are checked. */
-  received(messages: readonly Message[]): void;
+  /** Messages from one node, in the order of sending. Cluster, sender and receiver are checked. `directoryId` is the sender's. */
+  received(messages: readonly Message[], directoryId?: string): void;
   /** The transport has dropped messages to this node. */
   unreachable(id: NodeId): void;
   /** The connection to this node was opened or lost, or its process has ended. */

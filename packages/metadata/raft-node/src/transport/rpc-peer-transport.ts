@@ -14,7 +14,13 @@ import {
 } from '@ottla/base';
 import { type Membership, type Message, membersOf, type NodeId } from '@ottla/raft-core';
 import { type DeliverRequest, type DeliverResponse, type RaftHello, raftService } from '@ottla/rpc';
-import { announcedAddressesMax, leavingMs, peerMessageBytesMax } from '../limits.ts';
+import {
+  announcedAddressesMax,
+  directoryIdCharsMax,
+  leavingMs,
+  peerAddressCharsMax,
+  peerMessageBytesMax,
+} from '../limits.ts';
 import { FailureDetector } from './failure-detector.ts';
 import { LinkHeartbeats } from './link-heartbeats.ts';
 import { PeerLink } from './peer-link.ts';
@@ -33,10 +39,10 @@ export interface RpcPeerTransportOptions {
   readonly hints?: ReadonlyMap<NodeId, string>;
   /** The nodes to which a stream is opened at the start, also without a message. They learn the address of this node from it. */
   readonly announcesTo?: () => readonly NodeId[];
-  /** Called if a member of this cluster has contacted this node before its start. */
-  readonly onEarlyContact?: (from: NodeId) => void;
-  /** Called for each stream that a node of this cluster opens, before or after the start, with the address that it announces. */
-  readonly onContact?: (from: NodeId, address: string) => void;
+  /** The ids in the hellos of this node, besides those of the cluster and the node. */
+  readonly identity?: () => Pick<RaftHello, 'bootstrapId' | 'directoryId' | 'directoryCreatedAtMs'>;
+  /** Gets every hello, also before the start and from other clusters. Returns false if the sender belongs to another cluster. */
+  readonly admits?: (hello: RaftHello) => boolean;
 }
 
 interface Link {
@@ -148,7 +154,12 @@ export class RpcPeerTransport implements PeerTransport {
       },
       timers: platform.timers,
       chance: () => platform.randomness.uint32() / 2 ** 32,
-      hello: { clusterId, from: id, to, address: this.#options.address() },
+      hello: { clusterId, from: id, to },
+      details: () => ({
+        ...this.#options.identity?.(),
+        address: this.#options.address(),
+        isGuess: route.address !== route.label,
+      }),
       dropped: () => this.#notifyLater((receiver) => receiver.unreachable(to)),
       opened: () => {
         this.#log.over(outgoingLogKey(to), 'peer.reachable', { peer: to, address: route.address });
@@ -214,25 +225,28 @@ export class RpcPeerTransport implements PeerTransport {
   /** Returns a valid hello. Otherwise ends the stream and returns undefined. */
   #onHello(stream: RpcStream<DeliverResponse>, { hello }: DeliverRequest): RaftHello | undefined {
     const { clusterId, id } = this.#options;
-    const isForUs = hello?.clusterId === clusterId && hello.to === id && hello.from !== id;
-    if (hello === undefined || !isForUs) {
+    const isAdmitted = hello !== undefined && isBounded(hello) && this.#options.admits?.(hello) !== false;
+    const isForUs = isAdmitted && hello.clusterId === clusterId && hello.to === id && hello.from !== id;
+    if (!isForUs) {
       const who =
         hello === undefined
           ? 'a sender without a hello'
           : `node ${hello.from} of cluster ${hello.clusterId}, which requested node ${hello.to}`;
-      const message = `node ${id} of cluster ${clusterId} refused a stream from ${who}; correct the cluster id or the address`;
+      const advice =
+        !isAdmitted && hello?.clusterId === clusterId
+          ? `it belongs to another cluster with the same id, so check the data directory of the node at ${hello.address}`
+          : 'correct the cluster id or the address';
+      const message = `node ${id} of cluster ${clusterId} refused a stream from ${who}; ${advice}`;
       this.#log.warn(incomingLogKey(hello?.from), 'peer.refused', { message });
       // The refusal does not reveal the ids of this node and its cluster.
       stream.abort(new RpcError('failedPrecondition', refusalText));
       return undefined;
     }
     const from = hello.from as NodeId;
-    this.#options.onContact?.(from, hello.address);
     if (this.#receiver === undefined || this.#isClosed) {
       stream.abort(new RpcError('unavailable', `node ${id} does not accept Raft messages now; try again shortly`));
       if (this.#isClosed) return undefined;
       if (this.#announcedAddresses.has(from)) this.#early.add(from);
-      this.#options.onEarlyContact?.(from);
       return undefined;
     }
     this.#log.over(incomingLogKey(from), 'peer.accepted', { peer: from });
@@ -262,8 +276,13 @@ export class RpcPeerTransport implements PeerTransport {
       const message = wire.from === hello.from && wire.to === hello.to ? fromWire(wire) : undefined;
       if (message !== undefined) messages.push(message);
     }
-    if (messages.length > 0) this.#receiver?.received(messages);
+    if (messages.length > 0) this.#receiver?.received(messages, hello.directoryId);
   }
+}
+
+/** These texts may be stored in the membership and in the data directory. */
+function isBounded({ clusterId, address, directoryId = '' }: RaftHello): boolean {
+  return Math.max(clusterId.length, directoryId.length) <= directoryIdCharsMax && address.length <= peerAddressCharsMax;
 }
 
 /** The key for log events about the connection to a node. */

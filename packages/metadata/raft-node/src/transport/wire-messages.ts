@@ -153,17 +153,26 @@ function entryOf({ term, content }: RaftEntry, index: LogIndex): Entry | undefin
   return undefined;
 }
 
-function membershipToWire({ voters, outgoing, learners, labels }: Membership): RaftMembership {
-  return { voters, outgoing, learners, labels: [...labels].map(([nodeId, label]) => ({ nodeId, label })) };
+function membershipToWire({ voters, outgoing, learners, labels, directories }: Membership): RaftMembership {
+  return { voters, outgoing, learners, labels: labelsToWire(labels), directories: labelsToWire(directories) };
 }
 
-function membersOf({ voters, outgoing, learners, labels }: RaftMembership): Membership {
+function labelsToWire(labels: Membership['directories']): RaftMembership['labels'] {
+  return [...(labels ?? [])].map(([nodeId, label]) => ({ nodeId, label }));
+}
+
+function membersOf({ voters, outgoing, learners, labels, directories }: RaftMembership): Membership {
   return {
     voters: voters as readonly NodeId[],
     outgoing: outgoing as readonly NodeId[],
     learners: learners as readonly NodeId[],
-    labels: new Map(labels.map(({ nodeId, label }) => [nodeId as NodeId, label])),
+    labels: labelsOf(labels),
+    ...(directories.length > 0 && { directories: labelsOf(directories) }),
   };
+}
+
+function labelsOf(labels: RaftMembership['labels']): Membership['labels'] {
+  return new Map(labels.map(({ nodeId, label }) => [nodeId as NodeId, label]));
 }
 
 function snapshotToWire({ index, term, bytes, membership }: Snapshot): RaftSnapshot {

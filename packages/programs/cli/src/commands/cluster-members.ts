@@ -112,19 +112,7 @@ async function change(given: ChangeFlags, named: Required<MemberChange>): Promis
     notice(
       `${voters.length} voters tolerate the failure of ${voters.length / 2 - 1}, as many as ${voters.length - 1} would; an odd number is better`,
     );
-  if (flags.json !== true) adviseFullList(quorum, wanted);
   await replaceReplicas(flags, wanted);
-}
-
-/** A cluster of one voter usually has only that node in `metadata.nodes`, which cannot protect it against the loss of a disk. */
-function adviseFullList({ members }: QuorumView, { add: added, remove: removed }: Required<MemberChange>): void {
-  const voters = members.filter(({ role }) => role === 'voter');
-  const [first, ...others] = voters.filter(({ id }) => !added.some((one) => one.id === id));
-  if (first === undefined || others.length > 0 || voters.length === 1 || removed.length > 0) return;
-  const list = voters.map(({ id, address }) => `${id}@${address}`).join();
-  notice(
-    `if node ${first.id} lists only itself in metadata.nodes, it would start a second cluster after losing its data directory; set metadata.nodes=${list} on all voters, with any that you still add, and restart them one at a time`,
-  );
 }
 
 async function withWholeHosts(flags: ChangeFlags, named: Required<MemberChange>): Promise<Required<MemberChange>> {

@@ -90,8 +90,9 @@ async function settleLoss(admin: Admin, id: number, isForced: boolean): Promise<
     throw new Error(
       `node ${id} had the only replica of ${placesText(lost)}; add --force to accept that these start again without records. Nothing was changed`,
     );
-  // While it is registered, the cluster refuses a further broker that returns without the only replica of a partition.
-  for (const broker of further)
+  // While it is registered, the cluster refuses a broker that joins by itself without the only replica of a partition.
+  const { brokers } = await admin.describeQuorum();
+  for (const { id: broker } of brokers.filter((one) => isOnHost(one.id)))
     if (lost.some(({ replicaIds }) => replicaIds.includes(broker))) await admin.unregisterBroker(broker);
 }
 

@@ -7,6 +7,7 @@ import {
   allSettings,
   environmentSource,
   environmentWarnings,
+  expectsPeers,
   fileSource,
   flagOf,
   hasBucket,
@@ -88,7 +89,7 @@ async function start(flags: StartFlags): Promise<number> {
 
 function tuneHeap(settings: NodeSettings): void {
   boundYoungGeneration();
-  adaptHeapGrowth((settings.initialVoters.size > 0 || hasBucket(settings)) && hasDefaultMemory(settings));
+  adaptHeapGrowth((expectsPeers(settings) || hasBucket(settings)) && hasDefaultMemory(settings));
 }
 
 async function sourcesFrom(flags: StartFlags, problems: string[]): Promise<SettingSource[]> {

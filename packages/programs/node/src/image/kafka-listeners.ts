@@ -48,6 +48,8 @@ export function translateListeners(
       advertised.find(({ name }) => name === interBroker?.name)?.host ?? asVoter ?? hostName,
     );
   }
+  // Tests start such containers by the dozen, and each is empty.
+  if (!hasPeers) texts.set(nodeSettings.bootstrapWaitMs.name, '0');
   if (voters.length === 0) mustBeAlone(translation, hostName, [...all, ...advertised]);
   if (!hasPeers && own('brokers') === undefined) checkSingleNode(translation, voters[0], controller, own);
 

@@ -31,7 +31,7 @@ import {
 } from '@ottla/metadata-core';
 import type { MetadataService, PeerChecks } from '@ottla/metadata-service';
 import { membersOf } from '@ottla/raft-core';
-import { createKnownDirectoriesFile, openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
+import { openKnownDirectoriesFile, openPeerListener, peerPlaceOf } from '@ottla/raft-node';
 import { BehalfServer } from '../http/calls-on-behalf.ts';
 import { stopGraceMs } from '../limits.ts';
 import { loginOptions } from '../login/login-options.ts';
@@ -40,21 +40,21 @@ import { NodeError } from '../node-error.ts';
 import type { SchemaThreads } from '../schemas/schema-workers.ts';
 import { requiringSecret } from '../security/host-secret.ts';
 import { measureCertificate, type NodeTls } from '../security/node-tls.ts';
-import { peerHost } from '../settings/client-listeners.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { openPorts } from '../settings/security.ts';
 import { advertisable, type OpenListener, openClientListeners } from './client-listeners.ts';
 import { logClusterWarnings } from './cluster-warnings.ts';
 import { takeDataDirectory } from './data-directory.ts';
 import { ownJournalDirectory, probeDisk, probedDirectories } from './disk-probe.ts';
+import { identityForStart } from './enrolment.ts';
 import { createFirstUser } from './first-user.ts';
-import { amendIdentity, type NodeIdentity, takeIdentity } from './identity.ts';
+import { amendIdentity, type NodeIdentity } from './identity.ts';
 import { kafkaConfigsOf } from './kafka-configs.ts';
 import { keptPaths } from './kept-directories.ts';
 import { compareWithLastTime, keepLastTime } from './last-time.ts';
 import { createListedUsers } from './listed-users.ts';
 import { openLogs, whyReadsAreCopied } from './logs.ts';
-import { makeMetadata, type NodeMetadata, removedReason } from './metadata.ts';
+import { makeMetadata, removedReason } from './metadata.ts';
 import { watchMetadataCopy } from './metadata-findings.ts';
 import { startAndJoin } from './metadata-start.ts';
 import { mirroringOf } from './mirroring.ts';
@@ -72,6 +72,8 @@ import { Volumes } from './volumes.ts';
 /** A node with open listeners. */
 export interface AssembledNode {
   readonly identity: NodeIdentity;
+  /** Whether this start has bootstrapped the cluster, alone or with other initial voters. */
+  readonly hasCreatedCluster: boolean;
   readonly broker: Broker;
   readonly metadata: MetadataService;
   readonly peerChecks: PeerChecks;
@@ -171,23 +173,24 @@ async function assemble(
   const lock = options.lock ?? (await takeDataDirectory(platform.files, directory));
   undo.add(() => lock.release());
   const remoteStorage = options.remoteStorage ?? (await remoteStorageOf(platform, settings));
-  const wanted = { nodeId: settings.nodeId, clusterId: settings.clusterId };
-  const hasOthers = settings.initialVoters.size > 0;
-  const prepare = (): Promise<void> =>
-    hasOthers ? createKnownDirectoriesFile(platform.files, directory) : Promise.resolve();
-  const identity = await takeIdentity(platform.files, platform.randomness, directory, wanted, prepare);
+  const identity = await identityForStart(platform, { settings, directory, watch });
   const hasOldProtections = checkRestoredSecurity(platform, settings, identity);
   const protections = await ProtectionGuard.open(platform, { settings, directory, identity });
-  const memory = hasOthers ? await openKnownDirectoriesFile(platform.files, directory) : undefined;
+  const memory = await openKnownDirectoriesFile(platform.files, directory);
   logClusterWarnings(platform.logger, settings, identity);
   measureCertificate(platform.metrics, options.tls);
-  // If the log existed before this start, the node was a member and was removed. A node with a new log may still be
-  // added again.
-  const onRemoved = (): void => {
-    const reason = removedReason(made);
-    if (identity.initialised && reason !== undefined) watch.giveUp(new NodeError('removed', reason));
+  const made = makeMetadata(platform, { ...options, identity, memory });
+  const hasOthers = made.peers !== undefined;
+  let hasStarted = false;
+  let haltedBy = undefined as NodeError | undefined;
+  // A program that embeds the node may not look at its failure, and the node must take no more writes.
+  const halt = (error: NodeError): void => {
+    haltedBy = error;
+    watch.giveUp(error);
+    options.onFailure(error);
+    // The caller's own `stop` gets the same result.
+    if (hasStarted) undo.run().catch(() => undefined);
   };
-  const made: NodeMetadata = makeMetadata(platform, { ...options, identity, memory, onRemoved });
   const replicationServer = new ReplicationServer();
   const peerCallServer = new PeerCallServer();
   const behalf = new BehalfServer();
@@ -204,7 +207,7 @@ async function assemble(
     ].map((registration) => requiringSecret(registration, options.hostSecret)),
   });
   undo.add(() => peer.close());
-  await startAndJoin(platform, { ...options, identity, watch, made }, undo);
+  await startAndJoin(platform, { ...options, identity, watch, made, halt }, undo);
   const metadata = made.service;
   const joined = { metadata, members: () => membersOf(made.log.node.status().membership) };
   protections.check(metadata.image());
@@ -295,14 +298,19 @@ async function assemble(
   const listening = { settings, broker, metadata, nodeId, behalf, tls: options.tls, version: ottlaVersion };
   const clients = await openClientListeners(platform, listening, undo);
   kafkaListeners = clients.kafkaListeners;
-  const endpoints = [...clients.endpoints, peerEndpoint(settings, nodeId, peer.address.port)];
+  const endpoints = [...clients.endpoints, peerEndpoint(settings, made.address.current, peer.address.port)];
   if (isBroker(settings)) await watch.waitFor(() => 'the broker is not registered', register(broker, endpoints));
   // A broker with wrong metadata must not go on serving while it waits for others to take its partitions.
   undo.add(() => (made.comparison?.difference === undefined ? broker.prepareStop() : Promise.resolve()));
   undo.add(await protections.remember(joined, watch));
   // From its first complete start on, a restored node follows its settings like any other.
   if (hasOldProtections) await amendIdentity(platform.files, directory, { protections: undefined });
+  if (haltedBy !== undefined) throw haltedBy;
+  hasStarted = true;
+  made.identityLoop.noteStarted();
+  const { isNew, joinedAt, initialVoters } = made.facts();
   const parts = {
+    hasCreatedCluster: isNew && joinedAt === undefined && initialVoters.length > 0,
     identity,
     broker,
     metadata,
@@ -340,14 +348,8 @@ async function register(broker: Broker, endpoints: readonly BrokerEndpoint[]): P
   }
 }
 
-/** The peer port, at the address in `metadata.nodes` if that contains this node. */
-function peerEndpoint(settings: NodeSettings, nodeId: number, port: number): BrokerEndpoint {
-  const known = peerPlaceOf(settings.initialVoters.get(nodeId) ?? '');
-  return {
-    name: 'peer',
-    securityProtocol: settings.security.peer,
-    host: advertisable(peerHost(settings)),
-    port,
-    ...known,
-  };
+/** With `peer.port=0`, only the open listener knows the port. */
+function peerEndpoint({ security }: NodeSettings, address: string, openPort: number): BrokerEndpoint {
+  const { host = '', port = 0 } = peerPlaceOf(address) ?? {};
+  return { name: 'peer', securityProtocol: security.peer, host: advertisable(host), port: port || openPort };
 }

@@ -1,16 +1,15 @@
 /** Warnings about settings that are valid but may be a mistake. */
 import type { Logger } from '@ottla/base';
-import type { Membership } from '@ottla/raft-core';
 import { peerPlaceOf } from '@ottla/raft-node';
+import { namesPeers } from '../settings/joining.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { openPorts } from '../settings/security.ts';
 import type { NodeIdentity } from './identity.ts';
-import type { NodeAmongOthers } from './not-ready-text.ts';
 
 export function logClusterWarnings(
   logger: Logger,
   settings: NodeSettings,
-  { nodeId, clusterId, initialised }: Pick<NodeIdentity, 'nodeId' | 'clusterId' | 'initialised'>,
+  { nodeId, clusterId, initialised, peers }: Pick<NodeIdentity, 'nodeId' | 'clusterId' | 'initialised' | 'peers'>,
 ): void {
   const { initialVoters, peerPort, warnings = [] } = settings;
   for (const message of warnings) logger.warn('settings.of_kafka', { message });
@@ -18,7 +17,8 @@ export function logClusterWarnings(
     logger.warn('cluster.id_as_number', {
       message: `cluster.id is ${settings.clusterId}, and the data directory belongs to cluster ${clusterId}, which is the same number; the node continues as a member of ${clusterId}; write cluster.id: "${clusterId}"`,
     });
-  for (const message of singleNodeWarnings(settings, !initialised)) logger.warn('cluster.alone', { message });
+  for (const message of singleNodeWarnings(settings, !initialised && peers === undefined))
+    logger.warn('cluster.alone', { message });
   if (initialVoters.size === 2)
     logger.warn('cluster.two_founders', {
       message:
@@ -31,19 +31,6 @@ export function logClusterWarnings(
   });
 }
 
-/** A node that lists only itself bootstraps without asking anybody, so after the loss of its disk it would start a second cluster (FAULT-27). */
-export function logSoleInitialVoter(
-  logger: Logger,
-  { nodeId, initialVoters }: NodeAmongOthers,
-  { voters, labels }: Membership,
-): void {
-  if (initialVoters.length !== 1 || initialVoters[0]?.id !== nodeId || voters.length < 2) return;
-  const list = voters.map((id) => `${id}@${labels.get(id)}`).join();
-  logger.warn('cluster.sole_initial_voter', {
-    message: `metadata.nodes lists only this node, although the cluster has more voters; if this node lost its data directory, it would start a second cluster with the same id; set metadata.nodes=${list} on all voters, and restart them one at a time`,
-  });
-}
-
 /** Ports that other machines can use without a login. */
 export function securityWarnings(settings: NodeSettings): readonly string[] {
   const open = openPorts(settings);
@@ -53,13 +40,10 @@ export function securityWarnings(settings: NodeSettings): readonly string[] {
   ];
 }
 
-/** A new node with an id or a cluster id, but without `metadata.nodes`, may be meant to join a cluster. */
-export function singleNodeWarnings(
-  { initialVoters, nodeId, clusterId }: NodeSettings,
-  isNew: boolean,
-): readonly string[] {
-  if (initialVoters.size > 0 || !isNew || (nodeId === undefined && clusterId === undefined)) return [];
+/** A new node with an id or a cluster id, but without peers, may be meant to join a cluster. */
+export function singleNodeWarnings(settings: NodeSettings, isNew: boolean): readonly string[] {
+  if (namesPeers(settings) || !isNew || (settings.nodeId === undefined && settings.clusterId === undefined)) return [];
   return [
-    'alone: this is a cluster of one node, which no other node can join; to form or join a cluster, start the node with an empty data directory and --metadata-nodes',
+    'alone: this is a cluster of one node; to join another cluster, start the node with an empty data directory and --join HOST',
   ];
 }

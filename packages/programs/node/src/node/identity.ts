@@ -1,6 +1,6 @@
 /**
  * The identity of a data directory: `node.json` with node id, cluster id and directory id. It is written atomically.
- * These ids never change. The directory of another cluster or node is refused.
+ * These ids never change once it has a log. The directory of another cluster or node is refused.
  */
 import { assert, type FileSystem, FileSystemError, type Randomness } from '@ottla/base';
 import type { Place } from '@ottla/raft-core';
@@ -19,6 +19,14 @@ export interface NodeIdentity {
   readonly initialised: boolean;
   /** The committed entry at which the node has joined a running cluster (`RaftOptions.joinedAt`). */
   readonly joinedAt?: Place | undefined;
+  /** The id of the cluster's bootstrap at the last start. The metadata has it too, but peers call before that is read. */
+  readonly bootstrapId?: string | undefined;
+  /** When a start has created the directory, in milliseconds since 1970. Missing after a restore or a recovery. */
+  readonly createdAtMs?: number | undefined;
+  /** The peer addresses of other members at the last start, or those through which the node joins. */
+  readonly peers?: readonly string[] | undefined;
+  /** The node has come with `join`, so it gets a vote if the cluster needs one. */
+  readonly wantsVote?: true | undefined;
   /** The protections of the cluster from which the directory was restored, until a start has had them all. */
   readonly protections?: readonly string[] | undefined;
 }
@@ -29,6 +37,8 @@ export interface WantedIdentity {
   readonly clusterId: string | undefined;
   /** Whether the caller is the restore from a bucket that has filled the directory. */
   readonly endsRestore?: boolean;
+  /** For the identity of a directory that a start creates. */
+  readonly origin?: Pick<NodeIdentity, 'createdAtMs' | 'peers' | 'wantsVote'>;
   /** For the identity of a restored directory. */
   readonly protections?: readonly string[] | undefined;
 }
@@ -64,6 +74,7 @@ export async function takeIdentity(
     clusterId: wanted.clusterId ?? randomId(randomness),
     directoryId: randomId(randomness),
     initialised: false,
+    ...wanted.origin,
     ...(wanted.protections !== undefined && { protections: wanted.protections }),
   };
   await prepare();
@@ -92,11 +103,16 @@ export async function markInitialised(files: FileSystem, directory: string, iden
   if (!identity.initialised) await amendIdentity(files, directory, { initialised: true });
 }
 
-/** Changes what a directory with an identity records beside its ids. */
+/** Whether no start has got so far that the directory is tied to its ids. A node stores `joinedAt` before it creates its log. */
+export function hasNoLog({ initialised, joinedAt }: NodeIdentity): boolean {
+  return !initialised && joinedAt === undefined;
+}
+
+/** Changes what a directory with an identity records. Its ids may change only if `hasNoLog`. */
 export async function amendIdentity(
   files: FileSystem,
   directory: string,
-  change: Partial<Pick<NodeIdentity, 'initialised' | 'joinedAt' | 'protections'>>,
+  change: Partial<Omit<NodeIdentity, 'directoryId'>>,
 ): Promise<void> {
   const identity = await readIdentity(files, directory);
   assert(identity !== undefined, 'a directory has an identity before it has a metadata log');
@@ -108,7 +124,7 @@ async function writeIdentity(files: FileSystem, directory: string, identity: Nod
   await writeFileAtomically(files, directory, fileName, new TextEncoder().encode(text));
 }
 
-async function readIdentity(files: FileSystem, directory: string): Promise<NodeIdentity | undefined> {
+export async function readIdentity(files: FileSystem, directory: string): Promise<NodeIdentity | undefined> {
   const path = `${directory}/${fileName}`;
   let bytes: Uint8Array;
   try {
@@ -148,10 +164,21 @@ function parseIdentity(text: string): NodeIdentity | undefined {
     clusterId,
     directoryId,
     initialised: initialised === true,
+    ...learnedIn(value as Record<string, unknown>),
     ...(protections !== undefined && { protections: protections.map(String) }),
   };
   if (joinedAt === undefined) return identity;
   return isPlace(joinedAt) ? { ...identity, joinedAt } : undefined;
+}
+
+/** Versions before 0.8.0 ignore these fields. */
+function learnedIn({ bootstrapId, createdAtMs, peers, wantsVote }: Record<string, unknown>): Partial<NodeIdentity> {
+  return {
+    ...(typeof bootstrapId === 'string' && { bootstrapId }),
+    ...(Number.isSafeInteger(createdAtMs) && { createdAtMs: createdAtMs as number }),
+    ...(Array.isArray(peers) && { peers: peers.map(String) }),
+    ...(wantsVote === true && { wantsVote }),
+  };
 }
 
 function isPlace(value: unknown): value is Place {

@@ -3,7 +3,7 @@
  * The old store goes into a subdirectory of `metadata/`, because that directory may be a mount point, which cannot be renamed.
  */
 import { type FileSystem, messageOf, type Platform, wait } from '@ottla/base';
-import { MetadataLogError, queryMembers } from '@ottla/metadata-service';
+import { isSameCluster, MetadataLogError, queryMembers } from '@ottla/metadata-service';
 import { type LogIndex, type NodeId, type Place, raftRules, type Term } from '@ottla/raft-core';
 import { resetStore } from '@ottla/raft-node';
 import { damagedStoreRetryMs, setAsideStoresMax } from '../limits.ts';
@@ -50,7 +50,7 @@ export async function replaceDamagedStore(platform: Platform, context: RepairCon
   const { made, watch } = context;
   const cause = error instanceof NodeError ? error.cause : error;
   const isDamaged = cause instanceof MetadataLogError && (cause.code === 'damaged' || cause.code === 'missing');
-  if (!isDamaged || made.bootstrap === undefined || watch.isGivenUp) throw error;
+  if (!isDamaged || made.peers === undefined || watch.isGivenUp) throw error;
   await made.service.stop();
   const place = await watch.waitFor(
     () =>
@@ -69,11 +69,11 @@ export async function replaceDamagedStore(platform: Platform, context: RepairCon
  * vote. A node that is set up as a voter does not wait for them, because they may need it for a majority.
  */
 async function placeAsLearner({ rpc, timers }: Platform, { made, watch }: RepairContext): Promise<Place | undefined> {
-  const { nodeId, clusterId, initialVoters } = made.self;
-  const joinsByItself = made.join !== undefined;
-  const addresses = initialVoters.map(({ address }) => address);
+  const own = made.facts();
+  const { nodeId, clusterId, hints, joinsAs } = own;
+  const joinsByItself = joinsAs === 'broker' || joinsAs === 'standby';
   while (!watch.isGivenUp) {
-    const { members } = await queryMembers(rpc, clusterId, addresses);
+    const members = (await queryMembers(rpc, clusterId, hints)).filter((member) => isSameCluster(member, own));
     if (members.some(({ voters }) => voters.includes(nodeId))) return undefined;
     const [latest] = members.filter((one) => one.settled && one.commitTerm > 0).sort((a, b) => b.commit - a.commit);
     if (latest !== undefined && (joinsByItself || latest.members.includes(nodeId)))

@@ -1,25 +1,31 @@
 /** The steps of a node's start from its closed metadata store to metadata that the cluster has confirmed. */
-import type { Platform } from '@ottla/base';
+import { messageOf, type Platform } from '@ottla/base';
+import { IdentityError, type Removal } from '@ottla/metadata-service';
+import { NodeError } from '../node-error.ts';
 import type { NodeTls } from '../security/node-tls.ts';
-import { logSoleInitialVoter } from './cluster-warnings.ts';
-import { duplicateError } from './copied-directory.ts';
-import type { NodeIdentity } from './identity.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
+import { hearsPeers } from '../settings/peer-port.ts';
+import { amendIdentity, type NodeIdentity } from './identity.ts';
+import { afterRefusal } from './identity-errors.ts';
 import {
   joinCluster,
   joiningReason,
   knownHostOf,
   mustBeSingleHost,
   type NodeMetadata,
-  openingReason,
   startMetadata,
 } from './metadata.ts';
 import { differsText, RestartNeeded, replaceDamagedStore, replaceForkedStore } from './metadata-repair.ts';
+import { removedText } from './not-ready-text.ts';
 import type { StartWatch } from './start-watch.ts';
 import type { Undo } from './undo.ts';
 
 interface StartContext {
   readonly directory: string;
   readonly identity: NodeIdentity;
+  readonly settings: NodeSettings;
+  /** Ends a node that must not act as this member. */
+  readonly halt: (error: NodeError) => void;
   readonly watch: StartWatch;
   readonly made: NodeMetadata;
   readonly hostSecret?: string | undefined;
@@ -29,38 +35,56 @@ interface StartContext {
 
 /** Starts the metadata and joins the cluster. If the start is cancelled, all its work has ended when `undo` has run. */
 export async function startAndJoin(platform: Platform, context: StartContext, undo: Undo): Promise<void> {
-  const { directory, watch, made, onFailure } = context;
-  const { service, removalCheck, duplicateCheck, voterGate, join } = made;
+  const { directory, identity, settings, watch, made } = context;
+  const { service, identityLoop, log } = made;
   const started = startMetadata(made, directory);
   undo.add(async () => {
     await service.stop();
     await started.catch(() => undefined);
   });
   await watch
-    .waitFor(() => openingReason(made), started)
-    .catch((error: unknown) => replaceDamagedStore(platform, context, error));
+    .waitFor(() => identityLoop.waitingFor ?? 'the metadata is being opened', started)
+    .catch(async (error: unknown) => {
+      if (error instanceof IdentityError) throw await afterRefusal(platform, context, error);
+      await replaceDamagedStore(platform, context, error);
+    });
   if (context.hostSecret !== undefined) mustBeSingleHost(made, directory);
   context.tls?.followHosts((id) => knownHostOf(made, id));
-  removalCheck?.begin();
-  const stopAsCopy = (error: Error): void => {
-    watch.giveUp(error);
-    onFailure(error);
+  const removed = (removal: Removal): void => {
+    // A node with a new log may still be added again.
+    if (identity.initialised) watch.giveUp(new NodeError('removed', removedText(removal, made.self)));
   };
-  duplicateCheck?.begin((address) => stopAsCopy(duplicateError(made.self.nodeId, address)));
-  voterGate?.begin(stopAsCopy);
-  join?.begin();
+  const refused = (error: IdentityError): void => void afterRefusal(platform, context, error).then(context.halt);
+  if (hearsPeers(settings)) identityLoop.watch({ refused, removed });
   undo.add(() => {
-    removalCheck?.stop();
-    duplicateCheck?.stop();
-    voterGate?.stop();
-    join?.stop();
+    identityLoop.close();
     made.peerChecks.stop();
     made.comparison?.stop();
     return Promise.resolve();
   });
   await joinWithEqualMetadata(platform, context);
   undo.add(() => service.handOver());
-  logSoleInitialVoter(platform.logger, made.self, made.log.node.status().membership);
+  await watch.waitFor(
+    () => 'the cluster is being told the new address of this node',
+    made.address.publish(log.node.membership, service.quorum),
+  );
+  await rememberCluster(platform, context);
+}
+
+/** A node with a full disk must still start, and its log has these facts too. */
+async function rememberCluster(
+  { files, logger }: Platform,
+  { directory, identity, made }: StartContext,
+): Promise<void> {
+  const { bootstrapId } = made.service.image().cluster;
+  const { voters, labels } = made.log.node.membership;
+  const others = voters.filter((id) => id !== identity.nodeId).flatMap((id) => labels.get(id) ?? []);
+  // A copy from the time of a single voter keeps the address from which its cluster has called it.
+  const peers = bootstrapId === undefined || others.length === 0 ? identity.peers : others;
+  if (bootstrapId === identity.bootstrapId && peers?.join() === identity.peers?.join()) return;
+  await amendIdentity(files, directory, { bootstrapId, peers }).catch((error: unknown) => {
+    logger.warn('node.peers_not_stored', { reason: messageOf(error) });
+  });
 }
 
 /** No log is opened and no client is served before this resolves. A difference that shows later leads back here, by a restart. */
@@ -72,7 +96,7 @@ async function joinWithEqualMetadata(platform: Platform, context: StartContext):
     comparison?.begin((reason, mayCopy) => {
       if (hasJoined) onFailure(new RestartNeeded(differsText(reason)));
       else if (mayCopy) resolve(reason);
-      else made.voterGate?.noteDispute();
+      else made.identityLoop.noteDispute();
     });
   });
   const accepted = joinCluster(service, context, { platform, watch }).then(async () => {

@@ -17,27 +17,8 @@ export interface NodeAmongOthers {
   readonly hostId?: number | undefined;
   /** In the format of the setting `metadata.nodes`. */
   readonly initialVoters: readonly InitialVoter[];
-  /** Whether it has only the role `broker`, so that it joins by itself. Default: false. */
+  /** Whether it joins by itself, as a node with only the role `broker` does. Default: false. */
   readonly onlyBroker?: boolean;
-}
-
-/** The reason why a node waits before its log is open. */
-export function openingText(waitingFor: readonly (InitialVoter & { readonly fault: string })[]): string {
-  if (waitingFor.length === 0) return 'the metadata is being opened';
-  const names = waitingFor.map((one) => `${initialVotersText([one])} (${one.fault})`).join(', ');
-  return `the first start of a cluster needs all initial voters; waiting for ${names}; if the cluster has run before, this is not the data directory that the node had: start it with that one, or under a new id`;
-}
-
-/** The reason why a node without a log waits if it is no initial voter. */
-export function wipedDiskCheckText(faults: string, node: NodeAmongOthers): string {
-  const { nodeId, clusterId, initialVoters, onlyBroker = false } = node;
-  if (onlyBroker) return notJoinedText(faults, node);
-  return `a member of cluster ${clusterId} that knows its leader must confirm that node ${nodeId} is new; querying ${initialVotersText(initialVoters)}: ${faults}`;
-}
-
-/** The reason why a node that is only a broker is no learner yet. */
-export function notJoinedText(fault: string, { nodeId, clusterId, initialVoters }: NodeAmongOthers): string {
-  return `node ${nodeId} has not joined cluster ${clusterId} yet (known nodes: ${initialVotersText(initialVoters)}): ${fault}`;
 }
 
 /** The reason why a node has not joined its cluster yet. */
@@ -60,7 +41,8 @@ function ownPortText({ labels }: Membership, { nodeId, address, peerPort }: Node
 
 /** The node was never a member. */
 function newMemberText({ nodeId, clusterId, address, initialVoters }: NodeAmongOthers): string {
-  return `node ${nodeId} is no member of cluster ${clusterId} yet, and waits until it is added (known nodes: ${initialVotersText(initialVoters)}); run ${addCommand(nodeId, address)}; \`--remove ID\` lets it replace a lost node`;
+  const known = initialVoters.length === 0 ? '' : ` (known nodes: ${initialVotersText(initialVoters)})`;
+  return `node ${nodeId} is no member of cluster ${clusterId} yet, and waits until it is added${known}; run ${addCommand(nodeId, address)}; \`--remove ID\` lets it replace a lost node`;
 }
 
 function addCommand(nodeId: number, address: string): string {
@@ -82,7 +64,7 @@ export function removedText(
     return `${removed}: if host ${hostId} stays, keep its data directory; at its next start, the supervisor replaces this broker by an empty one`;
   const how = onlyBroker
     ? 'start it with an empty data directory, and it joins again'
-    : 'start it with an empty data directory under an id that was never used, and add that id with `ottla cluster members add`';
+    : 'start it with an empty data directory and with --join, followed by the host of a member';
   return `${removed}: stop it; to use this machine again, ${how}`;
 }
 

@@ -1,182 +1,199 @@
-/** Creates the metadata log of a node: for a quorum of one, or for a member of a quorum of several nodes. */
-import { hostAndPort, type Platform, type RpcRegistration, settingValue } from '@ottla/base';
+/** Creates the metadata log of a node, with the loop that decides whether its directory may act as that node. */
+import { type Platform, type RpcRegistration, settingValue } from '@ottla/base';
 import { brokerSettings } from '@ottla/broker';
+import { hasCapability, type MetadataImage } from '@ottla/metadata-core';
 import {
-  DuplicateCheck,
-  type FoundMember,
+  IdentityLoop,
   introductionServer,
-  type LogMember,
   type MetadataPeers,
-  QuorumJoin,
+  type NodeFacts,
+  OwnAddress,
   QuorumLog,
-  quorumOfOne,
-  RemovalCheck,
-  WipedDiskCheck,
+  soleVoterWaitMs,
 } from '@ottla/metadata-service';
-import { emptyMembership, membershipOf, type NodeId, type Place, type RaftLimits } from '@ottla/raft-core';
-import { Bootstrap, type InitialVoter, type KnownDirectories, RpcPeerTransport } from '@ottla/raft-node';
-import { peerHost } from '../settings/client-listeners.ts';
+import { type Membership, membershipOf, membersOf, type NodeId, type StoredState } from '@ottla/raft-core';
+import { type KnownDirectories, noPeers, RpcPeerTransport, sortedInitialVoters } from '@ottla/raft-node';
+import { firstNodeWaitMs } from '../limits.ts';
+import { NodeError } from '../node-error.ts';
+import { isWildcard, peerHost } from '../settings/client-listeners.ts';
+import { joinTargets, namesPeers } from '../settings/joining.ts';
 import { type NodeSettings, nodeSettings } from '../settings/node-settings.ts';
-import { bootstrapGate } from './bootstrap-gate.ts';
-import { VoterGate } from './copied-directory.ts';
-import { type NodeIdentity, randomId } from './identity.ts';
+import { closedBecause, expectsPeers, hearsPeers, isLoopbackAddress, localPeerAddress } from '../settings/peer-port.ts';
+import { amendIdentity, markInitialised, type NodeIdentity, randomId } from './identity.ts';
 
-/** The log before its start, with everything around it. Most parts are undefined in a quorum of one. */
+/** The log before its start, with everything around it. */
 export interface NodeQuorum {
   readonly log: QuorumLog;
-  /** The connections to other members. */
+  readonly identityLoop: IdentityLoop;
+  readonly facts: () => NodeFacts;
+  readonly address: OwnAddress;
+  /** The connections to other members. Undefined if no other node can join. */
   readonly peers: MetadataPeers | undefined;
-  /** The bootstrap handshake of the initial voters. */
-  readonly bootstrap: Bootstrap | undefined;
-  /** The check before the first start of a node that does not bootstrap the cluster. */
-  readonly wipedDiskCheck: WipedDiskCheck | undefined;
-  /** The check whether this node was removed. */
-  readonly removalCheck: RemovalCheck | undefined;
-  /** The check whether another process runs as this node. */
-  readonly duplicateCheck: DuplicateCheck | undefined;
-  readonly voterGate: VoterGate | undefined;
-  /** Joins the quorum as a learner. Undefined if this node has the role `metadata` and is no standby. */
-  readonly join: QuorumJoin | undefined;
   /** The services for the peer port. */
   readonly registrations: readonly RpcRegistration[];
 }
 
 export interface QuorumOptions {
-  /** The directory of the store. */
-  readonly path: string;
+  readonly directory: string;
   readonly identity: NodeIdentity;
   readonly settings: NodeSettings;
-  /** The directory ids of the other initial voters. Undefined in a quorum of one. */
-  readonly memory: KnownDirectories | undefined;
+  /** The directory ids of the other initial voters. */
+  readonly memory: KnownDirectories;
   /** Set for the brokers of a host that is a cluster of its own. */
   readonly hostSecret?: string | undefined;
-  /** Called when other members say that this node was removed. */
-  readonly onRemoved: () => void;
-  /** Records in the data directory that the log is bootstrapped. */
-  readonly remember: () => Promise<void>;
-  /** Records in the data directory at which entry this node joins a running cluster. */
-  readonly rememberJoin: (place: Place) => Promise<void>;
 }
 
-type QuorumPlatform = Pick<
-  Platform,
-  'clock' | 'timers' | 'randomness' | 'logger' | 'rpc' | 'crc32c' | 'keyValueStores'
->;
-
-export function makeQuorum(platform: QuorumPlatform, options: QuorumOptions): NodeQuorum {
-  const { memory } = options;
-  return memory === undefined ? singleNodeQuorum(platform, options) : memberQuorum(platform, { ...options, memory });
-}
-
-/** A quorum of one accepts no Raft messages. Its peer port only answers probes. */
-function singleNodeQuorum(platform: QuorumPlatform, options: QuorumOptions): NodeQuorum {
-  const { path, identity, settings, remember } = options;
-  const { keyValueStores: stores, crc32c } = platform;
-  const { clusterId, nodeId, initialised: expectExisting } = identity;
-  const limits = limitsOf(settings);
-  const log = quorumOfOne({ platform, stores, path, crc32c, clusterId, nodeId, expectExisting, remember, limits });
-  const registrations = [introductionServer({ clusterId, nodeId, status: () => 'alone' })];
-  return {
-    log,
-    peers: undefined,
-    bootstrap: undefined,
-    wipedDiskCheck: undefined,
-    removalCheck: undefined,
-    duplicateCheck: undefined,
-    voterGate: undefined,
-    join: undefined,
-    registrations,
-  };
-}
-
-function memberQuorum(
-  platform: QuorumPlatform,
-  {
-    path,
-    identity,
-    settings,
-    memory,
-    hostSecret,
-    onRemoved,
-    remember,
-    rememberJoin,
-  }: QuorumOptions & { readonly memory: KnownDirectories },
+/** `image` is undefined until the service on this log exists. */
+export function makeQuorum(
+  platform: Platform,
+  options: QuorumOptions,
+  image: () => MetadataImage | undefined,
 ): NodeQuorum {
-  const { clusterId, directoryId } = identity;
-  const nodeId = identity.nodeId as NodeId;
-  const address = addressOf(settings, nodeId);
-  const labels = settings.initialVoters as ReadonlyMap<NodeId, string>;
-  const initialVoters = [...labels].map(([id, where]): InitialVoter => ({ id, address: where }));
-  const bootstrap = new Bootstrap({ platform, clusterId, id: nodeId, directoryId, initialVoters, memory });
-  const member = (): LogMember | undefined => log.member;
-  const addresses = [...labels.values()];
-  const onlyBroker = !settings.roles.includes('metadata');
-  const isStandby = settingValue(settings.resolved, nodeSettings.metadataStandby);
-  const join =
-    onlyBroker || isStandby
-      ? new QuorumJoin({ clusterId, nodeId, address, platform, member, addresses, isStandby })
-      : undefined;
-  const joins = join === undefined ? {} : { join: (members: readonly FoundMember[]) => join.join(members, true) };
-  const wipedDiskCheck = new WipedDiskCheck({ clusterId, nodeId, platform, addresses, ...joins });
-  const { gate, joinedAt } = bootstrapGate({ bootstrap, wipedDiskCheck, identity, initialVoters, rememberJoin });
-  const processId = randomId(platform.randomness.stream('process-id'));
-  const self = { clusterId, nodeId, processId, platform, hints: addresses };
-  const voterGate: VoterGate = new VoterGate({
-    ...self,
-    status: () => member()?.status(),
-    mayBeContacted: hostSecret === undefined,
+  const { directory, identity, settings, memory } = options;
+  let known = startFacts(options, randomId(platform.randomness.stream('process-id')));
+  const { clusterId, nodeId, directoryId } = known;
+  const facts = (): NodeFacts => ({
+    ...known,
+    address: address.current,
+    bootstrapId: image()?.cluster.bootstrapId ?? known.bootstrapId,
   });
+  const local = usableLocalAddress(settings, known.address);
+  const address = new OwnAddress({ platform, node: facts, configured: known.address, local });
+  const identityLoop = new IdentityLoop({
+    platform,
+    node: facts,
+    member: () => log.member,
+    memory,
+    rememberJoin: (joined) => {
+      known = { ...known, ...joined };
+      return amendIdentity(platform.files, directory, joined);
+    },
+  });
+  const labels = settings.initialVoters as ReadonlyMap<NodeId, string>;
   const transport = new RpcPeerTransport({
     platform,
     clusterId,
     id: nodeId,
-    address: () => address,
+    address: () => address.current,
     hints: labels,
-    announcesTo: () => voterGate.unaskedVoters,
-    onContact: (from, at) => voterGate.noteContact(from, at),
-    onEarlyContact: (from) => {
-      bootstrap.noteMemberContact(from);
-      wipedDiskCheck.noteMemberContact(from);
-    },
+    announcesTo: () => identityLoop.unaskedVoters,
+    identity: () => ({ bootstrapId: facts().bootstrapId, directoryId, directoryCreatedAtMs: known.createdAtMs }),
+    admits: (hello) => identityLoop.admits(hello),
   });
+  const checkStored = async (stored: StoredState): Promise<void> => {
+    const { membership } = stored.entries.findLast((entry) => entry.kind === 'membership') ?? stored.snapshot;
+    mustBeReachable(options, membership);
+    await address.choose(membership);
+    await identityLoop.checkStored(stored);
+  };
+  const isOpen = closedBecause(settings) === undefined;
   const log: QuorumLog = new QuorumLog({
     platform,
     storage: {
       stores: platform.keyValueStores,
-      path,
+      path: `${directory}/metadata`,
       crc32c: platform.crc32c,
       owner: { clusterId, nodeId },
       expectExisting: identity.initialised,
     },
-    initialVoters: labels.has(nodeId)
-      ? membershipOf({ voters: [...labels.keys()], learners: [], labels })
-      : emptyMembership,
-    bootstrap: gate,
-    checkStored: (stored) => voterGate.permit(stored),
-    joinedAt: () => voterGate.requiredPlace(joinedAt()),
-    remember,
-    transport,
-    raft: { limits: limitsOf(settings) },
+    initialVoters: membershipOf({ voters: known.initialVoters.map(({ id }) => id), learners: [], labels }),
+    bootstrap: identityLoop,
+    ...(isOpen && { checkStored }),
+    joinedAt: () => identityLoop.requiredPlace,
+    remember: () => markInitialised(platform.files, directory, identity),
+    transport: isOpen ? transport : noPeers,
+    directories: { own: directoryId, mayRecord: () => hasBootstrapIds(image()) },
+    // The memory for slow followers. The other half of its share is for the entries after the last snapshot.
+    raft: { limits: { retainedBytesMax: brokerSettings(settings.resolved).memory.metadataLogBytes / 2 } },
   });
-  const registrations = [...bootstrap.registrations, ...transport.registrations];
-  const removalCheck = new RemovalCheck({
+  const parts = { log, identityLoop, facts, address };
+  if (isOpen) {
+    const registrations = [identityLoop.registration, ...transport.registrations];
+    return { ...parts, peers: peersOf(platform, parts), registrations };
+  }
+  const details = () => ({ closedBecause: closedBecause(settings) });
+  const alone = introductionServer({ clusterId, nodeId, status: () => 'alone', details });
+  // This transport never starts, so it only passes the hellos of other clusters on.
+  return {
+    ...parts,
+    peers: undefined,
+    registrations: [alone, ...(hearsPeers(settings) ? transport.registrations : [])],
+  };
+}
+
+function hasBootstrapIds(image: MetadataImage | undefined): boolean {
+  return image !== undefined && hasCapability(image, 'bootstrapIds');
+}
+
+function peersOf(
+  { rpc }: Platform,
+  { facts, identityLoop }: Pick<NodeQuorum, 'facts' | 'identityLoop'>,
+): MetadataPeers {
+  const { clusterId, processId, joinsAs } = facts();
+  return {
     clusterId,
-    platform,
-    member,
-    hints: settings.initialVoters,
-    removed: onRemoved,
-  });
-  const duplicateCheck = new DuplicateCheck({ ...self, member });
-  const peers = { clusterId, processId, rpc: platform.rpc, address, removal: () => removalCheck.removal, onlyBroker };
-  return { log, peers, bootstrap, wipedDiskCheck, removalCheck, duplicateCheck, voterGate, join, registrations };
+    processId,
+    rpc,
+    get address() {
+      return facts().address;
+    },
+    removal: () => identityLoop.removal,
+    onlyBroker: joinsAs === 'broker',
+    details: (request) => identityLoop.introduce(request),
+  };
 }
 
-/** The memory for slow followers. The other half of its share is for the entries after the last snapshot. */
-function limitsOf({ resolved }: NodeSettings): Partial<RaftLimits> {
-  return { retainedBytesMax: brokerSettings(resolved).memory.metadataLogBytes / 2 };
+function startFacts(options: QuorumOptions, processId: string): NodeFacts {
+  const { identity, settings } = options;
+  const { nodeId, initialised, peers = [] } = identity;
+  const address = settings.initialVoters.get(nodeId) ?? localPeerAddress(settings);
+  const targets = joinTargets(settings);
+  const listed = namesPeers(settings) ? settings.initialVoters : new Map([[nodeId, address]]);
+  // A directory that has learned of a cluster never creates another one, even if its next start lacks `join`.
+  const mayBootstrap = listed.has(nodeId) && targets.length === 0 && (initialised || peers.length === 0);
+  const voters = [...listed].map(([id, at]) => ({ id: id as NodeId, address: at }));
+  return {
+    ...identity,
+    nodeId: nodeId as NodeId,
+    isNew: !initialised,
+    processId,
+    address,
+    initialVoters: mayBootstrap ? sortedInitialVoters(voters) : [],
+    hints: [...new Set([...targets, ...settings.initialVoters.values(), ...peers])],
+    joinsAs: joinsAs(options),
+    listenMs: listenMs(options),
+  };
 }
 
-/** The address of this node's peer port: the one in `metadata.nodes`, otherwise the advertised host. */
-function addressOf(settings: NodeSettings, nodeId: number): string {
-  return settings.initialVoters.get(nodeId) ?? hostAndPort(peerHost(settings), settings.peerPort);
+function joinsAs({ settings, identity }: QuorumOptions): NodeFacts['joinsAs'] {
+  if (!settings.roles.includes('metadata')) return 'broker';
+  if (settingValue(settings.resolved, nodeSettings.metadataStandby)) return 'standby';
+  return identity.wantsVote || joinTargets(settings).length > 0 ? 'voter' : undefined;
+}
+
+function listenMs({ settings, identity, hostSecret }: QuorumOptions): number {
+  if (hostSecret !== undefined) return 0;
+  if (identity.initialised) return namesPeers(settings) ? soleVoterWaitMs : 0;
+  const given = settingValue(settings.resolved, nodeSettings.bootstrapWaitMs);
+  if (given >= 0) return given;
+  return expectsPeers(settings) ? firstNodeWaitMs : 0;
+}
+
+/** A container may advertise `localhost` to its clients, and still have a name in `metadata.nodes`. */
+function usableLocalAddress(settings: NodeSettings, configured: string): string | undefined {
+  const local = localPeerAddress(settings);
+  return isWildcard(peerHost(settings)) || (isLoopbackAddress(local) && !isLoopbackAddress(configured))
+    ? undefined
+    : local;
+}
+
+/** A member that is started without any of its flags listens on 127.0.0.1. That must not count as a move. */
+function mustBeReachable({ settings, identity: { nodeId }, directory }: QuorumOptions, membership: Membership): void {
+  const label = membership.labels.get(nodeId as NodeId);
+  if (settings.initialVoters.size > 0 || label === undefined || membersOf(membership).length < 2) return;
+  if (isLoopbackAddress(label) || !isLoopbackAddress(localPeerAddress(settings))) return;
+  throw new NodeError(
+    'invalidSettings',
+    `the directory ${directory} is that of node ${nodeId} of a cluster of several nodes, which know it at ${label}, but it would have the address ${localPeerAddress(settings)}; nothing was changed; start the node with the name of its machine in --host`,
+  );
 }

@@ -21,6 +21,7 @@ import {
   type TlsServerOptions,
 } from '@ottla/platform-node';
 import { NodeError } from '../node-error.ts';
+import { namesPeers } from '../settings/joining.ts';
 import { parseMappingRules } from '../settings/mapping-rules.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { nodeIdMark, tlsSettings } from '../settings/tls-settings.ts';
@@ -126,14 +127,14 @@ function clientChecks(
 }
 
 function openFiles(settings: NodeSettings, nodeNames: NodeNames, { logger }: TlsPlatform): TlsFiles {
-  const { resolved, nodeId, security, initialVoters } = settings;
+  const { resolved, nodeId, security } = settings;
   const fileOf = (setting: StringSetting): PemFile => ({
     setting: setting.name,
     path: settingValue(resolved, setting).replaceAll(nodeIdMark, String(nodeId ?? 1)),
   });
   const optional = (file: PemFile): PemFile | undefined => (file.path === '' ? undefined : file);
   const password = settingValue(resolved, tlsSettings.keyPassword);
-  const neededId = security.peer === 'SSL' && initialVoters.size > 0 ? nodeId : undefined;
+  const neededId = security.peer === 'SSL' && namesPeers(settings) ? nodeId : undefined;
   try {
     return new TlsFiles({
       certificate: fileOf(tlsSettings.keystore),

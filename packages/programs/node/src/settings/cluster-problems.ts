@@ -3,11 +3,15 @@
 import { settingValue } from '@ottla/base';
 import { brokerSettings } from '@ottla/broker';
 import { isWildcard, peerHost } from './client-listeners.ts';
+import { joinProblems, joinTargets } from './joining.ts';
 import { type NodeSettings, nodeSettings } from './node-settings.ts';
 
 /** Returns one sentence for each problem. */
 export function clusterProblems(settings: NodeSettings): readonly string[] {
+  // A node with `join` gets its ids from the cluster, and finds out its address.
+  if (joinTargets(settings).length > 0) return [...joinProblems(settings), ...hostProblems(settings)];
   return [
+    ...joinProblems(settings),
     ...roleProblems(settings),
     ...standbyProblems(settings),
     ...hostProblems(settings),
@@ -23,7 +27,7 @@ function roleProblems({ roles, initialVoters, nodeId, clusterId }: NodeSettings)
   const problems: string[] = [];
   if (initialVoters.size === 0)
     problems.push(
-      'roles is set to "broker", so this node needs others that have the role metadata: name them in metadata.nodes, for example --metadata-nodes 1@host:9094.',
+      'roles is set to "broker", so this node needs others that have the role metadata: name them in metadata.nodes, for example --metadata-nodes 1@host:9094, or use --join HOST.',
     );
   if (nodeId !== undefined && initialVoters.has(nodeId))
     problems.push(

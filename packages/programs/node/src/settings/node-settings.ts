@@ -16,6 +16,7 @@ import type { ClientListeners } from './client-listeners.ts';
 import { type HostSettingDeclarations, hostSettings } from './host-settings.ts';
 import { type HttpSettingDeclarations, httpSettings } from './http-settings.ts';
 import type { InitialVoters } from './initial-voters.ts';
+import { type JoinSettingDeclarations, joinSettings } from './joining.ts';
 import { type ListenerSettingDeclarations, listenerSettings } from './listener-settings.ts';
 import type { PortSecurity } from './security.ts';
 
@@ -26,7 +27,7 @@ export interface NodeSettings {
   readonly clusterId: string | undefined;
   readonly clusterGeneration: number;
   readonly roles: readonly string[];
-  /** Empty if the node is a cluster of its own. */
+  /** Empty without `metadata.nodes`. */
   readonly initialVoters: InitialVoters;
   /** @deprecated The same as `initialVoters`. */
   readonly founders: InitialVoters;
@@ -76,7 +77,7 @@ const dataDir: StringSetting = {
 const nodeId: NumberSetting = {
   name: 'node.id',
   documentation:
-    'The id of this node in its cluster. With -1, the node uses the id stored in its data directory, or 1 if the directory is new.',
+    'The id of this node in its cluster. With -1, the node uses the id stored in its data directory, or, if the directory is new, 1 or an id from the cluster that it joins.',
   kind: 'int',
   default: -1,
   min: -1,
@@ -122,7 +123,7 @@ const metadataNodes: ListSetting = {
   name: 'metadata.nodes',
   aliases: ['controller.quorum.voters'],
   documentation:
-    "The initial voters of the metadata quorum, such as `1@host:port,2@host:port`. Each entry has a node's id and the address at which other nodes reach its peer port. Use the same list on all nodes. If empty, this node forms a single-node cluster that no other node can join. A node that is not in the list waits until you add it with `ottla cluster members add`, unless it is a broker-only node or a standby voter. `controller.quorum.voters` is an alias for this setting.",
+    "The initial voters of the metadata quorum, such as `1@host:port,2@host:port`. Each entry has a node's id and the address at which other nodes reach its peer port. Use the same list on all nodes. If empty, this node forms a single-node cluster, unless it has `join` or its directory belongs to a larger cluster. A node that is not in the list waits until you add it with `ottla cluster members add`, unless it is a broker-only node or a standby voter. `controller.quorum.voters` is an alias for this setting.",
   kind: 'list',
   default: [],
   applies: 'restart',
@@ -171,6 +172,7 @@ const logLevel: EnumSetting<'debug' | 'info' | 'warn' | 'error' | 'silent'> = {
 export interface NodeSettingDeclarations
   extends HostSettingDeclarations,
     HttpSettingDeclarations,
+    JoinSettingDeclarations,
     ListenerSettingDeclarations {
   readonly dataDir: StringSetting;
   readonly nodeId: NumberSetting;
@@ -191,6 +193,7 @@ export interface NodeSettingDeclarations
 /** The declarations by their names in the code. */
 export const nodeSettings: NodeSettingDeclarations = {
   dataDir,
+  ...joinSettings,
   nodeId,
   clusterId,
   clusterGeneration,

@@ -9,6 +9,7 @@ import {
   usesTls,
 } from '@ottla/base';
 import { type ClientListeners, interBrokerListener, protocolNamed, protocolsText } from './client-listeners.ts';
+import { namesPeers } from './joining.ts';
 import { parseMappingRules } from './mapping-rules.ts';
 import { tlsSettings } from './tls-settings.ts';
 
@@ -48,7 +49,7 @@ export function portSecurity(resolved: ResolvedSettings, { kafka, grpc }: Client
 
 /** Returns one sentence for each mistake. */
 export function securityProblems(settings: SecuredSettings): readonly string[] {
-  const { resolved, security, listeners, initialVoters } = settings;
+  const { resolved, security, listeners } = settings;
   const { protocol, httpProtocol, peerProtocol, keystore, truststore, clientAuth, mappingRules, peerName } =
     tlsSettings;
   const of = (setting: StringSetting): string => settingValue(resolved, setting);
@@ -70,7 +71,7 @@ export function securityProblems(settings: SecuredSettings): readonly string[] {
     problems.push(
       `${clientAuth.name} applies only to listeners with the protocol SSL, and this node has none. Remove it, or give a listener that protocol.`,
     );
-  if ((asksClients || (security.peer === 'SSL' && initialVoters.size > 0)) && of(truststore) === '')
+  if ((asksClients || (security.peer === 'SSL' && namesPeers(settings))) && of(truststore) === '')
     problems.push(
       `The node must check the certificates of ${asksClients ? 'clients' : 'other nodes'}: set ${truststore.name}.`,
     );
@@ -83,10 +84,10 @@ export function securityProblems(settings: SecuredSettings): readonly string[] {
 
 /** The ports that other machines can use without a login, as `Kafka 0.0.0.0:9092`. */
 export function openPorts(settings: SecuredSettings): readonly string[] {
-  const { resolved, listeners, security, host, httpPort, peerPort, initialVoters } = settings;
+  const { resolved, listeners, security, host, httpPort, peerPort } = settings;
   const allowsPlaintext = settingValue(resolved, tlsSettings.allowPlaintext);
   const isOpen = (protocol: SecurityProtocol): boolean => !requiresLogin(settings, protocol);
-  const isPeerOpen = initialVoters.size > 0 && (allowsPlaintext || security.peer === 'PLAINTEXT');
+  const isPeerOpen = namesPeers(settings) && (allowsPlaintext || security.peer === 'PLAINTEXT');
   const ports = [
     ...listeners.kafka.map((one) => ({ ...one, title: 'Kafka', isOpen: isOpen(one.securityProtocol) })),
     ...listeners.grpc.map((one) => ({ ...one, title: 'gRPC', isOpen: isOpen(one.securityProtocol) })),

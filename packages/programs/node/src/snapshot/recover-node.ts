@@ -136,8 +136,13 @@ async function replaceLog(
   await files.rename(path, oldMetadata);
   await files.rename(made, path);
   await files.syncDirectory(directory);
-  // The terms of the new log begin again.
-  await amendIdentity(files, directory, { joinedAt: undefined });
+  // The terms of the new log begin again, and the nodes of the earlier cluster are no longer its peers.
+  await amendIdentity(files, directory, {
+    joinedAt: undefined,
+    bootstrapId: undefined,
+    createdAtMs: undefined,
+    peers: undefined,
+  });
   return oldMetadata;
 }
 

@@ -6,6 +6,7 @@ import { brokerDirectoryAt } from '../node/further-brokers.ts';
 import { NodeError } from '../node-error.ts';
 import { isWildcard, peerHost as reachablePeerHost } from '../settings/client-listeners.ts';
 import { brokerIdAt, hostSettings } from '../settings/host-settings.ts';
+import { namesPeers } from '../settings/joining.ts';
 import { type GrantedMemory, systemBytesOf, withinGrantedMemory } from '../settings/memory.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { resolveNodeSettings } from '../settings/resolve.ts';
@@ -66,7 +67,7 @@ function shares({ settings, indexes, memory }: HostLayout): Values {
 
 /** No other machine needs the peer ports of a host that is a cluster of its own. */
 function ownQuorum({ settings, firstId, freePeerPorts }: HostLayout): Values {
-  if (settings.initialVoters.size > 0) return {};
+  if (namesPeers(settings)) return {};
   const host = settings.peerHost ?? '127.0.0.1';
   const address = hostAndPort(host, freePeerPorts[0] ?? settings.peerPort);
   return { 'peer.host': host, 'metadata.nodes': [`${firstId}@${address}`] };
@@ -93,10 +94,12 @@ function ofFurtherBroker({ settings, firstId }: HostLayout, index: number): Valu
     'broker.host.id': firstId,
     roles: ['broker'],
     'metadata.standby': false,
+    'data.dir.required': false,
+    join: [],
     'data.dir': brokerDirectoryAt(settings.dataDir, index),
   };
   // All nodes of the setting may have been replaced since. The first broker knows the present members.
-  if (settings.initialVoters.size > 0 && !settings.initialVoters.has(firstId))
+  if (namesPeers(settings) && !settings.initialVoters.has(firstId))
     values['metadata.nodes'] = [`${firstId}@${hostAndPort(reachablePeerHost(settings), settings.peerPort)}`];
   if (journalDirectory !== '') values['log.journal.dir'] = brokerDirectoryAt(journalDirectory, index);
   for (const file of [tlsSettings.keystore, tlsSettings.key, tlsSettings.truststore]) {

@@ -3,22 +3,28 @@ import { randomBytes } from 'node:crypto';
 import { assert, printable } from '@ottla/base';
 import {
   createNodeFileSystem,
+  createNodePlatform,
   createNodeRandomness,
   createPinoLogger,
   type FlushingLogger,
+  keepAliveTimers,
   nodeClock,
 } from '@ottla/platform-node';
+import { createGrpcNetwork } from '@ottla/rpc';
 import { freePorts } from '../cluster/free-ports.ts';
 import { HttpSecurity } from '../http/http-security.ts';
 import { securityWarnings, singleNodeWarnings } from '../node/cluster-warnings.ts';
+import { needsEnrolment, untilEnrolled } from '../node/enrolment.ts';
 import { httpApiOffBecause } from '../node/http-api.ts';
-import { defaultNodeId, randomId } from '../node/identity.ts';
+import { defaultNodeId, type NodeIdentity, randomId } from '../node/identity.ts';
 import { openHttp } from '../node/node-status.ts';
+import { StartWatch } from '../node/start-watch.ts';
 import { Undo } from '../node/undo.ts';
 import { announce, type StartOutput, stopSignal } from '../process-io.ts';
 import { runNode } from '../run-node.ts';
 import { openNodeTls } from '../security/node-tls.ts';
 import { wantedBrokers } from '../settings/host-settings.ts';
+import { namesPeers } from '../settings/joining.ts';
 import { grantedMemory, systemBytesOf } from '../settings/memory.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { resolveNodeSettings } from '../settings/resolve.ts';
@@ -55,7 +61,8 @@ export async function runHost(settings: NodeSettings, options: RunOptions): Prom
       rule: autoRule,
     });
   if (count === 1 && content.further.length === 0) return runNode(settings, options);
-  const layout = await layoutOf(settings, content, count);
+  const ids = needsEnrolment(settings, content.identity) ? await enrolHost(settings, options) : content.identity;
+  const layout = await layoutOf(settings, { ...content, ids }, count);
   checkLayout(layout);
   const undo = new Undo();
   try {
@@ -69,14 +76,34 @@ function loggerOf({ logLevel }: NodeSettings, json: boolean): FlushingLogger {
   return createPinoLogger({ level: logLevel, pretty: process.stderr.isTTY && !json, destination: 'stderr' });
 }
 
-async function layoutOf(settings: NodeSettings, content: HostContent, count: number): Promise<HostLayout> {
+type HostIds = Pick<NodeIdentity, 'nodeId' | 'clusterId'>;
+
+/** The ids of all brokers follow from that of the first one, so the supervisor asks for it. */
+async function enrolHost(settings: NodeSettings, { json }: StartOutput): Promise<HostIds> {
+  const logger = loggerOf(settings, json);
+  const tls = openNodeTls(settings, { logger, clock: nodeClock });
+  const { rpc, workerPool } = createNodePlatform({ rpc: createGrpcNetwork, logger });
+  const platform = { rpc: tls?.withPeerChannels(rpc) ?? rpc, timers: keepAliveTimers, logger };
+  try {
+    return await untilEnrolled(platform, { settings, watch: new StartWatch(platform) });
+  } finally {
+    tls?.close();
+    await workerPool.close();
+  }
+}
+
+async function layoutOf(
+  settings: NodeSettings,
+  content: HostContent & { readonly ids: HostIds | undefined },
+  count: number,
+): Promise<HostLayout> {
   const randomness = createNodeRandomness();
   const indexes = [...new Set([...Array.from({ length: count }).keys(), ...content.further])];
-  const portCount = settings.peerPort === 0 && settings.initialVoters.size === 0 ? Math.max(...indexes) + 1 : 0;
+  const portCount = settings.peerPort === 0 && !namesPeers(settings) ? Math.max(...indexes) + 1 : 0;
   return {
     settings,
-    firstId: content.identity?.nodeId ?? settings.nodeId ?? defaultNodeId,
-    clusterId: content.identity?.clusterId ?? settings.clusterId ?? randomId(randomness),
+    firstId: content.ids?.nodeId ?? settings.nodeId ?? defaultNodeId,
+    clusterId: content.ids?.clusterId ?? settings.clusterId ?? randomId(randomness),
     indexes,
     memory: grantedMemory(),
     freePeerPorts: await freePorts(settings.peerHost ?? '127.0.0.1', portCount, randomness),
@@ -94,7 +121,7 @@ async function supervise(plan: HostPlan, { program, ...output }: RunOptions, und
   undo.add(() => lock.release());
   const tls = openNodeTls(resolveNodeSettings([brokerSource(layout, 0)]), { logger, clock: nodeClock });
   undo.add(async () => tls?.close());
-  const hostSecret = settings.initialVoters.size === 0 ? randomBytes(32).toString('hex') : undefined;
+  const hostSecret = namesPeers(settings) ? undefined : randomBytes(32).toString('hex');
   const host: Host = new Host({
     ...plan,
     firstId,
@@ -138,5 +165,6 @@ function announceHost(host: Host, { count, layout, content }: HostPlan, output: 
   const leaving = host.brokers.filter(({ index }) => index >= count).map(({ id }) => id);
   if (leaving.length > 0)
     remarks.push(`leaving: these brokers run until the others have their replicas: ${leaving.join(', ')}`);
-  announce({ ...first, clusterId, host: settings.host, remarks, brokers }, settings, output);
+  const hasCreatedCluster = content.identity === undefined && !namesPeers(settings);
+  announce({ ...first, hasCreatedCluster, clusterId, host: settings.host, remarks, brokers }, settings, output);
 }

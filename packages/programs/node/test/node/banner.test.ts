@@ -30,9 +30,7 @@ test('the peer port is printed for a cluster of several nodes, and IPv6 addresse
 test('a new single-node cluster with a given id prints a warning, others do not', () => {
   const remarks = singleNodeWarnings(settingsOf({ 'cluster.id': 'c' }), true);
 
-  expect(banner({ ...node, remarks }, settingsOf({ 'cluster.id': 'c' }))).toMatch(
-    /alone: .* no other node can join; .*--metadata-nodes/,
-  );
+  expect(banner({ ...node, remarks }, settingsOf({ 'cluster.id': 'c' }))).toMatch(/alone: .* one node; .*--join/);
   expect(singleNodeWarnings(settingsOf({ 'node.id': '4' }), true)).toHaveLength(1);
   expect(singleNodeWarnings(settingsOf({ 'cluster.id': 'c' }), false)).toEqual([]);
   expect(singleNodeWarnings(settingsOf({}), true)).toEqual([]);

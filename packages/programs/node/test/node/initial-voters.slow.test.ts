@@ -127,15 +127,15 @@ describe('the directory of a single-node cluster', () => {
 });
 
 describe('the directory of a member of a cluster', () => {
-  it('is refused without the list of its nodes, and the error has the list', async () => {
+  it('needs no list of its nodes, but is refused if they could not reach it', async () => {
     const nodes = await Promise.all([start(1, initialVoters(1, 2)), start(2, initialVoters(1, 2))]);
     await Promise.all(nodes.map((node) => node.stop()));
 
-    await expect(start(1, '')).rejects.toMatchObject({
+    await expect(startNode({ dataDir: join(dataDir, '1') })).rejects.toMatchObject({
       code: 'invalidSettings',
       message: expect.stringContaining(`--metadata-nodes ${initialVoters(1, 2)}`) as string,
     });
-    const again = await Promise.all([start(1, initialVoters(1, 2)), start(2, initialVoters(1, 2))]);
+    const again = await Promise.all([start(1, ''), start(2, '')]);
     await Promise.all(again.map((node) => node.stop()));
   });
 

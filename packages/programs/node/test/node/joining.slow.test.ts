@@ -100,12 +100,13 @@ it('a single-node cluster with the same id is not added, and the error has a rem
   });
   opened.push(alone);
 
+  const closed = await startNode({ memory: true });
+  opened.push(closed);
+
   expect(await change(first, [2], [])).toMatch(
-    new RegExp(
-      `node 2 at ${placeOf(2)} is a cluster of its own.*without metadata.nodes.*--metadata-nodes 1@${placeOf(1)}`,
-    ),
+    new RegExp(`node 2 at ${placeOf(2)} belongs to another cluster with the same id.*--join ${placeOf(1)}`),
   );
-  expect(await change(alone, [1], [])).toMatch(/Node 2 was started without metadata.nodes.*--metadata-nodes 2@/);
+  expect(await change(closed, [2], [])).toMatch(/Node 1 was started without metadata.nodes.*--metadata-nodes 1@/);
 });
 
 it('a single-node cluster does not start with the addresses of other nodes, as if it had joined them', async () => {

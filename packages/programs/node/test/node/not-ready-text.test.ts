@@ -2,14 +2,7 @@
 import type { LocalQuorum, TopicState } from '@ottla/metadata-core';
 import { emptyMembership, membershipOf, type NodeId } from '@ottla/raft-core';
 import { expect, test } from 'vitest';
-import {
-  joiningText,
-  openingText,
-  outOfSyncText,
-  removedText,
-  takenOutText,
-  wipedDiskCheckText,
-} from '../../src/node/not-ready-text.ts';
+import { joiningText, outOfSyncText, removedText, takenOutText } from '../../src/node/not-ready-text.ts';
 
 const initialVoters = [1, 2].map((id) => ({ id: id as NodeId, address: `h${id}:9094` }));
 const node = { nodeId: 4, clusterId: 'c', address: '[::1]:9394', initialVoters };
@@ -17,13 +10,6 @@ const node = { nodeId: 4, clusterId: 'c', address: '[::1]:9394', initialVoters }
 function local(change: Partial<LocalQuorum>): LocalQuorum {
   return { nodeId: 4, role: 'follower', leaderId: -1, ...change } as LocalQuorum;
 }
-
-test('all missing initial voters are named, each with its error', () => {
-  const waitingFor = initialVoters.map((initialVoter, index) => ({ ...initialVoter, fault: `trouble ${index}` }));
-
-  expect(openingText(waitingFor)).toContain('waiting for 1@h1:9094 (trouble 0), 2@h2:9094 (trouble 1);');
-  expect(openingText([])).toBe('the metadata is being opened');
-});
 
 test('a new member names the nodes that it queries, and the complete command to add it', () => {
   const text = joiningText(local({ role: 'outsider' }), emptyMembership, node);
@@ -45,9 +31,6 @@ test('a member without a leader names the voters of which a majority must run', 
 test('a node that is only a broker gets no command to add it', () => {
   const broker = { ...node, onlyBroker: true };
 
-  expect(wipedDiskCheckText('nothing listens at h1:9094', broker)).toBe(
-    'node 4 has not joined cluster c yet (known nodes: 1@h1:9094,2@h2:9094): nothing listens at h1:9094',
-  );
   expect(joiningText(local({ role: 'outsider' }), emptyMembership, broker)).toContain('has not sent the metadata yet');
   expect(removedText({ members: [1, 2] }, broker)).toMatch(/empty data directory, and it joins again$/);
 });
@@ -56,7 +39,7 @@ test('a removed node should be stopped; a node that was removed before it became
   const removal = { members: [1, 2] };
 
   expect(removedText(removal, node)).toMatch(
-    /^node 4 was removed from cluster c .*stop it.*empty data directory under an id/,
+    /^node 4 was removed from cluster c .*stop it.*empty data directory and with --join/,
   );
   expect(takenOutText(removal, node)).toMatch(
     /removed from cluster c before .*`ottla cluster members add 4@\[::1\]:9394`/,

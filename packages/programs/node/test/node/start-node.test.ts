@@ -82,7 +82,7 @@ describe('a started node', () => {
     const unnamed = await startNode({ memory: true });
     await unnamed.stop();
 
-    expect(fresh.remarks).toEqual([expect.stringMatching(/alone: .* no other node can join/)]);
+    expect(fresh.remarks).toEqual([expect.stringMatching(/alone: .* one node; .*--join/)]);
     expect([again.remarks, unnamed.remarks]).toEqual([[], []]);
   });
 

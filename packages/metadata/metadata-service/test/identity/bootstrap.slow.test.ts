@@ -1,10 +1,10 @@
 /** The bootstrap handshake of initial voters. FAULT-27: a node with a wiped disk is not accepted as the earlier one. */
 import { RpcError } from '@ottla/base';
 import type { NodeId } from '@ottla/raft-core';
+import type { InitialVoter } from '@ottla/raft-node';
 import { foundingService, type MeetRequest, MeetVerdict } from '@ottla/rpc';
 import { allKept, allLost, type CrashChoice } from '@ottla/testing';
 import { expect, it } from 'vitest';
-import type { InitialVoter } from '../../src/index.ts';
 import { BootstrapWorld, type BootstrapWorldOptions, directory, initialVoter } from './bootstrap-world.ts';
 
 const three: BootstrapWorldOptions = { ids: [1, 2, 3], diskMs: () => 2 };
@@ -49,8 +49,8 @@ it('no log is bootstrapped while an initial voter is missing, and the node names
   await world.time.advance(60_000);
 
   expect(world.states()).toBe('starting starting down');
-  expect(world.machine(1).bootstrap?.waitingFor).toMatchObject([initialVoter(3)]);
-  expect(world.machine(2).bootstrap?.waitingFor).toMatchObject([initialVoter(3)]);
+  expect(world.machine(1).bootstrap?.waitingFor).toContain('waiting for 3@n3:9094 (nothing listens');
+  expect(world.machine(2).bootstrap?.waitingFor).toContain('waiting for 3@n3:9094 (nothing listens');
 });
 
 it('a single initial voter contacts no other node', async () => {
@@ -116,7 +116,7 @@ it('FAULT-27: an initial voter that was wiped before the others bootstrapped is 
 it('FAULT-27: of two data directories with the id of one initial voter, only one is accepted', async () => {
   const world = new BootstrapWorld({ ids: [1, 2], diskMs: () => 2 });
   world.start(2);
-  await world.until(() => world.machine(2).bootstrap?.waitingFor.length === 1);
+  await world.until(() => world.machine(2).bootstrap?.waitingFor !== undefined);
   world.crash(2);
   const former = { disk: world.machine(2).disk, stores: world.machine(2).stores };
   world.wipe(2);
@@ -311,33 +311,6 @@ it('a bootstrapped initial voter does not wait for unavailable ones', async () =
   await world.until(() => world.machine(2).state === 'bootstrapped', 1_000);
 
   expect(world.states()).toBe('down bootstrapped down');
-});
-
-it('FAULT-27: an initial voter with an empty directory that a later member knows is refused if no initial voter responds', async () => {
-  const world = new BootstrapWorld(three);
-  world.start(1);
-  await world.until(() => world.machine(1).bootstrap?.waitingFor.length === 2);
-  world.machine(1).bootstrap?.noteMemberContact(2 as NodeId);
-  await world.time.advance(60_000);
-  expect(world.machine(1).state).toBe('starting');
-
-  world.machine(1).bootstrap?.noteMemberContact(4 as NodeId);
-  await world.until(isOver(world, 1), 6_000);
-  expect(world.machine(1).refusal).toMatchObject({ code: 'otherDirectory' });
-  expect(world.machine(1).refusal?.message).toMatch(/node 4, which is no initial voter.*members add/);
-});
-
-it('an initial voter that a later member knows can still bootstrap if the initial voters respond', async () => {
-  const world = new BootstrapWorld(three);
-  world.start(1);
-  await world.until(() => world.machine(1).bootstrap?.waitingFor.length === 2);
-  world.machine(1).bootstrap?.noteMemberContact(4 as NodeId);
-  world.start(2);
-  world.start(3);
-  await world.until(() => world.areAllBootstrapped);
-  await world.time.advance(60_000);
-
-  expect(world.states()).toBe('bootstrapped bootstrapped bootstrapped');
 });
 
 it('an initial voter that several others refuse reports all reasons, and who has not responded', async () => {

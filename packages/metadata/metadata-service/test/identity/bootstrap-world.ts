@@ -5,6 +5,16 @@
 import { FileSystemError, type RpcListener, silentLogger } from '@ottla/base';
 import { nodeCrc32c } from '@ottla/platform-node';
 import { membershipOf, type NodeId } from '@ottla/raft-core';
+import {
+  createKnownDirectoriesFile,
+  type InitialVoter,
+  type KnownDirectories,
+  openKnownDirectoriesFile,
+  openPeerListener,
+  openRaftStorage,
+  sortedInitialVoters,
+  writeFileAtomically,
+} from '@ottla/raft-node';
 import { createMemoryRpc } from '@ottla/rpc';
 import {
   allLost,
@@ -15,17 +25,8 @@ import {
   VirtualKeyValueStores,
   VirtualTime,
 } from '@ottla/testing';
-import { writeFileAtomically } from '../../src/files/write-file.ts';
-import {
-  Bootstrap,
-  type BootstrapError,
-  createKnownDirectoriesFile,
-  type InitialVoter,
-  type KnownDirectories,
-  openKnownDirectoriesFile,
-  openPeerListener,
-  openRaftStorage,
-} from '../../src/index.ts';
+import { type IdentityError, IdentityLoop } from '../../src/index.ts';
+import { nodeFacts } from './node-facts.ts';
 
 export const directory = '/data';
 
@@ -45,7 +46,7 @@ export class Machine {
   lives = 0;
   directories = 0;
   error: unknown;
-  bootstrap: Bootstrap | undefined;
+  bootstrap: IdentityLoop | undefined;
   peerListener: { close(): Promise<void> } | undefined;
 
   constructor(id: number, disk: VirtualDisk, stores: VirtualKeyValueStores) {
@@ -54,8 +55,8 @@ export class Machine {
     this.stores = stores;
   }
 
-  get refusal(): BootstrapError | undefined {
-    return this.state === 'refused' ? (this.error as BootstrapError) : undefined;
+  get refusal(): IdentityError | undefined {
+    return this.state === 'refused' ? (this.error as IdentityError) : undefined;
   }
 }
 
@@ -116,7 +117,7 @@ export class BootstrapWorld {
     const life = machine.lives;
     this.#live(machine).catch((error: unknown) => {
       if (machine.lives !== life || machine.state === 'down') return;
-      machine.state = (error as { name?: string }).name === 'BootstrapError' ? 'refused' : 'failed';
+      machine.state = (error as { name?: string }).name === 'IdentityError' ? 'refused' : 'failed';
       machine.error = error;
       this.#end(machine);
     });
@@ -160,13 +161,13 @@ export class BootstrapWorld {
     const id = machine.id as NodeId;
     const clusterId = clusterOf(id);
     const identity = await this.#identity(machine);
-    const bootstrap = new Bootstrap({
+    const initialVoters = sortedInitialVoters(listOf(id));
+    const bootstrap = new IdentityLoop({
       platform: this.#platform(machine),
-      clusterId,
-      id,
-      directoryId: identity.directoryId,
-      initialVoters: listOf(id),
+      node: () => nodeFacts(id, { clusterId, directoryId: identity.directoryId, initialVoters }),
+      member: () => undefined,
       memory: memory(await openKnownDirectoriesFile(disk, directory)),
+      rememberJoin: () => Promise.reject(new Error('no cluster runs')),
     });
     if (machine.lives !== lives || machine.state === 'down') return;
     machine.bootstrap = bootstrap;
@@ -191,10 +192,16 @@ export class BootstrapWorld {
 
   #platform({ id, lives }: Machine) {
     const randomness = createSeededRandomness(this.#options.seed ?? 1).stream(`node ${id}, life ${lives}`);
-    return { rpc: this.wires.of(`n${id}`), timers: this.time.timers, randomness, logger: silentLogger };
+    return {
+      rpc: this.wires.of(`n${id}`),
+      clock: this.time.clock,
+      timers: this.time.timers,
+      randomness,
+      logger: silentLogger,
+    };
   }
 
-  async #openListener(id: number, { registrations }: Bootstrap): Promise<{ close(): Promise<void> }> {
+  async #openListener(id: number, { registration }: IdentityLoop): Promise<{ close(): Promise<void> }> {
     let listener: RpcListener | undefined;
     const rpc = this.wires.of(`n${id}`);
     await openPeerListener({
@@ -206,7 +213,7 @@ export class BootstrapWorld {
         },
       },
       listen: { host: `n${id}`, port: 9094 },
-      registrations,
+      registrations: [registration],
     });
     // A power loss leaves no time to finish streams.
     return { close: async () => await listener?.close(0) };

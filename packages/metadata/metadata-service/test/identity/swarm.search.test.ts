@@ -1,7 +1,8 @@
 /** Bootstrap under crashes and lost disks (FAULT-27), and planted bugs that must be found. */
+
+import type { KnownDirectories } from '@ottla/raft-node';
 import { withSeeds } from '@ottla/testing';
 import { expect, it } from 'vitest';
-import type { KnownDirectories } from '../../src/index.ts';
 import { runSwarm, type SwarmResult } from './swarm.ts';
 
 /** The number of seeds in which each planted bug must be found. */

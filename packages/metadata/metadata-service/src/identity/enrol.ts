@@ -1,0 +1,50 @@
+/** Gets the ids for an empty machine that is to join a cluster. It changes nothing: `decideIdentity` then treats it like any new node. */
+import type { RpcNetwork } from '@ottla/base';
+import { learnersService, PeerStanding } from '@ottla/rpc';
+import { peerProbeMsMax } from '../limits.ts';
+import { isSameCluster } from '../probes/same-cluster.ts';
+import { callPeer, probe } from './peer-calls.ts';
+import { faultOf } from './reasons.ts';
+
+interface EnrolOptions {
+  /** The peer addresses of some members. */
+  readonly targets: readonly string[];
+  /** The peer address of this machine. */
+  readonly address: string;
+  /** The ids in its settings. */
+  readonly clusterId: string | undefined;
+  readonly nodeId: number | undefined;
+}
+
+interface Enrolment {
+  readonly clusterId: string;
+  readonly nodeId: number;
+  readonly leaderId: number;
+  /** The address that the leader gives to other nodes. */
+  readonly leaderAddress: string;
+}
+
+/** One attempt. Returns the reason of a failure, as part of a sentence. */
+export async function enrol(rpc: RpcNetwork, options: EnrolOptions): Promise<Enrolment | string> {
+  const { targets, address, clusterId: wanted } = options;
+  const probes = await Promise.all(targets.map((target) => probe(rpc, undefined, target)));
+  const members = probes.flatMap(({ address: at, found }) =>
+    found?.standing === PeerStanding.member && (wanted ?? found.clusterId) === found.clusterId
+      ? [{ ...found, at }]
+      : [],
+  );
+  const member = members.find(({ leaderId }) => leaderId >= 0);
+  if (member === undefined)
+    return probes.map((one) => faultOf(one, wanted === undefined ? undefined : { clusterId: wanted })).join('; ');
+  const other = members.find((one) => !isSameCluster(one, member));
+  if (other !== undefined) return `${member.at} and ${other.at} belong to different clusters; name only one of them`;
+  const { clusterId, leaderId, leaderAddress = member.at } = member;
+  if (member.bootstrapId === undefined)
+    return `cluster ${clusterId} is below feature level 13; upgrade its nodes, and run \`ottla cluster upgrade --execute\``;
+  const found = { clusterId, leaderId, leaderAddress };
+  if (options.nodeId !== undefined) return { ...found, nodeId: options.nodeId };
+  const response = await callPeer(rpc, member.nodeId === leaderId ? member.at : leaderAddress, (channel) =>
+    channel.unary(learnersService.assignNodeId, { clusterId, address }, { deadlineMs: peerProbeMsMax }),
+  );
+  return typeof response === 'string' ? response : { ...found, nodeId: response.assignedId };
+}

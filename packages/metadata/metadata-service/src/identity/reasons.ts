@@ -1,0 +1,163 @@
+/** What a node tells the operator when it waits or refuses. Each text names the cause and the ways out. Pure. */
+import { initialVotersText } from '@ottla/raft-node';
+import { PeerStanding } from '@ottla/rpc';
+import { type ClusterIds, isSameCluster } from '../probes/same-cluster.ts';
+import type { Call, FoundMember, Handshake, IdentityFacts, MemberAhead, NodeFacts, Probe, Refusal } from './facts.ts';
+
+const runbook = 'see "A cloned or reverted directory" in the runbook';
+
+export const listening = 'the only voter listens for nodes that know it from an earlier cluster';
+
+export function missingInitialVoters(facts: IdentityFacts): string {
+  const names = silentVoters(facts).map(({ voter, fault }) => `${initialVotersText([voter])} (${fault})`);
+  if (names.length === 0) return 'another initial voter has refused this node';
+  return `the first start of a cluster needs all initial voters; waiting for ${names.join(', ')}; if the cluster has run before, this is not the data directory that the node had: start it with that one, or with --join and the address of a node that runs`;
+}
+
+export function noMemberFound({ node, probes }: IdentityFacts): string {
+  const others = probes.filter(({ found }) => found?.processId !== node.processId);
+  const faults = others.map((probe) => faultOf(probe, node)).join('; ') || 'no response yet';
+  if (node.joinsAs !== undefined) return notJoined(node, faults);
+  return `a member of cluster ${node.clusterId} that knows its leader must confirm that node ${node.nodeId} is new: ${faults}`;
+}
+
+export function notJoined({ nodeId, clusterId }: NodeFacts, fault: string): string {
+  return `node ${nodeId} has not joined cluster ${clusterId} yet: ${fault}`;
+}
+
+/** Why a response is of no use to a node that wants to join. */
+export function faultOf({ address, found, fault = '' }: Probe, own: ClusterIds | undefined): string {
+  if (found === undefined) return fault;
+  const who = `node ${found.nodeId} at ${address}`;
+  if (own !== undefined && !isSameCluster(found, own))
+    return `the node at ${address} belongs to another cluster (to join that one, start this node with --join ${address}, an empty data directory and no cluster.id)`;
+  if (found.standing === PeerStanding.alone)
+    return `${who} is a cluster of its own, because ${found.closedBecause ?? 'it was started without metadata.nodes'}`;
+  if (found.standing !== PeerStanding.member) return `${who} is no member itself`;
+  return found.leaderId < 0 ? `${who} knows no leader now` : `${who} may not know the latest members yet`;
+}
+
+export function amongOtherCluster({ nodeId, address }: FoundMember): string {
+  return `the metadata has no leader, and node ${nodeId} at ${address} belongs to another cluster. If that node lacks its data directory, restart it with the right one. If the cluster was restored or recovered there, move the data directory of this node away, and start it with --join ${address}`;
+}
+
+export function awaitingReadmission({ nodeId, address }: NodeFacts, member: FoundMember): string {
+  return `node ${member.nodeId} knows node ${nodeId} as a voter, but this data directory is empty. If its volume is not mounted, stop this node and start it with that volume. If the data is lost, run \`ottla cluster members readmit ${nodeId}@${address}\` against another node; this one then joins by itself`;
+}
+
+export function behind({ nodeId }: NodeFacts, { member, isOlderCopy }: MemberAhead): string {
+  if (!isOlderCopy)
+    return `node ${member.nodeId} had newer metadata at the start of this node, which votes only for a node that has it. If no such node can return, restart this one; ${runbook}`;
+  return `node ${nodeId} is the only voter in its own metadata, but node ${member.nodeId} at ${member.address} has newer metadata, whose voters are ${member.voters.join(', ')}; so this directory is an older copy, and the node does not lead by itself. To keep the newer metadata, let most of these voters run; this node then follows them. To return to the copy, stop all other nodes, and start this one again with --cluster-generation; ${runbook}`;
+}
+
+export function wiped(node: NodeFacts, member: FoundMember): Refusal {
+  const evidence = `node ${member.nodeId} knows this node as a member, but this data directory has no log`;
+  return refusal('otherDirectory', otherDirectoryText(node, evidence));
+}
+
+export function replaced({ nodeId }: NodeFacts, leader: FoundMember): Refusal {
+  return refusal(
+    'otherDirectory',
+    `node ${nodeId} votes with another data directory (${leader.callerDirectoryId}), which has replaced this one. Start the node with that directory. If it is lost, move this one away, start the node with --join ${leader.address}, and run \`ottla cluster members readmit ${nodeId}\``,
+  );
+}
+
+export function called(call: Call): Refusal {
+  const reason = `${callText(call)}, so this node creates no cluster of its own. Start it with its previous data directory. If that is lost, start it with --join ${call.address}, and without node.id and cluster.id. To create a new cluster here, first stop that one, or run \`ottla cluster remove ${call.to} --execute\` in it`;
+  return { ...refusal('called', reason), call };
+}
+
+export function claimed(call: Call): Refusal {
+  const reason = `${callText(call)}, but this data directory has a newer, separate cluster, which probably began because a volume was missing. Start the node with its previous data directory. If that is lost, move this one away, and start the node with --join ${call.address}`;
+  return { ...refusal('claimed', reason), call };
+}
+
+export function addressOfOther({ nodeId }: NodeFacts, address: string): Refusal {
+  return refusal(
+    'stranger',
+    `metadata.nodes lists only this node, ${nodeId}, but another process runs at ${address}. To join its cluster, start this node with --join ${address}, and without node.id. To create a new cluster, correct the address`,
+  );
+}
+
+export function ownCluster({ nodeId, clusterId, address, hints, joinsAs }: NodeFacts): Refusal {
+  const [setting, alone] =
+    joinsAs === 'voter' ? ['join', 'without --join'] : ['metadata.nodes', `with --metadata-nodes ${nodeId}@${address}`];
+  return refusal(
+    'ownCluster',
+    `the data directory has a cluster of its own, ${clusterId}, whose only member is node ${nodeId}, but ${setting} names others: ${hints.join()}; nothing was changed. To continue this cluster and let other nodes join, start ${alone}; to join the other nodes, start with an empty data directory`,
+  );
+}
+
+export function duplicate({ nodeId }: NodeFacts, address: string): Refusal {
+  return refusal(
+    'duplicate',
+    `another process already runs as node ${nodeId} at ${address}, so one of the two data directories is a copy, or belongs to another cluster with the same id; this node stops and keeps its records. If the other process is the right one, leave this one stopped; an additional node needs a new id and an empty directory. If this one is the right one, stop the other and start this one again; ${runbook}`,
+  );
+}
+
+export function forked({ nodeId }: NodeFacts, member: FoundMember): Refusal {
+  return refusal(
+    'forked',
+    `node ${nodeId} has run or was recovered as a cluster of its own, but the earlier cluster with the same id still runs (its voters are ${member.voters.join(', ')}, and node ${member.nodeId} responds at ${member.address}); this node stops and keeps its data. To keep that cluster, move this data directory away, and let the node return as after a wiped disk. To keep this directory, stop all other nodes, and start this one again; ${runbook}`,
+  );
+}
+
+const repairs: Readonly<Partial<Record<Handshake['verdict'], string>>> = {
+  otherFounders:
+    'All initial voters need the same metadata.nodes, including the addresses: correct the setting. If the cluster already runs, start this node with --join and the address of one of its nodes.',
+  otherLog:
+    'The settings agree, but that node has kept the data directory of an earlier cluster. For a new cluster, start all initial voters with empty directories. To keep the data, start this node with an empty directory and only the members in metadata.nodes, and add it with `ottla cluster members add`.',
+  noMemory:
+    'Restore founders.json on that node from a backup, or add this node as a new member: start it under an id that was never used, with an empty directory, and run `ottla cluster members add`. If the cluster never ran, empty the data directories of all initial voters and start them again.',
+  stranger: 'Correct cluster.id, node.id or the address in metadata.nodes, on this node or the other one.',
+};
+
+/** Has all refusals, the initial voters that have not responded, and the possible repairs. */
+export function refusedByInitialVoters(facts: IdentityFacts): Refusal {
+  const refusals = facts.node.initialVoters.flatMap(({ id, address }) => {
+    const { verdict = 'remembered', reason } = facts.handshakes.get(id) ?? {};
+    const sentence = `initial voter ${id} at ${address} refuses this node: ${reason}`;
+    return verdict === 'remembered' ? [] : [{ verdict, sentence }];
+  });
+  const silent = silentVoters(facts).map(
+    ({ voter, fault }) => `initial voter ${voter.id} at ${voter.address} has not answered (${fault})`,
+  );
+  const evidence = [...refusals.map(({ sentence }) => sentence), ...silent].join('; ');
+  const verdicts = new Set(refusals.map(({ verdict }) => verdict));
+  const wasHere = verdicts.has('otherDirectory');
+  // In a cluster that has grown from one voter, that voter has another log, which is the right one.
+  if (wasHere) verdicts.delete('otherLog');
+  const advice = [...verdicts].flatMap((verdict) => repairs[verdict] ?? []);
+  if (wasHere) return refusal('otherDirectory', [otherDirectoryText(facts.node, evidence), ...advice].join(' '));
+  const [first = 'otherLog'] = verdicts;
+  return refusal(first === 'otherLog' ? 'otherFounders' : first, [`${evidence}.`, ...advice].join(' '));
+}
+
+function silentVoters({ node, handshakes, probes }: IdentityFacts) {
+  return node.initialVoters
+    .filter(({ id }) => id !== node.nodeId && !handshakes.has(id))
+    .map((voter) => ({
+      voter,
+      fault: probes.find(({ address }) => address === voter.address)?.fault ?? 'no response yet',
+    }));
+}
+
+/** The usual repair comes first, because the message is long. */
+function otherDirectoryText({ nodeId }: NodeFacts, evidence: string): string {
+  return [
+    `node ${nodeId} had another data directory. If that is lost, run \`ottla cluster members readmit ${nodeId}\`, and start the node again while that command waits.`,
+    'Otherwise start the node with its previous directory.',
+    `With this one it could vote twice: ${evidence}.`,
+    `The machine can also replace the node, under a new id with an empty directory: \`ottla cluster members add NEW@HOST:PORT --remove ${nodeId}\`.`,
+    'If the cluster never ran, empty the data directories of all initial voters and start them again.',
+  ].join(' ');
+}
+
+function callText({ from, address, clusterId, to }: Call): string {
+  return `node ${from} of cluster ${clusterId}, at ${address}, calls this address as its node ${to}`;
+}
+
+function refusal(code: Refusal['code'], reason: string): Refusal {
+  return { kind: 'refuse', code, reason };
+}

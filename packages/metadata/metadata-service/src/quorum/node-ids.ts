@@ -1,0 +1,55 @@
+/**
+ * Chooses the ids of machines that join, on the leader. Reservations are only in its memory, so the next leader may assign an id again.
+ * The admission then rejects the second machine, because the id runs at another address.
+ */
+import { hostAndPort } from '@ottla/base';
+import type { MetadataImage } from '@ottla/metadata-core';
+import { type Membership, membersOf } from '@ottla/raft-core';
+import { assignedIdEnd, reservedIdsMax } from '../limits.ts';
+
+export class NodeIds {
+  /** By peer address, the oldest first. */
+  readonly #reserved = new Map<string, number>();
+
+  reserve(address: string, id: number): void {
+    this.#reserved.delete(address);
+    this.#reserved.set(address, id);
+    const [oldest = ''] = this.#reserved.keys();
+    if (this.#reserved.size > reservedIdsMax) this.#reserved.delete(oldest);
+  }
+
+  /** A machine at the address of a known node gets that id, because it may only lack its volume. */
+  assign(address: string, membership: Membership, image: MetadataImage): number {
+    const [member] = [...membership.labels].find(([, label]) => label === address) ?? [];
+    if (member !== undefined) return member;
+    const members: readonly number[] = membersOf(membership);
+    // A member that has moved keeps its id.
+    const known = [this.#reserved.get(address), brokerAt(image, address)].find(
+      (one) => one !== undefined && !members.includes(one),
+    );
+    const id = known ?? nextId(new Set([...members, ...this.#reserved.values(), ...brokerIdsIn(image)]));
+    this.reserve(address, id);
+    return id;
+  }
+}
+
+function brokerAt({ brokers }: MetadataImage, address: string): number | undefined {
+  return [...brokers.values()].find(({ endpoints }) =>
+    endpoints.some(({ name, host, port }) => name === 'peer' && hostAndPort(host, port) === address),
+  )?.id;
+}
+
+/** After a recovery, partitions wait for brokers that are not registered. An empty node with such an id would lead them without records. */
+function brokerIdsIn({ brokers, topics }: MetadataImage): ReadonlySet<number> {
+  const ids = new Set<number>(brokers.keys());
+  for (const { partitions } of topics.values())
+    for (const { replicas } of partitions) for (const id of replicas) ids.add(id);
+  return ids;
+}
+
+/** Gaps stay, because a removed node may still have its directory. */
+function nextId(used: ReadonlySet<number>): number {
+  let id = Math.max(0, ...[...used].filter((one) => one < assignedIdEnd)) + 1;
+  while (used.has(id)) id += 1;
+  return id;
+}

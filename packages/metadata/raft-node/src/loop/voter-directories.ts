@@ -1,0 +1,52 @@
+/**
+ * Ties the vote of a node to one data directory (KIP-853). A voter that starts with an empty disk has forgotten its entries, so it would
+ * vote for a candidate that lacks committed ones.
+ *
+ * INV-DIRECTORY-1: a vote or an acknowledgement counts only if it comes from the directory in the membership.
+ */
+import { type Membership, type Message, membersOf, type NodeId } from '@ottla/raft-core';
+
+export interface VoterDirectoriesOptions {
+  /** The id of the data directory of this node. */
+  readonly own: string;
+  /** False while the cluster may have nodes that cannot read directories in a membership. */
+  readonly mayRecord: () => boolean;
+}
+
+/**
+ * Requests pass from any directory. If node 3 was down while node 2 got a new disk, only the appends of node 2 as the leader can tell it
+ * about that.
+ */
+const countedKinds: ReadonlySet<Message['kind']> = new Set([
+  'preVoteReply',
+  'voteReply',
+  'appendAccepted',
+  'appendRejected',
+  'heartbeatReply',
+  'snapshotReply',
+]);
+
+export class VoterDirectories {
+  readonly #options: VoterDirectoriesOptions;
+  /** The directory from which each member has last sent a message. */
+  readonly #seen = new Map<NodeId, string>();
+
+  constructor(id: NodeId, options: VoterDirectoriesOptions) {
+    this.#options = options;
+    this.#seen.set(id, options.own);
+  }
+
+  /** For a change of the membership, which keeps the directories that it has already. */
+  get recordable(): ReadonlyMap<NodeId, string> {
+    return this.#options.mayRecord() ? this.#seen : new Map();
+  }
+
+  /** Whether Raft may get this message. */
+  accepts({ kind, from }: Message, directoryId: string | undefined, membership: Membership): boolean {
+    const stored = membership.directories?.get(from);
+    if (stored !== undefined) return stored === directoryId || !countedKinds.has(kind);
+    if (directoryId && this.#seen.get(from) !== directoryId && membersOf(membership).includes(from))
+      this.#seen.set(from, directoryId);
+    return true;
+  }
+}

@@ -1,0 +1,47 @@
+/** Two files by which a data directory and its operator tell each other that a start may not, or may, go on. */
+import { type FileSystem, settingValue } from '@ottla/base';
+import { writeFileAtomically } from '@ottla/raft-node';
+import { NodeError } from '../node-error.ts';
+import { joinSettings } from '../settings/joining.ts';
+import type { NodeSettings } from '../settings/node-settings.ts';
+
+/** The operator creates it on the volume, so it is missing whenever the volume is. */
+const permissionName = 'new-node';
+const claimName = 'claimed';
+
+/** For a directory without an identity. */
+export async function mustAllowNewNode(files: FileSystem, directory: string, settings: NodeSettings): Promise<void> {
+  const path = `${directory}/${permissionName}`;
+  if (!settingValue(settings.resolved, joinSettings.dataDirRequired) || (await files.stat(path)) !== undefined) return;
+  throw new NodeError(
+    'dataDirectory',
+    `the data directory ${directory} has no node, and data.dir.required is set; check that its volume is mounted. If this is a new node, or its data is lost, run \`touch ${path}\` and start it again`,
+  );
+}
+
+/** For a directory that has its identity. */
+export async function usePermission(files: FileSystem, directory: string): Promise<void> {
+  const path = `${directory}/${permissionName}`;
+  if ((await files.stat(path)) !== undefined) await files.remove(path);
+}
+
+/**
+ * Records that another cluster calls this node as its own. A process manager restarts the node, which would otherwise take writes again
+ * until the next call.
+ */
+export function recordClaim(files: FileSystem, directory: string, reason: string): Promise<void> {
+  return writeFileAtomically(files, directory, claimName, new TextEncoder().encode(`${reason}\n`));
+}
+
+export async function mustNotBeClaimed(files: FileSystem, directory: string): Promise<void> {
+  const path = `${directory}/${claimName}`;
+  if ((await files.stat(path)) === undefined) return;
+  throw claimError(directory, new TextDecoder().decode(await files.readFile(path)).trim());
+}
+
+export function claimError(directory: string, reason: string): NodeError {
+  return new NodeError(
+    'duplicateNode',
+    `${reason}. The records in ${directory} are kept; see "Recover from a split cluster" in the manual. If you want to run this cluster after all, stop the calls of the other one, and delete ${directory}/${claimName}`,
+  );
+}

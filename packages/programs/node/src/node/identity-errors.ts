@@ -1,0 +1,47 @@
+/** Turns a refusal of `decideIdentity` into the error of the node, and stores what the next start must know of it. */
+import { messageOf, type Platform } from '@ottla/base';
+import type { IdentityError } from '@ottla/metadata-service';
+import { NodeError } from '../node-error.ts';
+import { claimError, recordClaim } from './directory-guards.ts';
+import { amendIdentity } from './identity.ts';
+import { RestartNeeded } from './metadata-repair.ts';
+import type { QuorumOptions } from './quorum.ts';
+
+type RefusedNode = Pick<QuorumOptions, 'directory' | 'identity' | 'settings'>;
+
+/** Never rejects. */
+export async function afterRefusal(platform: Platform, node: RefusedNode, cause: IdentityError): Promise<NodeError> {
+  const { code, message, call } = cause;
+  const { directory, identity, settings } = node;
+  const remember = (change: Parameters<typeof amendIdentity>[2]): Promise<boolean> =>
+    isStored(platform, amendIdentity(platform.files, directory, change));
+  const peers = call && [...new Set([call.address, ...(identity.peers ?? [])])];
+  if (code === 'claimed') return afterClaim(platform, directory, message);
+  if (code === 'forked' && peers !== undefined) await remember({ peers });
+  if (code === 'called' && call !== undefined) {
+    // The directory takes the ids by which it is called. It then returns like any member with an empty disk.
+    const { nodeId = call.to, clusterId = call.clusterId } = settings;
+    const fits = nodeId === call.to && clusterId === call.clusterId;
+    if (fits && (await remember({ nodeId, clusterId, peers }))) return new RestartNeeded(message);
+  }
+  if (code === 'duplicate' || code === 'forked') return new NodeError('duplicateNode', message, { cause });
+  if (code === 'ownCluster') return new NodeError('invalidSettings', message, { cause });
+  return new NodeError('refusedByFounder', `this node was refused during the bootstrap: ${message}`, { cause });
+}
+
+/** Never rejects. `reason` has no final full stop. */
+export async function afterClaim(platform: Platform, directory: string, reason: string): Promise<NodeError> {
+  await isStored(platform, recordClaim(platform.files, directory, reason));
+  return claimError(directory, reason);
+}
+
+/** The node must also stop if its disk is full. */
+async function isStored({ logger }: Platform, write: Promise<void>): Promise<boolean> {
+  try {
+    await write;
+    return true;
+  } catch (error) {
+    logger.error('node.refusal_not_stored', { reason: messageOf(error) });
+    return false;
+  }
+}

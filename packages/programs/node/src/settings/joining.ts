@@ -1,0 +1,77 @@
+/** What the settings of a node say about joining a cluster, and about being joined. Pure. */
+import { type BooleanSetting, hostAndPort, type ListSetting, type NumberSetting, settingValue } from '@ottla/base';
+import { isPeerAddress, peerAddressCharsMax } from '@ottla/raft-node';
+
+export interface JoinSettingDeclarations {
+  readonly join: ListSetting;
+  readonly dataDirRequired: BooleanSetting;
+  readonly bootstrapWaitMs: NumberSetting;
+}
+
+export const joinSettings: JoinSettingDeclarations = {
+  join: {
+    name: 'join',
+    documentation:
+      'One or more running nodes of the cluster to join, each as `host` or `host:peer-port`. The node gets its ids from that cluster, becomes a voter if the cluster needs one, and never creates a cluster of its own. Unless you set `host`, it listens on the address from which it reaches these nodes.',
+    kind: 'list',
+    default: [],
+    applies: 'restart',
+  },
+  dataDirRequired: {
+    name: 'data.dir.required',
+    documentation:
+      'Whether the node refuses to start with an empty data directory, for example because a volume is not mounted. To allow the first start, create a file named `new-node` in the directory. The node deletes that file.',
+    kind: 'boolean',
+    default: false,
+    applies: 'restart',
+  },
+  bootstrapWaitMs: {
+    name: 'bootstrap.wait.ms',
+    documentation:
+      'How long a node with an empty directory listens for former peers before it creates a single-node cluster. With -1, it listens for 2.5 seconds if `metadata.nodes` is set or other machines can join it, and otherwise starts immediately.',
+    kind: 'int',
+    default: -1,
+    min: -1,
+    max: 600_000,
+    boundReason: 'running peers call every second',
+    applies: 'restart',
+  },
+};
+
+const defaultPeerPort = 9094;
+
+interface JoiningSettings {
+  readonly resolved: Parameters<typeof settingValue>[0];
+  readonly initialVoters: ReadonlyMap<number, string>;
+}
+
+/** The peer addresses in `join`, each with its port. */
+export function joinTargets({ resolved }: Pick<JoiningSettings, 'resolved'>): readonly string[] {
+  return settingValue(resolved, joinSettings.join).map((item) => {
+    // People copy items from `metadata.nodes`.
+    const address = item.replace(/^\d+@/, '');
+    const hasPort = /^(\[.*\]|[^:]*):[^:]*$/.test(address);
+    return hasPort ? address : hostAndPort(address.replace(/^\[(.*)\]$/, '$1'), defaultPeerPort);
+  });
+}
+
+/** Whether the settings name nodes of a cluster. */
+export function namesPeers(settings: JoiningSettings): boolean {
+  return settings.initialVoters.size > 0 || joinTargets(settings).length > 0;
+}
+
+export function joinProblems(settings: JoiningSettings & { readonly peerPort: number }): readonly string[] {
+  const targets = joinTargets(settings);
+  const items = settingValue(settings.resolved, joinSettings.join);
+  const problems = targets.flatMap((target, index) =>
+    target.length <= peerAddressCharsMax && isPeerAddress(target)
+      ? []
+      : [`join has "${items[index]}"; each item is a host, or a host and its peer port, as ottla-1:9094.`],
+  );
+  // `--join "$FIRST"` with an unset variable must not create a cluster.
+  if (targets.length === 0 && settings.resolved.values.get(joinSettings.join.name)?.source === 'command line')
+    problems.push('join is empty; name a running node of the cluster, or leave the flag out to create a new cluster.');
+  if (targets.length > 0 && settings.peerPort === 0)
+    problems.push('peer.port is 0, but this node joins a cluster, whose nodes need the port: set one.');
+  return problems;
+}
