@@ -1,6 +1,8 @@
 /** The elections of version 0.5.0 as planted bugs, each with the outage in which it lost records. */
+
 import { levelOf, plan } from '@ottla/metadata-core';
 import { changed } from '../cluster/plants/cluster-plant.ts';
+import { plannerAtLevel } from '../world/earlier-level.ts';
 import type { Plant } from '../world/plant.ts';
 import type { Fate, Setup } from './setup.ts';
 
@@ -10,16 +12,8 @@ export interface Story {
   readonly fates: readonly Fate[];
 }
 
-const earlierLevel = levelOf('logComparisons') - 1;
-
 /** Founds a cluster at the level of version 0.5.0. */
-export const planAtEarlierLevel: typeof plan = (image, command, context) => {
-  const { records, reply } = plan(image, command, context);
-  return {
-    records: records.map((one) => (one.kind === 'clusterInitialised' ? { ...one, metadataLevel: earlierLevel } : one)),
-    reply,
-  };
-};
+export const planAtEarlierLevel: typeof plan = plannerAtLevel(levelOf('logComparisons') - 1);
 
 function storyOf(minInsync: number, flushPolicy: string, followers: Fate, leader: Fate): Story {
   const configs = {

@@ -1,10 +1,8 @@
 /** A cluster with three topics and their writers, on which an operator makes mistakes with one node, the victim. */
-import { type BrokerId, messageOf, type PartitionIndex, silentLogger } from '@ottla/base';
+import type { BrokerId, PartitionIndex } from '@ottla/base';
 import type { MetadataCommand } from '@ottla/metadata-core';
-import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
-import { Producer } from '@ottla/producer';
 import type { SeededRandomness } from '@ottla/testing';
-import { Cluster, clientLife, type Member } from '../cluster/cluster.ts';
+import { Cluster, type Member } from '../cluster/cluster.ts';
 import { unsettled } from '../cluster/invariants/full-isr.ts';
 import { drawClusterSwarm } from '../cluster/swarm.ts';
 import { partitionKey } from '../history/history.ts';
@@ -12,7 +10,8 @@ import { clusterRecoverWithinMs, recoveryLookMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
 import type { DiskImage } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
-import { Ledger, recordsOn, valueOf } from './ledger.ts';
+import { Ledger, recordsOn } from './ledger.ts';
+import { Writers } from './writers.ts';
 
 /**
  * `voters`: three nodes that vote and are brokers. `brokers`: three brokers and a separate voter. `grown`: like `voters`, but node 1 has
@@ -37,7 +36,6 @@ interface SiteOptions extends Setup {
 export const sessionTimeoutMs = 1500;
 /** Each has one partition, and is named after the number of its replicas. */
 const topicNames = ['single', 'double', 'triple'];
-const writeEveryMs = 400;
 
 export class Site {
   readonly cluster: Cluster;
@@ -47,9 +45,7 @@ export class Site {
   soleVoterCopy: DiskImage | undefined;
   readonly options: SiteOptions;
   #topicIds: readonly string[] = [];
-  #values = 0;
-  #isWriting = false;
-  #writers: Promise<unknown> = Promise.resolve();
+  readonly #writers: Writers;
 
   constructor(options: SiteOptions) {
     const { control, chance, layout, plant, beside, hostPrefix = 'n' } = options;
@@ -72,6 +68,15 @@ export class Site {
       pause: (delayMs) => control.pause(delayMs),
       onStep: () => undefined,
       onError: () => undefined,
+    });
+    const { cluster, ledger } = this;
+    this.#writers = new Writers({
+      control,
+      chance,
+      cluster,
+      ledger,
+      hostPrefix,
+      bootstrapServers: () => cluster.bootstrapServers,
     });
     const id = layout === 'grown' ? 1 : (beside?.victim.id ?? chance.between(1, 3));
     this.victim = chance.pick(this.cluster.brokers.filter((member) => member.id === id));
@@ -100,13 +105,11 @@ export class Site {
   }
 
   startWriting(): void {
-    this.#isWriting = true;
-    this.#writers = Promise.all(topicNames.map((topic) => this.#write(topic)));
+    this.#writers.start(topicNames);
   }
 
   async stopWriting(): Promise<void> {
-    this.#isWriting = false;
-    await this.await(this.#writers);
+    await this.await(this.#writers.stop());
   }
 
   /** Restarts the nodes that are down or have given up, as a process manager does, until all replicas are in sync. */
@@ -164,42 +167,5 @@ export class Site {
   async submit(command: MetadataCommand): Promise<void> {
     while ((await this.victim.machine.node?.metadata.submit(command))?.kind !== 'committed')
       await this.options.control.pause(200);
-  }
-
-  /** One record at a time. A send may fail, because the partition may lose the state of its producer; a new producer then continues. */
-  async #write(topic: string): Promise<void> {
-    const { control } = this.options;
-    let producer = this.#producer();
-    while (this.#isWriting) {
-      this.#values += 1;
-      const value = valueOf(topic, this.#values);
-      try {
-        const { offset } = await producer.send({ topic, partition: 0, value });
-        this.ledger.acknowledged(offset, value);
-      } catch (error) {
-        control.timeline.note('producer', messageOf(error));
-        await producer.close(0);
-        producer = this.#producer();
-      }
-      await control.pause(writeEveryMs);
-    }
-    await producer.close();
-  }
-
-  #producer(): Producer<string, string> {
-    const { control, chance, hostPrefix = 'n' } = this.options;
-    this.#values += 1;
-    const name = `producer-${hostPrefix}${this.#values}`;
-    const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c, logger: silentLogger };
-    const { clock, timers } = control.time;
-    const platform = {
-      clock,
-      timers,
-      rpc: this.cluster.links.of(name, clientLife),
-      randomness: chance.stream(name),
-      ...tools,
-    };
-    const limits = { lingerMs: 0, requestTimeoutMs: 1500, deliveryTimeoutMs: 3000, maxBlockMs: 3000 };
-    return new Producer({ bootstrapServers: this.cluster.bootstrapServers, platform, acks: 'all', ...limits });
   }
 }

@@ -3,6 +3,7 @@ import { balancerScenario } from './balancer-scenario.ts';
 import { clusterScenario } from './cluster-scenario.ts';
 import { deletionScenario } from './deletion-scenario.ts';
 import { electionsScenario } from './elections-scenario.ts';
+import { growthScenario } from './growth-scenario.ts';
 import { keysScenario } from './keys-scenario.ts';
 import { metadataRestoresScenario, metadataScenario, votersScenario } from './metadata-scenario.ts';
 import { mirrorScenario } from './mirror-scenario.ts';
@@ -27,6 +28,7 @@ export const scenarios: readonly [Scenario, ...Scenario[]] = [
   clusterScenario,
   electionsScenario,
   mistakesScenario,
+  growthScenario,
   transactionsScenario,
   schemasScenario,
   queuesScenario,

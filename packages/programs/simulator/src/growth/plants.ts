@@ -1,0 +1,61 @@
+/** Planted bugs of the runs with growth. Each makes the nodes as blind as those of 0.7.0, and has the story in which that matters. */
+import type { RpcNetwork, RpcRegistration } from '@ottla/base';
+import { type DeliverRequest, raftService } from '@ottla/rpc';
+import type { Plant } from '../world/plant.ts';
+import type { GrowthEvent } from './events.ts';
+import type { Way } from './grown-site.ts';
+
+export interface GrowthStory {
+  readonly way: Way;
+  readonly events: readonly GrowthEvent[];
+  readonly settings?: Readonly<Record<string, string>>;
+}
+
+export const growthPlants: readonly (Plant & { readonly story: GrowthStory })[] = [
+  {
+    name: 'first-node-bootstraps',
+    mistake: 'an empty node that lists only itself creates a cluster at once',
+    story: { way: 'list', events: ['no-volume'], settings: { 'bootstrap.wait.ms': '0' } },
+  },
+  {
+    name: 'empty-disks-vote',
+    mistake: 'votes and probes carry neither the id of the bootstrap nor that of the directory',
+    story: { way: 'list', events: ['two-without-volumes'] },
+    rpc: withoutIds,
+  },
+];
+
+function withoutIds(rpc: RpcNetwork): RpcNetwork {
+  return {
+    listen: (options, registrations) => rpc.listen(options, registrations.map(withoutIdsInHello)),
+    channel: (options) => {
+      const channel = rpc.channel(options);
+      return {
+        unary: async (method, request, call) => {
+          const response = await channel.unary(method, request, call);
+          return method.path.includes('.Introduction/') ? { ...response, bootstrapId: undefined } : response;
+        },
+        open: channel.open.bind(channel),
+        close: () => channel.close(),
+      };
+    },
+  };
+}
+
+function withoutIdsInHello(registration: RpcRegistration): RpcRegistration {
+  if (registration.method.path !== raftService.deliver.path) return registration;
+  return {
+    ...registration,
+    handler: (stream, call) => {
+      const handler = registration.handler(stream, call);
+      const message: typeof handler.message = (request, bufferRef) => {
+        const { hello, messages } = request as DeliverRequest;
+        handler.message(
+          { messages, hello: hello && { ...hello, bootstrapId: undefined, directoryId: undefined } },
+          bufferRef,
+        );
+      };
+      return { ...handler, message };
+    },
+  };
+}

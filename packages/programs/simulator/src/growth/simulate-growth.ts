@@ -1,0 +1,56 @@
+/** One run in which a single node grows into a cluster, whose machines then move or lose their volumes. */
+import { messageOf } from '@ottla/base';
+import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
+import type { ClusterSimulationResult } from '../cluster/simulate-cluster.ts';
+import { RunControl, type RunOptions } from '../run-control.ts';
+import type { Plant } from '../world/plant.ts';
+import { type GrowthEvent, growthEvents } from './events.ts';
+import { GrownSite } from './grown-site.ts';
+import type { GrowthStory } from './plants.ts';
+
+interface GrowthOptions extends RunOptions {
+  readonly plant?: (Plant & { readonly story: GrowthStory }) | undefined;
+}
+
+export async function simulateGrowth(options: GrowthOptions): Promise<ClusterSimulationResult> {
+  const { seed, plant } = options;
+  const control = new RunControl(options);
+  const { time, timeline, violations } = control;
+  const chance = createSeededRandomness(seed).stream('growth');
+  const story = plant?.story ?? drawStory(chance);
+  timeline.note('world', `seed ${seed}: ${JSON.stringify(story)}`);
+  const site = new GrownSite({ ...story, control, chance, plant });
+  const events: Record<string, number> = { [story.way]: 1 };
+  try {
+    await site.grow();
+    for (const event of story.events) {
+      events[event] = (events[event] ?? 0) + 1;
+      await play(site, event);
+    }
+    await site.await(site.writers.stop());
+    await site.settle();
+    await site.check();
+  } catch (error) {
+    control.report({ invariant: 'run', message: `the run broke off: ${messageOf(error)}` });
+  }
+  const starts = site.cluster.all.reduce((sum, { machine }) => sum + machine.starts, 0);
+  const counts = { acknowledgedRecords: site.ledger.acknowledgedRecords, polledRecords: 0, starts };
+  return { ...counts, hash: timeline.hash, violations, virtualMs: time.elapsedMs, faults: [], events, timeline };
+}
+
+function drawStory(chance: SeededRandomness): GrowthStory {
+  const way = chance.pick(['join', 'join', 'join', 'list', 'old', 'upgraded'] as const);
+  return { way, events: [0, 1].map(() => chance.pick(Object.keys(growthEvents) as GrowthEvent[])) };
+}
+
+async function play(site: GrownSite, event: GrowthEvent): Promise<void> {
+  const { control, chance } = site.options;
+  // Only the first node would bootstrap by itself, so it is drawn more often.
+  const victim = chance.pick([site.members[0], ...site.members]);
+  control.timeline.note('operator', `${event} with ${victim.host}`);
+  await growthEvents[event](site, victim);
+  await site.settle();
+  const before = site.ledger.acknowledgedRecords;
+  if (!(await control.until(10_000, 100, () => site.ledger.acknowledgedRecords > before + site.topics.size)))
+    throw new Error(`no record was acknowledged after ${event}`);
+}
