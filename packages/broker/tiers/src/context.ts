@@ -29,4 +29,6 @@ export interface StorageContext extends RemoteStorageParts, StoragePorts {
   lostObjects(folder: string): readonly number[] | undefined;
   /** Why this node must not write to the bucket; undefined if it may. */
   whyNotOwner(): string | undefined;
+  /** Why clients must not write to this cluster; undefined unless another one has taken its bucket over. */
+  whyReplaced(): string | undefined;
 }

@@ -84,6 +84,9 @@ export const retentionCheckMsMax = 10_000;
 /** How often a node checks that its cluster still owns the bucket. */
 export const ownerCheckMs = 60_000;
 
+/** How long a starting node waits to read the claims. Then it serves without them, so that an outage of the bucket stops no writes. */
+export const claimsAtStartMsMax = 5000;
+
 /** How often a cluster renews its claim on the bucket. A copy of the cluster from before that is locked out. */
 export const claimIntervalMs = 60_000;
 

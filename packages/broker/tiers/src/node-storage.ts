@@ -90,6 +90,7 @@ export class NodeStorage implements RemoteStorage {
       config: () => this.#currentConfig(),
       lostObjects: (folder) => this.#ownership.damage?.objects?.[folder],
       whyNotOwner: () => this.#ownership.whyNotOwner,
+      whyReplaced: () => this.#ownership.whyReplaced,
     };
     this.#ownership = new Ownership(this.#context);
     this.#coordinator = new Coordinator(this.#context, this.#ownership);
@@ -115,7 +116,7 @@ export class NodeStorage implements RemoteStorage {
         (await probed) ??
         (await ownership.check().then(() => (ownership.verdict === 'foreign' ? ownership.problem : undefined)));
       if (problem !== undefined) throw new ObjectStoreError('refused', problem);
-    }
+    } else await ownership.lookForSuccessor();
     this.#tick();
   }
 

@@ -60,6 +60,8 @@ export interface PartitionTiers {
   readonly uploadedEndOffset: Offset | undefined;
   /** Why the leader must not append: the bucket may have other records at the next offsets. Undefined if it may. */
   readonly whyNoAppends: string | undefined;
+  /** Why clients must not write, also if the partition is not tiered: another cluster has replaced this one. */
+  readonly whyReplaced: string | undefined;
   /** Whether the log must get records or their history from the bucket before it takes this role. */
   lacksRecords(role: 'leader' | 'follower'): boolean;
   /** One attempt to get them. Never rejects; after a failure it resolves with a delay. */

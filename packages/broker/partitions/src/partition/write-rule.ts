@@ -52,7 +52,7 @@ export interface WriteFacts {
   readonly hasEnoughReplicas: boolean;
   /** Set while the volume has less than `log.min.free.bytes`. */
   readonly whyNoSpace: string | undefined;
-  readonly tiers: { readonly whyNoAppends: string | undefined } | undefined;
+  readonly tiers: { readonly whyNoAppends: string | undefined; readonly whyReplaced?: string | undefined } | undefined;
 }
 
 export interface RefusedWrite {
@@ -70,6 +70,9 @@ export function refusalOf(facts: WriteFacts, writer: Writer, acks: Acks): Refuse
   // Clients repeat the write after this code, and so reach the restored topic.
   if (writer === 'client' && facts.mode.kind === 'open' && facts.mode.isSealed === true)
     return refused('mode', ErrorCode.NOT_LEADER_OR_FOLLOWER, 'The topic is being replaced by a backup.');
+  // Coordinators continue, so that a group can still read what the successor lacks.
+  const whyReplaced = writer === 'client' ? facts.tiers?.whyReplaced : undefined;
+  if (whyReplaced !== undefined) return refused('bucket', ErrorCode.KAFKA_STORAGE_ERROR, whyReplaced);
   const awaitsReplicas = needsReplicas === 'always' || (needsReplicas === 'withAcksAll' && acks === 'all');
   if (awaitsReplicas && !facts.hasEnoughReplicas)
     return refused('replicas', ErrorCode.NOT_ENOUGH_REPLICAS, fewReplicas);

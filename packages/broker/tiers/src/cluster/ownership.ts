@@ -14,7 +14,8 @@ import {
 import { probeBucket } from '../bucket/probe.ts';
 import type { StorageContext } from '../context.ts';
 import { inheritedPoints } from '../core/given-up.ts';
-import { judgeOwner } from '../core/owner.ts';
+import { judgeOwner, whyReplaced } from '../core/owner.ts';
+import { claimsAtStartMsMax } from '../limits.ts';
 
 /**
  * Whether this cluster owns the prefix. Each claim is committed to the metadata before it is written to the bucket, and a new one is
@@ -32,6 +33,8 @@ export class Ownership {
   #probeProblem: string | undefined;
   /** The newest own claim that was seen. */
   #claim: Claim | undefined;
+  /** The last ones that were read. They outlast an outage of the bucket. */
+  #claims: Claims | undefined;
   /** A finding that no claim has yet. */
   #swept: { readonly damage: Damage | undefined } | undefined;
 
@@ -45,6 +48,13 @@ export class Ownership {
     return this.#verifiedOwner === this.#context.metadata.image().bucket.owner
       ? undefined
       : 'the owner of the bucket is changing';
+  }
+
+  /** Judged with the current metadata, so that a take-over by this cluster ends the refusal on every node without another read. */
+  get whyReplaced(): string | undefined {
+    const { bucket, metadata } = this.#context;
+    const { cluster, bucket: state } = metadata.image();
+    return this.#claims && whyReplaced({ url: bucket.url, clusterId: cluster.clusterId, state, claims: this.#claims });
   }
 
   get problem(): string | undefined {
@@ -72,12 +82,29 @@ export class Ownership {
     return this.#probeProblem;
   }
 
+  /** Lets a starting node learn of a successor before it takes a write. Never rejects, and gives up on a bucket that does not respond. */
+  lookForSuccessor(): Promise<void> {
+    const { bucket, timers } = this.#context;
+    return new Promise((resolve) => {
+      const timer = timers.after(claimsAtStartMsMax, resolve);
+      void readClaims(bucket)
+        .then((claims) => (this.#claims ??= claims))
+        // The first check follows at once, and reports the failure.
+        .catch(() => undefined)
+        .finally(() => {
+          timer.cancel();
+          resolve();
+        });
+    });
+  }
+
   /** Never rejects. Resolves with whether the verdict is new. */
   async check(): Promise<boolean> {
     const { bucket, metadata } = this.#context;
     if (this.#probeProblem !== undefined) await this.probe();
     try {
       const claims = await readClaims(bucket);
+      this.#claims = claims;
       this.#failure = undefined;
       if (!(await metadata.caughtUp())) return false;
       this.#judge(claims, metadata.image());

@@ -49,6 +49,25 @@ export function judgeOwner(facts: OwnerFacts): OwnerVerdict {
 }
 
 /**
+ * Why clients must not write to any topic: a take-over that this cluster does not know of has made another one its successor, which would
+ * never get those records. A stranger's bucket, an empty one, or this cluster's own later claims after a return to copies prove no successor.
+ */
+export function whyReplaced({
+  url,
+  clusterId,
+  state,
+  claims,
+}: Pick<OwnerFacts, 'url' | 'clusterId' | 'state' | 'claims'>): string | undefined {
+  const { readable, newestNumber } = claims;
+  if (readable === undefined || newestNumber <= state.claim || state.claim === 0) return undefined;
+  // A restored snapshot has no owner, and the claims are those of its own past.
+  if (readable.clusterId !== clusterId || state.owner === '') return undefined;
+  const isDamagedTakeOver = newestNumber - readable.number >= takeOverDistance;
+  if (readable.owner === state.owner && !isDamagedTakeOver) return undefined;
+  return `This cluster rejects writes, because another one has replaced it and taken over ${url}. Send clients to that cluster. ${takeBack}.`;
+}
+
+/**
  * The key of a damaged claim still has its number. A copy of this cluster that has gone ahead has a number above the committed one, and
  * a take-over jumps by `takeOverDistance`. A stranger may have any number, so another object must show that the bucket is ours.
  */

@@ -56,6 +56,10 @@ export class TieredPartition implements PartitionTiers {
     return isTiered && pointer.endOffset > startOffset ? (pointer.endOffset as Offset) : undefined;
   }
 
+  get whyReplaced(): string | undefined {
+    return this.#context.whyReplaced();
+  }
+
   get whyNoAppends(): string | undefined {
     const of = this.#of;
     if (!of.isTiered) return undefined;

@@ -170,6 +170,7 @@ test('the damaged claim of a take-over still locks the old cluster out, until th
 
   expect(world.keys('')).toEqual(keys.filter((key) => !key.startsWith('probes/')));
   expect((await statusOf(world)).backupProblem).toContain('ottla storage take-over --execute');
+  await expect(world.write('t', 1)).rejects.toThrow('another one has replaced it');
   expect(await world.takeOver()).toBe(true);
   await untilWholePoint(world);
 });
@@ -211,3 +212,37 @@ test('a cluster that may be a copy does not claim the bucket early because of a 
 
   expect(world.keys('claims/')).toEqual(claims);
 });
+
+test('a replaced cluster takes no write from its start on, until it takes the bucket back', async () => {
+  const { world } = await backedUp({});
+  const taken = new AbandonedBucket(world.store.objects);
+  await taken.restore({ takesOver: true, isForced: true });
+
+  await restart(world, () => {
+    for (const [key, bytes] of taken.store.objects) world.store.objects.set(key, bytes);
+    world.store.fate = () => ({ delayMs: 1500 });
+  });
+  await expect(world.write('t', 1)).rejects.toThrow('ottla storage take-over --execute');
+
+  world.store.fate = () => ({ fault: 'fails' });
+  await world.pass(10_000);
+  await expect(world.write('t', 1)).rejects.toThrow('ottla storage take-over --execute');
+
+  world.store.fate = () => ({});
+  expect(await world.takeOver()).toBe(true);
+  await world.until(() => world.leader('t').refusalOf('client') === undefined);
+  await world.write('t', 1);
+  expect(await world.readAll('t')).toEqual(range(0, 41));
+});
+
+test.each([{ fault: 'fails' }, { delayMs: 3_600_000 }] as const)(
+  'a cluster starts and takes writes during an outage of its bucket (%j)',
+  async (fate) => {
+    const { world } = await backedUp({});
+
+    await restart(world, () => (world.store.fate = () => fate));
+    await world.write('t', 1);
+
+    expect(await world.readAll('t')).toEqual(range(0, 41));
+  },
+);
