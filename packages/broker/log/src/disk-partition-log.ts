@@ -189,6 +189,10 @@ export class DiskPartitionLog implements PartitionLog {
     this.#core.marks.finishedEnd = endOffset;
   }
 
+  noteRecoveryPoint(stableOffset: number): void {
+    this.compaction.early.noteRecoveryPoint(stableOffset);
+  }
+
   belongTo(owner: LogOwner): void {
     this.#core.marks.owner = owner;
   }

@@ -286,6 +286,15 @@ export const PRODUCER_WINDOW_BATCHES = 5;
  */
 export const PRODUCERS_MAX = 100_000;
 
+/**
+ * Producers between two transactions that one log remembers for longer than `ENDED_PRODUCER_MS_MIN`. It forgets older ones, which their
+ * coordinator still fences.
+ */
+export const ENDED_PRODUCERS_KEPT = 256;
+
+/** Milliseconds for which a log remembers every producer after its transaction. A replaced coordinator stops answering well before that. */
+export const ENDED_PRODUCER_MS_MIN = 60_000;
+
 /** Producers without a state whose first rejected batch one log remembers. The oldest is forgotten. */
 export const REFUSED_PRODUCERS_MAX = 1000;
 
@@ -330,6 +339,18 @@ export const COMPACTION_RETRY_MS = 60_000;
 
 /** Bytes that compaction writes before it saves the index entries for them. */
 export const COMPACTION_INDEX_BYTES: number = 64 * 1024 * 1024;
+
+/**
+ * Bytes from which the active segment of a coordinator's log is closed and compacted, if `min.cleanable.dirty.ratio` is reached. A failover
+ * replays about this much history for each partition.
+ */
+export const REPLAYED_SEGMENT_BYTES: number = 128 * 1024;
+
+/** Milliseconds between two such compactions of one log, because each one costs several syncs. */
+export const REPLAYED_ROLL_MS_MIN = 10_000;
+
+/** Milliseconds for which the compaction of a coordinator's log waits for a standby that takes no further recovery point. */
+export const STANDBY_WAIT_MS_MAX = 600_000;
 
 /** Repairs that a log remembers. Older ones are only in the log events. */
 export const REPAIRS_KEPT = 8;

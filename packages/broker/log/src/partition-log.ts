@@ -72,6 +72,8 @@ export interface LogDescription {
 
 /** The idempotent and transactional producers of a log. Of a batch, the header is sufficient. */
 export interface LogProducers {
+  /** The producers that the log remembers. */
+  readonly count: number;
   /** Whether no batch of this log has ever had a producer id, and none is missing. */
   readonly isBlank: boolean;
   /** The first offset of the oldest transaction without a marker. */
@@ -162,6 +164,8 @@ export interface PartitionLog {
   noteDamage(found: FoundDamage): void;
   /** Reports a batch with a valid checksum whose records the caller could not read. It may be in the bucket. */
   noteUnreadable(batch: Omit<FlawedBatch, 'flaw'>): void;
+  /** A standby is about to copy the log as it is at this offset. The compaction of a log with `isReplayed` waits for that. */
+  noteRecoveryPoint(stableOffset: number): void;
   /** Applies new settings immediately. */
   configure(settings: LogSettings): void;
   /**

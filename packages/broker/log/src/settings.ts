@@ -77,6 +77,8 @@ export interface LogSettings {
   readonly producerIdExpirationMs: number;
   /** Whether `cleanup.policy` contains `compact`. Gaps between offsets are then normal. */
   readonly compacted: boolean;
+  /** Whether each new leader replays the whole log, as coordinators do. Compaction then does not wait for a full segment. Default: false. */
+  readonly isReplayed?: boolean;
   /** `min.cleanable.dirty.ratio`: the share of uncompacted bytes from which a log is compacted. */
   readonly minCleanableDirtyRatio: number;
   /** `min.compaction.lag.ms`: how long a record stays uncompacted at least. */

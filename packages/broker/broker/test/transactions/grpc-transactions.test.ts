@@ -1,5 +1,5 @@
 /** Transactions over the gRPC listener. */
-import { ErrorCode } from '@ottla/base';
+import { ErrorCode, RpcError } from '@ottla/base';
 import {
   groupsService,
   IsolationLevel,
@@ -49,6 +49,22 @@ async function write(): Promise<number | undefined> {
 }
 
 const end = (commit: boolean): Promise<TransactResponse> => transact({ kind: 'end', value: { commit } });
+
+test('an init whose stream has ended while it waited takes no epoch, which would fence its repetition', async () => {
+  await rig.node.stop();
+  rig = await startGrpcRig({ settings: { 'transaction.state.log.num.partitions': '1' }, syncMs: 5 });
+  identity = { producerId: -1, producerEpoch: -1 };
+  const call = { kind: 'init', value: { timeoutMs: 60_000 } } as const;
+  const { stream } = openStream(rig.channel, transactionsService.transact);
+  stream.write({ correlationId: 1, transactionalId: 'id', ...identity, call });
+  await rig.node.time.runUntil(() => rig.node.metadata.image().topicIds.has('__transaction_state'));
+
+  stream.abort(new RpcError('cancelled', 'the connection broke'));
+  const { producerEpoch } = await transact(call);
+
+  const { transaction } = await unary(transactionsService.describeTransaction, { transactionalId: 'id' });
+  expect([producerEpoch, transaction?.producerEpoch]).toEqual([0, 0]);
+});
 
 test('a transaction needs only writes and an end, and each one has its own epoch', async () => {
   const offsets = [{ topic: 't', topicId: '', partition: 0, offset: 4, leaderEpoch: -1, metadata: '' }];

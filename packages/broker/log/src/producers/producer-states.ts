@@ -8,7 +8,7 @@
  */
 import { ErrorCode } from '@ottla/base';
 import { batchHeaderBytes, batchProducerId } from '@ottla/record-batch';
-import { PRODUCER_WINDOW_BATCHES, PRODUCERS_MAX, REFUSED_PRODUCERS_MAX } from '../limits.ts';
+import { ENDED_PRODUCERS_KEPT, PRODUCER_WINDOW_BATCHES, PRODUCERS_MAX, REFUSED_PRODUCERS_MAX } from '../limits.ts';
 import type { ProducerDescription } from '../outcomes/read-outcome.ts';
 import { type EndingRow, EndingTransactions } from './ending-transactions.ts';
 import {
@@ -233,6 +233,20 @@ export class ProducerStates {
     }
     if (expired > 0) this.#hasForgotten = true;
     return expired;
+  }
+
+  /**
+   * Removes the oldest producers whose epoch began with a committed marker before `beforeMs`, and has no batch. Each short-lived
+   * transactional client leaves one. Nothing is lost: its next batch must have sequence 0, and needs the consent of its coordinator.
+   */
+  forgetEnded(beforeMs: number, highWatermark: number): void {
+    if (this.#entries.size <= ENDED_PRODUCERS_KEPT) return;
+    const ended: number[] = [];
+    for (const entry of this.#entries.values()) {
+      if (entry.batches.length > 0 || entry.transactionStart >= 0 || entry.lastSeenMs > beforeMs) continue;
+      if ((entry.ended?.markerOffset ?? -1) < highWatermark) ended.push(entry.producerId);
+    }
+    for (const producerId of ended.slice(0, -ENDED_PRODUCERS_KEPT)) this.#entries.delete(producerId);
   }
 
   /**

@@ -37,6 +37,7 @@ export class HistoryScan {
   /** Leaves out the producers that have written nothing since `expiredMs`. */
   history(expiredMs: number): LogHistory {
     this.producers.expire(expiredMs);
+    this.producers.forgetEnded(Infinity, this.#endOffset);
     // This forgets the transactions that have ended.
     this.producers.firstUnstableOffset(this.#endOffset);
     return { epochs: this.epochs.rows(), producers: this.producers.toSnapshot() };

@@ -2,7 +2,13 @@
 import { expiryMs, FileSystemError, messageOf } from '@ottla/base';
 import { CheckpointPostponed, makeCheckpoint } from '../checkpoints/checkpoint.ts';
 import { saveDamage } from '../damage/damage-file.ts';
-import { CHECKPOINT_BYTES, CHECKPOINT_BYTES_MIN, CHECKPOINT_INTERVAL_MS, SYNC_INTERVAL_OS_MS } from '../limits.ts';
+import {
+  CHECKPOINT_BYTES,
+  CHECKPOINT_BYTES_MIN,
+  CHECKPOINT_INTERVAL_MS,
+  ENDED_PRODUCER_MS_MIN,
+  SYNC_INTERVAL_OS_MS,
+} from '../limits.ts';
 import type { LogCore } from '../log-core.ts';
 import { removeDue } from '../writing/deletion.ts';
 import { probeSpace } from '../writing/failure.ts';
@@ -45,6 +51,7 @@ export class LogUpkeep {
     if ((core.status.state !== 'open' && core.status.state !== 'noSpace') || core.status.rewinding) return;
     this.#syncIfDue(nowMs);
     core.producers.expire(expiryMs(core.shared.ports.clock) - core.settings.producerIdExpirationMs);
+    core.producers.forgetEnded(core.shared.ports.clock.wallMs() - ENDED_PRODUCER_MS_MIN, core.offsets.highWatermark);
     // On a full volume, retention is what frees space.
     await quietly(core, 'log.retention_failed', () => core.tasks.run(() => retain(core, this.#writer, isStopped)));
     if (this.#isCheckpointDue()) this.#checkpointWanted = true;

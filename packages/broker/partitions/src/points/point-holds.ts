@@ -59,14 +59,15 @@ export class PointHolds {
     const kind = this.#kinds.get(purpose);
     if (kind === undefined)
       return failed(purpose === PointPurpose.backup ? 'it has no remote.storage.url' : 'it does not know the pair yet');
-    if (step === HoldStep.hold) return this.#begin(attempt, kind);
+    if (step === HoldStep.hold) return this.#begin(attempt, purpose, kind);
     const problem = step === HoldStep.release ? this.#release(attempt) : await kind.check();
     return { cuts: [], problem: problem ?? '' };
   }
 
-  #begin(attempt: string, kind: PointKind): HoldForPointResponse {
+  #begin(attempt: string, purpose: PointPurpose, kind: PointKind): HoldForPointResponse {
     const cuts = kind.cuts(attempt);
     if (typeof cuts === 'string') return failed(cuts);
+    if (purpose !== PointPurpose.backup) for (const [{ log }, cut] of cuts) log.noteRecoveryPoint(cut.stableOffset);
     const ids = new Map<Partition, object | undefined>();
     for (const [partition, { endOffset }] of kind.skipsHold === true ? [] : cuts) {
       partition.hold(endOffset as Offset);

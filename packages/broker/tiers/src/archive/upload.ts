@@ -27,6 +27,8 @@ export interface Upload extends Pick<Platform, 'clock' | 'timers' | 'crc32c' | '
   readonly segmentBytes: number;
   readonly memory: Budget;
   readonly newName: () => string;
+  /** So far, compaction has removed records only because of newer ones below this offset. */
+  readonly completeOffset: () => number;
 }
 
 /** The log has changed in a way that makes the upload useless. The next one begins with the new state. */
@@ -76,8 +78,7 @@ export async function uploadSegments(archive: Archive, upload: Upload): Promise<
     bytes: entries.reduce((sum, { batchBytes }) => sum + batchBytes, bytes),
     segmentCount: segmentCount + entries.length,
     epochs: reader.scan.epochs.rows(),
-    // Compaction has used no record that the log does not have by now.
-    completeOffset: reader.hasGaps ? log.endOffset : completeOffset,
+    completeOffset: reader.hasGaps ? Math.max(completeOffset, upload.completeOffset()) : completeOffset,
     isCompacted: isCompacted || log.settings.compacted,
   });
 }

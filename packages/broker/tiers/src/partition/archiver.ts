@@ -1,6 +1,7 @@
 import { expiryMs, messageOf, type Offset } from '@ottla/base';
 import { hasCapability } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
+import type { SiteCut } from '@ottla/rpc';
 import { Archive } from '../archive/archive.ts';
 import { lacksTombstones, UploadOutdated, uploadSegments } from '../archive/upload.ts';
 import { isLost } from '../bucket/bucket.ts';
@@ -25,6 +26,8 @@ interface RoundChange extends Change {
 export class Archiver {
   /** DeleteRecords may be removing the records below it from the log. */
   deletedEnd = 0;
+  /** The last cut that this replica has made for a backup point. */
+  ownCut: (SiteCut & { readonly attempt: string }) | undefined;
   readonly #of: PartitionArchive;
   /** The pin, while it has no result. */
   readonly #pin: () => Pin | undefined;
@@ -155,6 +158,7 @@ export class Archiver {
         flushes: isRewrite || flushes(facts),
         segmentBytes,
         newName,
+        completeOffset: () => this.#completeOffset(),
       };
       archive = await uploadSegments(archive, { ...context, ...upload, memory: context.uploadMemory });
     }
@@ -173,6 +177,18 @@ export class Archiver {
     const uploadedAtMs = archive === trimmed ? before.uploadedAtMs : clock.wallMs();
     await change.commit(archive, { isTiered: wantsTiers, startOffset, uploadedAtMs });
     if (hasGap && archive !== trimmed) this.#reportGap(trimmed.manifest.endOffset);
+  }
+
+  /**
+   * Compaction has used no record that the log does not have by now. But a busy log has grown since the cut of a point, so with that bound
+   * alone, any gap from before the cut would spoil the point. A follower or a mirror may have got further gaps from its source.
+   */
+  #completeOffset(): number {
+    const { log, partition } = this.#of;
+    const cut = this.ownCut;
+    if (cut === undefined || cut.attempt !== this.#pin()?.attempt) return log.endOffset;
+    const hasLedSince = partition.leaderEpoch === cut.leaderEpoch && partition.mode.kind === 'open';
+    return hasLedSince && log.compactionEndOffset <= cut.stableOffset ? cut.endOffset : log.endOffset;
   }
 
   /** The archive to which a round adds. The backup of a partition that is not tiered can always begin again with the log. */

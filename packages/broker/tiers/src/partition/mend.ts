@@ -65,7 +65,16 @@ async function replace(
   if (from < log.startOffset || from >= endOffset) return undefined;
   const kept = from > lost.startOffset ? Archive.empty(place, from) : await archive.upTo(from);
   const { segmentBytes } = context.config();
-  const upload = { ...context, log, endOffset, flushes: true, segmentBytes, newName, memory: context.uploadMemory };
+  const upload = {
+    ...context,
+    log,
+    endOffset,
+    flushes: true,
+    segmentBytes,
+    newName,
+    completeOffset: () => log.endOffset,
+    memory: context.uploadMemory,
+  };
   // The upload of a tiered archive would skip records that local retention deletes meanwhile. This one must fail then.
   let head = kept.with({ isTiered: false });
   while (head.manifest.endOffset < endOffset) head = await uploadSegments(head, upload);

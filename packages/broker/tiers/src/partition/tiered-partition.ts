@@ -125,6 +125,7 @@ export class TieredPartition implements PartitionTiers {
     // An earlier leader may have deleted more than this replica.
     const archiveStart = isVerified && !contradicts(this.partition.log, pointer) ? pointer.firstOffset : 0;
     const cut = { ...pointCutOf(this.partition), startOffset: Math.max(this.#of.startOffset, archiveStart) };
+    this.#archiver.ownCut = { ...cut, attempt };
     // The version is known only after the hold, so the pin has no result before `collect`.
     if (cut.startOffset < cut.endOffset)
       this.#step({ kind: 'pinned', attempt, cut: { ...cut, archiveVersion: Infinity } });

@@ -341,3 +341,23 @@ test('the claim is renewed during a point whose uploads take minutes', async () 
   expect(world.image.bucket.points.at(-1)?.takenAtMs).toBeLessThan(askedMs + 5000);
   expect(await restored(world)).toEqual(range(0, 1000));
 });
+
+test('a busy log of a coordinator stays small, and spoils no point although the bucket is slow', async () => {
+  const topic = '__transaction_state';
+  const world = await TieredCluster.started({ ...rarely, 'remote.segment.bytes': '8388608' });
+  await world.create(topic, { 'cleanup.policy': 'compact', 'segment.bytes': '104857600', 'segment.ms': '3600000' });
+  const writeForASecond = async (): Promise<void> => {
+    await world.write(topic, 1, { padding: 50_000, writer: 'coordinator' });
+    await world.pass(1000);
+  };
+  const completePoints = (): number => world.image.bucket.points.filter(({ isComplete }) => isComplete).length;
+  for (let second = 0; second < 20; second += 1) await writeForASecond();
+  const before = completePoints();
+  world.store.fate = ({ kind }) => ({ delayMs: kind === 'put' ? 3000 : 0 });
+
+  await requestPoint(world);
+  for (let second = 0; second < 45; second += 1) await writeForASecond();
+
+  expect(completePoints()).toBe(before + 1);
+  for (const { log } of world.replicas(topic)) expect(log.sizeBytes).toBeLessThan(15 * 50_000);
+});

@@ -146,7 +146,14 @@ export class TieredCluster {
   async write(
     topic: string,
     count: number,
-    how: { index?: number; producerId?: number; key?: string; timestampMs?: number; padding?: number } = {},
+    how: {
+      index?: number;
+      producerId?: number;
+      key?: string;
+      timestampMs?: number;
+      padding?: number;
+      writer?: 'coordinator';
+    } = {},
   ): Promise<void> {
     const partition = this.leader(topic, how.index);
     const nowMs = this.control.time.clock.wallMs();
@@ -168,7 +175,7 @@ export class TieredCluster {
           tools.crc32c,
         );
       }
-      this.append(partition, batch, 'client');
+      this.append(partition, batch, how.writer ?? 'client');
     }
     await this.until(() => partition.highWatermark === partition.log.endOffset);
   }

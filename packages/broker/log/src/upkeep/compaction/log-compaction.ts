@@ -19,6 +19,7 @@ import { quietly } from '../log-upkeep.ts';
 import { findLatestOffsets } from './build-map.ts';
 import { type CleaningRules, SegmentCleaner } from './clean-segments.ts';
 import { type CommittedProducers, committedProducers } from './committed-producers.ts';
+import { EarlyCompaction } from './early-compaction.ts';
 import { type CompactionRange, compactionRange, groupSegments } from './range.ts';
 import { removeUnused, replaceSegments } from './replace-segments.ts';
 import { CompactionError, CompactionRun, CompactionStopped } from './run.ts';
@@ -34,6 +35,7 @@ export interface CompactionOptions {
 }
 
 export class LogCompaction {
+  readonly early: EarlyCompaction;
   readonly #core: LogCore;
   readonly #writer: GroupWriter;
   #running: Promise<void> | undefined;
@@ -47,6 +49,7 @@ export class LogCompaction {
   constructor(core: LogCore, writer: GroupWriter) {
     this.#core = core;
     this.#writer = writer;
+    this.early = new EarlyCompaction(core);
   }
 
   /** The share of uncompacted bytes if the log must be compacted; otherwise undefined. Closes an old active segment. */
@@ -60,7 +63,9 @@ export class LogCompaction {
     const { active } = core.segments;
     const isOld = active.firstAppendMs >= 0 && Math.abs(nowMs - active.firstAppendMs) >= settings.maxCompactionLagMs;
     if (isOld && active.sizeBytes > 0) rollSegment(core, this.#writer, core.offsets.end);
-    const range = compactionRange(core, nowMs);
+    this.early.rollIfDue(this.#writer);
+    if (core.segments.all.length === 1) return undefined;
+    const range = compactionRange(core, nowMs, this.early.endOffsetMax);
     if (range === undefined) return undefined;
     return range.isOverdue || range.dirtyRatio > settings.minCleanableDirtyRatio ? range.dirtyRatio : undefined;
   }
@@ -113,7 +118,8 @@ export class LogCompaction {
         removedBytes: run.removedBytes,
         compactedOffset: core.marks.compactedOffset,
       };
-      logger.info('log.compacted', { ...fields, ms: clock.monotonicMs() - startMs });
+      const level = core.settings.isReplayed === true ? 'debug' : 'info';
+      logger[level]('log.compacted', { ...fields, ms: clock.monotonicMs() - startMs });
     } catch (error) {
       if (error instanceof CompactionStopped || core.status.state === 'closed') return;
       this.#retryAtMs = clock.monotonicMs() + COMPACTION_RETRY_MS;
@@ -150,7 +156,7 @@ export class LogCompaction {
     const committed = await committedProducers(this.#core);
     // A standby may lose the markers after its point. A transaction that is open there is then aborted, and must have replaced no record.
     const undecided = this.#core.settings.pointEnds && committed.producers.firstOpenTransaction;
-    const endOffsetMax = undecided ?? committed.offset;
+    const endOffsetMax = Math.min(undecided ?? committed.offset, this.early.endOffsetMax);
     const endOffset = compactionRange(this.#core, run.nowMs, endOffsetMax)?.endOffset ?? 0;
     for (;;) {
       const range = compactionRange(this.#core, run.nowMs, endOffsetMax);
