@@ -1,7 +1,7 @@
 /** `ottla/queue` beside BullMQ on Redis: jobs of 200 bytes and empty handlers, with client and server on one machine. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { Queue } from '@ottla/queue';
+import { Queue, type QueueOptions } from '@ottla/queue';
 import { freePort } from '../../packages/programs/node/test/support/free-port.ts';
 import { gatherOutput } from '../../test-e2e/support/node-process.ts';
 import { hasProgram } from '../../test-e2e/support/processes.ts';
@@ -80,6 +80,7 @@ export const queuesScenario: Scenario = {
     const jobs = options.quick ? 1_000 : 30_000;
     const runs: Runs = { Ottla: [], Redis: [], 'synced Redis': [] };
     const lateMs: number[] = [];
+    const singleAttemptRates: number[] = [];
     await withNode(({ process: { ports } }) =>
       withRedis([], (usual) =>
         withRedis(['--appendonly', 'yes', '--appendfsync', 'always'], async (synced) => {
@@ -96,6 +97,8 @@ export const queuesScenario: Scenario = {
           }
           for (let round = 0; round < options.pairs; round += 1)
             lateMs.push(await latenessMs(`127.0.0.1:${ports.grpc}`, `delayed-${round}`, options.quick ? 100 : 500));
+          for (let round = 0; round < options.pairs; round += 1)
+            singleAttemptRates.push(await singleAttemptRate(`127.0.0.1:${ports.grpc}`, `once-${round}`, jobs));
         }),
       ),
     );
@@ -105,6 +108,11 @@ export const queuesScenario: Scenario = {
       unit: 'ms',
       value: spreadOf(lateMs),
       wanted: '<= 100',
+    });
+    measures.push({
+      name: 'processed jobs with attempts: 1, Ottla',
+      unit: 'jobs/s',
+      value: spreadOf(singleAttemptRates),
     });
     return { ...nothing, measures };
   },
@@ -223,8 +231,19 @@ async function latenessMs(bootstrapServers: string, name: string, jobs: number):
   return lateMs.sort((one, other) => one - other)[Math.ceil(0.99 * jobs) - 1] as number;
 }
 
-function ottlaQueue(bootstrapServers: string, name: string): Contender {
-  const queue = new Queue(name, { bootstrapServers });
+/** The start of each job is stored before its handler runs. */
+async function singleAttemptRate(bootstrapServers: string, name: string, jobs: number): Promise<number> {
+  const queue = ottlaQueue(bootstrapServers, name, { attempts: 1 });
+  await addInBulks(queue, jobs);
+  const beganMs = performance.now();
+  await queue.process(jobs);
+  const spentMs = performance.now() - beganMs;
+  await queue.close();
+  return (1_000 * jobs) / spentMs;
+}
+
+function ottlaQueue(bootstrapServers: string, name: string, options: QueueOptions = {}): Contender {
+  const queue = new Queue(name, { ...options, bootstrapServers });
   return {
     add: () => queue.add(data),
     addBulk: (count) => queue.addMany(Array.from({ length: count }, () => ({ data }))),

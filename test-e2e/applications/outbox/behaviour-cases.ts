@@ -35,6 +35,21 @@ export const behaviourCases: Cases = {
     equal((await trial.values()).length, 7 + 4 + 4);
   },
 
+  'a worker takes committed jobs in batches until its queue is empty': async (trial) => {
+    const client = await trial.connect();
+    const outbox = await client.outbox({ pool: trial.pool });
+    const queue = await client.queue<string>(trial.name, { partitions: 1, attempts: 1 });
+    const jobs = ['a1', 'a2', 'b1', 'b2'].map((data) => ({ data, key: data.charAt(0) }));
+    await trial.commit((db) => queue.addMany(jobs, { db }));
+    await outbox.flush();
+    const batches: string[] = [];
+
+    const worker = queue.workInBatches((batch) => batches.push(batch.map(({ data }) => data).join()), { size: 4 });
+
+    equal(await worker.untilEmpty(), 'empty');
+    deepEqual(batches, ['a1,b1', 'a2,b2']);
+  },
+
   'the sample of the guide runs twice': async (trial) => {
     const program = compiled(pathToFileURL(sampleFile));
     await runSample(trial, program);

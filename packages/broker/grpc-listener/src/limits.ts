@@ -97,3 +97,9 @@ export const workRetryMs = 100;
 export const workProblemMs = 5_000;
 /** Records of one delivery to a worker that come with their earlier attempts. The worker's log has none for the others. */
 export const workFailuresMax = 100;
+
+/** Milliseconds between two inquiries about the jobs that a worker may not have received. */
+export const workInquiryMs = 250;
+
+/** The highest id of a worker. A stream with a higher one is rejected. */
+export const workerIdMax: number = 2 ** 48;

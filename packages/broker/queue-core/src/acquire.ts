@@ -44,10 +44,20 @@ export function acquire(
   const { records, locks } = parts;
   const { table, rules, ready, limiter } = records;
   if (limiter.rate.room <= 0) limiter.rate.want(recordsMax, ready.size);
-  const untilMs = records.now.monotonicMs + lockMsOf(rules, worker);
-  const lock = newLock(holder, worker.name, untilMs, takesSuspects(parts, level, holder));
+  const lock = newLock({
+    holder,
+    workerName: worker.name,
+    workerId: worker.id ?? 0,
+    sinceMs: records.now.monotonicMs,
+    untilMs: records.now.monotonicMs + lockMsOf(rules, worker),
+    hasSuspects: takesSuspects(parts, level, holder),
+    isReserved: false,
+  });
+  // A worker that crashes would otherwise use up the last deliveries of the records that it has only fetched ahead.
+  const lastLock = rules.storesWorkers && worker.id !== undefined ? newLock({ ...lock, isReserved: true }) : lock;
+  const offsets: number[] = [];
   const room = Math.min(recordsMax, rules.locksMax - locks.size, limiter.rate.room);
-  for (let sizeMax = room, skipped = 0; lock.size < sizeMax && skipped < dyingRecordsMax; ) {
+  for (let sizeMax = room, skipped = 0; offsets.length < sizeMax && skipped < dyingRecordsMax; ) {
     limiter.unparkWindowless();
     const heap = lock.hasSuspects ? level.suspects : ready.lowest(level, mayBegin);
     const offset = ready.first(heap);
@@ -55,7 +65,7 @@ export function acquire(
     const deliveries = table.deliveries(offset) + 1;
     const deliveriesMax = records.deliveriesMax(offset);
     if (lock.hasSuspects) sizeMax = Math.min(sizeMax, suspectsMax(room, deliveries, deliveriesMax));
-    if (lock.size >= sizeMax) break;
+    if (offsets.length >= sizeMax) break;
     heap.pop();
     // The limit was lowered after the last delivery.
     if (deliveries > deliveriesMax) records.fail(offset, causeOf('failed'));
@@ -65,12 +75,13 @@ export function acquire(
     }
     table.setPhase(offset, Phase.held);
     table.setDeliveries(offset, deliveries);
-    locks.add(offset, lock);
+    locks.add(offset, deliveries === deliveriesMax ? lastLock : lock);
+    offsets.push(offset);
     limiter.acquired(offset);
   }
-  assert(lock.size <= recordsMax, 'a holder gets no more records than it has asked for');
+  assert(offsets.length <= recordsMax, 'a holder gets no more records than it has asked for');
   assert(locks.size <= rules.locksMax, 'a delivery keeps the limit of locks');
-  return rangesOf(records, lock.offsets);
+  return rangesOf(parts, offsets);
 }
 
 /**
@@ -100,13 +111,15 @@ function suspectsMax(room: number, deliveries: number, deliveriesMax: number): n
 }
 
 /** Ascending, although an unparked record may have been taken after a later one. */
-function rangesOf({ table }: Records, offsets: number[]): AcquiredRange[] {
-  const ranges: { startOffset: number; endOffset: number; deliveries: number }[] = [];
+export function rangesOf({ records: { table }, locks }: QueueParts, offsets: number[]): AcquiredRange[] {
+  const ranges: (AcquiredRange & { endOffset: number })[] = [];
   for (const offset of offsets.sort((one, other) => one - other)) {
     const deliveries = table.deliveries(offset);
+    const isReserved = locks.of(offset)?.isReserved === true || undefined;
     const last = ranges[ranges.length - 1];
-    if (last?.endOffset === offset && last.deliveries === deliveries) last.endOffset += 1;
-    else ranges.push({ startOffset: offset, endOffset: offset + 1, deliveries });
+    if (last?.endOffset === offset && last.deliveries === deliveries && last.isReserved === isReserved)
+      last.endOffset += 1;
+    else ranges.push({ startOffset: offset, endOffset: offset + 1, deliveries, ...(isReserved && { isReserved }) });
   }
   return ranges;
 }

@@ -2,9 +2,9 @@
 import { assert } from '@ottla/base';
 import type { Intake } from './intake.ts';
 import { pageOffsets } from './limits.ts';
-import { type Lock, type Locks, lockMsOf, newLock } from './locks.ts';
+import { type Lock, type Locks, type LockTerms, lockMsOf, newLock } from './locks.ts';
 import { decodePage, needsKeys } from './page-codec.ts';
-import { Flag, Phase, phaseMask, Trait } from './record-table.ts';
+import { Flag, Phase, pageOf, phaseMask, Trait } from './record-table.ts';
 import { causeOf, type Records } from './records.ts';
 import type { Acknowledgement, Holder, JobEvent, StoredPage, WorkerProfile } from './types.ts';
 import { decoder } from './utf8.ts';
@@ -15,14 +15,26 @@ export interface QueueParts {
   readonly locks: Locks;
 }
 
-/** The held records of the page get this lock. False if the page cannot be read. */
-export function restorePage({ records, intake, locks }: QueueParts, page: StoredPage, lock: Lock): boolean {
+/** The held records of the page get locks with these terms, and their stored workers. False if the page cannot be read. */
+export function restorePage({ records, intake, locks }: QueueParts, page: StoredPage, terms: LockTerms): boolean {
   const { table, rules } = records;
   const runs = decodePage(page);
   if (runs === undefined) return false;
   const mayHaveKeys = needsKeys(page, rules);
-  for (const { startOffset, length, state, deliveries, traits, wallMs, cause, isCancelled } of runs) {
+  for (const {
+    startOffset,
+    length,
+    state,
+    deliveries,
+    traits,
+    wallMs,
+    cause,
+    isCancelled,
+    workerId,
+    isReserved,
+  } of runs) {
     const phase = state & phaseMask;
+    const lock = phase === Phase.held ? newLock({ ...terms, workerId, isReserved }) : undefined;
     const isUnread = phase !== Phase.dead && (mayHaveKeys || (rules.readsDelays && deliveries === 0));
     const endOffset = Math.min(startOffset + length, intake.nextOffset);
     for (let offset = startOffset; offset < endOffset; offset += 1) {
@@ -34,7 +46,7 @@ export function restorePage({ records, intake, locks }: QueueParts, page: Stored
       if (phase === Phase.dead) records.bury(offset, wallMs);
       else if (cause !== undefined) records.die(offset, cause);
       else if (phase === Phase.waiting) records.wait(offset, wallMs);
-      else if (phase === Phase.held) locks.add(offset, lock);
+      else if (lock !== undefined) locks.add(offset, lock);
       else records.offer(offset);
     }
   }
@@ -44,31 +56,44 @@ export function restorePage({ records, intake, locks }: QueueParts, page: Stored
   return true;
 }
 
-export function holds({ records, locks }: QueueParts, holder: Holder, one: Acknowledgement): boolean {
-  const { startOffset, endOffset, deliveries, verdict } = one;
-  // After `putBack` the next holder gets the same number.
-  const needsHolder = deliveries === undefined || verdict === 'putBack';
+export function holds(
+  { records, locks }: QueueParts,
+  holder: Holder,
+  worker: WorkerProfile,
+  one: Acknowledgement,
+): boolean {
+  const { startOffset, endOffset, deliveries } = one;
   for (let offset = startOffset; offset < endOffset; offset += 1) {
     const lock = locks.of(offset);
-    if (lock === undefined || (needsHolder && lock.holder !== holder)) return false;
+    if (lock === undefined || !appliesTo(lock, holder, worker, one)) return false;
     if (deliveries !== undefined && records.table.deliveries(offset) !== deliveries) return false;
   }
   return true;
+}
+
+/** After a delivery that did not count, the next one has the same number. A late message about the first must not end the second. */
+function appliesTo(lock: Lock, holder: Holder, { id }: WorkerProfile, one: Acknowledgement): boolean {
+  const { deliveries, verdict, lockedBeforeMs } = one;
+  const isOwn = id !== undefined && lock.workerId === id;
+  if (lockedBeforeMs !== undefined) return isOwn && lock.sinceMs < lockedBeforeMs;
+  if (verdict === 'begin') return isOwn;
+  if (deliveries === undefined || verdict === 'putBack' || (verdict === 'postpone' && isOwn))
+    return lock.holder === holder;
+  return isOwn || id === undefined || lock.workerId === undefined;
 }
 
 /** The holder must hold the records. */
 export function apply(parts: QueueParts, holder: Holder, worker: WorkerProfile, one: Acknowledgement): void {
   const { startOffset, endOffset, verdict, reason, stack, delayMs, value } = one;
   const { records, locks } = parts;
-  const { rules, now } = records;
   const cause = causeOf(verdict === 'reject' ? 'rejected' : 'failed', reason);
-  const hasSuspects = locks.of(startOffset)?.hasSuspects;
-  const untilMs = now.monotonicMs + lockMsOf(rules, worker);
-  const renewed = verdict === 'renew' ? newLock(holder, worker.name, untilMs, hasSuspects) : undefined;
+  const renews = verdict === 'renew' || verdict === 'begin';
+  let renewed: Lock | undefined;
   const event = eventOf(one, cause.reason);
   for (let offset = startOffset; offset < endOffset; offset += 1) {
-    locks.remove(offset);
-    if (renewed === undefined && records.cancellations.has(offset)) {
+    if (renews) renewed = renew(parts, offset, { holder, worker, begins: verdict === 'begin' }, renewed);
+    else locks.remove(offset);
+    if (!renews && records.cancellations.has(offset)) {
       if (verdict === 'putBack') undoDelivery(parts, offset, one);
       records.cancel(offset);
       continue;
@@ -78,10 +103,31 @@ export function apply(parts: QueueParts, holder: Holder, worker: WorkerProfile, 
     if (verdict === 'renew' && value !== undefined) records.history.note(offset, { progress: value });
     if (verdict === 'accept') records.finish(offset);
     else if (verdict === 'gap') records.lose(offset);
-    else if (renewed !== undefined) locks.add(offset, renewed);
     else if (verdict === 'putBack' || verdict === 'postpone') undoDelivery(parts, offset, one);
-    else records.retry(offset, { cause, isSuspect: verdict === 'release', delayMs, workerName: worker.name, stack });
+    else if (!renews)
+      records.retry(offset, { cause, isSuspect: verdict === 'release', delayMs, workerName: worker.name, stack });
   }
+}
+
+/** Returns the new lock of the record. It shares that of the previous record if their terms are equal. */
+function renew(
+  { records, locks }: QueueParts,
+  offset: number,
+  { holder, worker, begins }: { readonly holder: Holder; readonly worker: WorkerProfile; readonly begins: boolean },
+  previous: Lock | undefined,
+): Lock {
+  const before = locks.of(offset) as Lock;
+  const isReserved = before.isReserved && !begins;
+  const sinceMs = records.now.monotonicMs;
+  const untilMs = sinceMs + lockMsOf(records.rules, worker);
+  const lock =
+    previous?.isReserved === isReserved && previous.workerId === before.workerId
+      ? previous
+      : newLock({ ...before, holder, workerName: worker.name, sinceMs, untilMs, isReserved });
+  locks.remove(offset);
+  locks.add(offset, lock);
+  if (isReserved !== before.isReserved) records.table.markDirty(pageOf(offset));
+  return lock;
 }
 
 function eventOf(

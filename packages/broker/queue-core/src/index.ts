@@ -1,3 +1,3 @@
 export { Queue } from './queue.ts';
-export { needsLoad, readsKeys } from './rules.ts';
+export { keepsLocks, needsLoad, readsKeys } from './rules.ts';
 export * from './types.ts';

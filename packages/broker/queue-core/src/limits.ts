@@ -60,6 +60,12 @@ export const estimatedBytes = {
   parkedKey: 500,
 } as const;
 
+/**
+ * How often the workers of a job's last attempt can vanish before they start it. The next time, the attempt counts, because
+ * merely receiving the job may be what crashes them. A leader remembers that for `records` jobs, and then forgets them all.
+ */
+export const lapsedReservationsMax = { perRecord: 10, records: 10_000 } as const;
+
 /** Milliseconds after a leader change in which workers can renew or finish the records that they hold. Then those records are redelivered. */
 export const reclaimMs = 5_000;
 

@@ -6,15 +6,24 @@ export const nobody: Holder = -1;
 
 export const unknownWorker: WorkerProfile = { name: '', hasGrace: false };
 
-/** The records of one acquisition or renewal. */
-export interface Lock {
+/** Who has a lock, and for how long. */
+export interface LockTerms {
   holder: Holder;
   /** It stays when the holder is gone. */
   readonly workerName: string;
-  /** On the monotonic clock. */
+  /** Of the worker that has acquired the records; 0 if it has none, and undefined if an earlier leader has stored none. */
+  readonly workerId: number | undefined;
+  /** On the monotonic clock, like `untilMs`. No record joins the lock later. */
+  readonly sinceMs: number;
   readonly untilMs: number;
   /** Whether the records are suspected of crashing their workers. */
   readonly hasSuspects: boolean;
+  /** The worker must say `begin` before it starts a handler, so none has started. */
+  readonly isReserved: boolean;
+}
+
+/** The records of one acquisition or renewal. */
+export interface Lock extends LockTerms {
   /** Also those that have left this lock. */
   readonly offsets: number[];
   /** The number of records that are still under it. */
@@ -81,6 +90,10 @@ export class Locks {
     return [...this.#locks].filter((lock) => lock.holder === holder);
   }
 
+  acquiredBy(workerId: number): Lock[] {
+    return [...this.#locks].filter((lock) => lock.workerId === workerId);
+  }
+
   offsetsOf(locks: readonly Lock[]): number[] {
     return locks.flatMap((lock) => lock.offsets.filter((offset) => this.#byOffset.get(offset) === lock));
   }
@@ -109,6 +122,6 @@ export function lockMsOf({ lockMs, lockGraceMs }: QueueRules, { hasGrace }: Work
   return hasGrace ? lockMs + lockGraceMs : lockMs;
 }
 
-export function newLock(holder: Holder, workerName: string, untilMs: number, hasSuspects = false): Lock {
-  return { holder, workerName, untilMs, hasSuspects, offsets: [], size: 0 };
+export function newLock({ holder, workerName, workerId, sinceMs, untilMs, hasSuspects, isReserved }: LockTerms): Lock {
+  return { holder, workerName, workerId, sinceMs, untilMs, hasSuspects, isReserved, offsets: [], size: 0 };
 }

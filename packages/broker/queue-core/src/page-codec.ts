@@ -1,18 +1,21 @@
 /**
  * The stored form of a page: a byte with its kind, then runs of equal records. All numbers are unsigned varints.
  *
- *   run: offsets skipped since the last run, length, phase | suspect | cancelled, deliveries,
+ *   run: offsets skipped since the last run, length, phase | suspect | cancelled | worker | reserved, deliveries,
  *        if the kind has `traits`: the traits
+ *        with `worker`: the id of the worker
  *        waiting and dead: the wall time
  *        dying: the kind of the cause, the length of the reason, its bytes
  *
  * The kind is a set of bits. `keyless` says that no unfinished record of the page has a key, and `ids` that one may have an id.
  * `traits` and `ids` occur from feature level 10 on, and `cancelled`, which only a held record has, from level 12 on.
+ * A held record can have `worker`, and then also `reserved`, from level 13 on.
  *
  * A record that waits for its first delivery is stored as available, because its time is in the log. So a page of
  * delayed records has 6 bytes.
  */
 import { pageOffsets } from './limits.ts';
+import type { Locks } from './locks.ts';
 import { Flag, hasUnknownKey, Phase, phaseMask, type RecordTable, Trait } from './record-table.ts';
 import type { Records } from './records.ts';
 import { readsKeys } from './rules.ts';
@@ -27,11 +30,13 @@ export interface StoredRun {
   readonly wallMs: number;
   readonly cause: Cause | undefined;
   readonly isCancelled: boolean;
+  readonly workerId: number | undefined;
+  readonly isReserved: boolean;
 }
 
 const Kind = { keyless: 1, traits: 2, ids: 4, all: 7 } as const;
-/** A bit of the stored state of a run. */
-const cancelledBit = 16;
+/** Bits of the stored state of a held run. */
+const Held = { cancelled: 16, worker: 32, reserved: 64, all: 112 } as const;
 
 const mayHaveKey = (state: number): boolean => (state & Flag.linked) !== 0 || hasUnknownKey(state);
 
@@ -41,18 +46,34 @@ export function needsKeys({ bytes: [kind = 0] }: StoredPage, rules: QueueRules):
 }
 
 /** Without `hasRoom`, the reasons of dying records are left out. The next leader then writes a general one. */
-export function encodePage(records: Records, index: number, hasRoom: boolean): Uint8Array {
+export function encodePage(records: Records, locks: Locks, index: number, hasRoom: boolean): Uint8Array {
   const { table, rules } = records;
   const [pageStart, pageEnd] = [index * pageOffsets, (index + 1) * pageOffsets];
   if (table.first(pageStart, () => true, pageEnd) >= pageEnd) return new Uint8Array(0);
-  const runs = runsOf(records, pageStart);
+  const runs = runsOf(records, locks, pageStart);
   const kind = kindOf(table, rules, pageStart, runs);
   const bytes: number[] = runs.length === 0 ? [] : [kind];
   let endOffset = index * pageOffsets;
-  for (const { startOffset, length, state, deliveries, traits, wallMs, cause, isCancelled } of runs) {
-    const storedState = isCancelled ? state | cancelledBit : state;
+  for (const {
+    startOffset,
+    length,
+    state,
+    deliveries,
+    traits,
+    wallMs,
+    cause,
+    isCancelled,
+    workerId,
+    isReserved,
+  } of runs) {
+    const storedState =
+      state |
+      (isCancelled ? Held.cancelled : 0) |
+      (workerId === undefined ? 0 : Held.worker) |
+      (isReserved ? Held.reserved : 0);
     for (const value of [startOffset - endOffset, length, storedState, deliveries]) writeNumber(bytes, value);
     if ((kind & Kind.traits) !== 0) writeNumber(bytes, traits);
+    if (workerId !== undefined) writeNumber(bytes, workerId);
     if (hasTime(state)) writeNumber(bytes, wallMs);
     if (cause !== undefined) {
       writeNumber(bytes, causeKinds.indexOf(cause.kind));
@@ -96,9 +117,12 @@ export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefine
   const runs: StoredRun[] = [];
   for (let endOffset = index * pageOffsets; at < bytes.length; ) {
     const [startOffset, length, storedState, deliveries] = [endOffset + read(), read(), read(), read()];
-    const isCancelled = (storedState & ~Flag.suspect) === (Phase.held | cancelledBit);
-    const state = isCancelled ? storedState - cancelledBit : storedState;
+    const heldBits = (storedState & phaseMask) === Phase.held ? storedState & Held.all : 0;
+    const isCancelled = (heldBits & Held.cancelled) !== 0;
+    const isReserved = (heldBits & Held.reserved) !== 0;
+    const state = storedState - heldBits;
     const traits = (pageKind & Kind.traits) === 0 ? 0 : read();
+    const workerId = (heldBits & Held.worker) === 0 ? undefined : read();
     const phase = state & ~Flag.suspect;
     const wallMs = hasTime(state) ? read() : 0;
     let cause: Cause | undefined;
@@ -111,8 +135,8 @@ export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefine
     endOffset = startOffset + length;
     const fits = endOffset <= (index + 1) * pageOffsets && deliveries <= 255 && wallMs >= 0 && traits < Trait.parked;
     if (!fits || phase < Phase.available || phase > Phase.dead) return undefined;
-    if (phase === Phase.held && deliveries === 0) return undefined;
-    runs.push({ startOffset, length, state, deliveries, traits, wallMs, cause, isCancelled });
+    if (phase === Phase.held && (deliveries === 0 || Number.isNaN(workerId))) return undefined;
+    runs.push({ startOffset, length, state, deliveries, traits, wallMs, cause, isCancelled, workerId, isReserved });
   }
   return runs;
 }
@@ -121,7 +145,7 @@ function hasTime(state: number): boolean {
   return (state & phaseMask) === Phase.waiting || (state & phaseMask) === Phase.dead;
 }
 
-function runsOf({ table, causes, cancellations }: Records, pageStart: number): StoredRun[] {
+function runsOf({ table, causes, cancellations, rules }: Records, locks: Locks, pageStart: number): StoredRun[] {
   const runs: StoredRun[] = [];
   let last: StoredRun | undefined;
   for (let offset = pageStart; offset < pageStart + pageOffsets; offset += 1) {
@@ -136,17 +160,33 @@ function runsOf({ table, causes, cancellations }: Records, pageStart: number): S
     const wallMs = hasTime(state) ? table.time(offset) : 0;
     const cause = (state & phaseMask) === Phase.dying ? causes.get(offset) : undefined;
     const isCancelled = cancellations.has(offset);
+    const lock = rules.storesWorkers && (state & phaseMask) === Phase.held ? locks.of(offset) : undefined;
+    const workerId = lock?.workerId || undefined;
+    const isReserved = lock?.isReserved === true;
     if (
       last?.state === state &&
       last.deliveries === deliveries &&
       last.traits === traits &&
       last.wallMs === wallMs &&
       last.cause === cause &&
-      last.isCancelled === isCancelled
+      last.isCancelled === isCancelled &&
+      last.workerId === workerId &&
+      last.isReserved === isReserved
     ) {
       last.length += 1;
     } else {
-      last = { startOffset: offset, length: 1, state, deliveries, traits, wallMs, cause, isCancelled };
+      last = {
+        startOffset: offset,
+        length: 1,
+        state,
+        deliveries,
+        traits,
+        wallMs,
+        cause,
+        isCancelled,
+        workerId,
+        isReserved,
+      };
       runs.push(last);
     }
   }

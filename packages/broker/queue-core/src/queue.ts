@@ -9,7 +9,7 @@
  * 5. After `acquire`, request `rate.wanted` permits from the queue of partition 0, and pass its response to `receivePermits`.
  */
 
-import { acquire, levelFor, obstacleOf, parkLimited } from './acquire.ts';
+import { acquire, levelFor, obstacleOf, parkLimited, rangesOf } from './acquire.ts';
 import { apply, holds, type QueueParts } from './changes.ts';
 import { Intake } from './intake.ts';
 import { Jobs } from './jobs.ts';
@@ -22,6 +22,7 @@ import {
   historyBytesMin,
   historyMemoryShare,
   keysMax,
+  lapsedReservationsMax,
   readAheadMemoryShare,
   reclaimMs,
   recordsPerStepMax,
@@ -30,7 +31,7 @@ import {
   takenIdsMin,
   unfinishedRecordsMin,
 } from './limits.ts';
-import { Locks, newLock, nobody, unknownWorker } from './locks.ts';
+import { type Lock, Locks, type LockTerms, nobody, unknownWorker } from './locks.ts';
 import type { QueueRate } from './queue-rate.ts';
 import { Flag, Phase, phaseMask, Trait } from './record-table.ts';
 import { causeOf, Records } from './records.ts';
@@ -82,6 +83,8 @@ export class Queue {
   readonly #parts: QueueParts;
   readonly #memory: QueueMemory;
   #counted = { bytes: 0, deadBytes: 0, historyBytes: 0, takenIdBytes: 0 };
+  /** How often the reservation of each record has ended without an answer. */
+  readonly #lapses = new Map<number, number>();
   /** Only a write shows whether the store has gained enough memory from forgotten records. */
   #mayForget = true;
   #mayEvictIds = true;
@@ -107,8 +110,16 @@ export class Queue {
     this.#records.now = now;
     // Workers of the last leader may still work on their records.
     const lockMs = keepsLocks(rules) ? rules.lockMs + rules.lockGraceMs : Math.min(rules.lockMs, reclaimMs);
-    const lock = newLock(nobody, unknownWorker.name, now.monotonicMs + lockMs);
-    const isRead = pages.every((page) => this.#pages.restore(page, lock));
+    const terms: LockTerms = {
+      holder: nobody,
+      workerName: unknownWorker.name,
+      workerId: undefined,
+      sinceMs: now.monotonicMs,
+      untilMs: now.monotonicMs + lockMs,
+      hasSuspects: false,
+      isReserved: false,
+    };
+    const isRead = pages.every((page) => this.#pages.restore(page, terms));
     this.#measure();
     return isRead;
   }
@@ -242,7 +253,7 @@ export class Queue {
 
   /** Whether the acknowledgement must wait for a read after a load. The result of a record could not be found by its id otherwise. */
   needsRead({ startOffset, endOffset, verdict }: Acknowledgement): boolean {
-    if (verdict === 'renew' || verdict === 'putBack' || this.#intake.knowsHeldKeys) return false;
+    if (verdict === 'renew' || verdict === 'begin' || verdict === 'putBack' || this.#intake.knowsHeldKeys) return false;
     for (let offset = startOffset; offset < endOffset && this.#locks.of(offset) !== undefined; offset += 1)
       if (this.#records.table.has(offset, Trait.hasId) && !this.jobs.isRead(offset)) return true;
     return false;
@@ -256,9 +267,24 @@ export class Queue {
     worker: WorkerProfile = unknownWorker,
   ): boolean {
     this.advance(now);
-    if (!all.every((one) => holds(this.#parts, holder, one))) return false;
+    if (!all.every((one) => holds(this.#parts, holder, worker, one))) return false;
     for (const one of all) apply(this.#parts, holder, worker, one);
     return true;
+  }
+
+  /**
+   * The records that are locked for this worker, but that it may not have: those of its other connections and of earlier leaders, and
+   * those of this holder. Each kind counts only if its lock began before the given time.
+   */
+  unconfirmed(
+    holder: Holder,
+    workerId: number,
+    beforeMs: { readonly own: number; readonly other: number },
+  ): AcquiredRange[] {
+    const locks = this.#locks
+      .acquiredBy(workerId)
+      .filter((lock) => lock.sinceMs < (lock.holder === holder ? beforeMs.own : beforeMs.other));
+    return rangesOf(this.#parts, this.#locks.offsetsOf(locks));
   }
 
   /**
@@ -390,7 +416,15 @@ export class Queue {
   }
 
   #endUnanswered(offset: number, delayMs: number | undefined): void {
-    const workerName = this.#locks.of(offset)?.workerName ?? '';
+    const { workerName, isReserved } = this.#locks.of(offset) as Lock;
+    const lapses = this.#lapses.get(offset) ?? 0;
+    this.#lapses.delete(offset);
+    if (isReserved && lapses < lapsedReservationsMax.perRecord) {
+      if (this.#lapses.size >= lapsedReservationsMax.records) this.#lapses.clear();
+      this.#lapses.set(offset, lapses + 1);
+      apply(this.#parts, nobody, unknownWorker, { startOffset: offset, endOffset: offset + 1, verdict: 'putBack' });
+      return;
+    }
     this.#locks.remove(offset);
     this.#records.retry(offset, { cause: unanswered, isSuspect: true, workerName, delayMs });
   }

@@ -1,7 +1,7 @@
 import { assert } from '@ottla/base';
 import { type QueueParts, restorePage } from './changes.ts';
 import { pageOffsets, pagesPerWriteMax, writeBytesMax } from './limits.ts';
-import type { Lock } from './locks.ts';
+import type { LockTerms } from './locks.ts';
 import { encodePage } from './page-codec.ts';
 import { Phase, phaseMask } from './record-table.ts';
 import { ListKind, listKindOf, type StoredList } from './stored-list.ts';
@@ -35,12 +35,12 @@ export class StoredPages {
     );
   }
 
-  /** Held records get this lock. False if the page cannot be read. */
-  restore(page: StoredPage, lock: Lock): boolean {
+  /** Held records get locks with these terms. False if the page cannot be read. */
+  restore(page: StoredPage, terms: LockTerms): boolean {
     const { history, limiter, now } = this.#parts.records;
     switch (listKindOf(page.index)) {
       case 0:
-        return restorePage(this.#parts, page, lock);
+        return restorePage(this.#parts, page, terms);
       case ListKind.events:
         return history.restoreEvents(page, this.#parts.intake.nextOffset);
       case ListKind.notes:
@@ -79,7 +79,7 @@ export class StoredPages {
     for (const index of records.table.dirtyPages()) {
       const nextOffset = Math.max(this.#storedOffset, Math.min(index * pageOffsets, intake.nextOffset));
       if (isFull()) return { pages, nextOffset, isComplete: false };
-      add(index, encodePage(records, index, hasRoom));
+      add(index, encodePage(records, this.#parts.locks, index, hasRoom));
       records.table.markClean(index);
     }
     return { pages, nextOffset: intake.nextOffset, isComplete: true };

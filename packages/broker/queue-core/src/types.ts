@@ -55,6 +55,8 @@ export interface QueueRules {
   readonly readsOptions: boolean;
   /** Whether the failed attempts of records are kept, with a stack trace. */
   readonly keepsFailures: boolean;
+  /** Whether held records are stored with the id of their worker, and last deliveries are reserved. */
+  readonly storesWorkers: boolean;
   /** For all partitions of the topic together. */
   readonly rate: Rate;
   readonly keyRate: Rate;
@@ -85,6 +87,8 @@ export interface WorkerProfile {
   readonly name: string;
   /** Whether its locks last `lockGraceMs` longer. */
   readonly hasGrace: boolean;
+  /** The same on all its connections, and above 0. Only a worker with an id answers inquiries, and says when it begins. */
+  readonly id?: number | undefined;
 }
 
 /** Successive records that were acquired together. */
@@ -93,6 +97,8 @@ export interface AcquiredRange {
   readonly endOffset: number;
   /** The number of this delivery, from 1. */
   readonly deliveries: number;
+  /** The delivery counts only after `begin`. */
+  readonly isReserved?: true;
 }
 
 /**
@@ -102,9 +108,10 @@ export interface AcquiredRange {
  * - `retry`: the delivery failed because of this record
  * - `putBack`: the holder has not begun, so the delivery does not count
  * - `postpone`: the holder has begun and asks for a later delivery; this one does not count
+ * - `begin`: like `renew`, and a reserved delivery counts from now on
  * - `gap`: the offset has no record
  */
-export type Verdict = 'accept' | 'release' | 'retry' | 'reject' | 'renew' | 'putBack' | 'postpone' | 'gap';
+export type Verdict = 'accept' | 'release' | 'retry' | 'reject' | 'renew' | 'begin' | 'putBack' | 'postpone' | 'gap';
 
 export interface Acknowledgement {
   readonly startOffset: number;
@@ -112,6 +119,8 @@ export interface Acknowledgement {
   readonly verdict: Verdict;
   /** The delivery that is meant. With it, a worker can continue on another connection, also at the next leader. */
   readonly deliveries?: number | undefined;
+  /** Set in the answer to an inquiry, which says nothing about locks from this time on. */
+  readonly lockedBeforeMs?: number | undefined;
   /** For the dead letter, in UTF-8. */
   readonly reason?: Uint8Array | undefined;
   /** The stack trace that belongs to `reason`. */

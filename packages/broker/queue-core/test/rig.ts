@@ -23,6 +23,7 @@ export const plainRules: QueueRules = {
   deadMs: 1_000_000,
   readsOptions: false,
   keepsFailures: false,
+  storesWorkers: false,
   rate: { max: 0, windowMs: 1_000 },
   keyRate: { max: 0, windowMs: 1_000 },
   keyConcurrency: 0,

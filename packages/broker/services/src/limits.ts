@@ -200,6 +200,9 @@ export const openTransactionWaitMs = 500;
 export const lockGrace = { share: 0.1, ms: 1_000 } as const;
 /** Characters of a worker's name in the failed attempts of a job. A longer one is truncated. */
 export const workerNameCharsMax = 100;
+
+/** A worker is asked whether it has a job if it has not renewed the lock for this share of its duration, or for these milliseconds. */
+export const inquiryAfter = { share: 0.25, msMax: 2_000 } as const;
 /** Dead letters that a queue writes at once. */
 export const deadLettersAtOnceMax = 500;
 /** Bytes of a batch with several dead-letter records. Further ones follow in the next batch. */

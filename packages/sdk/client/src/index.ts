@@ -277,6 +277,9 @@ export type {
   AddManyOptions,
   AddOptions,
   Backoff,
+  BatchHandler,
+  BatchJob,
+  BatchOptions,
   Job,
   JobFailure,
   JobHandler,
@@ -295,6 +298,8 @@ export type {
   RateLimit,
   ScheduleDescription,
   ScheduleTimes,
+  StopReason,
+  UntilEmptyOptions,
   Worker,
   WorkOptions,
 } from '@ottla/queue';

@@ -28,6 +28,8 @@ export interface AttemptHost {
   finish(job: HeldJob, verdict: WorkVerdict, details?: OutcomeDetails): void;
   /** By the newest response of a node. The group may have begun to keep results while the handler ran. */
   keepsResults(): boolean;
+  /** The handler still runs after its timeout. */
+  timedOut(job: HeldJob, handling: Promise<unknown>): void;
   sendProgress(job: HeldJob, value: string): void;
   report(error: unknown, job: HeldJob): void;
 }
@@ -64,11 +66,12 @@ function callHandler(host: AttemptHost, job: HeldJob): unknown {
     const error = new TimedOutError(`the attempt has taken longer than its timeout of ${timeoutMs} ms`);
     job.abort(error);
     warnUnlessEnded(host, job, handling);
+    host.timedOut(job, handling);
     throw error;
   });
 }
 
-/** A handler that ignores its signal runs beside the next attempt, and beside the next job of its key. */
+/** A handler that ignores its signal delays the next job of its key, or runs beside the next attempt. */
 function warnUnlessEnded({ platform, topic }: AttemptHost, job: HeldJob, handling: Promise<unknown>): void {
   detach(
     platform.timers,

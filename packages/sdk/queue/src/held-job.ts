@@ -99,7 +99,7 @@ export interface JobLock extends LockTimes {
   /** Since when the job waits for a handler: its delivery, or the confirmation of a renewal that it needed first. */
   readyMs: number;
   /** The rules at the time of the delivery. */
-  readonly group: Pick<WorkResponse, 'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs'>;
+  readonly group: Pick<WorkResponse, 'attemptsMax' | 'readsOptions' | 'keepsResults' | 'retentionMs' | 'knowsWorkers'>;
   /** The JSON of the last progress. Earlier ones are not sent any more. */
   progress?: string;
   /** The earlier attempts, if the node has sent them. */
@@ -108,6 +108,11 @@ export interface JobLock extends LockTimes {
   isCancelled?: boolean;
   /** 'disabled': the group allows no renewal, so the lock ends at `untilMs`. */
   renewal: 'none' | 'sent' | 'disabled';
+  /** This is the last attempt, and no handler may start until the node has confirmed `begin`. */
+  isReserved: boolean;
+  hasStarted: boolean;
+  /** Set if the outcome is `postpone`. */
+  postponedMs?: number;
   /** The job has its outcome, or the lock is lost. */
   isOver: boolean;
   /** Set when a traced handler begins. */
@@ -146,16 +151,16 @@ export function jobsOf(
   lockedAtMs: number,
   platform: ClientPlatform,
 ): HeldJob[] {
-  const { attemptsMax, readsOptions, keepsResults, retentionMs } = response;
+  const { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers } = response;
   const { partition, batches, ranges, failures, idOf } = delivery;
   const receivedMs = platform.clock.monotonicMs();
   const { lockMs, renewAtMs, untilMs } = lockTimesOf(lockedAtMs, response);
-  const group = { attemptsMax, readsOptions, keepsResults, retentionMs };
+  const group = { attemptsMax, readsOptions, keepsResults, retentionMs, knowsWorkers };
   const jobs: HeldJob[] = [];
   let place = 0;
   let next = ranges[0]?.startOffset ?? Infinity;
   const add = (record: BatchRecord | undefined, fault?: string, isCodecMissing = false): void => {
-    const { attempt = 0, endOffset = 0 } = ranges[place] ?? {};
+    const { attempt = 0, endOffset = 0, isReserved = false } = ranges[place] ?? {};
     const lock: JobLock = {
       record,
       fault,
@@ -166,6 +171,8 @@ export function jobsOf(
       renewAtMs,
       untilMs,
       renewal: 'none',
+      isReserved,
+      hasStarted: false,
       isOver: false,
     };
     if (isCodecMissing) lock.isCodecMissing = true;

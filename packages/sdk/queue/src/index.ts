@@ -36,7 +36,7 @@ export { CommitUnknownError, ProducerFencedError, TransactionFailedError } from 
 export type { AddedJob } from './added-job.ts';
 export type { QueueEvent, QueueListener } from './event-feed.ts';
 export { groupConfigsOf } from './group-configs.ts';
-export type { Job, JobHandler } from './job.ts';
+export type { BatchHandler, BatchJob, Job, JobHandler } from './job.ts';
 export type { JobInfo, QueueTopic } from './job-codec.ts';
 export type {
   AddManyOptions,
@@ -52,4 +52,6 @@ export type {
   WorkOptions,
 } from './options.ts';
 export { Queue } from './queue.ts';
+export type { StopReason, UntilEmptyOptions } from './until-empty.ts';
+export type { BatchOptions } from './work-settings.ts';
 export type { Worker } from './worker.ts';

@@ -44,3 +44,16 @@ export interface Job<Data = unknown, Key = string | null> {
 export type JobHandler<Data = unknown, Key = string | null, Result = unknown> = (
   job: Job<Data, Key>,
 ) => Result | PromiseLike<Result>;
+
+/** A job in a batch. Its outcome is stored when the handler of the batch ends. */
+export interface BatchJob<Data = unknown, Key = string | null, Result = unknown> extends Job<Data, Key> {
+  /** Fails only this job, as if its own handler had thrown the error. */
+  readonly fail: (error: unknown) => void;
+  /** Completes this job with a result, even if the handler throws afterwards. */
+  readonly complete: (result: Result) => void;
+}
+
+/** Processes several jobs. Returning completes them, and throwing fails them, except those on which you called `fail` or `complete`. */
+export type BatchHandler<Data = unknown, Key = string | null, Result = unknown> = (
+  jobs: BatchJob<Data, Key, Result>[],
+) => unknown;

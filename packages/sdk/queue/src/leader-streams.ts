@@ -1,6 +1,7 @@
-import { ErrorCode, errorByCode, type RpcError, type Timer, type TopicLife } from '@ottla/base';
+import { ErrorCode, type RpcError, type Timer, type TopicLife } from '@ottla/base';
 import {
   type Connection,
+  classifyFailure,
   detach,
   errorOfItem,
   errorOfRpc,
@@ -8,8 +9,9 @@ import {
   MetadataView,
   RequestFailedError,
 } from '@ottla/client-core';
-import { type WorkCancellation, type WorkResponse, type WorkStart, WorkVerdict } from '@ottla/rpc';
+import { type WorkCancellation, type WorkDelivery, type WorkResponse, type WorkStart, WorkVerdict } from '@ottla/rpc';
 import { type HeldJob, jobsOf, type LockDuration, lockTimesOf } from './held-job.ts';
+import { JobLedger } from './job-ledger.ts';
 import { confirmationMsMax, leaderCheckMs, lockCheckMs, messageCharsMax, outcomesPerMessageMax } from './limits.ts';
 import { type Outcome, type OutcomeDetails, WorkStream, type WorkStreamEvents } from './work-stream.ts';
 
@@ -41,6 +43,8 @@ export class LeaderStreams implements WorkStreamEvents {
   readonly #start: WorkStart;
   readonly #events: WorkerEvents;
   readonly #streams = new Map<number, WorkStream>();
+  /** By partition. */
+  readonly #ledgers: JobLedger[] = [];
   /** An outcome is here, in `#toRetry`, or in flight on one stream. */
   #unsent: Outcome[] = [];
   /** Outcomes that are sent again after a pause. */
@@ -90,11 +94,17 @@ export class LeaderStreams implements WorkStreamEvents {
       isEqual &&
       last.stack === details?.stack &&
       (last.value ?? details?.value) === undefined &&
-      last.isAlone !== true
+      last.isAlone !== true &&
+      last.isRepeated !== true
     )
       last.jobs.push(job);
     else this.#unsent.push({ ...details, jobs: [job], verdict });
     this.flushSoon();
+  }
+
+  /** The lock of the job is lost, so it gets no outcome. */
+  giveUp(job: HeldJob): void {
+    this.#ledgerOf(job).giveUp(job);
   }
 
   /** Sends the outcomes and the credit of this turn. */
@@ -133,7 +143,14 @@ export class LeaderStreams implements WorkStreamEvents {
       const idOf = (offset: number): string => this.#events.idOf(this.#life as TopicLife, delivery.partition, offset);
       const jobs = jobsOf(response, { ...delivery, idOf }, stream.lockedAtMs(response), this.#connection.platform);
       stream.received += jobs.length;
-      this.#events.delivered(jobs);
+      if (stream.isFenced(delivery.partition, delivery.leaderEpoch)) continue;
+      this.#fenceOthers(stream, delivery);
+      const ledger = this.#ledgerOf(delivery);
+      this.#events.delivered(jobs.filter((job) => ledger.admit(job)));
+    }
+    for (const inquiry of response.inquiries) {
+      this.#fenceOthers(stream, inquiry);
+      stream.answer(this.#ledgerOf(inquiry).answer(inquiry));
     }
     if (response.cancellations.length > 0) this.#events.cancelled(response.cancellations);
     this.flushSoon();
@@ -141,21 +158,57 @@ export class LeaderStreams implements WorkStreamEvents {
 
   outcomeSettled(outcome: Outcome, code: number | undefined, timing: LockDuration & { readonly sentMs: number }): void {
     const { jobs, verdict } = outcome;
+    const first = jobs[0] as HeldJob;
     if (code === ErrorCode.NONE) {
-      for (const { lock } of jobs)
-        if (verdict === WorkVerdict.renew) Object.assign(lock, lockTimesOf(timing.sentMs, timing), { renewal: 'none' });
-        else lock.outcomeSpan?.end();
+      for (const job of jobs) this.#confirm(job, verdict, timing);
     } else if (code === ErrorCode.INVALID_RECORD_STATE) {
       // The node refuses a whole range if one of its locks has expired, so each job is sent again alone.
-      if (jobs.length === 1) this.#reportLost(outcome);
-      else for (const job of jobs) this.#unsent.push({ ...outcome, jobs: [job], isAlone: true });
+      if (jobs.length > 1) for (const job of jobs) this.#unsent.push({ ...outcome, jobs: [job], isAlone: true });
+      else if (verdict === WorkVerdict.postpone) this.#postponementFailed(outcome);
+      // Only the confirmation of the first one was lost.
+      else if (outcome.isRepeated === true && !isRenewal(verdict) && this.#isStillLocked(first, timing.lockMs))
+        this.#confirm(first, verdict, timing);
+      else this.#reportLost(outcome);
     } else if (code === ErrorCode.INVALID_REQUEST) {
       if (verdict !== WorkVerdict.renew) this.#reportLost(outcome);
       else if (outcome.value === undefined) this.#stopRenewing(jobs);
     } else if (verdict === WorkVerdict.postpone && code !== ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
-      // It may be stored, and then a repetition would take the job from its next worker, which has the same attempt.
-      this.#reportLost(outcome);
-    } else this.#retryLater(outcome);
+      this.#postponementFailed(outcome);
+    } else this.#retryLater({ ...outcome, isRepeated: true });
+  }
+
+  #confirm(job: HeldJob, verdict: WorkVerdict, timing: LockDuration & { readonly sentMs: number }): void {
+    const { lock } = job;
+    if (verdict === WorkVerdict.begin) lock.isReserved = false;
+    if (isRenewal(verdict)) Object.assign(lock, lockTimesOf(timing.sentMs, timing), { renewal: 'none' });
+    else {
+      lock.outcomeSpan?.end();
+      this.#ledgerOf(job).settle(job);
+    }
+  }
+
+  /** Whether only an outcome of this worker can have ended the lock. A new leader would apply a `lockMs` that was lowered. */
+  #isStillLocked({ lock }: HeldJob, lockMs: number = lock.lockMs): boolean {
+    return lock.group.knowsWorkers === true && this.#nowMs < lock.untilMs && lockMs >= lock.lockMs;
+  }
+
+  /** It is not repeated, because the next delivery has the same attempt. If it was not stored, the node asks about the job. */
+  #postponementFailed({ jobs, verdict }: Outcome): void {
+    for (const job of jobs) {
+      this.giveUp(job);
+      if (this.#state === 'open' && this.#isStillLocked(job)) job.lock.outcomeSpan?.end();
+      else this.#events.lost(job, verdict);
+    }
+  }
+
+  #fenceOthers(stream: WorkStream, { partition, leaderEpoch }: Pick<WorkDelivery, 'partition' | 'leaderEpoch'>): void {
+    if (leaderEpoch === undefined) return;
+    for (const other of this.#streams.values()) if (other !== stream) other.fence(partition, leaderEpoch);
+  }
+
+  #ledgerOf({ partition }: { readonly partition: number }): JobLedger {
+    this.#ledgers[partition] ??= new JobLedger();
+    return this.#ledgers[partition];
   }
 
   #stopRenewing(jobs: readonly HeldJob[]): void {
@@ -171,8 +224,8 @@ export class LeaderStreams implements WorkStreamEvents {
   /** `putBack` is valid only on the stream of the delivery, and a job with an outcome needs no renewal. */
   #retryLater(outcome: Outcome): void {
     const { verdict, jobs } = outcome;
-    if (verdict === WorkVerdict.putBack || (verdict === WorkVerdict.renew && jobs.every(({ lock }) => lock.isOver)))
-      return;
+    if (verdict === WorkVerdict.putBack) this.#reportLost(outcome);
+    if (verdict === WorkVerdict.putBack || (isRenewal(verdict) && jobs.every(({ lock }) => lock.isOver))) return;
     this.#toRetry.push(outcome);
     this.#refreshSoon();
   }
@@ -184,9 +237,8 @@ export class LeaderStreams implements WorkStreamEvents {
       return;
     }
     if (error !== undefined) {
-      const isRetriable =
-        error.kafkaCode === undefined ? error.code !== 'unimplemented' : errorByCode(error.kafkaCode)?.retriable;
-      this.#reportFailure(errorOfRpc(error, `work on queue ${this.#start.topic}`), isRetriable === true);
+      const { isRetriable } = classifyFailure(error);
+      this.#reportFailure(errorOfRpc(error, `work on queue ${this.#start.topic}`), isRetriable);
     }
     this.#events.locksMayBeLost((partition) => this.#leaders[partition] === stream.nodeId);
     this.#refreshSoon();
@@ -291,6 +343,7 @@ export class LeaderStreams implements WorkStreamEvents {
       const ofStream = byStream.get(stream) ?? [];
       // A new leader keeps the lock for its whole time.
       if (nowMs > lock.untilMs + lock.lockMs || lock.receivedMs < this.#topicReplacedMs) this.#reportLost(outcome);
+      else if (this.#isSuperseded(outcome)) this.#reportLost(outcome);
       else if (isNeeded(outcome)) ofStream.push(outcome);
       byStream.set(stream, ofStream);
     }
@@ -302,9 +355,21 @@ export class LeaderStreams implements WorkStreamEvents {
     this.#events.progressed();
   }
 
-  #reportLost({ jobs, verdict }: Outcome): void {
-    for (const job of jobs) this.#events.lost(job, verdict);
+  /** The job has come again with the same attempt, and the node would put back that delivery. */
+  #isSuperseded({ jobs, verdict }: Outcome): boolean {
+    return verdict === WorkVerdict.putBack && !jobs.every((job) => this.#ledgerOf(job).has(job));
   }
+
+  #reportLost({ jobs, verdict }: Outcome): void {
+    for (const job of jobs) {
+      if (!isRenewal(verdict)) this.giveUp(job);
+      this.#events.lost(job, isRenewal(verdict) ? WorkVerdict.renew : verdict);
+    }
+  }
+}
+
+function isRenewal(verdict: WorkVerdict): boolean {
+  return verdict === WorkVerdict.renew || verdict === WorkVerdict.begin;
 }
 
 function countInMessage(outcomes: readonly Outcome[]): number {
@@ -318,8 +383,5 @@ function countInMessage(outcomes: readonly Outcome[]): number {
 
 /** The last progress of a job is also sent if its handler has returned in the same turn. */
 function isNeeded({ verdict, jobs, value }: Outcome): boolean {
-  return (
-    verdict !== WorkVerdict.renew ||
-    jobs.some(({ lock }) => (value === undefined ? !lock.isOver : value === lock.progress))
-  );
+  return !isRenewal(verdict) || jobs.some(({ lock }) => (value === undefined ? !lock.isOver : value === lock.progress));
 }

@@ -25,6 +25,14 @@ export const lockCheckMs = 100;
 export const leaderCheckMs = { usual: 5_000, failing: 250 } as const;
 /** Milliseconds without a confirmation after which a node may have lost its partitions. */
 export const confirmationMsMax = 1_000;
+/** Started jobs of a partition without a confirmed outcome that a worker remembers. Above, a lost delivery of an older job uses an attempt. */
+export const unsettledJobsMax = 10_000;
+/** Milliseconds for which a batch waits for more jobs: by default, and at most in a worker that closes when its queue is empty. */
+export const batchWaitMs = 100;
+/** Milliseconds between two checks whether the queue of an idle worker is empty, and for which these may fail before `untilEmpty` rejects. */
+export const emptyCheckMs = { every: 100, failing: 30_000 } as const;
+/** Milliseconds before its time limit at which `untilEmpty` aborts the running handlers, to return their jobs. */
+export const timeLimitMarginMs = 1_000;
 /** Outcomes in one message. Further ones are sent in the next. */
 export const outcomesPerMessageMax = 2_000;
 /** Characters of an error that are sent for the dead letter. */

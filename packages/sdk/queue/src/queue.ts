@@ -19,7 +19,6 @@ import {
   closeWithClient,
   type InDatabase,
   InvalidOptionError,
-  integerOption,
   objectArgument,
   platformOf,
   textArgument,
@@ -32,7 +31,7 @@ import { checkNewJobs, dataFirstCheck, idHeaderCheck } from './call-checks.ts';
 import { withCommonOptions } from './common-options.ts';
 import { type Duration, timeLimitMsOf } from './duration.ts';
 import { EventFeed, type QueueListener } from './event-feed.ts';
-import type { JobHandler } from './job.ts';
+import type { BatchHandler, JobHandler } from './job.ts';
 import {
   type AnyTopic,
   decodeJob,
@@ -57,12 +56,12 @@ import {
   queueOptionNames,
   type ScheduleTimes,
   type WorkOptions,
-  workOptionNames,
 } from './options.ts';
 import { OutboxJobs } from './outbox-jobs.ts';
 import { putSchedule } from './put-schedule.ts';
 import { resolveQueueSettings } from './queue-settings.ts';
 import { SetUp } from './set-up.ts';
+import { type BatchOptions, batchSettingsOf, type WorkSettings, workSettingsOf } from './work-settings.ts';
 import { Worker } from './worker.ts';
 
 /**
@@ -218,25 +217,33 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
 
   /** Runs the handler for each job that this worker gets, until `close`. It reconnects by itself, and reports problems to `onError`. */
   work(handler: JobHandler<Received, ReceivedKey, Result>, options: WorkOptions<Received, ReceivedKey> = {}): Worker {
+    return this.#startWorker(workSettingsOf(this.#platform.logger, handler, options));
+  }
+
+  /**
+   * Like `work`, but the handler gets up to `size` jobs at once.
+   *
+   * @example
+   * queue.workInBatches((jobs) => console.log(jobs.map((job) => job.data)), { size: 100, maxWait: '1s' });
+   */
+  workInBatches(
+    handler: BatchHandler<Received, ReceivedKey, Result>,
+    options: BatchOptions<Received, ReceivedKey>,
+  ): Worker {
+    return this.#startWorker(batchSettingsOf(this.#platform.logger, handler, options));
+  }
+
+  #startWorker(settings: WorkSettings): Worker {
     this.#setUp.checkOpen();
-    if (typeof handler !== 'function') throw new InvalidOptionError('work needs a function that takes a job');
-    const {
-      concurrency = 1,
-      timeout,
-      onError,
-    } = objectArgument('options', options, 'an object, for example { concurrency: 10 }');
-    warnOfUnknownOptions(this.#platform.logger, options, workOptionNames);
     const worker: Worker = new Worker({
+      ...settings,
       client: this.#client,
       topic: this.#topic,
       group: this.group,
       hasUniqueIds: this.#hasUniqueIds,
-      concurrency: integerOption('concurrency', concurrency, 1),
-      timeoutMs: timeLimitMsOf(timeout),
-      checkConcurrency: (count) => this.#setUp.checkConcurrency(count),
-      handler: handler as JobHandler<unknown, unknown>,
-      onError: onError as WorkOptions<unknown, unknown>['onError'],
-      setUp: () => this.#setUp.forWorking(concurrency),
+      checkConcurrency: (count) => this.#setUp.checkConcurrency(count * settings.size),
+      setUp: () => this.#setUp.forWorking(settings.concurrency * settings.size),
+      describe: () => this.describe(),
       closed: () => this.#workers.delete(worker),
     });
     this.#workers.add(worker);

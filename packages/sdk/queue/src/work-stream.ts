@@ -19,6 +19,8 @@ export interface Outcome extends OutcomeDetails {
   readonly verdict: WorkVerdict;
   /** It is sent apart from the outcomes of other jobs. */
   readonly isAlone?: boolean;
+  /** It was sent before, and may have been applied. */
+  readonly isRepeated?: boolean;
 }
 
 export interface WorkStreamEvents {
@@ -37,6 +39,11 @@ export class WorkStream {
   readonly #events: WorkStreamEvents;
   readonly #nowMs: () => number;
   readonly #unconfirmed: { readonly outcomes: readonly Outcome[]; readonly sentMs: number }[] = [];
+  /** The highest leader epoch of each partition that the worker has seen on another stream while this one was open. */
+  readonly #epochs = new Map<number, number>();
+  /** The repeated outcomes whose confirmation the messages in `#heldBack` wait for. */
+  #repeating: readonly Outcome[] | undefined;
+  readonly #heldBack: [request: WorkRequest, outcomes: readonly Outcome[]][] = [];
   readonly #openedMs: number;
   /** This clock minus that of the node, or a little less. */
   #clockOffsetMs: number | undefined;
@@ -92,7 +99,23 @@ export class WorkStream {
         value,
       };
     });
-    this.#stream.write({ recordsMax, outcomes: wire, stops: stops && needsConfirmation });
+    this.#write({ recordsMax, outcomes: wire, stops: stops && needsConfirmation }, outcomes);
+  }
+
+  /** Answers an inquiry. If that fails, the node asks again. */
+  answer(outcomes: readonly WorkOutcome[]): void {
+    if (outcomes.length === 0 || this.#state === 'ending' || this.#state === 'over') return;
+    this.#unconfirmed.push({ outcomes: [], sentMs: this.#nowMs() });
+    this.#write({ recordsMax: this.#recordsMax, outcomes, stops: false }, []);
+  }
+
+  /** A delivery of the last leader may still be on its way when the worker tells the next one that it does not have those jobs. */
+  fence(partition: number, leaderEpoch: number): void {
+    if (!this.isFenced(partition, leaderEpoch)) this.#epochs.set(partition, leaderEpoch);
+  }
+
+  isFenced(partition: number, leaderEpoch: number | undefined): boolean {
+    return leaderEpoch !== undefined && leaderEpoch < (this.#epochs.get(partition) ?? -1);
   }
 
   /** The earliest time on this clock at which the locks of a response have begun. */
@@ -113,6 +136,20 @@ export class WorkStream {
     this.#stream.abort(new RpcError('cancelled', 'the worker does not need this stream any more'));
   }
 
+  /**
+   * By default, nginx resets a stream after 1 MB. If the worker repeated 2 MB of results at once, each new stream would end before
+   * its first confirmation.
+   */
+  #write(request: WorkRequest, outcomes: readonly Outcome[]): void {
+    if (this.#repeating !== undefined) {
+      this.#heldBack.push([request, outcomes]);
+      return;
+    }
+    if (outcomes.some(({ isRepeated, value, reason }) => isRepeated === true && (value ?? reason) !== undefined))
+      this.#repeating = outcomes;
+    this.#stream.write(request);
+  }
+
   #receive(response: WorkResponse): void {
     if (this.#state === 'over') return;
     const { confirmation, lockMs, lockGraceMs, nodeMs } = response;
@@ -121,6 +158,10 @@ export class WorkStream {
     else this.#clockOffsetMs ??= this.#openedMs - nodeMs;
     for (const [index, outcome] of outcomes.entries())
       this.#events.outcomeSettled(outcome, confirmation?.codes[index], { sentMs, lockMs, lockGraceMs });
+    if (outcomes === this.#repeating && this.#state !== 'ending') {
+      this.#repeating = undefined;
+      for (const message of this.#heldBack.splice(0)) this.#write(...message);
+    }
     this.#events.received(this, response);
   }
 

@@ -1,3 +1,4 @@
+import type { QueueDescription } from '@ottla/admin';
 import { jobIdOf, randomUuid, type Timer } from '@ottla/base';
 import {
   type AbortOptions,
@@ -20,10 +21,10 @@ import { type WorkCancellation, WorkVerdict } from '@ottla/rpc';
 import { type AttemptHost, runAttempt } from './attempt.ts';
 import type { Duration } from './duration.ts';
 import type { HeldJob } from './held-job.ts';
-import type { JobHandler } from './job.ts';
 import type { AnyTopic } from './job-codec.ts';
 import { LeaderStreams } from './leader-streams.ts';
 import {
+  batchWaitMs,
   closeMs,
   leaderCheckMs,
   lockCheckMs,
@@ -32,28 +33,36 @@ import {
   prefetchMs,
   unbegunMsMax,
 } from './limits.ts';
-import type { WorkOptions } from './options.ts';
+import { OverdueHandlers } from './overdue-handlers.ts';
 import { StartPacer } from './start-pacer.ts';
 import { tracedHandler } from './traced-handler.ts';
+import { type StopReason, type UntilEmptyOptions, whenToStop, workingMsOf } from './until-empty.ts';
+import type { WorkSettings } from './work-settings.ts';
 import type { OutcomeDetails } from './work-stream.ts';
 import { report } from './worker-report.ts';
 
-interface WorkerParts {
+interface WorkerParts extends WorkSettings {
   readonly client: ClientOptions<Duration>;
   readonly topic: AnyTopic;
   readonly group: string;
   readonly hasUniqueIds: boolean;
-  readonly concurrency: number;
-  /** Of an attempt. Infinity: none. */
-  readonly timeoutMs: number;
-  readonly handler: JobHandler<unknown, unknown>;
-  readonly onError: WorkOptions<unknown, unknown>['onError'];
+  readonly describe: () => Promise<QueueDescription>;
   /** Resolves with the configs that a node must know. */
   readonly setUp: () => Promise<string[]>;
   /** Warns if the group cannot have so many active jobs. */
   readonly checkConcurrency: (concurrency: number) => void;
   readonly closed: () => void;
 }
+
+/** One call of the handler. It takes up concurrency from `sinceMs` on. */
+interface Run {
+  readonly jobs: readonly HeldJob[];
+  readonly sinceMs: number;
+}
+
+const isReserved = ({ lock }: HeldJob): boolean => lock.isReserved;
+const isLocked = ({ lock }: HeldJob): boolean => !lock.isOver;
+const hasOneAttempt = ({ attempt, isLastAttempt }: HeldJob): boolean => attempt === 1 && isLastAttempt;
 
 /**
  * Runs a handler for each job, and renews the job's lock while it runs. If the handler is fast, the worker prefetches
@@ -67,6 +76,15 @@ export class Worker {
   readonly #pacer: StartPacer;
   readonly #name: string;
   readonly #running = new Set<HeldJob>();
+  readonly #overdue: OverdueHandlers;
+  /** Runs with a last attempt wait here until the node has counted it, and then in `#permitted` for the pacer. */
+  readonly #announced = new Set<Run>();
+  readonly #permitted = new Set<Run>();
+  /** The runs that are announced, permitted or running. */
+  #runCount = 0;
+  readonly #ended = { runs: 0, longestMs: 0 };
+  #batchWaitMs: number;
+  #batchTimer: Timer | undefined;
   /** Jobs that no handler has begun; those from `#next` on, by priority. */
   #waiting: HeldJob[] = [];
   #next = 0;
@@ -92,6 +110,8 @@ export class Worker {
     this.#parts = parts;
     this.#concurrency = parts.concurrency;
     this.#platform = platformOf(parts.client);
+    this.#batchWaitMs = parts.waitMs;
+    this.#overdue = new OverdueHandlers(this.#platform.timers);
     this.#connection = new Connection(resolveClientOptions(parts.client), this.#platform);
     this.#connection.closeWithClient('reader', this);
     onFault(this.#platform.timers, (error) => this.#report(error, undefined));
@@ -105,6 +125,7 @@ export class Worker {
       timeoutMs: parts.timeoutMs,
       handler: tracedHandler(parts),
       finish: (job, verdict, details) => this.#finish(job, verdict, details),
+      timedOut: (job, handling) => this.#overdue.add(job, handling),
       keepsResults: () => this.#streams?.keepsResults === true,
       sendProgress: (job, value) => this.#streams?.send(job, WorkVerdict.renew, { value }),
       report: (error, job) => this.#report(error, job),
@@ -149,8 +170,30 @@ export class Worker {
   }
 
   /**
+   * Works until no job is ready or active, or until the time limit is near. Then it closes this worker, and resolves with the
+   * reason. Delayed jobs stay in the queue.
+   *
+   * @example
+   * await queue.work((job) => console.log(job.data)).untilEmpty({ timeLimit: '50s' });
+   */
+  async untilEmpty(options: UntilEmptyOptions = {}): Promise<StopReason> {
+    const platform = this.#platform;
+    let endMs = Infinity;
+    try {
+      endMs = platform.clock.monotonicMs() + workingMsOf(options);
+      // The last batch would otherwise wait for jobs that do not come.
+      this.#batchWaitMs = Math.min(this.#batchWaitMs, batchWaitMs);
+      const status = () => ({ ...this.#ended, isIdle: this.#heldCount === 0, isClosing: this.#closing !== undefined });
+      return await whenToStop({ platform, describe: this.#parts.describe, status }, endMs);
+    } finally {
+      await this.close(endMs === Infinity ? undefined : Math.max(0, Math.floor(endMs - platform.clock.monotonicMs())));
+    }
+  }
+
+  /**
    * Stops taking jobs, and waits up to `timeoutMs` (default: 30 000) for running handlers. It then aborts their signals
-   * and releases their jobs, without using up an attempt. It resolves at most 500 ms later, even if no node responds.
+   * and releases their jobs, without using up an attempt; a job with `attempts: 1` fails instead, so that it does not run twice.
+   * It resolves at most 500 ms later, even if no node responds.
    */
   async close(timeoutMs: Duration = closeMs.handlers): Promise<void> {
     const ms = timeoutArgument('timeoutMs', timeoutMs);
@@ -169,21 +212,34 @@ export class Worker {
     const deadlineMs = clock.monotonicMs() + timeoutMs;
     streams?.stop();
     this.#putBack(Infinity);
-    await this.#until(() => this.#running.size === 0, timeoutMs);
-    for (const job of this.#running) {
-      this.#finish(job, job.lock.group.readsOptions ? WorkVerdict.postpone : WorkVerdict.putBack);
-      job.abort(new ClosedError('the worker was closed, and the job goes to another one'));
-    }
+    await this.#until(() => this.#running.size === 0 && !this.#overdue.jobs.some(isLocked), timeoutMs);
+    for (const job of this.#overdue.jobs) this.#overdue.release(job);
+    for (const job of this.#running) this.#interrupt(job);
     const nowMs = clock.monotonicMs();
     const endMs = nowMs + Math.min(closeMs.confirmations, Math.max(closeMs.grace, deadlineMs - nowMs));
     await this.#until(() => streams?.isIdle !== false, endMs - nowMs);
     streams?.end();
     await this.#until(() => streams?.isIdle !== false, endMs - clock.monotonicMs());
     this.#timer?.cancel();
+    this.#batchTimer?.cancel();
     streams?.close();
     this.#connection.close();
     for (const check of this.#checks) check();
     this.#parts.closed();
+  }
+
+  #interrupt(job: HeldJob): void {
+    if (hasOneAttempt(job) && isLocked(job) && job.lock.isCancelled !== true) {
+      const error = new ClosedError(
+        'the worker was closed during the only attempt of the job; give it more time to close, or the job more attempts',
+      );
+      this.#finish(job, WorkVerdict.retry, { reason: error.message });
+      this.#report(error, job);
+      job.abort(error);
+      return;
+    }
+    this.#finish(job, job.lock.group.readsOptions ? WorkVerdict.postpone : WorkVerdict.putBack);
+    job.abort(new ClosedError('the worker was closed, and the job goes to another one'));
   }
 
   #until(isDone: () => boolean, timeoutMs: number): Promise<void> {
@@ -204,10 +260,12 @@ export class Worker {
     const { setUp, group: groupId, topic } = this.#parts;
     const connect = (requiredConfigs: string[]): void => {
       if (this.#closing !== undefined) return;
+      const memberId = randomUuid(this.#platform.randomness);
       const start = {
         groupId,
         topic: topic.name,
-        memberId: randomUuid(this.#platform.randomness),
+        memberId,
+        workerId: 1 + Number.parseInt(memberId.slice(-12), 16),
         requiredConfigs,
         keepsLocks: true,
         wantsGrace: true,
@@ -216,12 +274,13 @@ export class Worker {
       this.#timer = undefined;
       this.#streams = new LeaderStreams(this.#connection, start, {
         idOf: (life, partition, offset) => jobIdOf(life, partition, offset, this.#parts.hasUniqueIds),
-        credit: () => (this.#isPaused ? 0 : Math.max(0, this.#concurrency + this.#prefetch - this.#heldCount)),
+        credit: () =>
+          this.#isPaused ? 0 : Math.max(0, this.#concurrency * this.#parts.size + this.#prefetch - this.#heldCount),
         delivered: (jobs) => this.#take(jobs),
         cancelled: (records) => this.#cancel(records),
         locksMayBeLost: (isAffected) => this.#renewLocksOf(isAffected),
         lost: (job, verdict) => this.#reportLost(job, verdict),
-        progressed: () => this.#startHandlers(),
+        progressed: () => this.#progressed(),
         problem: (error) => this.#report(error, undefined),
       });
     };
@@ -235,8 +294,15 @@ export class Worker {
     );
   }
 
+  /** A batch that is not full counts like a full one, because no job can join it. */
   get #heldCount(): number {
-    return this.#running.size + this.#waiting.length - this.#next + this.#awaitingRenewal.length;
+    return this.#runCount * this.#parts.size + this.#waiting.length - this.#next + this.#awaitingRenewal.length;
+  }
+
+  /** The jobs whose handler runs, or is about to. */
+  get #jobsInRuns(): HeldJob[] {
+    const starting = [...this.#announced, ...this.#permitted].flatMap(({ jobs }) => jobs);
+    return [...this.#running, ...this.#overdue.jobs, ...starting];
   }
 
   #take(jobs: readonly HeldJob[]): void {
@@ -264,26 +330,86 @@ export class Worker {
   /** A running job keeps its lock until its handler has stopped, so the next job of its key does not run beside it. */
   #cancel(records: readonly WorkCancellation[]): void {
     const positions = new Set(records.map(({ partition, offset }) => `${partition}-${offset}`));
-    for (const job of [...this.#running, ...this.#waiting.slice(this.#next), ...this.#awaitingRenewal]) {
+    for (const job of [...this.#jobsInRuns, ...this.#waiting.slice(this.#next), ...this.#awaitingRenewal]) {
       if (job.lock.isOver || !positions.has(`${job.partition}-${job.offset}`)) continue;
       job.lock.isCancelled = true;
-      if (this.#running.has(job)) job.abort(new JobFailedError('cancelled', `job ${job.id} was cancelled`));
+      if (job.lock.hasStarted) job.abort(new JobFailedError('cancelled', `job ${job.id} was cancelled`));
       else this.#finish(job, WorkVerdict.putBack);
     }
   }
 
+  /** Confirmations have arrived, or locks were lost. */
+  #progressed(): void {
+    const isAnswered = (jobs: readonly HeldJob[]): boolean => jobs.every(({ lock }) => lock.isOver || !lock.isReserved);
+    for (const run of this.#announced) {
+      if (!isAnswered(run.jobs)) continue;
+      this.#announced.delete(run);
+      this.#permitted.add(run);
+    }
+    this.#startHandlers();
+  }
+
   #startHandlers(): void {
+    const { clock } = this.#platform;
     if (this.#awaitingRenewal.length > 0) this.#takeRenewed();
-    if (this.#closing !== undefined || this.#isPaused) this.#putBack(Infinity);
-    while (this.#running.size < this.#concurrency && this.#next < this.#waiting.length) {
-      const nowMs = this.#platform.clock.monotonicMs();
-      if (!this.#pacer.tryStart(nowMs)) break;
-      const job = this.#waiting[this.#next++] as HeldJob;
-      // A handler that blocks the event loop also stops the checks of the locks.
-      if (nowMs - job.lock.readyMs > unbegunMsMax + 2 * lockCheckMs) this.#finish(job, WorkVerdict.putBack);
-      else if (!job.lock.isOver) detach(this.#platform.timers, this.#run(job, nowMs));
+    if (this.#isStopped) this.#putBack(Infinity);
+    if (this.#permitted.size > 0) this.#startPermitted();
+    while (this.#runCount < this.#concurrency && this.#next < this.#waiting.length) {
+      const nowMs = clock.monotonicMs();
+      if (this.#waitsForBatch(nowMs) || !this.#pacer.tryStart(nowMs)) break;
+      const run = { jobs: this.#takeWaiting(nowMs), sinceMs: nowMs };
+      if (run.jobs.length === 0) continue;
+      this.#runCount += 1;
+      if (run.jobs.some(isReserved)) this.#announce(run);
+      else detach(this.#platform.timers, this.#run(run, run.jobs));
     }
     for (const check of this.#checks) check();
+  }
+
+  get #isStopped(): boolean {
+    return this.#closing !== undefined || this.#isPaused;
+  }
+
+  /** If so, a timer ends the wait. */
+  #waitsForBatch(nowMs: number): boolean {
+    if (this.#waiting.length - this.#next >= this.#parts.size) return false;
+    const firstMs = this.#waiting.slice(this.#next).reduce((ms, { lock }) => Math.min(ms, lock.receivedMs), nowMs);
+    const leftMs = firstMs + this.#batchWaitMs - nowMs;
+    this.#batchTimer?.cancel();
+    if (leftMs > 0) this.#batchTimer = this.#platform.timers.after(Math.ceil(leftMs), () => this.#startHandlers());
+    return leftMs > 0;
+  }
+
+  /** The jobs for one handler. */
+  #takeWaiting(nowMs: number): HeldJob[] {
+    const jobs = this.#waiting.slice(this.#next, this.#next + this.#parts.size);
+    this.#next += jobs.length;
+    // A handler that blocks the event loop also stops the checks of the locks.
+    for (const job of jobs)
+      if (nowMs - job.lock.readyMs > this.#batchWaitMs + unbegunMsMax + 2 * lockCheckMs || nowMs >= job.lock.untilMs)
+        this.#finish(job, WorkVerdict.putBack);
+    return jobs.every(isLocked) ? jobs : jobs.filter(isLocked);
+  }
+
+  #announce(run: Run): void {
+    this.#announced.add(run);
+    for (const job of run.jobs.filter(isReserved)) {
+      job.lock.renewal = 'sent';
+      this.#streams?.send(job, WorkVerdict.begin);
+    }
+  }
+
+  #startPermitted(): void {
+    for (const run of this.#permitted) {
+      const nowMs = this.#platform.clock.monotonicMs();
+      if (!this.#isStopped && !this.#pacer.tryStart(nowMs)) return;
+      this.#permitted.delete(run);
+      // After a slow confirmation or a blocking handler, too little of the lock may be left.
+      for (const job of run.jobs)
+        if (this.#isStopped || job.lock.untilMs - nowMs < job.lock.lockMs / 2) this.#finish(job, WorkVerdict.putBack);
+      if (run.jobs.some(isLocked)) detach(this.#platform.timers, this.#run(run, run.jobs.filter(isLocked)));
+      else this.#free();
+    }
   }
 
   /** On a slow link, each renewal takes longer than a job may wait. If that time counted, the worker would put every job back. */
@@ -298,23 +424,42 @@ export class Worker {
     this.#awaitingRenewal = this.#awaitingRenewal.filter(({ lock }) => lock.renewal === 'sent' && !lock.isOver);
   }
 
-  async #run(job: HeldJob, beganMs: number): Promise<void> {
-    this.#running.add(job);
-    await runAttempt(this.#attempts, job);
-    this.#running.delete(job);
-    this.#handlerMs += (this.#platform.clock.monotonicMs() - beganMs - this.#handlerMs) / 4;
-    const soonBegun = (this.#concurrency * prefetchMs) / this.#handlerMs;
-    // A crash uses an attempt of each held job, also of those that have not begun.
-    const jobsMax = job.attempt === 1 && job.isLastAttempt ? 0 : prefetchedJobsMax;
-    this.#prefetch = Math.floor(Math.min(this.#prefetch + 2, jobsMax, soonBegun));
-    this.#streams?.flushSoon();
+  /** `jobs` are those of the run that are still locked, at least one. */
+  async #run(run: Run, jobs: readonly HeldJob[]): Promise<void> {
+    const { batches, size } = this.#parts;
+    const first = jobs[0] as HeldJob;
+    for (const job of jobs) {
+      job.lock.hasStarted = true;
+      this.#running.add(job);
+    }
+    await (batches === undefined ? runAttempt(this.#attempts, first) : batches.run(this.#attempts, jobs));
+    for (const job of jobs) this.#running.delete(job);
+    const tookMs = this.#platform.clock.monotonicMs() - run.sinceMs;
+    this.#ended.runs += 1;
+    this.#ended.longestMs = Math.max(this.#ended.longestMs, tookMs);
+    this.#handlerMs += (tookMs - this.#handlerMs) / 4;
+    const soonBegun = (this.#concurrency * size * prefetchMs) / this.#handlerMs;
+    // Unless the node reserves last attempts, a crash would end the jobs that have not begun.
+    const jobsMax = first.lock.group.knowsWorkers !== true && hasOneAttempt(first) ? 0 : prefetchedJobsMax;
+    this.#prefetch = Math.floor(Math.min(this.#prefetch + 2 * jobs.length, jobsMax, soonBegun));
+    this.#free();
     this.#startHandlers();
+  }
+
+  #free(): void {
+    this.#runCount -= 1;
+    this.#streams?.flushSoon();
   }
 
   #finish(job: HeldJob, verdict: WorkVerdict, details?: OutcomeDetails): void {
     const { lock } = job;
     if (lock.isOver) return;
+    if (this.#overdue.has(job)) {
+      this.#overdue.defer(job, () => this.#finish(job, verdict, details));
+      return;
+    }
     lock.isOver = true;
+    if (verdict === WorkVerdict.postpone) lock.postponedMs = details?.delayMs ?? 0;
     // A `putBack` that fails is neither repeated nor reported, so its span would never end.
     if (lock.startOutcomeSpan !== undefined && verdict !== WorkVerdict.putBack)
       lock.outcomeSpan = lock.startOutcomeSpan(verdict);
@@ -333,18 +478,20 @@ export class Worker {
   #checkLocks(): void {
     const nowMs = this.#platform.clock.monotonicMs();
     this.#noteBlock(nowMs);
-    this.#putBack(nowMs - unbegunMsMax);
-    for (const job of [...this.#running, ...this.#awaitingRenewal]) {
+    this.#putBack(nowMs - unbegunMsMax - this.#batchWaitMs);
+    const filling = this.#batchWaitMs > 0 ? this.#waiting : [];
+    for (const job of [...this.#jobsInRuns, ...this.#awaitingRenewal, ...filling]) {
       const { untilMs, renewAtMs, renewal, isOver } = job.lock;
       if (isOver) continue;
       if (nowMs >= untilMs) this.#reportLost(job, WorkVerdict.renew);
       else if (renewal === 'none' && nowMs >= renewAtMs) this.#renew(job);
     }
-    this.#startHandlers();
+    this.#progressed();
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#checkDueMs = Infinity;
-    if (this.#heldCount > 0 && !this.#connection.isClosed) this.#checkLocksLater();
+    if ((this.#heldCount > 0 || this.#overdue.jobs.some(isLocked)) && !this.#connection.isClosed)
+      this.#checkLocksLater();
   }
 
   #checkLocksLater(): void {
@@ -370,7 +517,7 @@ export class Worker {
     this.#waiting = waiting.filter(({ partition }) => !isAffected(partition));
     this.#next = 0;
     this.#awaitingRenewal.push(...awaitingRenewal);
-    for (const job of [...this.#running, ...awaitingRenewal])
+    for (const job of [...this.#jobsInRuns, ...awaitingRenewal])
       if (isAffected(job.partition) && !job.lock.isOver && job.lock.renewal === 'none') this.#renew(job);
   }
 
@@ -378,7 +525,8 @@ export class Worker {
     const isRenewal = verdict === WorkVerdict.renew;
     if (verdict === WorkVerdict.putBack || verdict === WorkVerdict.gap || (isRenewal && job.lock.isOver)) return;
     job.lock.isOver = true;
-    if (isRenewal && !this.#running.has(job)) return;
+    this.#streams?.giveUp(job);
+    if (isRenewal && !job.lock.hasStarted) return;
     const what = isRenewal ? 'its lock is lost' : 'its outcome was not confirmed while it was locked';
     this.#noteBlock(this.#platform.clock.monotonicMs());
     const { lateMs, endMs } = this.#block;

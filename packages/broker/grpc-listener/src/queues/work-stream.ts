@@ -17,7 +17,15 @@ import {
 } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { ConfigResourceType, configOf, topicByName } from '@ottla/metadata-core';
-import { queuesService, type WorkOutcome, type WorkRequest, type WorkResponse, type WorkStart } from '@ottla/rpc';
+import {
+  queuesService,
+  type WorkInquiry,
+  type WorkOutcome,
+  type WorkRange,
+  type WorkRequest,
+  type WorkResponse,
+  type WorkStart,
+} from '@ottla/rpc';
 import {
   isUnreadable,
   lifeProblem,
@@ -27,7 +35,7 @@ import {
   type Verdict,
 } from '@ottla/services';
 import { giveUpCall } from '../guarded.ts';
-import { workFailuresMax, workOutcomesMax, workProblemMs, workRetryMs } from '../limits.ts';
+import { workerIdMax, workFailuresMax, workInquiryMs, workOutcomesMax, workProblemMs, workRetryMs } from '../limits.ts';
 import { callerOf, type GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf } from '../proto-values.ts';
 import { costOfFetched, costOfRequest, fetchableBytes } from '../quota-costs.ts';
@@ -44,6 +52,7 @@ const verdicts: readonly (Verdict | undefined)[] = [
   'gap',
   'release',
   'postpone',
+  'begin',
 ];
 const encoder = new TextEncoder();
 
@@ -76,9 +85,12 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   /** Resolves when the confirmations so far are sent. */
   #confirmed: Promise<void> = Promise.resolve();
   #heartbeat: Timer | undefined;
+  #inquiryTimer: Timer | undefined;
   #isMember = false;
   /** A delivery is on its way, or the stream pauses after an error or because of a quota. */
   #isTaking = false;
+  /** While `#isTaking`: the locks of that delivery did not begin before this time. */
+  #takeBeganMs = 0;
   #isOver = false;
   readonly #tellCancelled = (partition: number, offsets: readonly number[]): void => {
     if (!this.#isOver) this.#write({ cancellations: offsets.map((offset) => ({ partition, offset })) });
@@ -100,7 +112,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     }
     this.#gate.throttle(costOfRequest(this.#parts, this.#caller));
     this.#recordsMax = recordsMax;
-    if (outcomes.length > 0 || stops) this.#confirm(outcomes);
+    if (outcomes.length > 0 || stops) this.#confirm(outcomes, stops);
     this.#take();
   }
 
@@ -133,7 +145,9 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
 
   #start(start: WorkStart | undefined): ProtocolOutcome | undefined {
     if (start === undefined) return outcome(ErrorCode.INVALID_REQUEST, 'The first message must have `start`.');
-    const { groupId, topic: name, requiredConfigs } = start;
+    const { groupId, topic: name, requiredConfigs, workerId } = start;
+    if (workerId !== undefined && (workerId < 1 || workerId > workerIdMax))
+      return outcome(ErrorCode.INVALID_REQUEST, `The id of a worker must be from 1 to ${workerIdMax}.`);
     const { services, metadata } = this.#parts;
     const refusal =
       services.queues.groups.admitWorker(this.#caller, groupId, name) ??
@@ -146,7 +160,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     if (missing.length > 0) return unconfigured(groupId, missing);
     services.queues.keepDeadLettersOf(groupId);
     const session = services.queues.openSession(groupId);
-    session.identify(this.#caller, { name: start.workerName, hasGrace: start.wantsGrace });
+    session.identify(this.#caller, { name: start.workerName, hasGrace: start.wantsGrace, id: workerId });
     session.changed = () => this.#take();
     this.#started = {
       ...start,
@@ -201,10 +215,21 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#heartbeat = platform.timers.after(waitMs, () => this.#run(this.#beat(started)));
   }
 
-  #confirm(outcomes: readonly WorkOutcome[]): void {
+  #confirm(outcomes: readonly WorkOutcome[], stops: boolean): void {
     const { session, topicId } = this.#started as Started;
     const codes = outcomes.map(
-      async ({ partition, startOffset, endOffset, attempt, verdict: number, reason, stack, delayMs, value }) => {
+      async ({
+        partition,
+        startOffset,
+        endOffset,
+        attempt,
+        verdict: number,
+        reason,
+        stack,
+        delayMs,
+        value,
+        lockedBeforeMs,
+      }) => {
         const verdict = verdicts[number];
         if (verdict === undefined || startOffset >= endOffset) return ErrorCode.INVALID_REQUEST;
         const one = {
@@ -215,6 +240,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
           delayMs,
           value,
           stack,
+          lockedBeforeMs,
           reason: reason === '' ? undefined : encoder.encode(reason),
         };
         return (await session.acknowledge(this.#caller, { topicId, partition }, [one])).error;
@@ -223,12 +249,33 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const nodeMs = this.#arrivedMs;
     this.#gate.entered(0);
     this.#confirmed = Promise.all([Promise.all(codes), this.#confirmed]).then(([all]) => {
-      this.#gate.answered(0, this.#write({ confirmation: { codes: all }, nodeMs }));
+      // A worker that stops cannot be asked later.
+      const inquiries = stops ? this.#inquiries(true) : [];
+      this.#gate.answered(0, this.#write({ confirmation: { codes: all }, nodeMs, inquiries }));
     });
     this.#run(this.#confirmed);
   }
 
+  /** A lock can lose its holder with each change of a queue, and queues also wake their sessions at regular times. */
+  #inquireSoon(): void {
+    if (this.#inquiryTimer !== undefined || this.#isOver || !this.#isMember) return;
+    this.#inquiryTimer = this.#parts.platform.timers.after(workInquiryMs, () => {
+      this.#inquiryTimer = undefined;
+      this.#started?.session.putBackOverdue();
+      const inquiries = this.#gate.isWritable ? this.#inquiries(false) : [];
+      if (inquiries.length > 0) this.#write({ inquiries });
+    });
+  }
+
+  #inquiries(stops: boolean): WorkInquiry[] {
+    const unsentSinceMs = this.#isTaking ? this.#takeBeganMs : Infinity;
+    return (this.#started as Started).session
+      .inquiries(this.#caller, this.#partitions, { stops, unsentSinceMs })
+      .map((inquiry) => ({ ...inquiry, ranges: workRangesOf(inquiry.ranges) }));
+  }
+
   #take(): void {
+    this.#inquireSoon();
     // A cancellation must not overtake the delivery of its record.
     if (!this.#isTaking) this.#started?.session.takeCancelled(this.#tellCancelled);
     const recordsMax = this.#recordsMax - this.#sent;
@@ -246,6 +293,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       mayGive,
       sharesWithIdle: true,
     };
+    this.#takeBeganMs = this.#parts.platform.clock.monotonicMs();
     const taking = pauseMs > 0 ? Promise.resolve(undefined) : session.take(this.#caller, request);
     if (taking === undefined) return;
     this.#isTaking = true;
@@ -272,7 +320,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     const bufferRefs = [...taken.bufferRefs];
     let failuresLeft = workFailuresMax;
     const deliveries = found.map((delivery) => {
-      const { partition, batches, ranges } = delivery;
+      const { partition, batches, ranges, leaderEpoch } = delivery;
       const failures = session.failuresOf(delivery, failuresLeft);
       failuresLeft -= failures.length;
       const { bytes, bufferRef } = joined(
@@ -286,7 +334,8 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
         partition,
         batches: bytes,
         failures,
-        ranges: ranges.map(({ deliveries: attempt, ...range }) => ({ ...range, attempt })),
+        ranges: workRangesOf(ranges),
+        leaderEpoch,
       };
     });
     this.#parts.metrics.sent(taken.bytes);
@@ -310,15 +359,16 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
   }
 
   #write(response: Partial<WorkResponse>, released?: () => void): boolean {
-    const { lockMs, lockGraceMs, deliveriesMax, readsOptions, resultsMs } = this.#parts.services.queues.rulesOf(
-      this.#started?.groupId ?? '',
-    );
+    const { lockMs, lockGraceMs, deliveriesMax, readsOptions, resultsMs, storesWorkers } =
+      this.#parts.services.queues.rulesOf(this.#started?.groupId ?? '');
     this.#keepsResults = resultsMs > 0;
     const isWritable = this.#stream.write(
       {
         lockMs,
         lockGraceMs: this.#started?.wantsGrace === true ? lockGraceMs : undefined,
         cancellations: [],
+        inquiries: [],
+        knowsWorkers: storesWorkers,
         attemptsMax: deliveriesMax,
         readsOptions,
         keepsResults: this.#keepsResults,
@@ -346,6 +396,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#isOver = true;
     this.#gate.close();
     this.#heartbeat?.cancel();
+    this.#inquiryTimer?.cancel();
     const started = this.#started;
     started?.unfollow();
     started?.session.close(how === 'closed' && started.keepsLocks === true ? 'lost' : how);
@@ -360,6 +411,10 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       giveUpCall(this.#parts.platform.logger, { path: queuesService.work.path, stream: this.#stream }, thrown);
     });
   }
+}
+
+function workRangesOf(ranges: Taken['deliveries'][number]['ranges']): WorkRange[] {
+  return ranges.map(({ deliveries: attempt, ...range }) => ({ ...range, attempt }));
 }
 
 /** The error is retriable, because this node may not have the newest configs yet. */

@@ -11,7 +11,7 @@ import {
   shareStartOf,
 } from '@ottla/metadata-core';
 import type { IsolationLevel } from '@ottla/partitions';
-import type { QueueRules } from '@ottla/queue-core';
+import { keepsLocks, type QueueRules } from '@ottla/queue-core';
 import { lockGrace } from '../limits.ts';
 
 /** The configs of a share group in effect. */
@@ -42,6 +42,8 @@ export function shareRulesOf(
   const lockGraceMs = hasAttempts ? Math.ceil(lockGrace.share * rules.lockMs) + lockGrace.ms : 0;
   if (readsOptions !== rules.readsOptions || lockGraceMs !== rules.lockGraceMs)
     rules = { ...rules, readsOptions, lockGraceMs, keepsFailures: readsOptions && hasAttempts };
+  const storesWorkers = keepsLocks(rules) && hasCapability(metadata.image(), 'jobWorkers');
+  if (storesWorkers !== rules.storesWorkers) rules = { ...rules, storesWorkers };
   resolved.set(defaults, known.set(own, rules));
   return rules;
 }
@@ -65,6 +67,7 @@ function resolve(
     readsDelays: value(configs.readsDelays),
     readsOptions: false,
     keepsFailures: false,
+    storesWorkers: false,
     lockGraceMs: 0,
     rate: { max: value(configs.rateMax), windowMs: value(configs.rateWindowMs) },
     keyRate: { max: value(configs.keyRateMax), windowMs: value(configs.keyRateWindowMs) },

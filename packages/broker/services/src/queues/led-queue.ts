@@ -53,6 +53,7 @@ const loadErrors = new Map<ErrorCode, ErrorCode>([
 export class LedQueue implements ReadWaiter {
   readonly address: ShareAddress;
   readonly partition: Partition;
+  readonly epoch: LeaderEpoch;
   readonly scanned: ScannedBatches;
   /** Woken after each step, and when the queue closes. */
   readonly waiters: QueueWaiters;
@@ -66,7 +67,6 @@ export class LedQueue implements ReadWaiter {
   /** The average size of the records in the last read. */
   bytesPerOffset = 1_024;
   readonly #host: QueueHost;
-  readonly #epoch: LeaderEpoch;
   readonly #report: QueueReport;
   /** At most one read of the log, one write of dead letters and one request for permits are in flight. */
   readonly #inFlight = { read: false, deadLetters: false, permits: false };
@@ -94,7 +94,7 @@ export class LedQueue implements ReadWaiter {
     this.scanned = new ScannedBatches(partition, host.clock, host.scannedMemory);
     this.rules = shareRulesOf(host, groupId);
     this.#report = new QueueReport(host, { group: groupId, topic: partition.topicName, partition: partition.index });
-    this.#epoch = partition.leaderEpoch;
+    this.epoch = partition.leaderEpoch;
     this.waiters = new QueueWaiters(host.clock);
     partition.watch(this);
     this.#runLogged(
@@ -200,7 +200,7 @@ export class LedQueue implements ReadWaiter {
   changed(): void {
     const { leaderEpoch, mode } = this.partition;
     const isLeader = this.partition.isLeader && mode.kind !== 'standby';
-    if (isLeader && leaderEpoch === this.#epoch) this.stepSoon();
+    if (isLeader && leaderEpoch === this.epoch) this.stepSoon();
     else this.close(isLeader ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
@@ -229,7 +229,7 @@ export class LedQueue implements ReadWaiter {
     // A load that fails at once would unregister this queue before the constructor's caller has registered it.
     await nextTurn(host.timers);
     while (this.closedWith === undefined) {
-      const state = this.partition.knowsCommitted ? await loadState(host, this.address, this.#epoch) : undefined;
+      const state = this.partition.knowsCommitted ? await loadState(host, this.address, this.epoch) : undefined;
       // The configs decide where a group begins. With outdated ones it could skip records for good.
       if (typeof state === 'object' && (state.progress.nextOffset >= 0 || (await host.metadata.caughtUp()))) {
         await this.#open(state, await this.#firstOffset(state));

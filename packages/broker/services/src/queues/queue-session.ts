@@ -2,7 +2,14 @@ import { type BufferRef, ErrorCode, releaseAll, type TopicId, wait } from '@ottl
 import type { Caller } from '@ottla/login';
 import { type CurrentLeader, findPermitted, type Partition, topicWithId } from '@ottla/partitions';
 import type { Acknowledgement, AcquiredRange, FailedAttempt, Holder, Verdict, WorkerProfile } from '@ottla/queue-core';
-import { delayMsMax, deliveryBytesMax, jobValueCharsMax, queueRetryMs, workerNameCharsMax } from '../limits.ts';
+import {
+  delayMsMax,
+  deliveryBytesMax,
+  inquiryAfter,
+  jobValueCharsMax,
+  queueRetryMs,
+  workerNameCharsMax,
+} from '../limits.ts';
 import { momentOf, type QueuesContext } from './context.ts';
 import type { LedQueue } from './led-queue.ts';
 import { countOf, type RangeBatches, readRanges } from './read-ranges.ts';
@@ -20,6 +27,15 @@ export interface PartitionFailure {
 /** The records of one partition, or the reason why it has none. */
 export interface Delivery extends SessionPartition, PartitionFailure {
   readonly batches: readonly Uint8Array[];
+  readonly ranges: readonly AcquiredRange[];
+  readonly leaderEpoch?: number;
+}
+
+/** Records that are locked for a worker that may not have them. */
+interface Inquiry {
+  readonly partition: number;
+  readonly leaderEpoch: number;
+  readonly lockedBeforeMs: number;
   readonly ranges: readonly AcquiredRange[];
 }
 
@@ -51,6 +67,7 @@ interface Acquisition {
   /** After the read, only the records that it has found. */
   ranges: readonly AcquiredRange[];
   readonly stored: Promise<ErrorCode>;
+  readonly lockedAtMs: number;
 }
 
 /** One connection or stream of a worker to this node. It holds records of the partitions that this node leads. */
@@ -81,10 +98,14 @@ export class QueueSession {
   /** Says who works on the next records. A worker that gives itself no name is named by its client id and address. */
   identify(
     { clientId, host }: Caller,
-    own: { readonly name?: string | undefined; readonly hasGrace?: boolean | undefined } = {},
+    own: {
+      readonly name?: string | undefined;
+      readonly hasGrace?: boolean | undefined;
+      readonly id?: number | undefined;
+    } = {},
   ): void {
     const { name = clientId ? `${clientId}@${host}` : host, hasGrace = false } = own;
-    this.#worker = { name: name.slice(0, workerNameCharsMax), hasGrace };
+    this.#worker = { name: name.slice(0, workerNameCharsMax), hasGrace, id: own.id };
   }
 
   /** Applies all acknowledgements or none, at once. Resolves when they are replicated. */
@@ -99,9 +120,47 @@ export class QueueSession {
     const isAllowed = queue.rules.allowsRenewal || all.every(({ verdict }) => verdict !== 'renew');
     // A worker with a grace period renews early, and would take INVALID_RECORD_STATE for the loss of a lock that it still has.
     if (!isAllowed && this.#worker.hasGrace) return { error: ErrorCode.INVALID_REQUEST };
-    if (!isAllowed || queue.core?.acknowledge(this.#holder, all, momentOf(this.#host), this.#worker) !== true)
-      return { error: ErrorCode.INVALID_RECORD_STATE };
+    if (!isAllowed || queue.core?.acknowledge(this.#holder, all, momentOf(this.#host), this.#worker) !== true) {
+      // A worker with an id concludes from the refusal of a repeated outcome that the first one is replicated.
+      const code = this.#worker.id === undefined ? ErrorCode.NONE : await queue.stored();
+      return code === ErrorCode.NONE ? { error: ErrorCode.INVALID_RECORD_STATE } : failureOf(queue, code);
+    }
     return failureOf(queue, await queue.stored());
+  }
+
+  /**
+   * The records to ask the worker about; if it stops, all that it has. Deliveries from `unsentSinceMs` on are left out, because
+   * the worker would deny them and then receive them.
+   */
+  inquiries(
+    caller: Caller,
+    partitions: readonly SessionPartition[],
+    { stops, unsentSinceMs }: { readonly stops: boolean; readonly unsentSinceMs: number },
+  ): Inquiry[] {
+    const { id } = this.#worker;
+    if (id === undefined) return [];
+    const nowMs = Math.floor(this.#host.clock.monotonicMs());
+    return partitions.flatMap((at) => {
+      const queue = this.#find(caller, at);
+      if ('error' in queue || queue.core === undefined) return [];
+      const ageMs = stops ? 0 : Math.min(inquiryAfter.msMax, inquiryAfter.share * queue.rules.lockMs);
+      const ranges = queue.core.unconfirmed(this.#holder, id, {
+        own: Math.min(unsentSinceMs, nowMs - ageMs),
+        other: nowMs,
+      });
+      return ranges.length === 0
+        ? []
+        : [{ partition: at.partition, leaderEpoch: queue.epoch, lockedBeforeMs: nowMs, ranges }];
+    });
+  }
+
+  /** While the coordinator is down, the lock of an acquisition could expire before it is sent, and that would count as a delivery. */
+  putBackOverdue(): void {
+    for (const one of this.#unsent) {
+      if (2 * (this.#host.clock.monotonicMs() - one.lockedAtMs) < one.queue.rules.lockMs) continue;
+      this.#unsent.delete(one);
+      this.#applyVerdict(one.queue, 'putBack', one.ranges);
+    }
   }
 
   /**
@@ -137,7 +196,7 @@ export class QueueSession {
       const ranges = core?.acquire(this.#holder, Math.min(left, share), now, this.#worker) ?? [];
       queue.requestPermits();
       waiters.served(this.#waiter, ranges.length > 0);
-      if (ranges.length > 0) acquired.push({ queue, ranges, stored: queue.stored() });
+      if (ranges.length > 0) acquired.push({ queue, ranges, stored: queue.stored(), lockedAtMs: now.monotonicMs });
       else if (queue.readError !== ErrorCode.NONE)
         failures.push({ ...at, error: queue.readError, batches: [], ranges: [] });
       left -= countOf(ranges);
@@ -255,18 +314,20 @@ export class QueueSession {
     const reads = await this.#read(request, acquired);
     const deliveries = [...failures];
     const codes = await Promise.all(acquired.map(({ stored }) => stored));
-    for (const one of acquired) this.#unsent.delete(one);
+    const isKept = acquired.map((one) => this.#unsent.delete(one));
     const waitedMs = clock.monotonicMs() - lockedAtMs;
     for (const [index, { queue }] of acquired.entries()) {
       const { batches = [], found = [], error = ErrorCode.NONE } = reads[index] ?? {};
       const at = { topicId: queue.partition.topicId, partition: queue.partition.index };
       const isHeld =
+        isKept[index] === true &&
         codes[index] === ErrorCode.NONE &&
         queue.core !== undefined &&
         !this.#isClosed &&
         2 * waitedMs < queue.rules.lockMs;
       if (!isHeld) this.#applyVerdict(queue, 'putBack', found);
-      if (isHeld && found.length > 0) deliveries.push({ ...at, error: ErrorCode.NONE, batches, ranges: found });
+      if (isHeld && found.length > 0)
+        deliveries.push({ ...at, error: ErrorCode.NONE, batches, ranges: found, leaderEpoch: queue.epoch });
       else if (error !== ErrorCode.NONE) deliveries.push({ ...at, error, batches: [], ranges: [] });
     }
     const bytes = reads.reduce((sum, read) => sum + read.bytes, 0);

@@ -128,7 +128,12 @@ function cutBelow(ranges: AcquiredRange[], offset: number): AcquiredRange[] {
 
 function addRange(ranges: AcquiredRange[], range: AcquiredRange): void {
   const last = ranges.at(-1);
-  if (last?.endOffset !== range.startOffset || last.deliveries !== range.deliveries) ranges.push(range);
+  if (
+    last?.endOffset !== range.startOffset ||
+    last.deliveries !== range.deliveries ||
+    last.isReserved !== range.isReserved
+  )
+    ranges.push(range);
   else ranges[ranges.length - 1] = { ...last, endOffset: range.endOffset };
 }
 

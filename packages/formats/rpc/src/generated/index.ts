@@ -536,6 +536,7 @@ export {
   WorkConfirmation,
   WorkDelivery,
   WorkFailures,
+  WorkInquiry,
   WorkOutcome,
   WorkRange,
   WorkRequest,

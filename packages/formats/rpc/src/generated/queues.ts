@@ -29,13 +29,15 @@ export const WorkVerdict = {
    * if it may have arrived, because the next attempt has the same number.
    */
   postpone: 8,
+  /** Like RENEW, and the attempt of reserved records counts from now on. Start their handlers after the confirmation. */
+  begin: 9,
   /** A value that this version does not know. */
   unrecognized: -1,
 } as const;
 export type WorkVerdict = (typeof WorkVerdict)[keyof typeof WorkVerdict];
 
 function knownWorkVerdict(value: number): WorkVerdict {
-  return value >= 0 && value <= 8 ? (value as WorkVerdict) : WorkVerdict.unrecognized;
+  return value >= 0 && value <= 9 ? (value as WorkVerdict) : WorkVerdict.unrecognized;
 }
 
 /** The message WorkRequest. */
@@ -135,6 +137,11 @@ export interface WorkStart {
   readonly workerName?: string | undefined;
   /** Asks for locks that last `lock_grace_ms` longer. */
   readonly wantsGrace?: boolean | undefined;
+  /**
+   * A random number from 1 to 2^48, the same on all streams of the worker and never used again after its end. With it, the
+   * worker gets inquiries and reserved records, and its outcomes apply only to its own deliveries.
+   */
+  readonly workerId?: number | undefined;
 }
 
 /** Encodes and decodes {@link WorkStart}. */
@@ -144,6 +151,10 @@ export const WorkStart: MessageCodec<WorkStart> = {
 };
 
 export function writeWorkStart(writer: ProtoWriter, message: WorkStart): void {
+  if (message.workerId !== undefined) {
+    writer.int64(message.workerId);
+    writer.tag(72);
+  }
   if (message.wantsGrace !== undefined) {
     writer.bool(message.wantsGrace);
     writer.tag(64);
@@ -187,6 +198,7 @@ export function readWorkStart(reader: ProtoReader): WorkStart {
   let lifeId: string | undefined;
   let workerName: string | undefined;
   let wantsGrace: boolean | undefined;
+  let workerId: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -215,11 +227,14 @@ export function readWorkStart(reader: ProtoReader): WorkStart {
       case 64:
         wantsGrace = reader.bool();
         break;
+      case 72:
+        workerId = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { groupId, topic, memberId, requiredConfigs, keepsLocks, lifeId, workerName, wantsGrace };
+  return { groupId, topic, memberId, requiredConfigs, keepsLocks, lifeId, workerName, wantsGrace, workerId };
 }
 
 /** The outcome of successive records. It is valid on any stream to the leader of the partition, also to a new leader. */
@@ -242,6 +257,8 @@ export interface WorkOutcome {
   readonly value?: string | undefined;
   /** The stack trace that belongs to `reason`; cut at 4,096 characters. */
   readonly stack?: string | undefined;
+  /** With PUT_BACK and POSTPONE: from the inquiry on this stream that the outcome answers. Later locks are not affected. */
+  readonly lockedBeforeMs?: number | undefined;
 }
 
 /** Encodes and decodes {@link WorkOutcome}. */
@@ -251,6 +268,10 @@ export const WorkOutcome: MessageCodec<WorkOutcome> = {
 };
 
 export function writeWorkOutcome(writer: ProtoWriter, message: WorkOutcome): void {
+  if (message.lockedBeforeMs !== undefined) {
+    writer.int64(message.lockedBeforeMs);
+    writer.tag(80);
+  }
   if (message.stack !== undefined) {
     writer.string(message.stack);
     writer.tag(74);
@@ -299,6 +320,7 @@ export function readWorkOutcome(reader: ProtoReader): WorkOutcome {
   let delayMs: number | undefined;
   let value: string | undefined;
   let stack: string | undefined;
+  let lockedBeforeMs: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -329,11 +351,14 @@ export function readWorkOutcome(reader: ProtoReader): WorkOutcome {
       case 74:
         stack = reader.string();
         break;
+      case 80:
+        lockedBeforeMs = reader.int64();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { partition, startOffset, endOffset, attempt, verdict, reason, delayMs, value, stack };
+  return { partition, startOffset, endOffset, attempt, verdict, reason, delayMs, value, stack, lockedBeforeMs };
 }
 
 /** The message WorkResponse. */
@@ -369,6 +394,12 @@ export interface WorkResponse {
   readonly lockGraceMs?: number | undefined;
   /** Records of this worker that were cancelled. It should stop their handlers, and then send any outcome. */
   readonly cancellations: readonly WorkCancellation[];
+  readonly inquiries: readonly WorkInquiry[];
+  /**
+   * Locks outlast streams and leaders, and keep their `worker_id`. So if a repeated outcome is refused before the end of its
+   * lock, the first one is replicated. It needs feature level 13.
+   */
+  readonly knowsWorkers?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link WorkResponse}. */
@@ -379,6 +410,16 @@ export const WorkResponse: MessageCodec<WorkResponse> = {
 };
 
 export function writeWorkResponse(writer: ProtoWriter, message: WorkResponse): void {
+  if (message.knowsWorkers !== undefined) {
+    writer.bool(message.knowsWorkers);
+    writer.tag(112);
+  }
+  for (let index = message.inquiries.length - 1; index >= 0; index -= 1) {
+    const mark13 = writer.written;
+    writeWorkInquiry(writer, message.inquiries[index] as WorkInquiry);
+    writer.lengthSince(mark13);
+    writer.tag(106);
+  }
   for (let index = message.cancellations.length - 1; index >= 0; index -= 1) {
     const mark12 = writer.written;
     writeWorkCancellation(writer, message.cancellations[index] as WorkCancellation);
@@ -456,6 +497,8 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
   let retentionMs: number | undefined;
   let lockGraceMs: number | undefined;
   const cancellations: WorkCancellation[] = [];
+  const inquiries: WorkInquiry[] = [];
+  let knowsWorkers: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -510,11 +553,91 @@ export function readWorkResponse(reader: ProtoReader): WorkResponse {
         reader.leave(outer);
         break;
       }
+      case 106: {
+        const outer = reader.enter();
+        reader.element();
+        inquiries.push(readWorkInquiry(reader));
+        reader.leave(outer);
+        break;
+      }
+      case 112:
+        knowsWorkers = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults, retentionMs, lockGraceMs, cancellations };
+  return { lockMs, attemptsMax, deliveries, confirmation, leadersChanged, nodeMs, problems, readsOptions, keepsResults, retentionMs, lockGraceMs, cancellations, inquiries, knowsWorkers };
+}
+
+/**
+ * Records that are locked for this worker, although their delivery or their return may have been lost. The worker puts back
+ * those that it neither holds nor has started. The node repeats the inquiry until the locks are renewed or end.
+ */
+export interface WorkInquiry {
+  readonly partition: number;
+  /** From now on, the worker must ignore deliveries of this partition with a lower epoch on its other open streams. */
+  readonly leaderEpoch: number;
+  readonly lockedBeforeMs: number;
+  readonly ranges: readonly WorkRange[];
+}
+
+/** Encodes and decodes {@link WorkInquiry}. */
+export const WorkInquiry: MessageCodec<WorkInquiry> = {
+  encode: (message) => encodeWith(message, writeWorkInquiry, 0),
+  decode: (bytes) => readWorkInquiry(new ProtoReader(bytes)),
+};
+
+export function writeWorkInquiry(writer: ProtoWriter, message: WorkInquiry): void {
+  for (let index = message.ranges.length - 1; index >= 0; index -= 1) {
+    const mark4 = writer.written;
+    writeWorkRange(writer, message.ranges[index] as WorkRange);
+    writer.lengthSince(mark4);
+    writer.tag(34);
+  }
+  if (message.lockedBeforeMs !== 0) {
+    writer.int64(message.lockedBeforeMs);
+    writer.tag(24);
+  }
+  if (message.leaderEpoch !== 0) {
+    writer.int32(message.leaderEpoch);
+    writer.tag(16);
+  }
+  if (message.partition !== 0) {
+    writer.int32(message.partition);
+    writer.tag(8);
+  }
+}
+
+export function readWorkInquiry(reader: ProtoReader): WorkInquiry {
+  let partition: number = 0;
+  let leaderEpoch: number = 0;
+  let lockedBeforeMs: number = 0;
+  const ranges: WorkRange[] = [];
+  while (reader.more()) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8:
+        partition = reader.int32();
+        break;
+      case 16:
+        leaderEpoch = reader.int32();
+        break;
+      case 24:
+        lockedBeforeMs = reader.int64();
+        break;
+      case 34: {
+        const outer = reader.enter();
+        reader.element();
+        ranges.push(readWorkRange(reader));
+        reader.leave(outer);
+        break;
+      }
+      default:
+        reader.skip(tag);
+    }
+  }
+  return { partition, leaderEpoch, lockedBeforeMs, ranges };
 }
 
 /** The message WorkCancellation. */
@@ -568,6 +691,8 @@ export interface WorkDelivery {
   readonly ranges: readonly WorkRange[];
   /** For the worker's log. A response has those of up to 100 records. */
   readonly failures: readonly WorkFailures[];
+  /** See `WorkInquiry`. */
+  readonly leaderEpoch?: number | undefined;
 }
 
 /** Encodes and decodes {@link WorkDelivery}. */
@@ -578,6 +703,10 @@ export const WorkDelivery: MessageCodec<WorkDelivery> = {
 };
 
 export function writeWorkDelivery(writer: ProtoWriter, message: WorkDelivery): void {
+  if (message.leaderEpoch !== undefined) {
+    writer.int32(message.leaderEpoch);
+    writer.tag(40);
+  }
   for (let index = message.failures.length - 1; index >= 0; index -= 1) {
     const mark4 = writer.written;
     writeWorkFailures(writer, message.failures[index] as WorkFailures);
@@ -611,6 +740,7 @@ export function readWorkDelivery(reader: ProtoReader): WorkDelivery {
   let batches: Uint8Array = noBytes;
   const ranges: WorkRange[] = [];
   const failures: WorkFailures[] = [];
+  let leaderEpoch: number | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -634,11 +764,14 @@ export function readWorkDelivery(reader: ProtoReader): WorkDelivery {
         reader.leave(outer);
         break;
       }
+      case 40:
+        leaderEpoch = reader.int32();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { partition, batches, ranges, failures };
+  return { partition, batches, ranges, failures, leaderEpoch };
 }
 
 /** The earlier attempts of a record. */
@@ -696,6 +829,8 @@ export interface WorkRange {
   readonly endOffset: number;
   /** From 1. */
   readonly attempt: number;
+  /** This is the last attempt, and it needs BEGIN. If the lock ends before that, the attempt does not count. */
+  readonly isReserved?: boolean | undefined;
 }
 
 /** Encodes and decodes {@link WorkRange}. */
@@ -705,6 +840,10 @@ export const WorkRange: MessageCodec<WorkRange> = {
 };
 
 export function writeWorkRange(writer: ProtoWriter, message: WorkRange): void {
+  if (message.isReserved !== undefined) {
+    writer.bool(message.isReserved);
+    writer.tag(32);
+  }
   if (message.attempt !== 0) {
     writer.int32(message.attempt);
     writer.tag(24);
@@ -723,6 +862,7 @@ export function readWorkRange(reader: ProtoReader): WorkRange {
   let startOffset: number = 0;
   let endOffset: number = 0;
   let attempt: number = 0;
+  let isReserved: boolean | undefined;
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -735,11 +875,14 @@ export function readWorkRange(reader: ProtoReader): WorkRange {
       case 24:
         attempt = reader.int32();
         break;
+      case 32:
+        isReserved = reader.bool();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { startOffset, endOffset, attempt };
+  return { startOffset, endOffset, attempt, isReserved };
 }
 
 /** The message WorkConfirmation. */

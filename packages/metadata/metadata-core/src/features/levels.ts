@@ -69,6 +69,7 @@ const capabilities = {
   protections: { level: 13, words: 'Checks for nodes that have lost logins, TLS or ACLs' },
   jobIdPeriods: { level: 13, words: 'Debounced jobs and ids of jobs that stay taken for a period' },
   replicaGrowth: { level: 13, words: 'Replicas that follow the growth of the cluster' },
+  jobWorkers: { level: 13, words: 'Attempts that count only if their handler may have started' },
 } as const;
 
 /** A function of the cluster that needs a level above 1. */

@@ -30,6 +30,8 @@ export class QueueHistory {
   readonly attempts: Attempt[] = [];
   /** The names of the jobs with a dead letter. */
   readonly dead: Set<string> = new Set();
+  /** The attempts that those jobs have used, by their dead letters. */
+  readonly attemptsOfDead: Map<string, number> = new Map();
   /** The planned times of a schedule's records, by their ids, with the number of runs that each replaces. */
   readonly runs: Map<string, { readonly plannedMs: number; readonly missed: number }> = new Map();
 
@@ -43,6 +45,8 @@ export class QueueHistory {
     readonly attemptsMax: number;
     readonly everyMs: number;
     readonly orderByKey?: boolean;
+    /** No worker was killed, or cut off for as long as a lock lasts. Then each attempt needs a start (INV-QUEUE-2). */
+    readonly workersLive?: boolean;
   }): Violation[] {
     const violations: Violation[] = [];
     const violate = (invariant: string, message: string): void => void violations.push({ invariant, message });
@@ -54,6 +58,8 @@ export class QueueHistory {
       byName.set(data.name, [...earlier, one]);
       if (one.beganMs < data.dueMs) violate('early-job', `${textOf(one)}, and was due at ${data.dueMs}`);
       if (attempt > limits.attemptsMax) violate('too-many-attempts', textOf(one));
+      if (limits.workersLive === true && attempt > earlier.length + 1)
+        violate('attempt-without-start', `${textOf(one)}, after ${earlier.length} starts`);
       if (earlier.some((other) => other.attempt === attempt && other.isUncounted !== true))
         violate('repeated-attempt', `${textOf(one)}, for the second time`);
       const accepted = earlier.find((other) => other.result === 'returned' && other.attempt < attempt);
@@ -75,6 +81,11 @@ export class QueueHistory {
     for (const name of this.dead)
       if (byName.get(name)?.some(({ result }) => result === 'returned'))
         violate('accepted-job-dead', `job ${name} has a dead letter`);
+    for (const [name, attempts] of limits.workersLive === true ? this.attemptsOfDead : []) {
+      const starts = byName.get(name)?.length ?? 0;
+      if (attempts > starts)
+        violate('attempt-without-start', `job ${name} is dead after ${attempts} attempts and ${starts} starts`);
+    }
     const runs = [...this.runs.values()].sort((one, other) => one.plannedMs - other.plannedMs);
     for (const [index, { plannedMs, missed }] of runs.entries()) {
       const beforeMs = runs[index - 1]?.plannedMs;

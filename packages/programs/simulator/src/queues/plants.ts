@@ -97,6 +97,18 @@ const planted: readonly (readonly [Plant, number])[] = [
     },
     1,
   ],
+  [
+    {
+      name: 'workers-not-asked',
+      mistake: 'a delivery that is lost with its connection or leader uses an attempt',
+      rpc: (rpc) =>
+        rewritingRequests(rpc, queuesService.work, (request) => ({
+          ...request,
+          start: request.start && { ...request.start, workerId: undefined },
+        })),
+    },
+    3,
+  ],
 ];
 
 /** The same for the rules of `job-history.ts`. Only even seeds have its workload. */

@@ -17,6 +17,8 @@ const runsTopic = 'runs';
 const partitions = 2;
 const attemptsMax = 4;
 const everyMs = 1_000;
+/** Longer than all faults of a run. */
+const lastingLockMs = 40_000;
 const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 
 export class QueueWorkload implements ClusterExtension {
@@ -31,10 +33,18 @@ export class QueueWorkload implements ClusterExtension {
   ];
   readonly #history = new QueueHistory();
   readonly #jobOptions: QueueOptions;
+  readonly #workersLive: boolean;
   #reads = 0;
 
-  constructor({ orderByKey }: { readonly orderByKey: boolean }) {
-    this.#jobOptions = { attempts: attemptsMax, backoff: { delay: 50 }, orderByKey };
+  /** With `workersLive`, no worker dies or loses a lock, and half of the jobs have one attempt. */
+  constructor({ orderByKey, workersLive = false }: { readonly orderByKey: boolean; readonly workersLive?: boolean }) {
+    this.#workersLive = workersLive;
+    this.#jobOptions = {
+      attempts: attemptsMax,
+      backoff: { delay: 50 },
+      orderByKey,
+      ...(workersLive && { lockDuration: lastingLockMs }),
+    };
   }
 
   /** Of the other clients, only one producer and one consumer remain. */
@@ -43,7 +53,7 @@ export class QueueWorkload implements ClusterExtension {
       settings: { 'offsets.topic.num.partitions': '2', 'default.replication.factor': '3', 'min.insync.replicas': '2' },
       safetyMs: safetyMs + 4_000,
       // A clock that goes back an hour makes delayed jobs wait for that hour.
-      faults: faults.filter((fault) => fault !== 'wall-jump'),
+      faults: [...faults.filter((fault) => fault !== 'wall-jump'), ...(this.#workersLive ? ['reset' as const] : [])],
       flushPolicy: 'group',
       compacts: false,
       partitions: 1,
@@ -61,8 +71,9 @@ export class QueueWorkload implements ClusterExtension {
 
   start(clients: Clients, { catalog }: Context): void {
     catalog.hide(`dlq.${topic}`);
-    clients.add(2, 'adder', (name, context) => new Adder(name, context, this.#history));
-    clients.add(3, 'worker', (name, context) => new JobWorker(name, context, this.#history, this.#jobOptions));
+    clients.add(2, 'adder', (name, context) => new Adder(name, context, this.#history, this.#workersLive));
+    const Worker = this.#workersLive ? LastingWorker : JobWorker;
+    clients.add(3, 'worker', (name, context) => new Worker(name, context, this.#history, this.#jobOptions));
   }
 
   healed(): void {
@@ -78,7 +89,10 @@ export class QueueWorkload implements ClusterExtension {
     work(jobs, client, context, history, () => Promise.resolve());
     await drain(jobs, context);
     const letters = queueOf<JobData>(`dlq.${topic}`, client, context, { deadLetterTopic: false, orderByKey: false });
-    letters.work(({ data }) => history.dead.add(data.name));
+    letters.work(({ data, headers }) => {
+      history.dead.add(data.name);
+      history.attemptsOfDead.set(data.name, Number(headers['__dlq.errors.delivery.count']));
+    });
     await drain(letters, context);
     const runs = queueOf<string>(runsTopic, client, context, { deadLetterTopic: false });
     runs.work(({ id, headers }) =>
@@ -103,7 +117,9 @@ export class QueueWorkload implements ClusterExtension {
 
   check(): readonly Violation[] {
     if (this.#history.attempts.length === 0) return [{ invariant: 'queue-traffic', message: 'no job was attempted' }];
-    return this.#history.check({ ...this.#jobOptions, attemptsMax, everyMs }).slice(0, 10);
+    return this.#history
+      .check({ ...this.#jobOptions, attemptsMax, everyMs, workersLive: this.#workersLive })
+      .slice(0, 10);
   }
 }
 
@@ -171,12 +187,14 @@ class Adder extends BaseActor {
   readonly #history: QueueHistory;
   readonly #jobs: Queue<JobData>;
   readonly #runs: Queue<string>;
+  readonly #addsSingleAttempts: boolean;
   #hasSchedule = false;
   #serial = 0;
   #added = 0;
 
-  constructor(name: string, context: Context, history: QueueHistory) {
+  constructor(name: string, context: Context, history: QueueHistory, addsSingleAttempts: boolean) {
     super(name, context);
+    this.#addsSingleAttempts = addsSingleAttempts;
     this.#history = history;
     this.#jobs = queueOf(topic, name, context);
     this.#runs = queueOf(runsTopic, name, context);
@@ -201,6 +219,7 @@ class Adder extends BaseActor {
       return {
         data: { name: `${this.name}:${this.#serial++}`, dueMs: at ?? 0 },
         at,
+        attempts: this.#addsSingleAttempts && random.chance(0.5) ? 1 : undefined,
         key: random.chance(0.5) ? random.pick(keys) : undefined,
       };
     });
@@ -236,5 +255,11 @@ class JobWorker extends BaseActor {
 
   step(): Promise<void> {
     return this.pause(200);
+  }
+}
+
+class LastingWorker extends JobWorker {
+  override kill(): void {
+    this.note('continues beside its replacement');
   }
 }

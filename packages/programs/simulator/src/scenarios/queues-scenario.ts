@@ -15,7 +15,9 @@ export const queuesScenario: Scenario = {
   run: async (seed, { plant: name, stopAtFirst = false, keepAll = false }) => {
     const plant = queuePlants.find((one) => one.name === name);
     const extension =
-      seed % 2 === 0 ? new JobWorkload(seed % 4 === 0 ? 1 : 2) : new QueueWorkload({ orderByKey: seed % 8 !== 7 });
+      seed % 2 === 0
+        ? new JobWorkload(seed % 4 === 0 ? 1 : 2)
+        : new QueueWorkload({ orderByKey: seed % 8 !== 7, workersLive: seed % 8 === 3 });
     return clusterRun(seed, await simulateCluster({ seed, plant, stopAtFirst, keepAll, extension }));
   },
 };

@@ -41,3 +41,13 @@ test.each<[string, (history: QueueHistory) => unknown]>([
       .join(),
   ).toBe(invariant);
 });
+
+test('while workers live, a job uses no more attempts than it had starts', () => {
+  const history = new QueueHistory();
+  history.attempts.push({ ...first, attempt: 2 });
+  history.attemptsOfDead.set('b', 1);
+
+  const violations = history.check({ attemptsMax: 3, everyMs: 1_000, workersLive: true });
+
+  expect(violations.map(({ invariant }) => invariant)).toEqual(['attempt-without-start', 'attempt-without-start']);
+});

@@ -1,0 +1,85 @@
+/** Checks the arguments of `work` and `workInBatches`. */
+import type { Logger } from '@ottla/base';
+import {
+  InvalidOptionError,
+  integerOption,
+  type KnownOptions,
+  objectArgument,
+  shown,
+  warnOfUnknownOptions,
+} from '@ottla/client-core';
+import { BatchRunner } from './batch.ts';
+import { type Duration, msOf, timeLimitMsOf } from './duration.ts';
+import type { BatchHandler, JobHandler } from './job.ts';
+import { activeJobsMax, batchWaitMs, timeoutMsMax } from './limits.ts';
+import { type WorkOptions, workOptionNames } from './options.ts';
+
+/** The options of `workInBatches`. `concurrency` counts batches. */
+export interface BatchOptions<Data = unknown, Key = string | null> extends WorkOptions<Data, Key> {
+  /** The maximum number of jobs in a batch. */
+  readonly size: number;
+  /** How long the first job waits for its batch to fill. Default: 100 ms. */
+  readonly maxWait?: Duration;
+}
+
+export interface WorkSettings {
+  readonly concurrency: number;
+  /** Of an attempt. Infinity: none. */
+  readonly timeoutMs: number;
+  readonly handler: JobHandler<unknown, unknown>;
+  readonly onError: WorkOptions<unknown, unknown>['onError'];
+  /** The jobs of one handler, and how long they wait for each other: 1 and 0 without `batches`. */
+  readonly size: number;
+  readonly waitMs: number;
+  readonly batches?: BatchRunner;
+}
+
+const batchOptionNames: KnownOptions<BatchOptions> = {
+  ...workOptionNames,
+  of: 'workInBatches',
+  names: { ...workOptionNames.names, size: true, maxWait: true },
+};
+
+export function workSettingsOf<Data, Key>(
+  logger: Logger,
+  handler: JobHandler<Data, Key>,
+  options: WorkOptions<Data, Key>,
+): WorkSettings {
+  if (typeof handler !== 'function') throw new InvalidOptionError('work needs a function that takes a job');
+  objectArgument('options', options, 'an object, for example { concurrency: 10 }');
+  warnOfUnknownOptions(logger, options, workOptionNames);
+  return { ...commonSettingsOf(options), handler: handler as WorkSettings['handler'], size: 1, waitMs: 0 };
+}
+
+export function batchSettingsOf<Data, Key>(
+  logger: Logger,
+  handler: BatchHandler<Data, Key>,
+  options: BatchOptions<Data, Key>,
+): WorkSettings {
+  if (typeof handler !== 'function')
+    throw new InvalidOptionError('workInBatches needs a function that takes an array of jobs');
+  const { size, maxWait = batchWaitMs } = objectArgument('options', options, 'an object, for example { size: 100 }');
+  warnOfUnknownOptions(logger, options, batchOptionNames);
+  const batches = new BatchRunner(handler as BatchHandler<unknown, unknown>);
+  return {
+    ...commonSettingsOf(options),
+    handler: (job) => batches.join(job),
+    size: integerOption('size', size, 1, activeJobsMax),
+    waitMs: msOf('maxWait', maxWait, 0, timeoutMsMax),
+    batches,
+  };
+}
+
+function commonSettingsOf<Data, Key>({
+  concurrency = 1,
+  timeout,
+  onError,
+}: WorkOptions<Data, Key>): Pick<WorkSettings, 'concurrency' | 'timeoutMs' | 'onError'> {
+  if (onError !== undefined && onError !== null && typeof onError !== 'function')
+    throw new InvalidOptionError(`onError is ${shown(onError)}; it must be a function`);
+  return {
+    concurrency: integerOption('concurrency', concurrency, 1),
+    timeoutMs: timeLimitMsOf(timeout),
+    onError: (onError ?? undefined) as WorkSettings['onError'],
+  };
+}

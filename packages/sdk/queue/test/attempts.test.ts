@@ -1,0 +1,173 @@
+/** An attempt counts only if its handler may have started. */
+import { RpcError, type RpcNetwork } from '@ottla/base';
+import { queuesService, type WorkRequest, type WorkResponse, WorkVerdict } from '@ottla/rpc';
+import { afterEach, expect, test } from 'vitest';
+import { type QueueOptions, RetryLaterError } from '../src/index.ts';
+import { advance, cluster, collect, queueOf, settle, sleep, start, stop } from './virtual-queues.ts';
+
+type Message = Partial<WorkRequest & WorkResponse>;
+
+const jobsOf = (length: number): { data: string }[] => Array.from({ length }, (_, index) => ({ data: String(index) }));
+const forever = (): Promise<void> => new Promise(() => undefined);
+const has =
+  (wanted: WorkVerdict) =>
+  ({ outcomes = [] }: Message) =>
+    outcomes.some(({ verdict }) => verdict === wanted);
+
+afterEach(stop);
+
+/** A network that breaks the stream of a worker at each chosen message, which is lost. */
+function cutting(isCut: (message: Message) => boolean): QueueOptions {
+  const { rpc } = cluster.clientPlatform;
+  const channel: RpcNetwork['channel'] = (options) => {
+    const real = rpc.channel(options);
+    return {
+      unary: (method, request, call) => real.unary(method, request, call),
+      close: () => real.close(),
+      open: (method, handler, call) => {
+        if (method.path !== queuesService.work.path) return real.open(method, handler, call);
+        let isBroken = false;
+        const passes = (message: unknown): boolean => {
+          if (isBroken || !isCut(message as Message)) return !isBroken;
+          isBroken = true;
+          const error = new RpcError('unavailable', 'the connection was cut');
+          stream.abort(error);
+          void sleep(1).then(() => handler.failed(error));
+          return false;
+        };
+        const stream = real.open(
+          method,
+          { ...handler, message: (one) => void (passes(one) && handler.message(one)) },
+          call,
+        );
+        const write = stream.write.bind(stream);
+        stream.write = (one) => !passes(one) || write(one);
+        return stream;
+      },
+    };
+  };
+  return { platform: { ...cluster.clientPlatform, rpc: { ...rpc, channel } } };
+}
+
+test.each([1, 5])('with %i attempts, jobs run once and without errors, whichever message is lost', async (attempts) => {
+  await start();
+  let messages = 0;
+  let gap = 2;
+  const isCut = (): boolean => {
+    messages += 1;
+    if (messages < gap) return false;
+    messages = 0;
+    gap += 1;
+    return true;
+  };
+  const queue = queueOf({ attempts, ...cutting(isCut) });
+  await settle(queue.addMany(jobsOf(200)));
+  const seen: string[] = [];
+  const errors: unknown[] = [];
+
+  queue.work(({ data, attempt }) => sleep(seen.push(`${data}#${attempt}`) % 30), {
+    concurrency: 3,
+    onError: (error) => errors.push(error),
+  });
+  await advance(25_000);
+
+  expect(gap).toBeGreaterThan(15);
+  expect(seen.sort()).toEqual(
+    jobsOf(200)
+      .map(({ data }) => `${data}#1`)
+      .sort(),
+  );
+  expect(errors).toEqual([]);
+  expect(await settle(queue.describe())).toMatchObject({ active: 0, dead: 0 });
+});
+
+test('a job that crashes its worker dies alone, although others were fetched with it', async () => {
+  await start();
+  let hasCrashed = false;
+  const crashing = queueOf({ lockDuration: '2s', ...cutting(() => hasCrashed) });
+  await settle(crashing.addMany(jobsOf(40).map((job, index) => (index < 20 ? job : { ...job, attempts: 1 }))));
+  const before = collect(crashing, ({ data }) => {
+    hasCrashed = data === '20';
+    return hasCrashed && forever();
+  });
+  await advance(1_000);
+  expect((await settle(crashing.describe())).active).toBeGreaterThan(1);
+
+  const after = collect(queueOf());
+  await advance(6_000);
+
+  expect([...before, ...after].sort()).toEqual(
+    jobsOf(40)
+      .map(({ data }) => `${data}#1`)
+      .sort(),
+  );
+  expect(await settle(crashing.describe())).toMatchObject({ active: 0, dead: 1 });
+});
+
+test('a job whose outcome was given up in a long outage does not run again', async () => {
+  await start();
+  const queue = queueOf({ attempts: 1, lockDuration: '2s' });
+  await settle(queue.add('once'));
+  const seen = collect(queue, () => sleep(1_500));
+  await advance(1_000);
+
+  await cluster.kill(0);
+  await advance(10_000);
+  await cluster.restart(0);
+  await advance(15_000);
+
+  expect(seen).toEqual(['once#1']);
+  expect(await settle(queue.describe())).toMatchObject({ active: 0, dead: 1 });
+});
+
+test('a postponement that is lost keeps its delay and uses no attempt', async () => {
+  await start();
+  let cuts = 0;
+  const queue = queueOf({ attempts: 1, ...cutting((one) => has(WorkVerdict.postpone)(one) && cuts++ === 0) });
+  await settle(queue.add('later'));
+
+  const seen = collect(queue, () => cuts === 0 && Promise.reject(new RetryLaterError('5s')));
+  await advance(4_000);
+  expect(seen).toEqual(['later#1']);
+  await advance(4_000);
+
+  expect(seen).toEqual(['later#1', 'later#1']);
+});
+
+test('an only attempt that close interrupts is not repeated', async () => {
+  await start();
+  const closing = queueOf({ attempts: 1 });
+  const id = await settle(closing.add('long'));
+  collect(closing, forever);
+  await advance(500);
+
+  await settle(closing.close(100));
+  await advance(1_000);
+
+  expect(await settle(queueOf().getJob(id))).toMatchObject({
+    state: 'dead',
+    error: expect.stringContaining('was closed'),
+  });
+});
+
+test.each([
+  { handler: 'is cancelled before it', cancelMs: 500, runsMs: 9_000, blockedMs: 9_000, state: 'cancelled' },
+  { handler: 'is cancelled after it', cancelMs: 2_000, runsMs: 9_000, blockedMs: 9_000, state: 'cancelled' },
+  { handler: 'cleans up', cancelMs: 0, runsMs: 3_000, blockedMs: 3_000, state: 'dead' },
+  { handler: 'hangs, for one lock', cancelMs: 0, runsMs: 1e6, blockedMs: 4_000, state: 'dead' },
+])('after a timeout, a key waits for a handler that $handler', async ({ cancelMs, runsMs, blockedMs, state }) => {
+  await start();
+  const queue = queueOf({ attempts: 1, lockDuration: '3s' });
+  const id = await settle(queue.add('slow', { key: 'k', timeout: '1s' }));
+  await settle(queue.addMany([{ data: 'next', key: 'k' }, { data: 'other' }]));
+  const seen = collect(queue, ({ data }) => data === 'slow' && sleep(runsMs));
+
+  await advance(cancelMs);
+  if (cancelMs > 0) await settle(queue.cancel(id, { active: true }));
+  await advance(blockedMs - cancelMs - 200);
+  expect(seen).toEqual(['slow#1', 'other#1']);
+  await advance(1_000);
+
+  expect(seen).toEqual(['slow#1', 'other#1', 'next#1']);
+  expect((await settle(queue.describe())).dead).toBe(Number(state === 'dead'));
+});

@@ -1,0 +1,163 @@
+/** `workInBatches` and `untilEmpty`. */
+import { Producer } from '@ottla/producer';
+import { afterEach, expect, test } from 'vitest';
+import { type BatchJob, type Job, RejectJobError } from '../src/index.ts';
+import { advance, cluster, connection, kept, nowMs, queueOf, settle, sleep, start, stop } from './virtual-queues.ts';
+
+const jobsOf = (length: number): { data: string }[] => Array.from({ length }, (_, index) => ({ data: String(index) }));
+const textOf = (jobs: readonly Job<string>[]): string =>
+  jobs.map(({ data, attempt }) => `${data}#${attempt}`).join(' ');
+
+afterEach(stop);
+
+test.each([1, 5])(
+  'with %i attempts, a batch starts when it is full, or after a wait that outlasts its locks',
+  async (attempts) => {
+    await start();
+    const queue = queueOf({ attempts, lockDuration: '1s' });
+    await settle(queue.addMany(jobsOf(4)));
+    const seen: string[] = [];
+
+    queue.workInBatches((jobs) => seen.push(textOf(jobs)), { size: 3, maxWait: '5s' });
+    await advance(4_500);
+    await settle(queue.add('late'));
+    expect(seen).toEqual(['0#1 1#1 2#1']);
+    await advance(1_000);
+
+    expect(seen).toEqual(['0#1 1#1 2#1', '3#1 late#1']);
+  },
+);
+
+test('each job of a batch has its own outcome, and an unreadable one fails alone', async () => {
+  await start();
+  const queue = queueOf({ attempts: 2, backoff: { delay: 0 }, keepResults: '1h' });
+  await settle(queue.addMany(jobsOf(4)));
+  await settle(kept(new Producer(connection())).send({ topic: 'jobs', value: 'no JSON' }));
+  const seen: string[] = [];
+  const errors: string[] = [];
+  let last: BatchJob<string> | undefined;
+  const handler = (jobs: BatchJob<string>[]): void => {
+    [last] = jobs;
+    jobs.find(({ data }) => data === '0')?.complete('zero');
+    jobs.find(({ data }) => data === '1')?.fail(new RejectJobError('rejected'));
+    jobs.find(({ data }) => data === '2')?.fail(new Error('failed'));
+    if (seen.push(textOf(jobs)) === 1) throw new Error('the rest');
+  };
+
+  queue.workInBatches(handler, { size: 5, onError: (error) => errors.push(String(error)) });
+  await advance(2_000);
+  last?.fail(new Error('too late'));
+
+  expect(seen).toEqual(['0#1 1#1 2#1 3#1', '2#2 3#2']);
+  expect(await settle(Promise.all(jobsOf(5).map(({ data }) => queue.getJob(`0-${data}`))))).toMatchObject([
+    { state: 'completed', result: 'zero' },
+    { state: 'dead', error: 'rejected' },
+    { state: 'dead', error: 'failed' },
+    { state: 'completed' },
+    { state: 'dead' },
+  ]);
+  expect(errors.at(-1)).toContain('fail has no effect on job 0-2');
+});
+
+test('concurrency and timeout apply to whole batches', async () => {
+  await start();
+  const queue = queueOf({ attempts: 1 });
+  await settle(queue.addMany(jobsOf(20)));
+  const signals: AbortSignal[] = [];
+
+  queue.workInBatches((jobs) => sleep(1e6 + signals.push(...jobs.map(({ signal }) => signal))), {
+    size: 3,
+    concurrency: 2,
+    timeout: '2s',
+  });
+  await advance(3_000);
+
+  expect(signals.map(({ aborted }) => Number(aborted)).join('')).toBe('111111000000');
+});
+
+test.each([1, 5])(
+  'with %i attempts, batches empty a queue of committed jobs in the order of their keys, through a failover',
+  async (attempts) => {
+    await start(3, { 'transaction.state.log.num.partitions': '1' });
+    const queue = queueOf({ attempts, partitions: 3 });
+    const producer = kept(new Producer({ ...connection(), transactionalId: 'adder' }));
+    const aborted = await settle(producer.beginTransaction());
+    await settle(queue.add('aborted', { transaction: aborted, key: '0' }).then(() => aborted.abort()));
+    const jobs = jobsOf(120).map((job, index) => ({ ...job, key: String(index % 12) }));
+    await settle(producer.transaction((transaction) => queue.addMany(jobs, { transaction })));
+    const events: { key: string | null; text: string }[] = [];
+    const handler = async (batch: Job<string>[]): Promise<void> => {
+      for (const job of batch) events.push({ key: job.key, text: textOf([job]) });
+      await sleep(100);
+      for (const { key } of batch) events.push({ key, text: 'end' });
+    };
+
+    const working = queue.workInBatches(handler, { size: 5, maxWait: '1h', concurrency: 2 }).untilEmpty();
+    await advance(600);
+    expect(events.length).toBeGreaterThan(0);
+    await cluster.kill(0);
+
+    expect(await settle(working)).toBe('empty');
+    for (const { key } of jobs.slice(0, 12))
+      expect(events.filter((one) => one.key === key).map(({ text }) => text)).toEqual(
+        jobs.filter((one) => one.key === key).flatMap(({ data }) => [`${data}#1`, 'end']),
+      );
+    expect(await settle(queue.describe())).toMatchObject({ active: 0, dead: 0 });
+  },
+);
+
+test('untilEmpty runs the jobs that handlers add, leaves delayed ones, and says why it has stopped', async () => {
+  await start();
+  const queue = queueOf({ partitions: 2 });
+  const seen: string[] = [];
+  const work = () => queue.work(({ data }) => seen.push(data) < 3 && queue.add(`${data}+`));
+  expect(await settle(work().untilEmpty())).toBe('empty');
+  await settle(queue.addMany([{ data: 'now' }, { data: 'later', delay: '1h' }]));
+  await settle(queue.pause());
+  expect(await settle(work().untilEmpty())).toBe('paused');
+  const closed = work();
+  expect(await settle(Promise.all([closed.untilEmpty(), closed.close()]))).toContain('closed');
+  await settle(queue.resume());
+
+  expect(await settle(work().untilEmpty())).toBe('empty');
+
+  expect(seen).toEqual(['now', 'now+', 'now++']);
+  expect(await settle(queue.describe())).toMatchObject({ active: 0, delayed: 1, workers: 0 });
+});
+
+test.each([
+  { handlerMs: 10, aborts: 0 },
+  { handlerMs: 1_500, aborts: 0 },
+  { handlerMs: 60_000, aborts: 1 },
+])(
+  'with handlers of $handlerMs ms, untilEmpty keeps its time limit and leaves no job locked',
+  async ({ handlerMs, aborts }) => {
+    await start();
+    const queue = queueOf();
+    await settle(queue.addMany(jobsOf(1_000)));
+    const signals: AbortSignal[] = [];
+    const beganMs = nowMs();
+    const worker = queue.work(({ signal }) => {
+      signals.push(signal);
+      return sleep(handlerMs);
+    });
+
+    expect(await settle(worker.untilEmpty({ timeLimit: '5s' }))).toBe('timeLimit');
+
+    expect(nowMs() - beganMs).toBeGreaterThan(3_000);
+    expect(nowMs() - beganMs).toBeLessThan(5_000);
+    expect(signals.filter(({ aborted }) => aborted)).toHaveLength(aborts);
+    expect(await settle(queue.describe())).toMatchObject({ active: 0, ready: 1_000 - signals.length + aborts });
+  },
+);
+
+test('untilEmpty rejects wrong options, and a cluster that is down', async () => {
+  await start();
+  const work = () => queueOf().work(() => undefined);
+  await expect(settle(work().untilEmpty({ timeLimit: 50 }))).rejects.toThrow('timeLimit');
+  await expect(settle(work().untilEmpty({ deadline: 1 } as object))).rejects.toThrow('it has timeLimit');
+  await cluster.kill(0);
+
+  await expect(settle(work().untilEmpty({ timeLimit: '3s' }))).rejects.toMatchObject({ code: expect.any(String) });
+  await expect(settle(work().untilEmpty())).rejects.toMatchObject({ code: expect.any(String) });
+});
