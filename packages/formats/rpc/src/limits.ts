@@ -85,6 +85,12 @@ export const checksPerSilence = 8;
  */
 export const resetsPerConnectionMax = 500;
 
+/**
+ * After a call with a higher HTTP/2 stream id, new calls use another connection. Ids end at 2^31 - 1 and are never reused, and the gRPC
+ * library keeps a connection that has none left. The ids above this one are for calls that start before that call ends.
+ */
+export const streamIdMax: number = 2 ** 30;
+
 /** Aborted calls that a client stops counting in each second. */
 export const resetsForgottenPerSecond = 25;
 

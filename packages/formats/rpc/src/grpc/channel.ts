@@ -19,12 +19,14 @@ import {
   nameResolutionIntervalMs,
   pingsPerSilence,
   reconnectBackoffMs,
+  streamIdMax,
   unaryDeadlineMsDefault,
 } from '../limits.ts';
 import { unaryCall } from '../stream/unary-call.ts';
 import { GrpcClientStream } from './client-stream.ts';
 import { ConnectingSockets } from './connecting-sockets.ts';
 import type { HostNames } from './host-names.ts';
+import { innermostCall } from './innermost-call.ts';
 import { MonitoredConnections } from './monitored-connections.ts';
 import { ResetCount } from './reset-count.ts';
 
@@ -44,6 +46,8 @@ interface InnerChannel {
   readonly connections: MonitoredConnections;
   readonly resets: ResetCount;
   openCalls: number;
+  /** Whether a call has had a stream id above `streamIdMax`. */
+  isShortOfIds: boolean;
 }
 
 /** Connects at the first use. Reconnects if the connection was lost or could not be established in time. */
@@ -80,7 +84,10 @@ export class GrpcChannel implements RpcChannel {
     const call = inner.channel.createCall(method.path, deadline, null, null, null);
     const stream = new GrpcClientStream(call, method, handler, {
       requestBytesMax: this.#options.messageBytesMax,
-      released: (isReset) => this.#callOver(inner, isReset),
+      released: (isReset) => {
+        inner.isShortOfIds ||= (innermostCall(call)?.http2Stream?.id ?? 0) > streamIdMax;
+        this.#callOver(inner, isReset);
+      },
       buffers: options.borrowsResponses === true ? this.#ports.buffers : undefined,
     });
     inner.openCalls += 1;
@@ -97,7 +104,7 @@ export class GrpcChannel implements RpcChannel {
 
   #innerForCall(): InnerChannel {
     const inner = this.#inner;
-    if (!inner.resets.isFull(this.#ports.clock.monotonicMs())) return inner;
+    if (!inner.isShortOfIds && !inner.resets.isFull(this.#ports.clock.monotonicMs())) return inner;
     this.#inner = this.#begin();
     if (inner.openCalls === 0) this.#end(inner);
     else this.#retired.add(inner);
@@ -123,7 +130,7 @@ export class GrpcChannel implements RpcChannel {
     const connecting = new ConnectingSockets();
     connecting.serve(channel);
     this.#ports.hostNames.serve(channel, port, this.#ports.timers);
-    return { channel, connecting, connections, resets: new ResetCount(), openCalls: 0 };
+    return { channel, connecting, connections, resets: new ResetCount(), openCalls: 0, isShortOfIds: false };
   }
 
   /**

@@ -5,14 +5,8 @@
  */
 import type { ChannelInterface } from '@grpc/grpc-js';
 import type { BufferPool } from '@ottla/base';
+import { innermostCall } from './innermost-call.ts';
 import { type MessageBufferRefs, PooledDecoder } from './pooled-requests.ts';
-
-/** The internal parts of the library's calls that are used. A test checks that they exist. */
-interface LibraryCall {
-  readonly child?: LibraryCall | null;
-  readonly underlyingCalls?: ReadonlyArray<{ readonly call: LibraryCall }>;
-  decoder?: { readonly maxReadMessageLength?: unknown; readonly readState?: unknown } | PooledDecoder;
-}
 
 /** The state of the library's decoder between two messages. */
 const noData = 0;
@@ -23,11 +17,9 @@ export function poolResponses(
   buffers: BufferPool,
   bufferRefs: MessageBufferRefs,
 ): boolean {
-  let inner: LibraryCall | null | undefined = call as unknown as LibraryCall;
-  while (inner !== undefined && inner !== null && inner.decoder === undefined)
-    inner = inner.underlyingCalls?.at(-1)?.call ?? inner.child;
+  const inner = innermostCall(call);
   const decoder = inner?.decoder;
-  if (inner === undefined || inner === null || decoder === undefined || decoder instanceof PooledDecoder) return false;
+  if (inner === undefined || decoder === undefined || decoder instanceof PooledDecoder) return false;
   const { maxReadMessageLength, readState } = decoder;
   if (typeof maxReadMessageLength !== 'number' || readState !== noData) return false;
   inner.decoder = new PooledDecoder(buffers, bufferRefs, maxReadMessageLength);
