@@ -118,8 +118,8 @@ export interface TaskContext {
   /** Has no effect if the store has no idle timeout. `close` must not advance the store beyond `limitMs`. */
   onIdle(spec: StoreSpec, close: (limitMs: number) => void): void;
   onTick(intervalMs: number, tick: (wallMs: number) => void): void;
-  /** `fire` is called often, and runs the work that is due by the time of day. */
-  onWallTime(fire: (wallMs: number) => void): void;
+  /** `fire` is called often, and runs the timers of this store that are due by a time of day. */
+  onWallTime(timers: StoreSpec, fire: (wallMs: number) => void): void;
   /** Only while the operator is created. */
   onTime(timing: Timing): void;
   defer(call: AsyncCall): void;

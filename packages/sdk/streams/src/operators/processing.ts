@@ -78,10 +78,10 @@ export function processed(flow: Flow, processor: Processor<unknown, unknown, unk
       resultsFrom: (timeMs, isIdle) =>
         Math.min(isIdle ? Math.max(timeMs, forwardedMs) : timeMs, processor.timer && clock ? clock.dueMs : Infinity),
     });
-    if (wallQueue !== undefined)
-      task.onWallTime((wallMs) => {
+    if (wallTimers !== undefined)
+      task.onWallTime(wallTimers, (wallMs) => {
         firedMs = wallMs;
-        wallQueue.takeDue(
+        wallStore().takeDue(
           (packedKey, { timestamp }) => task.emitDue(fireWall, flow.key.unpack(packedKey), null, timestamp),
           wallMs,
         );

@@ -57,7 +57,10 @@ export interface ProcessorContext<Key, KeyOut, ValueOut> {
   setTimer(key: NonNullable<Key>, atMs: number): void;
   /** Removes the timer that was set with this key and time, if there is one. */
   cancelTimer(key: NonNullable<Key>, atMs: number): void;
-  /** Calls `wallTimer` when the wall-clock time reaches `atMs`, even if no record arrives. It survives restarts too. */
+  /**
+   * Calls `wallTimer` when the wall-clock time reaches `atMs`, even if no record arrives. It survives restarts too. The
+   * records that were written before `atMs` are processed first, so a backlog delays it.
+   */
   setWallTimer(key: NonNullable<Key>, atMs: number): void;
   /** Removes the wall-clock timer that was set with this key and time, if there is one. */
   cancelWallTimer(key: NonNullable<Key>, atMs: number): void;
@@ -83,7 +86,7 @@ export interface Processor<Key, Value, KeyOut, ValueOut, Time extends Duration =
   readonly timer?: (key: NonNullable<Key>, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
   /** Called for a timer of `setWallTimer`. */
   readonly wallTimer?: (key: NonNullable<Key>, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
-  /** Called for each partition every `tickMs` of wall-clock time. */
+  /** Called for each partition every `tickMs` of wall-clock time, also during a backlog. For deadlines, use `wallTimer`. */
   readonly tick?: (wallMs: number, context: ProcessorContext<Key, KeyOut, ValueOut>) => void;
   /** The interval between `tick` calls. Required if you define `tick`. */
   readonly tickMs?: Time;

@@ -66,6 +66,7 @@ export class AssignedTask {
     const bounds = this.#bounds;
     if (bounds === undefined) return;
     const task = new Task(setup, times, this, (topic) => topics.get(topic)?.partitions ?? 0);
+    task.caughtUpMs = -1;
     this.task = task;
     this.lastRecordMs = platform.clock.monotonicMs();
     this.#feeds = task.inputs.map((input) => {

@@ -1,7 +1,8 @@
-/** The work of a member beside its loop: event time, idle timeouts, standbys, progress reports, and the deletion of processed internal records. */
+/** The work of a member beside its loop: event time, wall-clock timers, idle timeouts, standbys, progress reports, and the deletion of processed internal records. */
 
 import { messageOf, type Timer } from '@ottla/base';
 import { detach } from '@ottla/client-core';
+import { partitionKey } from '@ottla/consumer';
 import {
   activityCheckMsMax,
   pollMsMax,
@@ -17,6 +18,7 @@ import type { LocalState } from './local-state.ts';
 import type { Member } from './member.ts';
 import type { InstanceParts } from './parts.ts';
 import type { Progress } from './progress.ts';
+import { partitionsOf } from './topics.ts';
 
 /** Repeats a chore with a pause, until the returned function is called. A failure only delays it. */
 export function repeat(
@@ -54,9 +56,11 @@ export function startChores(parts: InstanceParts, member: Member, state: LocalSt
     await spreadTime(parts, member, progress);
   };
   const activity = new InputActivity();
+  const hasWallTimers = [...parts.plan.graph.stores.values()].some(({ shape }) => shape === 'wall timers');
   const stops = [
     ...(times.tracked.size === 0 ? [] : [repeat(parts, timeCheckMs, spreadIfDue)]),
     repeat(parts, pollMsMax, () => closeIdle(parts, member, progress, activity)),
+    ...(hasWallTimers ? [repeat(parts, pollMsMax, () => releaseWallTimers(parts, member, progress))] : []),
     repeat(parts, standbyCheckMs, async () => {
       if (!state.needsArranging) return;
       const [group] = await parts.admin.describeGroups([parts.plan.applicationId], { lag: false });
@@ -96,6 +100,30 @@ async function spreadTime({ platform }: InstanceParts, member: Member, progress:
   member.request(() => {
     for (const { inputs, partition } of tasks)
       for (const { source, clock } of inputs) if (snapshot.has(source)) clock.hear(verdictOf(source, partition));
+  });
+}
+
+/**
+ * Lets the due wall-clock timers fire, after the records that the inputs have now. An order may have been paid in time while the
+ * application was stopped, cut off or behind, and that record must still cancel its timer.
+ */
+async function releaseWallTimers({ platform, plan }: InstanceParts, member: Member, progress: Progress): Promise<void> {
+  const { layout } = member;
+  const wallMs = platform.clock.wallMs();
+  const due = member.assigned.filter(({ task }) => task !== undefined && task.dueWallTimers(wallMs).length > 0);
+  if (due.length === 0) return;
+  const partitions = due.flatMap(({ stage, places }) => {
+    if (!stage.sources.some(({ topic }) => topic.isInternal)) return places;
+    // Behind a repartition topic, the record may still be in any partition of the inputs.
+    const inputs = new Set(stage.stores.flatMap((spec) => layout.times.inputsOf(spec)));
+    return partitionsOf(
+      [...inputs].map(({ topic }) => plan.topicOf(topic)),
+      layout,
+    );
+  });
+  await progress.caughtUp([...new Map(partitions.map((one) => [partitionKey(one), one])).values()], layout);
+  member.request(() => {
+    for (const { task } of due) if (task !== undefined) task.caughtUpMs = wallMs;
   });
 }
 

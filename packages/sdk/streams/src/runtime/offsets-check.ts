@@ -1,4 +1,4 @@
-/** Offsets of a stopped group expire, and changelogs do not. All input would then be added to the state a second time. */
+/** The offsets of a group can be lost while its changelogs stay. All input would then be added to the state a second time. */
 import { resetCommand, StreamsError } from '../errors.ts';
 import { countCommitted } from './committed-records.ts';
 import type { InstanceParts } from './parts.ts';

@@ -1,6 +1,6 @@
 /** Waits until the application, with all its instances, has committed the results of some records. */
 import { ClosedError, wait } from '@ottla/client-core';
-import { Consumer, type PartitionPosition, partitionKey } from '@ottla/consumer';
+import { Consumer, type PartitionPosition, partitionKey, type TopicPartition } from '@ottla/consumer';
 import type { Source } from '../graph/graph.ts';
 import { progressCheckMs } from '../limits.ts';
 import { type Snapshot, TimeBoard } from '../time/time-board.ts';
@@ -39,6 +39,14 @@ export class Progress {
   /** For all records that the input topics have now. */
   async drained(layout: Layout, signal?: AbortSignal): Promise<void> {
     await this.passed(await this.#ends(this.#parts.plan.inputs('external'), layout), layout, signal);
+  }
+
+  /** For all records that these partitions have now. */
+  async caughtUp(partitions: readonly TopicPartition[], layout: Layout): Promise<void> {
+    await this.passed(
+      await persistently(this.#parts, () => this.#parts.admin.listOffsets(partitions, 'latest')),
+      layout,
+    );
   }
 
   /** Like `drained`, and for the results that the times of those records make due. It stops waiting for them when more input comes. */

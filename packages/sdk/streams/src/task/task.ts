@@ -83,6 +83,8 @@ export class Task implements TaskContext, Journal {
   readonly idleHooks: IdleHook[] = [];
   outputs: OutputRecord[] = [];
   wallMs = 0;
+  /** All input from before this wall-clock time is processed, so timers up to it may fire. A driver with a backlog lowers it. */
+  caughtUpMs: number = Infinity;
   horizonMs = 0;
   unsentBytes = 0;
   changed = 0;
@@ -91,7 +93,7 @@ export class Task implements TaskContext, Journal {
   readonly #setup: TaskSetup;
   readonly #receivers = new Map<Node, Receiver>();
   readonly #ticks: { readonly intervalMs: number; readonly tick: (wallMs: number) => void; dueMs?: number }[] = [];
-  readonly #wallHooks: ((wallMs: number) => void)[] = [];
+  readonly #wallHooks: { readonly timers: StoreSpec; readonly fire: (wallMs: number) => void }[] = [];
   readonly #timings = new Map<Node, Timing>();
   readonly #times: TimePlan;
   readonly #checks: InputChecks;
@@ -194,7 +196,7 @@ export class Task implements TaskContext, Journal {
   /** Calls the processors whose interval is over, or whose timers are due. */
   tick(): void {
     const wallMs = this.#readClock();
-    for (const fire of this.#wallHooks) this.#alone(() => fire(wallMs));
+    for (const { fire } of this.#wallHooks) this.#alone(() => fire(Math.min(wallMs, this.caughtUpMs)));
     for (const entry of this.#ticks) {
       entry.dueMs ??= wallMs + entry.intervalMs;
       if (wallMs < entry.dueMs) continue;
@@ -309,8 +311,13 @@ export class Task implements TaskContext, Journal {
     this.#ticks.unshift({ intervalMs, tick });
   }
 
-  onWallTime(fire: (wallMs: number) => void): void {
-    this.#wallHooks.unshift(fire);
+  onWallTime(timers: StoreSpec, fire: (wallMs: number) => void): void {
+    this.#wallHooks.unshift({ timers, fire });
+  }
+
+  /** The stores that have a wall-clock timer at or before this time. */
+  dueWallTimers(wallMs: number): StoreSpec[] {
+    return this.#wallHooks.map(({ timers }) => timers).filter((timers) => this.store(timers).dueMs <= wallMs);
   }
 
   onTime(timing: Timing): void {
