@@ -3,6 +3,7 @@ import { ObjectStoreError } from '@ottla/base';
 import { type BucketState, hasCapability, type KeptPoint, type MetadataImage } from '@ottla/metadata-core';
 import { takeOverDistance } from '../limits.ts';
 import { type Bucket, isLost } from './bucket.ts';
+import { comparedPoints, precedesDeletion, type Ranges } from './deletions.ts';
 import { numbered, numberInKey } from './layout.ts';
 
 /** `claims/<number>`. The one with the highest number names the owner of the prefix. */
@@ -218,26 +219,29 @@ export async function stateAfterTakeOver(bucket: Bucket, owner: string, versionB
 }
 
 /**
- * Marks each point that has a topic which the next one lacks. A take-over cannot copy the marks from its metadata: a point is marked only
+ * Marks each point that precedes a deletion. A take-over cannot copy the marks from its metadata: a point is marked only
  * after the metadata of the next one was read, and metadata from a copy does not know the later points.
  */
 export async function withDeletionsMarked(bucket: Bucket, points: readonly KeptPoint[]): Promise<KeptPoint[]> {
   const marked: KeptPoint[] = [];
-  let laterTopics: ReadonlySet<string> | undefined;
-  for (const point of points.toReversed()) {
-    const topics = await topicsOfPoint(bucket, point);
-    const precedesDeletion = topics === undefined || [...topics].some((id) => laterTopics?.has(id) === false);
-    marked.unshift(precedesDeletion ? { ...point, precedesDeletion } : point);
-    laterTopics = topics ?? new Set();
+  let earlier: Ranges[] = [];
+  let ranges = points[0] && (await rangesOfPoint(bucket, points[0]));
+  for (const [index, point] of points.entries()) {
+    const later = points[index + 1];
+    const next = later === undefined ? ranges : await rangesOfPoint(bucket, later);
+    const isMarked = ranges === undefined || precedesDeletion(earlier, ranges, next ?? []);
+    marked.push(isMarked ? { ...point, precedesDeletion: true } : point);
+    if (isMarked) earlier = [...earlier, ranges ?? []].slice(-comparedPoints);
+    ranges = next;
   }
   return marked;
 }
 
 /** Undefined if they are unknown. An old object that cannot be read, such as an archived one, must not stop new points. */
-export function topicsOfPoint(bucket: Bucket, { snapshot }: KeptPoint): Promise<ReadonlySet<string> | undefined> {
+export function rangesOfPoint(bucket: Bucket, { snapshot }: KeptPoint): Promise<Ranges | undefined> {
   return readPointContent(bucket, snapshot).then(
-    ({ partitions }) => new Set(partitions.map(({ topicId }) => topicId)),
-    (error: unknown) => (isLost(error) ? new Set<string>() : undefined),
+    ({ partitions }) => partitions,
+    (error: unknown) => (isLost(error) ? [] : undefined),
   );
 }
 

@@ -25,7 +25,8 @@ import {
 } from '@ottla/metadata-core';
 import { chooseMoment } from '@ottla/partitions';
 import { type PartitionCut, PointPurpose, peerBackupService, type SiteCut } from '@ottla/rpc';
-import { type Point, type PointContent, type PointPartition, topicsOfPoint } from '../bucket/catalog.ts';
+import { type Point, type PointContent, type PointPartition, rangesOfPoint } from '../bucket/catalog.ts';
+import { comparedPoints, precedesDeletion, type Ranges } from '../bucket/deletions.ts';
 import { numbered } from '../bucket/layout.ts';
 import type { StorageContext } from '../context.ts';
 import { beginsPart, keptPoints } from '../core/points.ts';
@@ -75,7 +76,7 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   const records = await encoded(context, image);
   await bucket.put(`snapshots/${snapshot}.metadata`, [records]);
   await bucket.put(`snapshots/${snapshot}.partitions`, [bucket.encode(content)]);
-  const earlier = await withDeletionMarked(context, before.points, image);
+  const earlier = await withDeletionMarked(context, before.points, image, content.partitions);
   await ownership.confirm();
   const kept = { id, takenAtMs, snapshot, isComplete: false };
   const begun = {
@@ -102,16 +103,30 @@ export async function takePoint(attempt: PointAttempt): Promise<Point> {
   return point;
 }
 
-/** Marks the newest complete point if it may have a topic that the image of the next one lacks. */
+/** Marks the newest complete point if it may have a topic or records that the next one lacks. */
 async function withDeletionMarked(
-  { bucket }: StorageContext,
+  context: StorageContext,
   points: readonly KeptPoint[],
   image: MetadataImage,
+  next: Ranges,
 ): Promise<readonly KeptPoint[]> {
-  const last = points.findLast(({ isComplete }) => isComplete);
+  const { bucket } = context;
+  const complete = points.filter(({ isComplete }) => isComplete);
+  const last = complete.pop();
   if (last === undefined || !hasCapability(image, 'topicRestores')) return points;
-  const topics = await topicsOfPoint(bucket, last);
-  if (topics !== undefined && [...topics].every((id) => image.topics.has(id as TopicId))) return points;
+  const ranges = await rangesOfPoint(bucket, last);
+  if (ranges !== undefined) {
+    // Usually nothing was deleted, and the earlier points need not be read.
+    if (!precedesDeletion([], ranges, next)) return points;
+    const { backupRetentionMs } = context.config();
+    const lasting = complete
+      .filter(
+        (point, index) => point.precedesDeletion === true || beginsPart(point, complete[index - 1], backupRetentionMs),
+      )
+      .slice(-comparedPoints);
+    const earlier = await Promise.all(lasting.map(async (point) => (await rangesOfPoint(bucket, point)) ?? []));
+    if (!precedesDeletion(earlier, ranges, next)) return points;
+  }
   return points.map((point) => (point === last ? { ...point, precedesDeletion: true } : point));
 }
 

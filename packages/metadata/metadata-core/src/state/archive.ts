@@ -63,7 +63,7 @@ export interface KeptPoint {
   readonly isComplete: boolean;
   /** A point with a name does not expire. */
   readonly name?: string | undefined;
-  /** Whether it is the last point with a topic that was then deleted. */
+  /** Whether it is the last point with a topic or with records that were then deleted. */
   readonly precedesDeletion?: boolean | undefined;
   /** It does not expire before this time, because a node checks it for the restore of a topic. */
   readonly heldUntilMs?: number | undefined;

@@ -448,6 +448,17 @@ test('the last point before a deletion outlasts later points', async () => {
   expect(await world.readAll('t')).toEqual(range(0, 65));
 });
 
+test('the last point before a deletion of records outlasts later points', async () => {
+  const { world } = await withPoint();
+  const point = await world.point();
+  await world.deleteBefore('t', 65);
+  for (let count = 0; count < 4; count += 1) await world.point();
+
+  await world.restore('t', { as: 'u', point });
+
+  expect(await world.readAll('u')).toEqual(range(0, 65));
+});
+
 test('a restore says that retention will delete its records', async () => {
   const { world } = await withPoint();
   await world.pass(2000);
