@@ -5,6 +5,7 @@ export type * from './deletion/facts.ts';
 export * from './disk-log-manager.ts';
 export { replaceFile } from './files/side-file.ts';
 export { JournalError } from './journal/journal-link.ts';
+export { journaledBytes } from './journal/replay.ts';
 export { KeyIndex } from './keys/key-index.ts';
 export type { KeyRecord } from './keys/key-records.ts';
 export * from './keys/read-key.ts';

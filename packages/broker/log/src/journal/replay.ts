@@ -35,16 +35,7 @@ export async function replayJournal(
   onShort: (name: string) => void,
 ): Promise<void> {
   const { files } = ports;
-  const found: FoundFile[] = [];
-  for (const pathInLogs of journalPaths(directory)) {
-    if ((await files.stat(pathInLogs)) === undefined) continue;
-    const path = (await readLink(ports, pathInLogs)) ?? pathInLogs;
-    if ((await files.stat(path)) === undefined)
-      throw new JournalError(
-        `${pathInLogs} says that the journal is in ${path}, which is missing and ${onlyCopy}; mount its volume there, ${withoutRecords}`,
-      );
-    found.push({ ...(await readHeader(ports, path)), path, pathInLogs });
-  }
+  const found = await findFiles(ports, directory);
   const linked = found.find(({ path, pathInLogs }) => path !== pathInLogs);
   const lock = linked && (await lockJournalDirectory(files, directoryOf(linked.path)));
   try {
@@ -55,13 +46,44 @@ export async function replayJournal(
   }
 }
 
+/**
+ * The bytes that a replay would write to one segment, in that order. It changes no file. `name` is the path of the segment below
+ * `directory`. Throws a `JournalError` if the journal is damaged, or is on a volume that is missing.
+ */
+export async function journaledBytes(
+  ports: LinkPorts,
+  directory: string,
+  name: string,
+): Promise<{ readonly position: number; readonly chunks: readonly Uint8Array[] }[]> {
+  if (!isSegmentPath(name)) return [];
+  const entries: JournalEntry[][] = [];
+  for (const file of await findFiles(ports, directory))
+    entries.push(bySegment(await readEntries(ports, file)).get(name) ?? []);
+  return runsOf(entries.flat());
+}
+
+/** The older file comes first. */
+async function findFiles(ports: LinkPorts, directory: string): Promise<FoundFile[]> {
+  const { files } = ports;
+  const found: FoundFile[] = [];
+  for (const pathInLogs of journalPaths(directory)) {
+    if ((await files.stat(pathInLogs)) === undefined) continue;
+    const path = (await readLink(ports, pathInLogs)) ?? pathInLogs;
+    if ((await files.stat(path)) === undefined)
+      throw new JournalError(
+        `${pathInLogs} says that the journal is in ${path}, which is missing and ${onlyCopy}; mount its volume there, ${withoutRecords}`,
+      );
+    found.push({ ...(await readHeader(ports, path)), path, pathInLogs });
+  }
+  return found.sort((left, right) => left.generation - right.generation);
+}
+
 async function replayFiles(
   ports: LinkPorts,
   directory: string,
   found: FoundFile[],
   onShort: (name: string) => void,
 ): Promise<void> {
-  found.sort((left, right) => left.generation - right.generation);
   // An unused file is removed first, so that the segments get its space on a full volume.
   const [, later] = found;
   if (later !== undefined && (await readEntries(ports, later)).length === 0) found.reverse();
