@@ -261,6 +261,10 @@ test('a new topic keeps its records unless it has a retention, and the doctor na
   const findings = async () => JSON.stringify(await settle(admin.diagnose()));
   await created({ 'retention.ms': '86400000' });
   expect(await retention()).toBe('86400000');
+  for (const bytes of ['-1', '1000000']) {
+    await created({ 'retention.bytes': bytes });
+    expect(await retention()).toBe('-1');
+  }
   await created();
   expect(await retention()).toBe('-1');
   expect(await findings()).not.toMatch(new RegExp(`${topic}[^"]*default retention`));

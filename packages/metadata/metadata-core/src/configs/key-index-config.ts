@@ -8,7 +8,7 @@ export const keyIndexEnable: BooleanSetting = {
   kind: 'boolean',
   name: 'key.index.enable',
   documentation:
-    "Whether the brokers index the topic's records by key, which lets clients read a single key and append conditionally. You cannot add partitions to such a topic. If you create it with neither retention.ms nor retention.bytes, both are set to -1.",
+    "Whether the brokers index the topic's records by key, which lets clients read a single key and append conditionally. You cannot add partitions to such a topic. When you create it, retention.ms and retention.bytes each default to -1.",
   default: false,
   applies: 'dynamic',
 };
@@ -17,8 +17,9 @@ export const keyIndexEnable: BooleanSetting = {
 export function withKeptHistories(configs: ReadonlyMap<string, string | null>): ReadonlyMap<string, string | null> {
   const limits = ['retention.ms', 'retention.bytes'];
   const isIndexed = configs.get(keyIndexEnable.name)?.trim().toLowerCase() === 'true';
-  if (!isIndexed || limits.some((name) => configs.has(name))) return configs;
-  return new Map([...configs, ...limits.map((name) => [name, '-1'] as const)]);
+  if (!isIndexed) return configs;
+  const unset = limits.filter((name) => !configs.has(name));
+  return new Map([...configs, ...unset.map((name) => [name, '-1'] as const)]);
 }
 
 /** The reason to refuse the config while a node of an older version could lead the topic or add partitions, or undefined. */
