@@ -358,7 +358,8 @@ export class Admin extends AdminAreas {
   diagnose(options: AbortOptions & { readonly servers?: readonly string[] } = {}): Promise<readonly Finding[]> {
     return this.#guard.run({ method: 'diagnose', names: { servers: true } }, options, () => {
       const { servers = this.#connection.settings.bootstrapServers.map(addressText) } = options;
-      return diagnose(this, servers, whyUnreachable, this.#coordinationFor('diagnose'));
+      const tryAddress = this.#connection.platform.hasVirtualNetwork === true ? undefined : whyUnreachable;
+      return diagnose(this, servers, tryAddress, this.#coordinationFor('diagnose'));
     });
   }
 

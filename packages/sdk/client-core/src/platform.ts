@@ -14,4 +14,6 @@ export type ClientPlatform = Pick<
    * Returns the host name and process id, such as "web-1:4711". It identifies the worker in a job's failed attempts.
    */
   readonly processName?: () => string;
+  /** Whether the cluster's addresses exist only in memory. `admin.diagnose` then opens no real connection to them. */
+  readonly hasVirtualNetwork?: boolean;
 };

@@ -10,7 +10,10 @@ import type { PlannedErrors } from './planned-errors.ts';
 export type ClusterClientPlatform = Pick<
   Platform,
   'clock' | 'timers' | 'randomness' | 'rpc' | 'compression' | 'crc32c' | 'logger'
->;
+> & {
+  /** Whether the cluster's addresses exist only in memory. */
+  readonly hasVirtualNetwork?: boolean;
+};
 
 /** The address of a machine. */
 export interface MachinePlace {

@@ -65,6 +65,7 @@ export function createVirtualMachines(seed: number, options: MachinesOptions): M
       rpc: links.of('clients', new Life()),
       ...tools,
       logger: silentLogger,
+      hasVirtualNetwork: true,
     },
     isInMemory: true,
     servesKafkaClients: false,

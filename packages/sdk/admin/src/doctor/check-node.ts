@@ -14,7 +14,7 @@ const gibibyte = 1024 ** 3;
 /** Connects to an address, and to the one that `nodeId` advertises there. Resolves to the reason for a failure, or to undefined. */
 export type TryAddress = (address: string, nodeId?: number) => Promise<string | undefined>;
 
-export async function checkNode(node: ExaminedNode, tryAddress: TryAddress): Promise<readonly Finding[]> {
+export async function checkNode(node: ExaminedNode, tryAddress: TryAddress | undefined): Promise<readonly Finding[]> {
   const { id, address, examination, unreachableBecause } = node;
   if (examination === undefined) {
     const found = `${address}: ${unreachableBecause ?? ''}`;
@@ -39,10 +39,11 @@ export async function checkNode(node: ExaminedNode, tryAddress: TryAddress): Pro
 async function checkKafkaAddress(
   node: number,
   { kafkaAddress, openPorts = [] }: NodeExamination,
-  tryAddress: TryAddress,
+  tryAddress: TryAddress | undefined,
 ): Promise<Finding> {
   const check = 'Kafka address';
   if (kafkaAddress === undefined) return fine(check, node, 'none');
+  if (tryAddress === undefined) return fine(check, node, `${kafkaAddress}, not tried on a virtual network`);
   // A port with logins would count the question as a failed one.
   const isOpen = openPorts.some((port) => port.startsWith('Kafka '));
   const reason = await tryAddress(kafkaAddress, isOpen ? node : undefined);

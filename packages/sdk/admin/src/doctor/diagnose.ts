@@ -57,7 +57,7 @@ interface Source {
 export async function diagnose(
   admin: Source,
   servers: readonly string[],
-  tryAddress: TryAddress,
+  tryAddress: TryAddress | undefined,
   coordination: Pick<Coordination, 'list'>,
 ): Promise<readonly Finding[]> {
   const [health, nodes, topics, { uses }] = await Promise.all([
