@@ -17,6 +17,8 @@ export interface Group {
   /** The bytes that the node counts for the group. */
   countedBytes: number;
   countedPageBytes: number;
+  /** When this coordinator last found that the group has an owner, on the wall clock. It is not stored. */
+  ownedAtMs?: number;
 }
 
 /** A group without members and offsets. */

@@ -1,4 +1,4 @@
-/** Which committed offsets have expired, as in Kafka (KIP-211). */
+/** Which committed offsets have expired, as in Kafka (KIP-211). Unlike there, those of a stopped application or connector stay. */
 import { noTopicId } from '@ottla/base';
 import { expiredOffsetsLoggedMax } from '../limits.ts';
 import type { CoordinatorRecord } from '../machine.ts';
@@ -16,11 +16,14 @@ export function expireOffsets(turn: Turn, group: Group): CoordinatorRecord[] {
   const records: CoordinatorRecord[] = [];
   const { id, membership, offsets } = group;
   const since = kindOf(membership).retentionStart(membership);
+  // The retention starts again when the owner goes: a connector that is deleted and created again after a long pause must continue.
+  if (turn.topics.hasOwner?.(id) === true) group.ownedAtMs = turn.now.wallMs;
+  const { ownedAtMs = -Infinity } = group;
   const expired: string[] = [];
   for (const topic of [...offsets.topics]) {
     const mayExpire = since !== undefined && !membership.isSubscribedTo(topic);
     for (const [partition, offset] of offsets.ofTopic(topic)) {
-      const isExpired = mayExpire && hasExpired(turn, offset, since(offset));
+      const isExpired = mayExpire && hasExpired(turn, offset, Math.max(since(offset), ownedAtMs));
       // The deletion would also remove the offset of the open transaction.
       if (offsets.isPending(topic, partition)) continue;
       if (!isExpired && !isOfDeletedTopic(turn, offset)) continue;

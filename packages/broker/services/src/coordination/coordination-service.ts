@@ -25,9 +25,9 @@ import {
   type WatchFilter,
 } from '@ottla/metadata-core';
 import { isBrokerOwner, type Submitted } from '@ottla/partitions';
+import { usesPrefix } from '../declared-uses.ts';
 import { requestIdUserCharsMax } from '../limits.ts';
 import { schedulesPrefix } from '../schedules/stored-schedule.ts';
-import { usesPrefix } from '../uses/declared-uses.ts';
 import {
   type CoordinationCommand,
   electionResource,

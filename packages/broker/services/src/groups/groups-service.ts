@@ -58,6 +58,7 @@ import type {
   GroupRequestKind,
   GroupResult,
 } from './groups-types.ts';
+import { ownedGroups } from './owned-groups.ts';
 import { shareRulesOf } from './share-rules.ts';
 
 /** The collaborators of the service. */
@@ -355,6 +356,7 @@ function topicsView(metadata: MetadataAccess): TopicsView {
     },
     nameOf: (id) => metadata.image().topics.get(id)?.name,
     names: () => metadata.image().topicIds.keys(),
+    hasOwner: (groupId) => ownedGroups(metadata.image()).has(groupId),
     continuationOf: (id) => {
       const topic = replacementOf(metadata.image().topics.values(), id);
       const endOffsets = topic?.restore?.replaced?.endOffsets ?? [];

@@ -14,13 +14,13 @@ import {
 } from '@ottla/metadata-core';
 import type { Submitted } from '@ottla/partitions';
 import type { DeclareUsesRequest, ListedShare, ListUsesResponse, TopicUse } from '@ottla/rpc';
+import { declarationProblem, declaredGroupId, declaredUses, usePath } from '../declared-uses.ts';
 import { shareRulesOf } from '../groups/share-rules.ts';
 import { declaredUsesMax } from '../limits.ts';
 import type { QueuesOptions } from '../queues/context.ts';
 import { listShares } from '../queues/queue-store.ts';
 import { readSchedule, scheduleKeys } from '../schedules/stored-schedule.ts';
 import { submit } from '../submit.ts';
-import { declarationProblem, declaredUses, usePath } from './declared-uses.ts';
 
 type UsesContext = Pick<QueuesOptions, 'metadata' | 'defaults' | 'admission' | 'groups' | 'peers'>;
 
@@ -83,6 +83,8 @@ export class UsesService {
     const all = declaredUses(metadata.image());
     const before = byPath(all.filter((use) => use.kind === kind && use.name === name));
     const after = byPath(request.topics.map((topic) => ({ ...topic, kind, name })));
+    const groupId = hasCapability(metadata.image(), 'declaredGroups') ? request.groupId : '';
+    const value = new TextEncoder().encode(groupId);
     const operations: KeyOperation[] = [];
     let denial: ProtocolOutcome | undefined;
     for (const [path, use] of new Map([...after, ...before])) {
@@ -90,11 +92,11 @@ export class UsesService {
       denial ??= refusal;
       if (refusal !== undefined) continue;
       if (!after.has(path)) operations.push({ kind: 'delete', path });
-      if (!before.has(path))
-        operations.push({ kind: 'put', path, value: new Uint8Array(0), sequential: false, session: undefined });
+      else if (!before.has(path) || declaredGroupId(metadata.image(), use) !== groupId)
+        operations.push({ kind: 'put', path, value, sequential: false, session: undefined });
     }
     // A use that the caller may not remove stays, so it makes no room for a new one.
-    const growth = operations.reduce((sum, operation) => sum + (operation.kind === 'put' ? 1 : -1), 0);
+    const growth = operations.reduce((sum, { path }) => sum + Number(after.has(path)) - Number(before.has(path)), 0);
     if (all.length + growth > declaredUsesMax) return refused(tooMany);
     const failure = await this.#store(operations);
     if (failure !== undefined) return refused(failure);

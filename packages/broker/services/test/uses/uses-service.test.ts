@@ -3,8 +3,8 @@ import type { Caller } from '@ottla/login';
 import type { DeclareUsesRequest } from '@ottla/rpc';
 import { beforeEach, expect, test } from 'vitest';
 import { ann, PlannedMetadata, root } from '../../../broker/test/support/planned-metadata.ts';
+import { declaredUses } from '../../src/declared-uses.ts';
 import { declaredNameCharsMax, declaredUsesMax } from '../../src/limits.ts';
-import { declaredUses } from '../../src/uses/declared-uses.ts';
 import { UsesService } from '../../src/uses/uses-service.ts';
 
 let metadata: PlannedMetadata;
@@ -22,7 +22,7 @@ async function declare(caller: Caller, request: Partial<DeclareUsesRequest>): Pr
   // Only a listing needs the other collaborators.
   const context = { metadata: metadata.access, admission: metadata.admission };
   const service = new UsesService(context as ConstructorParameters<typeof UsesService>[0]);
-  const result = await service.declare(caller, { kind: 'streams', name: 'shop', topics: [], ...request });
+  const result = await service.declare(caller, { kind: 'streams', groupId: '', name: 'shop', topics: [], ...request });
   return result.ok ? ErrorCode.NONE : result.outcome.code;
 }
 

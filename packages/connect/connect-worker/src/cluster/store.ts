@@ -10,7 +10,7 @@
  * - `runs/NAME/N`: the failure and the warnings of a task of `ottla connect run`. It ends with its session.
  * - `lives/NAME/TOPIC` and `rebuilds/NAME/TOPIC` belong to the tasks of a sink: see `sink-lives.ts` and `rebuilds.ts`.
  *
- * `ottla doctor` reads `configs`, `tasks`, `starts` and `runs` too.
+ * `ottla doctor` reads `configs`, `tasks`, `starts` and `runs` too. Brokers read `configs`, to keep the offsets of sinks: see `owned-groups.ts`.
  */
 
 import type { RawConfig } from '@ottla/connect';

@@ -94,7 +94,8 @@ export async function declareUses(
   if (letters !== '') roles.set(letters, 'writes');
   if (isSource) roles.set(positionsTopicOf(group, pipeline.name), 'owns');
   const topics = [...roles].map(([topic, role]) => ({ topic, role }));
-  await admin.uses.declare({ kind: 'connector', name: `${group}/${pipeline.name}`, topics });
+  const groupId = (pipeline.common['consumer.override.group.id'] ?? '') || undefined;
+  await admin.uses.declare({ kind: 'connector', name: `${group}/${pipeline.name}`, topics, groupId });
 }
 
 /** Undefined if the connector cannot rebuild a table. */

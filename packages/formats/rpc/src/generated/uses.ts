@@ -166,6 +166,8 @@ export interface DeclareUsesRequest {
   readonly kind: string;
   readonly name: string;
   readonly topics: readonly DeclaredTopic[];
+  /** The consumer group of the application. Empty: its name, or GROUP-NAME for a connector. Ignored below feature level 13. */
+  readonly groupId: string;
 }
 
 /** Encodes and decodes {@link DeclareUsesRequest}. */
@@ -175,6 +177,10 @@ export const DeclareUsesRequest: MessageCodec<DeclareUsesRequest> = {
 };
 
 export function writeDeclareUsesRequest(writer: ProtoWriter, message: DeclareUsesRequest): void {
+  if (message.groupId !== '') {
+    writer.string(message.groupId);
+    writer.tag(34);
+  }
   for (let index = message.topics.length - 1; index >= 0; index -= 1) {
     const mark3 = writer.written;
     writeDeclaredTopic(writer, message.topics[index] as DeclaredTopic);
@@ -195,6 +201,7 @@ export function readDeclareUsesRequest(reader: ProtoReader): DeclareUsesRequest 
   let kind: string = '';
   let name: string = '';
   const topics: DeclaredTopic[] = [];
+  let groupId: string = '';
   while (reader.more()) {
     const tag = reader.tag();
     switch (tag) {
@@ -211,11 +218,14 @@ export function readDeclareUsesRequest(reader: ProtoReader): DeclareUsesRequest 
         reader.leave(outer);
         break;
       }
+      case 34:
+        groupId = reader.string();
+        break;
       default:
         reader.skip(tag);
     }
   }
-  return { kind, name, topics };
+  return { kind, name, topics, groupId };
 }
 
 /** The message DeclaredTopic. */
@@ -287,8 +297,8 @@ export const usesService: {
   /** The uses of the topics that the caller may describe. */
   readonly listUses: RpcMethod<ListUsesRequest, ListUsesResponse>;
   /**
-   * Replaces the topics of a stream application or a connector. An empty list withdraws them. A declaration only informs tools:
-   * brokers refuse no request because of it.
+   * Replaces the topics of a stream application or a connector. An empty list withdraws them. Brokers refuse no request because of
+   * a declaration. The offsets of an application's consumer group do not expire while it declares a topic that it reads.
    */
   readonly declareUses: RpcMethod<DeclareUsesRequest, DeclareUsesResponse>;
 } = {

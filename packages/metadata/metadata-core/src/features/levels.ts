@@ -65,6 +65,7 @@ const capabilities = {
   leaderSuccessors: { level: 12, words: 'Hand-overs that spread the leaders during an outage' },
   jobAttempts: { level: 12, words: 'Cancellations of active jobs, stored stack traces and grace periods of locks' },
   directoryMarks: { level: 12, words: 'Checks for older copies of data directories' },
+  declaredGroups: { level: 13, words: 'Consumer groups in declared uses' },
   bootstrapIds: { level: 13, words: 'Ids of bootstraps and of the data directories of voters' },
   protections: { level: 13, words: 'Checks for nodes that have lost logins, TLS or ACLs' },
   jobIdPeriods: { level: 13, words: 'Debounced jobs and ids of jobs that stay taken for a period' },

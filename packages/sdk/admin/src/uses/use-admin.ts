@@ -99,10 +99,11 @@ export class UseAdmin {
    */
   declare(declaration: UseDeclaration, options?: AbortOptions): Promise<boolean> {
     return this.#guard.run('declare', options, async () => {
-      const { kind, name, topics } = objectArgument('the declaration', declaration, 'an object');
+      const { kind, name, topics, groupId } = objectArgument('the declaration', declaration, 'an object');
       const request = {
         kind: textArgument('kind', kind),
         name: textArgument('name', name),
+        groupId: groupId === undefined ? '' : textArgument('groupId', groupId),
         topics: listArgument('topics', topics).map(({ topic, role }) => ({
           topic: textArgument('topic', topic),
           role: textArgument('role', role),

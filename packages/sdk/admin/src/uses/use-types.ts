@@ -23,6 +23,11 @@ export interface UseDeclaration {
   /** The id of the application, or `GROUP/NAME` of the connector. */
   readonly name: string;
   readonly topics: readonly Pick<TopicUse, 'topic' | 'role'>[];
+  /**
+   * The application's consumer group, whose offsets do not expire while it declares a topic that it reads. Default: `name`,
+   * or `GROUP-NAME` for a connector. Ignored below feature level 13.
+   */
+  readonly groupId?: string | undefined;
 }
 
 /** An operation on one topic. */

@@ -1,10 +1,11 @@
 /**
- * The uses that applications declare. Each is a key without a value, which only brokers may write. It has the name of its topic
- * and not the id: an application still needs a topic that was deleted or replaced.
+ * The uses that applications declare. Each is a key, which only brokers may write. It has the name of its topic
+ * and not the id: an application still needs a topic that was deleted or replaced. Its value is empty, or the id of the application's
+ * consumer group if that does not follow from its name.
  */
-import { listKeys, type MetadataImage, topicNameProblem } from '@ottla/metadata-core';
+import { keyAt, listKeys, type MetadataImage, topicNameProblem } from '@ottla/metadata-core';
 import type { DeclareUsesRequest, TopicUse } from '@ottla/rpc';
-import { declaredNameCharsMax, declaredUsesMax } from '../limits.ts';
+import { declaredNameCharsMax, declaredUsesMax } from './limits.ts';
 
 export const usesPrefix = '/__uses/';
 
@@ -26,10 +27,24 @@ export function declaredUses(image: MetadataImage): TopicUse[] {
   });
 }
 
-export function declarationProblem({ kind, name, topics }: DeclareUsesRequest): string | undefined {
+/** Empty if the declaration has no group id. */
+export function declaredGroupId(image: MetadataImage, use: TopicUse): string {
+  return new TextDecoder().decode(keyAt(image, usePath(use))?.value);
+}
+
+/** The consumer groups of the applications that read a topic. The connector `GROUP/NAME` has the group `GROUP-NAME` by default. */
+export function declaredGroups(image: MetadataImage): string[] {
+  return declaredUses(image)
+    .filter(({ role }) => role === 'reads')
+    .map((use) => declaredGroupId(image, use) || (use.kind === 'connector' ? use.name.replace('/', '-') : use.name));
+}
+
+export function declarationProblem({ kind, name, topics, groupId }: DeclareUsesRequest): string | undefined {
   if (!kinds.includes(kind)) return `The kind of a declaration is ${kinds.join(' or ')}.`;
   if (name.length > declaredNameCharsMax || name.split('/').includes('') || /\p{Cc}/u.test(name))
     return `The name in a declaration has 1 to ${declaredNameCharsMax} characters, no control characters, and text on both sides of each slash.`;
+  if (groupId.length > declaredNameCharsMax)
+    return `The group id in a declaration has at most ${declaredNameCharsMax} characters.`;
   if (topics.length > declaredUsesMax) return `A declaration has at most ${declaredUsesMax} topics.`;
   if (topics.some(({ role }) => !roles.includes(role))) return `The role of a topic is one of ${roles.join(', ')}.`;
   return topics.map(({ topic }) => topicNameProblem(topic)).find((problem) => problem !== undefined);

@@ -1,0 +1,38 @@
+/** The consumer groups in which stream applications and sink connectors keep their positions. Their offsets do not expire. */
+import { type KeyState, listKeys, type MetadataImage } from '@ottla/metadata-core';
+import { declaredGroups } from '../declared-uses.ts';
+
+const connectorConfigPath = /^\/connect\/([^/]+)\/configs\/([^/]+)$/;
+
+/** The search for expired offsets asks for each group, so the result is kept until a key changes. */
+const groupsByKeys = new WeakMap<object, ReadonlySet<string>>();
+
+export function ownedGroups(image: MetadataImage): ReadonlySet<string> {
+  const { keys } = image.coordination;
+  const groups = groupsByKeys.get(keys) ?? new Set([...declaredGroups(image), ...groupsOfStoredSinks(image)]);
+  groupsByKeys.set(keys, groups);
+  return groups;
+}
+
+/** Only a running task declares its uses. A sink that was created in the stopped state has just its stored config. */
+function groupsOfStoredSinks(image: MetadataImage): string[] {
+  const includes = (path: string): boolean => connectorConfigPath.test(path);
+  return listKeys(image, { prefix: '/connect/', after: undefined, limit: Infinity, includes }).keys.flatMap(
+    groupOfSink,
+  );
+}
+
+function groupOfSink({ path, value }: KeyState): string | [] {
+  const [, workers = '', name = ''] = connectorConfigPath.exec(path) ?? [];
+  try {
+    const { kind, config } = JSON.parse(new TextDecoder().decode(value)) as {
+      readonly kind: string;
+      readonly config: Readonly<Record<string, string | undefined>>;
+    };
+    if (kind !== 'sink') return [];
+    return (config['consumer.override.group.id'] ?? '') || `${workers}-${decodeURIComponent(name)}`;
+  } catch {
+    // Another program has put the key there.
+    return [];
+  }
+}
