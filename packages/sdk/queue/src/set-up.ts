@@ -260,7 +260,10 @@ export class SetUp {
     values: Readonly<Record<string, string>>,
   ): Promise<boolean> {
     const { admin, platform } = this.#parts;
-    const isChosen = configs.some((one) => retentionConfigs.includes(one.name) && one.source !== 'default');
+    // `retention.bytes=-1` asks for no limit, so it does not choose the seven days of `retention.ms`.
+    const isChosen = configs
+      .filter(({ name, value }) => name !== 'retention.bytes' || value !== '-1')
+      .some((one) => retentionConfigs.includes(one.name) && one.source !== 'default');
     if (isChosen || keepingOf(configs).isCompacted === true) return false;
     const changes = Object.entries(values).map(([name, value]) => ({ name, operation: 'set' as const, value }));
     const config = changes.map(({ name, value }) => `${name}=${value}`).join(' ');

@@ -20,28 +20,31 @@ function handle({ data, timestamp }: Job<string>): void {
 
 afterEach(stop);
 
-test.each([[['jobs']], [['jobs', 'dlq.jobs']]])(
-  'a postponed job and a dead letter outlast the default retention of %j',
-  async (names) => {
-    await start();
-    await settle(
-      admin.createTopics(names.map((name) => ({ name, configs: { 'errors.deadletterqueue.group.enable': 'true' } }))),
-    );
-    const queue = queueOf();
-    await settle(queue.addMany([{ data: 'later' }, { data: 'bad' }]));
-    const seen = collect(queue, handle);
-    await advance(2_000);
+test.each([
+  [['jobs'], {}],
+  [['jobs', 'dlq.jobs'], {}],
+  [['jobs', 'dlq.jobs'], { 'retention.bytes': '-1' }],
+])('a postponed job and a dead letter outlast the default retention of %j with %j', async (names, more) => {
+  await start();
+  await settle(
+    admin.createTopics(
+      names.map((name) => ({ name, configs: { 'errors.deadletterqueue.group.enable': 'true', ...more } })),
+    ),
+  );
+  const queue = queueOf();
+  await settle(queue.addMany([{ data: 'later' }, { data: 'bad' }]));
+  const seen = collect(queue, handle);
+  await advance(2_000);
 
-    await passDays(16);
-    await passDays(15);
+  await passDays(16);
+  await passDays(15);
 
-    expect(seen).toEqual(['later#1', 'bad#1', 'later#1']);
-    expect(await settle(admin.listOffsets([{ topic: 'dlq.jobs', partition: 0 }], 'earliest'))).toMatchObject([
-      { offset: 0 },
-    ]);
-    expect(await remediesOf(queue)).toEqual([]);
-  },
-);
+  expect(seen).toEqual(['later#1', 'bad#1', 'later#1']);
+  expect(await settle(admin.listOffsets([{ topic: 'dlq.jobs', partition: 0 }], 'earliest'))).toMatchObject([
+    { offset: 0 },
+  ]);
+  expect(await remediesOf(queue)).toEqual([]);
+});
 
 test('a chosen retention stays, the worker and doctor name the risk, and their advice saves the job', async () => {
   await start();

@@ -21,7 +21,9 @@ const messageBytesMax = 2 * 1024 * 1024;
 export async function keepDeadLetters({ metadata, defaults, logger }: QueuesContext, name: string): Promise<void> {
   const resource = { type: ConfigResourceType.topic, name };
   const configs = effectiveConfigOf(metadata.image(), configOf(metadata.image(), resource), defaults);
-  const isChosen = retentionConfigs.some((config) => configs.get(config)?.source !== ConfigSource.default);
+  // `retention.bytes=-1` asks for no limit, so it does not choose the seven days of `retention.ms`.
+  const isChosen =
+    configs.get('retention.ms')?.source !== ConfigSource.default || configs.get('retention.bytes')?.text !== '-1';
   if (isChosen || configs.get(takesLetters)?.value !== true) return;
   const changes = retentionConfigs.map((config) => ({ name: config, operation: 'set' as const, value: '-1' }));
   const result = await metadata.submit({
