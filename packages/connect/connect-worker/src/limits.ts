@@ -66,7 +66,7 @@ export const scrubbedCharsMin = 4;
 export const scrubbedPathCharsMin = 12;
 /** Characters of the shortest `--secret-key-file`. With fewer, the worker does not start. */
 export const secretKeyCharsMin = 32;
-/** Topics that are listed for one connector. Additional ones are left out. */
+/** Topics that are listed for one connector. Beyond it, the oldest ones are left out. */
 export const activeTopicsMax = 500;
 /** Connections to the REST API of a worker. Above: new ones are closed. */
 export const restConnectionsMax = 1_000;

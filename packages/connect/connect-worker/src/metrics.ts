@@ -9,6 +9,8 @@ export interface ConnectMetrics {
   readonly failures: Counter<'connector'>;
   /** The tasks of this process. Each adds and removes itself. */
   readonly tasks: Set<{ readonly connector: string; readonly status: { readonly state: string } }>;
+  /** Removes the series of deleted connectors whose tasks have stopped. They would otherwise use up the limit of series. */
+  forgetDeleted(isDeleted: (connector: string) => boolean): void;
 }
 
 export function connectMetrics(metrics: Metrics): ConnectMetrics {
@@ -23,12 +25,22 @@ export function connectMetrics(metrics: Metrics): ConnectMetrics {
         report(states.filter((one) => one === state).length, connector, state.toLowerCase());
     }
   });
-  return {
+  const counters = {
     records: counter('records', 'Records committed by a source or delivered to a sink.'),
     bytes: counter('bytes', 'Key and value bytes committed by a source or delivered to a sink.'),
     skipped: counter('skipped_records', 'Bad records that were skipped or sent to the dead-letter topic.'),
     missed: counter('missed_records', 'Offsets that were deleted from their topic before a sink had read them.'),
     failures: counter('task_failures', 'Task failures. Each is followed by a restart.'),
-    tasks,
   };
+  const known = new Set<string>();
+  const forgetDeleted: ConnectMetrics['forgetDeleted'] = (isDeleted) => {
+    const running = new Set([...tasks].map(({ connector }) => connector));
+    for (const connector of running) known.add(connector);
+    for (const connector of known) {
+      if (running.has(connector) || !isDeleted(connector)) continue;
+      for (const one of Object.values(counters)) one.remove({ connector });
+      known.delete(connector);
+    }
+  };
+  return { ...counters, tasks, forgetDeleted };
 }

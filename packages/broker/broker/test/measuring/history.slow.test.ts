@@ -77,4 +77,6 @@ test('figures beyond the limit are left out and reported, until quiet ones have 
   for (let step = 1; step < 360; step += 1) values.add(new Map());
   values.add(sampleOf(2_000, 1_000));
   expect([values.read(() => true).sums.at(-1), values.isPartial]).toEqual([1_000, false]);
+  values.add(sampleOf(4_000, 10));
+  expect([values.read(() => true).sums.slice(-2), values.isPartial]).toEqual([[990, 10], true]);
 });

@@ -266,7 +266,7 @@ test('the lag of groups is measured before a scrape, and a slow disk does not de
   await node.stop();
 });
 
-test('a node measures the lag of 1,000 partitions, and counts the groups beyond that', async () => {
+test('a node measures the lag of 1,000 partitions, and counts the least active groups beyond that', async () => {
   const node = await startTestNode({ settings: { 'offsets.topic.num.partitions': '1' } });
   await node.createTopic('t', 100);
   const client = await node.connect();
@@ -276,16 +276,19 @@ test('a node measures the lag of 1,000 partitions, and counts the groups beyond 
   });
   const commit = { generationIdOrMemberEpoch: -1, memberId: '', topics: [{ name: 't', partitions }] };
   const groups = Array.from({ length: 12 }, (_, index) => `group-${index}`);
-  for (const groupId of groups) await node.settle(client.send(ApiKey.OffsetCommit, 8, { groupId, ...commit }));
+  for (const groupId of [...groups, 'group-0']) {
+    await node.settle(client.send(ApiKey.OffsetCommit, 8, { groupId, ...commit }));
+    await node.time.advance(10);
+  }
 
   await node.settle(node.broker.measureGroups());
   const value = await scraped(node);
 
   expect(value('ottla_groups_unmeasured')).toBe(2);
-  const lags = groups
-    .slice(9, 11)
-    .map((group) => value('ottla_group_lag_records', { group, topic: 't', partition: '99' }));
-  expect(lags).toEqual([0, undefined]);
+  const unmeasured = groups.filter(
+    (group) => value('ottla_group_lag_records', { group, topic: 't', partition: '99' }) !== 0,
+  );
+  expect(unmeasured).toEqual(['group-1', 'group-2']);
   await node.stop();
 });
 

@@ -107,7 +107,10 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
         turn.reply(
           'list',
           input.to,
-          [...this.#groups.values()].map(({ membership }) => kindOf(membership).list(membership)),
+          [...this.#groups.values()].map(({ membership, offsets }) => ({
+            ...kindOf(membership).list(membership),
+            lastCommitMs: offsets.lastCommitMs,
+          })),
         );
         break;
       case 'topicsDeleted':

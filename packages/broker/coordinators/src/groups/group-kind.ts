@@ -73,7 +73,7 @@ export interface GroupKind<State extends Members> {
   /** When the retention of an offset begins, on the wall clock. Undefined while no offset expires. */
   retentionStart(state: State): ((offset: CommittedOffset) => number) | undefined;
 
-  list(state: State): ListedGroup;
+  list(state: State): Omit<ListedGroup, 'lastCommitMs'>;
   /** For DescribeGroups. Without it, clients are told that the group is unknown, and ask with the request of its kind. */
   describe?(state: State): DescribeGroupsResponseDescribedGroupInput;
 }

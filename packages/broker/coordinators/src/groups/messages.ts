@@ -198,6 +198,8 @@ export interface ListedGroup {
   readonly protocolType: string;
   readonly state: string;
   readonly type: 'classic' | 'consumer' | 'share';
+  /** The time of the newest commit; 0 if there was none. */
+  readonly lastCommitMs: number;
 }
 
 /** The response in Kafka's form, and what only Ottla's own clients are told. */

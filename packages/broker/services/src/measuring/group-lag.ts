@@ -146,11 +146,11 @@ export class GroupLagMetrics {
     return lags.flat().filter(({ lag }) => lag >= 0);
   }
 
-  /** The committed offsets of the first groups, up to the limit. Groups without offsets count too, as one each. */
+  /** The committed offsets of the most active groups, up to the limit. Groups without offsets count too, as one each. */
   async #committed(): Promise<readonly Committed[]> {
     const { groups, groupOffsets } = this.#context.services;
     const listed = await resultOf<readonly ListedGroup[]>((answer) => groups.list(caller, answer));
-    const all = listed.ok ? listed.reply.filter(({ type }) => type !== 'share') : [];
+    const all = listed.ok ? listed.reply.filter(({ type }) => type !== 'share').sort(liveFirst) : [];
     if (!listed.ok) this.#failures += 1;
     const found: Committed[] = [];
     let left = groupLagPartitionsMax;
@@ -204,6 +204,16 @@ export class GroupLagMetrics {
       });
     });
   }
+}
+
+/**
+ * Abandoned groups keep their offsets for a week, and must not use up the limit. A group without members may still matter: its consumer
+ * assigns partitions itself, or has just crashed. Groups with members keep their order, so that their series do not come and go.
+ */
+function liveFirst(one: ListedGroup, other: ListedGroup): number {
+  const activeMs = ({ state, lastCommitMs }: ListedGroup): number =>
+    state === 'Empty' ? lastCommitMs : Number.MAX_SAFE_INTEGER;
+  return activeMs(other) - activeMs(one);
 }
 
 function lagOf(end: OffsetAnswer | undefined, next: OffsetAnswer | undefined): MeasuredLag {

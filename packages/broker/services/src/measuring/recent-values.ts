@@ -31,17 +31,29 @@ export class RecentValues<Subject> {
       values[at] = 0;
       if (number - lastSample >= historySamplesMax) this.#series.delete(name);
     }
+    let idle: string[] | undefined;
     for (const [name, { subject, value }] of sample) {
       if (value === 0) continue;
       if (!this.#series.has(name) && this.#series.size >= historySeriesMax) {
         this.#lastPartialSample = number;
-        continue;
+        idle ??= this.#idleIn(sample);
+        const oldest = idle.pop();
+        if (oldest === undefined) continue;
+        this.#series.delete(oldest);
       }
       const series = this.#series.get(name) ?? { subject, values: new Float64Array(historySamplesMax), lastSample: 0 };
       series.values[at] = value;
       series.lastSample = number;
       this.#series.set(name, series);
     }
+  }
+
+  /** The figures that are 0 now, such as those of deleted topics, and so may make room. The longest idle one is last. */
+  #idleIn(sample: Sample<Subject>): string[] {
+    return [...this.#series]
+      .filter(([name]) => (sample.get(name)?.value ?? 0) === 0)
+      .sort(([, one], [, other]) => other.lastSample - one.lastSample)
+      .map(([name]) => name);
   }
 
   /** The rounded sum of the chosen figures in each sample, the oldest first, and their last values. */

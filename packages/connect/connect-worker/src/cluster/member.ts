@@ -128,6 +128,7 @@ export class Member {
       if (local?.isStopping !== true)
         await this.#write(path, key, local && { ...local.crashes.appliedTo(status), generation: local.generation });
     }
+    this.#parts.runtime.metrics.forgetDeleted((name) => !this.#keys.has(store.pathOf('configs', name)));
     await this.#publishTopics();
   }
 
@@ -230,7 +231,7 @@ export class Member {
       await store.update('topics', name, (known = []) =>
         [...topics].every((topic) => known.includes(topic))
           ? known
-          : [...new Set([...known, ...topics])].slice(0, activeTopicsMax),
+          : [...new Set([...known, ...topics])].slice(-activeTopicsMax),
       );
     }
   }

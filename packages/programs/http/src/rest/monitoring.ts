@@ -88,7 +88,7 @@ const describeLags: Operation = {
     const listed = input.group === undefined ? await admin.listGroups() : undefined;
     const { groups, problems } = await withLags(
       admin,
-      input.group ?? listed?.groups.map(({ groupId }) => groupId) ?? [],
+      input.group ?? liveFirst(listed?.groups ?? []).map(({ groupId }) => groupId),
     );
     return { groups: groups.map(lagOf), incompleteBecause: listed?.incompleteBecause ?? problems[0] };
   },
@@ -106,7 +106,9 @@ const listConsumers: Operation = {
     const [{ admin }, topic] = [c.var.clients, param('topic')];
     await admin.describeTopics([topic], { sizes: false });
     const listed = await admin.listGroups();
-    const ids = listed.groups.flatMap(({ groupId, protocolType }) => (protocolType === 'share' ? [] : [groupId]));
+    const ids = liveFirst(listed.groups).flatMap(({ groupId, protocolType }) =>
+      protocolType === 'share' ? [] : [groupId],
+    );
     const problems = ids.length > searchedGroupsMax ? [`only the first ${searchedGroupsMax} groups are searched`] : [];
     const inTopic = (group: GroupDescription): GroupDescription => ({
       ...group,
@@ -121,6 +123,12 @@ const listConsumers: Operation = {
     return { groups: found.groups.map(inTopic).map(lagOf), incompleteBecause };
   },
 };
+
+/** If a limit may leave groups out, it must be the abandoned ones. */
+function liveFirst<Group extends { readonly state: string }>(groups: readonly Group[]): readonly Group[] {
+  if (groups.length <= lagGroupsMax) return groups;
+  return groups.toSorted((one, other) => Number(one.state === 'Empty') - Number(other.state === 'Empty'));
+}
 
 /** One by one, because a group may have been deleted meanwhile. */
 async function withLags(

@@ -9,6 +9,7 @@ export class CommittedOffsets {
   readonly #topics = new Map<string, Map<number, CommittedOffset>>();
   #size = 0;
   #textBytes = 0;
+  #lastCommitMs = 0;
   /** Undefined while no transaction has written an offset. */
   #pending: PendingOffsets | undefined;
 
@@ -20,6 +21,11 @@ export class CommittedOffsets {
   /** The estimated memory. */
   get bytes(): number {
     return this.size * committedOffsetBytes + this.#textBytes + (this.#pending?.textBytes ?? 0);
+  }
+
+  /** The time of the newest commit; 0 if there was none. */
+  get lastCommitMs(): number {
+    return this.#lastCommitMs;
   }
 
   get topics(): IterableIterator<string> {
@@ -63,6 +69,7 @@ export class CommittedOffsets {
   }
 
   #put(topic: string, partition: number, offset: CommittedOffset): void {
+    this.#lastCommitMs = Math.max(this.#lastCommitMs, offset.committedMs);
     let partitions = this.#topics.get(topic);
     if (partitions === undefined) {
       partitions = new Map();
