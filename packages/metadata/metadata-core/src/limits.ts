@@ -249,3 +249,9 @@ export const incompleteNamesMax = 100;
 export const leaderEpochsAheadOfPrimary = 1_000;
 /** The numbers that a promotion or a drill leaves out. The other site would have to use this many after the point for one to repeat. */
 export const skippedPerEra = { leaderEpochs: 30_000, revisions: 1e10, producerIds: 1e9, schemaIds: 10_000 } as const;
+
+/**
+ * The last leader epoch of a partition, because batches and the Kafka protocol store it in 32 bits with a sign. A partition
+ * that reaches it gets no leader any more. Each election uses one epoch, and each restore of the cluster a million.
+ */
+export const leaderEpochMax = 0x7fff_ffff;

@@ -28,3 +28,9 @@ it('sends the first batch of a new epoch alone, because a new leader without sta
   answer(sent[1]!);
   expect(send()).toBe(2);
 });
+
+it('continues at sequence 0 after the last one, also inside a batch', () => {
+  const queue = new PartitionQueue('t', 0);
+
+  expect([2 ** 31 - 1, 3, 1].map((count) => queue.nextSequence(count))).toEqual([0, 2 ** 31 - 1, 2]);
+});

@@ -2,13 +2,14 @@
  * The next state of a partition after a change of its brokers, ISR or replicas. All changes of existing partitions are
  * computed here: the end of a reassignment, the eligible leaders (KIP-966), the leader and the epochs.
  */
-import type { BrokerId, LeaderEpoch } from '@ottla/base';
+import type { BrokerId } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
 import { noBroker } from '../state/broker.ts';
 import {
   awaitsMoveEnd,
   completeReplicas,
   type LogComparison,
+  leadership,
   type PartitionState,
   type Reassignment,
   replicaCountOf,
@@ -233,7 +234,9 @@ function numbered(
     Pick<PartitionChangeWanted, 'successor'> &
     Readonly<Record<'recovering' | 'placedByHand' | 'electsPreferred', boolean>>,
 ): PartitionState {
-  const { replicas, isr, eligibleLeaders, leader, recovering, reassignment, placedByHand, electsPreferred } = next;
+  const { replicas, isr, eligibleLeaders, recovering, reassignment, placedByHand, electsPreferred } = next;
+  const isNewEpoch = next.leader !== state.leader || !state.replicas.every((id) => replicas.includes(id));
+  const { leader, leaderEpoch } = leadership(next.leader, state.leaderEpoch + (isNewEpoch ? 1 : 0));
   const isSame =
     leader === state.leader &&
     next.comparison === state.comparison &&
@@ -248,13 +251,12 @@ function numbered(
     isSameList(reassignment?.adding, state.reassignment?.adding) &&
     isSameList(reassignment?.removing, state.reassignment?.removing);
   if (isSame) return state;
-  const isNewEpoch = leader !== state.leader || !state.replicas.every((id) => replicas.includes(id));
   return {
     replicas,
     isr,
     eligibleLeaders,
     leader,
-    leaderEpoch: (state.leaderEpoch + (isNewEpoch ? 1 : 0)) as LeaderEpoch,
+    leaderEpoch,
     partitionEpoch: state.partitionEpoch + 1,
     recovering,
     ...(reassignment === undefined ? {} : { reassignment }),

@@ -1,9 +1,9 @@
 /** Plans the withdrawal of a damaged replica. The last replica with all committed records cannot withdraw. */
-import { type BrokerId, ErrorCode, type LeaderEpoch, outcome, type ProtocolOutcome, success } from '@ottla/base';
+import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
-import type { PartitionState } from '../state/partition.ts';
+import { leadership, type PartitionState } from '../state/partition.ts';
 import type { WithdrawReplica, WithdrawReplicaReply } from './commands.ts';
 import { ElectionRules } from './election-rules.ts';
 import { nextState } from './next-state.ts';
@@ -24,9 +24,10 @@ export function planWithdrawReplica(
   const rules = new ElectionRules(image, context);
   if (!hasSource(state, { topic: topic.name, brokerId }, rules)) return refuse(outcome(ErrorCode.LEADER_NOT_AVAILABLE));
   const isr = state.isr.filter((id) => id !== brokerId);
+  const without = nextState(state, { isr, lost: [brokerId] }, rules.of(topic.name));
   const next = {
-    ...nextState(state, { isr, lost: [brokerId] }, rules.of(topic.name)),
-    leaderEpoch: (state.leaderEpoch + 1) as LeaderEpoch,
+    ...without,
+    ...leadership(without.leader, state.leaderEpoch + 1),
     partitionEpoch: state.partitionEpoch + 1,
   };
   return { records: [partitionRecord(topicId, partition, next)], reply: { outcome: success } };

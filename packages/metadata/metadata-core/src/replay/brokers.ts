@@ -1,4 +1,4 @@
-import type { BrokerEpoch, BrokerId, LeaderEpoch } from '@ottla/base';
+import type { BrokerEpoch, BrokerId } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
 import type {
   BrokerEpochsReserved,
@@ -9,7 +9,7 @@ import type {
   LeadershipsSuspended,
 } from '../record.ts';
 import { noBroker } from '../state/broker.ts';
-import { isSoleInSync, type PartitionState } from '../state/partition.ts';
+import { isSoleInSync, leadership, type PartitionState } from '../state/partition.ts';
 
 export function replayRegistered(image: MetadataImage, { broker }: BrokerRegistered): MetadataImage {
   const nextBrokerEpoch = Math.max(image.nextBrokerEpoch, broker.epoch + 1) as BrokerEpoch;
@@ -59,6 +59,5 @@ function withLeaders(image: MetadataImage, leaderOf: (state: PartitionState) => 
 
 function ledBy(state: PartitionState, leader: BrokerId | undefined): PartitionState {
   if (leader === undefined) return state;
-  const leaderEpoch = (state.leaderEpoch + 1) as LeaderEpoch;
-  return { ...state, leader, leaderEpoch, partitionEpoch: state.partitionEpoch + 1 };
+  return { ...state, ...leadership(leader, state.leaderEpoch + 1), partitionEpoch: state.partitionEpoch + 1 };
 }

@@ -1,9 +1,10 @@
-import type { LeaderEpoch, ProducerId } from '@ottla/base';
+import type { ProducerId } from '@ottla/base';
 import { hasCapability } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { leaderEpochsPerGeneration } from '../limits.ts';
 import type { GenerationBegun, GenerationReached } from '../records/generation.ts';
 import { atRevision, type CoordinationState, noCoordination, withKey } from '../state/coordination-state.ts';
+import { leadership } from '../state/partition.ts';
 import { isRestoring } from '../state/topic.ts';
 import { lifeInGeneration } from '../state/topic-life.ts';
 import { isInternalTopic } from '../state/topic-name.ts';
@@ -62,7 +63,7 @@ function withLaterEpochs(image: MetadataImage): MetadataImage {
   for (const topic of image.topics.values()) {
     const partitions = topic.partitions.map((state) => ({
       ...state,
-      leaderEpoch: (state.leaderEpoch + leaderEpochsPerGeneration) as LeaderEpoch,
+      ...leadership(state.leader, state.leaderEpoch + leaderEpochsPerGeneration),
       partitionEpoch: state.partitionEpoch + 1,
     }));
     topics = topics.set(topic.id, { ...topic, partitions });

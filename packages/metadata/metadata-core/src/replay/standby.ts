@@ -1,10 +1,10 @@
 /** Applies the records about the two sites, and converts their state to records. */
-import type { LeaderEpoch, TopicId } from '@ottla/base';
+import type { TopicId } from '@ottla/base';
 import { PersistentMap } from '../collections/persistent-map.ts';
 import type { MetadataImage } from '../image.ts';
 import type { StandbyRecord } from '../records/standby.ts';
 import { archiveKey } from '../state/archive.ts';
-import { completeReplicas, type PartitionState } from '../state/partition.ts';
+import { completeReplicas, leadership, type PartitionState } from '../state/partition.ts';
 import { type Site, type StandbyState, setAsideKey } from '../state/standby.ts';
 
 export function replayStandby(image: MetadataImage, record: StandbyRecord): MetadataImage {
@@ -26,8 +26,8 @@ export function replayStandby(image: MetadataImage, record: StandbyRecord): Meta
     case 'recordsSetAside':
       return changed({ setAside: standby.setAside.set(setAsideKey(record.range), record.range) });
     case 'leaderEpochsRaised':
-      return withPartitions(image, ({ leaderEpoch }) =>
-        leaderEpoch < record.leaderEpoch ? { leaderEpoch: record.leaderEpoch as LeaderEpoch } : undefined,
+      return withPartitions(image, ({ leader, leaderEpoch }) =>
+        leaderEpoch < record.leaderEpoch ? leadership(leader, record.leaderEpoch) : undefined,
       );
     case 'logsCutBack':
       return withPartitions(image, (state) => {

@@ -1,4 +1,6 @@
 import type { BrokerEpoch, BrokerId, LeaderEpoch } from '@ottla/base';
+import { leaderEpochMax } from '../limits.ts';
+import { noBroker } from './broker.ts';
 
 /**
  * The state of one partition. INV-META-1: the ISR is a subset of the replicas, without repetition. INV-META-2: the
@@ -133,4 +135,14 @@ export function awaitsMoveEnd({
 /** Whether the ISR has one member, which leads whenever it is in service. */
 export function isSoleInSync({ isr, comparison }: PartitionState): boolean {
   return isr.length === 1 && comparison === undefined;
+}
+
+/**
+ * The leader of a partition in this epoch. Two leaders must not share an epoch, and a higher one than `leaderEpochMax` would break each
+ * metadata response that lists the partition. So the last epoch has no leader, and only this partition stops.
+ */
+export function leadership(leader: BrokerId, epoch: number): Pick<PartitionState, 'leader' | 'leaderEpoch'> {
+  return epoch < leaderEpochMax
+    ? { leader, leaderEpoch: epoch as LeaderEpoch }
+    : { leader: noBroker, leaderEpoch: leaderEpochMax as LeaderEpoch };
 }

@@ -39,6 +39,19 @@ class Registry {
   }
 }
 
+test('a schema after the last id is refused', () => {
+  const registry = new Registry();
+  const last = 2 ** 31 - 1;
+  const counters = { ...registry.image.registry, nextId: last };
+  registry.image = { ...registry.image, registry: counters };
+
+  registry.change('s', addition('a'));
+  const refused = registry.change('s', addition('b'));
+
+  expect(subjectOf(registry.image.registry, 's').versions).toMatchObject([{ id: last }]);
+  expect(JSON.stringify(refused)).toContain(`from 0 to ${last}`);
+});
+
 interface Row {
   subject: string;
   version: number;

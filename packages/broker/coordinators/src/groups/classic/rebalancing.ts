@@ -2,6 +2,7 @@
 import { ErrorCode } from '@ottla/base';
 import type { JoinGroupResponseInput, JoinGroupResponseMemberInput } from '@ottla/kafka-protocol';
 import { firstJoinWaitMsMax } from '../../limits.ts';
+import { nextEpoch } from '../next-epoch.ts';
 import type { Turn } from '../turn.ts';
 import { type ClassicGroup, GroupState } from './classic-group.ts';
 import { groupRecord } from './classic-records.ts';
@@ -55,7 +56,7 @@ export function completeJoin(turn: Turn, group: ClassicGroup): void {
     return;
   }
   group.joinDeadlineMs = undefined;
-  group.generation = group.generation === 0x7fff_ffff ? 1 : group.generation + 1;
+  group.generation = nextEpoch(group.generation);
   if (group.size > 0) beginGeneration(turn, group);
   else becomeEmpty(turn, group);
 }

@@ -143,7 +143,7 @@ export function syncAsClassic(turn: Turn, group: ConsumerGroup, { request, to }:
     turn.refuseSync(to, ErrorCode.ILLEGAL_GENERATION);
   } else if (type !== consumerProtocolType || (request.protocolName ?? protocol.name) !== protocol.name) {
     turn.refuseSync(to, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-  } else if (group.epoch > epoch && state !== MemberState.unrevoked) {
+  } else if (group.epoch !== epoch && state !== MemberState.unrevoked) {
     turn.refuseSync(to, ErrorCode.REBALANCE_IN_PROGRESS);
   } else {
     member.rebalancedByMs = Infinity;
@@ -178,7 +178,7 @@ export function heartbeatAsClassic(turn: Turn, group: ConsumerGroup, { request, 
 
 /** A member that waits for partitions of others joins again when it can receive all of them. */
 function mustJoinAgain(group: ConsumerGroup, { id, current }: ConsumerMember): boolean {
-  if (current.epoch < group.epoch || current.state === MemberState.unrevoked) return true;
+  if (current.epoch !== group.epoch || current.state === MemberState.unrevoked) return true;
   if (current.state === MemberState.stable) return false;
   for (const [topicId, partitions] of group.target(id))
     for (const partition of partitions) if ((group.owner(topicId, partition) ?? id) !== id) return false;

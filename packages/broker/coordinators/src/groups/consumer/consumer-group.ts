@@ -35,7 +35,7 @@ export class ConsumerGroup {
   readonly id: string;
   /** As in Kafka, a group without members begins with epoch 1, and its first member gets epoch 2. */
   epoch = 1;
-  /** The epoch of the target assignment. INV-GROUP-3: assignmentEpoch <= epoch. */
+  /** The epoch of the target assignment. INV-GROUP-3: assignmentEpoch <= epoch, until `nextEpoch` starts again at 1. */
   assignmentEpoch = 1;
   /** Names, ids and sizes of the subscribed topics at the last look, as a hash. */
   topicsHash = 0;
@@ -83,7 +83,7 @@ export class ConsumerGroup {
   /** The state, as Kafka's tools show it. */
   get state(): 'Empty' | 'Assigning' | 'Reconciling' | 'Stable' {
     if (this.size === 0) return 'Empty';
-    if (this.epoch > this.assignmentEpoch) return 'Assigning';
+    if (this.epoch !== this.assignmentEpoch) return 'Assigning';
     for (const { current } of this.members) if (!this.isReconciled(current)) return 'Reconciling';
     return 'Stable';
   }

@@ -1,6 +1,7 @@
 /** The epoch of a group and its target assignment. */
 import type { TopicId } from '@ottla/base';
 import type { CoordinatorRecord } from '../../machine.ts';
+import { nextEpoch } from '../next-epoch.ts';
 import type { Turn } from '../turn.ts';
 import { type Assignor, assignors, type Subscriber } from './assignors.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
@@ -17,7 +18,7 @@ export function refreshEpoch(turn: Turn, group: ConsumerGroup, hasChanged: boole
 
 /** Begins another epoch. The next heartbeat of any member computes its target assignment. */
 export function beginEpoch(turn: Turn, group: ConsumerGroup): void {
-  group.epoch += 1;
+  group.epoch = nextEpoch(group.epoch);
   group.topicsHash = topicsHash(turn, group);
   turn.append([epochRecord(group)]);
 }

@@ -7,6 +7,7 @@ import type { TopicId } from '@ottla/base';
 import { Reader, type Writer } from '@ottla/kafka-protocol';
 import type { CoordinatorRecord } from '../../machine.ts';
 import type { MembersRecord } from '../group-kind.ts';
+import { nextEpoch } from '../next-epoch.ts';
 import type { ShareHead, ShareMemberDetails, SharePage } from '../share-messages.ts';
 import { written } from '../written.ts';
 import { ShareGroup, type ShareMember } from './share-group.ts';
@@ -31,7 +32,7 @@ function record(
 }
 
 export function raiseEpoch(group: ShareGroup): CoordinatorRecord {
-  group.epoch += 1;
+  group.epoch = nextEpoch(group.epoch);
   return record(RecordType.group, group, undefined, (writer) => writer.int32(group.epoch));
 }
 
