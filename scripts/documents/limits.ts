@@ -7,7 +7,7 @@ import { filesOf, page, read, root, sentencesOf, table } from './markdown.ts';
 const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Topics and records': {
     'metadata/metadata-core':
-      'topicNameCharsMax partitionsPerTopicMax partitionsPerClusterMax partitionsPerCommandMax itemsPerCommandMax replicasPerPartitionMax deletedTopicsKept configValueCharsMax',
+      'topicNameCharsMax partitionsPerTopicMax partitionsPerClusterMax leaderEpochMax partitionsPerCommandMax itemsPerCommandMax replicasPerPartitionMax deletedTopicsKept configValueCharsMax',
     'formats/record-batch': 'DECOMPRESSION_LIMITS',
     'broker/log': 'SEGMENT_BYTES_MAX PRODUCERS_MAX COMPACTION_KEYS_MAX RANGES_PER_READER_MAX',
   },
@@ -155,7 +155,7 @@ export async function limitsDocument(): Promise<string> {
   }
   return page(
     'Limits',
-    'These limits are fixed. The limits that you can change are [settings](settings.md), [topic configs](topic-configs.md) or [options of the SDKs](sdk.md). Internal bounds are documented in the `limits.ts` of their package.',
+    'These limits are fixed. The limits that you can change are [settings](settings.md), [topic configs](topic-configs.md) or [options of the SDKs](sdk.md). For those that fill up over time, `ottla_limit_used_ratio` shows the used share, and `ottla doctor` warns at 80%. Internal bounds are documented in the `limits.ts` of their package.',
     ...parts,
   );
 }

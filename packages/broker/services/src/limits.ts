@@ -314,7 +314,7 @@ export const sharedBatchBytesMax: number = 32 * 1024;
 export const expiringJobsShare = 0.5;
 
 /**
- * Partitions of consumer groups whose lag a node measures for its metrics. Groups beyond that are only counted, in
+ * Partitions of consumer groups whose lag a node measures for its metrics. The least active groups beyond that are only counted, in
  * `ottla_groups_unmeasured`; `ottla group describe` shows the lag of every group.
  */
 export const groupLagPartitionsMax = 1_000;
@@ -373,3 +373,6 @@ export const awaitingGroupBytesMax: number = 32 * 1024 * 1024;
 
 /** Decompressed bytes of one batch in a group. A larger batch is opened again alone, so that it does not delay the others. */
 export const groupedOpenedBytesMax: number = 4 * 1024 * 1024;
+
+/** `ottla doctor` warns when this share of a limit is used, if it is one that fills up over time. */
+export const limitWarningShare = 0.8;

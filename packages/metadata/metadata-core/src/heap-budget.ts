@@ -39,10 +39,18 @@ export class HeapBudget {
     };
   }
 
+  get usedBytes(): number {
+    return Object.values(this.#used).reduce((sum, part) => sum + part, 0);
+  }
+
+  /** With a very small heap, only the reserve is left. */
+  get bytesMax(): number {
+    return Math.max(this.#heapBytesMax * metadataHeapShare - nodeHeapBytes, metadataKindReservedBytes);
+  }
+
   /** Counts these bytes, or returns the reason to refuse them. `change` begins the sentence of a refusal. */
   take(kind: Kind, bytes: number, change: string = `With more ${kind}`): ProtocolOutcome | undefined {
-    const used = Object.values(this.#used).reduce((sum, part) => sum + part, 0);
-    const neededBytes = (nodeHeapBytes + used + bytes) / metadataHeapShare;
+    const neededBytes = (nodeHeapBytes + this.usedBytes + bytes) / metadataHeapShare;
     const isReserved = this.#used[kind] + bytes <= metadataKindReservedBytes;
     if (bytes > 0 && neededBytes > this.#heapBytesMax && !isReserved) return this.#refusal(change, neededBytes);
     this.#used[kind] += bytes;

@@ -55,6 +55,7 @@ export * from './generation/sole-member.ts';
 export * from './image.ts';
 export * from './keys/commands.ts';
 export * from './keys/read.ts';
+export * from './limit-usage.ts';
 export * from './limits.ts';
 export * from './metadata-access.ts';
 export * from './mirrors/commands.ts';

@@ -43,6 +43,7 @@ export interface DiagnosisContext {
   readonly probePeers?: () => Promise<NodeExamination['peers']>;
   readonly examineMetadata?: () => Promise<readonly NodeFinding[]>;
   readonly cluster: ClusterService;
+  readonly limits: { findings(): readonly NodeFinding[] };
   readonly logManager: Pick<LogManager, 'logs' | 'offline' | 'setAsideLogs'>;
   /** Undefined if the broker does not replicate. */
   readonly repairs?: ReplicaRepairs | undefined;
@@ -132,6 +133,7 @@ export class DiagnosisService {
         ...this.#behindTheirLogs(),
         ...this.#unfreed(caller),
         ...this.#flaws(caller),
+        ...this.#context.limits.findings(),
         ...this.#openCluster(),
         ...formerReplicaFindings(logManager.logs.values(), metadata.image(), nodeId, logDirectory),
         ...orphanFindings(logManager.logs.values(), metadata.image(), logDirectory),

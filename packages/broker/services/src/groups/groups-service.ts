@@ -32,6 +32,7 @@ import {
   type GroupConfig,
   groupConfigs,
   hasCapability,
+  type LimitUsage,
   type MetadataAccess,
   type MetadataDelta,
   type NodeDefaults,
@@ -256,6 +257,11 @@ export class GroupsService implements HostedCoordinator {
   /** Appends the marker of a transaction that has written offsets. Undefined unless the coordinator is loaded on this node. */
   endTransaction(partition: number, batch: Uint8Array, end: TransactionEnd): WriteOutcome | undefined {
     return this.#runtime.appendMarker(partition, batch, end);
+  }
+
+  limitUsage(): LimitUsage {
+    const { usedBytes: used, bytesMax: max } = this.#memory;
+    return { limit: 'group_memory', unit: 'bytes of memory for groups', used, max, remedy: fullHint };
   }
 
   /** The groups of this node that the caller may see. */

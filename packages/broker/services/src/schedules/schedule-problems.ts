@@ -2,13 +2,14 @@
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import {
   type KeyState,
+  type LimitUsage,
   type MetadataImage,
   type NodeDefaults,
   topicConfigDeclarations,
   topicConfigValue,
 } from '@ottla/metadata-core';
 import { scheduleRunsPerSecondMax, schedulesMax, schedulesOfTopicShare } from '../limits.ts';
-import { readSchedule, type StoredSchedule, scheduleKeys, schedulePath } from './stored-schedule.ts';
+import { readSchedule, type StoredSchedule, scheduleKeys, schedulePath, schedulesPrefix } from './stored-schedule.ts';
 import { batchOfRun } from './write-run.ts';
 
 /** The reason why the topic would refuse each run. */
@@ -53,4 +54,26 @@ export function limitProblem(image: MetadataImage, schedule: StoredSchedule): Pr
   const ofTopic = others.filter(({ path }) => path.startsWith(prefix));
   const problem = problemOf('A topic', ofTopic, schedulesOfTopicShare) ?? problemOf('A cluster', others, 1);
   return problem === undefined ? undefined : outcome(ErrorCode.POLICY_VIOLATION, problem);
+}
+
+/** How full the limits of `limitProblem` are, for the cluster or for the topic that is closer to its own. */
+export function scheduleUsage(image: MetadataImage): LimitUsage[] {
+  const keys = scheduleKeys(image);
+  const remedy = 'new schedules will be rejected; delete unused ones';
+  const usageOf = (limit: string, unit: string, max: number, weightOf: (key: KeyState) => number): LimitUsage => {
+    const byTopic = new Map<string, number>();
+    for (const key of keys) {
+      const [topicId = ''] = key.path.slice(schedulesPrefix.length).split('/');
+      byTopic.set(topicId, (byTopic.get(topicId) ?? 0) + weightOf(key));
+    }
+    const total = [...byTopic.values()].reduce((sum, weight) => sum + weight, 0);
+    const most = Math.max(0, ...byTopic.values());
+    return most > total * schedulesOfTopicShare
+      ? { limit, unit: `${unit} in one topic`, used: most, max: max * schedulesOfTopicShare, remedy }
+      : { limit, unit, used: total, max, remedy };
+  };
+  return [
+    usageOf('schedules', 'schedules', schedulesMax, () => 1),
+    usageOf('schedule_runs', 'runs of schedules per second', scheduleRunsPerSecondMax, rateOf),
+  ];
 }
