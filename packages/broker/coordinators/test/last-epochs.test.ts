@@ -23,6 +23,7 @@ test('a consumer group hands a partition over across its last epoch, and still f
   const partitions = [...given(beat(rig, 'a', last))!];
   rig.reload();
   expect(beat(rig, 'a', last, { topicPartitions: [{ topicId, partitions }] }).memberEpoch).toBe(1);
+  beat(rig, 'a', 1);
 
   const moved = 1 - partitions[0]!;
   expect(given(beat(rig, 'b', 1))).toEqual([moved]);
@@ -44,7 +45,10 @@ test('the members of a share group continue after its last epoch', () => {
   expect([epochAfter('a', 0), epochAfter('b', 0), epochAfter('a', last)]).toEqual([last, 1, 1]);
 });
 
-test.each([[last - 1, last], [last, 1]])('a classic group goes from generation %i to %i', (generation, next) => {
+test.each([
+  [last - 1, last],
+  [last, 1],
+])('a classic group goes from generation %i to %i', (generation, next) => {
   const rig = new Rig();
   rig.log.push(groupRecord(Object.assign(new ClassicGroup('g', rig.nowMs), { generation })));
   rig.commit();

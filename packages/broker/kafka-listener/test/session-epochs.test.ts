@@ -1,6 +1,5 @@
 /** A client continues with epoch 1 after the last one, because 0 opens a session and -1 closes it. */
 import { ErrorCode } from '@ottla/base';
-import type { QueueSession } from '@ottla/services';
 import { expect, test } from 'vitest';
 import { FetchSession } from '../src/sessions/fetch-session.ts';
 import { type ShareSession, ShareSessions } from '../src/sessions/share-sessions.ts';
@@ -20,7 +19,8 @@ test('a fetch session expects epoch 1 after the last one', () => {
 });
 
 test('a share session accepts epoch 1 after the last one', () => {
-  const sessions = new ShareSessions(() => ({}) as QueueSession);
+  // Entering a session does not use its worker.
+  const sessions = new ShareSessions(() => undefined as never);
   const request = { groupId: 'g', memberId: 'm', connection: { whenClosed: () => () => undefined } };
   const session = sessions.enter({ ...request, epoch: 0 }) as ShareSession;
   session.epoch = last;

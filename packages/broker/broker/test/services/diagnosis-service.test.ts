@@ -12,6 +12,7 @@ function serviceOf(
   measureSyncs: () => Promise<number[]>,
 ): DiagnosisService {
   return new DiagnosisService({
+    limits: { findings: () => [] },
     metadata: node.metadata,
     admission: node.broker.admission,
     partitions: new PartitionTable(),

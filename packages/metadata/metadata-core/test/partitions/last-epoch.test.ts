@@ -16,7 +16,9 @@ function atEpoch(leaderEpoch: number): MetadataImage {
     createTopics(newTopic('t', { partitions: 1, replicationFactor: 3 })),
   );
   const state = { ...stateOf(image), leaderEpoch: leaderEpoch as LeaderEpoch };
-  return replayAll(image, [{ kind: 'partitionSet', topicId: topicByName(image, 't')!.id, index: 0 as PartitionIndex, state }]);
+  return replayAll(image, [
+    { kind: 'partitionSet', topicId: topicByName(image, 't')!.id, index: 0 as PartitionIndex, state },
+  ]);
 }
 
 const stateOf = (image: MetadataImage) => topicByName(image, 't')!.partitions[0]!;

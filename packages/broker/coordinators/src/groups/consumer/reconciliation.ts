@@ -1,6 +1,7 @@
 /** How a member moves to its target assignment, one heartbeat at a time. */
 import type { TopicId } from '@ottla/base';
 import type { ConsumerGroupHeartbeatRequestTopicPartitions } from '@ottla/kafka-protocol';
+import { nextEpoch } from '../next-epoch.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, type MemberAssignment, MemberState } from './consumer-member.ts';
 import { isSame, noPartitions, type OwnedPartitions, ownsAny, union } from './partitions.ts';
@@ -17,7 +18,7 @@ export function reconciled(group: ConsumerGroup, member: ConsumerMember, reporte
   if (group.isReconciled(current)) return current;
   const isRevoking = current.state === MemberState.unrevoked;
   if (isRevoking && ownsAny(reported, current.revoking)) return current;
-  const next = nextAssignment(group, member, current.epoch + (isRevoking ? 1 : 0), reported);
+  const next = nextAssignment(group, member, isRevoking ? nextEpoch(current.epoch) : current.epoch, reported);
   const isEqual =
     next.state === current.state &&
     next.epoch === current.epoch &&

@@ -1,10 +1,10 @@
 /** The limits that fill up over time. Each row gives one series of `ottla_limit_used_ratio`, and a warning of `ottla doctor`. */
 import type { Metrics } from '@ottla/base';
 import { type LimitUsage, type MetadataAccess, metadataLimitUsage, type NodeDefaults } from '@ottla/metadata-core';
-import type { NodeFinding } from '../admin/node-finding.ts';
-import { declaredUses } from '../declared-uses.ts';
-import { declaredUsesMax, limitWarningShare } from '../limits.ts';
-import { scheduleUsage } from '../schedules/schedule-problems.ts';
+import type { NodeFinding } from './admin/node-finding.ts';
+import { declaredUses } from './declared-uses.ts';
+import { declaredUsesMax, limitWarningShare } from './limits.ts';
+import { scheduleUsage } from './schedules/schedule-problems.ts';
 
 interface LimitContext {
   readonly metadata: Pick<MetadataAccess, 'image'>;
