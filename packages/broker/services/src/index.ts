@@ -55,10 +55,10 @@ export {
   type KeyReadResult,
   keyFailure,
 } from './keys/keys-types.ts';
+export { LimitMonitor } from './limit-monitor.ts';
 export { BrokerMetrics } from './measuring/broker-metrics.ts';
 export { GroupLagMetrics } from './measuring/group-lag.ts';
 export { HistoryService } from './measuring/history-service.ts';
-export { LimitMonitor } from './limit-monitor.ts';
 export { declareReadings } from './measuring/readings.ts';
 export { type ApiMeter, RequestMetrics, RequestTiming } from './measuring/request-metrics.ts';
 export type * from './mirror-calls.ts';

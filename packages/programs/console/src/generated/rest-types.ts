@@ -557,6 +557,8 @@ export interface RestTypes {
           readonly expiring?: boolean;
           /** The time since the last lost job was counted; 0 if there is none. */
           readonly lostAgoMs: number;
+          /** How close the ids that `deduplicateFor` keeps are to their limit. */
+          readonly takenIdsPercent?: number;
           /** Why the numbers of this partition are unknown. The sums leave it out. */
           readonly error?: string;
         }>;
@@ -1300,6 +1302,8 @@ export interface RestTypes {
           readonly expiring?: boolean;
           /** The time since the last lost job was counted; 0 if there is none. */
           readonly lostAgoMs: number;
+          /** How close the ids that `deduplicateFor` keeps are to their limit. */
+          readonly takenIdsPercent?: number;
           /** Why the numbers of this partition are unknown. The sums leave it out. */
           readonly error?: string;
         }>;
