@@ -230,6 +230,7 @@ const furtherParts = [
     needs: 'releases databases mongodb seaweedfs',
   }),
   suites('released-journal', 'operations/released/released-journal', { needs: 'releases', uses: waiting }),
+  suites('growth', 'cluster/growth/', { needs: 'kcat releases' }),
   suites('peers', 'cluster/metadata/peers'),
   suites('upgrade', 'operations/upgrade/', { needs: 'releases' }),
   suites('chaos-upgrade', 'cluster/chaos/rolling-upgrade', {

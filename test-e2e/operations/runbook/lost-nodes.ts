@@ -125,8 +125,8 @@ async function shrink(stage: Stage): Promise<void> {
   await cluster.kill(lost);
   await stage.untilFenced(lost);
   await setReplicas('2');
-  await cluster.mustCli('cluster', 'members', 'remove', String(lost.id));
-  await stage.unregister(lost);
+  await cluster.mustCli('cluster', 'remove', String(lost.id), '--host', '--execute');
+  cluster.forget(lost);
   await stage.mustHaveOrders();
   await cluster.mustCli('topic', 'create', 'pair', '--replication-factor', '2');
   await write(cluster, 'pair', ['written']);

@@ -176,8 +176,14 @@ function decideSoleVoter(facts: IdentityFacts, log: StoredLog): IdentityDecision
   const duplicate = members.find(({ nodeId, processId }) => nodeId === node.nodeId && processId !== node.processId);
   if (duplicate !== undefined) return reasons.duplicate(node, duplicate.address);
   if (ahead !== undefined) return { kind: 'resume', ahead };
+  // A voter that was removed while it was down also counts this node, but it has no majority.
+  const canLead = ({ voters }: FoundMember): boolean =>
+    voters.filter((id) => rivals.some((one) => one.nodeId === id && one.voters.join() === voters.join())).length >
+    voters.length / 2;
   const earlier = rivals.find(
-    (member) => member.members.includes(node.nodeId) && (leads(member) || aheadOf(log, member, true) !== undefined),
+    (member) =>
+      member.members.includes(node.nodeId) &&
+      (leads(member) || canLead(member) || aheadOf(log, member, true) !== undefined),
   );
   if (earlier !== undefined) return reasons.forked(node, earlier);
   if (members.some((member) => member.nodeId !== node.nodeId && isLedOnlyBy(member, node))) return { kind: 'resume' };

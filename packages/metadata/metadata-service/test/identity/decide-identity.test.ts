@@ -123,6 +123,8 @@ const table: readonly (readonly [story: string, decision: string, Situation])[] 
   ['the only voter beside its learner', 'resume', { node: first, log: stored([1]), probes: [peer(2, [1])] }],
   ['a copy from the time of one voter', 'resume after entry 50', { node: first, log: stored([1]), probes: [peer(2, all)] }],
   ['such a copy that has run by itself', 'refuse: forked', { node: first, log: stored([1], 60), probes: [peer(2, all)] }],
+  ['the same during an election of the others', 'refuse: forked', { node: first, log: stored([1], 60), probes: others.map((id) => peer(id, all, { leaderId: -1 })) }],
+  ['the only voter beside one that it has removed', 'resume', { node: listing(1), log: stored([1], 60), probes: [peer(3, all, { leaderId: -1 })] }],
   ['a recovered node beside its earlier cluster', 'refuse: forked', { node: { ...first, ...second }, log: stored([1]), probes: [peer(3, all)] }],
   ['a copy of the running only voter', 'refuse: duplicate', { node: first, log: stored([1]), probes: [peer(1, [1])] }],
   ['a cluster of its own that gets join', 'refuse: ownCluster', { node: { joinsAs: 'voter' }, log: stored([1]) }],

@@ -160,7 +160,7 @@ function warnOfEvenVoters({ voters: { length } }: Ties, flags: MoveFlags): void 
   if (length % 2 === 1 || flags.json === true) return;
   const tolerated = length === 2 ? 'no failure' : `only ${counted(length / 2 - 1, 'failure')}`;
   notice(
-    `the ${length} remaining voters of the metadata quorum tolerate ${tolerated}; add a voter with "ottla cluster members add"`,
+    `the ${length} remaining voters of the metadata quorum tolerate ${tolerated}; a node that was started with --join gets the missing vote by itself, and any other with "ottla cluster members add"`,
   );
 }
 

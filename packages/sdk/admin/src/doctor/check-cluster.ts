@@ -54,7 +54,7 @@ function checkQuorum(
       remedy: silent.every((id) => hasHungDisk(nodes, id)) ? seeDisks : advice,
     };
   if (voters.length % 2 === 1) return fine(check, undefined, found);
-  const remedy = `${voters.length} voters tolerate ${voters.length === 2 ? 'no failure' : `no more failures than ${voters.length - 1}`}: add a voter with ottla cluster members add`;
+  const remedy = `${voters.length} voters tolerate ${voters.length === 2 ? 'no failure' : `no more failures than ${voters.length - 1}`}: add a voter with "ottla start --join HOST" on a new machine`;
   return { level: 'warning', check, node: undefined, found, remedy };
 }
 
@@ -103,11 +103,11 @@ const seeDisks = 'they run, and return by themselves when their disks work: see 
 const seeSupervisor = (id: string): string =>
   `their host runs, and starts them again or removes them after a drain. If this lasts, the log of the host has the reason. If the host has lost its disk and has returned with fewer brokers, run "ottla cluster remove ${id} --execute"`;
 const startThem = (id: string): string =>
-  `start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
+  `start them; /readyz on their HTTP ports has the reason. If one is lost, a new node replaces it: run "ottla start --join HOST" on a new machine, then "ottla cluster remove ${id} --host --execute"`;
 const startLearners = (id: string): string =>
   `start them; /readyz on their HTTP ports has the reason. If one is gone for good, run "ottla cluster remove ${id} --execute"`;
 const replaceVoter = (id: string): string =>
-  `no standby has taken its vote (metadata.standby, metadata.voter.replacement.enable). Start node ${id}, or if it is gone for good, replace it by a new node: ottla cluster members add NEW@HOST:PORT --remove ${id}, then ottla cluster unregister ${id}`;
+  `no standby has taken its vote (metadata.standby, metadata.voter.replacement.enable). Start node ${id}, or if it is gone for good, replace it by a new node: run "ottla start --join HOST" on a new machine, then "ottla cluster remove ${id} --host --execute"`;
 const removeThem = (id: string): string =>
   `no partition depends on them. Start them, or if one is gone for good, run "ottla cluster remove ${id} --execute"`;
 const unregisterThem = (id: string): string =>
