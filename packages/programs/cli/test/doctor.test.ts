@@ -80,7 +80,7 @@ it('a lost node is a problem with a remedy, and the exit code 1', async () => {
   const { code, out } = await ottla('doctor', '--bootstrap-server', cluster.grpcBootstrap);
 
   expect(out).toMatch(/^PROBLEM +brokers +- +out of service: 3$/m);
-  expect(out).toMatch(/^brokers: start them; .*ottla cluster unregister 3$/m);
+  expect(out).toMatch(/^brokers: start them; .*ottla cluster remove 3 --host --execute"$/m);
   expect(out).toMatch(/\n1 problem, \d warnings?\n$/);
   expect(code).toBe(1);
 });

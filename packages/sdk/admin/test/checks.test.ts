@@ -75,7 +75,7 @@ it('a voter whose broker is fenced has no contact after a short silence, and the
   const [quorum, brokers] = checkCluster(health as unknown as Parameters<typeof checkCluster>[0], []);
 
   expect(quorum).toMatchObject({ level: 'warning', found: 'leader 1, 3 voters, 2 with contact; no contact to 3' });
-  expect(brokers?.remedy).toMatch(/--remove 3, then ottla cluster unregister 3$/);
+  expect(brokers?.remedy).toMatch(/--join HOST" on a new machine, then "ottla cluster remove 3 --host --execute"$/);
 });
 
 it('names some of many users who may have two passwords, and counts the others', () => {

@@ -15,7 +15,7 @@ export interface Membership {
   /** The addresses of the members. Raft does not interpret them. */
   readonly labels: ReadonlyMap<NodeId, string>;
   /**
-   * The id of each voter's data directory, as in KIP-853; missing if none is known. INV-RAFT-MEM-2: it does not change while the node
+   * The id of each voter's data directory, as in KIP-853; missing if none is known. INV-DIRECTORY-2: it does not change while the node
    * votes. A learner has none, so it may return with an empty disk.
    */
   readonly directories?: ReadonlyMap<NodeId, string>;

@@ -35,7 +35,7 @@ it('members keep their labels, and outgoing voters have one until they are remov
   expect([...withoutOutgoing(joint).labels.values()]).toEqual(['one', 'three']);
 });
 
-it('INV-RAFT-MEM-2: a voter keeps its directory until it has lost its vote, and a learner has none', () => {
+it('INV-DIRECTORY-2: a voter keeps its directory until it has lost its vote, and a learner has none', () => {
   const directories = (name: string) => new Map([1, 2, 3].map((id) => [nodeId(id), `${name} ${id}`]));
   const from = membershipOf({ ...target([1, 2], [3]), directories: directories('old') });
   const joint = towards(from, membershipOf({ ...target([1, 3], [2]), directories: directories('new') }, from));
