@@ -2,6 +2,9 @@ import { connect } from 'ottla';
 import pg from 'pg';
 
 const pool = new pg.Pool();
+// Without these listeners, a restart of the database would crash the process.
+pool.on('error', (error) => console.error('an idle database connection failed', error));
+pool.on('connect', (db) => db.on('error', () => 'its next query fails too'));
 await pool.query('create table if not exists orders (id serial primary key, item text)');
 
 const client = await connect();
@@ -17,7 +20,7 @@ async function order(item: string): Promise<void> {
     if (item === 'unicorn') throw new Error('sold out');
     await db.query('commit');
   } catch (error) {
-    await db.query('rollback');
+    await db.query('rollback').catch(() => 'a lost connection rolls back by itself');
     console.log(`no ${item}: ${String(error)}`);
   } finally {
     db.release();

@@ -172,6 +172,24 @@ export const behaviourCases: Cases = {
     );
   },
 
+  'a reused customId means the new job as soon as that is committed': async (trial) => {
+    const [client, other] = await Promise.all([trial.connect(), trial.connect()]);
+    await Promise.all([client.outbox({ pool: trial.pool }), other.outbox({ pool: trial.pool, relay: false })]);
+    const queue = await client.queue<number>(trial.name, { partitions: 1, keepResults: '1h' });
+    const elsewhere = await other.queue<number>(trial.name);
+    queue.work(({ data }) => data);
+    await queue.result(await queue.add(-1, { customId: 'report' }));
+
+    for (let round = 0; round < 10; round++) {
+      await trial.commit((db) => queue.add(round, { db, customId: 'report' }));
+      deepEqual(await Promise.all([queue.result('report'), elsewhere.result('report')]), [round, round]);
+    }
+    await trial.commit((db) => queue.add(10, { db, customId: 'report', delay: '1h' }));
+
+    const [job, wasCancelled] = await Promise.all([queue.getJob('report'), queue.cancel('report')]);
+    deepEqual([job?.data, wasCancelled], [10, true]);
+  },
+
   'a row is published only after its commit, also if later rows have passed it': async (trial) => {
     const client = await trial.connect();
     const outbox = await client.outbox({ pool: trial.pool });
@@ -201,7 +219,7 @@ export const behaviourCases: Cases = {
     await trial.commit(async (tx) => {
       const query = (text: string, values: unknown[]): unknown =>
         statements.push([text, values]) && tx.query(text, values);
-      const db = { query, connect: () => undefined, getTransactionStatus: () => 'T' };
+      const db = { query, connect: () => undefined, readyForQuery: true, getTransactionStatus: () => 'T' };
       const adding = queue.addMany([{ data: 1 }, { data: 2 }], { db });
       equal(statements.length, 1);
       await adding;

@@ -10,14 +10,23 @@ import type { Cases, Trial } from './stage.ts';
 
 interface Library {
   /** What a user may pass by mistake. */
-  readonly outside: object;
+  readonly outside: readonly object[];
   /** Commits, or rolls back if `work` rejects. */
   readonly transaction: (work: (db: object) => Promise<unknown>) => Promise<unknown>;
 }
 
 type Open = (trial: Trial, url: string) => Promise<Library>;
 
-const small = { 'drizzle-orm': '0.45.4', kysely: '0.28.17', pg: '8.23.1', 'old-pg': 'npm:pg@8.11.5' };
+const small = {
+  'drizzle-orm': '0.45.4',
+  kysely: '0.28.17',
+  pg: '8.23.1',
+  'old-pg': 'npm:pg@8.11.5',
+  knex: '3.3.0',
+  'pg-promise': '12.7.1',
+  postgres: '4.4.0',
+  typeorm: '0.3.31',
+};
 const prismaVersion = '7.10.1';
 
 const libraries: Readonly<Record<string, Open>> = {
@@ -28,24 +37,61 @@ const libraries: Readonly<Record<string, Open>> = {
     const idle = await pool.connect();
     trial.atEnd(() => pool.end());
     trial.atEnd(() => idle.release());
-    return { ...ofPool(trial, pool), outside: idle };
+    return { ...ofPool(trial, pool), outside: [idle] };
   },
   Drizzle: async (trial, url) => {
     const db = (await installed('e2e-orms', small)).load('drizzle-orm/node-postgres').drizzle(url);
     trial.atEnd(() => db.$client.end());
-    return { outside: db, transaction: (work) => db.transaction(work) };
+    return { outside: [db], transaction: (work) => db.transaction(work) };
   },
   Kysely: async (trial, url) => {
     const { Kysely, PostgresDialect, CamelCasePlugin } = (await installed('e2e-orms', small)).load('kysely');
     const dialect = new PostgresDialect({ pool: trial.newPool(url) });
     const db = new Kysely({ dialect, plugins: [new CamelCasePlugin()] });
-    return { outside: db, transaction: (work) => db.transaction().execute(work) };
+    return { outside: [db], transaction: (work) => db.transaction().execute(work) };
+  },
+  Knex: async (trial, url) => {
+    const db = (await installed('e2e-orms', small)).load('knex')({ client: 'pg', connection: url });
+    trial.atEnd(() => db.destroy());
+    return { outside: [db], transaction: (work) => db.transaction(work) };
+  },
+  'postgres.js': async (trial, url) => {
+    const sql = await openPostgresJs(trial, url);
+    return { outside: [sql], transaction: (work) => sql.begin(work) };
+  },
+  'Drizzle on postgres.js': async (trial, url) => {
+    const { drizzle } = (await installed('e2e-orms', small)).load('drizzle-orm/postgres-js');
+    const db = drizzle(await openPostgresJs(trial, url));
+    return { outside: [db], transaction: (work) => db.transaction(work) };
+  },
+  'pg-promise': async (trial, url) => {
+    const db = (await installed('e2e-orms', small)).load('pg-promise')()(url);
+    trial.atEnd(() => db.$pool.end());
+    return { outside: [db], transaction: (work) => db.tx(work) };
+  },
+  TypeORM: async (trial, url) => {
+    const { DataSource } = (await installed('e2e-orms', small)).load('typeorm');
+    const source = await new DataSource({ type: 'postgres', url }).initialize();
+    trial.atEnd(() => source.destroy());
+    const outside = [source, source.manager, source.createQueryRunner()];
+    return { outside, transaction: (work) => source.transaction(work) };
+  },
+  'Prisma 8': async (trial, url) => {
+    const { load } = await installed('e2e-prisma-8', { '@prisma/orm-postgres': '8.0.1', pg: small.pg });
+    const { defineContract, postgres15, postgresDriver } = load('@prisma/orm-postgres/contract-builder');
+    const contract = defineContract({ requiredCapabilities: [...postgres15, ...postgresDriver] });
+    const db = load('@prisma/orm-postgres/runtime').default({ contract, url });
+    trial.atEnd(() => db.close());
+    return { outside: [db], transaction: (work) => db.transaction(work, { timeout: 60_000 }) };
   },
   Prisma: async (trial, url) => {
     const { PrismaClient, PrismaPg } = await loadPrisma();
     const prisma = new PrismaClient({ adapter: new PrismaPg({ connectionString: url }) });
     trial.atEnd(() => prisma.$disconnect());
-    return { outside: prisma, transaction: (work) => prisma.$transaction(work, { maxWait: 60_000, timeout: 60_000 }) };
+    return {
+      outside: [prisma],
+      transaction: (work) => prisma.$transaction(work, { maxWait: 60_000, timeout: 60_000 }),
+    };
   },
 };
 
@@ -105,11 +151,30 @@ async function commitAndRollBack(trial: Trial, open: Open, url: string): Promise
       }),
       /^Error: no$/,
     );
-  await Promise.all(overtaken);
+  // As in `Promise.all` over two order lines, of which one throws: the other one adds its job behind the rollback.
+  for (let order = 0; order < 20; order++) {
+    await rejects(
+      transaction((db) => {
+        const line = queue.add('first step', { db }).then(() => queue.add('behind the rollback', { db }));
+        overtaken.push(Promise.allSettled([line]));
+        return Promise.all([line, Promise.reject(new Error('no'))]);
+      }),
+      /^Error: no$/,
+    );
+    await Promise.all(overtaken);
+  }
+  await transaction(async (db) => {
+    await rejects(producer.send({ topic, value: '"misplaced"' }, db), /as \{ db \}/);
+    await rejects(producer.send({ topic, value: '"misplaced"' }, { trx: db } as object), /as \{ db \}/);
+    await rejects(queue.add('misplaced', db), /\{ db \}|must be an object/);
+    await rejects(queue.addMany([{ data: 'misplaced' }], db), /\{ db \}|must be an object/);
+    for (const options of [db, { db }]) await rejects(queue.cancel('order-7', options), /after the commit/);
+  });
   let finished: object = {};
   await transaction((db) => write((finished = db), 'committed'));
-  await rejects(queue.add('outside', { db: outside }), /not an open transaction, so nothing was added; pass/);
-  await rejects(queue.add('too late', { db: finished }), /transaction/i);
+  for (const db of outside)
+    await rejects(queue.add('outside', { db }), /not an open transaction, so nothing was added; pass/);
+  await rejects(queue.add('too late', { db: finished }), /transaction|released/i);
   await outbox.flush();
 
   deepEqual(await trial.values(), [{ name: 'committed', odd }, 'committed 2', 'committed 3']);
@@ -126,8 +191,15 @@ async function commitAndRollBack(trial: Trial, open: Open, url: string): Promise
   );
 }
 
+async function openPostgresJs(trial: Trial, url: string): Promise<ReturnType<NodeJS.Require>> {
+  const loaded = (await installed('e2e-orms', small)).load('postgres');
+  const sql = (loaded.default ?? loaded)(url, { prepare: false });
+  trial.atEnd(() => sql.end());
+  return sql;
+}
+
 function ofPool(trial: Trial, pool: pg.Pool): Library {
-  return { outside: pool, transaction: (work) => trial.commit(work, pool) };
+  return { outside: [pool], transaction: (work) => trial.commit(work, pool) };
 }
 
 let prisma: Promise<ReturnType<NodeJS.Require>> | undefined;

@@ -126,7 +126,7 @@ export const mistakeCases: Cases = {
         { db },
       ),
     );
-    await rejects(outbox.flush(), /rejected 1 row of outbox/);
+    deepEqual(await outbox.flush(), { rejected: 1, blocked: 2 });
     await ottla(`ottla acl grant ANONYMOUS --adder --topic ${trial.name}`);
     await trial.until('the rows are tried again', async () => (await trial.rowCount()) === 0);
     await outbox.close();
@@ -160,7 +160,7 @@ export const mistakeCases: Cases = {
         { db },
       ),
     );
-    await rejects(outbox.flush(), /rejected 1 row/);
+    deepEqual(await outbox.flush(), { rejected: 1, blocked: 1 });
     await trial.commit((db) =>
       queue.addMany(
         [
@@ -170,7 +170,7 @@ export const mistakeCases: Cases = {
         { db },
       ),
     );
-    await rejects(outbox.flush(), /rejected 1 row/);
+    deepEqual(await outbox.flush(), { rejected: 1, blocked: 2 });
     const { remedy } = await trial.finding(/rejected 1 row of .*, and 2 more wait for their keys: .*max.message.bytes/);
 
     deepEqual(await trial.values(), ['a1', 'b1', 'b2', 'b3']);
@@ -187,6 +187,26 @@ export const mistakeCases: Cases = {
     await trial.finding(/no row is stuck/);
     await outbox.flush();
     deepEqual((await trial.values()).slice(4), [large, 'a3', 'a4']);
+  },
+
+  'an oversized row repeats no other record, and fails only the calls about its job': async (trial) => {
+    const client = await trial.connect();
+    const admin = await client.admin();
+    await admin.createTopics([{ name: trial.name, partitions: 1, configs: { 'max.message.bytes': '2000' } }]);
+    const outbox = await client.outbox({ pool: trial.pool });
+    const queue = await client.queue<string>(trial.name, { keepResults: '1h' });
+    const jobs = Array.from({ length: 15 }, (_, at) => ({
+      data: 'x'.repeat(at === 9 ? 5_000 : 1),
+      customId: `job${at}`,
+    }));
+
+    await trial.commit((db) => queue.addMany(jobs, { db }));
+    await trial.until('the other rows are published', async () => (await trial.rowCount()) === 1);
+
+    equal((await trial.records(trial.name, client, 'read_uncommitted')).length, 14);
+    deepEqual(await outbox.flush(), { rejected: 1, blocked: 0 });
+    equal((await queue.getJob('job10'))?.data, 'x');
+    await rejects(queue.result('job9'), /job job9 .*max.message.bytes/);
   },
 
   'rows that no topic takes are rejected, and can be given up': async (trial) => {
@@ -212,7 +232,7 @@ export const mistakeCases: Cases = {
       await db.query(`insert into ottla.outbox (topic, options) values ('${short}', 'by hand')`);
       await strict.send({ topic: short, value: '5' }, { db });
     });
-    await rejects(outbox.flush(), /rejected 4 rows/);
+    deepEqual(await outbox.flush(), { rejected: 4, blocked: 1 });
     const { remedy } = await trial.finding(/rejected 4 rows/);
     await trial.pool.query(/delete from .*/.exec(remedy ?? '')?.[0] ?? '');
     await outbox.flush();
@@ -260,7 +280,7 @@ export const mistakeCases: Cases = {
     const client = await trial.connect();
     const outbox = await client.outbox({ pool: trial.pool });
     const queue = await client.queue(trial.name, { partitions: 1 });
-    const add = (data: number): Promise<void> =>
+    const add = (data: number): Promise<unknown> =>
       trial.commit((db) => queue.add(data, { db })).then(() => outbox.flush({ timeout: waitMsMax }));
     await add(1);
     await outbox.close();

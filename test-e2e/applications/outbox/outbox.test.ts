@@ -5,12 +5,13 @@ import { isSmall } from '../../support/settings.ts';
 import { testWithNode } from '../../support/test.ts';
 import { behaviourCases } from './behaviour-cases.ts';
 import { crashCases } from './crashes.ts';
+import { databaseCases } from './database-cases.ts';
 import { libraryCases } from './library-cases.ts';
 import { mistakeCases } from './mistake-cases.ts';
 import { nodeEnv, Trial } from './stage.ts';
 
 /** These install nothing, and wait for no periodic check. */
-const smallCases = /^pg:|sample|only after its commit|misplaced|kill -9 of the relay/;
+const smallCases = /^pg:|sample|only after its commit|misplaced|0\.7\.0|reused|oversized|kill -9 of the relay/;
 
 let trials = 0;
 
@@ -34,5 +35,7 @@ const test = testWithNode({ env: nodeEnv }).extend<{ server: Found<Postgres>; tr
   },
 });
 
-for (const [name, run] of Object.entries({ ...libraryCases, ...behaviourCases, ...mistakeCases, ...crashCases }))
+const cases = { ...libraryCases, ...behaviourCases, ...mistakeCases, ...databaseCases, ...crashCases };
+
+for (const [name, run] of Object.entries(cases))
   if (!isSmall || smallCases.test(name)) test(name, ({ trial }) => run(trial));

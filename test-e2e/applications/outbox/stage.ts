@@ -93,9 +93,13 @@ export class Trial {
     return (await this.pool.query('select from ottla.outbox')).rows.length;
   }
 
-  /** All committed records of a topic. */
-  async records(topic = this.name, client?: Client): Promise<ConsumerRecord<Uint8Array | null, Uint8Array | null>[]> {
-    const options = { isolationLevel: 'read_committed', autoOffsetReset: 'earliest', fetchMaxWaitMs: 20 } as const;
+  /** All records of a topic. */
+  async records(
+    topic = this.name,
+    client?: Client,
+    isolationLevel: 'read_committed' | 'read_uncommitted' = 'read_committed',
+  ): Promise<ConsumerRecord<Uint8Array | null, Uint8Array | null>[]> {
+    const options = { isolationLevel, autoOffsetReset: 'earliest', fetchMaxWaitMs: 20 } as const;
     const reader = client ?? (await this.operator());
     await using consumer = await reader.consumer(options);
     await using admin = await reader.admin();

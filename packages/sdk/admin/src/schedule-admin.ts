@@ -85,7 +85,7 @@ export class ScheduleAdmin {
         value,
       } = objectArgument('the schedule', given, 'an object');
       // With `timezone` in place of `timeZone`, the schedule would run in UTC.
-      this.#guard.checkFields('put', given, scheduleNames);
+      this.#guard.checkFields(given, { of: 'put', names: scheduleNames });
       if (typeof cron !== 'string' || typeof timeZone !== 'string')
         throw new InvalidOptionError('cron and timeZone must be text');
       const schedule = {

@@ -14,7 +14,7 @@ import { onRejection } from './callbacks.ts';
 import { markAsClientError, OttlaClientError } from './errors/client-error.ts';
 import { unlessFault } from './faults.ts';
 import type { ClientPlatform } from './platform.ts';
-import { checkCallOptions } from './unknown-options.ts';
+import { checkCallOptions, type KnownOptions } from './unknown-options.ts';
 import { type AbortOptions, abortable, checkSignal, within } from './waiting.ts';
 
 interface CallRule {
@@ -86,9 +86,9 @@ export class CallGuard {
     return signal === undefined ? items : untilAborted(items, signal);
   }
 
-  /** Reports the unknown fields of an argument, like unknown options. */
-  checkFields(method: string, argument: object, names: Readonly<Record<string, true>>): void {
-    checkCallOptions(this.#platform.logger, argument, { event: this.#event, of: method, names });
+  /** Checks the fields of an argument in the same way as options. The method itself rejects an argument that is no object. */
+  checkFields(argument: unknown, known: Omit<KnownOptions, 'event'>): void {
+    if (isOptions(argument)) checkCallOptions(this.#platform.logger, argument, { ...known, event: this.#event });
   }
 
   /** Resolves when the calls that are in flight now have ended, or after the timeout. */
@@ -98,11 +98,12 @@ export class CallGuard {
 
   /** Returns the signal, unless the method reads it. */
   #check(call: string | CallRule, options: unknown): AbortSignal | undefined {
-    if (!isOptions(options)) return undefined;
+    // The transactions of Knex and postgres.js are functions.
+    if (!isOptions(options) && typeof options !== 'function') return undefined;
     const { method, names, readsSignal }: CallRule = typeof call === 'string' ? { method: call } : call;
     const known = { event: this.#event, of: method, names: { ...names, signal: true }, advice };
     checkCallOptions(this.#platform.logger, options, known);
-    return readsSignal === true ? undefined : (options.signal ?? undefined);
+    return readsSignal === true ? undefined : ((options as AbortOptions).signal ?? undefined);
   }
 
   #withSafeCallbacks<Options>(options: Options): Options {

@@ -4,7 +4,7 @@ import { InvalidOptionError, InvalidStateError } from './errors/errors.ts';
 /** The option for calls that can join a PostgreSQL transaction. */
 export interface InDatabase {
   /**
-   * An open `pg`, Drizzle, Kysely or Prisma transaction. The write takes effect only if it commits. Requires
+   * An open transaction of `pg` or a library such as Drizzle. The write takes effect only if it commits. Requires
    * `client.outbox`.
    */
   readonly db: object;
@@ -33,6 +33,14 @@ export interface OutboxDestination {
 export interface OutboxWriter {
   isOpen(): boolean;
   insert(db: unknown, records: readonly OutboxRecord[], destination: OutboxDestination): Promise<void>;
+  /** Whether this process has recently inserted a job with this `customId`. */
+  hasAdded(topic: string, customId: string): boolean;
+  /** Resolves when the committed jobs with this `customId` have left the table. Rejects if one is stuck there. */
+  published(
+    topic: string,
+    customId: string,
+    waiting: { readonly timeoutMs?: number; readonly signal?: AbortSignal | undefined },
+  ): Promise<void>;
 }
 
 /** A job as the table has it. */
@@ -82,10 +90,10 @@ export function outboxOf(shared: { readonly outbox?: OutboxWriter | undefined } 
   );
 }
 
+const databaseMethods = ['query', 'execute', 'executeQuery', '$executeRawUnsafe', 'raw', 'unsafe', 'rollback'];
+
 /** Whether the value looks like a connection or a transaction of a database library. */
 export function isDatabaseHandle(value: unknown): boolean {
   const methods = value as Readonly<Record<string, unknown>> | null | undefined;
-  return ['query', 'execute', 'executeQuery', '$executeRawUnsafe'].some(
-    (name) => typeof methods?.[name] === 'function',
-  );
+  return databaseMethods.some((name) => typeof methods?.[name] === 'function');
 }

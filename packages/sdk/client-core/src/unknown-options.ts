@@ -23,6 +23,8 @@ export interface KnownOptions<Options = unknown> {
   readonly renamed?: Readonly<Record<string, string>>;
   /** What to do, for names that have no such option. */
   readonly advice?: Readonly<Record<string, string>>;
+  /** Options without which the call changes more than its caller wants. A misspelling of one is rejected. */
+  readonly restricting?: readonly string[];
   /** The options of the constructor, if this is a call. */
   readonly outer?: KnownOptions;
 }
@@ -96,23 +98,45 @@ const safetyOptions = [
  * or that is a misspelling of such an option of the call. Without unknown options it allocates nothing.
  */
 export function checkCallOptions(logger: Logger, options: object, known: KnownOptions): void {
+  // Kysely's transaction has only private fields, so the loop would not see it.
+  if (isDatabaseHandle(options) && isWrite(known)) throw misplacedDatabase(known);
   for (const option in options) {
     if (option in known.names) continue;
     const value = (options as Record<string, unknown>)[option];
     if (value === undefined) continue;
     if ((optionalWriterOf(options) ?? optionalWriterOf(value)) !== undefined) throw misplacedTransaction(known);
-    // Other calls may get an application's context, with its signal and its database.
-    const canJoin = 'db' in known.names || 'transaction' in known.names;
-    if (canJoin && (isDatabaseHandle(options) || isDatabaseHandle(value))) throw misplacedDatabase(known);
+    if (isWrite(known) && isDatabaseHandle(value)) throw misplacedDatabase(known);
     const meant = nearestName(option, Object.keys(known.names));
     // `validateOnly: false` asks for nothing, but `expected: null` asks for a new key.
     const isOff = value === false || (value === null && (meant ?? option) !== 'expected');
-    if (!isOff && safetyOptions.some((name) => name === option || name === meant))
+    const restricts = known.restricting?.some((name) => name === meant || name === known.renamed?.[option]) ?? false;
+    if (!isOff && (restricts || safetyOptions.some((name) => name === option || name === meant)))
       throw new InvalidOptionError(
         `${known.of} cannot honour the option ${option}, and has done nothing; ${exactAdvice(option, known, '') ?? nearestAdvice(option, known)}`,
       );
     if (isFirstWarning(logger, `${known.of} ${option}`)) warnOfUnknownOptions(logger, { [option]: value }, known);
   }
+}
+
+/** Calls that change an application's jobs or keys, and cannot join a transaction. */
+const immediateWrites = [
+  'cancel',
+  'promote',
+  'drain',
+  'redrive',
+  'removeDead',
+  'unschedule',
+  'pause',
+  'resume',
+  'put',
+  'compareAndSet',
+  'delete',
+  'deletePrefix',
+];
+
+/** Its effect would survive a rollback. Other calls may get an application's context, with its signal and its database. */
+function isWrite({ of, names }: KnownOptions): boolean {
+  return 'db' in names || 'transaction' in names || immediateWrites.includes(of);
 }
 
 /** As in `update(key, decide, transaction)`, or with Knex's `{ trx }`. */
@@ -127,7 +151,7 @@ function misplacedDatabase({ of, names }: KnownOptions): InvalidOptionError {
   const remedy =
     'db' in names
       ? 'pass it in the options of the call, as { db }'
-      : 'only add, addMany and the sends of a producer take one';
+      : 'only add, addMany and the sends of a producer take one, so make this call after the commit';
   return new InvalidOptionError(`${of} cannot honour the transaction of a database, and has done nothing; ${remedy}`);
 }
 

@@ -308,4 +308,4 @@ export type { KeyToken, KeyTokenOptions } from './key-tokens.ts';
 export { connect } from './main.ts';
 export type { ConnectOptions, NewClientOptions, PartOptions } from './options.ts';
 export type { OutboxOptions, OutboxPool } from './outbox/options.ts';
-export type { Outbox } from './outbox/outbox.ts';
+export type { FlushResult, Outbox } from './outbox/outbox.ts';

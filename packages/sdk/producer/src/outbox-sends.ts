@@ -7,7 +7,7 @@ import type { RecordMetadata, SentMany } from './record.ts';
 /** The options of `send` and `sendMany`. */
 export interface SendOptions extends AbortOptions {
   /**
-   * An open `pg`, Drizzle, Kysely or Prisma transaction. The records are sent only if it commits. Requires
+   * An open transaction of `pg` or a library such as Drizzle. The records are sent only if it commits. Requires
    * `client.outbox`.
    */
   readonly db?: object | undefined;

@@ -26,6 +26,8 @@ const recordNames: KnownOptions = {
   advice: { ...optionNames.advice, signal: 'the call is send(record, { signal })' },
 };
 
+const databaseFields = ['db', 'tx', 'trx', 'transaction'];
+
 export class SendChecks {
   readonly #logger: Logger;
   /** Fields that need no further warning. A program may pass on the record of a consumer. */
@@ -37,7 +39,9 @@ export class SendChecks {
 
   /** Throws an `InvalidOptionError` for an option that promises safety. */
   options(options: AbortOptions | undefined): void {
-    if (typeof options === 'object') checkCallOptions(this.#logger, options, sendNames);
+    // The transactions of Knex and postgres.js are functions.
+    if (typeof options === 'object' || typeof options === 'function')
+      checkCallOptions(this.#logger, options, sendNames);
   }
 
   /** The same for another call. */
@@ -58,7 +62,8 @@ export class SendChecks {
   #otherField(field: string, value: unknown): void {
     const isTransaction = field === 'transaction' && typeof (value as { send?: unknown } | null)?.send === 'function';
     const isCondition = field === 'expected' && (value === null || Number.isInteger(value));
-    if (field === 'db' && isDatabaseHandle(value)) checkCallOptions(this.#logger, { record: value }, sendNames);
+    if (databaseFields.includes(field) && isDatabaseHandle(value))
+      checkCallOptions(this.#logger, { record: value }, sendNames);
     if (isTransaction || isCondition) checkCallOptions(this.#logger, { [field]: value }, recordNames);
     if (value === undefined || this.#named.has(field) || this.#named.size >= unknownFieldsMax) return;
     this.#named.add(field);

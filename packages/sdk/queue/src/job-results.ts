@@ -30,6 +30,8 @@ interface ResultParts {
   readonly feed: EventFeed;
   readonly timers: Timers;
   readonly setUp: () => Promise<unknown>;
+  /** Resolves when no job with this id waits in the outbox. */
+  readonly published: (id: string, timeoutMs: number, signal: AbortSignal | undefined) => Promise<void>;
 }
 
 const unfinished: readonly string[] = ['ready', 'active', 'delayed', 'blocked'];
@@ -58,7 +60,10 @@ export class JobResults {
     const forget = signal && whenAborted(this.#parts.timers, signal, () => wait.reject(signal.reason));
     const result = new Promise((resolve, reject) => {
       wait.reject = reject;
-      this.#follow(id, wait).then(resolve, reject);
+      this.#parts
+        .published(id, timeoutMs, signal)
+        .then(() => this.#follow(id, wait))
+        .then(resolve, reject);
     });
     try {
       return await within(this.#parts.timers, timeoutMs, unlessFault(this.#parts.timers, result), () => {

@@ -1,5 +1,7 @@
 /** Jobs with the option `db`. `add` only writes them to the outbox, and the relay later does the steps that need the cluster. */
+import { parseJobId } from '@ottla/base';
 import {
+  type AbortOptions,
   type ClientPlatform,
   type Duration,
   errorOfLoad,
@@ -12,6 +14,7 @@ import {
   outboxQueueKey,
   resolveClientOptions,
   type SharedResources,
+  textArgument,
 } from '@ottla/client-core';
 import { type AnyTopic, encodeJob } from './job-codec.ts';
 import { headersOf, jobHeaders } from './job-headers.ts';
@@ -95,6 +98,24 @@ export class OutboxJobs {
     const records = checked.map(({ job, headers }) => encodeJob(topic, job, headers, nowMs));
     const sending = { db: options.db as object, signal: options.signal, [outboxQueueKey]: this.#setUpOptions };
     await sender.producer.sendMany(records, sending);
+  }
+
+  /**
+   * Waits for a job with this `customId` that this process has committed. Until it is published, the id means an earlier job or none.
+   * Other lookups skip the table, because their callers may hold the last connection of the pool.
+   */
+  async whenOwnPublished(id: string, options?: AbortOptions): Promise<void> {
+    const { name } = this.#parts.topic;
+    const outbox = this.#shared?.outbox;
+    if (outbox?.isOpen() === true && outbox.hasAdded(name, id))
+      await outbox.published(name, id, { signal: options?.signal });
+  }
+
+  /** The same for the job of any process. */
+  async whenPublished(id: string, timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
+    const outbox = this.#shared?.outbox;
+    if (outbox?.isOpen() === true && parseJobId(textArgument('id', id)) === undefined)
+      await outbox.published(this.#parts.topic.name, id, { timeoutMs, signal });
   }
 
   async #loadSchemas(): Promise<void> {

@@ -132,7 +132,14 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     this.#hasUniqueIds = uniqueIds;
     this.#feed = new EventFeed(this.#jobs, this.#platform, this.name);
     const setUp = (): Promise<void> => this.#withJobs(() => Promise.resolve());
-    this.#results = new JobResults({ jobs: this.#jobs, feed: this.#feed, timers: this.#platform.timers, setUp });
+    const published = this.#outbox.whenPublished.bind(this.#outbox);
+    this.#results = new JobResults({
+      jobs: this.#jobs,
+      feed: this.#feed,
+      timers: this.#platform.timers,
+      setUp,
+      published,
+    });
     this.#leaveClient = closeWithClient(options, 'queue', this);
   }
 
@@ -253,7 +260,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** Returns the job with this id or `customId`, with its state, failed attempts, stack trace and wait reason. Undefined if not found. */
   getJob(id: string, options?: AbortOptions): Promise<JobInfo<Received, ReceivedKey, Result> | undefined> {
     return this.#guard.run('getJob', options, async () => {
-      const job = await this.#withJobs((jobs) => jobs.get(id));
+      const job = await this.#withJob(id, options, (jobs) => jobs.get(id));
       return job && ((await decodeJob(this.#topic, job)) as JobInfo<Received, ReceivedKey, Result>);
     });
   }
@@ -273,13 +280,13 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
   /** Cancels a ready, delayed, blocked or dead job, or a running one with `active: true`. Otherwise resolves with false. */
   cancel(id: string, options?: CancelJobOptions & AbortOptions): Promise<boolean> {
     return this.#guard.run({ method: 'cancel', names: { active: true } }, options, () =>
-      this.#withJobs((jobs) => jobs.cancel(id, options)),
+      this.#withJob(id, options, (jobs) => jobs.cancel(id, options)),
     );
   }
 
   /** Skips a job's remaining delay or backoff. The job still waits for its key. Resolves with false if it is not delayed. */
   promote(id: string, options?: AbortOptions): Promise<boolean> {
-    return this.#guard.run('promote', options, () => this.#withJobs((jobs) => jobs.promote(id, options)));
+    return this.#guard.run('promote', options, () => this.#withJob(id, options, (jobs) => jobs.promote(id, options)));
   }
 
   /** Cancels all ready and blocked jobs, and also delayed ones if `delayed` is set. Resolves with the number cancelled. */
@@ -400,6 +407,14 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
     await this.#sender.close(deadlineMs - clock.monotonicMs());
     await this.#admin.close();
     this.#leaveClient();
+  }
+
+  #withJob<Result>(
+    id: string,
+    options: AbortOptions | undefined,
+    use: (jobs: JobAdmin) => Promise<Result>,
+  ): Promise<Result> {
+    return this.#withJobs((jobs) => this.#outbox.whenOwnPublished(id, options).then(() => use(jobs)));
   }
 
   async #withJobs<Result>(use: (jobs: JobAdmin) => Promise<Result>): Promise<Result> {

@@ -6,6 +6,8 @@ export interface Rejection {
   readonly reason: string;
   /** Whether the reason applies to each row of a topic, as a missing right does. */
   readonly isOfTopic: boolean;
+  /** Rows that will probably be rejected, if nothing was sent because of them. Each one gets its own transaction. */
+  readonly suspects?: ReadonlySet<Row>;
 }
 
 export interface BatchSteps {
@@ -38,12 +40,22 @@ export async function publishBatch(batch: readonly Row[], steps: BatchSteps): Pr
 }
 
 /** Empty if the rejection applies to each of the rows. */
-function split(rows: readonly Row[], { isOfTopic }: Rejection): Row[][] {
+function split(rows: readonly Row[], { isOfTopic, suspects }: Rejection): Row[][] {
+  if (suspects !== undefined) return splitAround(rows, suspects);
   const topics = [...new Set(rows.map(({ topic }) => topic))];
   if (topics.length > 1) return topics.map((name) => rows.filter(({ topic }) => topic === name));
   if (isOfTopic || rows.length === 1) return [];
   const half = Math.ceil(rows.length / 2);
   return [rows.slice(0, half), rows.slice(half)];
+}
+
+function splitAround(rows: readonly Row[], suspects: ReadonlySet<Row>): Row[][] {
+  const parts: Row[][] = [[]];
+  for (const row of rows) {
+    if (suspects.has(row)) parts.push([row], []);
+    else parts.at(-1)?.push(row);
+  }
+  return parts;
 }
 
 /** Undefined for a row without a key, which waits for no other row. */

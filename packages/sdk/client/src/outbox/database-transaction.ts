@@ -1,34 +1,11 @@
 /**
- * Runs one statement in the transaction of `pg`, Drizzle, Kysely or Prisma. It imports none of them, so it recognizes them by their
- * methods. The statement has one text parameter and no result, because the libraries differ in arrays, JSON and the shapes of results.
+ * Runs an insert in the transaction of a database library. It imports none of them, so it recognizes them by their methods. The statement
+ * has one text parameter, because the libraries differ in arrays and JSON.
+ *
+ * Only the database knows whether a transaction is open. A library still says so while its rollback is in flight, and an insert behind
+ * that rollback would commit by itself.
  */
 import { InvalidOptionError, shown } from '@ottla/client-core';
-
-interface PgClient {
-  query(text: string, values?: unknown[]): Promise<{ readonly rowCount: number | null }>;
-  /** `I` outside of a transaction. Older versions of `pg` do not have it. */
-  getTransactionStatus?(): string | null;
-  /** Only a pool has it. */
-  readonly totalCount?: number;
-}
-
-interface DrizzleDatabase {
-  execute(query: object): PromiseLike<unknown>;
-  /** Only a transaction has it. */
-  readonly rollback?: unknown;
-  readonly session?: { readonly client?: Partial<PgClient> };
-}
-
-interface KyselyDatabase {
-  executeQuery(query: object): Promise<unknown>;
-  readonly isTransaction: boolean;
-}
-
-interface PrismaClient {
-  $executeRawUnsafe(text: string, value: string): PromiseLike<unknown>;
-  /** A transaction does not have it. */
-  readonly $connect?: unknown;
-}
 
 export interface Statement {
   /** An `insert … select` to which a `where` clause can be appended. */
@@ -38,56 +15,134 @@ export interface Statement {
   readonly rowCount: number;
 }
 
-/** Throws an `InvalidOptionError` unless `db` is an open transaction. The statement would otherwise commit by itself. */
-export function runInTransaction(db: unknown, statement: Statement): PromiseLike<unknown> {
+type Method = 'query' | 'execute' | 'executeQuery' | '$executeRawUnsafe' | 'raw' | 'unsafe';
+type Handle = Readonly<Record<Method, (...values: unknown[]) => PromiseLike<unknown>>>;
+
+interface Library {
+  readonly methods: readonly string[];
+  /** What the user should pass. */
+  readonly transaction: string;
+  /** A pool is rejected without a statement, because the caller's transaction may hold its last connection. */
+  isPool?(db: Readonly<Record<string, unknown>>): boolean;
+  run(db: Handle, text: string, values: readonly string[]): PromiseLike<unknown>;
+}
+
+interface PrismaRaw {
+  sql(parts: readonly string[], ...values: string[]): { affectedCount(): { build(): object } };
+}
+
+const query: Library['run'] = (db, text, values) => db.query(text, values);
+
+/** The first one whose methods exist is chosen. */
+const libraries: Readonly<Record<string, Library>> = {
+  Prisma: {
+    methods: ['$executeRawUnsafe'],
+    isPool: (db) => db['$connect'] !== undefined,
+    transaction: 'tx from prisma.$transaction(async (tx) => …)',
+    run: (db, text, values) => db.$executeRawUnsafe(text, ...values),
+  },
+  'Prisma 8': {
+    methods: ['execute', 'query', 'prepare'],
+    transaction: 'tx from db.transaction(async (tx) => …)',
+    run: (db, text, values) =>
+      db.execute(
+        (db.raw as unknown as PrismaRaw)
+          .sql(text.split('$1'), ...values)
+          .affectedCount()
+          .build(),
+      ),
+  },
+  Kysely: {
+    methods: ['executeQuery', 'selectFrom'],
+    isPool: (db) => db['isTransaction'] !== true,
+    transaction: 'trx from db.transaction().execute(async (trx) => …)',
+    run: (db, sql, parameters) => {
+      const node = { kind: 'RawNode', sqlFragments: [sql], parameters: [] };
+      return db.executeQuery({ sql, parameters, query: node, queryId: { queryId: 'ottla-outbox' } });
+    },
+  },
+  Drizzle: {
+    methods: ['execute', 'select'],
+    isPool: (db) => db['rollback'] === undefined,
+    transaction: 'tx from db.transaction(async (tx) => …)',
+    run: (db, sql, params) => db.execute({ getSQL: () => ({ toQuery: () => ({ sql, params }) }) }),
+  },
+  Knex: {
+    methods: ['raw', 'select'],
+    transaction: 'trx from knex.transaction(async (trx) => …)',
+    run: (db, text, values) => db.raw(text.replace('$1', '?'), values),
+  },
+  'postgres.js': {
+    methods: ['unsafe'],
+    transaction: 'tx from sql.begin(async (tx) => …)',
+    run: (db, text, values) => db.unsafe(text, values),
+  },
+  TypeORM: {
+    methods: ['query', 'getRepository'],
+    transaction: 'manager from dataSource.transaction(async (manager) => …)',
+    run: query,
+  },
+  "TypeORM's query runner": {
+    methods: ['query', 'startTransaction'],
+    transaction: 'the query runner after await runner.startTransaction()',
+    run: query,
+  },
+  'pg-promise': { methods: ['query', 'tx'], transaction: 't from db.tx(async (t) => …)', run: query },
+  pg: {
+    methods: ['query', 'connect'],
+    isPool: (db) => db['totalCount'] !== undefined,
+    transaction: "the client from pool.connect(), after await client.query('begin')",
+    run: query,
+  },
+};
+
+/** Rejects with an `InvalidOptionError`, and inserts nothing, unless `db` is an open transaction. */
+export async function runInTransaction(db: unknown, statement: Statement): Promise<void> {
   const has = (method: string): boolean => typeof (db as Record<string, unknown> | null)?.[method] === 'function';
-  if (has('$executeRawUnsafe')) return inPrisma(db as PrismaClient, statement);
-  if (has('executeQuery') && has('selectFrom')) return inKysely(db as KyselyDatabase, statement);
-  if (has('execute') && has('select')) return inDrizzle(db as DrizzleDatabase, statement);
-  if (has('query') && has('connect')) return inPg(db as PgClient, statement);
+  const library = Object.values(libraries).find(({ methods }) => methods.every(has));
+  if (library === undefined)
+    throw new InvalidOptionError(
+      `db is ${shown(db)}; it must be an open transaction, and not a promise of one. These libraries work: ${Object.keys(libraries).join(', ')}`,
+    );
+  const inserted = rowCountOf(await insert(library, db as Handle, statement));
+  if (inserted === statement.rowCount) return;
   throw new InvalidOptionError(
-    `db is ${shown(db)}; it must be an open transaction of pg, Drizzle, Kysely or Prisma, and not a promise of one`,
+    inserted === 0
+      ? `db is not an open transaction, so nothing was added; pass ${library.transaction}, and await the call before the commit or rollback`
+      : `db has not confirmed the insert into the outbox; roll the transaction back, and pass ${library.transaction}`,
   );
 }
 
-async function inPg(client: PgClient, { text, parameter, rowCount }: Statement): Promise<unknown> {
-  const advice = "pass the client from pool.connect(), after await client.query('begin')";
-  if (client.totalCount !== undefined) throw noTransaction('a pool', advice);
-  if (client.getTransactionStatus !== undefined) {
-    if ((client.getTransactionStatus() ?? 'I') === 'I') throw noTransaction('an idle connection', advice);
-    return client.query(text, [parameter]);
-  }
-  // A local setting reaches the next statement only in a transaction. Both are queued at once, because the insert would commit by
-  // itself if the caller's rollback came between them.
-  const [, inserted] = await Promise.all([
-    client.query("select set_config('ottla.in_transaction', 'on', true)"),
-    client.query(`${text} where current_setting('ottla.in_transaction', true) = 'on'`, [parameter]),
+async function insert(library: Library, db: Handle, { text, parameter }: Statement): Promise<unknown> {
+  if (library.isPool?.(db) === true) return 0;
+  if (isIdleInTransaction(db as PgClient)) return library.run(db, text, [parameter]);
+  // A local setting reaches the next statement only in a transaction. Both are queued at once, so that no commit comes between them.
+  const [, result] = await Promise.all([
+    library.run(db, "select set_config('ottla.in_transaction', 'on', true)", []),
+    library.run(db, `${text} where current_setting('ottla.in_transaction', true) = 'on' returning 1`, [parameter]),
   ]);
-  if (rowCount > 0 && inserted.rowCount === 0) throw noTransaction('an idle connection', advice);
-  return inserted;
+  return result;
 }
 
-function inDrizzle(db: DrizzleDatabase, { text, parameter }: Statement): PromiseLike<unknown> {
-  const advice = 'pass tx from db.transaction(async (tx) => …), and await the call inside that function';
-  if (db.rollback === undefined) throw noTransaction('the database of Drizzle', advice);
-  // Drizzle would run the statement on the connection that it has returned to the pool.
-  if (db.session?.client?.getTransactionStatus?.() === 'I') throw noTransaction('a finished transaction', advice);
-  return db.execute({ getSQL: () => ({ toQuery: () => ({ sql: text, params: [parameter] }) }) });
+interface PgClient {
+  /** False from the moment that a statement is sent until the server has finished it. */
+  readonly readyForQuery?: unknown;
+  getTransactionStatus?(): string | null;
 }
 
-function inKysely(db: KyselyDatabase, { text, parameter }: Statement): Promise<unknown> {
-  if (!db.isTransaction)
-    throw noTransaction('the database of Kysely', 'pass trx from db.transaction().execute(async (trx) => …)');
-  const query = { kind: 'RawNode', sqlFragments: [text], parameters: [] };
-  return db.executeQuery({ sql: text, parameters: [parameter], query, queryId: { queryId: 'ottla-outbox' } });
+/** The server ends each response with the state of its transaction. With no statement in flight, asking again would only cost a round trip. */
+function isIdleInTransaction(client: PgClient): boolean {
+  return client.readyForQuery === true && client.getTransactionStatus?.() === 'T';
 }
 
-function inPrisma(db: PrismaClient, { text, parameter }: Statement): PromiseLike<unknown> {
-  if (db.$connect !== undefined)
-    throw noTransaction('the client of Prisma', 'pass tx from prisma.$transaction(async (tx) => …)');
-  return db.$executeRawUnsafe(text, parameter);
-}
-
-function noTransaction(what: string, advice: string): InvalidOptionError {
-  return new InvalidOptionError(`db is ${what}, not an open transaction, so nothing was added; ${advice}`);
+/** A result is a count, the returned rows, or an object with one of them. */
+function rowCountOf(result: unknown): number | undefined {
+  if (typeof result === 'number') return result;
+  if (Array.isArray(result)) return result.length;
+  const { rowCount, affectedRows, rows } = (result ?? {}) as {
+    rowCount?: number;
+    affectedRows?: number;
+    rows?: unknown[];
+  };
+  return rowCount ?? affectedRows ?? rows?.length;
 }

@@ -53,3 +53,18 @@ export const destinationsMax = 200;
 
 /** Characters of an error that are stored in a row or a report. The rest is cut off. */
 export const errorLengthMax = 1_000;
+
+/** Milliseconds before a running process creates dropped tables again. `pg_restore --clean` would fail if it found them. */
+export const recreateMs = 10_000;
+
+/** Milliseconds that `flush` waits by default, and that a lookup waits for the row of its job. Then the call rejects. */
+export const flushMsDefault = 30_000;
+
+/** The latest `customId`s that a process remembers of its rows. For older ones, only `result` looks into the table. */
+export const addedIdsMax = 10_000;
+
+/** Bytes that a batch adds to its only record, and to each header of it, at most. */
+export const overheadBytes = { batch: 100, header: 10 };
+
+/** The `max.message.bytes` that the relay assumes if it may not read that config. Larger rows get a transaction each. */
+export const assumedMessageBytesMax: number = 1024 * 1024;

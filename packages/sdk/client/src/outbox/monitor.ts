@@ -6,6 +6,7 @@ import { messageOf } from '@ottla/base';
 import type { ClientPlatform } from '@ottla/client-core';
 import { type Coordination, textOf } from '@ottla/coordination';
 import { Alarm } from './alarm.ts';
+import { confirmCopies, relayKeyOf, separateCopy } from './copies.ts';
 import { checkMs, errorLengthMax, lateSeconds, stuckSeconds } from './limits.ts';
 import { clusterName } from './options.ts';
 import type { Backlog, OutboxTable, TableIdentity } from './table.ts';
@@ -16,11 +17,8 @@ interface MonitorParts {
   readonly platform: ClientPlatform;
   readonly schema: string;
   readonly cluster: () => Promise<string>;
-}
-
-/** The key that exists while the outbox has a relay. */
-export function relayKeyOf({ id }: TableIdentity): string {
-  return `/${clusterName}/${id}/relay`;
+  /** Gets the identity of the table at each check of a process that is not the relay. */
+  readonly identified: (identity: TableIdentity) => void;
 }
 
 function reportKeyOf({ id }: TableIdentity): string {
@@ -107,14 +105,32 @@ export class Monitor {
       if (this.#error === undefined) throw error;
     }
     if (backlog !== undefined) this.#warnOf(backlog);
-    if (this.#replaced !== undefined) await coordination().delete(reportKeyOf(this.#replaced));
+    // If the former identity still has a relay, the report belongs to the original of this copy.
+    if (this.#replaced !== undefined && (await coordination().get(relayKeyOf(this.#replaced))) === undefined)
+      await coordination().delete(reportKeyOf(this.#replaced));
     this.#replaced = undefined;
     if (this.#isRelay || this.#hasNewError) await this.#report(backlog);
     else if ((backlog?.oldestSeconds ?? 0) >= stuckSeconds) {
       this.#follow(await table.open());
       await this.#report(backlog);
     }
+    if (backlog !== undefined) await this.#checkForCopies();
     return undefined;
+  }
+
+  async #checkForCopies(): Promise<void> {
+    const { table, coordination, platform, identified } = this.#parts;
+    if (this.#isRelay) return confirmCopies(table, coordination(), this.#identity);
+    const identity = await table.identity();
+    if (identity === undefined) return;
+    identified(identity);
+    if (!(await separateCopy(table, coordination(), identity))) return;
+    platform.logger.warn('outbox.copy.separated', {
+      outbox: identity.name,
+      advice:
+        'this database and a copy of it on another server use the same cluster. Each now has its own relay, and both publish to the same topics; give a staging system its own cluster',
+    });
+    this.checkSoon();
   }
 
   /** Writes only a changed report, so a healthy outbox does not change the metadata. */

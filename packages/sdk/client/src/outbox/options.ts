@@ -14,6 +14,8 @@ import {
 export interface OutboxPool {
   readonly totalCount: number;
   query(text: string, values?: unknown[]): Promise<{ readonly rows: unknown[] }>;
+  on?(event: 'error', listener: (error: Error) => void): unknown;
+  off?(event: 'error', listener: (error: Error) => void): unknown;
 }
 
 /** The options of `client.outbox`. */

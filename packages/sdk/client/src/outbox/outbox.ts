@@ -12,6 +12,7 @@ import {
   type Duration,
   durationOption,
   OttlaClientError,
+  type OutboxRecord,
   type OutboxWriter,
   platformOf,
   RequestFailedError,
@@ -23,7 +24,7 @@ import {
   within,
 } from '@ottla/client-core';
 import { Coordination, textOf } from '@ottla/coordination';
-import { busyPollMs, drainMsMax, firstContactMsMax } from './limits.ts';
+import { addedIdsMax, busyPollMs, drainMsMax, firstContactMsMax, flushMsDefault } from './limits.ts';
 import { Monitor } from './monitor.ts';
 import {
   clusterName,
@@ -34,8 +35,8 @@ import {
 } from './options.ts';
 import { Relay } from './relay.ts';
 import { withRightsAdvice } from './rights.ts';
-import { rowOf } from './row.ts';
-import { type Backlog, OutboxTable, type TableIdentity } from './table.ts';
+import { customIdOf, rowOf } from './row.ts';
+import { type Backlog, type JobName, OutboxTable, type TableIdentity } from './table.ts';
 
 /** The client of an outbox. */
 interface OutboxHolder {
@@ -53,6 +54,14 @@ interface OutboxParts {
   readonly identity: TableIdentity;
 }
 
+/** The rows that a `flush` has left in the table. Any process may have added them. */
+export interface FlushResult {
+  /** Rows that the cluster has rejected. `ottla doctor` shows why. */
+  readonly rejected: number;
+  /** Rows that wait for a rejected row with their key. */
+  readonly blocked: number;
+}
+
 const flushNames = { event: outboxOptionNames.event, of: 'flush', names: { timeout: true, signal: true } } as const;
 
 /** The outbox that `client.outbox` returns. States: open → closing → closed. */
@@ -65,6 +74,14 @@ export class Outbox {
   readonly #stopRelay = new AbortController();
   readonly #stopMonitor = new AbortController();
   readonly #leaveClient: () => void;
+  /** The topics and `customId`s of the latest jobs of this process, the oldest first. */
+  readonly #addedIds = new Set<string>();
+  /** The polls keep an idle connection in the pool. Without a listener, its error would crash the process when the database stops. */
+  readonly #connectionLost = (error: Error): void =>
+    this.#platform.logger.warn('outbox.connection.lost', {
+      outbox: this.#parts.identity.name,
+      error: messageOf(error),
+    });
   #relaying: Promise<void> | undefined;
   #monitoring: Promise<void> | undefined;
   /** The cluster for which this process adds rows. Undefined until it has responded; any relay takes the rows from that time. */
@@ -82,7 +99,8 @@ export class Outbox {
     const cluster = (): Promise<string> => this.#readCluster();
     const coordination = (): Coordination => this.#openCoordination();
     const shared = { table, coordination, platform: this.#platform, cluster };
-    this.#monitor = new Monitor({ ...shared, schema: settings.schema }, identity);
+    const identified = (current: TableIdentity): void => this.#relay?.follow(current);
+    this.#monitor = new Monitor({ ...shared, schema: settings.schema, identified }, identity);
     if (settings.relay) this.#relay = new Relay({ ...shared, settings, clientOptions, monitor: this.#monitor });
   }
 
@@ -91,38 +109,41 @@ export class Outbox {
     const settings = resolveOutboxOptions(options);
     // The rows have the trace headers of their `add` or `send`, and a poll is not worth a span.
     const clientOptions = { client: holder.client, openTelemetry: undefined };
-    const { logger, timers } = platformOf(clientOptions);
-    warnOfUnknownOptions(logger, options, outboxOptionNames);
-    const table = new OutboxTable(settings, timers);
+    const platform = platformOf(clientOptions);
+    warnOfUnknownOptions(platform.logger, options, outboxOptionNames);
+    const table = new OutboxTable(settings, platform);
     const outbox = new Outbox({ settings, clientOptions, holder, table, identity: await table.open() });
     await outbox.#start();
     return outbox;
   }
 
   /**
-   * Resolves when the relay, in any process, has published all rows that were committed before this call. Rejects if
-   * the cluster has rejected one of them, or after `timeout` (default: 30 seconds).
+   * Resolves when the relay, in any process, has published all rows that were committed before this call. Rows that
+   * the cluster has rejected are counted in the result instead. Rejects after `timeout` (default: 30 seconds).
    *
    * @example
    * await outbox.flush();
    * const job = await queue.getJob('welcome-ada');
    */
-  async flush(options: AbortOptions & { readonly timeout?: Duration } = {}): Promise<void> {
+  async flush(options: AbortOptions & { readonly timeout?: Duration } = {}): Promise<FlushResult> {
     checkCallOptions(this.#platform.logger, options, flushNames);
-    const timeoutMs = durationOption('timeout', options.timeout ?? 30_000, 0);
+    const timeoutMs = durationOption('timeout', options.timeout ?? flushMsDefault, 0);
     if (this.#closing !== undefined) throw closedError();
-    const { waiting, rejected, rejection } = await abortable(options.signal, () =>
-      this.#drain(timeoutMs, options.signal),
-    );
+    const {
+      waiting,
+      rejected,
+      blocked,
+      rejection = '',
+    } = await abortable(options.signal, () => this.#drain(timeoutMs, options.signal));
     const { name } = this.#parts.identity;
     if (waiting > 0)
       throw new TimedOutError(
         `outbox ${name} still has ${counted(waiting, 'row')} after ${timeoutMs} ms, which a relay will publish later; "ottla doctor" shows whether one runs`,
       );
+    // The table is shared, so an error would fail every request that flushes until an operator has removed the row.
     if (rejected > 0)
-      throw new RequestFailedError(
-        `the cluster has rejected ${counted(rejected, 'row')} of outbox ${name}: ${rejection}`,
-      );
+      this.#platform.logger.warn('outbox.rows.rejected', { outbox: name, rows: rejected, error: rejection });
+    return { rejected, blocked };
   }
 
   /**
@@ -139,7 +160,8 @@ export class Outbox {
   }
 
   async #start(): Promise<void> {
-    const { holder, table } = this.#parts;
+    const { holder, table, settings } = this.#parts;
+    settings.pool.on?.('error', this.#connectionLost);
     try {
       await within<unknown>(this.#platform.timers, firstContactMsMax, this.#readCluster(), () => undefined);
     } catch (error) {
@@ -156,11 +178,40 @@ export class Outbox {
         const rows = records.map((record) => rowOf(record, destination));
         await table.insert(db, rows, this.#cluster);
         this.#hasAdded = true;
+        this.#rememberIds(records);
         this.#relay?.expectRows();
       },
+      hasAdded: (topic, customId) => this.#addedIds.has(`${topic} ${customId}`),
+      published: (topic, customId, waiting) => this.#published({ topic, customId }, waiting),
     });
     this.#relaying = this.#relay?.run(this.#stopRelay.signal);
     this.#monitoring = this.#monitor.run(this.#stopMonitor.signal);
+  }
+
+  #rememberIds(records: readonly OutboxRecord[]): void {
+    for (const record of records) {
+      const customId = customIdOf(record);
+      if (customId === undefined) continue;
+      const id = `${record.topic} ${customId}`;
+      this.#addedIds.delete(id);
+      this.#addedIds.add(id);
+    }
+    for (const oldest of this.#addedIds) {
+      if (this.#addedIds.size <= addedIdsMax) return;
+      this.#addedIds.delete(oldest);
+    }
+  }
+
+  async #published(job: JobName, waiting: Parameters<OutboxWriter['published']>[2]): Promise<void> {
+    const { timeoutMs = flushMsDefault, signal } = waiting;
+    const left = await this.#drain(timeoutMs, signal, job);
+    const subject = `job ${job.customId} is still in outbox ${this.#parts.identity.name}`;
+    if (left.waiting > 0)
+      throw new TimedOutError(`${subject} after ${timeoutMs} ms; "ottla doctor" shows whether a relay runs`);
+    if (left.rejected > 0)
+      throw new RequestFailedError(`${subject}, because the cluster has rejected it: ${left.rejection}`);
+    if (left.blocked > 0)
+      throw new RequestFailedError(`${subject}, behind a rejected row with its key; "ottla doctor" shows what to do`);
   }
 
   /** A `Coordination` closes itself at a fault of its background work, and the relay must outlive that. */
@@ -185,14 +236,14 @@ export class Outbox {
   }
 
   /** Resolves with the rest of the rows that are committed now, when none of them waits or the time is over. */
-  async #drain(timeoutMs: number, signal?: AbortSignal): Promise<Backlog> {
+  async #drain(timeoutMs: number, signal?: AbortSignal, job?: JobName): Promise<Backlog> {
     const { table } = this.#parts;
     const { clock, timers } = this.#platform;
     const untilMs = clock.monotonicMs() + timeoutMs;
-    this.#relay?.pollNow();
+    if (job === undefined) this.#relay?.pollNow();
     const lastSeq = await table.lastSeq();
     for (let pauseMs = busyPollMs; ; pauseMs = Math.min(1.5 * pauseMs, 1_000)) {
-      const backlog = await table.backlog(this.#cluster, lastSeq);
+      const backlog = await table.backlog(this.#cluster, lastSeq, job);
       const leftMs = untilMs - clock.monotonicMs();
       if (backlog.waiting === 0 || leftMs <= 0 || signal?.aborted === true) return backlog;
       if (this.#stopRelay.signal.aborted) throw closedError();
@@ -222,6 +273,7 @@ export class Outbox {
     await inTime(Promise.resolve(this.#relaying));
     await this.#relay?.abandon();
     await this.#coordination.close();
+    this.#parts.settings.pool.off?.('error', this.#connectionLost);
     this.#leaveClient();
     this.#parts.holder.closed();
   }

@@ -22,6 +22,7 @@ import { Destinations } from './destinations.ts';
 import { stalledSendMs, stepMsMax } from './limits.ts';
 import { clusterName } from './options.ts';
 import type { Row, RowId } from './row.ts';
+import { TopicRules } from './topic-rules.ts';
 
 type Marker = readonly (readonly [seq: string, id: string])[];
 
@@ -44,6 +45,7 @@ export class Publisher {
   readonly #producer: Producer;
   readonly #markers: KeyedTopic<Marker>;
   readonly #destinations: Destinations;
+  readonly #rules: TopicRules;
   #last: { readonly position: number; readonly lifeId: string } | undefined;
 
   constructor(options: ClientOptions, outboxId: string) {
@@ -63,6 +65,7 @@ export class Publisher {
     });
     this.#markers = new KeyedTopic(clusterName, { ...options, partitioner: partitionOfKey, timeoutMs: stepMsMax });
     this.#destinations = new Destinations(options);
+    this.#rules = new TopicRules(options);
   }
 
   /** Fences the previous relay. Resolves with the rows of its last transaction, which it may not have deleted. */
@@ -82,6 +85,10 @@ export class Publisher {
     } catch (error) {
       return this.#rejectionOf(error, [...topicErrors, missingTopic]);
     }
+    // A rejected row aborts its transaction, and a consumer with `read_uncommitted` would get the other rows twice.
+    const misfits = rows.length > 1 ? await this.#rules.misfits(records) : [];
+    const suspects = new Set(rows.filter((_, index) => misfits[index]));
+    if (suspects.size > 0) return { reason: 'some rows may not fit their topics', isOfTopic: false, suspects };
     const transaction = await this.#producer.beginTransaction();
     const marker = await this.#markers.append(this.#outboxId, [{ value: rows.map(({ seq, id }) => [seq, id]) }], {
       transaction,
@@ -91,6 +98,7 @@ export class Publisher {
     try {
       await this.#whileTopicsExist(transaction.sendMany(records));
     } catch (error) {
+      this.#rules.forget();
       await transaction.abort();
       return this.#rejectionOf(error, topicErrors);
     }
@@ -101,7 +109,12 @@ export class Publisher {
 
   /** Aborts an open transaction, if that is possible within the time. */
   async close(timeoutMs: number): Promise<void> {
-    await Promise.all([this.#producer.close(timeoutMs), this.#markers.close(0), this.#destinations.close()]);
+    await Promise.all([
+      this.#producer.close(timeoutMs),
+      this.#markers.close(0),
+      this.#destinations.close(),
+      this.#rules.close(),
+    ]);
   }
 
   /** A producer retries the batches of a deleted topic for its whole timeout, and the rows of all other topics would wait. */

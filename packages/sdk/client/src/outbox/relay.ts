@@ -3,12 +3,13 @@
  * the lock, so that a process with a working connection can take over, and queues up again.
  */
 import { backoffMs, chanceOf, messageOf } from '@ottla/base';
-import { type ClientOptions, type ClientPlatform, wait } from '@ottla/client-core';
-import type { Coordination, Lock } from '@ottla/coordination';
+import { type ClientOptions, type ClientPlatform, wait, whenAborted } from '@ottla/client-core';
+import type { Coordination, Lock, Session } from '@ottla/coordination';
 import { Alarm } from './alarm.ts';
 import { type BatchSteps, publishBatch } from './batch.ts';
+import { relayKeyOf } from './copies.ts';
 import { batchRowsMax, busyMs, busyPollMs, restartPauses, steadyLoad } from './limits.ts';
-import { type Monitor, relayKeyOf } from './monitor.ts';
+import type { Monitor } from './monitor.ts';
 import { clusterName, type OutboxSettings } from './options.ts';
 import { Publisher } from './publisher.ts';
 import { withRightsAdvice } from './rights.ts';
@@ -31,6 +32,8 @@ export class Relay {
   readonly #parts: RelayParts;
   readonly #alarm: Alarm;
   #publisher: Publisher | undefined;
+  /** Set while this process waits for the lock of that identity. */
+  #candidacy: { readonly id: string; readonly withdrawal: AbortController } | undefined;
   #busyUntilMs = -Infinity;
   /** Since the last batch that was handled. */
   #failures = 0;
@@ -50,6 +53,11 @@ export class Relay {
   /** Somebody waits for the rows that are committed now. */
   pollNow(): void {
     this.#alarm.ring();
+  }
+
+  /** The lock of a former identity may never become free, because the relay of another database holds it. */
+  follow({ id }: TableIdentity): void {
+    if (this.#candidacy?.id !== id) this.#candidacy?.withdrawal.abort();
   }
 
   /** Resolves after `stop`, when the batch in flight has ended. Never rejects. */
@@ -76,12 +84,16 @@ export class Relay {
 
   async #serveTerm(stop: AbortSignal): Promise<void> {
     const { table, monitor, settings, clientOptions, platform } = this.#parts;
-    const identity = await table.open();
+    const { id } = await table.open();
     const coordination = this.#parts.coordination();
     const session = await coordination.openSession({ timeoutMs: settings.lockMs, signal: stop });
     try {
-      const lock = await session.lock(`${clusterName}-${identity.id}`, { signal: stop });
-      await coordination.put(relayKeyOf(identity), '', { session, signal: stop });
+      const lock = await this.#lock(session, id, stop);
+      if (lock === undefined) return;
+      // The wait for the lock may have outlasted the server, or the identity.
+      const identity = await table.identity();
+      if (identity?.id !== id) return;
+      await coordination.put(relayKeyOf(identity), identity.server, { session, signal: stop });
       monitor.elected(identity);
       platform.logger.info('outbox.relay.started', { outbox: identity.name });
       const publisher = new Publisher(clientOptions, identity.id);
@@ -94,6 +106,23 @@ export class Relay {
       this.#publisher = undefined;
       // Without a response, the session ends at its timeout.
       await session.close().catch(() => undefined);
+    }
+  }
+
+  /** Resolves with undefined if the table has got another identity, or the relay is stopped. */
+  async #lock(session: Session, id: string, stop: AbortSignal): Promise<Lock | undefined> {
+    stop.throwIfAborted();
+    const withdrawal = new AbortController();
+    this.#candidacy = { id, withdrawal };
+    const forget = whenAborted(this.#parts.platform.timers, stop, () => withdrawal.abort());
+    try {
+      return await session.lock(`${clusterName}-${id}`, { signal: withdrawal.signal });
+    } catch (error) {
+      if (withdrawal.signal.aborted) return undefined;
+      throw error;
+    } finally {
+      forget();
+      this.#candidacy = undefined;
     }
   }
 

@@ -67,6 +67,18 @@ export function contentOf(row: NewRow): { readonly record: RowRecord; readonly d
   return { record: partition === undefined ? record : { ...record, partition }, destination };
 }
 
+const customIdHeader = 'ottla-job-id';
+
+export function customIdOf({ record }: OutboxRecord): string | undefined {
+  const bytes = record.headers?.findLast(({ key }) => key === customIdHeader)?.value ?? undefined;
+  return bytes && Buffer.from(bytes).toString();
+}
+
+/** The text that the `options` of a row contain if its job has this `customId`. */
+export function customIdText(customId: string): string {
+  return JSON.stringify([customIdHeader, base64Of(Buffer.from(customId))]);
+}
+
 function base64Of(bytes: Uint8Array | null): string | null {
   return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
 }

@@ -2,18 +2,27 @@
  * All SQL of the outbox. No statement leaves state in its session, so they work behind a pooler in transaction mode. All results are
  * text, because the application may have replaced the type parsers of its pool.
  */
-import { messageOf, type Timers } from '@ottla/base';
-import { InvalidStateError, RequestFailedError, TimedOutError, within } from '@ottla/client-core';
+import { type Clock, messageOf } from '@ottla/base';
+import { type ClientPlatform, InvalidStateError, RequestFailedError, TimedOutError } from '@ottla/client-core';
 import { runInTransaction } from './database-transaction.ts';
-import { batchBytesMax, batchRowsMax, errorLengthMax, retrySeconds, stepMsMax, stuckSeconds } from './limits.ts';
+import { batchBytesMax, batchRowsMax, errorLengthMax, recreateMs, retrySeconds, stuckSeconds } from './limits.ts';
 import type { OutboxSettings } from './options.ts';
-import type { NewRow, Row, RowId } from './row.ts';
+import { PoolQueries } from './pool-queries.ts';
+import { customIdText, type NewRow, type Row, type RowId } from './row.ts';
 
 export interface TableIdentity {
   /** Differs between databases, also if one is the template of the other, and after the tables were created again. */
   readonly id: string;
   /** The database and the schema, for people. */
   readonly name: string;
+  /** The start time of the server. Nothing else differs in a copy from a disk snapshot. */
+  readonly server: string;
+}
+
+/** Selects the rows of the jobs with one `customId`. */
+export interface JobName {
+  readonly topic: string;
+  readonly customId: string;
 }
 
 /** The rows in the table. */
@@ -52,23 +61,31 @@ create table if not exists "${schema}".outbox_identity (
 }
 
 const identityId = 'left(md5(i.id::text || current_database()), 16)';
+const serverId = "to_char(pg_postmaster_start_time() at time zone 'UTC', 'YYYYMMDDHH24MISSUS')";
 /** `$1` is the cluster. A process that has not reached its cluster yet adds rows without one. */
 const isOurs = '(o.cluster = $1 or o.cluster is null)';
 const hasIds = 'seq = any($1::bigint[]) and id = any($2::uuid[])';
 
 export class OutboxTable {
   readonly #settings: OutboxSettings;
-  readonly #timers: Timers;
+  readonly #clock: Clock;
+  readonly #queries: PoolQueries;
   readonly #rows: string;
   readonly #identity: string;
+  /** The row `i`. A restore beside 0.7.0 can leave several, and a join with all of them would repeat each job. */
+  readonly #firstIdentity: string;
   /** A condition on the row `o`. */
   readonly #isBlocked: string;
+  /** When missing tables are created. Undefined while they exist. */
+  #createAtMs: number | undefined = -Infinity;
 
-  constructor(settings: OutboxSettings, timers: Timers) {
+  constructor(settings: OutboxSettings, { clock, timers }: ClientPlatform) {
     this.#settings = settings;
-    this.#timers = timers;
+    this.#clock = clock;
+    this.#queries = new PoolQueries(settings, timers);
     this.#rows = `"${settings.schema}".outbox`;
     this.#identity = `"${settings.schema}".outbox_identity`;
+    this.#firstIdentity = `(select id, ctid as position from ${this.#identity} order by ctid limit 1) i`;
     this.#isBlocked = `exists (select from ${this.#rows} r where r.error is not null and md5(r.key) = md5(o.key)
       and r.key = o.key and r.topic = o.topic and r.cluster = o.cluster and r.seq < o.seq)`;
   }
@@ -82,16 +99,32 @@ export class OutboxTable {
       [schema],
     );
     if (found?.tables !== '2') await this.#create(found?.schemas === '1');
+    this.#createAtMs = undefined;
     if (relay)
       await this.#query(
         `with d as (delete from ${this.#rows} where false) update ${this.#rows} set error = null where false`,
       );
-    await this.#query(`insert into ${this.#identity} default values on conflict do nothing`);
-    const [identity] = await this.#query<TableIdentity>(
-      `select ${identityId} as id, current_database() || '.${schema}' as name from ${this.#identity} i`,
-    );
-    if (identity === undefined) throw this.#hiddenRows();
+    const identity = (await this.identity()) ?? (await this.#createIdentity());
+    if (relay)
+      await this.#query(`delete from ${this.#identity} where ctid <> (select position from ${this.#firstIdentity})`);
     return identity;
+  }
+
+  async identity(): Promise<TableIdentity | undefined> {
+    const [identity] = await this.#query<TableIdentity>(
+      `select ${identityId} as id, current_database() || '.${this.#settings.schema}' as name, ${serverId} as server
+      from ${this.#firstIdentity}`,
+    );
+    return identity;
+  }
+
+  /** Resolves with false if the identity or the server has changed meanwhile. */
+  async replaceIdentity({ id, server }: TableIdentity): Promise<boolean> {
+    const changed = await this.#query(
+      `update ${this.#identity} i set id = default where ${identityId} = $1 and ${serverId} = $2 returning id`,
+      [id, server],
+    );
+    return changed.length > 0;
   }
 
   /** Adds the rows in the caller's transaction. The statement is queued before this call returns, and so before a later commit. */
@@ -110,10 +143,10 @@ export class OutboxTable {
 
   /** The next rows to publish, in their order. There is no cursor, because a row with a low number may commit late. */
   async next(identity: TableIdentity, cluster: string): Promise<Row[]> {
-    const found = await this.#query<Row & { outbox: string; cluster: string | null }>(
-      `select ${identityId} as outbox, b.seq::text, b.id::text, b.cluster, b.topic, b.options, b.error,
+    const found = await this.#query<Row & { outbox: string; server: string; cluster: string | null }>(
+      `select ${identityId} as outbox, ${serverId} as server, b.seq::text, b.id::text, b.cluster, b.topic, b.options, b.error,
         encode(b.key, 'base64') as key, encode(b.value, 'base64') as value
-      from ${this.#identity} i left join (
+      from ${this.#firstIdentity} left join (
         select *, sum(bytes) over (order by seq) - bytes as bytes_before from (
           select *, coalesce(length(key), 0) + coalesce(length(value), 0) + octet_length(options) as bytes
           from ${this.#rows} o
@@ -127,6 +160,8 @@ export class OutboxTable {
     // A process that has started since then has another lock, and would publish the same rows.
     if (found[0]?.outbox !== identity.id)
       throw new InvalidStateError(`the tables of outbox ${identity.name} were emptied or created again`);
+    if (found[0].server !== identity.server)
+      throw new InvalidStateError(`the database of outbox ${identity.name} has restarted, so its relay starts again`);
     const rows = found.filter(({ seq }) => (seq as string | null) !== null);
     if (rows.every((row) => row.cluster !== null)) return rows;
     // The relays of two clusters must not both take such a row.
@@ -165,8 +200,8 @@ export class OutboxTable {
     return row?.seq ?? '0';
   }
 
-  /** Counts all rows, or those up to a number. */
-  async backlog(cluster: string | undefined, lastSeq?: string): Promise<Backlog> {
+  /** Counts all rows, or those up to a number, or only those of a job. */
+  async backlog(cluster: string | undefined, lastSeq?: string, job?: JobName): Promise<Backlog> {
     const states = await this.#query<{ state: string; count: string; seconds: string; error: string | null }>(
       `select state, count(*)::text, extract(epoch from now() - min(added_at))::text as seconds, min(error) as error
       from (
@@ -175,9 +210,9 @@ export class OutboxTable {
           when error is not null then 'rejected'
           when ${this.#isBlocked} then 'blocked'
           else 'waiting' end as state
-        from ${this.#rows} o where $2::bigint is null or seq <= $2
+        from ${this.#rows} o where ($2::bigint is null or seq <= $2) and ($3::text is null or topic = $3 and strpos(options, $4) > 0)
       ) states group by state`,
-      [cluster ?? null, lastSeq ?? null],
+      [cluster ?? null, lastSeq ?? null, job?.topic ?? null, job === undefined ? null : customIdText(job.customId)],
     );
     const of = (name: string) => states.find(({ state }) => state === name);
     const count = (name: string): number => Number(of(name)?.count ?? 0);
@@ -200,6 +235,11 @@ export class OutboxTable {
         cause,
       });
     if (!createTables) throw missing('createTables is false');
+    this.#createAtMs ??= this.#clock.monotonicMs() + recreateMs;
+    if (this.#clock.monotonicMs() < this.#createAtMs)
+      throw new InvalidStateError(
+        `the table ${schema}.outbox was dropped; it is created again after ${recreateMs} ms, unless it has come back by then`,
+      );
     // One query is one transaction. Without the lock, processes that start together fail on a unique index of the catalog.
     await this.#query(`select pg_advisory_xact_lock(hashtext('ottla-outbox')); ${sql}`).catch((error: unknown) => {
       const { cause } = error as Error;
@@ -207,21 +247,31 @@ export class OutboxTable {
     });
   }
 
+  /** `pg_restore` creates the table, then its row, and then its primary key. Naming that key makes the insert fail until then. */
+  async #createIdentity(): Promise<TableIdentity> {
+    try {
+      await this.#query(`insert into ${this.#identity} default values on conflict (single) do nothing`);
+    } catch (error) {
+      if ((error as { cause?: { code?: unknown } }).cause?.code !== '42P10') throw error;
+      throw new InvalidStateError(
+        `the table ${this.#identity} is empty and has no primary key, as during a restore; if none is running, run: alter table ${this.#identity} add primary key (single)`,
+      );
+    }
+    const identity = await this.identity();
+    if (identity === undefined) throw this.#hiddenRows();
+    return identity;
+  }
+
   async #query<Result>(text: string, values?: unknown[]): Promise<Result[]> {
-    const { pool, schema } = this.#settings;
-    const running = pool.query(text, values).catch((cause: unknown) => {
+    try {
+      return (await this.#queries.run(text, values)) as Result[];
+    } catch (cause) {
+      if (cause instanceof TimedOutError) throw cause;
       // A refused connection to a host with several addresses is an AggregateError without a message.
       const reason = messageOf(cause) || String((cause as { code?: unknown }).code);
-      throw (
-        this.#explained(cause) ?? new RequestFailedError(`a query of ${schema}.outbox failed: ${reason}`, { cause })
-      );
-    });
-    const { rows } = await within(this.#timers, stepMsMax, running, () => {
-      throw new TimedOutError(
-        `a query of ${schema}.outbox had no result within ${stepMsMax} ms; check the database, and that the pool has a free connection`,
-      );
-    });
-    return rows as Result[];
+      const message = `a query of ${this.#settings.schema}.outbox failed: ${reason}`;
+      throw this.#explained(cause) ?? new RequestFailedError(message, { cause });
+    }
   }
 
   /** Drizzle has the error of PostgreSQL in `cause`, and Prisma has its code in the message. */
